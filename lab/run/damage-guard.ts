@@ -10,9 +10,9 @@ import { damageFiles } from '../disks/file-damage.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { hasWritten, isClientEvent } from '../formats/history/operations.ts';
 import { impairsNodes, type CorruptFault } from '../formats/plan/plan.ts';
+import { largestMinority } from '../scenario/node-ids.ts';
 import { waitFactorMax } from '../support/overload.ts';
 import type { Context, ResolvedFault } from './nemesis/nemesis.ts';
-import { largestMinority } from './nemesis/targets.ts';
 import type { RunContext } from './run-context.ts';
 
 const electionsWaited = 2;

@@ -10,3 +10,8 @@ export function numberedNodes(count: number): string[] {
 export function isNumberedNode(name: string): boolean {
   return /^n\d+$/.test(name);
 }
+
+/** Returns how many nodes can fail in a cluster of `size` nodes while a majority remains. */
+export function largestMinority(size: number): number {
+  return Math.floor((size - 1) / 2);
+}

@@ -1,6 +1,6 @@
 import { needsDamaged, possibleVoters } from '../../formats/history/configurations.ts';
+import { largestMinority } from '../../scenario/node-ids.ts';
 import type { Clients } from '../clients.ts';
-import { largestMinority } from '../nemesis/targets.ts';
 import type { Operator } from '../operator.ts';
 import type { RunContext } from '../run-context.ts';
 import { readWithout } from './isolated-reads.ts';

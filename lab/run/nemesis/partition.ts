@@ -3,8 +3,9 @@ import type { Flow, LinkEffect } from '../../network/links.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isQuorum } from '../../formats/history/configurations.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
+import { largestMinority } from '../../scenario/node-ids.ts';
 import { linkFault } from './link-fault.ts';
-import { largestMinority, resolveEnds } from './targets.ts';
+import { resolveEnds } from './targets.ts';
 import { noOtherSide, skipped, type Nemesis, type View } from './nemesis.ts';
 
 /**

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
 import type { Status } from '../../formats/history/history.ts';
-import { largestMinority, resolveTarget } from './targets.ts';
+import { largestMinority } from '../../scenario/node-ids.ts';
+import { resolveTarget } from './targets.ts';
 import type { View } from './nemesis.ts';
 import { viewOf } from './testdata/view.ts';
 

@@ -2,6 +2,7 @@ import type { Random } from '@raft-lab/workloads';
 import type { Feature } from '../../formats/plan/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { stepNamed, type Fault, type Target } from '../../formats/plan/plan.ts';
+import { largestMinority } from '../../scenario/node-ids.ts';
 import { noLeader, noSpare, skipped, type Resolution, type Skip, type View } from './nemesis.ts';
 
 /**
@@ -74,11 +75,6 @@ function byCommitIndex(nodes: readonly NodeId[], view: View, random: Random): No
   const end = (node: NodeId): number => view.status(node)?.commitIndex ?? 0;
   const leads = (node: NodeId): number => Number(node === view.leader);
   return random.sample(nodes, nodes.length).sort((a, b) => end(b) - end(a) || leads(b) - leads(a));
-}
-
-/** Returns how many nodes can fail in a cluster of `size` nodes while a majority remains. */
-export function largestMinority(size: number): number {
-  return Math.floor((size - 1) / 2);
 }
 
 /**

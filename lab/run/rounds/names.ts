@@ -3,7 +3,7 @@ import { possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { ProtocolEvent, Step } from '../../formats/plan/plan.ts';
 import type { ActionOf } from '../../formats/plan/scenario/actions.ts';
-import { largestMinority } from '../nemesis/targets.ts';
+import { largestMinority } from '../../scenario/node-ids.ts';
 import type { RunContext } from '../run-context.ts';
 import { missed, type Miss } from './miss.ts';
 
