@@ -8,13 +8,13 @@ import { fieldsAfter, lastWrite, writesUntil } from '../../lab/formats/recording
 import type { SourceLine } from '../../lab/formats/recording/recording.ts';
 import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
 import { temporaryFolder } from '../../lab/raftgo/temporary-folder.ts';
-import { runClocked } from '../../lab/sim/clocked/run-clocked.ts';
 import { findCounterexamples } from '../../lab/sim/counterexamples/find-counterexamples.ts';
 import {
   compileHandwritten,
   handwrittenScenarios,
 } from '../../lab/sim/counterexamples/scenarios/catalogue.ts';
 import { loadGoProgram, type GoProgram } from '../../lab/sim/go/go-program.ts';
+import { goSimulator } from '../../lab/sim/simulator/go-simulator.ts';
 import { testsNamed, usualTests } from '../../lab/stages/counterexamples/select-tests.ts';
 import { harmfulSamples } from './harmful-samples.ts';
 import { writeSolution } from './write-solution.ts';
@@ -31,11 +31,11 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the counterexamples did not run. Th
       await buildCourseWasm(await writeSolution(folder.path, { patches: harmfulSamples })),
     );
   });
-  const programWith = (names: string): GoProgram => ({ ...built, env: { SAMPLES: names } });
+  const simulatorWith = (names: string) => goSimulator({ ...built, env: { SAMPLES: names } });
   async function outcomesOf(samples: string, tests = usualTests()) {
     const outcomes = [];
     for await (const [{ name }, outcome] of findCounterexamples(
-      programWith(samples),
+      simulatorWith(samples),
       tests,
       new AbortController().signal,
     ))
@@ -95,9 +95,10 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the counterexamples did not run. Th
     ['install-drops-suffix', 'snapshots/late-snapshot', 'different-commands'],
     ['rejects-below-snapshot', 'snapshots/follower-compacts-first', 'no-progress'],
     ['skips-below-snapshot', 'snapshots/append-below-snapshot', 'different-commands'],
-  ])('with the bug %s shows harm in %s: %s', (sample, name, kind) => {
+  ])('with the bug %s shows harm in %s: %s', async (sample, name, kind) => {
     const scenarios = handwrittenScenarios.filter((each) => each.name === name).map(compileHandwritten);
-    expect(scenarios.map((scenario) => runClocked(programWith(sample), scenario).harm?.kind)).toEqual([kind]);
+    const runs = await Promise.all(scenarios.map((scenario) => simulatorWith(sample).runClocked(scenario)));
+    expect(runs.map(({ harm }) => harm?.kind)).toEqual([kind]);
   });
 
   test('gets a shrunk scenario, whose text repeats the harm, and passes after the fix', async () => {
@@ -114,8 +115,8 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the counterexamples did not run. Th
     const restart = positions[events.findIndex((sentence) => sentence.includes('restarts'))] ?? NaN;
     expect(recording?.events[restart]?.input.kind).toBe('stop');
     const read = readClockedScenario(clockedText(scenario), 'failed.scenario');
-    expect(runClocked(programWith('unsaved-entries'), read).harm).toEqual(harm);
-    const fixed = runClocked(programWith(''), read);
+    expect((await simulatorWith('unsaved-entries').runClocked(read)).harm).toEqual(harm);
+    const fixed = await simulatorWith('').runClocked(read);
     expect([fixed.harm, fixed.miss]).toEqual([undefined, undefined]);
   });
 

@@ -8,7 +8,7 @@ import { resultWithoutRun } from '../conformance/runner/test-result.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { usage } from '../support/lab-error.ts';
 import { applicableChecks } from './api-stage.ts';
-import { ownProgramIn, testsNamed, usualTests } from './counterexamples/select-tests.ts';
+import { testsNamed, usualTests } from './counterexamples/select-tests.ts';
 import type { CaseRun } from './evidence.ts';
 import { withReruns } from './last-failure.ts';
 import { randomRunsStage } from './random-runs.ts';
@@ -19,7 +19,7 @@ import { savedReproducerFile } from './saved-failures.ts';
 import { selectionStage } from './selection/selection-stage.ts';
 import { selectionNamed, selectionOf, type Selection } from './selection/selection.ts';
 import type { Stage, StageContext } from './stage.ts';
-import { clockFor, type Testbed } from './testbed/testbed.ts';
+import { clockFor, ownCodeSimulator, type Testbed } from './testbed/testbed.ts';
 
 export const stageNames = [
   'scenarios',
@@ -119,7 +119,7 @@ export async function standardStages(
   const order: readonly (readonly StageName[])[] = isVirtual
     ? [['conformance'], ['search'], ['course-tests'], ['api', 'crash-points'], ['cluster']]
     : [['api', 'conformance', 'crash-points'], ['search'], ['course-tests'], ['cluster']];
-  const simulatesOwnCode = isVirtual && !('reason' in ownProgramIn(testbed));
+  const simulatesOwnCode = ownCodeSimulator(testbed) !== undefined;
   const { names, selections } = resolveStages(
     testbed.node.spec,
     request,

@@ -2,17 +2,16 @@
 import { loadPlan } from '../../formats/plan/generate/load-plan.ts';
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { patternOfParts } from '../../raftgo/go-test/skeleton.ts';
-import { featuresOfProgram } from '../../sim/counterexamples/find-counterexamples.ts';
-import type { SimulatedProgram } from '../../sim/program/simulated-program.ts';
-import { counterexampleStage } from '../../stages/counterexamples/counterexample-stage.ts';
-import { ownProgramIn, stageName, testsNamed } from '../../stages/counterexamples/select-tests.ts';
+import type { Simulator } from '../../sim/simulator/simulator.ts';
+import { counterexampleStage, featuresOf } from '../../stages/counterexamples/counterexample-stage.ts';
+import { stageName, testsNamed } from '../../stages/counterexamples/select-tests.ts';
 import { courseTestsStage } from '../../stages/course-tests-stage.ts';
 import { gradedRuns } from '../../stages/course-tests/decide-tests.ts';
 import type { StageGroups } from '../../stages/run-stages.ts';
 import { selectionStage } from '../../stages/selection/selection-stage.ts';
 import { selectionOf } from '../../stages/selection/selection.ts';
 import type { Stage } from '../../stages/stage.ts';
-import { clockFor, type Testbed } from '../../stages/testbed/testbed.ts';
+import { ownCodeSimulator, type Testbed } from '../../stages/testbed/testbed.ts';
 import { letterOf } from './chosen-rubric.ts';
 import { counterexampleNames } from './counterexample-names.ts';
 import { fittedSearch, type Part, type Rubric } from './rubric.ts';
@@ -26,9 +25,9 @@ export async function gradedStages(
 ): Promise<StageGroups> {
   const parts = rubric.parts.filter(({ name }) => only?.includes(name) ?? true);
   const tests = testsNamed(parts.flatMap((part) => counterexampleNames({ parts }, part)));
-  const simulated = ownProgramIn(testbed);
-  if (clockFor(testbed, { kind: 'case' }) !== 'virtual' || 'reason' in simulated) return ofItems;
-  const searches = testbed.isStarter ? searchStages(testbed, simulated, parts) : [];
+  const simulator = ownCodeSimulator(testbed);
+  if (simulator === undefined) return ofItems;
+  const searches = testbed.isStarter ? searchStages(testbed, simulator, parts) : [];
   if (tests.length === 0) return [...ofItems, ...searches];
   const stages: Stage[] = [
     { name: stageName, run: (context) => counterexampleStage(testbed, context, tests) },
@@ -53,11 +52,11 @@ export async function gradedStages(
 }
 
 /** The search and the heavy load of the last part that a starter implements. */
-function searchStages(testbed: Testbed, program: SimulatedProgram, parts: readonly Part[]): StageGroups {
+function searchStages(testbed: Testbed, simulator: Simulator, parts: readonly Part[]): StageGroups {
   if (parts.every(({ search }) => search === undefined)) return [];
   const name = 'search';
-  const run: Stage['run'] = (context) => {
-    const features = featuresOfProgram(program);
+  const run: Stage['run'] = async (context) => {
+    const features = await featuresOf(simulator);
     const last = parts.findLast(
       ({ search, needs }) => search && needs.every((need) => features.includes(need)),
     );

@@ -10,11 +10,10 @@ import { Usage } from '../incarnation/limits.ts';
 import { noObservations } from '../incarnation/program-context.ts';
 import type { ExceededLimit } from '../incarnation/program-run.ts';
 import { nameOf } from '../incarnation/source-lines.ts';
-import { ProgramNode, type NodeEvents } from '../program/program-node.ts';
-import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { reliableConditions } from '../world/reliable-conditions.ts';
 import { ClockedNetwork } from './clocked-network.ts';
 import { ClockedNode, type Write } from './clocked-node.ts';
+import type { ClockedProgram, ProcessEvents } from './clocked-process.ts';
 import { crashHarm, SafetyMonitor, type Harm } from './harm.ts';
 import { NodeClock } from './node-clock.ts';
 
@@ -52,7 +51,7 @@ export class ClockedCluster {
   #ending: Ending | undefined;
 
   constructor(
-    program: SimulatedProgram,
+    program: ClockedProgram,
     { nodes, seed, compactEvery }: ClockedScenario,
     { recordsStacks = false, timeoutFactor = 1 }: ClockedOptions,
   ) {
@@ -72,13 +71,11 @@ export class ClockedCluster {
       isFaulty: false,
       allowsStall: () => false,
     };
-    const events: NodeEvents = {
+    const events: ProcessEvents = {
       send: (from, peer, line) => {
         const to = this.nodes.find(({ id }) => id === peer && id !== from.id);
         if (to !== undefined) this.network.call(this.node(from.id), to, line);
       },
-      // `ending` takes the crashes from the observations, which also have those during a start.
-      exited: () => undefined,
       exceeded: (limit) => {
         this.end({ limit });
         this[Symbol.dispose]();
@@ -86,7 +83,7 @@ export class ClockedCluster {
     };
     this.nodes = ids.map((id) => {
       const time = new NodeClock(random.int(0, offsetNsMax));
-      const process = new ProgramNode(id, program, { ...shared, time }, events);
+      const process = program.createProcess(id, { ...shared, time }, events);
       return new ClockedNode(process, time, (status) => this.#seeStatus(id, status));
     });
   }
@@ -127,20 +124,20 @@ export class ClockedCluster {
     return node;
   }
 
-  start({ id, process, clock }: ClockedNode): void {
+  async start({ id, process, clock }: ClockedNode): Promise<void> {
     if (this.ending() !== undefined) return;
     process.start(() => undefined);
     for (const _ of this.ticks(startMsMax)) {
       if (process.state !== 'starting') return;
-      clock.advance(tickMs);
+      await clock.advance(tickMs);
     }
-    const at = process.waitingLine();
+    const at = process.waitingLine?.();
     const seen = `${id} is still starting after ${startMsMax / 1_000} s${at === undefined ? '' : `, at ${nameOf(at)}`}.`;
     this.end({ harm: { kind: 'no-progress', seen, witness: { node: id } } });
   }
 
-  write(node: ClockedNode): Write {
-    const write = node.write(`k${this.writes.length + 1}`);
+  async write(node: ClockedNode): Promise<Write> {
+    const write = await node.write(`k${this.writes.length + 1}`);
     this.writes.push(write);
     return write;
   }

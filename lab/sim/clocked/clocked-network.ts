@@ -52,20 +52,20 @@ export class ClockedNetwork {
   }
 
   /** Decides the delivery of all requests, and then of all responses. What the nodes send in turn stays open. */
-  roundTrip(deliveryOf: (message: Message) => Delivery): void {
+  async roundTrip(deliveryOf: (message: Message) => Delivery): Promise<void> {
     for (const what of ['requests', 'responses'])
       for (const message of this.#take((each) => each.what === what))
-        this.#settle(message, deliveryOf(message));
+        await this.#settle(message, deliveryOf(message));
   }
 
   drop(isLost: (message: Message) => boolean): void {
-    for (const message of this.#take(isLost)) this.#settle(message, 'drop');
+    for (const message of this.#take(isLost)) fail(message);
   }
 
   /** Delivers the held messages, and returns them. */
-  release(): Message[] {
+  async release(): Promise<Message[]> {
     const held = this.#held.splice(0);
-    for (const message of held) this.#settle(message, 'deliver');
+    for (const message of held) await this.#settle(message, 'deliver');
     return held;
   }
 
@@ -75,17 +75,17 @@ export class ClockedNetwork {
     return taken;
   }
 
-  #settle(message: Message, delivery: Delivery): void {
+  async #settle(message: Message, delivery: Delivery): Promise<void> {
     const { what, caller, callee, line, complete } = message;
     if (delivery === 'wait') this.#sent.push(message);
     else if (delivery === 'hold') this.#held.push(message);
-    else if (delivery === 'drop' || (what === 'requests' && !callee.process.isUp))
-      caller.clock.after(failsAfterMs * nsPerMs, complete);
+    else if (delivery === 'drop' || (what === 'requests' && !callee.process.isUp)) fail(message);
     else if (what === 'requests') this.#handle(message);
     else {
       this.responses += 1;
       complete(line);
     }
+    await (what === 'requests' ? callee : caller).clock.drain();
   }
 
   #handle(request: Message): void {
@@ -98,8 +98,12 @@ export class ClockedNetwork {
     callee.process.handle(line, (response) => {
       this.#handled.delete(request);
       timeout.run = null;
-      if (response === undefined) this.#settle(request, 'drop');
+      if (response === undefined) fail(request);
       else this.#sent.push({ ...request, what: 'responses', line: Buffer.from(response) });
     });
   }
+}
+
+function fail({ caller, complete }: Message): void {
+  caller.clock.after(failsAfterMs * nsPerMs, complete);
 }

@@ -3,8 +3,8 @@ import type { EndpointRequest, EndpointResponse } from '../../adapters/endpoint.
 import { statusSchema, type NodeId, type Status } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { clusterToken } from '../incarnation/incarnation.ts';
-import type { ProgramNode } from '../program/program-node.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
+import type { ClockedProcess } from './clocked-process.ts';
 import type { NodeClock } from './node-clock.ts';
 
 const refreshMsMax = 30;
@@ -21,7 +21,7 @@ export interface Write {
 
 export class ClockedNode {
   readonly id: NodeId;
-  readonly process: ProgramNode;
+  readonly process: ClockedProcess;
   readonly clock: NodeClock;
   readonly #onStatus: (status: Status) => void;
   /** The latest response to `poll`. */
@@ -29,7 +29,7 @@ export class ClockedNode {
   #polledNs: number | undefined;
   readonly #acknowledged: Write[] = [];
 
-  constructor(process: ProgramNode, clock: NodeClock, onStatus: (status: Status) => void) {
+  constructor(process: ClockedProcess, clock: NodeClock, onStatus: (status: Status) => void) {
     this.id = process.id;
     this.process = process;
     this.clock = clock;
@@ -53,11 +53,11 @@ export class ClockedNode {
     return this.#polledNs === undefined ? 0 : (this.clock.nowNs() - this.#polledNs) / nsPerMs;
   }
 
-  poll(): void {
+  async poll(): Promise<void> {
     if (this.#polledNs !== undefined) return;
     this.#polledNs = this.clock.nowNs();
     const acknowledged = this.#acknowledged.splice(0);
-    this.#request({ method: 'GET', path: '/status' }, (response) => {
+    await this.#request({ method: 'GET', path: '/status' }, (response) => {
       this.#polledNs = undefined;
       this.#status = statusSchema.safeParse(parseJson(response?.body ?? '')).data;
       if (this.#status === undefined) return;
@@ -67,15 +67,15 @@ export class ClockedNode {
   }
 
   /** Polls a node whose clock is stopped. Some designs respond only on their next timer. */
-  refresh(): void {
-    this.poll();
-    while (this.#polledNs !== undefined && this.blockedMs < refreshMsMax) this.clock.advance(1);
+  async refresh(): Promise<void> {
+    await this.poll();
+    while (this.#polledNs !== undefined && this.blockedMs < refreshMsMax) await this.clock.advance(1);
   }
 
-  write(key: string): Write {
+  async write(key: string): Promise<Write> {
     const write: Write = { key, node: this, outcome: 'open' };
     const body = JSON.stringify({ value: key });
-    this.#request({ method: 'PUT', path: `/registers/${key}`, headers, body }, (response) => {
+    await this.#request({ method: 'PUT', path: `/registers/${key}`, headers, body }, (response) => {
       if (response?.status === 200) write.outcome = 'acknowledged';
       else write.outcome = response?.status === 503 ? 'rejected' : 'unknown';
       if (write.outcome === 'acknowledged') this.#acknowledged.push(write);
@@ -84,15 +84,15 @@ export class ClockedNode {
   }
 
   /** Calls `onRead` only if the read succeeds. */
-  read(key: string, onRead: (isWritten: boolean) => void): void {
-    this.#request({ method: 'GET', path: `/registers/${key}` }, (response) => {
+  async read(key: string, onRead: (isWritten: boolean) => void): Promise<void> {
+    await this.#request({ method: 'GET', path: `/registers/${key}` }, (response) => {
       const { value }: { value?: unknown } = parseJson(response?.body ?? '') ?? {};
       if (response?.status === 200) onRead(value === key);
     });
   }
 
-  requestSnapshot(): void {
-    this.#request({ method: 'POST', path: '/snapshot', headers }, () => undefined);
+  async requestSnapshot(): Promise<void> {
+    await this.#request({ method: 'POST', path: '/snapshot', headers }, () => undefined);
   }
 
   kill(): void {
@@ -100,14 +100,15 @@ export class ClockedNode {
     this.#status = undefined;
   }
 
-  #request(
+  async #request(
     request: Omit<EndpointRequest, 'timeoutMs'>,
     onResponse: (response?: EndpointResponse) => void,
-  ): void {
+  ): Promise<void> {
     if (!this.process.isUp) onResponse();
     else
       this.process.serve({ ...request, timeoutMs: Infinity }, (reply) =>
         onResponse(reply === 'closed' ? undefined : reply),
       );
+    await this.clock.drain();
   }
 }

@@ -19,7 +19,7 @@ const limits = {
   busy: { ms: 3_000, responses: 3_000 },
 };
 
-export function waitForLeader(cluster: ClockedCluster): boolean {
+export function waitForLeader(cluster: ClockedCluster): Promise<boolean> {
   let stable = { term: -1, sinceMs: 0 };
   return runUntil(cluster, (ms) => {
     const leader = leaderOf(cluster);
@@ -34,17 +34,17 @@ export function waitForLeader(cluster: ClockedCluster): boolean {
 }
 
 /** Sends writes until one is acknowledged, and all running nodes have applied it. */
-export function converge(cluster: ClockedCluster): boolean {
+export function converge(cluster: ClockedCluster): Promise<boolean> {
   const writes: Write[] = [];
   let dueMs = 0;
   let goal: number | undefined;
-  return runUntil(cluster, (ms) => {
+  return runUntil(cluster, async (ms) => {
     goal ??= writes.find(({ appliedBy }) => appliedBy !== undefined)?.appliedBy;
     const behind = cluster.running.filter(({ applied }) => applied < (goal ?? Infinity));
     if (behind.length === 0) return undefined;
     const leader = leaderOf(cluster);
     if (leader !== undefined && ms >= dueMs) {
-      writes.push(cluster.write(leader));
+      writes.push(await cluster.write(leader));
       dueMs = ms + writeEveryMs;
     }
     if (goal !== undefined)
@@ -54,20 +54,20 @@ export function converge(cluster: ClockedCluster): boolean {
 }
 
 /** Reads the keys of all writes whose outcome is known. Call it after `converge`, when no lease can be stale. */
-export function readBack(cluster: ClockedCluster): void {
+export async function readBack(cluster: ClockedCluster): Promise<void> {
   const leader = leaderOf(cluster);
   const unread = new Set(
     cluster.writes.filter(({ outcome }) => outcome === 'acknowledged' || outcome === 'rejected'),
   );
   for (const write of unread)
-    leader?.read(write.key, (isWritten) => {
+    await leader?.read(write.key, (isWritten) => {
       unread.delete(write);
       const seen = `${write.node.id} has ${write.outcome} the write of ${write.key}, but a later read ${isWritten ? 'finds' : 'misses'} it.`;
       const witness = { node: leader.id, key: write.key };
       if (isWritten !== (write.outcome === 'acknowledged'))
         cluster.end({ harm: { kind: isWritten ? 'different-commands' : 'lost-write', seen, witness } });
     });
-  for (const _ of cluster.ticks(stableMs)) if (unread.size > 0) tick(cluster);
+  for (const _ of cluster.ticks(stableMs)) if (unread.size > 0) await tick(cluster);
 }
 
 function leaderOf({ running }: ClockedCluster): ClockedNode | undefined {
@@ -75,24 +75,27 @@ function leaderOf({ running }: ClockedCluster): ClockedNode | undefined {
 }
 
 /** The nodes take turns, so that equal timeouts do not split the vote for ever, as they would not in real time. */
-function tick({ running, network }: ClockedCluster): void {
+async function tick({ running, network }: ClockedCluster): Promise<void> {
   for (const node of running) {
-    node.clock.advance(tickMs);
-    network.roundTrip(({ caller }) => (caller === node || !caller.process.isUp ? 'deliver' : 'wait'));
+    await node.clock.advance(tickMs);
+    await network.roundTrip(({ caller }) => (caller === node || !caller.process.isUp ? 'deliver' : 'wait'));
   }
 }
 
 /** @param whatLacks returns undefined once the goal is reached */
-function runUntil(cluster: ClockedCluster, whatLacks: (ms: number) => string | undefined): boolean {
+async function runUntil(
+  cluster: ClockedCluster,
+  whatLacks: (ms: number) => Promise<string | undefined> | string | undefined,
+): Promise<boolean> {
   const { network, running, nodes, timeoutFactor } = cluster;
   if (2 * running.length <= nodes.length) return false;
-  network.release();
+  await network.release();
   let since = { term: -1, ms: 0, responses: 0 };
   for (const ms of cluster.ticks(Infinity)) {
-    tick(cluster);
+    await tick(cluster);
     if (ms % pollEveryMs !== 0) continue;
-    for (const node of running) node.poll();
-    const lack = whatLacks(ms);
+    for (const node of running) await node.poll();
+    const lack = await whatLacks(ms);
     if (lack === undefined) return true;
     const term = Math.max(...running.map((node) => node.term));
     if (term !== since.term) since = { term, ms, responses: network.responses };
@@ -105,7 +108,7 @@ function runUntil(cluster: ClockedCluster, whatLacks: (ms: number) => string | u
     const seen = `On a healed network, ${lack} within ${Math.round(ms / 1_000)} s${effort}.`;
     const [slowest] = running.toSorted((a, b) => a.applied - b.applied || Number(b.leads) - Number(a.leads));
     cluster.end({ harm: { kind: 'no-progress', seen, ...(slowest && { witness: { node: slowest.id } }) } });
-    for (const { process, clock } of running) process.findDeadlocks(clock.nowNs() - deadlockMs * nsPerMs);
+    for (const { process, clock } of running) process.findDeadlocks?.(clock.nowNs() - deadlockMs * nsPerMs);
   }
   return false;
 }

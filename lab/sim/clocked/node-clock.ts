@@ -1,9 +1,11 @@
 import { EventQueue, type ScheduledEvent } from '../world/event-queue.ts';
-import { nsPerMs } from '../world/virtual-time.ts';
+import { microtasksDone, nsPerMs, type Scheduler } from '../world/virtual-time.ts';
 
-/** The clock of one node. It moves only when `advance` is called. */
-export class NodeClock {
+/** The clock of one node. Unlike `VirtualTime`, it never runs an event by itself. */
+export class NodeClock implements Scheduler {
   readonly #queue = new EventQueue();
+  readonly #soon: (() => void)[] = [];
+  #hasSettled = false;
   #nowNs: number;
 
   constructor(startNs: number) {
@@ -18,12 +20,32 @@ export class NodeClock {
     return this.#queue.add(this.#nowNs + Math.max(0, Math.round(delayNs)), run);
   }
 
-  advance(ms: number): void {
+  soon(run: () => void): void {
+    this.#soon.push(run);
+  }
+
+  settled(): void {
+    this.#hasSettled = true;
+  }
+
+  /** Lets the node finish what takes no time. Call it after each input. */
+  async drain(): Promise<void> {
+    while (this.#hasSettled || this.#soon.length > 0) {
+      if (this.#hasSettled) {
+        await Promise.resolve().then(microtasksDone);
+        this.#hasSettled = false;
+      }
+      this.#soon.shift()?.();
+    }
+  }
+
+  async advance(ms: number): Promise<void> {
     const endNs = this.#nowNs + ms * nsPerMs;
     for (let event; (event = this.#queue.take(endNs)) !== undefined;) {
       const { run, atNs } = event;
       [event.run, this.#nowNs] = [null, atNs];
       run?.();
+      await this.drain();
     }
     this.#nowNs = endNs;
   }

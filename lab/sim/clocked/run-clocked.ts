@@ -2,10 +2,9 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import { lineOf } from '../../formats/plan/scenario/clocked-text.ts';
 import { topicOf, type ClockedAction, type ClockedScenario } from '../../formats/plan/scenario/clocked.ts';
-import { isGuest } from '../guest/guest.ts';
 import type { SourceTrace } from '../incarnation/program-run.ts';
-import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { ClockedCluster, tickMs, type ClockedOptions, type Ending } from './clocked-cluster.ts';
+import type { ClockedProgram } from './clocked-process.ts';
 import { converge, readBack, waitForLeader } from './healed.ts';
 import { Turn } from './turn.ts';
 
@@ -39,23 +38,23 @@ export interface ClockedRun extends Ending {
 }
 
 /** A line that does not succeed ends nothing, because harm counts in whichever state it shows. */
-export function runClocked(
-  program: SimulatedProgram,
+export async function runClocked(
+  program: ClockedProgram,
   scenario: ClockedScenario,
   options: ClockedOptions = {},
-): ClockedRun {
+): Promise<ClockedRun> {
   using cluster = new ClockedCluster(program, scenario, options);
   const { nodes, writes } = cluster;
-  for (const node of nodes) cluster.start(node);
+  for (const node of nodes) await cluster.start(node);
   const performed: PerformedAction[] = [];
   for (const action of scenario.actions) {
     if (cluster.ending() !== undefined) break;
     const [written, done] = [writes.length, writes.filter(({ outcome }) => outcome !== 'open')];
     const eventsBefore = cluster.observed.events.length;
-    const hasSucceeded = perform(cluster, action);
-    // The service of a raft.go reports each applied command, so reading would show nothing more.
-    if (action.kind === 'converge' && hasSucceeded && isGuest(program)) readBack(cluster);
-    for (const id of nodesOf(action)) cluster.node(id).refresh();
+    const hasSucceeded = await perform(cluster, action);
+    if (action.kind === 'converge' && hasSucceeded && program.reportsCommands !== true)
+      await readBack(cluster);
+    for (const id of nodesOf(action)) await cluster.node(id).refresh();
     performed.push({
       action,
       hasSucceeded,
@@ -89,7 +88,7 @@ function missOf(performed: readonly PerformedAction[], lacksSnapshot: boolean): 
   return lacksSnapshot ? 'no node has saved a snapshot' : undefined;
 }
 
-function perform(cluster: ClockedCluster, action: ClockedAction): boolean {
+async function perform(cluster: ClockedCluster, action: ClockedAction): Promise<boolean> {
   if (!('node' in action)) return { release, converge, 'wait-leader': waitForLeader }[action.kind](cluster);
   const node = cluster.node(action.node);
   if (!node.process.isUp && action.kind !== 'restart') return false;
@@ -111,12 +110,11 @@ function perform(cluster: ClockedCluster, action: ClockedAction): boolean {
     case 'pass-time':
       return turn(action.peers).passTime(action.ms);
     case 'send':
-      return Array.from({ length: action.count }, () => cluster.write(node)).every(
-        ({ outcome }) => outcome !== 'rejected',
-      );
+      for (let sent = 0; sent < action.count; sent += 1) await cluster.write(node);
+      return cluster.writes.slice(-action.count).every(({ outcome }) => outcome !== 'rejected');
     case 'snapshot':
-      node.requestSnapshot();
-      node.clock.advance(reactionMs);
+      await node.requestSnapshot();
+      await node.clock.advance(reactionMs);
       return true;
     case 'kill':
     case 'power-cut':
@@ -124,18 +122,18 @@ function perform(cluster: ClockedCluster, action: ClockedAction): boolean {
       node.kill();
       cluster.network.drop(({ caller }) => caller === node);
       if (action.kind === 'power-cut') node.process.disk.cutPower();
-      if (action.kind === 'restart') cluster.start(node);
+      if (action.kind === 'restart') await cluster.start(node);
       return true;
   }
 }
 
-function release(cluster: ClockedCluster): boolean {
-  const released = cluster.network.release();
+async function release(cluster: ClockedCluster): Promise<boolean> {
+  const released = await cluster.network.release();
   const involved = new Set(released.flatMap(({ caller, callee }) => [callee, caller]));
   for (const _ of cluster.ticks(reactionMs)) {
-    cluster.network.roundTrip(({ what }) => (what === 'responses' ? 'deliver' : 'wait'));
-    for (const { clock } of involved) clock.advance(tickMs);
+    await cluster.network.roundTrip(({ what }) => (what === 'responses' ? 'deliver' : 'wait'));
+    for (const { clock } of involved) await clock.advance(tickMs);
   }
-  for (const node of involved) node.refresh();
+  for (const node of involved) await node.refresh();
   return released.length > 0;
 }

@@ -28,21 +28,21 @@ export class Turn {
     this.#dropOthers();
   }
 
-  elect(): boolean {
-    return this.#withVoters(() => {
+  elect(): Promise<boolean> {
+    return this.#withVoters(async () => {
       const [node, highest] = [this.#node, Math.max(0, ...this.#peers.map(({ term }) => term))];
       const lastTerm = Math.max(highest, node.term) + lostElectionsMax;
       const hasWon = (): boolean => node.leads && node.term >= highest;
       while (!hasWon() && node.term <= lastTerm) {
         const { term } = node;
-        if (!this.#until(() => hasWon() || node.term > term, timeoutMsMax)) break;
+        if (!(await this.#until(() => hasWon() || node.term > term, timeoutMsMax))) break;
       }
       return hasWon();
     });
   }
 
   /** Ends before the requests of the new term arrive. The peers can grant pre-votes until then. */
-  campaign(): boolean {
+  campaign(): Promise<boolean> {
     const { term } = this.#node;
     this.#cluster.network.drop(() => true);
     return this.#withVoters(() =>
@@ -51,88 +51,88 @@ export class Turn {
   }
 
   /** Ends when the node acknowledges its last write. The peers may not know yet that it is committed. */
-  commit(): boolean {
+  async commit(): Promise<boolean> {
     const write = this.#cluster.writes.findLast(({ node }) => node === this.#node);
-    this.#until(() => write?.outcome !== 'open', replicationMsMax);
+    await this.#until(() => write?.outcome !== 'open', replicationMsMax);
     return write === undefined || write.outcome === 'acknowledged';
   }
 
-  catchUp(): boolean {
+  async catchUp(): Promise<boolean> {
     const [node, peers] = [this.#node, this.#peers];
-    const hasCommitted = this.commit();
-    node.refresh();
+    const hasCommitted = await this.commit();
+    await node.refresh();
     const hasCaughtUp = (): boolean => peers.every(({ applied }) => applied >= node.applied);
     for (const ms of this.#cluster.ticks(replicationMsMax)) {
       if (hasCaughtUp() || !node.leads) break;
-      this.#tick();
+      await this.#tick();
       // Many solutions apply entries on a timer.
       for (const peer of peers)
         if (
           peer.applied < node.applied &&
           this.#waitedMs.has(peer) &&
-          this.#runPeer(peer) &&
+          (await this.#runPeer(peer)) &&
           ms % pollEveryMs === 0
         )
-          peer.poll();
+          await peer.poll();
     }
     return hasCommitted && hasCaughtUp();
   }
 
   /** Each peer gets only the requests of this many ticks. */
-  exchange(roundTrips: number, interference?: Interference): boolean {
+  async exchange(roundTrips: number, interference?: Interference): Promise<boolean> {
     const [node, peers, { network }] = [this.#node, this.#peers, this.#cluster];
     const counts = new Map(peers.map((peer) => [peer, 0]));
     const isDue = (peer: ClockedNode): boolean => (counts.get(peer) ?? 0) < roundTrips;
     const { leads, term } = node;
     for (const _ of this.#cluster.ticks(replicationMsMax)) {
-      if (this.#isSending()) node.refresh();
+      if (this.#isSending()) await node.refresh();
       // A node that has stepped down would go on to a new election.
       if (!peers.some((peer) => isDue(peer) || this.#isResponding(peer)) || (node.term > term && !node.leads))
         break;
       const called = peers.filter((peer) =>
         network.sent.some(({ what, callee }) => what === 'requests' && callee === peer),
       );
-      this.#tick(({ what, caller, callee }) => {
+      await this.#tick(({ what, caller, callee }) => {
         if (caller === node && what === 'requests' && !isDue(callee)) return 'drop';
         return caller === node && what === interference?.what ? interference.how : 'deliver';
       });
       for (const peer of called) counts.set(peer, (counts.get(peer) ?? 0) + 1);
-      if (leads && called.length > 0) node.refresh();
+      if (leads && called.length > 0) await node.refresh();
     }
     return counts.values().every((count) => count > 0);
   }
 
-  passTime(ms: number): boolean {
-    this.#until(() => false, ms);
+  async passTime(ms: number): Promise<boolean> {
+    await this.#until(() => false, ms);
     return true;
   }
 
   /** Some designs refuse to vote soon after a heartbeat, so the voters time out before a second attempt. */
-  #withVoters(attempt: () => boolean): boolean {
-    if (attempt()) return true;
+  async #withVoters(attempt: () => Promise<boolean>): Promise<boolean> {
+    if (await attempt()) return true;
     for (const peer of this.#peers) {
       this.#cluster.network.drop(() => true);
       const alone = new Turn(this.#cluster, peer, []);
-      alone.#until(() => !peer.leads && alone.#isSending(), timeoutMsMax);
+      await alone.#until(() => !peer.leads && alone.#isSending(), timeoutMsMax);
     }
     this.#dropOthers();
     return attempt();
   }
 
-  #until(isDone: () => boolean, limitMs: number): boolean {
+  async #until(isDone: () => boolean, limitMs: number): Promise<boolean> {
     let hasSent = false;
     for (const _ of this.#cluster.ticks(limitMs)) {
-      if (hasSent || this.#isSending()) this.#node.refresh();
+      if (hasSent || this.#isSending()) await this.#node.refresh();
       if (isDone()) return true;
       hasSent = this.#isSending() && this.#peers.length > 0;
-      this.#tick();
+      await this.#tick();
     }
     return isDone();
   }
 
-  #tick(deliveryOf: (message: Message) => Delivery = () => 'deliver'): void {
+  async #tick(deliveryOf: (message: Message) => Delivery = () => 'deliver'): Promise<void> {
     const [node, peers, { network }] = [this.#node, this.#peers, this.#cluster];
-    network.roundTrip((message) => {
+    await network.roundTrip((message) => {
       const { what, caller, callee } = message;
       if (!peers.includes(caller === node ? callee : caller) || (caller !== node && callee !== node))
         return 'drop';
@@ -140,16 +140,16 @@ export class Turn {
       if (what === 'requests' && delivery === 'deliver') this.#waitedMs.set(callee, 0);
       return delivery;
     });
-    node.clock.advance(tickMs);
-    for (const peer of peers) if (network.isHandling(peer, node)) this.#runPeer(peer);
+    await node.clock.advance(tickMs);
+    for (const peer of peers) if (network.isHandling(peer, node)) await this.#runPeer(peer);
   }
 
   /** Advances a peer's clock, unless the peer could time out. */
-  #runPeer(peer: ClockedNode): boolean {
+  async #runPeer(peer: ClockedNode): Promise<boolean> {
     const waitedMs = this.#waitedMs.get(peer) ?? 0;
     if (waitedMs >= handlerMsMax) return false;
     this.#waitedMs.set(peer, waitedMs + tickMs);
-    peer.clock.advance(tickMs);
+    await peer.clock.advance(tickMs);
     return true;
   }
 

@@ -3,9 +3,7 @@ import { isAfter, type Topic } from '../../formats/plan/scenario/clocked.ts';
 import { searchLoop } from '../../search/search-loop.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { isSameHarm } from '../clocked/harm.ts';
-import { runClocked } from '../clocked/run-clocked.ts';
-import { requireWithinLimits } from '../program/guest-errors.ts';
-import type { SimulatedProgram } from '../program/simulated-program.ts';
+import type { Simulator } from '../simulator/simulator.ts';
 import { nextTurn } from '../world/virtual-time.ts';
 import type { Counterexample, HarmOfTopic, Trial } from './counterexample.ts';
 import { randomScenario } from './random-scenario.ts';
@@ -34,16 +32,12 @@ const overBudget: TestOutcome = {
   remedy: lessWork,
 };
 
-export function featuresOfProgram(program: SimulatedProgram): readonly string[] {
-  return runClocked(program, { nodes: 3, seed: 1, actions: [{ kind: 'wait-leader' }] }).features;
-}
-
 /**
  * @param tests in the order of their topics
  * @throws GuestError if a guest exceeds a limit
  */
 export async function* findCounterexamples(
-  program: SimulatedProgram,
+  simulator: Simulator,
   tests: readonly CounterexampleTest[],
   signal: AbortSignal,
 ): AsyncGenerator<readonly [CounterexampleTest, TestOutcome]> {
@@ -57,7 +51,7 @@ export async function* findCounterexamples(
   for (const group of Map.groupBy(tests, ({ topic, kind }) => `${topic} ${kind}`).values()) {
     const trials = searchLoop(
       group,
-      async (test) => ({ test, trial: await trialOf(program, test, signal) }),
+      async (test) => ({ test, trial: await trialOf(simulator, test, signal) }),
       {
         workMax: group.reduce((sum, { kind }) => sum + workPerTest[kind], 0),
         workOf: ({ trial }) => trial.work,
@@ -66,7 +60,7 @@ export async function* findCounterexamples(
     let tried = 0;
     for await (const { test, trial } of trials) {
       if (signal.aborted) return;
-      requireWithinLimits(program, trial.limit);
+      simulator.requireWithinLimits?.(trial.limit);
       tried += 1;
       if (trial.harm === undefined) yield [test, outcomeWithoutHarm(trial)];
       else if (test.kind !== 'handwritten' && isKnownUpTo(test.topic, trial))
@@ -81,15 +75,12 @@ export async function* findCounterexamples(
   }
 }
 
-async function trialOf(
-  program: SimulatedProgram,
-  test: CounterexampleTest,
-  signal: AbortSignal,
-): Promise<Trial> {
+async function trialOf(simulator: Simulator, test: CounterexampleTest, signal: AbortSignal): Promise<Trial> {
   await nextTurn();
-  if (test.kind === 'handwritten') return scenarioTrial(program, compileHandwritten(test), signal);
-  if (test.kind === 'search') return searchTrial(program, test.topic, test.seed, signal);
-  return scenarioTrial(program, randomScenario(test.topic, test.seed), signal);
+  if (test.kind === 'handwritten') return scenarioTrial(simulator, compileHandwritten(test), signal);
+  if (test.kind === 'random') return scenarioTrial(simulator, randomScenario(test.topic, test.seed), signal);
+  if (simulator.stallable === undefined) throw new TypeError('this node has no goroutines to stall');
+  return searchTrial(simulator.stallable, test.topic, test.seed, signal);
 }
 
 export function outcomeWithoutHarm({ limit, unsupported, miss }: Omit<Trial, 'shrink'>): TestOutcome {

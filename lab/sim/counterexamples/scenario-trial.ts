@@ -13,12 +13,12 @@ import type { SourceLocation } from '../../formats/source-location.ts';
 import { listShrinker } from '../../search/shrinker.ts';
 import { describeRun } from '../clocked/describe-run.ts';
 import { impactOfHarm, isSameHarm, type Harm } from '../clocked/harm.ts';
-import { runClocked, type ClockedRun } from '../clocked/run-clocked.ts';
+import type { ClockedRun } from '../clocked/run-clocked.ts';
 import { buildRecording, withMark } from '../incarnation/build-recording.ts';
 import { sourcesOf } from '../incarnation/source-lines.ts';
 import { locationOf } from '../locate/action.ts';
 import { crashActions, deadlockActions } from '../locate/locate-failure.ts';
-import type { SimulatedProgram } from '../program/simulated-program.ts';
+import type { Simulator } from '../simulator/simulator.ts';
 import { nextTurn } from '../world/virtual-time.ts';
 import { shrinkWorkMax, type Counterexample, type Trial } from './counterexample.ts';
 import { markHarm } from './mark-harm.ts';
@@ -27,36 +27,37 @@ type HarmfulRun = ClockedRun & { readonly harm: Harm };
 
 const shortTimeouts = 0.12;
 
-export function scenarioTrial(
-  program: SimulatedProgram,
+export async function scenarioTrial(
+  simulator: Simulator,
   scenario: ClockedScenario,
   signal: AbortSignal,
-): Trial {
-  const run = runClocked(program, scenario);
+): Promise<Trial> {
+  const run = await simulator.runClocked(scenario);
   return {
     ...run,
     async shrink(harm, isKnown) {
       const rerun: Rerun = async (smaller, timeoutFactor) => {
         await nextTurn();
-        return signal.aborted ? undefined : runClocked(program, smaller, { timeoutFactor });
+        return signal.aborted ? undefined : simulator.runClocked(smaller, { timeoutFactor });
       };
       let smallest: HarmfulRun = { ...run, harm };
       const isRepeat = (): boolean => isKnown({ harm: smallest.harm, needs: topicOf(upToHarm(smallest)) });
       if (!isRepeat()) smallest = await removeTopics(smallest, rerun);
       if (!isRepeat()) smallest = await removeLines(smallest, rerun);
-      return counterexampleOf(program, smallest, isRepeat());
+      return counterexampleOf(simulator, smallest, isRepeat());
     },
   };
 }
 
-export function counterexampleOf(
-  program: SimulatedProgram,
+export async function counterexampleOf(
+  simulator: Simulator,
   run: HarmfulRun,
   isRepeat = false,
-): Counterexample {
+): Promise<Counterexample> {
   const scenario = upToHarm(run);
-  const replay = isRepeat ? undefined : recordedReplay(program, run);
-  const location = locate(program, run, replay);
+  const replay =
+    isRepeat || simulator.sources === undefined ? undefined : await recordedReplay(simulator, run);
+  const location = await locate(simulator, run, replay);
   return {
     isRepeat,
     scenario,
@@ -64,7 +65,7 @@ export function counterexampleOf(
     needs: topicOf(scenario),
     events: describeRun(run),
     location,
-    ...(replay && recordingOf(program, replay, location)),
+    ...(replay && recordingOf(simulator, replay, location)),
     logs: run.logs(),
   };
 }
@@ -78,11 +79,11 @@ function upToHarm({ scenario, performed }: ClockedRun): ClockedScenario {
 }
 
 /** Returns undefined if the recording changes the outcome, as when it makes a guest too slow. */
-function recordedReplay(program: SimulatedProgram, run: HarmfulRun): HarmfulRun | undefined {
+async function recordedReplay(simulator: Simulator, run: HarmfulRun): Promise<HarmfulRun | undefined> {
   // A cluster without progress repeats itself, so the start of the wait shows as much as all of it.
   const isWaiting = run.harm.kind === 'no-progress' && run.trace.deadlocks.length === 0;
   for (const timeoutFactor of isWaiting ? [shortTimeouts, 1] : [1]) {
-    const replay = runClocked(program, run.scenario, { recordsStacks: true, timeoutFactor });
+    const replay = await simulator.runClocked(run.scenario, { recordsStacks: true, timeoutFactor });
     if (replay.harm?.kind === run.harm.kind && replay.performed.length === run.performed.length)
       return { ...replay, harm: run.harm };
   }
@@ -90,11 +91,11 @@ function recordedReplay(program: SimulatedProgram, run: HarmfulRun): HarmfulRun 
 }
 
 function recordingOf(
-  program: SimulatedProgram,
+  simulator: Simulator,
   { trace, harm, performed }: HarmfulRun,
   location: SourceLocation | undefined,
 ): { readonly recording: Recording; readonly positions: number[] } {
-  const whole = buildRecording(program.sources ?? [], trace.events);
+  const whole = buildRecording(simulator.sources ?? [], trace.events);
   const mark = markHarm(whole.events, harm, trace.deadlocks[0]);
   const at = mark?.at ?? (location && { file: location.file, line: location.line });
   const recording = withMark(whole, mark && { ...mark, at });
@@ -106,16 +107,16 @@ function recordingOf(
 }
 
 /** A crash and a deadlock have a line. Other harm shows long after its cause. */
-function locate(
-  program: SimulatedProgram,
+async function locate(
+  simulator: Simulator,
   run: HarmfulRun,
   replay: ClockedRun | undefined,
-): SourceLocation | undefined {
+): Promise<SourceLocation | undefined> {
   const { scenario, harm } = run;
   if (harm.kind !== 'crash' && run.trace.deadlocks.length === 0) return undefined;
   const { trace } =
-    harm.at === undefined ? (replay ?? runClocked(program, scenario, { recordsStacks: true })) : run;
-  const sources = sourcesOf(program.sources ?? []);
+    harm.at === undefined ? (replay ?? (await simulator.runClocked(scenario, { recordsStacks: true }))) : run;
+  const sources = sourcesOf(simulator.sources ?? []);
   return [
     ...trace.crashes.flatMap((crash) =>
       crashActions(crash, trace, sources).map((action) => locationOf(action, crash.node, sources)),

@@ -26,7 +26,7 @@ export interface NodeEvents {
   /** The node sent a line to a peer. `stack` is set if stacks are recorded. */
   send(node: ProgramNode, to: NodeId | undefined, line: Buffer, stack: SourceStack | undefined): void;
   /** The node exited by itself after it had started. */
-  exited(node: ProgramNode, code: number): void;
+  exited?(node: ProgramNode, code: number): void;
   exceeded(limit: ExceededLimit): void;
 }
 
@@ -255,6 +255,6 @@ export class ProgramNode {
     // A node is allowed to exit when its disk rejects a write.
     if (this.disk.failure !== undefined) return;
     incarnation.crashed();
-    if (wasUp) this.#events.exited(this, code);
+    if (wasUp) this.#events.exited?.(this, code);
   }
 }

@@ -3,7 +3,7 @@
  * must not advance until the client has handled the response.
  */
 import type { Composition } from '@raft-lab/node/runtime/composition.ts';
-import type { VirtualTime } from '../world/virtual-time.ts';
+import type { Scheduler } from '../world/virtual-time.ts';
 
 /**
  * Wraps a node's Raft core and state machine. Whenever one of them completes a client request, the virtual
@@ -11,7 +11,7 @@ import type { VirtualTime } from '../world/virtual-time.ts';
  * @param incarnation identifies the node's current process. It is used to recognise commands from this
  * process's own clients, since applying such a command completes a request.
  */
-export function withClockStops(parts: Composition, incarnation: number, time: VirtualTime): Composition {
+export function withClockStops(parts: Composition, incarnation: number, time: Scheduler): Composition {
   return {
     ...parts,
     createRaft(options) {

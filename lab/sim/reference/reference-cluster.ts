@@ -25,8 +25,8 @@ import { spareNames, SpareMachine } from './spare-machine.ts';
 import type { SimContext } from '../world/sim-context.ts';
 import { VirtualCluster } from '../world/virtual-cluster.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
-import { mutantImplementations } from './mutant-implementations.ts';
-import type { World } from './world.ts';
+import { withImplementation } from './mutant-implementations.ts';
+import { catchUpMs, settingsOf, type World } from './world.ts';
 import type { WorldEvent, WorldListener } from '../world/world-event.ts';
 
 export interface ReferenceClusterOptions extends Pick<
@@ -53,16 +53,6 @@ export interface ReferenceClusterOptions extends Pick<
   readonly timingSkipped?: Cluster['timingSkipped'];
 }
 
-/**
- * The number of clock ticks per heartbeat interval. Each tick costs CPU time, so the number is small. With
- * even fewer ticks, the nodes would too often pick the same election timeout.
- */
-const ticksPerHeartbeat = 2;
-/**
- * Time that new voters get to catch up before a membership change is abandoned. It is shorter than for real
- * nodes, because simulated runs are short.
- */
-const catchUpMs = 5_000;
 /**
  * After the faults stop, the simulator restores the initial voters. These are the timeout and the polling
  * interval of the wait for that change.
@@ -93,7 +83,7 @@ export class ReferenceCluster extends VirtualCluster<ReferenceNode> implements C
     super(options, 'door');
     const { seed, nodes, conditions } = options;
     this.#options = options;
-    this.#mutant = options.mutant && { ...mutantImplementations.get(options.mutant.name), ...options.mutant };
+    this.#mutant = options.mutant && withImplementation(options.mutant);
     this.rules = { ...raftRules, ...this.#mutant?.rules };
     this.timingSkipped = options.timingSkipped;
     const { churnEveryMs, wipeEveryMs } = conditions;
@@ -225,8 +215,7 @@ export class ReferenceCluster extends VirtualCluster<ReferenceNode> implements C
   }
 
   #world(context: SimContext, names: readonly NodeId[]): World {
-    const { voters, heartbeatMs, electionMs, snapshotEntries } = this.#options;
-    const tickMs = heartbeatMs / ticksPerHeartbeat;
+    const { voters } = this.#options;
     const report: ReportViolation = (violation) => {
       // These invariants assume stable storage.
       if (violation === undefined || this.#damaged.size > 0) return;
@@ -242,9 +231,7 @@ export class ReferenceCluster extends VirtualCluster<ReferenceNode> implements C
       network: this.#network,
       nodes: names,
       voters,
-      settings: { token: this.token, heartbeatMs, electionMs, snapshotEntries, leaseReads: false },
-      tickMs,
-      catchUpTicks: Math.round(catchUpMs / tickMs),
+      ...settingsOf(this.#options, this.token),
       mutant: this.#mutant,
       checksInvariants: this.#options.checksInvariants !== false,
       isTraced: this.#options.isTraced === true,

@@ -172,7 +172,12 @@ export class ReferenceNode implements Receiver {
       ? traced(untraced, (lines) => emit({ kind: 'trace', node: this.id, lines }))
       : untraced;
     const createRaft: Composition['createRaft'] = (options) =>
-      parts.createRaft({ ...options, chunkBytes, timing: { ...options.timing, catchUpTicks } });
+      parts.createRaft({
+        ...options,
+        chunkBytes,
+        keptEntries: world.keptEntries ?? options.keptEntries,
+        timing: { ...options.timing, catchUpTicks },
+      });
     const storage = await parts.openStorage({
       disk: this.disk.mount((work) => this.#inProcess(work, start)),
       directory: '',

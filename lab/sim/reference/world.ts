@@ -17,7 +17,7 @@ export interface ChangedNode extends Mutant {
 
 export interface World extends SimContext {
   readonly invariants: SimInvariants;
-  readonly network: PeerNetwork;
+  readonly network: Pick<PeerNetwork, 'send' | 'restarted'>;
   /**
    * The names of all nodes that can ever join the cluster, including each name that the spare machine can
    * take.
@@ -28,6 +28,8 @@ export interface World extends SimContext {
   readonly tickMs: number;
   /** Time that new voters get to catch up before a membership change is abandoned. */
   readonly catchUpTicks: number;
+  /** How many entries a node keeps behind its snapshot, unless a variant decides. By default, `snapshotEntries`. */
+  readonly keptEntries?: number;
   readonly mutant: ChangedNode | undefined;
   /** Whether the invariants are checked after every step. */
   readonly checksInvariants: boolean;
@@ -48,4 +50,27 @@ export interface World extends SimContext {
   readonly report: ReportViolation;
   /** Called when a node crashes because of an invariant violation or an internal error. */
   readonly failed: (node: NodeId, error: unknown) => void;
+}
+
+/**
+ * The number of clock ticks per heartbeat interval. Each tick costs CPU time, so the number is small. With
+ * even fewer ticks, the nodes would too often pick the same election timeout.
+ */
+const ticksPerHeartbeat = 2;
+/**
+ * Time that new voters get to catch up before a membership change is abandoned. It is shorter than for real
+ * nodes, because simulated runs are short.
+ */
+export const catchUpMs = 5_000;
+
+export function settingsOf(
+  { heartbeatMs, electionMs, snapshotEntries }: Omit<World['settings'], 'token' | 'leaseReads'>,
+  token: string,
+): Pick<World, 'settings' | 'tickMs' | 'catchUpTicks'> {
+  const tickMs = heartbeatMs / ticksPerHeartbeat;
+  return {
+    settings: { token, heartbeatMs, electionMs, snapshotEntries, leaseReads: false },
+    tickMs,
+    catchUpTicks: Math.round(catchUpMs / tickMs),
+  };
 }

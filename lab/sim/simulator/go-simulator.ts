@@ -6,8 +6,10 @@ import type { CourseFolder } from '../../raftgo/course-folder.ts';
 import { withoutComments } from '../../raftgo/go-source.ts';
 import { describeMapping, mappingIn } from '../../raftgo/mapping.ts';
 import type { Hints } from '../../raftgo/overlay.ts';
+import { runClocked } from '../clocked/run-clocked.ts';
 import type { JudgedRun } from '../locate/identify-failure.ts';
 import { locateCaseFailure } from '../locate/locate-case.ts';
+import { ProgramNode } from '../program/program-node.ts';
 import { testProgram } from './program-cases.ts';
 import type { GoProgram } from '../go/go-program.ts';
 import type { Simulator } from './simulator.ts';
@@ -47,12 +49,19 @@ export function goSimulator(program: GoProgram, origin?: Origin): Simulator {
     program,
     unmapped: mapping.fatal.length > 0 ? describeMapping(mapping, origin?.hints ?? {}) : undefined,
     blocks,
+    sources: program.sources ?? [],
+    stallable: program,
     replacesCluster: true,
     // The edits of Go's runtime change the runs, as another version of Go does.
     toolchain: `${goVersion}${isPrintSafe ? '' : ' (unedited runtime)'}`,
     shrinkRunsMax: 50,
     planLimits: () => coursePlanLimits,
     run: (request) => traceableRun(program, request, notesOn),
+    runClocked: (...run) =>
+      runClocked(
+        { createProcess: (id, ...rest) => new ProgramNode(id, program, ...rest), reportsCommands: true },
+        ...run,
+      ),
     testCases: (cases, { signal }) => testProgram(program, cases, signal, locateCaseFailure),
   };
 }

@@ -1,14 +1,16 @@
 /** A starter, or any other node that implements docs/reference/simulation-protocol.md, in virtual time. */
 import { simulatedStarterFaults } from '../../scenario/fault-traits.ts';
 import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
+import { runClocked } from '../clocked/run-clocked.ts';
 import { findForbiddenCall } from '../guest/forbidden-calls.ts';
 import type { GuestProgram } from '../guest/guest.ts';
 import { describeUnboundCallback, describeUnreadField } from '../guest/source-hints.ts';
+import { ProgramNode } from '../program/program-node.ts';
 import { examineAndLocate } from './locate-api.ts';
 import { locateCaseFailure } from '../locate/locate-case.ts';
 import { testProgram } from './program-cases.ts';
 import { requireDeterministic } from './examine-guest.ts';
-import { nondeterminism } from '../program/guest-errors.ts';
+import { nondeterminism, requireWithinLimits } from '../program/guest-errors.ts';
 import { simulateProgram } from '../program/simulate-program.ts';
 import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
 import type { Simulator } from './simulator.ts';
@@ -30,11 +32,14 @@ export function guestSimulator(
   let determinism: Promise<void> | undefined;
   return {
     program,
+    sources,
     forbiddenCall: call && `${call.file}:${call.line}: ${call.problem}`,
     ...(isStarter && { planFaults: simulatedStarterFaults }),
     shrinkRunsMax: 50,
     planLimits: () => guestPlanLimits,
     run: (request) => traceableRun(program, request),
+    runClocked: (...run) =>
+      runClocked({ createProcess: (id, ...rest) => new ProgramNode(id, program, ...rest) }, ...run),
     testCases: (cases, { signal, starter }) =>
       testProgram(program, cases, signal, findsLines ? locateCaseFailure : undefined, starter),
     examine: (checks, signal) => examineAndLocate(program, checks, signal),
@@ -44,6 +49,7 @@ export function guestSimulator(
       await requireWithinLimitsOrRecord(program, run.limit, replay);
       if (digest !== run.digest) throw await nondeterminism(program, replay);
     },
+    requireWithinLimits: (limit) => requireWithinLimits(program, limit),
     requireDeterministic: () => (determinism ??= requireDeterministic(program)),
     sourceHint: () => describeUnboundCallback(sources) ?? describeUnreadField(sources),
   };

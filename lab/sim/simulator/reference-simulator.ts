@@ -6,6 +6,8 @@ import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
 import { flag, labCommand } from '../../support/lab-command.ts';
+import { ReferenceProcess } from '../clocked/reference-process.ts';
+import { runClocked } from '../clocked/run-clocked.ts';
 import { changedNode } from '../reference/changed-node.ts';
 import { simulatedSingleNode } from '../conformance.ts';
 import { MessageTranslator } from '../reference/message-translator.ts';
@@ -17,7 +19,8 @@ import type { Reference, SimulationRequest, Simulator } from './simulator.ts';
 
 /** @throws LabError `usage` for an unknown mutant or variant */
 export function referenceSimulator(program: Reference): Simulator {
-  const open = simulatedSingleNode({ seed: 1, mutant: changedNode(program) });
+  const mutant = changedNode(program);
+  const open = simulatedSingleNode({ seed: 1, mutant });
   return {
     program,
     shrinkRunsMax: 100,
@@ -32,6 +35,8 @@ export function referenceSimulator(program: Reference): Simulator {
           Promise.resolve(request.mode.invariants === true ? invariantRunInfo(program, run) : {}),
       };
     },
+    runClocked: (...run) =>
+      runClocked({ createProcess: (id, ...rest) => new ReferenceProcess(id, mutant, ...rest) }, ...run),
     async *testCases(cases, options) {
       await using probing = new TestRunner({ open });
       const profile = await probing.profiles.standard(true);

@@ -8,8 +8,11 @@ import type { SuiteOptions } from '../../conformance/runner/run-suite.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { FaultKind, Plan } from '../../formats/plan/plan.ts';
+import type { ClockedScenario } from '../../formats/plan/scenario/clocked.ts';
 import type { RunInfo } from '../../results/report/run-info.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
+import type { ClockedOptions } from '../clocked/clocked-cluster.ts';
+import type { ClockedRun } from '../clocked/run-clocked.ts';
 import type { JudgedRun } from '../locate/identify-failure.ts';
 import type { GoProgram } from '../go/go-program.ts';
 import type { ExaminedGuest } from './examine-guest.ts';
@@ -65,9 +68,15 @@ export interface Simulator {
   readonly blocks?: GoProgram['blocks'];
   /** A call in the source that escapes virtual time. Only a checkpoint, which rejects it, is then simulated. */
   readonly forbiddenCall?: string | undefined;
+  /** The user's own code, in which a failure is located. The reference node has none. */
+  readonly sources?: NonNullable<GoProgram['sources']>;
+  /** Set if the node has goroutines, which a search for races can stall. */
+  readonly stallable?: GoProgram;
   readonly shrinkRunsMax: number;
   planLimits(seed: number): PlanLimits;
   run(request: SimulationRequest): Promise<SimulatedRun>;
+  /** Runs a scenario in which each node has its own clock. */
+  runClocked(scenario: ClockedScenario, options?: ClockedOptions): Promise<ClockedRun>;
   /**
    * A result depends only on the node and the test case, so a test case gives the same transcript alone as in a suite.
    * @throws NodeNotTestable if the node does not start or respond
@@ -81,6 +90,8 @@ export interface Simulator {
    * @throws GuestError if the run has exceeded a limit, or differs from the earlier one
    */
   requireValid?(run: SimulatedRun, request: SimulationRequest, digest?: string): Promise<void>;
+  /** @throws GuestError if a run has ended at a limit. For a node without this method, that run is only inconclusive. */
+  requireWithinLimits?(limit: ClockedRun['limit']): void;
   /** @throws GuestError if two short runs with the same seed differ */
   requireDeterministic?(): Promise<void>;
   /** Returns a remark on the source that may explain an unfinished step. */

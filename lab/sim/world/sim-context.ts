@@ -1,12 +1,12 @@
 import type { Counts } from './counters.ts';
 import type { Conditions } from './conditions.ts';
-import type { VirtualTime } from './virtual-time.ts';
+import type { Scheduler } from './virtual-time.ts';
 import type { WorldEvent } from './world-event.ts';
 
 /** The context that the links, network, disks and nodes of a simulated cluster share. */
 export interface SimContext {
   readonly seed: number;
-  readonly time: VirtualTime;
+  readonly time: Scheduler;
   readonly conditions: Conditions;
   readonly counts: Counts;
   /** Emits an event to the listeners, at the current virtual time. */

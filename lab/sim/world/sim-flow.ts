@@ -5,7 +5,7 @@
 import type { Random } from '@raft-lab/workloads';
 import type { LinkEffect } from '../../network/links.ts';
 import type { MessageFault, RequestKind } from '../../network/proxy/messages/message-fault.ts';
-import { nsPerMs, type VirtualTime } from './virtual-time.ts';
+import { nsPerMs, type Scheduler } from './virtual-time.ts';
 
 /**
  * The result of sending a packet. `refused` means that the connection is closed, which the sender notices.
@@ -36,7 +36,7 @@ type FaultOn = (rpc: NonNullable<Packet['rpc']>) => MessageFault | undefined;
 const redialMs = 20;
 
 export class SimFlow {
-  readonly #time: VirtualTime;
+  readonly #time: Scheduler;
   readonly #random: Random;
   readonly #faultOn: FaultOn;
   readonly #effects = new Map<string, LinkEffect[]>();
@@ -49,7 +49,7 @@ export class SimFlow {
   /** With limited bandwidth, the time at which all packets sent so far will have been transmitted. */
   #busyUntilNs = 0;
 
-  constructor(time: VirtualTime, random: Random, faultOn: FaultOn) {
+  constructor(time: Scheduler, random: Random, faultOn: FaultOn) {
     this.#faultOn = faultOn;
     this.#time = time;
     this.#random = random;

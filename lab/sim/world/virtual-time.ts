@@ -14,6 +14,9 @@ const maxEventsPerTurn = 2_000;
 
 export const nsPerMs = 1e6;
 
+/** What a simulated node needs from its clock, whether it shares that clock or has its own. */
+export type Scheduler = Pick<VirtualTime, 'nowNs' | 'after' | 'soon' | 'settled'>;
+
 export class VirtualTime implements Clock {
   readonly #queue = new EventQueue();
   /** Callbacks that run directly after the current event. */
@@ -148,7 +151,7 @@ const inNode = 'process' in globalThis;
  * Call this function only from a promise continuation. Anywhere else, Node runs `nextTick` callbacks before
  * the microtasks, so the result would resolve too early.
  */
-function microtasksDone(): Promise<void> {
+export function microtasksDone(): Promise<void> {
   return inNode ? new Promise((resolve) => process.nextTick(resolve)) : nextTurn();
 }
 

@@ -4,22 +4,20 @@ import { basename, join } from 'node:path';
 import { worstFirst } from '../../check/rules/impacts.ts';
 import { withoutFeatures } from '../../conformance/harness/outcome.ts';
 import type { ClockedScenario } from '../../formats/plan/scenario/clocked.ts';
-import { runClocked } from '../../sim/clocked/run-clocked.ts';
 import {
-  featuresOfProgram,
   findCounterexamples,
   outcomeWithoutHarm,
   type TestOutcome,
 } from '../../sim/counterexamples/find-counterexamples.ts';
 import { counterexampleOf } from '../../sim/counterexamples/scenario-trial.ts';
 import type { CounterexampleTest } from '../../sim/counterexamples/tests.ts';
-import { isGuest } from '../../sim/guest/guest.ts';
+import type { Simulator } from '../../sim/simulator/simulator.ts';
 import { screenOfAll } from '../findings.ts';
 import { countOf, inconclusiveStage, skippedStage, type CheckResult, type StageResult } from '../result.ts';
 import { featureSkip, interrupted, type StageContext } from '../stage.ts';
-import type { Testbed } from '../testbed/testbed.ts';
+import { clockedSimulator, type Testbed } from '../testbed/testbed.ts';
 import { reportCounterexample, type CounterexampleFinding, type Reported } from './report-counterexample.ts';
-import { ownProgramIn, stageName } from './select-tests.ts';
+import { stageName } from './select-tests.ts';
 
 export interface TestResult {
   readonly check: CheckResult;
@@ -36,19 +34,18 @@ export async function counterexampleStage(
   outer: StageContext,
   selected: readonly CounterexampleTest[],
 ): Promise<StageResult<CounterexampleEvidence | undefined>> {
-  const program = ownProgramIn(testbed);
-  if ('reason' in program) return skippedStage(stageName, 'feature', program);
+  const simulator = clockedSimulator(testbed);
+  if ('reason' in simulator) return skippedStage(stageName, 'feature', simulator);
   const context = { ...outer, out: join(outer.out, stageName) };
   await rm(context.out, { recursive: true, force: true });
-  const features = featuresOfProgram(program);
+  const features = await featuresOf(simulator);
   const lacksFeature = ({ topic }: CounterexampleTest): boolean =>
     topic === 'snapshots' && !features.includes('snapshot');
-  // A guest has no goroutines to stall.
   const tests = selected.filter(
-    (test) => !lacksFeature(test) && !(test.kind === 'search' && isGuest(program)),
+    (test) => !lacksFeature(test) && (test.kind !== 'search' || simulator.stallable !== undefined),
   );
   const results: TestResult[] = [];
-  for await (const [test, outcome] of findCounterexamples(program, tests, context.signal)) {
+  for await (const [test, outcome] of findCounterexamples(simulator, tests, context.signal)) {
     context.onProgress?.(`${tests.indexOf(test) + 1} of ${countOf(tests.length, 'test')}`);
     const replay = testbed.store.verifyCommand(`--only ${test.name}`);
     results.push(...(await resultsOf(testbed, context, { ...test, replay }, outcome)));
@@ -62,6 +59,11 @@ export async function counterexampleStage(
   return { ...stage, checks: [...stage.checks, ...skipped], evidence: { features, results } };
 }
 
+/** Returns what the nodes list in their status. */
+export async function featuresOf(simulator: Simulator): Promise<readonly string[]> {
+  return (await simulator.runClocked({ nodes: 3, seed: 1, actions: [{ kind: 'wait-leader' }] })).features;
+}
+
 /** Runs a scenario file as it is. */
 export async function scenarioFileStage(
   testbed: Testbed,
@@ -72,13 +74,13 @@ export async function scenarioFileStage(
     replay,
   }: { readonly file: string; readonly scenario: ClockedScenario; readonly replay: string },
 ): Promise<StageResult> {
-  const program = ownProgramIn(testbed);
-  if ('reason' in program) return skippedStage(file, 'feature', program);
-  const run = runClocked(program, scenario);
+  const simulator = clockedSimulator(testbed);
+  if ('reason' in simulator) return skippedStage(file, 'feature', simulator);
+  const run = await simulator.runClocked(scenario);
   const outcome: TestOutcome =
     run.harm === undefined
       ? outcomeWithoutHarm(run)
-      : { outcome: 'failed', counterexample: counterexampleOf(program, { ...run, harm: run.harm }) };
+      : { outcome: 'failed', counterexample: await counterexampleOf(simulator, { ...run, harm: run.harm }) };
   return conclude(
     await resultsOf(testbed, context, { name: `replay-${basename(file, '.scenario')}`, replay }, outcome),
   );

@@ -1,4 +1,4 @@
-/** Says whether the stage `scenarios` applies to a node, and what it runs. This file loads no simulator. */
+/** Says what the stage `scenarios` runs. This file loads no simulator. */
 import { topics } from '../../formats/plan/scenario/clocked.ts';
 import {
   generatedNames,
@@ -7,23 +7,12 @@ import {
   usualSearchSeeds,
   type CounterexampleTest,
 } from '../../sim/counterexamples/tests.ts';
-import type { SimulatedProgram } from '../../sim/program/simulated-program.ts';
-import type { Skip } from '../../support/check-outcome.ts';
 import { usage } from '../../support/lab-error.ts';
 import { intendedName } from '../../support/similar-names.ts';
-import type { Testbed } from '../testbed/testbed.ts';
 
 export const stageName = 'scenarios';
 
 const thoroughEffort = 10;
-
-export function ownProgramIn({ virtual }: Pick<Testbed, 'virtual'>): SimulatedProgram | Skip {
-  if ('reason' in virtual) return { reason: virtual.reason, remedy: 'Separate clocks need virtual time.' };
-  const { program } = virtual.simulator;
-  if ('kind' in program)
-    return { reason: 'the reference node runs on one clock only', remedy: 'Name a raft.go or a starter.' };
-  return virtual.whyNot({ kind: 'search' }) ?? program;
-}
 
 export function usualTests({ isThorough = false, stalls = true } = {}): CounterexampleTest[] {
   return testsNamed(

@@ -22,8 +22,14 @@ export type Test = Purpose &
     | { readonly kind: 'api' }
     | { readonly kind: 'case'; readonly testCase?: TestCase }
     | { readonly kind: 'plan'; readonly plan: Plan }
+    | { readonly kind: 'separate-clocks' }
     | { readonly kind: 'search'; readonly isOptional?: boolean | undefined }
   );
+
+export const noSeparateClocks: Skip = {
+  reason: 'the lab cannot stop the clock of a real process',
+  remedy: 'Separate clocks need virtual time: name a raft.go, a starter or the reference node.',
+};
 
 export interface ApiOptions {
   readonly checks: readonly Check[];

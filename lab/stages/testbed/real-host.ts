@@ -5,6 +5,7 @@ import { isClientEvent } from '../../formats/history/operations.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { describePosition } from '../../run/describe-position.ts';
 import { Progress } from '../../run/progress.ts';
+import type { Skip } from '../../support/check-outcome.ts';
 import { clusterStage, withReproducer } from '../cluster-stage.ts';
 import { countOf, outcomeOf, type StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
@@ -12,17 +13,14 @@ import { clusterSearcher } from '../search/cluster-search.ts';
 import type { SelectedPlan } from '../selection/selection.ts';
 import { interrupted, readyTimeoutMs, toleratingCleanup, type StageContext } from '../stage.ts';
 import { examineCluster } from './examine-cluster.ts';
-import type { Host } from './host.ts';
+import { noSeparateClocks, type Host, type Test } from './host.ts';
 
 export const searchRemedy = 'To search on real clusters, add --for 5m.';
 
 export function realHost(node: BuiltNode): Host {
   return {
     clock: 'real',
-    whyNot: (test) =>
-      test.kind === 'search' && test.isOptional === true
-        ? { reason: 'a search on real clusters takes minutes', remedy: searchRemedy }
-        : undefined,
+    whyNot,
     examine: (context, options) => examineCluster(node, context, options),
     testCases: (context, cases, starter) =>
       testNode(toleratingCleanup(node, context), {
@@ -40,6 +38,13 @@ export function realHost(node: BuiltNode): Host {
     runPlan: (...args) => runPlan(node, ...args),
     openSearch: (context, search) => clusterSearcher(node, context, search),
   };
+}
+
+function whyNot(test: Test): Skip | undefined {
+  if (test.kind === 'separate-clocks') return noSeparateClocks;
+  return test.kind === 'search' && test.isOptional === true
+    ? { reason: 'a search on real clusters takes minutes', remedy: searchRemedy }
+    : undefined;
 }
 
 async function runPlan(

@@ -4,7 +4,7 @@ import type { Simulator } from '../../sim/simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { NoFakePeers } from '../evidence.ts';
-import type { Host, Test, VirtualHost } from './host.ts';
+import { noSeparateClocks, type Host, type Test, type VirtualHost } from './host.ts';
 import type { Store } from './store.ts';
 
 /** What results and reports say about a node. Every `BuiltNode` has it. */
@@ -67,4 +67,17 @@ export function clockFor(testbed: Testbed, test: Test): Host['clock'] | undefine
 
 export function simulatorIn({ virtual }: Pick<Testbed, 'virtual'>): Simulator | undefined {
   return 'simulator' in virtual ? virtual.simulator : undefined;
+}
+
+/** Returns what runs the node with separate clocks, or why nothing can. */
+export function clockedSimulator(testbed: Testbed): Simulator | Skip {
+  const host = hostFor(testbed, { kind: 'separate-clocks' });
+  if (isHost(host)) return simulatorIn(testbed) ?? noSeparateClocks;
+  return isHost(testbed.virtual) ? host : { ...noSeparateClocks, reason: host.reason };
+}
+
+/** Returns the simulator if the node is the user's own code, and its tests run in virtual time. */
+export function ownCodeSimulator(testbed: Testbed): Simulator | undefined {
+  const simulator = clockFor(testbed, { kind: 'case' }) === 'virtual' ? simulatorIn(testbed) : undefined;
+  return simulator?.sources && simulator;
 }

@@ -51,6 +51,7 @@ function whyNot(simulator: Simulator, test: Test): Skip | undefined {
       const inexact = test.plan.schedule.find(({ fault }) => !faults.includes(fault.kind));
       return inexact && needsReal(`the fault ${inexact.fault.kind} is not simulated`);
     }
+    case 'separate-clocks':
     case 'search':
       return undefined;
   }
