@@ -5,7 +5,6 @@
  *     node --conditions=raft-lab:source bench/default-plan-variants.ts [FIRST_SEED] [SEEDS]
  */
 import { scenarioOutcomes } from '../lab/check/facts/scenarios.ts';
-import type { Step } from '../lab/formats/plan/plan.ts';
 import { withVariants } from '../lab/sim/reference/changed-node.ts';
 import { generateSimRun, simDefaults } from '../lab/sim/sim-plan.ts';
 import { simulateReference } from '../lab/sim/sim-run.ts';
@@ -14,33 +13,24 @@ import { randomVariants } from '../lab/support/variants.ts';
 const rate = 30;
 const roundsPerRun = 2;
 
-/** Returns consecutive scenarios. */
-function excerpt(schedule: readonly Step[], seed: number): Step[] {
-  const starts = schedule.flatMap(({ round }, i) =>
-    round === undefined || round === schedule[i - 1]?.round ? [] : [i],
-  );
-  const first = seed % starts.length;
-  const steps = schedule.slice(starts[first], starts[first + roundsPerRun]);
-  return steps.map((step) => ({ ...step, afterMs: step.afterMs - (steps[0]?.afterMs ?? 0) }));
-}
-
 const [firstSeed = 1, seeds = 1_000] = process.argv.slice(2).map(Number);
 const verdicts = { pass: 0, fail: 0, undecided: 0, error: 0 };
 const outcomes = { reached: 0, unconfirmed: 0, missed: 0, unfinished: 0, skipped: 0 };
 for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) {
   const setup = generateSimRun({ ...simDefaults, seed, rate, isDefaultRun: true });
-  const schedule = excerpt(setup.plan.schedule, seed);
+  const { scenarios: all = [] } = setup.plan;
+  const excerpt = all.slice(seed % all.length).slice(0, roundsPerRun);
   // Only the core runs beyond the plan's duration.
-  const scenarios = setup.plan.scenarios?.map((scenario) => ({ ...scenario, isCore: true as const }));
+  const scenarios = excerpt.map((scenario) => ({ ...scenario, isCore: true as const }));
   // At this rate, the default threshold would give no snapshots.
-  const plan = { ...setup.plan, schedule, scenarios, durationMs: 1, snapshotEntries: 10, coverage: [] };
+  const plan = { ...setup.plan, schedule: [], scenarios, durationMs: 1, snapshotEntries: 10, coverage: [] };
   const variants = randomVariants(seed);
   const { verdict, finding, history } = await simulateReference(withVariants(variants), { ...setup, plan });
   verdicts[verdict] += 1;
   for (const { outcome } of scenarioOutcomes({ plan, history })) outcomes[outcome] += 1;
   if (finding !== undefined)
     console.log(
-      `seed ${seed}, from ${schedule[0]?.round}, ${variants.join()}: ${verdict}, ${finding.property}: ${finding.message}`,
+      `seed ${seed}, from ${scenarios[0]?.name}, ${variants.join()}: ${verdict}, ${finding.property}: ${finding.message}`,
     );
 }
 console.log(verdicts, outcomes);

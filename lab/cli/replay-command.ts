@@ -10,6 +10,7 @@ import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan
 import { documentMebibytesMax } from '../formats/plan/located-document.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readPlanFile, readStoredPlan } from '../formats/plan/read-plan-file.ts';
+import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
 import { hasSeparateClocks } from '../scenario/read-lines.ts';
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { openStore } from '../prepare/own-folders.ts';
@@ -191,7 +192,7 @@ async function readRecorded(run: string): Promise<RecordedRun> {
     );
   const pins = pinsOf(events);
   const diskFaultsOptional = setupOf(events).skippedDiskFaults?.required === false;
-  if (plan.schedule.length === 0 || hasReplayableFaults(pins))
+  if (plannedFaults(plan).length === 0 || hasReplayableFaults(pins))
     return { plan: withAcceptedData(plan, events), pins, diskFaultsOptional };
   throw usage(
     `${run} has no fault targets to replay, because it ended before any fault became active. To rerun its plan: ${labCommand} test --plan ${planFile}`,

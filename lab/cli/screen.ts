@@ -1,7 +1,7 @@
 import { styleText } from 'node:util';
 import { createLogUpdate } from 'log-update';
 import { describeFault } from '../formats/plan/describe-fault.ts';
-import type { Plan, Step } from '../formats/plan/plan.ts';
+import { hasRounds, type Plan, type Step } from '../formats/plan/plan.ts';
 import { describePosition } from '../run/describe-position.ts';
 import { phaseLabels, type Progress } from '../run/progress.ts';
 
@@ -113,7 +113,7 @@ function phaseOf(plan: Plan, progress: Progress, nowNs: number): string {
 /** Names what a plan without rounds still waits for, once its duration has passed. */
 function overdue(plan: Plan, progress: Progress, nowNs: number): string {
   const isLate = progress.phase === 'faults' && nowNs - progress.phaseBeganNs > plan.durationMs * 1e6;
-  if (!isLate || progress.isOpenEnded || plan.schedule.some(({ round }) => round !== undefined)) return '';
+  if (!isLate || progress.isOpenEnded || hasRounds(plan)) return '';
   const [first] = plan.schedule.flatMap((step) => awaitedOf(step, progress));
   return first === undefined ? '' : `; waiting for ${first}`;
 }

@@ -196,8 +196,9 @@ export interface Cluster extends AsyncDisposable {
   /**
    * Starts a node, keeping any files on its disk, and resolves when `GET /status` returns 200. Rejects with a
    * `NodeStartError` if the node exits or is not ready within `readyTimeoutMs`.
+   * @param lacksMajority while this holds, that time does not run for a store with an adapter
    */
-  start(node: NodeId): Promise<void>;
+  start(node: NodeId, lacksMajority?: () => boolean): Promise<void>;
   /** Sends SIGTERM, then SIGKILL after 5 s. Resolves when the node has exited. */
   stop(node: NodeId): Promise<void>;
   /** Sends SIGKILL. Resolves when the node has exited. */

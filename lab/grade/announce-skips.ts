@@ -1,4 +1,5 @@
 /** Warns, before grading starts, about the rubric items that will be skipped for lack of disk faults. */
+import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
 import { simulatedStarterFaults } from '../scenario/fault-traits.ts';
 import { diskFaultItems, diskFaultNotice, type DiskFaultItem, type IsSimulated } from './disk-fault-items.ts';
 import { wholePart, type Rubric } from './rubric/rubric.ts';
@@ -54,7 +55,7 @@ function simulatedTests(submission: SubmissionRecord, cluster: GradingCluster): 
   return (test) =>
     test.kind === 'case'
       ? hasSimulator && test.testCase?.crashPlan === undefined
-      : isStarter && test.plan.schedule.every(({ fault }) => simulatedStarterFaults.includes(fault.kind));
+      : isStarter && plannedFaults(test.plan).every((fault) => simulatedStarterFaults.includes(fault.kind));
 }
 
 const openStates: readonly string[] = ['pending', 'skipped', 'not-graded'];

@@ -5,6 +5,7 @@
 import { allCases } from '../conformance/cases/all-cases.ts';
 import { needsDiskFaults } from '../conformance/harness/test-case.ts';
 import { affectsDisks, type Plan } from '../formats/plan/plan.ts';
+import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
 import type { Test } from '../stages/testbed/host.ts';
 import { describeSkip, type Skip } from '../support/check-outcome.ts';
 import type { Item, Part, RulesItem } from './rubric/rubric.ts';
@@ -16,8 +17,8 @@ export type IsSimulated = (test: Extract<Test, { kind: 'case' | 'plan' }>) => bo
 
 const inRealTime: IsSimulated = () => false;
 
-function planNeedsDiskFaults({ schedule }: Plan): boolean {
-  return schedule.some(({ fault }) => affectsDisks(fault));
+function planNeedsDiskFaults(plan: Plan): boolean {
+  return plannedFaults(plan).some(affectsDisks);
 }
 
 function casesNeedDiskFaults(

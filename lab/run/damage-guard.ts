@@ -7,9 +7,9 @@
  * The damage follows the wait, so that no other fault can restart a damaged node too early.
  */
 import { damageFiles } from '../disks/file-damage.ts';
-import type { HistoryEvent } from '../formats/history/history.ts';
+import type { HistoryEvent, NodeId } from '../formats/history/history.ts';
 import { hasWritten, isClientEvent } from '../formats/history/operations.ts';
-import { impairsNodes, type CorruptFault } from '../formats/plan/plan.ts';
+import { impairsNodes, killsNodes, type CorruptFault } from '../formats/plan/plan.ts';
 import { largestMinority } from '../scenario/node-ids.ts';
 import { waitFactorMax } from '../support/overload.ts';
 import type { Context, ResolvedFault } from './nemesis/nemesis.ts';
@@ -29,11 +29,12 @@ export async function guardedDamage(
   const damaged = [...new Set([...keeper.damaged, ...nodes])];
   if (damaged.length > largestMinority(plan.voters.length))
     return `${damaged.join(', ')} would be damaged, which is not a minority of the voters`;
-  if (!nodes.every((node) => keeper.isThere(node))) return 'a target is not running';
+  const isKilled = (node: NodeId): boolean => keeper.state(node) === 'down' && keeper.life(node) > 0;
+  if (!nodes.every((node) => keeper.isThere(node) || isKilled(node))) return 'a target is not running';
   const lives = nodes.map((node) => keeper.life(node));
   await Promise.all(nodes.map((node) => keeper.kill(node)));
 
-  const since = watchFromNow(context, step);
+  const since = watchFromNow(context, step, nodes);
   const calmMs = electionsWaited * plan.electionMs[1];
   const hasTime = context.fairTime(calmMs + recoveryLimitMs, calmMs + waitFactorMax * recoveryLimitMs);
   for (let n = 0; !since.hasWrite() || since.calmMs() < calmMs; n += 1) {
@@ -52,15 +53,20 @@ export async function guardedDamage(
   return reasons.includes(undefined) ? undefined : reasons[0];
 }
 
-/** Tracks whether a new write has succeeded, and for how long `own` has been the only fault. */
-function watchFromNow({ recorder }: RunContext, own: string): { hasWrite(): boolean; calmMs(): number } {
+/** Tracks whether a new write has succeeded, and for how long `own` has been the only fault, apart from kills of its targets. */
+function watchFromNow(
+  { recorder }: RunContext,
+  own: string,
+  targets: readonly NodeId[],
+): { hasWrite(): boolean; calmMs(): number } {
   const faults = new Set<string>();
   const invoked = new Set<number>();
   let hasWrite = false;
   let changedNs = recorder.timeNs();
   const seeFault = (event: HistoryEvent): void => {
     if (event.process !== 'nemesis' || event.value.step === own || !impairsNodes(event.value.fault)) return;
-    const { step, stage } = event.value;
+    const { step, stage, fault, nodes } = event.value;
+    if (killsNodes(fault) && !faults.has(step) && nodes.every((node) => targets.includes(node))) return;
     if (stage === 'over' || stage === 'skipped') faults.delete(step);
     else faults.add(step);
     changedNs = recorder.timeNs();

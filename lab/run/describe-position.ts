@@ -1,5 +1,5 @@
 import type { Plan } from '../formats/plan/plan.ts';
-import { quoteLine, titleOf } from '../formats/plan/scenario/actions.ts';
+import { quoteLine, titleOf } from '../formats/plan/scenario/planned-scenario.ts';
 import { phaseLabels, type Progress } from './progress.ts';
 /** A line of a scenario is named once it has taken this long. */
 const slowLineNs = 3e9;

@@ -4,6 +4,8 @@
  */
 import { forkSeed, seededRandom, type RegisterRequest, type Workload } from '@raft-lab/workloads';
 import type { NodeId } from '../formats/history/history.ts';
+import { parsePlanned } from '../formats/plan/scenario/plan-scenarios.ts';
+import { quoteLine } from '../formats/plan/scenario/planned-scenario.ts';
 import { whyIncompatible } from '../scenario/fits-cluster.ts';
 import {
   affectsDisks,
@@ -14,8 +16,6 @@ import {
   type Step,
 } from '../formats/plan/plan.ts';
 import { contradictions, stepNeeds } from '../formats/plan/read-plan.ts';
-import { quoteLine } from '../formats/plan/scenario/actions.ts';
-import { compileScenario } from '../formats/plan/scenario/compile.ts';
 import { describeSkip } from '../support/check-outcome.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import type { Outcome } from './client/outcome.ts';
@@ -212,16 +212,10 @@ export class ManualDriver implements RunDriver {
   async play(name: string, text: string): Promise<void> {
     const { clock, recorder, plan } = this.context;
     this.#injections += 1;
-    const options = {
-      name,
-      nodes: plan.nodes.length,
-      timeoutMs: plan.electionMs[1],
-      idPrefix: `h${this.#injections}.`,
-    };
-    const { scenario, steps } = compileScenario(text, options);
+    const scenario = parsePlanned({ name, text, idPrefix: `h${this.#injections}.` }, plan);
     this.#phaseNs ??= { from: clock.nowNs() };
     recorder.enter('faults');
-    const { stage, line, reason } = await this.#requireActors().nemesis.rounds.play(steps, scenario);
+    const { stage, line, reason } = await this.#requireActors().nemesis.rounds.play(scenario);
     this.requireActive();
     if (stage !== 'reached' && reason !== noRoles.reason)
       throw new PreconditionError(`${line === undefined ? name : quoteLine(scenario, line)}: ${reason}.`);

@@ -9,6 +9,7 @@ import {
   type Fault,
   type Step,
 } from '../formats/plan/plan.ts';
+import { parsePlanned, type PlayableScenario } from '../formats/plan/scenario/plan-scenarios.ts';
 import { LabError, messageOf } from '../support/lab-error.ts';
 import type { Clients } from './clients.ts';
 import { guardedDamage } from './damage-guard.ts';
@@ -103,12 +104,25 @@ export class NemesisRunner {
     this.#clock.startSchedule(beganNs);
     const running: Promise<void>[] = [];
     const rounds = Map.groupBy(plan.schedule, ({ round }) => round);
-    for (const step of plan.schedule.filter((each): boolean => !isTriggered(each))) {
+    const timed = plan.schedule.filter((each): boolean => !isTriggered(each));
+    const ids = new Set<string | undefined>(timed.map(({ id }) => id));
+    const scenariosBefore = Map.groupBy(
+      (plan.scenarios ?? []).map((each, at) => parsePlanned(each, plan, at)),
+      ({ before }) => (ids.has(before) ? before : undefined),
+    );
+    for (const step of timed) {
+      const scenarios = scenariosBefore.get(step.id);
+      if (scenarios !== undefined) {
+        await this.awaitSteps(running.splice(0));
+        await this.#runScenarios(scenarios, false);
+        beganNs = clock.nowNs() - step.afterMs * 1e6;
+        this.#clock.startSchedule(beganNs);
+      }
       if (step.round !== undefined) {
         const steps = rounds.get(step.round) ?? [];
         if (step !== steps[0]) continue;
         await this.awaitSteps(running.splice(0));
-        await this.rounds.run(steps, this.#pins.has(step.id));
+        await this.rounds.runSteps(steps);
         beganNs = clock.nowNs() - Math.max(...steps.map(({ afterMs, forMs }) => afterMs + forMs)) * 1e6;
         this.#clock.startSchedule(beganNs);
         continue;
@@ -123,6 +137,14 @@ export class NemesisRunner {
       this.#clock.startSchedule(beganNs);
     }
     await this.awaitSteps(running);
+    await this.#runScenarios(scenariosBefore.get(undefined) ?? [], true);
+  }
+
+  async #runScenarios(scenarios: readonly PlayableScenario[], endsPlan: boolean): Promise<void> {
+    for (const scenario of scenarios) {
+      const isReplayed = this.#pins.has(`${scenario.idPrefix}1`);
+      await this.rounds.run(scenario, isReplayed, endsPlan && scenario === scenarios.at(-1));
+    }
   }
 
   /**

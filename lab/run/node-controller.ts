@@ -29,6 +29,8 @@ export class NodeController implements NodeControl {
   readonly nodes: readonly NodeId[];
   /** The nodes whose files the lab has damaged. They need not start, keep running or catch up. */
   readonly damaged = new Set<NodeId>();
+  /** Whether the faults keep a node from a majority, for which a store may wait before it is ready. */
+  lacksMajority: (node: NodeId) => boolean = () => false;
   readonly #cluster: Cluster;
   readonly #recorder: Recorder;
   readonly #nodes: ReadonlyMap<NodeId, NodeRecord>;
@@ -101,7 +103,8 @@ export class NodeController implements NodeControl {
       // Wait until the old process has exited. If two plan steps kill the same node, the shorter step can
       // request a restart before the kill has finished.
       await entry.ending;
-      if (!(await isDoneBefore(this.#signal, this.#cluster.start(node)))) {
+      const starting = this.#cluster.start(node, () => this.lacksMajority(node));
+      if (!(await isDoneBefore(this.#signal, starting))) {
         // The run is stopping. The half-started node will be killed when the cluster is torn down.
         entry.state = 'down';
         return;
@@ -132,6 +135,10 @@ export class NodeController implements NodeControl {
 
   kill(node: NodeId): Promise<void> {
     return this.#end(node, () => this.#cluster.kill(node));
+  }
+
+  stop(node: NodeId): Promise<void> {
+    return this.#end(node, () => this.#cluster.stop(node));
   }
 
   cutPower(node: NodeId): Promise<void> {

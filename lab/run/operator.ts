@@ -1,3 +1,4 @@
+import { hasRounds } from '../formats/plan/plan.ts';
 import {
   clusterClient,
   type ClusterClient,
@@ -71,9 +72,7 @@ export class Operator implements ClusterOperator {
         return this.#timeoutsInRow > 0 && owed === undefined
           ? Promise.resolve({ kind: 'given-up', reason: 'an earlier change is unfinished' })
           : this.#changeWithRetries(step, this.#timeoutsInRow > 0 ? whileStuck.ms : adapterLimitMs, choose);
-      const isStuck =
-        this.#timeoutsInRow >= whileStuck.timeouts &&
-        this.#context.plan.schedule.some(({ round }) => round !== undefined);
+      const isStuck = this.#timeoutsInRow >= whileStuck.timeouts && hasRounds(this.#context.plan);
       return this.#changeWithRetries(step, isStuck ? whileStuck.ms : changeTimeoutMs, choose);
     });
   }

@@ -48,10 +48,8 @@ export async function retryForCoverage(
   const { clock, cluster, keeper, plan, recoveryLimitMs } = runner.context;
   const hasAdapter = cluster.hasAdapter === true;
   const untilNs = clock.nowNs() + (hasAdapter ? recoveryLimitMs : retryWithinMs) * 1e6;
-  // The step of a scenario means nothing without the lines before it.
-  const scenarios = new Set<string | undefined>(plan.scenarios?.map(({ name }) => name));
   let wanted = lacking();
-  for (const step of plan.schedule.filter(({ round }) => !scenarios.has(round))) {
+  for (const step of plan.schedule) {
     if (signal.aborted || clock.nowNs() > untilNs) return;
     if (isTriggered(step) || !needsOfFault(step.fault).some((name) => wanted.includes(name))) continue;
     // A store may need longer to recover from the previous fault than a step waits for its target.

@@ -8,6 +8,8 @@ import { withFallbacks, type CreateCustomCluster } from '../cluster/custom-clust
 import type { CertainViolation, HistoryEvent } from '../formats/history/history.ts';
 import type { HistoryTail, StoredHistory } from '../formats/history/read-history.ts';
 import { isClientEvent } from '../formats/history/operations.ts';
+import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
+import { upgradePlan } from '../formats/plan/scenario/upgrade.ts';
 import { LabError } from '../support/lab-error.ts';
 import { affectsDisks, isTriggered, type Plan } from '../formats/plan/plan.ts';
 import { readAfterViolation } from './final-reads/read-back.ts';
@@ -100,7 +102,8 @@ const lastResponsesMs = 250;
 const showingDataLoss = new Set<string | undefined>(['linearizable', 'status-promises']);
 
 export async function run(settings: RunSettings): Promise<RunOutcome> {
-  const { plan, virtualClock } = settings;
+  const { virtualClock } = settings;
+  const plan = upgradePlan(settings.plan);
   // Aborts when the run must stop early. The reason is a `LabError` if the lab is the cause, and a string
   // otherwise.
   const stopping = new AbortController();
@@ -148,7 +151,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
       snapshotEntries: plan.snapshotEntries,
       // Prepare the disks for power cuts if the plan has a disk fault, or if a user could inject one
       // manually.
-      powerCuts: settings.conductor !== undefined || plan.schedule.some(({ fault }) => affectsDisks(fault)),
+      powerCuts: settings.conductor !== undefined || plannedFaults(plan).some(affectsDisks),
       // A round uses captured messages if there are any, but leaves a node its own protocol.
       strikesMessages: plan.schedule.some(
         (step) => (step.fault.kind === 'message' && step.round === undefined) || isTriggered(step),
@@ -256,8 +259,7 @@ function recordSetup(
   }: Cluster,
   { plan, diskFaultsOptional = false }: RunSettings,
 ): void {
-  const skipsDiskFaults =
-    diskFaultsSkipped !== undefined && plan.schedule.some(({ fault }) => affectsDisks(fault));
+  const skipsDiskFaults = diskFaultsSkipped !== undefined && plannedFaults(plan).some(affectsDisks);
   const value = {
     ...(proxy && { proxy }),
     ...(hasAdapter === true && { hasAdapter, progressWithinMs: adapterLimitMs }),

@@ -15,6 +15,8 @@ const withoutFault = {
   end: 'no fault is active',
 };
 
+const leadsAlready = 'the leader leads already; name another node';
+
 export type Ending = keyof typeof withoutFault;
 
 /** Returns the verb that ends the fault. `end` ends any, and a request needs none. */
@@ -79,7 +81,7 @@ export class Effects {
     const ending = endingOf(fault);
     if (ending === undefined) {
       this.#pending.add('request');
-      return undefined;
+      return fault.kind === 'transfer' && fault.target === 'leader' ? leadsAlready : undefined;
     }
     const active: Active = this.#active.get(ending) ?? {
       byTarget: new Map(),
@@ -105,6 +107,7 @@ export class Effects {
   #endOn({ kind, nodes }: ActionOf<Exclude<Ending, 'end'>>): string | undefined {
     if (nodes === undefined) return this.#active.delete(kind) ? undefined : withoutFault[kind];
     const active = this.#active.get(kind);
+    if (kind === 'restart' && this.#active.has('resume')) this.endsFaultsPartly = true;
     if (active === undefined) return kind === 'restart' ? undefined : withoutFault[kind];
     const words = nodes.split('+');
     if (kind === 'restart' || kind === 'resume')
@@ -147,7 +150,12 @@ export class Effects {
   }
 }
 
-/** Returns the parts of a fault's target that can end separately. A network fault ends as a whole. */
+/** Whether the fault can end node by node. A wipe waits until it is the only fault, so it stays whole. */
+export function isDivisible(fault: Fault): boolean {
+  return affectsProcesses(fault) && fault.kind !== 'corrupt';
+}
+
+/** Returns the parts of a fault's target that can end separately. */
 export function partsOf(fault: Fault): Nodes[] {
-  return affectsProcesses(fault) ? fault.target.split('+') : [fault.target];
+  return isDivisible(fault) ? fault.target.split('+') : [fault.target];
 }

@@ -126,3 +126,7 @@ export function nodesOf(action: Action): Nodes[] {
   if ('node' in action) return [action.node, action.peers ?? []].flat();
   return 'nodes' in action ? [action.nodes] : [];
 }
+
+export function dependsOnLeader(nodes: Nodes): boolean {
+  return nodes.split('+').some((word) => word === 'leader' || word === 'followers');
+}

@@ -16,6 +16,10 @@ export const settingVerbs = {
 
 const settingLine = new RegExp(String.raw`^\s*(?:${Object.keys(settingVerbs).join('|')})\s`);
 
+export function isSetting(line: string): boolean {
+  return settingLine.test(line);
+}
+
 /**
  * Replaces all settings of a text. The new ones follow its leading comments.
  * @param firstActions lines to put before the text's own actions
@@ -38,7 +42,7 @@ export function withSettings(
   const lines = `${text.trimEnd()}\n`.split('\n');
   const first = lines.findIndex((line) => !line.startsWith('#'));
   return lines
-    .filter((line) => !settingLine.test(line))
+    .filter((line) => !isSetting(line))
     .toSpliced(first, 0, ...settings, ...firstActions)
     .join('\n');
 }

@@ -5,7 +5,6 @@ import { scenarioOutcomes } from '../check/facts/scenarios.ts';
 import { valueToWrite } from '../formats/history/operations.ts';
 import { coreScenarios, furtherScenarios } from '../formats/plan/generate/scenarios/catalogue.ts';
 import { allAbilities } from '../formats/plan/generate/scenarios/source.ts';
-import { compileScenario } from '../formats/plan/scenario/compile.ts';
 import { scenarioFileOf, scenarioPlan } from '../formats/plan/scenario/scenario-file.ts';
 import { failedScenario } from '../results/report/failed-scenario.ts';
 import { buildStory } from '../results/story/build-story.ts';
@@ -66,6 +65,16 @@ test.each([
   ['kill n1\nlet a = 5 followers', 'missed', /^line 2 /],
   ['kill n1\nwait n2 prints "never" within 1s', 'missed', /^line 2 /],
   ['kill n1 n2 n3\n\nwrite x', 'missed', /^line 3 /],
+  ['pause n1\npause n1', 'missed', /^line 2 /],
+  ['pause n1\nkill n1\nresume', 'missed', /^line 3 /],
+  ['kill n1\nsend 1 write to n1', 'missed', /^line 2 /],
+  ['isolate n1 n2\nheal n1', 'missed', /^line 2 /],
+  ['isolate n1 from n1', 'missed', /^line 1 /],
+  ['nodes 2\nisolate n1 n2', 'missed', /^line 2 /],
+  ['nodes 1\nkill followers', 'missed', /^line 2 /],
+  ['nodes 1\nread x at followers', 'missed', /^line 2 /],
+  ['add n1', 'missed', /^line 1 /],
+  ['isolate n2\nwipe n1', 'missed', /^line 2 /],
   ['isolate leader\nwait votes', 'unconfirmed', /^line 2 /],
   ['drop RequestVote', 'skipped', /^$/],
 ])('%j is %s without captured messages, and the run is inconclusive', async (text, outcome, line) => {
@@ -76,6 +85,33 @@ test.each([
     outcome,
     expect.stringMatching(line),
   ]);
+});
+
+test.each([
+  ['kill all; restart n3; restart n1; wait leader; restart n2', /^(-n\d ){3}\+n3 \+n1 \+n2$/],
+  ['kill n1 n2; restart all', /^-n1 -n2 -n3( \+n\d){3}$/],
+  ['kill all; restart n1; restart all', /^(-n\d ){3}\+n1 -n1( \+n\d){3}$/],
+  ['kill leader; write y; restart leader', /^-(n\d) \+\1$/],
+  ['elect n2; restart leader', /^-n2 \+n2$/],
+  ['pause all; resume n1; restart n2; write y; resume n3', /^-n2 \+n2$/],
+  ['elect n2; isolate leader; heal n2; converge', /^$/],
+  ['stop n1; restart; converge; stop n2; restart', /^-n1 \+n1 -n2 \+n2$/],
+  ['wipe n1; restart', /^-n1 wiped \+n1$/],
+  ['stop n1; wipe n1; restart n1', /^-n1 wiped \+n1$/],
+  ['let a = follower; let a = follower; let b = follower; let b = follower', /^$/],
+])('"%s" passes, and stops and starts the right nodes', async (lines, expected) => {
+  const { verdict, history } = await play(`nodes 3; write x; ${lines}; read x`.replaceAll('; ', '\n'));
+  const changes = history.flatMap((event) => {
+    if (event.f === 'damaged') return 'wiped';
+    return event.f === 'life' ? `${event.value.state === 'up' ? '+' : '-'}${event.node}` : [];
+  });
+  expect([verdict, changes.slice(3).join(' ')]).toEqual(['pass', expect.stringMatching(expected)]);
+});
+
+test('the lines may use the nodes that earlier lines have added', async () => {
+  expect((await play('nodes 1\nlet b = spare\nadd b\nadd n3\ntransfer b\nisolate n3\nwrite x')).verdict).toBe(
+    'pass',
+  );
 });
 
 test('a lagging node gets more than 1 MiB of entries, and no snapshot', async () => {
@@ -116,14 +152,11 @@ test('the explanation of a stall ends with the partition that was active', async
 });
 
 test('a cluster that stalls again and again does not get the remaining scenarios, and cannot pass', async () => {
-  const compiled = ['a', 'b', 'c', 'd'].map((name) =>
-    compileScenario('pause all\nwrite x', { name, idPrefix: name, nodes: 5, timeoutMs: 300 }),
-  );
   const plan = {
     ...setup.plan,
     durationMs: 1,
-    schedule: compiled.flatMap(({ steps }) => steps),
-    scenarios: compiled.map(({ scenario }) => scenario),
+    schedule: [],
+    scenarios: ['a', 'b', 'c', 'd'].map((name) => ({ name, text: 'pause all\nwrite x' })),
     coverage: [{ name: 'operations-ok', atLeast: 1 }],
   };
   const run = await simulateReference(undefined, { ...setup, plan });

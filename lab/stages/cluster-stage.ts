@@ -7,6 +7,7 @@ import type { Workload } from '@raft-lab/workloads';
 import { isYamlAdapter } from '../adapters/load-adapter.ts';
 import { unencodedData } from '../adapters/yaml/encoding.ts';
 import { needsWholeRun } from '../check/expected/compare-run.ts';
+import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { commandFor, describeNode, unrecordedArguments } from '../cluster/node-spec.ts';
 import { reproducerOfRun } from '../conformance/shrink/reproducer-of-run.ts';
@@ -77,7 +78,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
   const { firstPort, replayed, diskFaultsOptional = false } = options;
   const plan = isYamlAdapter(node.spec.adapter) ? withOnlyData(options.plan, unencodedData) : options.plan;
   const customWorkload = await loadWorkload(plan.workload, options.workload);
-  const hasChanges = plan.schedule.some(({ fault }) => fault.kind === 'membership');
+  const hasChanges = plannedFaults(plan).some(({ kind }) => kind === 'membership');
   const record = nodeRecord(node);
   const runId = await createFolder(context.out, { ...options, plan }, node.name, record);
   const directory = join(context.out, runId);
@@ -181,9 +182,7 @@ function rerunCommand(
 function notesOf({ plan, replayed, notes = [] }: RunOptions, outcome: RunOutcome): string[] {
   return [
     ...notes,
-    ...(replayed === undefined
-      ? []
-      : replayNotes(replayed.run, replayed.pins, outcome.history, plan.schedule)),
+    ...(replayed === undefined ? [] : replayNotes(replayed.run, replayed.pins, outcome.history, plan)),
     ...earlyEndNotes(outcome),
   ];
 }

@@ -2,7 +2,7 @@ import type { HistoryEvent } from '../formats/history/history.ts';
 import { setupOf } from '../formats/history/setup.ts';
 import { fallbackId } from '../run/nemesis/disks.ts';
 import type { Pins } from '../run/nemesis/pins.ts';
-import { affectsDisks, followsEvents, type Step } from '../formats/plan/plan.ts';
+import { affectsDisks, followsEvents, type Plan } from '../formats/plan/plan.ts';
 
 /** Maximum number of differences from the recorded run that the report lists. */
 const remarksMax = 5;
@@ -15,11 +15,12 @@ export function replayNotes(
   run: string,
   pins: Pins,
   history: readonly HistoryEvent[],
-  schedule: readonly Step[] = [],
+  { schedule, scenarios }: Pick<Plan, 'schedule' | 'scenarios'> = { schedule: [] },
 ): string[] {
-  const targets = schedule.some(followsEvents)
-    ? 'targets or, if they follow events, on the nodes in the same roles'
-    : 'targets';
+  const targets =
+    scenarios !== undefined || schedule.some(followsEvents)
+      ? 'targets or, if they follow events, on the nodes in the same roles'
+      : 'targets';
   const { skippedDiskFaults } = setupOf(history);
   const remarks: string[] = [];
   let pinned = 0;

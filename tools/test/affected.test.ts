@@ -4,7 +4,7 @@ import { affectedBy, readScripts } from './affected.ts';
 const scripts = readScripts();
 
 test.each([
-  ['an import', 'lab/formats/plan/scenario/actions.ts', 'lab/run/describe-position.test.ts'],
+  ['an import', 'lab/formats/plan/scenario/planned-scenario.ts', 'lab/run/describe-position.test.ts'],
   ['a package', 'node/core/election.ts', 'lab/sim/conformance.test.ts'],
   ['a golden file', 'lab/cli/testdata/screen.golden.txt', 'lab/cli/screen.test.ts'],
   ['the command line', 'lab/cli/test-command.ts', 'lab/cli/jepsen.test.ts'],

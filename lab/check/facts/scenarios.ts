@@ -1,6 +1,6 @@
 /** Reads from the history whether each scenario of the plan reached its state. */
 import type { ScenarioProgress } from '../../formats/history/history.ts';
-import { quoteLine, type PlannedScenario } from '../../formats/plan/scenario/actions.ts';
+import { quoteLine, type PlannedScenario } from '../../formats/plan/scenario/planned-scenario.ts';
 import type { Run } from './facts.ts';
 
 export interface ScenarioOutcome {
@@ -16,27 +16,24 @@ export interface ScenarioOutcome {
 
 export function scenarioOutcomes({ plan, history }: Run): ScenarioOutcome[] {
   const latest = new Map(history.flatMap(({ f, value }) => (f === 'scenario' ? [[value.name, value]] : [])));
-  const scheduled = new Set(plan.schedule.map(({ round }) => round));
-  const planned = (plan.scenarios ?? [])
-    .filter(({ name }) => scheduled.has(name))
-    .map((scenario): ScenarioOutcome => {
-      const { name, isCore = false } = scenario;
-      const { stage = 'runs', line, reason } = latest.get(name) ?? {};
-      if (stage === 'runs')
-        return {
-          name,
-          isCore,
-          outcome: 'unfinished',
-          reason: 'the run ended first, or the cluster stalled too often',
-        };
+  const planned = (plan.scenarios ?? []).map((scenario): ScenarioOutcome => {
+    const { name, isCore = false } = scenario;
+    const { stage = 'runs', line, reason } = latest.get(name) ?? {};
+    if (stage === 'runs')
       return {
         name,
         isCore,
-        outcome: stage,
-        ...(reason !== undefined && { reason }),
-        ...(line !== undefined && { at: quoteLine(scenario, line) }),
+        outcome: 'unfinished',
+        reason: 'the run ended first, or the cluster stalled too often',
       };
-    });
+    return {
+      name,
+      isCore,
+      outcome: stage,
+      ...(reason !== undefined && { reason }),
+      ...(line !== undefined && { at: quoteLine(scenario, line) }),
+    };
+  });
   const omitted = (plan.omittedScenarios ?? []).map((each): ScenarioOutcome => ({
     ...each,
     isCore: true,

@@ -50,7 +50,7 @@ function isDefaultPlan(plan: Plan): boolean {
   const schedule = plan.schedule.filter(({ fault }) => fault.kind !== 'quiet');
   // The stored runs of earlier releases begin with this round, or have only random faults.
   return (
-    schedule[0]?.round?.endsWith('isolated-leader') ??
+    (plan.scenarios?.[0]?.name ?? schedule[0]?.round)?.endsWith('isolated-leader') ??
     isDeepStrictEqual(generatePlan(options).schedule, schedule)
   );
 }

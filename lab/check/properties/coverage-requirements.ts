@@ -5,6 +5,7 @@
 import { lagWithin } from '../../formats/history/delays.ts';
 import { cutDescriptions, shapeDescriptions } from '../../formats/plan/describe-fault.ts';
 import { affectsDisks, faultTraits } from '../../formats/plan/plan.ts';
+import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { lacksTerms, type Facts } from '../facts/facts.ts';
 import type { SkippedCheck } from '../property.ts';
@@ -75,7 +76,7 @@ const featuresNeeded: readonly (readonly [prefix: string, features: readonly str
 export function skippedDiskRequirements({ plan, skippedDiskFaults }: Facts): SkippedCheck[] {
   if (skippedDiskFaults === undefined) return [];
   const { reason, remedy } = skippedDiskFaults;
-  const kinds = new Set(plan.schedule.flatMap(({ fault }) => (affectsDisks(fault) ? [fault.kind] : [])));
+  const kinds = new Set(plannedFaults(plan).flatMap((fault) => (affectsDisks(fault) ? [fault.kind] : [])));
   return [...kinds].toSorted().map((kind) => ({ name: `fault:${kind}`, reason, remedy }));
 }
 

@@ -3,6 +3,7 @@
  * nodes report about themselves. Only messages that no correct node could send are violations, such as two
  * votes in one term, a leader that was not elected, or a commit without a majority.
  */
+import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { conclude, type Skip } from '../../support/check-outcome.ts';
 import { messagesFile } from '../../formats/history/messages.ts';
 import { hasWritten, valueToWrite } from '../../formats/history/operations.ts';
@@ -235,7 +236,7 @@ function exemptions({ plan, history, polls, messages: lines = [], stoppedAt }: F
   // Before the messages stop a run, allow for the reasons that the rest of it could have shown.
   const isPrefix = stoppedAt?.property === 'messages';
   const hasFailingDisk =
-    (isPrefix && plan.schedule.some(({ fault }) => fault.kind === 'failing-disk')) ||
+    (isPrefix && plannedFaults(plan).some(({ kind }) => kind === 'failing-disk')) ||
     history.some((event) => event.process === 'nemesis' && event.value.fault.kind === 'failing-disk');
   const hasUnseenSnapshots =
     (isPrefix || polls.some(({ status }) => (status.snapshotsInstalled ?? status.snapshotIndex ?? 0) > 0)) &&

@@ -44,6 +44,7 @@ export function describeFault(fault: Fault, nodes: readonly string[]): string {
     case 'lost-answers':
       return `${fault.kind} ${targets}${how}`;
     case 'kill':
+      return `${fault.graceful === true ? 'stop' : 'kill'} ${targets}`;
     case 'pause':
     case 'snapshot':
       return `${fault.kind} ${targets}`;

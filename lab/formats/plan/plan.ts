@@ -6,7 +6,7 @@ import * as z from 'zod';
 import { eventNames } from '../../scenario/event-names.ts';
 import { durationMsMax, faultSchema, positiveMs } from '../../scenario/fault.ts';
 import { nodesMax, votersMax } from '../../scenario/node-ids.ts';
-import { scenarioSchema } from './scenario/actions.ts';
+import { scenarioSchema } from './scenario/planned-scenario.ts';
 
 export * from '../../scenario/event-names.ts';
 export * from '../../scenario/fault.ts';
@@ -85,6 +85,11 @@ export function isTriggered(step: Step): step is Step & { on: NonNullable<Step['
 /** Whether the step chooses its moment and its nodes again in a replay. */
 export function followsEvents({ on, round }: Step): boolean {
   return on !== undefined || round !== undefined;
+}
+
+/** Whether some faults of the plan wait for the cluster, however long that takes. */
+export function hasRounds({ schedule, scenarios = [] }: Pick<Plan, 'schedule' | 'scenarios'>): boolean {
+  return scenarios.length > 0 || schedule.some(({ round }) => round !== undefined);
 }
 
 /** Returns the ids of the steps that a round heals after this step. */
@@ -178,7 +183,7 @@ export const planSchema = z.strictObject({
    * The steps of the plan. The limit is this high because a generated plan has about 5,000 steps per hour.
    */
   schedule: z.array(stepSchema).max(200_000),
-  /** The actions of the rounds that were compiled from scenarios. Each has the name of its round. */
+  /** These run one after another, while no step with a fixed time does. */
   scenarios: z.array(scenarioSchema).optional(),
   /** The scenarios of the core that this cluster cannot run. */
   omittedScenarios: z.array(z.strictObject({ name: z.string(), reason: z.string() })).optional(),

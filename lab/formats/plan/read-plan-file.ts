@@ -5,18 +5,20 @@ import { documentMebibytesMax } from './located-document.ts';
 import { planSchema, type Plan } from './plan.ts';
 import { readPlan } from './read-plan.ts';
 import { isScenarioFile, scenarioPlan } from './scenario/scenario-file.ts';
+import { upgradePlan, upgradeText } from './scenario/upgrade.ts';
 import { withResolvedWorkload } from './workload-file.ts';
 
 /** @throws LabError `usage` if the file cannot be read or is not a valid plan */
 export async function readPlanFile(path: string, base: Plan): Promise<Plan> {
-  if (isScenarioFile(path)) return scenarioPlan(await readText(path, 'the scenario', 1), path, base);
+  if (isScenarioFile(path))
+    return scenarioPlan(upgradeText(await readText(path, 'the scenario', 1)), path, base);
   return withResolvedWorkload(readPlan(await planText(path), path, base), path);
 }
 
 /** Reads a complete plan, as stored with a run. */
 export async function readStoredPlan(path: string): Promise<Plan> {
   const read = planSchema.safeParse(parseJson(await planText(path)));
-  if (read.success) return withResolvedWorkload(read.data, path);
+  if (read.success) return withResolvedWorkload(upgradePlan(read.data), path);
   const [issue] = read.error.issues;
   throw usage(
     `${path} is not a plan that this version of the lab can read: ${issue?.path.join('.') ?? ''} ${issue?.message ?? ''}`,

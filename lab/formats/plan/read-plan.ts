@@ -15,6 +15,8 @@ import {
   targetsOf,
   type Plan,
 } from './plan.ts';
+import { parsePlanned, plannedFaults } from './scenario/plan-scenarios.ts';
+import { upgradePlan } from './scenario/upgrade.ts';
 
 /**
  * Every field of a plan file is optional. A field that is present overrides the value from the generated
@@ -38,7 +40,7 @@ export function readPlan(text: string, file: string, base: Plan): Plan {
   const document = new LocatedDocument(text, 'plan');
   const parsed = document.parse(planFileSchema);
   if ('problems' in parsed) throw new PlanError(file, parsed.problems);
-  const plan = complete(parsed.data, base);
+  const plan = upgradePlan(complete(parsed.data, base));
   const problems = [...tooShort(parsed.data, plan), ...contradictions(plan)].map(({ path, message }) =>
     document.problemAt(path, message),
   );
@@ -68,8 +70,10 @@ function complete(file: PlanFile, base: Plan): Plan {
   if (file.workload !== undefined)
     plan.workload = { name, rate, concurrency, keys, ...stated(file.workload) };
   if (file.nodes !== undefined && file.voters === undefined) plan.voters = file.nodes;
+  if (file.schedule !== undefined && file.scenarios === undefined) delete plan.scenarios;
+  if (file.scenarios !== undefined && file.schedule === undefined) plan.schedule = [];
   // The coverage requirements of the base plan only apply to its own schedule and duration.
-  const isOther = file.schedule !== undefined || file.durationMs !== undefined;
+  const isOther = (file.schedule ?? file.scenarios ?? file.durationMs) !== undefined;
   if (isOther && file.coverage === undefined) plan.coverage = stepNeeds(plan.schedule);
   return plan;
 }
@@ -91,7 +95,7 @@ export function stepNeeds(schedule: Plan['schedule']): Plan['coverage'] {
  * @throws LabError `usage` naming the first problem
  */
 export function requireValidPlan(plan: Plan): void {
-  const [problem] = planSchema.safeParse(plan).error?.issues ?? contradictions(plan);
+  const [problem] = planSchema.safeParse(plan).error?.issues ?? contradictions(upgradePlan(plan));
   if (problem !== undefined)
     throw usage(
       `The plan is not valid, so the run was not started: ${problem.path.join('.')}: ${problem.message}. The fields of a plan are described in docs/reference/plan.md.`,
@@ -120,19 +124,19 @@ export function contradictions(plan: Plan): { path: Path; message: string }[] {
     report(['recoverWithinMs'], `must be at least 10 × the longest election timeout (${10 * electionMax})`);
   if (plan.workload.file !== undefined && plan.workload.name !== 'custom')
     report(['workload', 'file'], 'only applies to a workload whose name is custom');
-  const kinds = plan.schedule.map(({ fault }) => fault.kind);
+  const invalid = scenarioProblems(plan);
+  if (invalid.length > 0) return [...found, ...invalid];
+  const kinds = plannedFaults(plan).map(({ kind }) => kind);
   const conflict = whyIncompatible(plan.othersChangeVoters === true ? [...kinds, 'membership'] : kinds);
-  if (conflict !== undefined) report(['schedule', kinds.indexOf('corrupt'), 'fault'], conflict);
-  const scenarios = new Set<string | undefined>(plan.scenarios?.map(({ name }) => name));
+  const damage = plan.schedule.findIndex(({ fault }) => fault.kind === 'corrupt');
+  if (conflict !== undefined) report(damage < 0 ? ['scenarios'] : ['schedule', damage, 'fault'], conflict);
   const ids = new Set<string>();
   const roundOf = new Map<string, string | undefined>();
   let previousMs = 0;
   plan.schedule.forEach((step, i) => {
     const at: Path = ['schedule', i];
     if (ids.has(step.id)) report([...at, 'id'], `the id "${step.id}" is used by two steps`);
-    // The targets of a scenario are its own names, which its compiler has checked.
-    const isCompiled = scenarios.has(step.round);
-    for (const [field, target] of isCompiled ? [] : targetsOf(step.fault)) {
+    for (const [field, target] of targetsOf(step.fault)) {
       const like = stepNamed(target);
       if (like !== undefined && !ids.has(like))
         report([...at, 'fault', field], `no earlier step has the id "${like}"`);
@@ -172,8 +176,34 @@ export function contradictions(plan: Plan): { path: Path; message: string }[] {
       report([...at, 'anewEveryMs'], `only applies to a partition, not to ${step.fault.kind}`);
     const { forMsMax = Infinity } = faultTraits[step.fault.kind];
     if (step.forMs > forMsMax) report([...at, 'forMs'], `${step.fault.kind} can last at most ${forMsMax} ms`);
-    const refused = isCompiled ? undefined : whyUnfit(step.fault, plan.nodes.length);
+    const refused = whyUnfit(step.fault, plan.nodes.length);
     if (refused !== undefined) report([...at, 'fault'], refused);
   });
+  return found;
+}
+
+function scenarioProblems(plan: Plan): { path: Path; message: string }[] {
+  const found: { path: Path; message: string }[] = [];
+  const timed = new Set(plan.schedule.flatMap((step) => (step.on === undefined ? step.id : [])));
+  const [names, prefixes] = [new Set<string>(), new Set<string>()];
+  for (const [at, planned] of (plan.scenarios ?? []).entries()) {
+    const report = (field: string, message: string) =>
+      found.push({ path: ['scenarios', at, field], message });
+    const { name, before } = planned;
+    if (names.has(name)) report('name', `two scenarios are named "${name}"`);
+    names.add(name);
+    if (before !== undefined && !timed.has(before))
+      report('before', `no step with a fixed time has the id "${before}"`);
+    try {
+      const { idPrefix } = parsePlanned(planned, plan, at);
+      if (prefixes.has(idPrefix) || timed.has(`${idPrefix}1`))
+        report('idPrefix', `another fault has the id "${idPrefix}1"; choose another prefix`);
+      prefixes.add(idPrefix);
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      for (const { line, message } of error.problems)
+        report('text', line === undefined ? message : `line ${line}: ${message}`);
+    }
+  }
   return found;
 }

@@ -3,6 +3,7 @@ import type { Rule } from '../../check/rules/rules.ts';
 import { contractSections } from '../../conformance/api/doctor.ts';
 import { documentMebibytesMax, LocatedDocument } from '../../formats/plan/located-document.ts';
 import { topics } from '../../formats/plan/scenario/clocked.ts';
+import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { scenarioNames } from '../../sim/counterexamples/tests.ts';
 import { readSelectedPlan } from '../../stages/selection/selected-plan.ts';
 import { FileError } from '../../support/file-error.ts';
@@ -86,7 +87,7 @@ async function readItem(
     plan === undefined
       ? undefined
       : { kind: 'plan', ...about, plan: await readSelectedPlan(resolve(directory, plan)), seeds };
-  if (planItem?.plan.schedule.some(({ fault }) => fault.kind === 'corrupt') === true)
+  if (planItem !== undefined && plannedFaults(planItem.plan).some(({ kind }) => kind === 'corrupt'))
     throw usage(
       `The plan ${plan} of the item ${name} has the fault corrupt, which cannot count in a grade: Raft assumes stable storage. Remove that fault.`,
     );

@@ -55,6 +55,8 @@ interface Running {
 
 /** Starts, stops and restarts one node, and distinguishes unexpected exits from those that the lab caused. */
 export class NodeSupervisor {
+  /** See `Cluster.start`. */
+  lacksMajority: (() => boolean) | undefined;
   readonly #options: SupervisorOptions;
   #running: Running | undefined;
   #starting: Promise<void> | undefined;
@@ -263,6 +265,7 @@ export class NodeSupervisor {
         readyTimeoutMs: factor * this.#options.readyTimeoutMs,
         signal: giveUp.signal,
         output: () => log.tail(),
+        lacksMajority: this.lacksMajority,
         whyUnreachable: () => gate.whyUnreachable?.(id),
       });
       await incarnation.onReady?.();

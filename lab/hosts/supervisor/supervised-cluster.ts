@@ -217,8 +217,9 @@ export class SupervisedCluster implements Cluster {
     this.#resources.use(watchDisks(supervisors, options.diskBytesMax));
   }
 
-  async start(node: NodeId): Promise<void> {
+  async start(node: NodeId, lacksMajority?: () => boolean): Promise<void> {
     const { supervisor, endpoints, settings, handle } = this.#member(node);
+    supervisor.lacksMajority = lacksMajority;
     const start = async (): Promise<void> => {
       this.#startable(node);
       await (this.#joins?.start(node) ?? supervisor.start());

@@ -20,6 +20,8 @@ export interface ReadinessOptions {
   /** Returns the node's last output, for the error. */
   readonly output: () => string;
   readonly hasAdapter?: boolean;
+  /** While this holds, the timeout does not run for a store with an adapter. */
+  readonly lacksMajority?: (() => boolean) | undefined;
   readonly whyUnreachable?: () => string | undefined;
   /** Returns the total time that processes on this machine have waited for a CPU. */
   readonly processorWaitMs?: () => number;
@@ -36,10 +38,14 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
   const { node, endpoint, readyTimeoutMs, signal, output } = options;
   const waitedMs = options.processorWaitMs ?? processorWaitMs;
   let [beganMs, waitedBeforeMs] = [performance.now(), waitedMs()];
-  const untilMs = beganMs + waitFactorMax * readyTimeoutMs;
+  let untilMs = beganMs + waitFactorMax * readyTimeoutMs;
   let lastProblem: string | undefined;
   for (;;) {
     signal.throwIfAborted();
+    if (options.hasAdapter === true && options.lacksMajority?.() === true) {
+      [beganMs, waitedBeforeMs] = [performance.now(), waitedMs()];
+      untilMs = beganMs + waitFactorMax * readyTimeoutMs;
+    }
     const limitMs = extendedLimitMs(readyTimeoutMs, waitedMs() - waitedBeforeMs);
     const leftMs = Math.ceil(Math.min(beganMs + limitMs, untilMs) - performance.now());
     if (leftMs <= 0) break;

@@ -1,6 +1,6 @@
 import { scenarioAt } from '../../check/facts/scenarios.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { lineText } from '../../formats/plan/scenario/actions.ts';
+import { lineText } from '../../formats/plan/scenario/planned-scenario.ts';
 import { buildStory } from '../story/build-story.ts';
 import type { RunInfo } from './run-info.ts';
 

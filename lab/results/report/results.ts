@@ -9,6 +9,7 @@ import { survivedIn } from '../../check/survived.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { simViolationOf } from '../../check/violation-formats.ts';
 import type { Operation } from '../../formats/history/operations.ts';
+import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { sourceStory } from '../story/source-story.ts';
 import { runHeadline } from './headline.ts';
 import type { RunInfo } from './run-info.ts';
@@ -68,7 +69,7 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
       workload: plan.workload,
       /** The number of scheduled faults of each kind. */
       faults: Object.fromEntries(
-        Map.groupBy(plan.schedule, ({ fault }) => fault.kind)
+        Map.groupBy(plannedFaults(plan), ({ kind }) => kind)
           .entries()
           .map(([kind, steps]) => [kind, steps.length]),
       ),

@@ -2,6 +2,7 @@
  * Converts a run to the plain data that the timeline renders. Times are in microseconds. Operations are
  * stored as one array per field, instead of one object per operation.
  */
+import { titleOf } from '../../formats/plan/scenario/planned-scenario.ts';
 import { termHue } from '../diagram/colours.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import { describeEvent, describeFault, nameFault } from '../../formats/plan/describe-fault.ts';
@@ -10,7 +11,6 @@ import type { Facts } from '../../check/facts/facts.ts';
 import type { Poll } from '../../check/facts/polls.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import { scenarioOutcomes } from '../../check/facts/scenarios.ts';
-import { titleOf } from '../../formats/plan/scenario/actions.ts';
 import { faultHues, faultRowOf } from './fault-rows.ts';
 import { nodeBands } from './node-bands.ts';
 import { outcomeWords } from './scenario-table.ts';

@@ -25,5 +25,7 @@ export function killedBy(inject: NodeAction<Kill>): Nemesis<Kill> {
   };
 }
 
-/** Kills the targets with SIGKILL. */
-export const kill = killedBy((node, { control }) => control.kill(node));
+/** Kills the targets with SIGKILL, or stops them gracefully. */
+export const kill = killedBy((node, { control }, { fault }) =>
+  fault.kind === 'kill' && fault.graceful === true ? control.stop(node) : control.kill(node),
+);

@@ -116,6 +116,7 @@ function granting(leaders: readonly string[] = ['n1'], refusals = 0) {
     links: { impose: unused, move: unused, lift: unused, reset: unused },
     control: {
       kill: unused,
+      stop: unused,
       cutPower: unused,
       stallDisk: unused,
       resumeDisk: unused,

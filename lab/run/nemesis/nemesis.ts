@@ -45,6 +45,7 @@ export interface View {
 /** Starts, kills and pauses nodes. Starts and kills are recorded in the history. */
 export interface NodeControl {
   kill(node: NodeId): Promise<void>;
+  stop(node: NodeId): Promise<void>;
   cutPower(node: NodeId): Promise<void>;
   /** Stalls the disk until `resumeDisk` is called or the node exits. */
   stallDisk(node: NodeId): Promise<void>;

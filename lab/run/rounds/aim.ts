@@ -1,6 +1,6 @@
 /** Tells the nemesis which nodes a fault of a round means. */
 import type { NodeId } from '../../formats/history/history.ts';
-import { affectsLinks, impairsNodes, type Fault, type Step } from '../../formats/plan/plan.ts';
+import type { Fault, Step } from '../../formats/plan/plan.ts';
 import type { RunContext } from '../run-context.ts';
 import type { Trigger, Triggers } from '../triggers.ts';
 import { missed, type Miss } from './miss.ts';
@@ -12,24 +12,22 @@ export interface AimedFault {
 }
 
 /**
- * Replaces a scenario's names by nodes. Returns undefined if they stand for none, like the minority of two voters.
+ * Replaces a scenario's names by nodes.
+ * @param nodes those of the fault's target
  * @param writes how many writes a node must miss to need a snapshot
  */
 export function aimByName(
   { keeper, observer, cluster }: RunContext,
   names: Names,
   planned: Fault,
+  nodes: readonly NodeId[],
   writes: number,
-): AimedFault | Miss | undefined {
+): AimedFault | Miss {
   const known = [...new Set([...keeper.started, ...names.named])];
-  const isOfProcess = impairsNodes(planned) && !affectsLinks(planned);
-  const named =
-    planned.kind === 'rest' && planned.target === 'all' ? keeper.nodes : names.resolve(planned.target);
-  const nodes = isOfProcess ? named.filter((node) => keeper.isThere(node)) : named;
   const others =
     'others' in planned && planned.others !== undefined ? names.resolve(planned.others) : undefined;
-  if (named.length === 0 || others?.length === 0) return undefined;
-  if (nodes.length === 0) return missed(`${named.join(', ')} is not running`);
+  if (others?.length === 0 || (others !== undefined && new Set([...nodes, ...others]).size === 1))
+    return missed('there is no node on the other side');
   const view = {
     leader: observer.leader,
     nodes: known,

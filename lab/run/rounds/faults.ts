@@ -2,6 +2,7 @@ import { isQuorum } from '../../formats/history/configurations.ts';
 import type { HistoryEvent, LinkRule, NodeId } from '../../formats/history/history.ts';
 import {
   affectsDisks,
+  affectsLinks,
   blocksNode,
   durationMsMax,
   faultTraits,
@@ -31,6 +32,10 @@ interface RoundFault {
   miss: Miss | undefined;
 }
 
+const isEnding = ({ healing, state }: RoundFault): boolean => healing.signal.aborted && state !== 'over';
+const restartedBy = ({ step, nodes }: RoundFault): readonly NodeId[] =>
+  restartsNodes(step.fault) ? nodes : [];
+
 /** How long a scenario waits for a request. It may need the scenario's other faults to end. */
 const requestWithinMs = 20_000;
 
@@ -45,6 +50,7 @@ export class RoundFaults {
     this.#context = context;
     this.#watch = watch;
     this.#inject = inject;
+    context.keeper.lacksMajority = (node) => this.isRestarting && !this.#reachesMajority(node);
     context.recorder.onEvent((event) => this.#see(event));
   }
 
@@ -52,10 +58,22 @@ export class RoundFaults {
     return this.all.some(({ step, state }) => state !== 'over' && impairsNodes(step.fault));
   }
 
+  get hasOpenRequest(): boolean {
+    return this.all.some(({ step, state }) => state === 'begun' && isRequest(step.fault));
+  }
+
+  /** Whether a node is still starting, although `end` has returned. */
+  get isRestarting(): boolean {
+    return this.all.some(isEnding);
+  }
+
   /** Resolves when the fault is active. A request is only sent, because it may need a later action to succeed. */
-  async begin(planned: Step, { fault, trigger }: AimedFault): Promise<Miss | undefined> {
+  async begin(
+    planned: Pick<Step, 'id' | 'round'>,
+    { fault, trigger }: AimedFault,
+  ): Promise<Miss | undefined> {
     const { ending, forMsMax = durationMsMax } = faultTraits[fault.kind];
-    const step = { ...planned, fault, forMs: ending === 'instant' ? 1 : forMsMax };
+    const step = { ...planned, afterMs: 0, fault, forMs: ending === 'instant' ? 1 : forMsMax };
     const begun: RoundFault = {
       step,
       healing: new AbortController(),
@@ -91,20 +109,21 @@ export class RoundFaults {
   }
 
   /**
-   * Heals these faults. Some nodes start only once they have a leader, and must not be blamed for that. So the wait
-   * is short for a node that cannot reach a majority.
+   * Heals these faults. Some nodes become ready only once they have a leader. So the wait is short for a node that
+   * cannot reach a majority, and the call that brings the majority back waits for it again.
    */
   async end(ids: readonly string[]): Promise<Miss | undefined> {
-    const faults = this.all.filter(({ step }) => ids.includes(step.id));
-    for (const { healing } of faults) healing.abort('healed');
-    const restarted = faults.flatMap(({ step, nodes }) => (restartsNodes(step.fault) ? nodes : []));
-    const withinMs = restarted.every((node) => this.#reachesMajority(node)) ? Infinity : nodeWaitMsMax;
-    if (!(await this.#watch.until(() => faults.every(({ state }) => state === 'over'), withinMs)))
-      return missed(
-        `${restarted.join(', ')} did not start within ${nodeWaitMsMax / 1_000} s, and may need a majority for that`,
-      );
-    const lost = restarted.find((node) => this.#context.keeper.state(node) === 'lost');
-    return lost === undefined ? undefined : missed(`${lost} did not start`);
+    const { keeper } = this.#context;
+    const own = this.all.filter(({ step }) => ids.includes(step.id));
+    for (const { healing } of own) healing.abort('healed');
+    const ending = this.all.filter(isEnding);
+    const due = ending.filter((fault) => restartedBy(fault).every((node) => this.#reachesMajority(node)));
+    await this.#watch.until(() => !due.some(isEnding), Infinity);
+    await this.#watch.until(() => !own.some(isEnding), nodeWaitMsMax);
+    const lost = ending.flatMap(restartedBy).find((node) => keeper.state(node) === 'lost');
+    if (lost === undefined) return undefined;
+    const advice = keeper.damaged.has(lost) ? ', which a wiped node need not; "try restart" allows that' : '';
+    return missed(`${lost} did not start${advice}`);
   }
 
   async endAll(): Promise<void> {
@@ -139,6 +158,7 @@ export class RoundFaults {
     if (stage !== 'in-force') return;
     fault.state = 'in-force';
     fault.rules = rules;
+    if (affectsLinks(fault.step.fault) && rules.length === 0) fault.miss = missed('it affects no link');
     this.#watch.notify();
   }
 }

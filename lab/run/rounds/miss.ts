@@ -12,3 +12,5 @@ export interface Miss {
 export const unconfirmed = (reason: string): Miss => ({ kind: 'unconfirmed', reason });
 export const missed = (reason: string): Miss => ({ kind: 'missed', reason });
 export const stalled = (reason: string): Miss => ({ kind: 'stalled', reason });
+
+export const noNodes = (nodes: string): Miss => missed(`"${nodes.replaceAll('+', ' ')}" stands for no node`);

@@ -1,6 +1,6 @@
 import { forkSeed, randomText, seededRandom, type Random, type RegisterRequest } from '@raft-lab/workloads';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { ActionOf } from '../../formats/plan/scenario/actions.ts';
+import type { ActionOf } from '../../scenario/scenario.ts';
 import { waitFactorMax } from '../../support/overload.ts';
 import type { Clients } from '../clients.ts';
 import type { RunContext } from '../run-context.ts';

@@ -1,20 +1,42 @@
-import { isRequest, type RoundAction, type Step } from '../../formats/plan/plan.ts';
-import type { ScenarioAction } from '../../formats/plan/scenario/actions.ts';
-import { limitPerUsualTime } from './waits.ts';
+import { eventNames, isRequest, type Step } from '../../formats/plan/plan.ts';
+import { aimByTarget } from './aim.ts';
+import { Names } from './names.ts';
+import { limitPerUsualTime, waitFor, type RoundTools } from './waits.ts';
 
-/** Returns the actions of a round that a plan gives as steps with `next`. It goes on if a fault or an event fails to come. */
-export function actionsOfRound(steps: readonly Step[]): ScenarioAction[] {
-  return steps.flatMap((step): ScenarioAction[] => [
-    { kind: 'inject', step: step.id, isOptional: true },
-    ...(step.next ?? []).flatMap((next) => actionOf(next, step) ?? []),
-  ]);
-}
-
-function actionOf(next: RoundAction, { fault }: Step): ScenarioAction | undefined {
-  if ('ends' in next) return { kind: 'end', steps: next.ends };
-  const { until, ms } = next;
-  if (until === undefined || (until === 'done' && fault.kind === 'burst')) return { kind: 'sleep', ms };
-  if (until === 'write') return { kind: 'perform', f: 'write', at: 'leader', isOptional: true };
-  if (until === 'done' && !isRequest(fault)) return undefined;
-  return { kind: 'wait', until, withinMs: limitPerUsualTime * ms, isOptional: true };
+/**
+ * Runs a round that a plan's schedule gives as steps with `next`. It goes on if a fault or an event fails to come, but
+ * not if a node fails to restart.
+ */
+export async function playSteps(
+  tools: RoundTools,
+  steps: readonly Step[],
+  onStall: () => void,
+): Promise<void> {
+  const { context, faults, triggers, operations } = tools;
+  const { recorder, signal } = context;
+  const names = new Names(context, []);
+  for (const step of steps) {
+    let sinceNs = recorder.timeNs();
+    if (!signal.aborted) await faults.begin(step, aimByTarget(context, names, triggers, step, faults.all));
+    for (const next of step.next ?? []) {
+      if (signal.aborted) return;
+      if ('ends' in next || next.until === 'write') sinceNs = recorder.timeNs();
+      if ('ends' in next) {
+        if ((await faults.end(next.ends)) !== undefined || faults.isRestarting) return;
+        continue;
+      }
+      const until = next.until === 'done' && step.fault.kind === 'burst' ? undefined : next.until;
+      if (until === 'done' && !isRequest(step.fault)) continue;
+      names.event = undefined;
+      if (until === undefined) {
+        await context.sleep(next.ms);
+        continue;
+      }
+      const miss = await (until === 'write'
+        ? operations.perform({ f: 'write', at: 'leader' }, names)
+        : waitFor(tools, names, { kind: 'wait', until, withinMs: limitPerUsualTime * next.ms }, sinceNs));
+      if (miss?.kind === 'stalled') onStall();
+      if (eventNames.some((name) => name === until)) sinceNs = recorder.timeNs();
+    }
+  }
 }

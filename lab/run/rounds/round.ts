@@ -1,91 +1,131 @@
-import { eventNames, isRequest, targetsOf, type Step } from '../../formats/plan/plan.ts';
-import type { ActionOf, PlannedScenario, ScenarioAction } from '../../formats/plan/scenario/actions.ts';
-import { aimByName, aimByTarget } from './aim.ts';
-import { missed, type Miss } from './miss.ts';
+import { eventNames, isRequest } from '../../formats/plan/plan.ts';
+import { faultsOf } from '../../formats/plan/scenario/plan-scenarios.ts';
+import { electionNames, electionOf } from '../../scenario/elect.ts';
+import {
+  dependsOnLeader,
+  nodesOf,
+  type Action,
+  type ActionOf,
+  type Nodes,
+  type ScenarioLine,
+} from '../../scenario/scenario.ts';
+import { missed, noNodes, type Miss } from './miss.ts';
 import { Names } from './names.ts';
-import { actionsOfRound } from './plan-round.ts';
+import { ScenarioFaults, type Attempt } from './scenario-faults.ts';
 import { noRoles, waitFor, type RoundTools } from './waits.ts';
 
-export interface RoundOptions {
-  readonly steps: readonly Step[];
-  /** Undefined for a round that a plan gives as steps with `next`. */
-  readonly scenario: PlannedScenario | undefined;
-  /** How many writes a node must miss to need a snapshot. */
-  readonly writesBehind: number;
-  /** Keeps the steps' ids unique if the round is repeated. */
-  readonly idSuffix: string;
+export interface RoundOptions extends Attempt {
   readonly converge: (names: Names) => Promise<Miss | undefined>;
   /** Called while the faults that may have caused the stall are still active. */
   readonly onStall: () => void;
 }
 
-/** The action that ended a round early, or else the first that the lab could not confirm. */
-export type RoundResult = (Miss & { readonly action: ScenarioAction }) | undefined;
+/** The line that ended a scenario early, or else the first that the lab could not confirm. */
+export type RoundResult = (Miss & { readonly action: ScenarioLine }) | undefined;
 
-/** Performs the actions of one round, in order. */
+/** Performs the lines of one scenario, in order. */
 export class Round {
   readonly #tools: RoundTools;
   readonly #options: RoundOptions;
   readonly #names: Names;
-  /** When the latest fault or operation began, or the latest protocol event came. */
+  readonly #faults: ScenarioFaults;
+  /** When the latest fault or operation began or ended, or the latest protocol event came. */
   #sinceNs: number;
 
   constructor(tools: RoundTools, options: RoundOptions) {
+    const { scenario } = options;
     this.#tools = tools;
     this.#options = options;
-    this.#names = new Names(tools.context, options.steps);
+    this.#names = new Names(tools.context, faultsOf(scenario), `${scenario.idPrefix}1`);
+    this.#faults = new ScenarioFaults(tools, this.#names, options);
     this.#sinceNs = tools.context.recorder.timeNs();
   }
 
   async run(): Promise<RoundResult> {
     const { recorder, signal } = this.#tools.context;
-    const { scenario, steps, onStall } = this.#options;
+    const { scenario, onStall } = this.#options;
     let result: RoundResult;
-    let line: number | undefined;
-    for (const action of scenario?.actions ?? actionsOfRound(steps)) {
-      if (scenario !== undefined && action.line !== line)
-        recorder.observe({ f: 'scenario', value: { name: scenario.name, stage: 'runs', line: action.line } });
-      ({ line } = action);
-      const leaderless =
-        scenario !== undefined && this.#needsLeader(action) ? await this.#untilLeader() : undefined;
-      const miss = leaderless?.kind === 'missed' ? leaderless : ((await this.#perform(action)) ?? leaderless);
+    for (const action of scenario.actions) {
+      recorder.observe({ f: 'scenario', value: { name: scenario.name, stage: 'runs', line: action.line } });
+      const miss = await this.#withLeader(action, action.isOptional);
       if (signal.aborted) return { ...missed('the run ended'), action };
       if (miss?.kind === 'stalled') onStall();
-      if (miss === undefined || action.isOptional === true) continue;
+      if (miss !== undefined && action.kind === 'elect') await this.#faults.endLabelled(electionNames);
+      if (miss === undefined || action.isOptional) continue;
       if (miss.kind !== 'unconfirmed') return { ...miss, action };
       result ??= { ...miss, action };
     }
     return result;
   }
 
-  async #perform(action: ScenarioAction): Promise<Miss | undefined> {
+  /** Performs the action, once there is a leader if it needs one. */
+  async #withLeader(action: Action, isOptional = false): Promise<Miss | undefined> {
+    const { context, watch } = this.#tools;
+    if (!this.#needsLeader(action)) return this.#perform(action, isOptional);
+    if (!(await watch.until(() => context.observer.leader !== null, context.plan.recoverWithinMs)))
+      return missed('there is no leader');
+    const guessed = context.observer.hasSeen.leader ? undefined : noRoles;
+    return (await this.#perform(action, isOptional)) ?? guessed;
+  }
+
+  async #perform(action: Action, isOptional: boolean): Promise<Miss | undefined> {
     const { context, faults, operations } = this.#tools;
     const names = this.#names;
-    if (['inject', 'end', 'perform', 'send'].includes(action.kind)) this.#sinceNs = context.recorder.timeNs();
+    if (!['let', 'sleep', 'wait', 'read-back', 'converge'].includes(action.kind))
+      this.#sinceNs = context.recorder.timeNs();
     switch (action.kind) {
-      case 'let':
-        return names.bind(action);
-      case 'inject':
-        return this.#inject(action);
+      case 'let': {
+        const reason = names.bind(action);
+        return reason === undefined ? undefined : missed(reason);
+      }
+      case 'inject': {
+        const miss = await this.#faults.inject(action);
+        return miss ?? (isRequest(action.fault) && !isOptional ? faults.untilDone() : undefined);
+      }
+      case 'heal':
+      case 'restart':
+      case 'resume':
+      case 'start-clients':
+        return this.#faults.endOn(action);
       case 'end':
-        return faults.end(action.steps.map((id) => id + this.#options.idSuffix));
+        return this.#faults.endLabelled(action.labels);
+      case 'elect':
+        return this.#elect(action.node);
       case 'sleep':
         names.event = undefined;
         await context.sleep(action.ms);
         return undefined;
       case 'wait':
-        return this.#wait(action);
+        return this.#ifEmpty(action.nodes) ?? this.#wait(action);
       case 'perform':
         names.event = undefined;
-        return operations.perform(action, names);
+        return this.#ifEmpty(action.at) ?? operations.perform(action, names);
       case 'send':
         operations.send(action, names);
-        return undefined;
+        return operations.hasResponses ? missed('none of these nodes is running') : undefined;
       case 'read-back':
         return operations.readBack(names);
       case 'converge':
         return this.#options.converge(names);
+      case 'run-until':
+      case 'run-for':
+      case 'run-round-trips':
+      case 'release':
+        throw new RangeError(`${action.kind} needs separate clocks`);
     }
+  }
+
+  async #elect(node: Nodes): Promise<Miss | undefined> {
+    const { plan, signal } = this.#tools.context;
+    let result: Miss | undefined;
+    for (const action of electionOf(node, plan.electionMs[1])) {
+      const miss = await this.#withLeader(action);
+      // One or two voters have no minority to isolate. The last action shows whether the node leads anyway.
+      if (action.kind !== 'inject') result = miss ?? result;
+      if (signal.aborted || (result !== undefined && result.kind !== 'unconfirmed')) break;
+    }
+    for (const name of electionNames) this.#names.forget(name);
+    return result;
   }
 
   async #wait(action: ActionOf<'wait'>): Promise<Miss | undefined> {
@@ -97,40 +137,28 @@ export class Round {
     return miss;
   }
 
-  async #inject(action: ActionOf<'inject'>): Promise<Miss | undefined> {
-    const { context, faults, triggers } = this.#tools;
-    const { scenario, writesBehind, idSuffix } = this.#options;
-    const step = this.#stepOf(action);
-    if (step === undefined) return missed(`the schedule has no step ${action.step}`);
-    const aimed =
-      scenario === undefined
-        ? aimByTarget(context, this.#names, triggers, step, faults.all)
-        : aimByName(context, this.#names, step.fault, writesBehind);
-    if (aimed === undefined || 'reason' in aimed) return aimed;
-    const miss = await faults.begin({ ...step, id: step.id + idSuffix }, aimed);
-    return miss ?? (isRequest(step.fault) && action.isOptional !== true ? faults.untilDone() : undefined);
-  }
-
-  #stepOf(action: ScenarioAction): Step | undefined {
-    return action.kind === 'inject' ? this.#options.steps.find(({ id }) => id === action.step) : undefined;
+  /** An operation waits for its leader itself. */
+  #ifEmpty(nodes: Nodes = 'leader'): Miss | undefined {
+    return nodes !== 'leader' && this.#names.resolve(nodes).length === 0 ? noNodes(nodes) : undefined;
   }
 
   /** Whether the action chooses nodes by their roles, or is a request to the leader. */
-  #needsLeader(action: ScenarioAction): boolean {
-    const fault = this.#stepOf(action)?.fault;
-    if (fault?.kind === 'membership' || fault?.kind === 'transfer') return true;
-    const targets = fault === undefined ? [] : targetsOf(fault).map(([, target]) => target);
-    if (action.kind === 'let') targets.push(action.selector, action.except ?? '');
-    if (action.kind === 'send') targets.push(action.at);
-    return targets
-      .flatMap((target) => target.split('+'))
-      .some((name) => name === 'leader' || name === 'followers');
-  }
-
-  async #untilLeader(): Promise<Miss | undefined> {
-    const { context, watch } = this.#tools;
-    if (!(await watch.until(() => context.observer.leader !== null, context.plan.recoverWithinMs)))
-      return missed('there is no leader');
-    return context.observer.hasSeen.leader ? undefined : noRoles;
+  #needsLeader(action: Action): boolean {
+    switch (action.kind) {
+      case 'let':
+        return [action.selector, action.except ?? ''].some(dependsOnLeader);
+      case 'inject':
+        return (
+          ['membership', 'transfer'].includes(action.fault.kind) || nodesOf(action).some(dependsOnLeader)
+        );
+      case 'send':
+        return dependsOnLeader(action.at);
+      case 'wait':
+        return action.nodes === 'leader' && this.#tools.context.observer.leader === null;
+      case 'restart':
+        return this.#faults.unmatched(action.kind, action.nodes ?? '').some(dependsOnLeader);
+      default:
+        return false;
+    }
   }
 }

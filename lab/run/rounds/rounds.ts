@@ -1,8 +1,9 @@
-/** Runs the rounds of a plan one after another, on a recovered cluster. `NemesisRunner` injects their faults. */
+/** Runs a plan's scenarios and rounds one after another, on a recovered cluster. `NemesisRunner` injects their faults. */
 import { certainVoters } from '../../formats/history/configurations.ts';
 import type { ScenarioProgress } from '../../formats/history/history.ts';
+import type { Feature } from '../../formats/plan/features.ts';
 import type { Step } from '../../formats/plan/plan.ts';
-import type { PlannedScenario } from '../../formats/plan/scenario/actions.ts';
+import { faultsOf, featuresOf, type PlayableScenario } from '../../formats/plan/scenario/plan-scenarios.ts';
 import type { Clients } from '../clients.ts';
 import { writesToFallBehind } from '../leave-behind.ts';
 import type { QuietStep } from '../quiet-phase.ts';
@@ -13,6 +14,7 @@ import { RoundFaults, type Inject } from './faults.ts';
 import { missed, stalled, type Miss } from './miss.ts';
 import { Names } from './names.ts';
 import { RoundOperations } from './operations.ts';
+import { playSteps } from './plan-round.ts';
 import { restoringChange } from './restore-voters.ts';
 import { Round, type RoundResult } from './round.ts';
 import { caughtUp, notCaptured, type RoundTools } from './waits.ts';
@@ -60,50 +62,53 @@ export class Rounds {
   }
 
   /**
-   * Runs a round of the plan. Resolves when its faults are healed, and the cluster has recovered.
-   * @param isReplayed whether this is a replay of a run that had the round
+   * Runs a scenario of the plan. Resolves when its faults are healed, and the cluster has recovered.
+   * @param isReplayed whether this is a replay of a run that had the scenario
+   * @param isLast whether no scenario or step follows it
    */
-  async run(steps: readonly Step[], isReplayed: boolean): Promise<void> {
+  async run(scenario: PlayableScenario, isReplayed: boolean, isLast: boolean): Promise<void> {
     const { plan, recorder } = this.#tools.context;
-    const scenario = plan.scenarios?.find(({ name }) => name === steps[0]?.round);
-    const isChosenBySeed = scenario?.isCore !== true && plan.scenarios?.some(({ isCore }) => isCore) === true;
-    if (
-      scenario !== undefined &&
-      isChosenBySeed &&
-      !isReplayed &&
-      recorder.timeNs() > overtimeFactor * plan.durationMs * 1e6
-    ) {
+    const isChosenBySeed = scenario.isCore !== true && plan.scenarios?.some(({ isCore }) => isCore) === true;
+    if (isChosenBySeed && !isReplayed && recorder.timeNs() > overtimeFactor * plan.durationMs * 1e6) {
       recorder.observe({
         f: 'scenario',
         value: { name: scenario.name, stage: 'skipped', reason: 'the time was used up (see --time)' },
       });
       return;
     }
+    await this.#whenRecovered(async () => {
+      const { stage } = await this.play(scenario);
+      if (stage !== 'skipped' && featuresOf(scenario).includes('membership') && !isLast)
+        await this.#restoreVoters();
+    });
+  }
+
+  /** Does the same for the steps of the schedule that form one round. */
+  runSteps(steps: readonly Step[]): Promise<void> {
+    return this.#whenRecovered(async () => {
+      await playSteps(this.#tools, steps, () => this.#countStall());
+      await this.#tools.faults.endAll();
+    });
+  }
+
+  async #whenRecovered(play: () => Promise<void>): Promise<void> {
     await this.#tools.triggers.listen();
     await this.#recover();
     if (!this.#mayGoOn) return;
-    if (scenario === undefined) await this.#attempt(steps, undefined);
-    else {
-      const { stage } = await this.play(steps, scenario);
-      const isLast = steps.at(-1) === plan.schedule.at(-1);
-      if (stage !== 'skipped' && scenario.features.includes('membership') && !isLast)
-        await this.#restoreVoters();
-    }
+    await play();
     await this.#recover();
   }
 
   /** Runs a scenario on the cluster as it is, heals its faults, and records whether it reached its state. */
-  async play(steps: readonly Step[], scenario: PlannedScenario): Promise<ScenarioProgress> {
+  async play(scenario: PlayableScenario): Promise<ScenarioProgress> {
     const { name } = scenario;
     const { recorder } = this.#tools.context;
     await this.#tools.triggers.listen();
-    const fallsBehind = steps.some(({ fault }) => fault.kind === 'fall-behind');
-    const reason = this.#whySkipped(scenario, fallsBehind);
+    const fallsBehind = faultsOf(scenario).some(({ kind }) => kind === 'fall-behind');
+    const reason = this.#whySkipped(featuresOf(scenario), fallsBehind);
     let value: ScenarioProgress = { name, stage: 'skipped', reason };
     if (reason === undefined) {
-      const result = await (fallsBehind
-        ? this.#untilInstalled(steps, scenario)
-        : this.#attempt(steps, scenario));
+      const result = await (fallsBehind ? this.#untilInstalled(scenario) : this.#attempt(scenario));
       const stage = result?.kind === 'unconfirmed' ? 'unconfirmed' : 'missed';
       value =
         result === undefined
@@ -118,7 +123,7 @@ export class Rounds {
     return this.#stalls < stallsMax && !this.#tools.context.signal.aborted;
   }
 
-  #whySkipped({ features }: PlannedScenario, fallsBehind: boolean): string | undefined {
+  #whySkipped(features: readonly Feature[], fallsBehind: boolean): string | undefined {
     const { observer, cluster, configurations, keeper } = this.#tools.context;
     const listed = keeper.running.flatMap((node) => observer.status(node)?.features ?? []);
     if (features.includes('rpc') && !this.#tools.triggers.seesMessages) return notCaptured;
@@ -135,11 +140,11 @@ export class Rounds {
   }
 
   /** Repeats the first scenario that needs a snapshot install with more and more missed writes, until it sees one. */
-  async #untilInstalled(steps: readonly Step[], scenario: PlannedScenario): Promise<RoundResult> {
+  async #untilInstalled(scenario: PlayableScenario): Promise<RoundResult> {
     const { observer, recorder, plan, cluster } = this.#tools.context;
     for (let idSuffix = ''; ; idSuffix += ', again') {
       const sinceNs = recorder.timeNs();
-      const result = await this.#attempt(steps, scenario, idSuffix);
+      const result = await this.#attempt(scenario, idSuffix);
       this.#hasInstalled ||= plan.nodes.some((node) => observer.hasInstalled(node, sinceNs));
       const lacksInstall =
         result?.kind === 'missed' &&
@@ -152,13 +157,8 @@ export class Rounds {
     }
   }
 
-  async #attempt(
-    steps: readonly Step[],
-    scenario: PlannedScenario | undefined,
-    idSuffix = '',
-  ): Promise<RoundResult> {
+  async #attempt(scenario: PlayableScenario, idSuffix = ''): Promise<RoundResult> {
     const result = await new Round(this.#tools, {
-      steps,
       scenario,
       idSuffix,
       writesBehind: this.#writesBehind[0] ?? 1,
@@ -207,9 +207,9 @@ export class Rounds {
     while (restoringChange(context, names) !== undefined && this.#mayGoOn) {
       await this.#recover();
       const fault = restoringChange(context, names);
-      const aimed = fault && aimByName(context, names, fault, 0);
+      const aimed = fault && aimByName(context, names, fault, [fault.target], 0);
       if (aimed === undefined || 'reason' in aimed) return;
-      await faults.begin({ id: this.#extraId('restore'), afterMs: 0, forMs: 1, fault: aimed.fault }, aimed);
+      await faults.begin({ id: this.#extraId('restore') }, aimed);
       const miss = await faults.untilDone();
       await faults.endAll();
       if (miss !== undefined) return;

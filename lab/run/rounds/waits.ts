@@ -1,7 +1,7 @@
 /** What a round can wait for, and how the lab observes each. */
 import { printedSince } from '../../formats/history/free-form-lines.ts';
 import type { NodeId, Status } from '../../formats/history/history.ts';
-import type { ActionOf } from '../../formats/plan/scenario/actions.ts';
+import type { ActionOf } from '../../scenario/scenario.ts';
 import type { RunContext } from '../run-context.ts';
 import type { Triggers } from '../triggers.ts';
 import type { RoundFaults } from './faults.ts';

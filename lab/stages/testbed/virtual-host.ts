@@ -1,6 +1,7 @@
 /** The host that runs a node in the simulator. */
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { Judgement } from '../../check/verdict.ts';
+import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { kindsWhere } from '../../scenario/fault-traits.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
@@ -48,8 +49,8 @@ function whyNot(simulator: Simulator, test: Test): Skip | undefined {
     case 'plan': {
       const faults = simulator.replacesCluster === true ? exactFaults : simulator.planFaults;
       if (faults === undefined) return endToEnd;
-      const inexact = test.plan.schedule.find(({ fault }) => !faults.includes(fault.kind));
-      return inexact && needsReal(`the fault ${inexact.fault.kind} is not simulated`);
+      const inexact = plannedFaults(test.plan).find((fault) => !faults.includes(fault.kind));
+      return inexact && needsReal(`the fault ${inexact.kind} is not simulated`);
     }
     case 'separate-clocks':
     case 'search':

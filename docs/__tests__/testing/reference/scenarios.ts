@@ -4,8 +4,13 @@ import {
   longOutage,
 } from '../../../../lab/formats/plan/generate/scenarios/catalogue.ts';
 import { combine, faults } from '../../../../lab/formats/plan/generate/scenarios/combine.ts';
-import { allAbilities, type ScenarioSource } from '../../../../lab/formats/plan/generate/scenarios/source.ts';
+import {
+  allAbilities,
+  builtIn,
+  type ScenarioSource,
+} from '../../../../lab/formats/plan/generate/scenarios/source.ts';
 import { statesFor } from '../../../../lab/formats/plan/generate/scenarios/states.ts';
+import { titleOf } from '../../../../lab/formats/plan/scenario/planned-scenario.ts';
 import { markdownTable, type Block } from '../../../../lab/measure/markdown-table.ts';
 import { handwrittenScenarios } from '../../../../lab/sim/counterexamples/scenarios/catalogue.ts';
 import { capitalized, code, linksTo, prose } from './text.ts';
@@ -22,14 +27,13 @@ export function scenariosPage(): Block[] {
     '## A state and a fault',
     'Many scenarios of a cluster run combine a state of one node with a fault, and are named after both. For example, `installed-snapshot/kill` kills a node that has just installed a snapshot. It then makes the cluster depend on that node, so that clients notice anything that it has lost.',
     listing(combine('installed-snapshot', 'kill', nodes, allAbilities)),
-    markdownTable(['state', 'the node'], meanings(states)),
-    markdownTable(['fault', 'what follows'], meanings(faults)),
+    markdownTable(['state', 'the node'], meanings('states', states)),
+    markdownTable(['fault', 'what follows'], meanings('faults', faults)),
     '## Other scenarios of a cluster run',
-    `Each of these aims at one kind of bug. Their lines are shown for ${nodes} nodes with an election timeout of ${timeoutMs} ms and ${recoverWithinMs / 1_000} s to recover.`,
+    'Each of these aims at one kind of bug. Copy its file, or run it as it is with `test --plan FILE`.',
     ...fixedScenarios().flatMap((scenario) => [
       `### ${scenario.name}`,
-      `${capitalized(/^# (.*)/.exec(scenario.text)?.[1] ?? scenario.name)}.`,
-      listing(scenario),
+      `${capitalized(titleOf(scenario))}: ${fileLink(scenario.name, `${scenario.name}.scenario`)}.`,
     ]),
     '## Scenarios for starters and course code',
     'The stage `scenarios` of [`verify`](verify.md) runs these in virtual time, where the lab controls every clock and message. They fail only on real harm, such as two leaders or a lost write. The last column names the rules whose violation can cause that harm. To run one, give its name to `verify --only`.',
@@ -44,8 +48,14 @@ export function scenariosPage(): Block[] {
   ];
 }
 
-const meanings = (table: Readonly<Record<string, { readonly is: string }>>): string[][] =>
-  Object.entries(table).map(([name, { is }]) => [code(name), is]);
+const meanings = (folder: string, table: object): string[][] =>
+  Object.keys(table).map((name) => [
+    fileLink(`${folder}/${name}`, name),
+    titleOf(builtIn(`${folder}/${name}`)).replace(/^a node /, ''),
+  ]);
+
+const fileLink = (name: string, label = name): string =>
+  `[${code(label)}](../../lab/scenario/catalogue/${name}.scenario)`;
 
 const listing = ({ text }: ScenarioSource): Block =>
   `<details><summary>Its lines</summary>\n\n\`\`\`text\n${text}\n\`\`\`\n\n</details>`;

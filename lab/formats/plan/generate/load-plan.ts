@@ -2,8 +2,9 @@
  * A short plan with many clients and a growing state, for virtual time. The plans of a search have few operations, so
  * they miss the bugs that need a long queue, many sessions or a large snapshot.
  */
-import { faultKinds, planSchema, type Plan, type Step } from '../plan.ts';
-import { compileScenario } from '../scenario/compile.ts';
+import { builtInText } from '../../../scenario/catalogue.ts';
+import { faultKinds, planSchema, type Fault, type Plan } from '../plan.ts';
+import { faultsOf, parsePlanned } from '../scenario/plan-scenarios.ts';
 import { generatePlan } from './generate-plan.ts';
 import { shapedPlan, type PlanShape } from './plan-shape.ts';
 
@@ -26,41 +27,19 @@ const schedule: Plan['schedule'] = [
   { id: 'restarted', afterMs: 6_000, forMs: 200, fault: { kind: 'power-cut', target: 'all' } },
 ];
 
-/** No test case can demand that a departing node campaigns, because among more voters another could win. */
-const lastOfTwo = `# only a departing leader has the entry that removes it
-stop-clients
-let gone = follower
-remove gone
-converge
-let old = leader
-isolate old
-try remove old
-sleep 50ms
-kill old
-heal
-restart
-write x`;
-
 export function loadPlan(shape: PlanShape, seed: number): Plan {
   const load = { nodes: 3, durationMs: 7_000, rate: 400, concurrency: 60, workload: 'mixed' } as const;
   // The schema orders the fields as in a plan that a replay reads from its file.
   return planSchema.parse(
     shapedPlan(shape, faultKinds, (kinds) => {
       const plan = generatePlan({ ...load, seed, kinds: [] });
-      const isAllowed = ({ fault }: Step): boolean => kinds.includes(fault.kind);
-      const { scenario, steps } = compileScenario(lastOfTwo, {
-        name: 'last-of-two',
-        nodes: load.nodes,
-        timeoutMs: plan.electionMs[1],
-      });
-      const last = steps.every(isAllowed)
-        ? steps.map((step) => ({ ...step, afterMs: load.durationMs - 1 }))
-        : [];
+      const isAllowed = ({ kind }: Fault): boolean => kinds.includes(kind);
+      const last = { name: 'last-of-two', text: builtInText('membership/last-of-two'), idPrefix: 's' };
       return {
         ...plan,
         requestTimeoutMs: 500,
-        schedule: [...schedule.filter(isAllowed), ...last],
-        ...(last.length > 0 && { scenarios: [scenario] }),
+        schedule: schedule.filter(({ fault }) => isAllowed(fault)),
+        ...(faultsOf(parsePlanned(last, plan)).every(isAllowed) && { scenarios: [last] }),
       };
     }),
   );

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
+import { parseScenario } from '../../../scenario/parse-scenario.ts';
 import { generatedKinds, type Plan } from '../plan.ts';
 import { requireValidPlan } from '../read-plan.ts';
-import { compileScenario } from '../scenario/compile.ts';
 import { staggeredKills } from './fault-templates.ts';
 import { scheduleOf, type PlanOptions, type Times } from './generate-plan.ts';
 import { requestedPlan } from './requested-plan.ts';
@@ -77,12 +77,10 @@ test('the seed chooses the other scenarios, and five in a row have all the handw
   );
 });
 
-test('every state compiles with each of its faults', () => {
+test('every state is valid with each of its faults', () => {
   for (const abilities of [allAbilities, { ...allAbilities, contract: false, spares: false }])
     for (const { name, text } of shuffledPairs(3, abilities, seededRandom(1)).flat())
-      expect(compileScenario(text, { name, nodes: 3, timeoutMs: 300 }).scenario.actions.at(-1)?.kind).toBe(
-        'read-back',
-      );
+      expect(parseScenario(text, { file: name }).actions.at(-1)?.kind).toBe('read-back');
 });
 
 test('rejects a named kind that needs more nodes', () => {
@@ -107,7 +105,7 @@ test.each([3, 4, 5, 7])('a default plan for %i nodes is valid, and begins with a
     for (let seed = 0; seed < 3; seed += 1) {
       const { plan, notes } = requestedPlan({ ...base, nodes, kinds, seed }, all);
       requireValidPlan(plan);
-      expect([plan.schedule[0]?.round, notes]).toEqual(['partitions/isolated-leader', []]);
+      expect([plan.scenarios?.[0]?.name, notes]).toEqual(['partitions/isolated-leader', []]);
       expect(needsOf(plan)).not.toContain('fault:message');
     }
 });

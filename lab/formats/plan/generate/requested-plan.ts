@@ -13,7 +13,7 @@ import {
   type PlanOptions,
 } from './generate-plan.ts';
 import { withQuietSteps } from './quiet-steps.ts';
-import { durationMsMin, withScenariosFor } from './scenarios/with-scenarios.ts';
+import { durationMsMin, spreadScenarios, withScenariosFor } from './scenarios/with-scenarios.ts';
 import { defaultDurationMs, shortPlanRemark } from './short-plan.ts';
 import { withStorageSteps } from './storage-steps.ts';
 
@@ -44,7 +44,7 @@ export function requestedPlan(
     durationMs: hasTimeOption ? wanted.durationMs : defaultDurationMs({ ...wanted, hasRounds }),
   };
   const bestEffort = generatePlan({ ...options, requiredKinds: [] });
-  const isRequired = hasNemesisOption || bestEffort.schedule.length === 0;
+  const isRequired = hasNemesisOption || (bestEffort.schedule.length === 0 && !hasScenarios(options));
   const plan = isRequired ? generatePlan({ ...options, requiredKinds: possibleKinds(options) }) : bestEffort;
   const notes: string[] = [];
   if (options.durationMs > wanted.durationMs && !hasScenarios(options))
@@ -56,7 +56,8 @@ export function requestedPlan(
     notes.push(isRequired ? `${remark} This run can only fail or be inconclusive.` : remark);
   const { kinds, storeRounds } = wanted;
   const usual = withStorageSteps(withQuietSteps(plan), [...kinds, ...(storeRounds?.kinds ?? [])]);
-  if (storeRounds === undefined || hasScenarios(options)) return { plan: usual, notes };
+  if (hasScenarios(options)) return { plan: spreadScenarios(usual), notes };
+  if (storeRounds === undefined) return { plan: usual, notes };
   if (hasNemesisOption)
     return { plan: withScenariosFor(storeRounds.kinds, usual, scenarioLimitsOf(options)), notes };
   notes.push(

@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { clockedText, readClockedScenario } from './clocked-text.ts';
 import { topicOf, topics, upToTopic } from './clocked.ts';
-import { compileScenario } from './compile.ts';
 
 const text = `clocks separate
 nodes 5
@@ -38,8 +37,4 @@ test.each([
   expect(() => readClockedScenario(`clocks separate\nkill n1\n${line}`, 'a.scenario')).toThrow(
     /(?:line |:)3\b/,
   );
-});
-
-test('it is not taken for a plan', () => {
-  expect(() => compileScenario(text, { name: 'a', nodes: 3, timeoutMs: 300 })).toThrow(/raft-lab replay/);
 });

@@ -1,8 +1,8 @@
 /** Turns a scenario file into a plan, and a plan's scenario into a file. */
 import { dataKinds } from '@raft-lab/workloads';
-import { defaultWorkload, nodesMax, numberedNodes, type Plan } from '../plan.ts';
-import type { PlannedScenario } from './actions.ts';
-import { compileScenario } from './compile.ts';
+import { defaultWorkload, numberedNodes, type Plan } from '../plan.ts';
+import { parseForPlan } from './plan-scenarios.ts';
+import type { PlannedScenario } from './planned-scenario.ts';
 
 const extension = '.scenario';
 
@@ -23,11 +23,13 @@ export function scenarioPlan(text: string, file: string, base: Plan): Plan {
       .replace(/^.*[/\\]/, '')
       .slice(0, -extension.length)
       .slice(0, 64) || 'scenario';
-  const options = { name, nodes: base.voters.length, timeoutMs: base.electionMs[1] };
-  const { scenario, steps, nodes, rate = rateByDefault } = compileScenario(text, options, file);
-  const size = Math.min(nodesMax, nodes + namedSpares(scenario));
+  const scenario = parseForPlan(text, { file, nodes: base.voters.length, timeoutMs: base.electionMs[1] });
+  const { nodes, rate = rateByDefault, seed = base.seed, compactEvery = base.snapshotEntries } = scenario;
+  const size = nodes + scenario.spares;
   return {
     ...base,
+    seed,
+    snapshotEntries: compactEvery,
     nodes: numberedNodes(size),
     voters: numberedNodes(nodes),
     durationMs: 1,
@@ -39,17 +41,13 @@ export function scenarioPlan(text: string, file: string, base: Plan): Plan {
       rate,
       concurrency: 2 * size + Math.min(8 * nodes, Math.ceil(rate / 10)),
     },
-    schedule: [...steps],
-    scenarios: [scenario],
+    schedule: [],
+    scenarios: [{ name, text: scenario.text, idPrefix: 's' }],
     coverage: [
       { name: 'operations-ok', atLeast: 1 },
       { name: 'scenarios', atLeast: 1 },
     ],
   };
-}
-
-export function namedSpares({ actions }: PlannedScenario): number {
-  return actions.filter((action) => action.kind === 'let' && action.selector === 'spare').length;
 }
 
 /** Returns the text with which a scenario runs alone, on the cluster and under the load of its plan. */

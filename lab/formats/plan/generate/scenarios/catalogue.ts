@@ -1,13 +1,8 @@
 /** Which scenarios every default run has, and from which its seed chooses the rest. */
 import type { Random } from '@raft-lab/workloads';
 import { combine, faultsFor, type FaultName } from './combine.ts';
-import { scenarioSource, type Abilities, type ScenarioSource } from './source.ts';
+import { builtIn, type Abilities, type ScenarioSource } from './source.ts';
 import { statesFor, type StateName } from './states.ts';
-import * as clients from './clients.ts';
-import * as elections from './elections.ts';
-import * as membership from './membership.ts';
-import * as readyMade from './ready-made.ts';
-import * as storage from './storage.ts';
 
 /** The first of these scenarios that the cluster can run is taken. */
 export type Alternatives = readonly ScenarioSource[];
@@ -28,48 +23,57 @@ export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: nu
         pair('overwritten'),
       ];
   return [
-    readyMade.isolatedLeader,
-    clients.duplicates,
-    readyMade.minorityWrite,
-    elections.singleVoter,
-    elections.restartedVoter,
-    storage.leaderLosesPower,
+    builtIn('partitions/isolated-leader'),
+    builtIn('clients/duplicates'),
+    builtIn('partitions/minority-write'),
+    builtIn('elections/single-voter'),
+    builtIn('elections/restarted-voter'),
+    builtIn('crashes/leader-loses-power'),
     pair('installed-snapshot', 'write-and-kill'),
-    elections.oldAcknowledgements,
-    elections.votesOfSeveralTerms,
+    builtIn('elections/old-acknowledgements'),
+    builtIn('elections/votes-of-several-terms'),
     ...withoutCapture,
     // No restart comes just before this, because a store may change its members through gossip.
     pair('joined', 'write-and-kill'),
-    storage.followersLosePower,
-    clients.readBeforeCommit(timeoutMs),
-    clients.slowFollower,
+    builtIn('crashes/followers-lose-power'),
+    builtIn('clients/read-before-commit', {}, { 'by 0.2 timeouts': timeoutMs > 600 && 'by 120ms' }),
+    builtIn('clients/slow-follower'),
     pair('even-voters'),
-    readyMade.staggeredKills(nodes),
+    staggeredKills(nodes),
     pair('reelected'),
     pair('leaving', 'partition'),
-    elections.stalledDisks,
-    elections.concurrentCandidates,
+    builtIn('elections/stalled-disks'),
+    builtIn('elections/concurrent-candidates'),
     ...(abilities.capture
       ? []
       : [
-          elections.slowStart,
+          builtIn('elections/slow-start'),
           combine('took-snapshot', 'kill', nodes, abilities),
           combine('lagging', 'leader-loss', nodes, abilities),
         ]),
     pair('receiving-snapshot'),
-    clients.lateRequests,
-    clients.lateHeartbeatResponses,
-    readyMade.asymmetricPartition,
+    builtIn('clients/late-requests'),
+    builtIn('clients/late-heartbeat-responses'),
+    builtIn('partitions/asymmetric-partition'),
     pair('missed-change'),
-    [storage.fullDisks, readyMade.restartAll],
+    [builtIn('crashes/full-disks'), builtIn('crashes/restart-all', { nodesMin: 1 })],
     pair('overwritten', 'write-and-power-cut', 'write-and-kill'),
-    membership.changeBeforeCommit,
-    readyMade.partitionDuringMembershipChange,
-    membership.splitWhileJoint,
-    membership.noNewMajority,
-    membership.outgoingVotersAhead,
-    membership.inheritedChange,
+    builtIn('membership/change-before-commit'),
+    builtIn('membership/partition-during-membership-change'),
+    builtIn('membership/split-while-joint'),
+    builtIn('membership/no-new-majority'),
+    builtIn('membership/outgoing-voters-ahead'),
+    builtIn('membership/inherited-change'),
   ].map((each) => [each].flat());
+}
+
+/** Of three nodes, only two return. No partition can favour the short log then, so it gets a head start. */
+function staggeredKills(nodes: number): ScenarioSource {
+  const ofThree = {
+    'isolate apart from rest\n': '',
+    'restart short rest\nsleep 2': 'restart short\nrestart rest\nsleep 3',
+  };
+  return builtIn('crashes/staggered-kills', { nodesMin: 3 }, nodes > 3 ? {} : ofThree);
 }
 
 function electionsBeforeRepair(nodes: number, abilities: Abilities): ScenarioSource[] {
@@ -82,37 +86,34 @@ export const optionalForStores: readonly string[] = [
   'missed-change/disconnect',
   'took-snapshot/kill',
   'lagging/leader-loss',
-  elections.slowStart.name,
-  elections.concurrentCandidates.name,
-  clients.lateRequests.name,
+  'elections/slow-start',
+  'elections/concurrent-candidates',
+  'clients/late-requests',
 ];
 
 /** Ends a run. The property `available` needs one majority to last for longer than the limit for recovery. */
 export function longOutage(recoverWithinMs: number): ScenarioSource {
-  return scenarioSource(
-    'partitions/long-outage',
-    `# the leader stays away for long\nisolate leader\nsleep ${recoverWithinMs + 200}ms`,
-  );
+  return builtIn('partitions/long-outage', {}, { '5200ms': `${recoverWithinMs + 200}ms` });
 }
 
 /** Returns the scenarios outside the core that consecutive seeds take in turn. */
 export function furtherScenarios(nodes: number, abilities: Abilities): ScenarioSource[] {
   return [
-    storage.powerCuts,
-    membership.unawareVoter,
-    readyMade.bridge,
-    storage.lateCopy,
-    membership.removedSuccessor,
-    readyMade.restartAll,
-    elections.longTail,
-    membership.restartAmongRemoved,
-    clients.retriesAfterSnapshot,
+    builtIn('snapshots/power-cuts'),
+    builtIn('membership/unaware-voter', { needs: ['contract'] }),
+    builtIn('partitions/bridge'),
+    builtIn('snapshots/late-copy'),
+    builtIn('membership/removed-successor'),
+    builtIn('crashes/restart-all', { nodesMin: 1 }),
+    builtIn('elections/long-tail'),
+    builtIn('membership/restart-among-removed', { needs: ['contract'] }),
+    builtIn('clients/retries-after-snapshot'),
     ...(abilities.capture ? electionsBeforeRepair(nodes, abilities) : []),
-    readyMade.partitionDuringSnapshotInstall,
-    membership.splitEnteringJoint,
-    membership.repeatedChange,
-    storage.readOnlyDisks,
-    membership.soleVoter,
+    builtIn('snapshots/partition-during-snapshot-install'),
+    builtIn('membership/split-entering-joint'),
+    builtIn('membership/repeated-change', { needs: ['contract'] }),
+    builtIn('crashes/read-only-disks'),
+    builtIn('membership/sole-voter', { nodesMax: 3, needs: ['spares', 'list'] }),
   ];
 }
 

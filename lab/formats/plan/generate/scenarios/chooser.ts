@@ -1,6 +1,9 @@
+import { partsOf } from '../../../../scenario/effects.ts';
+import { parseScenario } from '../../../../scenario/parse-scenario.ts';
+import type { Scenario } from '../../../../scenario/scenario.ts';
 import { nodesMax, restartsNodes, type FaultKind } from '../../plan.ts';
-import { compileScenario, type CompiledScenario } from '../../scenario/compile.ts';
-import { namedSpares } from '../../scenario/scenario-file.ts';
+import { basicActions, faultsOf, featuresOf } from '../../scenario/plan-scenarios.ts';
+import type { PlannedScenario } from '../../scenario/planned-scenario.ts';
 import type { Alternatives } from './catalogue.ts';
 import type { Abilities, ScenarioSource } from './source.ts';
 
@@ -30,7 +33,9 @@ const usualMs = { action: 10, restart: 500, 'fall-behind': 1_000 };
 
 /** Collects the scenarios that a cluster can run. */
 export class Chooser {
-  readonly chosen: CompiledScenario[] = [];
+  readonly chosen: PlannedScenario[] = [];
+  /** The kinds of their faults. */
+  readonly kinds = new Set<FaultKind>();
   /** The estimated time of the chosen scenarios. */
   lengthMs = 0;
   /** The spare nodes that they need. */
@@ -47,48 +52,45 @@ export class Chooser {
   }
 
   canRun(source: ScenarioSource): boolean {
-    return this.#whyImpossible(source, this.compile(source)) === undefined;
+    return this.#whyImpossible(source, this.parse(source)) === undefined;
   }
 
   /** Takes the first alternative that can run. If there is none, returns why the first cannot. */
   take(alternatives: Alternatives, isCore = false): string | undefined {
     let firstReason: string | undefined;
     for (const source of alternatives) {
-      const compiled = this.compile(source);
-      const reason = this.#whyImpossible(source, compiled);
+      const scenario = this.parse(source);
+      const reason = this.#whyImpossible(source, scenario);
       firstReason ??= reason;
       if (reason !== undefined) continue;
-      this.chosen.push({ ...compiled, scenario: { ...compiled.scenario, ...(isCore && { isCore }) } });
-      this.#counts.set(source.name, (this.#counts.get(source.name) ?? 0) + 1);
-      this.spares = this.#sparesWith(compiled);
-      this.lengthMs += this.#estimateMs(compiled);
+      const { name, text } = source;
+      const count = (this.#counts.get(name) ?? 0) + 1;
+      this.#counts.set(name, count);
+      this.chosen.push({ name: count === 1 ? name : `${name}-${count}`, text, ...(isCore && { isCore }) });
+      for (const { kind } of faultsOf(scenario)) this.kinds.add(kind);
+      this.spares = this.#sparesWith(scenario);
+      this.lengthMs += this.#estimateMs(scenario);
       return undefined;
     }
     return firstReason;
   }
 
-  compile({ name, text }: ScenarioSource): CompiledScenario {
-    const count = this.#counts.get(name);
-    return compileScenario(text, {
-      ...this.#limits,
-      name: count === undefined ? name : `${name}-${count + 1}`,
-      idPrefix: `r${this.chosen.length + 1}.`,
-    });
+  parse({ name, text }: ScenarioSource): Scenario {
+    return parseScenario(text, { ...this.#limits, file: name });
   }
 
   #whyImpossible(
     { nodesMin = 3, nodesMax: votersMax = Infinity, needs = [] }: ScenarioSource,
-    compiled: CompiledScenario,
+    scenario: Scenario,
   ): string | undefined {
     const { nodes, kinds, changesJointly, abilities } = this.#limits;
-    const { scenario, steps } = compiled;
-    const faults = steps.map(({ fault }) => fault);
+    const faults = faultsOf(scenario);
     const absent = faults.find(({ kind }) => kind !== 'message' && !kinds.includes(kind));
     const changes = faults.filter((fault) => fault.kind === 'membership');
     const demotes = changes.some(({ change }) => change === 'demote');
     const implied = {
-      capture: scenario.features.includes('rpc'),
-      spares: namedSpares(scenario) > 0,
+      capture: featuresOf(scenario).includes('rpc'),
+      spares: scenario.spares > 0,
       learners: demotes || changes.some(({ learner }) => learner),
       rejoin: demotes,
     };
@@ -98,33 +100,38 @@ export class Chooser {
     ].find((name) => !abilities[name]);
     if (absent !== undefined) return `the run has no fault of the kind ${absent.kind}`;
     if (lacking !== undefined) return withoutAbility[lacking];
-    if (!changesJointly && scenario.features.includes('joint'))
-      return 'an adapter changes one voter at a time';
+    if (!changesJointly && scenario.changesJointly) return 'an adapter changes one voter at a time';
     if (nodes < nodesMin) return `the cluster has fewer than ${nodesMin} nodes`;
     if (nodes > votersMax) return `the cluster has more than ${votersMax} nodes`;
-    return this.#sparesWith(compiled) > Math.min(sparesMax, nodesMax - nodes)
+    return this.#sparesWith(scenario) > Math.min(sparesMax, nodesMax - nodes)
       ? 'no spare node is left'
       : undefined;
   }
 
   /** If no node can rejoin, each that is added, or that replaces a removed one, must be new. */
-  #sparesWith({ scenario, steps }: CompiledScenario): number {
-    if (this.#limits.abilities.rejoin) return Math.max(this.spares, namedSpares(scenario));
-    const removals = steps.filter(({ fault }) => fault.kind === 'membership' && fault.change === 'remove');
-    return this.spares + Math.max(namedSpares(scenario), removals.length);
+  #sparesWith(scenario: Scenario): number {
+    if (this.#limits.abilities.rejoin) return Math.max(this.spares, scenario.spares);
+    const removals = faultsOf(scenario).filter(
+      (fault) => fault.kind === 'membership' && fault.change === 'remove',
+    );
+    return this.spares + Math.max(scenario.spares, removals.length);
   }
 
-  #estimateMs({ scenario: { actions }, steps }: CompiledScenario): number {
+  #estimateMs(scenario: Scenario): number {
     const { timeoutMs } = this.#limits;
-    const ofActions = actions.map((action) =>
+    const ofActions = basicActions(scenario).map((action) =>
       action.kind === 'sleep'
         ? action.ms
         : action.kind === 'wait' || action.kind === 'perform'
           ? timeoutMs / 2
           : usualMs.action,
     );
-    const ofFaults = steps.map(({ fault }) =>
-      restartsNodes(fault) ? usualMs.restart : fault.kind === 'fall-behind' ? usualMs[fault.kind] : 0,
+    const ofFaults = faultsOf(scenario).map((fault) =>
+      restartsNodes(fault)
+        ? partsOf(fault).length * usualMs.restart
+        : fault.kind === 'fall-behind'
+          ? usualMs[fault.kind]
+          : 0,
     );
     return [...ofActions, ...ofFaults].reduce((sum, ms) => sum + ms, timeoutMs / 2);
   }

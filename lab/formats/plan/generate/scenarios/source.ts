@@ -1,4 +1,6 @@
-/** The built-in scenarios are written in the language of scenario files (docs/reference/scenario-files.md). */
+/** Fits the files of `lab/scenario/catalogue/` to a cluster. */
+import { builtInText } from '../../../../scenario/catalogue.ts';
+import { withSettings } from '../../../../scenario/settings.ts';
 
 /** What a cluster can do besides its kinds of fault. A node that implements the contract has all of these. */
 export interface Abilities {
@@ -24,7 +26,7 @@ export const allAbilities: Abilities = {
 
 /** What a scenario needs, beyond what follows from its lines. */
 export interface Requirements {
-  /** Default 3. */
+  /** Default: the file's `nodes`, or else 3. */
   readonly nodesMin?: number;
   readonly nodesMax?: number;
   readonly needs?: readonly (keyof Abilities)[];
@@ -36,7 +38,20 @@ export interface ScenarioSource extends Requirements {
   readonly text: string;
 }
 
-export function scenarioSource(name: string, text: string, requirements: Requirements = {}): ScenarioSource {
-  const lines = text.split('\n').map((line) => line.trim());
-  return { name, text: lines.filter((line) => line !== '').join('\n'), ...requirements };
+/** New text for parts of a file. `false` keeps the part. */
+export type Replacements = Readonly<Record<string, string | false>>;
+
+/** Returns a built-in scenario without its settings, because the plan has its own. */
+export function builtIn(
+  name: string,
+  requirements: Requirements = {},
+  replace: Replacements = {},
+): ScenarioSource {
+  let text = builtInText(name);
+  for (const [part, replacement] of Object.entries(replace)) {
+    if (!text.includes(part)) throw new RangeError(`${name}.scenario no longer contains "${part}"`);
+    if (replacement !== false) text = text.replace(part, replacement);
+  }
+  const nodesMin = Number(/^nodes (\d+)/m.exec(text)?.[1] ?? 3);
+  return { name, text: withSettings(text, {}).trimEnd(), nodesMin, ...requirements };
 }

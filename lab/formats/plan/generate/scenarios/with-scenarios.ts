@@ -1,6 +1,7 @@
 /** Puts the built-in scenarios into a plan. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
-import { durationMsMax, faultTraits, numberedNodes, type FaultKind, type Plan } from '../../plan.ts';
+import { numberedNodes, type FaultKind, type Plan } from '../../plan.ts';
+import { faultsOf } from '../../scenario/plan-scenarios.ts';
 import {
   coreScenarios,
   furtherScenarios,
@@ -53,7 +54,7 @@ export function withDefaultScenarios(plan: Plan, limits: ScenarioLimits): Plan {
     }
   }
   chooser.take([longOutage(plan.recoverWithinMs)], true);
-  const { coverage, ...filled } = withChosen(plan, chooser, 0, plan.durationMs - 1);
+  const { coverage, ...filled } = withChosen(plan, chooser);
   return {
     ...filled,
     ...(omittedScenarios.length > 0 && { omittedScenarios }),
@@ -69,13 +70,21 @@ export function withScenariosFor(wanted: readonly FaultKind[], plan: Plan, limit
       alternatives.filter(
         (source) =>
           !optionalForStores.includes(source.name) &&
-          chooser.compile(source).steps.some(({ fault }) => wanted.includes(fault.kind)),
+          faultsOf(chooser.parse(source)).some(({ kind }) => wanted.includes(kind)),
       ),
       true,
     );
-  const fromMs = Math.min(plan.durationMs, durationMsMax - chooser.chosen.length);
-  const durationMs = fromMs + chooser.chosen.length;
-  return { ...withChosen(plan, chooser, fromMs, durationMs), durationMs };
+  return withChosen(plan, chooser);
+}
+
+/** Puts the scenarios between the steps, as if each took an equal share of the plan's duration. */
+export function spreadScenarios(plan: Plan): Plan {
+  const { schedule, durationMs, scenarios = [] } = plan;
+  const placed = scenarios.map((scenario, at) => {
+    const next = schedule.find(({ afterMs }) => afterMs > (at * durationMs) / scenarios.length);
+    return { ...scenario, ...(next && { before: next.id }) };
+  });
+  return { ...plan, scenarios: placed };
 }
 
 /** The coverage that a plan requires if it has a fault of the kind. */
@@ -87,17 +96,8 @@ const needsOfKind: Readonly<Partial<Record<FaultKind, readonly string[]>>> = {
   'fall-behind': ['snapshot-installs'],
 };
 
-/** A scenario takes as long as it needs. The times only give it a place in the schedule. */
-function withChosen(plan: Plan, { chosen, spares }: Chooser, fromMs: number, toMs: number): Plan {
-  const startOf = (at: number): number => fromMs + Math.floor((at * (toMs - fromMs)) / chosen.length);
-  const added = chosen.flatMap(({ steps }, at) =>
-    steps.map((step) => ({
-      ...step,
-      afterMs: startOf(at),
-      forMs: Math.min(startOf(at + 1) - startOf(at), faultTraits[step.fault.kind].forMsMax ?? Infinity),
-    })),
-  );
-  const needs = new Set(added.flatMap(({ fault }) => needsOfKind[fault.kind] ?? []));
+function withChosen(plan: Plan, { chosen, kinds, spares }: Chooser): Plan {
+  const needs = new Set([...kinds].flatMap((kind) => needsOfKind[kind] ?? []));
   const size = Math.max(plan.nodes.length, plan.voters.length + spares);
   return {
     ...plan,
@@ -107,8 +107,7 @@ function withChosen(plan: Plan, { chosen, spares }: Chooser, fromMs: number, toM
       ...plan.workload,
       concurrency: Math.min(1_000, plan.workload.concurrency + 2 * (size - plan.nodes.length)),
     },
-    schedule: [...plan.schedule, ...added],
-    scenarios: chosen.map(({ scenario }) => scenario),
+    scenarios: chosen,
     coverage: [
       ...plan.coverage.filter(({ name }) => !needs.has(name)),
       ...[...needs].map((name) => ({ name, atLeast: 1 })),

@@ -1,0 +1,34 @@
+/** A scenario as a plan stores it. */
+import * as z from 'zod';
+import { compiledFields } from './compiled-fields.ts';
+
+export const scenarioSchema = z.strictObject({
+  name: z.string().min(1).max(64),
+  /** Its lines. The plan's fields take the place of its settings. */
+  text: z.string(),
+  /** Set if every default run has this scenario, whatever its seed. */
+  isCore: z.literal(true).optional(),
+  /** The start of its faults' ids, which also seed its random choices. Default: `r1.` for the first, and so on. */
+  idPrefix: z.string().min(1).max(32).optional(),
+  /** The id of the step that follows it. By default, it follows all steps. */
+  before: z.string().optional(),
+  ...compiledFields,
+});
+
+export type PlannedScenario = z.infer<typeof scenarioSchema>;
+
+type Written = Pick<PlannedScenario, 'name' | 'text'>;
+
+/** Returns the comment on the first line, or else the name. */
+export function titleOf({ name, text }: Written): string {
+  return /^# *(\S.*)/.exec(text)?.[1] ?? name;
+}
+
+export function lineText({ text }: Written, line: number): string {
+  return text.split('\n')[line - 1]?.trim() ?? '';
+}
+
+/** Returns a reference such as `line 7 (write x)`. */
+export function quoteLine(scenario: Written, line: number): string {
+  return `line ${line} (${lineText(scenario, line)})`;
+}

@@ -1,0 +1,46 @@
+/** Keeps the meaning of the scenarios that earlier releases wrote. Those releases accepted lines without an effect. */
+import { parseScenario } from '../../../scenario/parse-scenario.ts';
+import { isSetting } from '../../../scenario/settings.ts';
+import { isTriggered, type Plan } from '../plan.ts';
+import type { PlannedScenario } from './planned-scenario.ts';
+
+/** Replaces compiled scenarios, whose faults were steps of the schedule, by their texts. Other plans stay as they are. */
+export function upgradePlan(plan: Plan): Plan {
+  const { schedule, scenarios = [] } = plan;
+  if (scenarios.every(({ actions }) => actions === undefined)) return plan;
+  const byName = new Map(scenarios.map((scenario) => [scenario.name, scenario]));
+  const upgraded: Plan = { ...plan, schedule: [] };
+  const kept = new Map<string, PlannedScenario>();
+  const waiting: PlannedScenario[] = [];
+  for (const step of schedule) {
+    const compiled = byName.get(step.round ?? '');
+    if (compiled === undefined) {
+      upgraded.schedule.push(step);
+      if (!isTriggered(step)) for (const scenario of waiting.splice(0)) scenario.before = step.id;
+    } else if (!kept.has(compiled.name)) {
+      const { name, isCore } = compiled;
+      const text = excuseIdleLines(upgradeText(compiled.text), name, plan);
+      const scenario = { name, text, ...(isCore && { isCore }), idPrefix: step.id.replace(/\d+$/, '') };
+      kept.set(name, scenario);
+      waiting.push(scenario);
+    }
+  }
+  return { ...upgraded, scenarios: [...kept.values()] };
+}
+
+/** A saved combination of a state and a fault has lines that only some states need. They become optional. */
+export function upgradeText(text: string): string {
+  const isCombination = /^# a node [^;\n]*; then |^# Every majority needs [ab] for this write\./m.test(text);
+  return isCombination
+    ? text.replaceAll(/^(?:heal|start-clients|isolate behind|isolate ahead|send 2 writes to a)$/gm, 'try $&')
+    : text;
+}
+
+function excuseIdleLines(text: string, file: string, { nodes }: Plan): string {
+  const idle = new Set<number>();
+  parseScenario(text, { file, nodes: nodes.length, onNoEffect: (line) => idle.add(line) });
+  return text
+    .split('\n')
+    .map((line, at) => (idle.has(at + 1) ? `${isSetting(line) ? '#' : 'try'} ${line}` : line))
+    .join('\n');
+}
