@@ -6,7 +6,8 @@
  *
  * `variants` looks for false accusations. `mutants` prints the first test of the stage `scenarios` that catches each.
  */
-import { scenarioOf, variantRuns } from '../lab/sim/counterexamples/testdata/reference-runs.ts';
+import { variantRuns } from '../lab/sim/counterexamples/testdata/reference-runs.ts';
+import { scenarioOf } from '../lab/sim/counterexamples/tests.ts';
 import { mutantImplementations } from '../lab/sim/reference/mutant-implementations.ts';
 import { referenceSimulator } from '../lab/sim/simulator/reference-simulator.ts';
 import { usualTests } from '../lab/stages/counterexamples/select-tests.ts';

@@ -3,16 +3,14 @@ import { spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { clockedText, readClockedScenario } from '../../lab/formats/plan/scenario/clocked-text.ts';
 import { fieldsAfter, lastWrite, writesUntil } from '../../lab/formats/recording/fields.ts';
 import type { SourceLine } from '../../lab/formats/recording/recording.ts';
 import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
 import { temporaryFolder } from '../../lab/raftgo/temporary-folder.ts';
+import { parseScenario } from '../../lab/scenario/parse-scenario.ts';
 import { findCounterexamples } from '../../lab/sim/counterexamples/find-counterexamples.ts';
-import {
-  compileHandwritten,
-  handwrittenScenarios,
-} from '../../lab/sim/counterexamples/scenarios/catalogue.ts';
+import { handwrittenScenarios } from '../../lab/sim/counterexamples/handwritten.ts';
+import { scenarioOf } from '../../lab/sim/counterexamples/tests.ts';
 import { loadGoProgram, type GoProgram } from '../../lab/sim/go/go-program.ts';
 import { goSimulator } from '../../lab/sim/simulator/go-simulator.ts';
 import { testsNamed, usualTests } from '../../lab/stages/counterexamples/select-tests.ts';
@@ -96,7 +94,7 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the counterexamples did not run. Th
     ['rejects-below-snapshot', 'snapshots/follower-compacts-first', 'no-progress'],
     ['skips-below-snapshot', 'snapshots/append-below-snapshot', 'different-commands'],
   ])('with the bug %s shows harm in %s: %s', async (sample, name, kind) => {
-    const scenarios = handwrittenScenarios.filter((each) => each.name === name).map(compileHandwritten);
+    const scenarios = testsNamed([name]).map(scenarioOf);
     const runs = await Promise.all(scenarios.map((scenario) => simulatorWith(sample).runClocked(scenario)));
     expect(runs.map(({ harm }) => harm?.kind)).toEqual([kind]);
   });
@@ -114,7 +112,7 @@ if (!hasGo) process.stderr.write('\nSKIPPED: the counterexamples did not run. Th
     expect(scenario.actions.length).toBeLessThan(10);
     const restart = positions[events.findIndex((sentence) => sentence.includes('restarts'))] ?? NaN;
     expect(recording?.events[restart]?.input.kind).toBe('stop');
-    const read = readClockedScenario(clockedText(scenario), 'failed.scenario');
+    const read = parseScenario(scenario.text);
     expect((await simulatorWith('unsaved-entries').runClocked(read)).harm).toEqual(harm);
     const fixed = await simulatorWith('').runClocked(read);
     expect([fixed.harm, fixed.miss]).toEqual([undefined, undefined]);

@@ -1,6 +1,6 @@
 import { knownCases } from '../conformance/cases/all-cases.ts';
 import { caseToJson, renderCaseList } from '../conformance/report/render-results.ts';
-import { handwrittenScenarios } from '../sim/counterexamples/scenarios/catalogue.ts';
+import { expectedIn, handwrittenScenarios } from '../sim/counterexamples/handwritten.ts';
 import { selectionNamed } from '../stages/selection/selection.ts';
 import { printLine } from './log-line.ts';
 
@@ -21,7 +21,7 @@ export function listCases({
 }
 
 function listScenarios(json: boolean): number {
-  const listed = handwrittenScenarios.map(({ name, expected, rules }) => ({ name, expected, rules }));
+  const listed = handwrittenScenarios.map(({ name, rules }) => ({ name, expected: expectedIn(name), rules }));
   const width = Math.max(...listed.map(({ name }) => name.length));
   const lines = listed.map(({ name, expected }) => `${name.padEnd(width)}  ${expected}`);
   printLine(json ? JSON.stringify(listed, undefined, 2) : lines.join('\n'));

@@ -7,19 +7,18 @@ import { readHistory } from '../formats/history/read-history.ts';
 import { setupOf } from '../formats/history/setup.ts';
 import { withAcceptedData } from '../formats/history/workload-data.ts';
 import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan.ts';
-import { documentMebibytesMax } from '../formats/plan/located-document.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readPlanFile, readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
-import { hasSeparateClocks } from '../scenario/read-lines.ts';
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { openStore } from '../prepare/own-folders.ts';
+import { readNodeRecord } from '../results/run-store/node-record.ts';
 import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import { defaultRun, planRequest } from '../stages/random-runs.ts';
 import { nodeOfRun, recordedNode, recordOfRun } from '../stages/recorded-node.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
-import { readText } from '../support/read-text.ts';
+import { clockedTestbed, readClocked, runClockedFile } from './clocked-files.ts';
 import { executeRun } from './execute-run.ts';
 import {
   addExpectedFailuresOptions,
@@ -95,9 +94,12 @@ async function replay(command: Command, paths: Paths, options: ReplayOptions): P
 
 /** A scenario in the folder of a run is about that run's node. */
 async function replayScenario(file: string, options: ReplayOptions): Promise<number> {
-  const text = await readText(file, 'the scenario', documentMebibytesMax);
-  if (hasSeparateClocks(text))
-    return (await import('./replay-clocked.ts')).replayClocked(file, text, options);
+  const scenario = await readClocked(file);
+  if (scenario !== undefined) {
+    const node = await recordedNode(file, await readNodeRecord(dirname(file)), options);
+    return (await runClockedFile({ file, scenario, testbed: await clockedTestbed(node, file) }, options))
+      .exitCode;
+  }
   const spec = await recordedNode(
     file,
     existsSync(join(dirname(file), 'plan.json')) ? await recordOfRun(dirname(file)) : undefined,

@@ -22,6 +22,7 @@ import { clusterSeedRun } from '../stages/search/cluster-search.ts';
 import { searchRuns } from '../stages/search/search-runs.ts';
 import { defaultSearchMs, type Searcher } from '../stages/search/search.ts';
 import { usage } from '../support/lab-error.ts';
+import { clockedTestbed, readClocked, runClockedFile, type ClockedFile } from './clocked-files.ts';
 import { executeRun, runAndPrint, type ExecuteOptions } from './execute-run.ts';
 import { addExpectedFailuresOptions } from './expected-failures.ts';
 import { logLine } from './log-line.ts';
@@ -124,6 +125,15 @@ export function defineTest(command: Command, finish: (exitCode: number) => void)
 
 const planFlags = ['--time', '--concurrency', '--nemesis', '--seed', '--plan', '--thorough', '--for'];
 const loadFlags = ['--time', '--rate', '--concurrency', '--nemesis'];
+const oneClockFlags = [
+  '--nodes',
+  '--seed',
+  '--cluster',
+  '--workload',
+  '--open',
+  '--expected-failures',
+  '--update-expected-failures',
+];
 
 async function test(command: Command, options: TestOptions): Promise<number> {
   if (options.manual) {
@@ -144,23 +154,46 @@ async function test(command: Command, options: TestOptions): Promise<number> {
   if (files.some(isScenarioFile))
     for (const { long } of givenOptions(command, loadFlags))
       logLine(`${long} has no effect on a scenario, whose lines give its faults, its length and its rate.`);
-  return testFiles(spec, files, options);
+  return testFiles(command, spec, files, options);
 }
 
-async function testFiles(spec: NodeSpec, files: readonly string[], options: TestOptions): Promise<number> {
+async function testFiles(
+  command: Command,
+  spec: NodeSpec,
+  files: readonly string[],
+  options: TestOptions,
+): Promise<number> {
   const { options: wanted } = await requestOf(spec, options);
   const base = generatePlan({ ...wanted, requiredKinds: [] });
   // An error in the last file must not wait for the runs of the others.
-  const plans: PlanFile[] = [];
-  for (const file of files) plans.push({ file, plan: withWorkload(await readPlanFile(file, base), options) });
+  const plans: (PlanFile | ClockedFile)[] = [];
+  let testbed: ClockedFile['testbed'] | undefined;
+  for (const file of files) {
+    const scenario = await readClocked(file);
+    if (scenario === undefined)
+      plans.push({ file, plan: withWorkload(await readPlanFile(file, base), options) });
+    else plans.push({ file, scenario, testbed: (testbed ??= await clockedTestbed(spec, file)) });
+  }
+  for (const { long } of testbed === undefined ? [] : givenOptions(command, oneClockFlags))
+    logLine(`${long} has no effect on a scenario with separate clocks.`);
   const [first] = plans;
-  if (first !== undefined && plans.length === 1) return executeRun(spec, { ...options, plan: first.plan });
+  if (first !== undefined && plans.length === 1)
+    return 'plan' in first
+      ? executeRun(spec, { ...options, plan: first.plan })
+      : (await runClockedFile(first, options)).exitCode;
   return testPlans(plans, {
     node: describeNode(spec),
     out: await openStore(options.out),
     logLine,
     run: (each, onInterrupt) =>
-      runAndPrint(spec, { ...options, plan: each.plan, open: options.open && each === first, onInterrupt }),
+      'plan' in each
+        ? runAndPrint(spec, {
+            ...options,
+            plan: each.plan,
+            open: options.open && each === first,
+            onInterrupt,
+          })
+        : runClockedFile(each, options, onInterrupt),
   });
 }
 

@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import type { Plan } from '../formats/plan/plan.ts';
 import { exitCodeOf, type StageResult } from '../stages/result.ts';
 import type { CheckedRun } from '../stages/run-result.ts';
-import { verdictOf, type EndedStage } from '../stages/run-stages.ts';
+import { verdictOf, type EndedStage, type Verdict } from '../stages/run-stages.ts';
 import { asOneCheck } from '../stages/selection/one-check.ts';
 import { verdictWords } from '../stages/stage-lines.ts';
 import { writeCiReports } from '../stages/stage-reports.ts';
@@ -15,13 +15,13 @@ export interface PlanFile {
   readonly plan: Plan;
 }
 
-interface PlanRunner {
+interface PlanRunner<File> {
   /** The description of the node under test. */
   readonly node: string;
   /** Gets `junit.xml` and `summary.md` for all files. */
   readonly out: string;
   logLine(line: string): void;
-  run(planFile: PlanFile, onInterrupt: () => void): Promise<StageResult<CheckedRun>>;
+  run(planFile: File, onInterrupt: () => void): Promise<StageResult<CheckedRun> | Verdict>;
 }
 
 const namesNode = (path: string): boolean =>
@@ -43,7 +43,10 @@ export function separateFolder(
  * Runs every file, also after a failure, until the user interrupts.
  * @returns the worst exit code
  */
-export async function testPlans(plans: readonly PlanFile[], runner: PlanRunner): Promise<number> {
+export async function testPlans<File extends Pick<PlanFile, 'file'>>(
+  plans: readonly File[],
+  runner: PlanRunner<File>,
+): Promise<number> {
   const stages = plans.map(({ file }) => notRun(file));
   const stop = new AbortController();
   // The reports are current after each run, so those of a killed job name the files that did not run.
@@ -69,7 +72,12 @@ function notRun(name: string): EndedStage {
   return { name, ms: 0, summary: 'not run', checks: [check], evidence: undefined };
 }
 
-function ended(name: string, { checks, screen, evidence }: StageResult<CheckedRun>): EndedStage {
+function ended(name: string, result: StageResult<CheckedRun> | Verdict): EndedStage {
+  if ('stages' in result) {
+    const [stage = notRun(name)] = result.stages;
+    return { ...stage, name, checks: [asOneCheck(name, stage.checks)] };
+  }
+  const { checks, screen, evidence } = result;
   const { directory, durationsMs } = evidence.info;
   const ms = durationsMs.start + durationsMs.run + durationsMs.check;
   return { name, ms, summary: directory, checks: [asOneCheck(name, checks)], screen, evidence: undefined };

@@ -12,7 +12,6 @@ import {
   type Nodes,
 } from './scenario.ts';
 
-const runMsMax = 60_000;
 const roundTripsMax = 100;
 const nodeEvents = [...nodeStates, ...eventNames, 'prints'] as const;
 
@@ -104,11 +103,7 @@ function run(line: Line): Action {
   const nodes = nodeAndPeers(line);
   if (line.oneOf(['until', 'for']) === 'until')
     return { kind: 'run-until', ...nodes, goal: line.oneOf(goals) };
-  if (line.peek(1)?.startsWith('round') !== true) {
-    const ms = line.durationMs();
-    if (ms > runMsMax) throw new LineError('a clock runs for at most a minute per line');
-    return { kind: 'run-for', ...nodes, ms };
-  }
+  if (line.peek(1)?.startsWith('round') !== true) return { kind: 'run-for', ...nodes, ms: line.durationMs() };
   if (nodes.peers === undefined || nodes.peers === nodes.node)
     throw new LineError('a round trip needs peers; name them after "with"');
   const roundTrips = line.count(roundTripsMax);

@@ -1,15 +1,28 @@
 /** Which actions can run on one shared clock, and which with separate clocks. */
-import type { Action, Settings } from './scenario.ts';
+import { nodeStates, type Action, type Settings } from './scenario.ts';
 
 const writesMax = 100;
+const runMsMax = 60_000;
 
 /** Returns why the action cannot run with these clocks and what to do about it, or undefined if it can. */
 export function whyUnavailable(action: Action, clocks: Settings['clocks']): string | undefined {
   const needed = clocksFor(action);
-  if (needed === 'either' || needed === clocks) return undefined;
+  if (needed === 'either' || needed === clocks)
+    return clocks === 'separate' ? whyOutOfBounds(action) : undefined;
   return needed === 'separate'
     ? 'this line controls the clocks and messages of single nodes; begin the file with "clocks separate"'
     : 'this line needs all nodes on one clock; remove it, or the line "clocks separate"';
+}
+
+function whyOutOfBounds(action: Action): string | undefined {
+  const ms = action.kind === 'wait' ? action.withinMs : 'ms' in action && action.ms;
+  if (Number(ms) > runMsMax) return 'a clock runs for at most a minute per line';
+  if (action.kind !== 'send') return undefined;
+  if (action.f === 'read')
+    return 'a correct node with a lease may serve a stale read while its clock is stopped; use "read KEY" without "try"';
+  return action.bytes === undefined && action.count <= writesMax
+    ? undefined
+    : `with separate clocks, a line sends at most ${writesMax} writes, and takes no size`;
 }
 
 function clocksFor(action: Action): Settings['clocks'] | 'either' {
@@ -23,15 +36,17 @@ function clocksFor(action: Action): Settings['clocks'] | 'either' {
       return action.peers === undefined || action.peers === 'all' ? 'either' : 'separate';
     case 'restart':
     case 'converge':
+    case 'perform':
+    case 'send':
+    case 'read-back':
+    case 'sleep':
       return 'either';
+    case 'let':
+      return ['spare', 'sender', 'receiver'].includes(action.selector) ? 'shared' : 'either';
     case 'inject':
       return ['kill', 'power-cut', 'snapshot'].includes(action.fault.kind) ? 'either' : 'shared';
-    case 'send':
-      return action.f === 'write' && (action.key ?? action.bytes) === undefined && action.count <= writesMax
-        ? 'either'
-        : 'shared';
     case 'wait':
-      return action.until === 'leader' && action.withinMs === undefined ? 'either' : 'shared';
+      return [...nodeStates, 'leader', 'no-leader', 'responses'].includes(action.until) ? 'either' : 'shared';
     default:
       return 'shared';
   }

@@ -17,7 +17,7 @@ import {
   type ScenarioLine,
   type Settings,
 } from './scenario.ts';
-import { settingVerbs } from './settings.ts';
+import { settingVerbs, withSettings } from './settings.ts';
 
 export interface ParseOptions {
   /** What errors call the text. */
@@ -39,6 +39,11 @@ export function parseScenario(text: string, options: ParseOptions = {}): Scenari
   if (actions.length === 0) throw scenarioError(file, 'the scenario has no action');
   const { endsFaultsPartly } = effects;
   return { ...settings, text: lines.join('\n'), actions, spares, changesJointly, endsFaultsPartly };
+}
+
+/** Parses the actions that a generator or a shrinker has written. */
+export function scenarioFrom(settings: Partial<Settings>, lines: readonly string[]): Scenario {
+  return parseScenario(withSettings(lines.join('\n'), settings));
 }
 
 const keysOf = <Table extends object>(table: Table): (keyof Table)[] => Object.keys(table) as (keyof Table)[];

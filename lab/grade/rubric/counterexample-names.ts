@@ -1,4 +1,4 @@
-import type { Topic } from '../../formats/plan/scenario/clocked.ts';
+import type { Topic } from '../../scenario/topics.ts';
 import { generatedNames, topicIn } from '../../sim/counterexamples/tests.ts';
 import type { Part, Rubric } from './rubric.ts';
 

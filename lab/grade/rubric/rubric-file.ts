@@ -1,7 +1,7 @@
 /** The schema of a rubric's YAML file (docs/reference/grading.md). */
 import * as z from 'zod';
 import { contractSections, features } from '../../conformance/api/doctor.ts';
-import { topics } from '../../formats/plan/scenario/clocked.ts';
+import { topics } from '../../scenario/topics.ts';
 import { formerSections } from '../../support/former-names.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { selectCases } from '../../conformance/cases/all-cases.ts';

@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from '@jest/globals';
-import type { Topic } from '../../formats/plan/scenario/clocked.ts';
+import type { Topic } from '../../scenario/topics.ts';
 import { usualTests } from '../../stages/counterexamples/select-tests.ts';
 import { nextJob } from '../grade-submission.ts';
 import { feedbackOf, lossesOf } from '../outputs/feedback.ts';

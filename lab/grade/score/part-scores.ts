@@ -1,6 +1,6 @@
 /** Scores the parts of a rubric with caps. */
 import { worstFirst } from '../../check/rules/impacts.ts';
-import { isAfter } from '../../formats/plan/scenario/clocked.ts';
+import { isAfter } from '../../scenario/topics.ts';
 import { lastTopicOf } from '../rubric/counterexample-names.ts';
 import { wholePart, type Caps, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isAttempted, isCourse } from '../submission/submission.ts';

@@ -7,9 +7,9 @@ import { severities } from '../../check/rules/impacts.ts';
 import { failureSchema } from '../../conformance/api/doctor.ts';
 import { manifestSchema } from '../../formats/manifest.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
-import { topics } from '../../formats/plan/scenario/clocked.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import { reproducerInfo } from '../../results/report/run-info.ts';
+import { topics } from '../../scenario/topics.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';
 import type { Part, PartSearch } from '../rubric/rubric.ts';
 

@@ -4,7 +4,7 @@ import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
 import type { NodeId, Status } from '../../formats/history/history.ts';
 import { neverCompacts } from '../../formats/plan/generate/plan-shape.ts';
 import { numberedNodes } from '../../formats/plan/plan.ts';
-import { clockedTimes, type ClockedScenario } from '../../formats/plan/scenario/clocked.ts';
+import { clockedTimes, type Scenario } from '../../scenario/scenario.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { Usage } from '../incarnation/limits.ts';
 import { noObservations } from '../incarnation/program-context.ts';
@@ -35,10 +35,15 @@ export interface ClockedOptions {
   readonly recordsStacks?: boolean;
   /** Multiplies the limits for progress. Below 1, a lack of progress proves nothing. */
   readonly timeoutFactor?: number;
+  /** Ends the run before its next line. Its result then proves nothing. */
+  readonly signal?: AbortSignal;
 }
 
 export class ClockedCluster {
+  readonly seed: number;
   readonly timeoutFactor: number;
+  /** See `ClockedProgram.reportsCommands`. */
+  readonly seesCommands: boolean;
   readonly nodes: readonly ClockedNode[];
   readonly network = new ClockedNetwork();
   readonly observed = noObservations(0);
@@ -52,9 +57,11 @@ export class ClockedCluster {
 
   constructor(
     program: ClockedProgram,
-    { nodes, seed, compactEvery }: ClockedScenario,
+    { nodes, seed = 1, compactEvery }: Scenario,
     { recordsStacks = false, timeoutFactor = 1 }: ClockedOptions,
   ) {
+    this.seed = seed;
+    this.seesCommands = program.reportsCommands === true;
     this.timeoutFactor = timeoutFactor;
     const ids = numberedNodes(nodes);
     const random = seededRandom(forkSeed(seed, 'clocks'));
@@ -90,6 +97,11 @@ export class ClockedCluster {
 
   get running(): ClockedNode[] {
     return this.nodes.filter(({ process }) => process.isUp);
+  }
+
+  /** Of the nodes that led when they were last polled, the one with the highest term. */
+  get leader(): ClockedNode | undefined {
+    return this.running.filter(({ leads }) => leads).toSorted((a, b) => b.term - a.term)[0];
   }
 
   /** Returns why the run must end, after all that the nodes have done so far. */
@@ -136,8 +148,21 @@ export class ClockedCluster {
     this.end({ harm: { kind: 'no-progress', seen, witness: { node: id } } });
   }
 
-  async write(node: ClockedNode): Promise<Write> {
-    const write = await node.write(`k${this.writes.length + 1}`);
+  kill(node: ClockedNode): void {
+    node.kill();
+    this.network.drop(({ caller }) => caller === node);
+  }
+
+  writesOf(key: string): Write[] {
+    return this.writes.filter((write) => write.key === key);
+  }
+
+  /** By default, a write has a new key and a new value. */
+  async write(node: ClockedNode, chosen: Partial<Pick<Write, 'key' | 'value'>> = {}): Promise<Write> {
+    const unique = `k${this.writes.length + 1}`;
+    const { key = unique, value = unique } = chosen;
+    const replaces = this.writesOf(key).filter(({ outcome }) => outcome === 'acknowledged');
+    const write = await node.write({ key, value, replaces });
     this.writes.push(write);
     return write;
   }

@@ -5,16 +5,14 @@ import { parseJson } from '../../support/parse-json.ts';
 import { clusterToken } from '../incarnation/incarnation.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { ClockedProcess } from './clocked-process.ts';
+import type { RecordedWrite } from './harm.ts';
 import type { NodeClock } from './node-clock.ts';
 
 const refreshMsMax = 30;
 const headers = { 'content-type': 'application/json', authorization: `Bearer ${clusterToken}` };
 
-/** Each write has a key of its own, which is also its value. */
-export interface Write {
-  readonly key: string;
+export interface Write extends RecordedWrite {
   readonly node: ClockedNode;
-  outcome: 'open' | 'acknowledged' | 'rejected' | 'unknown';
   /** An applied index that includes the write. The first poll after its acknowledgement sets it. */
   appliedBy?: number;
 }
@@ -34,6 +32,10 @@ export class ClockedNode {
     this.process = process;
     this.clock = clock;
     this.#onStatus = onStatus;
+  }
+
+  get status(): Status | undefined {
+    return this.#status;
   }
 
   get term(): number {
@@ -72,9 +74,9 @@ export class ClockedNode {
     while (this.#polledNs !== undefined && this.blockedMs < refreshMsMax) await this.clock.advance(1);
   }
 
-  async write(key: string): Promise<Write> {
-    const write: Write = { key, node: this, outcome: 'open' };
-    const body = JSON.stringify({ value: key });
+  async write({ key, value, replaces }: Pick<Write, 'key' | 'value' | 'replaces'>): Promise<Write> {
+    const write: Write = { key, value, replaces, node: this, outcome: 'open' };
+    const body = JSON.stringify({ value });
     await this.#request({ method: 'PUT', path: `/registers/${key}`, headers, body }, (response) => {
       if (response?.status === 200) write.outcome = 'acknowledged';
       else write.outcome = response?.status === 503 ? 'rejected' : 'unknown';
@@ -84,10 +86,10 @@ export class ClockedNode {
   }
 
   /** Calls `onRead` only if the read succeeds. */
-  async read(key: string, onRead: (isWritten: boolean) => void): Promise<void> {
+  async read(key: string, onRead: (value: unknown) => void): Promise<void> {
     await this.#request({ method: 'GET', path: `/registers/${key}` }, (response) => {
       const { value }: { value?: unknown } = parseJson(response?.body ?? '') ?? {};
-      if (response?.status === 200) onRead(value === key);
+      if (response?.status === 200) onRead(value);
     });
   }
 

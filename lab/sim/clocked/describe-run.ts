@@ -1,6 +1,6 @@
 /** Tells a run with separate clocks in plain sentences. */
 import { listed } from '../../check/format.ts';
-import type { ClockedActionOf } from '../../formats/plan/scenario/clocked.ts';
+import type { ActionOf } from '../../scenario/scenario.ts';
 import type { ClockedRun, PerformedAction } from './run-clocked.ts';
 
 export function describeRun({ scenario: { nodes, compactEvery }, performed }: ClockedRun): string[] {
@@ -15,48 +15,54 @@ export function describeRun({ scenario: { nodes, compactEvery }, performed }: Cl
 }
 
 function acknowledgements({ action, acknowledged }: PerformedAction): string {
-  if (acknowledged.length === 0 || action.kind === 'converge') return '';
-  return `${action.kind === 'release' ? ', and the leader' : ', and'} applies ${keyList(acknowledged)}`;
+  if (acknowledged.length === 0 || ['converge', 'perform', 'read-back'].includes(action.kind)) return '';
+  return `${'node' in action || action.kind === 'send' ? ', and' : ', and the leader'} applies ${keyList(acknowledged)}`;
 }
 
 function keyList(keys: readonly string[]): string {
   return keys.length > 3 ? `${keys[0]} to ${keys.at(-1)}` : listed(keys);
 }
 
-function clauseOf({ action, hasSucceeded, term, keys }: PerformedAction): string {
-  const peers = 'peers' in action && action.peers.length > 0 ? listed(action.peers) : 'no other node';
+function clauseOf({ action, hasSucceeded, term, keys, ...targets }: PerformedAction): string {
+  const node =
+    targets.nodes.length > 1 ? `Each of ${listed(targets.nodes)}` : (targets.nodes[0] ?? 'No node');
+  const peers = targets.peers.length > 0 ? listed(targets.peers) : 'no other node';
   switch (action.kind) {
     case 'elect':
-      return `${action.node} asks ${peers} for votes${hasSucceeded ? `, and leads term ${term}` : ''}`;
-    case 'until':
+      return `${node} asks ${peers} for votes${hasSucceeded ? `, and leads term ${term}` : ''}`;
+    case 'run-until':
       return action.goal === 'campaigns'
-        ? `${action.node} times out${hasSucceeded ? `, and starts an election in term ${term}` : ''}`
-        : `${action.node} replicates to ${peers}`;
-    case 'exchange':
-      return describeExchange(action, peers);
-    case 'pass-time':
-      return `${action.node} runs for ${action.ms} ms, connected to ${peers}`;
+        ? `${node} times out${hasSucceeded ? `, and starts an election in term ${term}` : ''}`
+        : `${node} replicates to ${peers}`;
+    case 'run-round-trips':
+      return describeExchange(action, node, peers);
+    case 'run-for':
+      return `${node} runs for ${action.ms} ms, connected to ${peers}`;
     case 'send':
-      return `${action.node} ${hasSucceeded ? 'gets' : 'rejects'} ${keys.length === 1 ? 'a command' : 'commands'} for ${keyList(keys)}`;
-    case 'kill':
-      return `${action.node} is killed`;
-    case 'power-cut':
-      return `${action.node} loses power`;
+      return `${node} ${hasSucceeded ? 'gets' : 'rejects'} ${keys.length === 1 ? 'a command' : 'commands'} for ${keyList(keys)}`;
+    case 'inject':
+      if (action.fault.kind === 'snapshot') return `${node} takes a snapshot of what it has applied`;
+      return `${node} ${action.fault.kind === 'power-cut' ? 'loses power' : 'is killed'}`;
     case 'restart':
-      return `${action.node} restarts`;
-    case 'snapshot':
-      return `${action.node} takes a snapshot of what it has applied`;
+      return `${node} restarts`;
     case 'release':
       return 'The delayed messages arrive';
-    case 'wait-leader':
-      return 'The network heals';
+    case 'let':
+      return `The scenario chooses ${action.name}`;
+    case 'perform':
+      return `The network heals, and a client ${action.f}s ${action.key}`;
+    case 'read-back':
+      return 'The network heals, and a client reads all keys';
     case 'converge':
       return `The network heals${keys.length === 0 ? '' : `, and the leader gets ${keyList(keys)}`}`;
+    default:
+      return 'The network heals';
   }
 }
 
 function describeExchange(
-  { node, roundTrips, interference }: ClockedActionOf<'exchange'>,
+  { roundTrips, interference }: ActionOf<'run-round-trips'>,
+  node: string,
   peers: string,
 ): string {
   const requests = `its next ${roundTrips === 1 ? 'requests' : `${roundTrips} rounds of requests`}`;

@@ -37,6 +37,41 @@ export function crashHarm({ node, message, stack, isHang }: Crash): Harm {
   };
 }
 
+/** Each write has a value of its own, unless its line gives one. */
+export interface RecordedWrite {
+  readonly node: { readonly id: NodeId };
+  readonly key: string;
+  readonly value: string;
+  /** The writes of its key that had been acknowledged when it was sent. */
+  readonly replaces: readonly RecordedWrite[];
+  outcome: 'open' | 'acknowledged' | 'rejected' | 'unknown';
+}
+
+interface Read {
+  readonly node: NodeId;
+  readonly value: unknown;
+  /** Of the writes that had been acknowledged when the read was sent, the one that was sent last. */
+  readonly latest: RecordedWrite | undefined;
+}
+
+/** @param writes all writes of the read's key */
+export function harmOfRead(
+  { node, value, latest }: Read,
+  writes: readonly RecordedWrite[],
+): Harm | undefined {
+  const sources = writes.filter(
+    (write) => write.value === value && latest?.replaces.includes(write) !== true,
+  );
+  const write = sources[0] ?? latest;
+  if (write === undefined || sources.some(({ outcome }) => outcome !== 'rejected')) return undefined;
+  const isLost = write === latest;
+  return {
+    kind: isLost ? 'lost-write' : 'different-commands',
+    seen: `${write.node.id} has ${write.outcome} the write of ${write.key}, but a later read ${isLost ? 'misses' : 'finds'} it.`,
+    witness: { node, key: write.key },
+  };
+}
+
 /** Compares what the nodes report with all that any of them has reported before. */
 export class SafetyMonitor {
   readonly #leaders = new Map<number, NodeId>();

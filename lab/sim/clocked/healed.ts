@@ -1,114 +1,111 @@
-/** The lines that run all clocks on a network without loss. Only they demand progress. */
-import { listed } from '../../check/format.ts';
+/** Runs all clocks on a network without loss. Only then can the lab demand progress. */
+import { StallTimer } from '../../check/progress/stall-timer.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import { tickMs, type ClockedCluster } from './clocked-cluster.ts';
-import type { ClockedNode, Write } from './clocked-node.ts';
 
 const pollEveryMs = 100;
-const writeEveryMs = 500;
-/** A leader counts once it has kept all nodes in its term for this long. */
-const stableMs = 1_000;
 const deadlockMs = 5_000;
 
-/** When a cluster has made no progress. MIT's tests allow 10 s for an agreement, however many elections it takes. */
-const limits = {
-  inOneTermMs: 15_000,
-  /** Elections can be unlucky. */
-  totalMs: 60_000,
-  /** A retry loop without a pause would use up the run's budget before `inOneTermMs`. */
-  busy: { ms: 3_000, responses: 3_000 },
-};
+/** For how long the nodes may stand still. Grades depend on these. MIT's tests allow 10 s for an agreement. */
+const limitsMs = { usual: 15_000, unstable: 60_000, busy: 3_000 };
+/** A retry loop without a pause would use up the run's budget of work before the usual limit. */
+const busyResponses = 3_000;
 
-export function waitForLeader(cluster: ClockedCluster): Promise<boolean> {
-  let stable = { term: -1, sinceMs: 0 };
-  return runUntil(cluster, (ms) => {
-    const leader = leaderOf(cluster);
-    const isFollowed = cluster.running.every(
-      ({ term, blockedMs }) => term === leader?.term && blockedMs < stableMs / 2,
-    );
-    if (leader?.term !== stable.term) stable = { term: leader?.term ?? -1, sinceMs: ms };
-    return isFollowed && ms - stable.sinceMs >= stableMs
-      ? undefined
-      : 'the nodes do not agree on a lasting leader';
-  });
+/** Gets the time that has passed. Returns what the nodes have yet to do, or undefined once the goal is reached. */
+export type Goal = (ms: number) => Promise<string | undefined> | string | undefined;
+
+/** Waits for what a correct Raft need not do. Returns whether it has happened. */
+export async function runUntil(
+  cluster: ClockedCluster,
+  isDone: (ms: number) => Promise<boolean> | boolean,
+  limitMs = limitsMs.usual,
+): Promise<boolean> {
+  await cluster.network.release();
+  for (const ms of cluster.ticks(limitMs)) {
+    await tick(cluster);
+    if (ms % pollEveryMs !== 0 && ms + tickMs < limitMs) continue;
+    for (const node of cluster.running) await node.poll();
+    if (await isDone(ms)) return true;
+  }
+  return false;
 }
 
-/** Sends writes until one is acknowledged, and all running nodes have applied it. */
-export function converge(cluster: ClockedCluster): Promise<boolean> {
-  const writes: Write[] = [];
-  let dueMs = 0;
-  let goal: number | undefined;
-  return runUntil(cluster, async (ms) => {
-    goal ??= writes.find(({ appliedBy }) => appliedBy !== undefined)?.appliedBy;
-    const behind = cluster.running.filter(({ applied }) => applied < (goal ?? Infinity));
-    if (behind.length === 0) return undefined;
-    const leader = leaderOf(cluster);
-    if (leader !== undefined && ms >= dueMs) {
-      writes.push(await cluster.write(leader));
-      dueMs = ms + writeEveryMs;
+/** Waits for what a majority must do, as long as the nodes advance. A stall ends the run with harm. */
+export async function demand(cluster: ClockedCluster, goal: Goal): Promise<boolean> {
+  if (2 * cluster.running.length <= cluster.nodes.length) return false;
+  const watch = new StallWatch(cluster);
+  const isDone = async (ms: number): Promise<boolean> => {
+    const lack = await goal(ms);
+    if (lack === undefined) return true;
+    watch.seePoll();
+    if (watch.hasStalled) {
+      const effort = watch.isBusy ? ` and ${watch.responses.toLocaleString('en-US')} RPCs` : '';
+      reportStall(cluster, `On a healed network, ${lack} within ${Math.round(ms / 1_000)} s${effort}.`);
     }
-    if (goal !== undefined)
-      return `a committed command is not applied by ${listed(behind.map(({ id }) => id))}`;
-    return writes.length === 0 ? 'no node becomes the leader' : 'no new command is committed and applied';
-  });
-}
-
-/** Reads the keys of all writes whose outcome is known. Call it after `converge`, when no lease can be stale. */
-export async function readBack(cluster: ClockedCluster): Promise<void> {
-  const leader = leaderOf(cluster);
-  const unread = new Set(
-    cluster.writes.filter(({ outcome }) => outcome === 'acknowledged' || outcome === 'rejected'),
-  );
-  for (const write of unread)
-    await leader?.read(write.key, (isWritten) => {
-      unread.delete(write);
-      const seen = `${write.node.id} has ${write.outcome} the write of ${write.key}, but a later read ${isWritten ? 'finds' : 'misses'} it.`;
-      const witness = { node: leader.id, key: write.key };
-      if (isWritten !== (write.outcome === 'acknowledged'))
-        cluster.end({ harm: { kind: isWritten ? 'different-commands' : 'lost-write', seen, witness } });
-    });
-  for (const _ of cluster.ticks(stableMs)) if (unread.size > 0) await tick(cluster);
-}
-
-function leaderOf({ running }: ClockedCluster): ClockedNode | undefined {
-  return running.filter(({ leads }) => leads).toSorted((a, b) => b.term - a.term)[0];
+    return false;
+  };
+  return runUntil(cluster, isDone, Infinity);
 }
 
 /** The nodes take turns, so that equal timeouts do not split the vote for ever, as they would not in real time. */
-async function tick({ running, network }: ClockedCluster): Promise<void> {
+export async function tick({ running, network }: ClockedCluster): Promise<void> {
   for (const node of running) {
     await node.clock.advance(tickMs);
     await network.roundTrip(({ caller }) => (caller === node || !caller.process.isUp ? 'deliver' : 'wait'));
   }
 }
 
-/** @param whatLacks returns undefined once the goal is reached */
-async function runUntil(
-  cluster: ClockedCluster,
-  whatLacks: (ms: number) => Promise<string | undefined> | string | undefined,
-): Promise<boolean> {
-  const { network, running, nodes, timeoutFactor } = cluster;
-  if (2 * running.length <= nodes.length) return false;
-  await network.release();
-  let since = { term: -1, ms: 0, responses: 0 };
-  for (const ms of cluster.ticks(Infinity)) {
-    await tick(cluster);
-    if (ms % pollEveryMs !== 0) continue;
-    for (const node of running) await node.poll();
-    const lack = await whatLacks(ms);
-    if (lack === undefined) return true;
-    const term = Math.max(...running.map((node) => node.term));
-    if (term !== since.term) since = { term, ms, responses: network.responses };
-    const [inTermMs, responses] = [ms - since.ms, network.responses - since.responses];
-    const isBusy =
-      inTermMs >= timeoutFactor * limits.busy.ms && responses >= timeoutFactor * limits.busy.responses;
-    if (!isBusy && inTermMs < timeoutFactor * limits.inOneTermMs && ms < timeoutFactor * limits.totalMs)
-      continue;
-    const effort = isBusy ? ` and ${responses.toLocaleString('en-US')} RPCs` : '';
-    const seen = `On a healed network, ${lack} within ${Math.round(ms / 1_000)} s${effort}.`;
-    const [slowest] = running.toSorted((a, b) => a.applied - b.applied || Number(b.leads) - Number(a.leads));
-    cluster.end({ harm: { kind: 'no-progress', seen, ...(slowest && { witness: { node: slowest.id } }) } });
-    for (const { process, clock } of running) process.findDeadlocks?.(clock.nowNs() - deadlockMs * nsPerMs);
+function reportStall(cluster: ClockedCluster, seen: string): void {
+  const { running } = cluster;
+  const [slowest] = running.toSorted((a, b) => a.applied - b.applied || Number(b.leads) - Number(a.leads));
+  cluster.end({ harm: { kind: 'no-progress', seen, ...(slowest && { witness: { node: slowest.id } }) } });
+  for (const { process, clock } of running) process.findDeadlocks?.(clock.nowNs() - deadlockMs * nsPerMs);
+}
+
+/** Gives the nodes' statuses to the timer that also judges the runs on one clock. */
+class StallWatch {
+  readonly #cluster: ClockedCluster;
+  readonly #timer: StallTimer;
+  /** Later entries are no progress, or a node that appends its own could prolong the wait for ever. */
+  readonly #logEnd: number;
+  readonly #ledTerms = new Set<number>();
+  #since = { term: -1, advances: 0, responses: 0 };
+
+  constructor(cluster: ClockedCluster) {
+    this.#cluster = cluster;
+    this.#logEnd = cluster.writes.length;
+    this.#timer = new StallTimer(this.#logEnd);
   }
-  return false;
+
+  /** How many RPCs have ended in this term, since the nodes last advanced. */
+  get responses(): number {
+    return this.#cluster.network.responses - this.#since.responses;
+  }
+
+  get isBusy(): boolean {
+    return this.responses >= this.#cluster.timeoutFactor * busyResponses;
+  }
+
+  get hasStalled(): boolean {
+    const state = this.isBusy ? 'busy' : 'usual';
+    return this.#timer.hasExpired(
+      this.#cluster.timeoutFactor * limitsMs[this.#timer.isUnstable ? 'unstable' : state],
+    );
+  }
+
+  seePoll(): void {
+    const [timer, { running, leader, network }] = [this.#timer, this.#cluster];
+    timer.pass(pollEveryMs);
+    for (const { id, status } of running)
+      for (const field of ['lastLogIndex', 'appliedIndex'] as const)
+        timer.seeIndex(`${id} ${field}`, Math.min(status?.[field] ?? 0, this.#logEnd));
+    if (leader !== undefined && !this.#ledTerms.has(leader.term)) {
+      this.#ledTerms.add(leader.term);
+      timer.seeNewLeader();
+    }
+    const term = Math.max(...running.map((node) => node.term));
+    if (term !== this.#since.term) timer.seeNewTerm();
+    if (term !== this.#since.term || timer.advances !== this.#since.advances)
+      this.#since = { term, advances: timer.advances, responses: network.responses };
+  }
 }

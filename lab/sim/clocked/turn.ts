@@ -1,5 +1,5 @@
 /** The lines that run one node's clock. Each method returns whether its line succeeded. */
-import type { Interference } from '../../formats/plan/scenario/clocked.ts';
+import type { Interference } from '../../scenario/scenario.ts';
 import { tickMs, type ClockedCluster } from './clocked-cluster.ts';
 import type { Delivery, Message } from './clocked-network.ts';
 import type { ClockedNode } from './clocked-node.ts';

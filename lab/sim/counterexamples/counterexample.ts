@@ -1,7 +1,8 @@
 import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
-import type { ClockedScenario, Topic } from '../../formats/plan/scenario/clocked.ts';
 import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+import type { Topic } from '../../scenario/topics.ts';
 import type { Ending } from '../clocked/clocked-cluster.ts';
 import type { Harm } from '../clocked/harm.ts';
 import type { SimulatedRun } from '../simulator/simulator.ts';
@@ -18,7 +19,7 @@ export type Counterexample = HarmOfTopic & {
   readonly isRepeat: boolean;
 } & (
     | {
-        readonly scenario: ClockedScenario;
+        readonly scenario: Scenario;
         readonly events: readonly string[];
         readonly location: SourceLocation | undefined;
         readonly logs: NodeLogs;

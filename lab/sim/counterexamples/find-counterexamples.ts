@@ -1,16 +1,14 @@
 /** Runs tests on a program, and shrinks the first run with each kind of harm in each topic. Nothing here is timed. */
-import { isAfter, type Topic } from '../../formats/plan/scenario/clocked.ts';
+import { isAfter, type Topic } from '../../scenario/topics.ts';
 import { searchLoop } from '../../search/search-loop.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { isSameHarm } from '../clocked/harm.ts';
 import type { Simulator } from '../simulator/simulator.ts';
 import { nextTurn } from '../world/virtual-time.ts';
 import type { Counterexample, HarmOfTopic, Trial } from './counterexample.ts';
-import { randomScenario } from './random-scenario.ts';
 import { scenarioTrial } from './scenario-trial.ts';
-import { compileHandwritten } from './scenarios/catalogue.ts';
 import { searchTrial } from './search-trial.ts';
-import type { CounterexampleTest } from './tests.ts';
+import { scenarioOf, type CounterexampleTest } from './tests.ts';
 
 /** `known`: a generated test has only shown harm that an earlier test has shown. */
 export type TestOutcome =
@@ -77,8 +75,7 @@ export async function* findCounterexamples(
 
 async function trialOf(simulator: Simulator, test: CounterexampleTest, signal: AbortSignal): Promise<Trial> {
   await nextTurn();
-  if (test.kind === 'handwritten') return scenarioTrial(simulator, compileHandwritten(test), signal);
-  if (test.kind === 'random') return scenarioTrial(simulator, randomScenario(test.topic, test.seed), signal);
+  if (test.kind !== 'search') return scenarioTrial(simulator, scenarioOf(test), signal);
   if (simulator.stallable === undefined) throw new TypeError('this node has no goroutines to stall');
   return searchTrial(simulator.stallable, test.topic, test.seed, signal);
 }

@@ -1,36 +1,29 @@
 /** Generates a scenario in which one node after another leads with a bare majority. Every line is optional. */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 import { numberedNodes } from '../../formats/plan/plan.ts';
-import {
-  upToTopic,
-  type ClockedAction,
-  type ClockedScenario,
-  type Interference,
-  type Topic,
-} from '../../formats/plan/scenario/clocked.ts';
+import { scenarioFrom } from '../../scenario/parse-scenario.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+import { upToTopic, type Topic } from '../../scenario/topics.ts';
 
 const terms = 6;
-const interferences: readonly Interference[] = [
-  { how: 'hold', what: 'requests' },
-  { how: 'hold', what: 'responses' },
-  { how: 'drop', what: 'responses' },
-];
+const interferences = ['hold requests', 'hold responses', 'drop responses'];
 
-export function randomScenario(topic: Topic, seed: number): ClockedScenario {
+export function randomScenario(topic: Topic, seed: number): Scenario {
   const random = seededRandom(forkSeed(seed, topic));
   const nodes = random.pick([3, 3, 3, 5]);
   const generator = new Generator(random, numberedNodes(nodes), topic);
-  const actions = Array.from({ length: terms }, () => [...generator.term()]).flat();
-  return upToTopic(
-    {
-      nodes,
-      seed,
-      compactEvery: random.chance(1 / 3) ? 3 : undefined,
-      actions: [...actions.map((action) => ({ ...action, isOptional: true })), { kind: 'converge' }],
-    },
-    topic,
-  );
+  const lines = Array.from({ length: terms }, () => [...generator.term()]).flat();
+  const settings = {
+    clocks: 'separate',
+    nodes,
+    seed,
+    compactEvery: random.chance(1 / 3) ? 3 : undefined,
+  } as const;
+  return upToTopic(scenarioFrom(settings, [...lines.map((line) => `try ${line}`), 'converge']), topic);
 }
+
+const connected = (node: string, peers: readonly string[]): string => `${node} with ${peers.join(' ')}`;
+const roundTrips = (count: number): string => `${count} round-trip${count === 1 ? '' : 's'}`;
 
 class Generator {
   readonly #random: Random;
@@ -55,49 +48,42 @@ class Generator {
     };
   }
 
-  *term(): Iterable<ClockedAction> {
+  *term(): Iterable<string> {
     const random = this.#random;
     if (random.chance(this.#chances.interference / 2)) {
       const rival = this.#candidacy();
-      yield { kind: 'until', goal: 'campaigns', ...rival };
-      yield { kind: 'exchange', roundTrips: 1, interference: random.pick(interferences), ...rival };
+      yield `run ${connected(rival.node, rival.peers)} until campaigns`;
+      yield `run ${connected(rival.node, rival.peers)} for 1 round-trip, ${random.pick(interferences)}`;
     }
     const deposed = this.#leader;
     const { node, peers } = this.#candidacy();
     this.#leader = node;
-    yield { kind: 'elect', node, peers };
+    yield `elect ${connected(node, peers)}`;
     for (let left = random.pick([1, 1, 2, 3]); left > 0; left -= 1) {
       yield* this.#replication(node);
       if (deposed !== undefined && random.chance(0.15))
-        yield { kind: 'exchange', roundTrips: 1, node: deposed, peers: this.#peersOf(deposed, 1) };
-      if (random.chance(this.#chances.snapshot))
-        yield { kind: 'snapshot', node: random.pick([node, ...this.#nodes]) };
-      if (random.chance(this.#chances.interference / 2)) yield { kind: 'release' };
+        yield `run ${connected(deposed, this.#peersOf(deposed, 1))} for 1 round-trip`;
+      if (random.chance(this.#chances.snapshot)) yield `snapshot ${random.pick([node, ...this.#nodes])}`;
+      if (random.chance(this.#chances.interference / 2)) yield 'release';
       if (random.chance(this.#chances.restart))
-        yield { kind: 'restart', node: random.pick(left === 1 ? this.#nodes : this.#peersOf(node, 1)) };
+        yield `restart ${random.pick(left === 1 ? this.#nodes : this.#peersOf(node, 1))}`;
     }
   }
 
-  *#replication(node: string): Iterable<ClockedAction> {
+  *#replication(node: string): Iterable<string> {
     const random = this.#random;
     const peers = this.#peersOf(node, random.pick([1, this.#enough, this.#enough, this.#nodes.length]));
     const writes = random.chance(0.75);
     if (writes) {
-      yield { kind: 'send', node, count: random.pick([1, 1, 3]) };
+      yield `send ${random.pick(['1 write', '1 write', '3 writes'])} to ${node}`;
       this.#freshness.set(node, (this.#writes += 1));
     }
     if (random.chance(this.#chances.interference))
-      yield {
-        kind: 'exchange',
-        node,
-        peers,
-        roundTrips: random.int(1, 2),
-        interference: random.pick(interferences),
-      };
+      yield `run ${connected(node, peers)} for ${roundTrips(random.int(1, 2))}, ${random.pick(interferences)}`;
     if (random.chance(0.25)) return;
     yield writes && peers.length >= this.#enough && random.chance(0.7)
-      ? { kind: 'until', node, peers, goal: random.pick(['commits', 'catches-up'] as const) }
-      : { kind: 'exchange', node, peers, roundTrips: random.int(1, 4) };
+      ? `run ${connected(node, peers)} until ${random.pick(['commits', 'catches-up'])}`
+      : `run ${connected(node, peers)} for ${roundTrips(random.int(1, 4))}`;
     for (const peer of peers) this.#freshness.set(peer, this.#freshness.get(node) ?? 0);
   }
 

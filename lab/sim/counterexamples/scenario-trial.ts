@@ -1,15 +1,10 @@
 /** Runs a scenario with separate clocks, and shrinks it to the lines that its harm needs. */
 import { worstFirst } from '../../check/rules/impacts.ts';
-import {
-  isAfter,
-  topicOf,
-  topics,
-  upToTopic,
-  type ClockedAction,
-  type ClockedScenario,
-} from '../../formats/plan/scenario/clocked.ts';
 import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
+import { scenarioFrom } from '../../scenario/parse-scenario.ts';
+import type { Action, Scenario } from '../../scenario/scenario.ts';
+import { isAfter, topicOf, topics, upToTopic } from '../../scenario/topics.ts';
 import { listShrinker } from '../../search/shrinker.ts';
 import { describeRun } from '../clocked/describe-run.ts';
 import { impactOfHarm, isSameHarm, type Harm } from '../clocked/harm.ts';
@@ -29,7 +24,7 @@ const shortTimeouts = 0.12;
 
 export async function scenarioTrial(
   simulator: Simulator,
-  scenario: ClockedScenario,
+  scenario: Scenario,
   signal: AbortSignal,
 ): Promise<Trial> {
   const run = await simulator.runClocked(scenario);
@@ -71,12 +66,16 @@ export async function counterexampleOf(
 }
 
 /** A line may succeed only because of the bug, so none is required of a node that is fixed. */
-function upToHarm({ scenario, performed }: ClockedRun): ClockedScenario {
-  const canFail = (action: ClockedAction): boolean =>
-    'peers' in action || ['send', 'release'].includes(action.kind);
+function upToHarm({ scenario, performed }: ClockedRun): Scenario {
+  const canFail = (action: Action): boolean => 'node' in action || ['send', 'release'].includes(action.kind);
   const actions = scenario.actions.slice(0, Math.max(1, performed.length));
-  return { ...scenario, actions: actions.map((action) => ({ ...action, isOptional: canFail(action) })) };
+  return scenarioFrom(
+    scenario,
+    actions.map((action) => (canFail(action) && !action.isOptional ? `try ${action.text}` : action.text)),
+  );
 }
+
+const linesOf = ({ actions }: Scenario): string[] => actions.map(({ text }) => text);
 
 /** Returns undefined if the recording changes the outcome, as when it makes a guest too slow. */
 async function recordedReplay(simulator: Simulator, run: HarmfulRun): Promise<HarmfulRun | undefined> {
@@ -128,7 +127,7 @@ async function locate(
 }
 
 /** Resolves with undefined after an interrupt. */
-type Rerun = (scenario: ClockedScenario, timeoutFactor: number) => Promise<ClockedRun | undefined>;
+type Rerun = (scenario: Scenario, timeoutFactor: number) => Promise<ClockedRun | undefined>;
 
 /** A run needs a topic only if nothing as bad happens without it. The bug may show in another way then, or later. */
 async function removeTopics(first: HarmfulRun, rerun: Rerun): Promise<HarmfulRun> {
@@ -136,8 +135,7 @@ async function removeTopics(first: HarmfulRun, rerun: Rerun): Promise<HarmfulRun
   for (const topic of topics.toReversed()) {
     const scenario = upToHarm(smallest);
     if (!isAfter(topicOf(scenario), topic)) continue;
-    const actions: ClockedAction[] = [...scenario.actions, { kind: 'converge' }];
-    const run = await rerun(upToTopic({ ...scenario, actions }, topic), 1);
+    const run = await rerun(upToTopic(scenarioFrom(scenario, [...linesOf(scenario), 'converge']), topic), 1);
     if (
       run?.harm === undefined ||
       worstFirst(impactOfHarm[run.harm.kind], impactOfHarm[smallest.harm.kind]) > 0
@@ -152,19 +150,19 @@ async function removeTopics(first: HarmfulRun, rerun: Rerun): Promise<HarmfulRun
 async function removeLines(first: HarmfulRun, rerun: Rerun): Promise<HarmfulRun> {
   const scenario = upToHarm(first);
   let work = 0;
-  const stillFails = async (actions: readonly ClockedAction[]): Promise<boolean> => {
-    const run = await rerun({ ...scenario, actions }, shortTimeouts);
+  const stillFails = async (actions: readonly string[]): Promise<boolean> => {
+    const run = await rerun(scenarioFrom(scenario, actions), shortTimeouts);
     work += run?.work ?? 0;
     return isSameHarm(first.harm, run?.harm);
   };
-  const shrinker = listShrinker(scenario.actions, stillFails, { isSpent: () => work >= shrinkWorkMax });
+  const shrinker = listShrinker(linesOf(scenario), stillFails, { isSpent: () => work >= shrinkWorkMax });
   // The last line shows the harm.
   await shrinker.removeChunks(
     (actions) => actions.slice(0, -1),
     (rest, actions) => [...rest, ...actions.slice(-1)],
   );
   for (const actions of shrinker.adopted) {
-    const run = await rerun({ ...scenario, actions }, 1);
+    const run = await rerun(scenarioFrom(scenario, actions), 1);
     if (run?.harm !== undefined && isSameHarm(first.harm, run.harm))
       return removeTopics({ ...run, harm: run.harm }, rerun);
   }

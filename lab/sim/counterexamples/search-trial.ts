@@ -5,7 +5,7 @@
 import { shrinkPlan } from '../../conformance/shrink/shrink-plan.ts';
 import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
 import { faultTraits, restartsNodes, type Plan } from '../../formats/plan/plan.ts';
-import type { Topic } from '../../formats/plan/scenario/clocked.ts';
+import type { Topic } from '../../scenario/topics.ts';
 import type { Ending } from '../clocked/clocked-cluster.ts';
 import { crashHarm, isSameHarm, SafetyMonitor, type Harm } from '../clocked/harm.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';

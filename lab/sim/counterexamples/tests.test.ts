@@ -1,10 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { raftRules } from '../../check/rules/rules.ts';
-import { clockedText, readClockedScenario } from '../../formats/plan/scenario/clocked-text.ts';
-import { isAfter, topicOf, topics } from '../../formats/plan/scenario/clocked.ts';
+import { isAfter, topicOf, topics } from '../../scenario/topics.ts';
 import { randomScenario } from './random-scenario.ts';
-import { compileHandwritten, handwrittenScenarios } from './scenarios/catalogue.ts';
-import { testNamed } from './tests.ts';
+import { handwrittenScenarios } from './handwritten.ts';
+import { scenarioOf, testNamed } from './tests.ts';
 
 test('each rule of the four topics that can lose data has a scenario', () => {
   const covered: string[] = handwrittenScenarios.flatMap(({ rules }) => rules);
@@ -15,14 +14,17 @@ test('each rule of the four topics that can lose data has a scenario', () => {
 });
 
 test('a handwritten scenario needs its own topic, and no later one', () => {
-  expect(handwrittenScenarios.filter((each) => topicOf(compileHandwritten(each)) !== each.topic)).toEqual([]);
+  expect(
+    handwrittenScenarios.filter(
+      (each) => topicOf(scenarioOf({ kind: 'handwritten', ...each })) !== each.topic,
+    ),
+  ).toEqual([]);
 });
 
-test.each(topics)('a random scenario of %s needs no later topic, and can be saved', (topic) => {
+test.each(topics)('a random scenario of %s needs no later topic', (topic) => {
   for (let seed = 1; seed <= 20; seed += 1) {
     const scenario = randomScenario(topic, seed);
     expect(isAfter(topicOf(scenario), topic)).toBe(false);
-    expect(readClockedScenario(clockedText(scenario), 'a.scenario')).toEqual(scenario);
   }
 });
 

@@ -1,6 +1,10 @@
 /** The tests that look for counterexamples. The name of a test determines its run. */
-import { topics, type Topic } from '../../formats/plan/scenario/clocked.ts';
-import { handwrittenScenarios, type HandwrittenScenario } from './scenarios/catalogue.ts';
+import { builtInText } from '../../scenario/catalogue.ts';
+import { parseScenario } from '../../scenario/parse-scenario.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+import { topics, type Topic } from '../../scenario/topics.ts';
+import { randomScenario } from './random-scenario.ts';
+import { handwrittenScenarios, type HandwrittenScenario } from './handwritten.ts';
 
 export type CounterexampleTest =
   | ({ readonly kind: 'handwritten' } & HandwrittenScenario)
@@ -50,4 +54,11 @@ export function testNamed(name: string): CounterexampleTest | undefined {
   // Every plan of the search has writes.
   const exists = kind === 'random' || (kind === 'search' && topic !== 'election');
   return topic !== undefined && exists ? { kind, name, topic, seed: Number(seed) } : undefined;
+}
+
+/** Returns the scenario of a handwritten or a random test. */
+export function scenarioOf(test: CounterexampleTest): Scenario {
+  return test.kind === 'handwritten'
+    ? parseScenario(builtInText(test.name), { file: test.name })
+    : randomScenario(test.topic, test.seed);
 }

@@ -8,9 +8,9 @@ import type { SuiteOptions } from '../../conformance/runner/run-suite.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { FaultKind, Plan } from '../../formats/plan/plan.ts';
-import type { ClockedScenario } from '../../formats/plan/scenario/clocked.ts';
 import type { RunInfo } from '../../results/report/run-info.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
 import type { ClockedOptions } from '../clocked/clocked-cluster.ts';
 import type { ClockedRun } from '../clocked/run-clocked.ts';
 import type { JudgedRun } from '../locate/identify-failure.ts';
@@ -76,7 +76,7 @@ export interface Simulator {
   planLimits(seed: number): PlanLimits;
   run(request: SimulationRequest): Promise<SimulatedRun>;
   /** Runs a scenario in which each node has its own clock. */
-  runClocked(scenario: ClockedScenario, options?: ClockedOptions): Promise<ClockedRun>;
+  runClocked(scenario: Scenario, options?: ClockedOptions): Promise<ClockedRun>;
   /**
    * A result depends only on the node and the test case, so a test case gives the same transcript alone as in a suite.
    * @throws NodeNotTestable if the node does not start or respond

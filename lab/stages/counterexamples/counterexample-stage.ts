@@ -3,7 +3,8 @@ import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { worstFirst } from '../../check/rules/impacts.ts';
 import { withoutFeatures } from '../../conformance/harness/outcome.ts';
-import type { ClockedScenario } from '../../formats/plan/scenario/clocked.ts';
+import { scenarioFrom } from '../../scenario/parse-scenario.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
 import {
   findCounterexamples,
   outcomeWithoutHarm,
@@ -61,22 +62,19 @@ export async function counterexampleStage(
 
 /** Returns what the nodes list in their status. */
 export async function featuresOf(simulator: Simulator): Promise<readonly string[]> {
-  return (await simulator.runClocked({ nodes: 3, seed: 1, actions: [{ kind: 'wait-leader' }] })).features;
+  return (await simulator.runClocked(scenarioFrom({ clocks: 'separate' }, ['wait leader']))).features;
 }
 
 /** Runs a scenario file as it is. */
 export async function scenarioFileStage(
   testbed: Testbed,
   context: StageContext,
-  {
-    file,
-    scenario,
-    replay,
-  }: { readonly file: string; readonly scenario: ClockedScenario; readonly replay: string },
+  { file, scenario, replay }: { readonly file: string; readonly scenario: Scenario; readonly replay: string },
 ): Promise<StageResult> {
   const simulator = clockedSimulator(testbed);
   if ('reason' in simulator) return skippedStage(file, 'feature', simulator);
-  const run = await simulator.runClocked(scenario);
+  const run = await simulator.runClocked(scenario, { signal: context.signal });
+  if (context.signal.aborted) throw interrupted(`while running ${file}`);
   const outcome: TestOutcome =
     run.harm === undefined
       ? outcomeWithoutHarm(run)

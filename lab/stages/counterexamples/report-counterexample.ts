@@ -2,11 +2,10 @@
 import { join } from 'node:path';
 import { writeLogs } from '../../conformance/api/node-logs.ts';
 import { severityRow } from '../../conformance/report/describe-failure.ts';
-import { clockedText } from '../../formats/plan/scenario/clocked-text.ts';
-import type { Topic } from '../../formats/plan/scenario/clocked.ts';
 import { eventsOn, numberedSteps, type FailureScreen } from '../../results/report/failure-screen.ts';
 import { screenViewerPage } from '../../results/report/screen-viewer.ts';
 import { nodeFile, nodeRecord } from '../../results/run-store/node-record.ts';
+import type { Topic } from '../../scenario/topics.ts';
 import { impactOfHarm, type Harm } from '../../sim/clocked/harm.ts';
 import type { Counterexample } from '../../sim/counterexamples/counterexample.ts';
 import { searchMode } from '../../sim/counterexamples/search-trial.ts';
@@ -112,7 +111,7 @@ async function store(
   const [file, outputPath] = [join(folder, 'failed.scenario'), join(folder, 'nodes')];
   await writeLogs(outputPath, logs);
   await replaceFile(join(folder, nodeFile), `${JSON.stringify(nodeRecord(node), undefined, 2)}\n`);
-  await replaceFile(file, `# ${harm.seen}\n${clockedText(scenario)}`);
+  await replaceFile(file, `# ${harm.seen}\n${scenario.text}`);
   const steps = numberedSteps(events).map((step) => ({ ...step, isKey: true }));
   return { steps, location, outputPath, links: [['scenario', file]] };
 }

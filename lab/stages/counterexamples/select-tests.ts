@@ -1,5 +1,5 @@
 /** Says what the stage `scenarios` runs. This file loads no simulator. */
-import { topics } from '../../formats/plan/scenario/clocked.ts';
+import { topics } from '../../scenario/topics.ts';
 import {
   generatedNames,
   scenarioNames,

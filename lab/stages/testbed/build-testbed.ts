@@ -57,6 +57,7 @@ export async function testbedOf(
 export async function buildVirtualTestbed(
   spec: NodeSpec,
   options: BuildOptions,
+  remedy = `To test it in real time: ${commandFor('test', spec)}`,
 ): Promise<Testbed & Simulation> {
   const { program } = spec;
   let building: Promise<BuiltNode> | undefined;
@@ -64,9 +65,7 @@ export async function buildVirtualTestbed(
   const simulator = await buildSimulator(spec, options, built);
   if ('cause' in simulator && 'folder' in program) throw new CannotSimulate(program.folder, simulator);
   if ('reason' in simulator)
-    throw usage(
-      `${describeNode(spec)} cannot be simulated: ${simulator.reason}. To test it in real time: ${commandFor('test', spec)}`,
-    );
+    throw usage(`${describeNode(spec)} cannot be simulated: ${simulator.reason}. ${remedy}`);
   if (simulator.forbiddenCall !== undefined) throw usage(simulator.forbiddenCall);
   const node: TestedNode = program.kind === 'project' ? await built() : { spec, program, kind: 'process' };
   return { ...(await withoutRealHost(node, simulator, true)), simulator };

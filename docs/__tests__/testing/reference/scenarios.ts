@@ -12,7 +12,7 @@ import {
 import { statesFor } from '../../../../lab/formats/plan/generate/scenarios/states.ts';
 import { titleOf } from '../../../../lab/formats/plan/scenario/planned-scenario.ts';
 import { markdownTable, type Block } from '../../../../lab/measure/markdown-table.ts';
-import { handwrittenScenarios } from '../../../../lab/sim/counterexamples/scenarios/catalogue.ts';
+import { expectedIn, handwrittenScenarios } from '../../../../lab/sim/counterexamples/handwritten.ts';
 import { capitalized, code, linksTo, prose } from './text.ts';
 
 const nodes = 5;
@@ -39,9 +39,9 @@ export function scenariosPage(): Block[] {
     'The stage `scenarios` of [`verify`](verify.md) runs these in virtual time, where the lab controls every clock and message. They fail only on real harm, such as two leaders or a lost write. The last column names the rules whose violation can cause that harm. To run one, give its name to `verify --only`.',
     markdownTable(
       ['scenario', 'what every correct Raft does', 'rules'],
-      handwrittenScenarios.map(({ name, expected, rules }) => [
+      handwrittenScenarios.map(({ name, rules }) => [
         code(name),
-        prose(expected),
+        prose(expectedIn(name)),
         linksTo('rules.md', rules),
       ]),
     ),

@@ -1,18 +1,13 @@
 /** What the tests of the reference node with separate clocks share with `bench/separate-clocks.ts`. */
-import { topics, type ClockedScenario } from '../../../formats/plan/scenario/clocked.ts';
+import { topics } from '../../../scenario/topics.ts';
 import { randomVariants } from '../../../support/variants.ts';
 import type { ClockedRun } from '../../clocked/run-clocked.ts';
 import { referenceSimulator } from '../../simulator/reference-simulator.ts';
-import { randomScenario } from '../random-scenario.ts';
-import { compileHandwritten, handwrittenScenarios } from '../scenarios/catalogue.ts';
-import type { CounterexampleTest } from '../tests.ts';
+import { handwrittenScenarios } from '../handwritten.ts';
+import { scenarioOf, type CounterexampleTest } from '../tests.ts';
 
 /** This many consecutive seeds have all handwritten scenarios. */
 export const seedsPerCycle = 11;
-
-export function scenarioOf(test: CounterexampleTest): ClockedScenario {
-  return test.kind === 'handwritten' ? compileHandwritten(test) : randomScenario(test.topic, test.seed);
-}
 
 /** Runs a random scenario of each topic, and some handwritten ones, on the seed's combination of variants. */
 export async function* variantRuns(

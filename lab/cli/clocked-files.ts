@@ -1,0 +1,64 @@
+/** `replay` and `test --plan` for a scenario with separate clocks. Only such a file loads the stages, which is slow. */
+import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
+import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
+import { openStore } from '../prepare/own-folders.ts';
+import { parseScenario } from '../scenario/parse-scenario.ts';
+import { hasSeparateClocks } from '../scenario/read-lines.ts';
+import type { Scenario } from '../scenario/scenario.ts';
+import type { Verdict } from '../stages/run-stages.ts';
+import type { Stage } from '../stages/stage.ts';
+import { noSeparateClocks } from '../stages/testbed/host.ts';
+import type { Testbed } from '../stages/testbed/testbed.ts';
+import { readText } from '../support/read-text.ts';
+import { shellWord } from '../support/shell-word.ts';
+import { interruptSignal } from './interrupt.ts';
+import { logLine } from './log-line.ts';
+import type { RunOptions } from './run-options.ts';
+
+export interface ClockedFile {
+  readonly file: string;
+  readonly scenario: Scenario;
+  readonly testbed: Testbed;
+}
+
+/** Returns undefined unless the file is a scenario with separate clocks. */
+export async function readClocked(file: string): Promise<Scenario | undefined> {
+  const text = isScenarioFile(file) ? await readText(file, 'the scenario', 1) : '';
+  return hasSeparateClocks(text) ? parseScenario(text, { file }) : undefined;
+}
+
+/** @throws LabError if the node runs only in real time */
+export async function clockedTestbed(spec: NodeSpec, file: string): Promise<Testbed> {
+  const { buildVirtualTestbed } = await import('../stages/testbed/build-testbed.ts');
+  const { reason, remedy } = noSeparateClocks;
+  using interrupt = interruptSignal('stopping');
+  return await buildVirtualTestbed(
+    spec,
+    { signal: interrupt.signal, logLine },
+    `${file} has "clocks separate", but ${reason}. ${remedy}`,
+  );
+}
+
+export async function runClockedFile(
+  { file, scenario, testbed }: ClockedFile,
+  { out, json }: RunOptions,
+  onInterrupt?: () => void,
+): Promise<Verdict> {
+  const { scenarioFileStage } = await import('../stages/counterexamples/counterexample-stage.ts');
+  const { showStages } = await import('./show-stages.ts');
+  const { node } = testbed;
+  using interrupt = interruptSignal('stopping');
+  interrupt.signal.addEventListener('abort', () => onInterrupt?.());
+  const context = { out: await openStore(out), signal: interrupt.signal, logLine };
+  const replay = commandFor(`replay ${shellWord(file)}`, node.spec);
+  const stage: Stage = {
+    name: 'scenario',
+    run: (inner) => scenarioFileStage(testbed, inner, { file, scenario, replay }),
+  };
+  return await showStages({ node }, [[stage]], context, {
+    title: `Running ${file} on ${describeNode(node.spec)}, in virtual time`,
+    rerun: replay,
+    afterPass: [],
+    json,
+  });
+}

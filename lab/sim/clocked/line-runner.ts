@@ -1,0 +1,174 @@
+/** Executes the lines of a scenario with separate clocks. `lab/scenario/clock-modes.ts` says which there are. */
+import { forkSeed, seededRandom } from '@raft-lab/workloads';
+import { ScenarioNames } from '../../scenario/names.ts';
+import { nodesOf, type Action, type ActionOf, type Nodes } from '../../scenario/scenario.ts';
+import { tickMs, type ClockedCluster } from './clocked-cluster.ts';
+import type { ClockedNode } from './clocked-node.ts';
+import { runUntil } from './healed.ts';
+import { converge, performOperation, readBack } from './operations.ts';
+import { Turn } from './turn.ts';
+import { waitFor, waitForLeader } from './waits.ts';
+
+/** The time that a node gets to act on a late message, or on a request for a snapshot. */
+const reactionMs = 50;
+
+/** The nodes that a line's words stood for when it began. */
+interface Targets {
+  readonly nodes: readonly ClockedNode[];
+  readonly peers: readonly ClockedNode[];
+}
+
+export class LineRunner {
+  readonly #cluster: ClockedCluster;
+  readonly #names: ScenarioNames;
+  /** What each word of a kill stood for. After `kill leader`, `restart leader` means the same node. */
+  readonly #killed = new Map<string, readonly ClockedNode[]>();
+
+  constructor(cluster: ClockedCluster) {
+    const voters = cluster.nodes.map(({ id }) => id);
+    this.#cluster = cluster;
+    this.#names = new ScenarioNames(
+      () => ({ leader: cluster.leader?.id ?? null, voters }),
+      seededRandom(forkSeed(cluster.seed, 'names')),
+    );
+  }
+
+  async run(action: Action): Promise<Targets & { readonly hasSucceeded: boolean }> {
+    const cluster = this.#cluster;
+    if (this.#needsLeader(action) && cluster.leader === undefined && !(await waitForLeader(cluster)))
+      return { nodes: [], peers: [], hasSucceeded: false };
+    const targets = this.#targetsOf(action);
+    return { ...targets, hasSucceeded: await this.#perform(action, targets) };
+  }
+
+  async #perform(action: Action, { nodes, peers }: Targets): Promise<boolean> {
+    const cluster = this.#cluster;
+    const inTurn = (run: (turn: Turn) => Promise<boolean>): Promise<boolean> =>
+      this.#onEach({ nodes, peers }, (node) => node.process.isUp && run(new Turn(cluster, node, peers)));
+    switch (action.kind) {
+      case 'let':
+        return this.#names.bind(action) === undefined;
+      case 'elect':
+        return inTurn((turn) => turn.elect());
+      case 'run-until':
+        return inTurn((turn) =>
+          turn[
+            ({ campaigns: 'campaign', commits: 'commit', 'catches-up': 'catchUp' } as const)[action.goal]
+          ](),
+        );
+      case 'run-round-trips':
+        return peers.length > 0 && inTurn((turn) => turn.exchange(action.roundTrips, action.interference));
+      case 'run-for':
+        return inTurn((turn) => turn.passTime(action.ms));
+      case 'release':
+        return this.#release();
+      case 'send':
+        return this.#onEach({ nodes, peers }, (node) => node.process.isUp && this.#send(node, action));
+      case 'inject':
+        if (action.fault.kind !== 'snapshot')
+          for (const word of action.fault.target.split('+'))
+            this.#killed.set(word, [...this.#killedAs(word), ...this.#resolve(word)]);
+        return this.#onEach({ nodes, peers }, (node) => node.process.isUp && this.#inject(node, action));
+      case 'restart':
+        return this.#onEach({ nodes, peers }, (node) => this.#restart(node));
+      case 'sleep':
+        await runUntil(cluster, () => false, action.ms);
+        return true;
+      case 'wait':
+        return waitFor(cluster, action, nodes);
+      case 'perform':
+        return performOperation(cluster, action, () => this.#resolve(action.at));
+      case 'read-back':
+        return (await converge(cluster)) && readBack(cluster);
+      case 'converge':
+        if (!(await converge(cluster))) return false;
+        if (!cluster.seesCommands) await readBack(cluster);
+        return true;
+      default:
+        throw new TypeError(`${action.kind} needs one clock`);
+    }
+  }
+
+  async #onEach(
+    { nodes, peers }: Targets,
+    act: (node: ClockedNode) => Promise<boolean> | false,
+  ): Promise<boolean> {
+    let hasSucceeded = nodes.length > 0;
+    for (const node of nodes) {
+      if (this.#cluster.ending() !== undefined) break;
+      if (!(await act(node))) hasSucceeded = false;
+      for (const each of [node, ...peers]) await each.refresh();
+    }
+    return hasSucceeded;
+  }
+
+  async #send(node: ClockedNode, action: ActionOf<'send'>): Promise<boolean> {
+    for (let sent = 0; sent < action.count; sent += 1) await this.#cluster.write(node, action);
+    return this.#cluster.writes.slice(-action.count).every(({ outcome }) => outcome !== 'rejected');
+  }
+
+  async #inject(node: ClockedNode, { fault }: ActionOf<'inject'>): Promise<boolean> {
+    if (fault.kind === 'snapshot') {
+      await node.requestSnapshot();
+      await node.clock.advance(reactionMs);
+    } else this.#cluster.kill(node);
+    if (fault.kind === 'power-cut') node.process.disk.cutPower();
+    return true;
+  }
+
+  async #restart(node: ClockedNode): Promise<boolean> {
+    for (const [word, nodes] of this.#killed)
+      this.#killed.set(
+        word,
+        nodes.filter((each) => each !== node),
+      );
+    this.#cluster.kill(node);
+    await this.#cluster.start(node);
+    return true;
+  }
+
+  async #release(): Promise<boolean> {
+    const { network } = this.#cluster;
+    const released = await network.release();
+    const involved = new Set(released.flatMap(({ caller, callee }) => [callee, caller]));
+    for (const _ of this.#cluster.ticks(reactionMs)) {
+      await network.roundTrip(({ what }) => (what === 'responses' ? 'deliver' : 'wait'));
+      for (const { clock } of involved) await clock.advance(tickMs);
+    }
+    for (const node of involved) await node.refresh();
+    return released.length > 0;
+  }
+
+  #needsLeader(action: Action): boolean {
+    const lists = action.kind === 'let' ? [action.selector, action.except ?? ''] : nodesOf(action);
+    return lists
+      .flatMap((list) => list.split('+'))
+      .filter((word) => action.kind !== 'restart' || this.#killedAs(word).length === 0)
+      .some((word) => word === 'leader' || word === 'followers');
+  }
+
+  #targetsOf(action: Action): Targets {
+    if (action.kind === 'restart') return { nodes: this.#toRestart(action), peers: [] };
+    const [own = '', others = action.kind === 'elect' ? 'all' : ''] = nodesOf(action);
+    const nodes = this.#resolve(own);
+    return { nodes, peers: this.#resolve(others).filter((peer) => !nodes.includes(peer)) };
+  }
+
+  #toRestart({ nodes }: ActionOf<'restart'>): ClockedNode[] {
+    const named = nodes
+      ?.split('+')
+      .flatMap((word) =>
+        word !== 'all' && this.#killedAs(word).length > 0 ? this.#killedAs(word) : this.#resolve(word),
+      );
+    return this.#cluster.nodes.filter((node) => named?.includes(node) ?? !node.process.isUp);
+  }
+
+  #killedAs(word: string): readonly ClockedNode[] {
+    return this.#killed.get(word) ?? [];
+  }
+
+  #resolve(nodes: Nodes): ClockedNode[] {
+    const ids = this.#names.resolve(nodes);
+    return this.#cluster.nodes.filter(({ id }) => ids.includes(id));
+  }
+}

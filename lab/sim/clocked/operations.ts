@@ -1,0 +1,78 @@
+/** The lines that write or read while all clocks run. Each returns whether its line succeeded. */
+import { listed } from '../../check/format.ts';
+import type { ActionOf } from '../../scenario/scenario.ts';
+import type { ClockedCluster } from './clocked-cluster.ts';
+import type { ClockedNode, Write } from './clocked-node.ts';
+import { harmOfRead } from './harm.ts';
+import { demand, runUntil, tick } from './healed.ts';
+
+const retryMs = 500;
+const readBackMs = 1_000;
+
+/** Sends writes until one is acknowledged, and all running nodes have applied it. */
+export function converge(cluster: ClockedCluster): Promise<boolean> {
+  const writes: Write[] = [];
+  let dueMs = 0;
+  let goal: number | undefined;
+  return demand(cluster, async (ms) => {
+    const { leader, running } = cluster;
+    goal ??= writes.find(({ appliedBy }) => appliedBy !== undefined)?.appliedBy;
+    const behind = running.filter(({ applied }) => applied < (goal ?? Infinity));
+    if (behind.length === 0) return undefined;
+    if (leader !== undefined && ms >= dueMs) {
+      writes.push(await cluster.write(leader));
+      dueMs = ms + retryMs;
+    }
+    if (goal !== undefined)
+      return `a committed command is not applied by ${listed(behind.map(({ id }) => id))}`;
+    return writes.length === 0 ? 'no node becomes the leader' : 'no new command is committed and applied';
+  });
+}
+
+/**
+ * Repeats an operation until each target has served it.
+ * @param targets is called for each attempt, because the leader can change
+ */
+export async function performOperation(
+  cluster: ClockedCluster,
+  operation: ActionOf<'perform'>,
+  targets: () => readonly ClockedNode[],
+): Promise<boolean> {
+  const { f, key = '', at } = operation;
+  if (f === 'read' && !(await converge(cluster))) return false;
+  const writes: Write[] = [];
+  const served = new Set<ClockedNode>();
+  const isServed = async (ms: number): Promise<boolean> => {
+    for (const { node, outcome } of writes) if (outcome === 'acknowledged') served.add(node);
+    const unserved = targets().filter((node) => !served.has(node));
+    for (const node of ms % retryMs === 0 ? unserved : [])
+      if (f === 'write') writes.push(await cluster.write(node, operation));
+      else await read(cluster, node, key, () => served.add(node));
+    return served.size > 0 && unserved.length === 0;
+  };
+  // A follower may refuse every request.
+  if (at !== 'leader') return runUntil(cluster, isServed);
+  return demand(cluster, async (ms) => ((await isServed(ms)) ? undefined : `no ${f} of ${key} succeeds`));
+}
+
+/** Reads the keys of all writes whose outcome is known. Call it after `converge`. */
+export async function readBack(cluster: ClockedCluster): Promise<boolean> {
+  const { leader, writes } = cluster;
+  const unread = new Set(
+    writes.flatMap(({ outcome, key }) => (outcome === 'acknowledged' || outcome === 'rejected' ? key : [])),
+  );
+  if (leader !== undefined)
+    for (const key of unread) await read(cluster, leader, key, () => unread.delete(key));
+  for (const _ of cluster.ticks(readBackMs)) if (unread.size > 0) await tick(cluster);
+  return unread.size === 0;
+}
+
+/** A lease outlasts its term on a stopped clock, so a read is evidence only after `converge`. */
+function read(cluster: ClockedCluster, node: ClockedNode, key: string, onRead: () => void): Promise<void> {
+  const latest = cluster.writesOf(key).findLast(({ outcome }) => outcome === 'acknowledged');
+  return node.read(key, (value) => {
+    const harm = harmOfRead({ node: node.id, value, latest }, cluster.writesOf(key));
+    if (harm !== undefined) cluster.end({ harm });
+    onRead();
+  });
+}

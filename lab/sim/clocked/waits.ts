@@ -1,0 +1,44 @@
+/** The lines that wait for a state, while all clocks run. Each returns whether its line succeeded. */
+import type { ActionOf } from '../../scenario/scenario.ts';
+import type { ClockedCluster } from './clocked-cluster.ts';
+import type { ClockedNode } from './clocked-node.ts';
+import { demand, runUntil } from './healed.ts';
+
+/** A leader counts once it has kept all nodes in its term for this long. */
+const stableMs = 1_000;
+
+export function waitForLeader(cluster: ClockedCluster): Promise<boolean> {
+  let stable = { term: -1, sinceMs: 0 };
+  return demand(cluster, (ms) => {
+    const { leader, running } = cluster;
+    const isFollowed = running.every(
+      ({ term, blockedMs }) => term === leader?.term && blockedMs < stableMs / 2,
+    );
+    if (leader?.term !== stable.term) stable = { term: leader?.term ?? -1, sinceMs: ms };
+    return isFollowed && ms - stable.sinceMs >= stableMs
+      ? undefined
+      : 'the nodes do not agree on a lasting leader';
+  });
+}
+
+export async function waitFor(
+  cluster: ClockedCluster,
+  { until, withinMs }: ActionOf<'wait'>,
+  nodes: readonly ClockedNode[],
+): Promise<boolean> {
+  if (until === 'leader' && withinMs === undefined) return waitForLeader(cluster);
+  const applied = Math.max(...cluster.nodes.map((node) => node.applied));
+  const states: Partial<Record<typeof until, () => boolean>> = {
+    leader: () => cluster.leader !== undefined,
+    'no-leader': () => cluster.leader === undefined,
+    leads: () => nodes.some((node) => node === cluster.leader),
+    'catches-up': () => nodes.every((node) => node.process.isUp && node.applied >= applied),
+    'has-snapshot': () => nodes.every((node) => (node.status?.snapshotIndex ?? -1) >= node.applied),
+    'has-uncommitted': () =>
+      nodes.every(({ status }) => (status?.lastLogIndex ?? 0) > (status?.commitIndex ?? Infinity)),
+    responses: () => cluster.writes.every(({ outcome }) => outcome !== 'open'),
+  };
+  const holds = states[until];
+  if (holds === undefined) throw new TypeError(`"wait ${until}" needs one clock`);
+  return holds() || runUntil(cluster, holds, withinMs);
+}

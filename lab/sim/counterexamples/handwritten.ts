@@ -1,0 +1,88 @@
+/** The files of `lab/scenario/catalogue/` that the stage `scenarios` runs. Journals store their names, so never remove one. */
+import type { RaftRuleName } from '../../check/rules/rules.ts';
+import { builtInText } from '../../scenario/catalogue.ts';
+import { topics, type Topic } from '../../scenario/topics.ts';
+
+export interface HandwrittenScenario {
+  /** The topic and the scenario's own name: `election/late-vote`. */
+  readonly name: string;
+  readonly topic: Topic;
+  /** The rules whose violation the scenario turns into harm. Harm does not prove which rule was violated. */
+  readonly rules: readonly RaftRuleName[];
+}
+
+/** In the order in which they run. */
+const rulesByName: Readonly<Record<Topic, Record<string, readonly RaftRuleName[]>>> = {
+  election: {
+    'first-leader': ['voters-campaign', 'election-timer-reset', 'leader-serves'],
+    failover: ['voters-campaign'],
+    'split-vote': ['time-outs-drawn', 'candidates-follow'],
+    'second-vote': ['one-vote-a-term', 'one-leader-a-term'],
+    'own-vote': ['one-vote-a-term'],
+    'two-minorities': ['elected-by-quorum'],
+    'late-vote': ['earlier-terms-ignored', 'elected-by-quorum'],
+    'vote-after-defeat': ['earlier-terms-ignored'],
+    'late-vote-request': ['terms-grow', 'earlier-terms-ignored'],
+    'deposed-leaders': ['steps-down', 'one-leader-a-term'],
+  },
+  replication: {
+    agreement: ['applied-in-order', 'equal-applied-hash', 'takes-entries', 'tells-commits', 'no-means-never'],
+    'lagging-follower': ['goes-back-to-agreement', 'followers-catch-up', 'commits-what-quorum-holds'],
+    'shorter-log': ['votes-for-newer-logs', 'tells-its-log', 'leader-completeness'],
+    'older-log': ['votes-for-newer-logs', 'committed-never-changes', 'goes-back-to-agreement'],
+    'minority-commit': ['committed-on-quorum', 'answered-when-committed', 'commit-as-acknowledged'],
+    'figure-8': ['commits-own-term', 'entries-keep-term'],
+    'old-match-index': ['committed-on-quorum'],
+    'old-acknowledgement': ['earlier-terms-ignored', 'committed-on-quorum'],
+    'slow-acknowledgement': ['committed-on-quorum'],
+    'stale-acknowledgement': ['acknowledges-the-leaders'],
+    'late-append': ['truncates-conflicts-only'],
+    'late-heartbeat': ['truncates-conflicts-only'],
+    'late-rejection': ['goes-back-to-agreement'],
+    'stale-leader': ['earlier-terms-ignored', 'leader-appends-only', 'no-means-never'],
+    'conflicting-entry': ['agrees-before-appending', 'log-matching', 'follower-commit'],
+    'stale-commit': ['follower-commit'],
+    'first-contact': ['takes-entries', 'acknowledges-the-leaders'],
+  },
+  persistence: {
+    'restart-all': ['log-remembered', 'term-remembered'],
+    'power-cut': ['durable-before-said', 'crash-consistency'],
+    'granted-vote': ['votes-remembered'],
+    'vote-in-known-term': ['votes-remembered'],
+    'own-vote': ['votes-remembered', 'term-remembered'],
+    'current-term': ['term-remembered'],
+    'follower-entry': ['log-remembered'],
+    'leader-entry': ['log-remembered'],
+    'overwritten-entry': ['log-remembered'],
+    'uncommitted-entry': ['applied-in-order'],
+  },
+  snapshots: {
+    'while-applying': ['snapshots-are-whole', 'snapshot-sent'],
+    'entries-after-install': ['snapshot-sent', 'snapshots-are-whole'],
+    'one-entry-behind': ['snapshot-sent'],
+    'leader-after-install': ['no-campaign-while-installing', 'snapshot-sent'],
+    'restart-all': ['snapshot-remembered'],
+    'restart-after-install': ['snapshot-remembered'],
+    'voter-without-entries': ['votes-for-newer-logs', 'tells-its-log'],
+    'restarted-sender': ['snapshot-sent', 'snapshot-remembered', 'votes-for-newer-logs'],
+    'entries-after-snapshot': ['snapshot-remembered'],
+    'conflicting-log': ['installs-news'],
+    'late-snapshot': ['installs-news'],
+    'older-snapshot': ['installs-news'],
+    'slow-install-response': ['committed-on-quorum'],
+    'late-append': ['truncates-conflicts-only'],
+    'follower-compacts-first': ['goes-back-to-agreement'],
+    'append-below-snapshot': ['acknowledges-the-leaders'],
+    'overwrite-after-snapshot': ['truncates-conflicts-only', 'snapshot-remembered'],
+    'stale-sender': ['earlier-terms-ignored', 'steps-down'],
+  },
+};
+
+export const handwrittenScenarios: readonly HandwrittenScenario[] = topics.flatMap((topic) =>
+  Object.entries(rulesByName[topic]).map(([name, rules]) => ({ name: `${topic}/${name}`, topic, rules })),
+);
+
+/** Returns what every correct Raft does in the scenario, which is the first comment of its file. */
+export function expectedIn(name: string): string {
+  return /^# (.*)/.exec(builtInText(name))?.[1] ?? '';
+}
