@@ -16,9 +16,10 @@ export { LabError, type LabErrorCode } from './support/lab-error.ts';
 export { generatePlan, type PlanOptions } from './formats/plan/generate/generate-plan.ts';
 export type { Fault, Plan, Step } from './formats/plan/plan.ts';
 export { readPlan } from './formats/plan/read-plan.ts';
-export { run, type RunOutcome, type RunSettings } from './run/run.ts';
+export { judge, run, type RunSettings } from './legacy/library.ts';
+export type { RunOutcome } from './run/run.ts';
 export type { PropertyResult } from './check/property.ts';
-export { judge, type ExportedJudgement as Judgement } from './check/verdict.ts';
+export type { ExportedJudgement as Judgement } from './check/verdict.ts';
 
 // Former names of the exports, kept so that programs written for an earlier release still work.
 export type {

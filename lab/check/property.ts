@@ -10,9 +10,8 @@ import {
   type Examined,
   type Skip,
 } from '../support/check-outcome.ts';
-import { exceededLimit, spinningMs, wasOverloadedByOthers } from '../formats/history/delays.ts';
-import { longLimit } from '../support/overload.ts';
-import { recoveryLimitMs, type Facts } from './facts/facts.ts';
+import { exceededLimit, spinningMs } from '../formats/history/delays.ts';
+import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import type { Impact } from './rules/impacts.ts';
 import type { RaftRuleName } from './rules/rules.ts';
@@ -253,24 +252,8 @@ export function late(facts: Facts, measured: Span, limitNs: number, evidence: Ev
   return overloaded('liveness', `${evidence.summary} ${why}`, evidence.events);
 }
 
-/**
- * Like `late`, but any overload excuses nodes that have only a short time to recover. Few CI machines are idle for a
- * minute, so load only extends a long limit.
- */
-export function lateUnlessOverloaded(
-  facts: Facts,
-  measured: Span,
-  limitNs: number,
-  evidence: Evidence,
-): Finding {
-  const isExcused = recoveryLimitMs(facts) < longLimit.msMin && wasOverloadedByOthers(facts, measured);
-  if (!isExcused) return late(facts, measured, limitNs, evidence);
-  const why = 'However, the machine was overloaded. Run again with less load on it.';
-  return overloaded('liveness', `${evidence.summary} ${why}`, evidence.events);
-}
-
 /** Points out a busy loop, if the nodes were spinning for most of the interval. */
-function withSpinning(facts: Facts, measured: Span, evidence: Evidence): Evidence {
+export function withSpinning(facts: Facts, measured: Span, evidence: Evidence): Evidence {
   const spinningNs = spinningMs(facts, measured) * nsPerMs;
   if (2 * spinningNs <= measured.toNs - measured.fromNs) return evidence;
   const line = `The nodes kept the CPU or the links busy for ${seconds(spinningNs)} in which no write succeeded.`;

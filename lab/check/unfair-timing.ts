@@ -1,12 +1,11 @@
-/** Skips the properties that a correct node can fail because of the simulator, a limit of the lab, a client program, a large state or an early stop. */
+/** Skips the properties that a correct node can fail because of the simulator, a limit of the lab, a client program or an early stop. */
 import type { Facts } from './facts/facts.ts';
 import { skippedProperty, type PropertyResult, type UnjudgedProperty } from './property.ts';
-import { slowSnapshot } from './slow-snapshots.ts';
 
 type Result = PropertyResult | UnjudgedProperty;
 
 /** These assume that a node is fast and loses no messages whenever the plan has no fault. */
-const boundTimesOrData = ['available', 'budget', 'compaction', 'coverage'];
+const boundTimesOrData = ['budget', 'compaction', 'coverage'];
 
 const stoppedByLimit = {
   reason: 'the lab stopped the run when a node reached one of its limits',
@@ -32,10 +31,10 @@ export function withoutUnfairTiming(facts: Facts, results: readonly Result[]): R
     const isLate = result.concern === 'liveness';
     if (stoppedAt !== undefined && (isLate || boundWholeRun.includes(result.name)))
       return skippedProperty(result.name, stoppedByViolation, 'not-checked');
-    const stalled = stall && { summary: stall.value.message, events: [stall.index] };
-    const excuse = isLate ? (stalled ?? slowSnapshot(facts)) : undefined;
-    if (excuse !== undefined)
+    if (isLate && stall !== undefined) {
+      const excuse = { summary: stall.value.message, events: [stall.index] };
       return { ...result, verdict: 'undecided', evidence: [excuse, ...result.evidence] };
+    }
     return hasLimit && isLate ? skippedProperty(result.name, stoppedByLimit, 'not-checked') : result;
   });
 }

@@ -13,7 +13,7 @@ import { damageBefore, withDamage } from './damage.ts';
 import { causeOf } from './diagnosis/cause.ts';
 import { withRepeatedAppend } from './diagnosis/repeated-append.ts';
 import { compaction } from './properties/compaction.ts';
-import { converges, hasQuietSteps } from './properties/converges/converges.ts';
+import { checksConvergence, converges } from './properties/converges.ts';
 import { coverage, coverageCounts, skippedRequirements, type CoverageCount } from './properties/coverage.ts';
 import { everyVoterCounts } from './properties/every-voter-counts.ts';
 import { isViolated, optionalProperties, selectResults } from './judged-by.ts';
@@ -85,7 +85,7 @@ const properties: Readonly<Record<string, readonly [property: Property, descript
     converges,
     'Without faults or load, a connected majority agrees on a leader, applies a write on all its voters, and keeps that leader.',
   ],
-  recovers: [recovers, 'Soon after the last fault is healed, there is a leader and a write succeeds.'],
+  recovers: [recovers, 'After the last fault is healed, there is a leader and a write succeeds.'],
   available: [
     available,
     'A connected majority without active faults serves requests, once it has had time for an election.',
@@ -127,8 +127,13 @@ export function describeProperty(name: string): string {
   return (properties[name] ?? workloadProperties[name])?.[1] ?? optionalProperties[name] ?? '';
 }
 
+export interface JudgedRun extends Run {
+  /** Replaces the result of a property, for a run that was recorded under other rules. */
+  readonly amend?: (result: ReturnType<Property>, facts: Facts) => ReturnType<Property>;
+}
+
 /** Checks a run. This is a pure function: the same run always gets the same judgement. */
-export function judge(run: Run): Judgement {
+export function judge(run: JudgedRun): Judgement {
   const facts = factsOf(run);
   const simViolation = simViolationOf(run);
   const checked = withoutUnfairTiming(
@@ -137,8 +142,9 @@ export function judge(run: Run): Judgement {
       ...Object.values(properties),
       ...Object.values(workloadProperties).filter(([, , applies]) => applies(facts)),
     ]
-      .filter(([property]) => property !== converges || hasQuietSteps(facts))
-      .map(([property]) => property(facts)),
+      .filter(([property]) => property !== converges || checksConvergence(facts))
+      .map(([property]) => property(facts))
+      .map((result) => run.amend?.(result, facts) ?? result),
   );
   const bypass = findBypass(facts);
   const linked = withDamage(facts, bypass === undefined ? checked : withBypass(bypass, checked));

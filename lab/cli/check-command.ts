@@ -14,6 +14,7 @@ import {
   openExpectedFailures,
   type ExpectedFailuresOptions,
 } from './expected-failures.ts';
+import { withFormerLimits } from '../legacy/time-limits/former-limits.ts';
 
 /**
  * True if `--model` was passed to check another tool's history. The arguments are then forwarded to
@@ -53,7 +54,7 @@ export function defineCheck(command: Command, finish: (exitCode: number) => void
       const info = await storedInfo(directory, events);
       const notes = [...(info.notes ?? []), ...(note === undefined ? [] : [note])];
       const checked = await checkRun(
-        { plan, history: events, rest },
+        withFormerLimits({ plan, history: events, rest }),
         { ...info, notes },
         { expected, logLine },
       );

@@ -38,6 +38,7 @@ import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import { printFailure } from './print-failure.ts';
 import * as z from 'zod';
+import { withFormerLimits } from '../legacy/time-limits/former-limits.ts';
 
 export interface ShrinkOptions extends NodeOptions {
   readonly out: string;
@@ -65,7 +66,10 @@ async function shrinkStoredRun(run: string, options: ShrinkOptions): Promise<num
   const stored = (await readStoredResults(folder))?.expectedFailures ?? undefined;
   const expected = stored && { file: stored.file, entries: stored.expected };
   return searchWith(run, await recordOfRun(run), options, async (node, limits) => {
-    const judgement = withExpectedFailures(await judgeStored({ plan, history }, folder), expected);
+    const judgement = withExpectedFailures(
+      await judgeStored(withFormerLimits({ plan, history }), folder),
+      expected,
+    );
     return shrinkRun(failedRun(reportedJudgement(judgement)), node, limits);
   });
 }

@@ -57,7 +57,7 @@ export interface Links {
   hasMet?(name: string): Promise<boolean>;
   /**
    * Passes every message between nodes to `listener` from now on, in order, as soon as possible after it is sent.
-   * A simulator gets at most one listener. Without this method, triggered steps begin when their time runs out.
+   * Without this method, triggered steps begin when their time runs out.
    */
   onMessage?(listener: MessageListener): Promise<void>;
   reset(): Promise<void>;

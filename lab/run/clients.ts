@@ -29,8 +29,6 @@ const noNodeMs = 50;
  * would flood the history with writes of unknown outcome.
  */
 const afterLossMs = 200;
-/** The pause after a failure in a store's outage. At the full rate, the lab's own load would postpone the verdict. */
-const inOutageMs = 1_000;
 /**
  * The fraction of operations that are allowed to retry. The remaining operations model clients that give up
  * after one attempt.
@@ -79,7 +77,6 @@ export class Clients implements ClientControl {
   #settings: Plan['workload'];
   #processes = 0;
   #isWorking = false;
-  #servedNs = Infinity;
   #hasCompareAndSet = true;
 
   constructor(context: RunContext) {
@@ -104,6 +101,8 @@ export class Clients implements ClientControl {
     const generator = this.workload.start(settings, roles);
     this.#settings = settings;
     this.#isWorking = true;
+    if (settings.readOnly !== true)
+      this.#context.progress.sender = { write: this.write.bind(this), read: this.read.bind(this) };
     await Promise.all(
       roles.map((role, client) => this.#workAs(role, client, () => generator.next(client), signal)),
     );
@@ -130,10 +129,16 @@ export class Clients implements ClientControl {
     await this.visitor()({ f: 'write', key: this.keys[0] ?? '', value }, node);
   }
 
+  async read(node: NodeId, key = this.keys[0] ?? ''): Promise<void> {
+    await this.visitor()({ f: 'read', key }, node);
+  }
+
   async fillLog(nodes: readonly NodeId[], count: number, mayGoOn: () => boolean): Promise<void> {
+    const { progress } = this.#context;
     let left = count;
     const writer = async (_: unknown, at: number): Promise<void> => {
       for (let turn = nodes.indexOf(this.#context.observer.leader ?? ''); left > 0 && mayGoOn();) {
+        if (progress.current !== undefined) await progress.current;
         const request = { f: 'write', key: `raft-lab-filler-${at}`, value: `f${left}` } as const;
         const { outcome } = await this.#client.perform(
           request,
@@ -212,7 +217,7 @@ export class Clients implements ClientControl {
     signal: AbortSignal,
   ): Promise<void> {
     const { rate, concurrency } = this.#settings;
-    const { clock, plan } = this.#context;
+    const { clock, plan, progress } = this.#context;
     const everyNs = (concurrency / rate) * 1e9;
     const { route } = role;
     const random = seededRandom(forkSeed(plan.seed, `route-${client}`));
@@ -227,7 +232,7 @@ export class Clients implements ClientControl {
       await this.#context.sleep(Math.max(0, (dueNs - clock.nowNs()) / 1e6), signal);
       if (signal.aborted) return;
       const node = this.#isThere(lastNode) ? lastNode : this.#nodeFor(route, random);
-      if (node === undefined || (isDispensable && this.#isStoreSlow)) {
+      if (node === undefined || progress.current !== undefined || (isDispensable && this.#isStoreSlow)) {
         dueNs = clock.nowNs() + noNodeMs * 1e6;
         continue;
       }
@@ -240,17 +245,10 @@ export class Clients implements ClientControl {
       hasFailed = performed.outcome.type !== 'ok';
       if (route.kind === 'leader' && route.isLoyal)
         lastNode = staysWith(performed.outcome.type, random) ? performed.node : undefined;
-      if (!hasFailed) this.#servedNs = clock.nowNs();
-      else if (this.#isStoreDown) dueNs = Math.max(dueNs, clock.nowNs() + inOutageMs * 1e6);
       if (performed.outcome.type !== 'info') continue;
       process = this.#newProcess();
       dueNs = Math.max(dueNs, clock.nowNs() + afterLossMs * 1e6);
     }
-  }
-
-  get #isStoreDown(): boolean {
-    const { cluster, clock, plan } = this.#context;
-    return cluster.hasAdapter === true && clock.nowNs() - this.#servedNs > plan.recoverWithinMs * 1e6;
   }
 
   get #isStoreSlow(): boolean {

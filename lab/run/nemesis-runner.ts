@@ -268,7 +268,7 @@ export class NemesisRunner {
     random: Random,
     signal: AbortSignal,
   ): Promise<void> {
-    const { cluster, keeper, plan } = this.context;
+    const { cluster, keeper, plan, progress } = this.context;
     const tools: Context = {
       links: cluster.links,
       control: keeper,
@@ -282,6 +282,8 @@ export class NemesisRunner {
       delaySchedule: (work) => this.#clock.waitForNodes(work),
     };
     const nemesis = nemesisFor(step.fault);
+    // A change of the faults would make a progress check void.
+    if (progress.current !== undefined) await progress.current;
     this.#record('begins', found, remark);
     const begun = await this.#orFail(found, nemesis.begin(found, tools));
     const resolved: ResolvedFault = { ...found, nodes: begun?.nodes ?? found.nodes };
@@ -309,6 +311,7 @@ export class NemesisRunner {
       await this.context.until(() => !this.#awaitsAddition(resolved), leaderWithinMs, signal);
       await this.#clock.sleep(step.forMs, signal);
     }
+    if (progress.current !== undefined) await progress.current;
     // After a failure of the lab, healing could hang on the same cause.
     if (this.context.failure !== undefined) return;
     this.#record('ends', resolved);

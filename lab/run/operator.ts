@@ -12,19 +12,15 @@ import { edited, editOf, type Edit } from './nemesis/edit.ts';
 import type { RequestOutcome, ClusterOperator } from './nemesis/nemesis.ts';
 import type { RecordedEvent, Without } from './recorder.ts';
 import type { RunContext } from './run-context.ts';
+import { isFaultFree } from '../check/facts/fault-free.ts';
 
-/** How long a membership change is retried while faults are active. */
+/** How long a membership change is retried before the lab gives up, or checks for a stall. */
 const changeTimeoutMs = 12_000;
 /**
  * Rounds wait for each change, so a cluster that accepts none would prolong the run by minutes. After `timeouts` in
  * a row, a plan with rounds retries a change only for `ms`.
  */
 const whileStuck = { timeouts: 2, ms: 500 };
-/**
- * How long the final membership change of a run is retried, after all faults are healed. This exceeds the 30
- * s that a new node is allowed for catching up.
- */
-const settleTimeoutMs = 33_000;
 const transferTimeoutMs = 3_000;
 const retryIntervalMs = 100;
 /** After this time without a response, the outcome of a request is unknown. */
@@ -81,7 +77,7 @@ export class Operator implements ClusterOperator {
    * Requests the configuration that the cluster should have after all plan steps. Does nothing if that
    * configuration is already known to be in effect.
    */
-  async settle(forMs = settleTimeoutMs): Promise<void> {
+  async settle(forMs = changeTimeoutMs): Promise<void> {
     await this.#changes;
     const { certain } = this.#context.configurations;
     if (certain !== undefined && isSameMembership(certain, this.#wanted)) return;
@@ -91,8 +87,7 @@ export class Operator implements ClusterOperator {
       ...voters.map((node) => [node, 'voter'] as const),
       ...learners.map((node) => [node, 'learner'] as const),
     ]);
-    const hasTimeLeft = this.#context.fairTime(forMs, 2 * forMs);
-    await this.#inTurn(() => this.#changeWithRetries(settling, forMs, () => wanted, hasTimeLeft));
+    await this.#inTurn(() => this.#changeWithRetries(settling, forMs, () => wanted));
   }
 
   /**
@@ -147,29 +142,39 @@ export class Operator implements ClusterOperator {
     step: string,
     forMs: number,
     choose: (leader: NodeId, isFree: boolean) => Edit,
-    hasTimeLeft?: () => boolean,
   ): Promise<RequestOutcome> {
     const goal = this.#newGoal();
     let edit: Edit = new Map();
     let isFree = true;
-    const outcome = await this.#retryAtLeader(
-      forMs,
-      async (leader) => {
-        const endpoint = this.#context.endpoint(leader, 'observer');
-        const now = await this.#client.membership(endpoint);
-        if (typeof now === 'string') return { type: 'fail', error: now };
-        // Choose the change again for each attempt. The exception is if an earlier attempt with an unknown
-        // outcome has taken effect by now: choosing again could then make a second, different change.
-        if (isFree || !isSameMembership(now, edited(now, edit))) edit = choose(leader, isFree);
-        const outcome = await this.#requestChange(step, goal, leader, now, edited(now, edit));
-        if (outcome.type === 'info') isFree = false;
-        return outcome;
-      },
-      hasTimeLeft,
-    );
+    const attempt = async (leader: NodeId): Promise<ClusterOutcome> => {
+      const endpoint = this.#context.endpoint(leader, 'observer');
+      const now = await this.#client.membership(endpoint);
+      if (typeof now === 'string') return { type: 'fail', error: now };
+      // Choose the change again for each attempt. The exception is if an earlier attempt with an unknown
+      // outcome has taken effect by now: choosing again could then make a second, different change.
+      if (isFree || !isSameMembership(now, edited(now, edit))) edit = choose(leader, isFree);
+      const outcome = await this.#requestChange(step, goal, leader, now, edited(now, edit));
+      if (outcome.type === 'info') isFree = false;
+      return outcome;
+    };
+    let outcome = await this.#retryAtLeader(forMs, attempt);
+    if (outcome.kind !== 'done' && (await this.#demandChange(attempt))) outcome = { kind: 'done' };
     this.#wanted = edited(this.#wanted, edit);
     this.#timeoutsInRow = outcome.kind === 'done' ? 0 : this.#timeoutsInRow + 1;
     return outcome;
+  }
+
+  /** Requests a change in a progress check, if no fault can be the reason why it failed. Returns whether it succeeded. */
+  async #demandChange(attempt: (leader: NodeId) => Promise<ClusterOutcome>): Promise<boolean> {
+    const { progress } = this.#context;
+    await progress.current;
+    const hasFailed = progress.unmet.some(({ demand }) => demand.property === 'membership');
+    if (hasFailed || !isFaultFree(progress.tracker.cluster.conditions)) return false;
+    const change = { isDone: false };
+    await progress.check({ property: 'membership', requests: ['write', 'change'] }, async (leader) => {
+      change.isDone ||= (await attempt(leader)).type === 'ok';
+    });
+    return change.isDone;
   }
 
   async #requestChange(
@@ -191,19 +196,15 @@ export class Operator implements ClusterOperator {
     );
   }
 
-  /**
-   * Calls `attempt` with the current leader until it succeeds. Gives up after `forMs`, unless `hasTimeLeft`
-   * extends that limit.
-   */
+  /** Calls `attempt` with the current leader until it succeeds, or for `forMs`. */
   async #retryAtLeader(
     forMs: number,
     attempt: (leader: NodeId) => Promise<ClusterOutcome>,
-    hasTimeLeft: () => boolean = () => false,
   ): Promise<RequestOutcome> {
     const { clock, signal } = this.#context;
     const untilNs = clock.nowNs() + forMs * 1e6;
     let reason = 'there was no leader';
-    for (let turn = 0; (clock.nowNs() < untilNs || hasTimeLeft()) && !signal.aborted; turn += 1) {
+    for (let turn = 0; clock.nowNs() < untilNs && !signal.aborted; turn += 1) {
       const leader = this.#recipient(turn);
       if (leader !== null) {
         const outcome = await attempt(leader);

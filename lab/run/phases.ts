@@ -1,6 +1,6 @@
 /** Takes a run through its phases: workload and faults, healing, recovery, and the final reads. */
 import type { Workload } from '@raft-lab/workloads';
-import { possibleVoters } from '../formats/history/configurations.ts';
+import { certainMembers } from '../formats/history/configurations.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { hasWritten, isClientEvent } from '../formats/history/operations.ts';
 import { isTriggered, type Plan } from '../formats/plan/plan.ts';
@@ -11,7 +11,6 @@ import { recordDigests } from './digests.ts';
 import { forceFailovers } from './failovers.ts';
 import { finalReads } from './final-reads/final-reads.ts';
 import { forceInstall } from './force-install.ts';
-import { withLightLoad } from './light-load.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import type { Pins } from './nemesis/pins.ts';
 import { Operator, revertWithinMs } from './operator.ts';
@@ -20,14 +19,14 @@ import type { RunContext } from './run-context.ts';
 import { stalledNodes } from './stalled-nodes.ts';
 import { probeData } from './workload/probe-data.ts';
 import { writeBallast } from './workload/unchecked-writes.ts';
+import { retryUntilStall } from './progress-checks/retry-until-stall.ts';
+import { watchForStalls } from './progress-checks/watch-for-stalls.ts';
 
 /**
  * How long to wait for the first leader. If none is elected in time, no faults are injected and the missing
  * leader is reported.
  */
 const firstLeaderWithinMs = 10_000;
-/** After this long without a successful client operation, the lab checks whether the cluster is stuck. */
-const silentMsMin = 6_000;
 const pollIntervalMs = 500;
 /**
  * How long the workload continues after healing if a node that is not a cluster member is still running. This
@@ -35,7 +34,7 @@ const pollIntervalMs = 500;
  */
 const watchMs = 2_500;
 
-/** Below this many operations per second, the workload may send the leader no write within the limit for recovery. */
+/** Below this many operations per second, the workload may send the leader no write for seconds. */
 const denseRateMin = 10;
 
 /** A run with a plan of at least this length gives every check something to examine, even if that takes longer. */
@@ -70,12 +69,8 @@ export interface PhaseSettings {
    * must occur. Plan steps that could meet them are retried.
    */
   readonly lacking?: (history: readonly HistoryEvent[]) => readonly string[];
-  /**
-   * Returns whether the history proves that the cluster has stopped serving although it should be available.
-   */
-  readonly isStuck?: (history: readonly HistoryEvent[]) => boolean;
-  /** Returns whether the history already violates a liveness property. It is called when a round has waited in vain. */
-  readonly hasStalled?: (history: readonly HistoryEvent[]) => boolean;
+  /** Whether a confirmed stall ends the run, if its property decides the verdict. */
+  readonly stopsAtStall?: boolean;
   /** Returns what the run must still do, so that no check is skipped. */
   readonly checkNeeds?: (history: readonly HistoryEvent[]) => CheckNeeds;
 }
@@ -89,10 +84,10 @@ interface PhaseHooks {
 export async function runPhases(
   context: RunContext,
   durationsMs: { start: number; run: number },
-  { pins, conductor: driver, lacking, isStuck, hasStalled, checkNeeds, customWorkload }: PhaseSettings,
+  { pins, conductor: driver, lacking, stopsAtStall, checkNeeds, customWorkload }: PhaseSettings,
   { onStarted, onClientsEnded }: PhaseHooks,
 ): Promise<void> {
-  const { plan, recorder, observer, signal } = context;
+  const { plan, recorder, observer, progress, signal } = context;
   const hasAdapter = context.cluster.hasAdapter === true;
   const operator = new Operator(context);
   const clients = new Clients(context);
@@ -115,11 +110,11 @@ export async function runPhases(
     const hasLeader = observer.leader !== null;
     const workload = (await driver?.begin(nemesis, clients)) ?? plan.workload;
     if (hasAdapter && hasLeader && workload.name !== 'registers') await probeData(context, clients, workload);
-    nemesis.rounds.onStall = () => {
-      if (hasStalled?.(recorder.events) === true) context.stopWith('the cluster made no progress');
+    progress.onStall = (property) => {
+      if (stopsAtStall === true && plan.judgedBy?.includes(property) !== false)
+        context.stopWith('the cluster made no progress');
     };
-    if (isStuck !== undefined && driver === undefined)
-      stopWhenStuck(context, isStuck, workloadStop.signal).catch(fail);
+    watchForStalls(context, AbortSignal.any([signal, workloadStop.signal])).catch(fail);
     const working = clients.work(workload, AbortSignal.any([signal, workloadStop.signal]));
     working.catch(fail);
     try {
@@ -142,6 +137,7 @@ export async function runPhases(
         if (checkNeeds !== undefined && isComplete && !isOver(context))
           await completeChecks(context, nemesis, operator, checkNeeds(recorder.events));
       }
+      await progress.current;
       recorder.enter('heal');
       if (context.failure === undefined) await context.unlessFailed(heal(context));
       if (!isOver(context)) {
@@ -151,8 +147,7 @@ export async function runPhases(
         await awaitRecovery(context, isSparse ? clients : undefined);
       }
       if (!isOver(context)) {
-        const settling = operator.settle();
-        await (workload.name === 'registers' ? settling : withLightLoad(context, clients, settling));
+        await operator.settle();
         await watchOutsiders(context);
       }
     } finally {
@@ -229,12 +224,11 @@ async function heal({ cluster, keeper, signal }: RunContext): Promise<void> {
 
 /**
  * Waits until the cluster has recovered: there is a leader, and a write that started after healing has
- * succeeded. The clients keep running meanwhile. If no operation at all succeeds within the time limit for
- * recovery, the run is stopped, since later phases would reveal nothing more.
+ * succeeded. If no operation at all succeeds, the run is stopped, since later phases would reveal nothing more.
  * @param writer sends extra writes to the leader
  */
 async function awaitRecovery(context: RunContext, writer: Clients | undefined): Promise<void> {
-  const { recoveryLimitMs, recorder, observer } = context;
+  const { recorder, observer } = context;
   const invoked = new Set<number>();
   const service = { accepted: false, served: false };
   recorder.onEvent((event) => {
@@ -243,63 +237,32 @@ async function awaitRecovery(context: RunContext, writer: Clients | undefined): 
     service.served ||= event.type === 'ok';
     service.accepted ||= invoked.has(event.process) && hasWritten(event);
   });
-  const hasTime = context.fairTime(recoveryLimitMs, waitFactorMax * recoveryLimitMs);
-  const isDone = (): boolean => (service.accepted && observer.leader !== null) || !hasTime();
-  for (let n = 0; writer !== undefined && !isDone() && !isOver(context); n += 1) {
-    if (observer.leader !== null) await writer.write(observer.leader, `recovery-${n}`);
+  const isDone = (): boolean => service.accepted && observer.leader !== null;
+  let writes = 0;
+  await retryUntilStall(context, { property: 'recovers', requests: ['write'] }, async () => {
+    if (observer.leader !== null) await writer?.write(observer.leader, `recovery-${writes++}`);
     await context.until(isDone, pollIntervalMs);
-  }
-  await context.until(isDone, Infinity);
+    return isDone();
+  });
   if (!service.served && !isOver(context))
     context.stopWith('the cluster served no requests after all faults were healed');
 }
 
-/**
- * Stops the run once the cluster is permanently stuck. Otherwise, plan steps that send requests to the
- * cluster would keep waiting for minutes.
- */
-async function stopWhenStuck(
-  context: RunContext,
-  isStuck: (history: readonly HistoryEvent[]) => boolean,
-  workloadStop: AbortSignal,
-): Promise<void> {
-  const { recorder, clock } = context;
-  let servedNs = clock.nowNs();
-  // Calling `isStuck` blocks the lab's event loop, which distorts the recorded timings. The wait before the
-  // next call therefore doubles each time.
-  const firstMs = context.cluster.hasAdapter === true ? silentMsMin + context.recoveryLimitMs : silentMsMin;
-  let silentMs = firstMs;
-  recorder.onEvent((event) => {
-    if (!isClientEvent(event) || event.type !== 'ok') return;
-    servedNs = clock.nowNs();
-    silentMs = firstMs;
-  });
-  const signal = AbortSignal.any([context.signal, workloadStop]);
-  while (!signal.aborted) {
-    if (clock.nowNs() - servedNs >= silentMs * 1e6) {
-      silentMs *= 2;
-      if (isStuck(recorder.events)) context.stopWith('the cluster stopped serving requests');
-    }
-    await context.sleep(pollIntervalMs, signal);
-  }
-}
-
-/**
- * Waits until every voter has applied the log up to the highest commit index among the voters, or until the
- * time limit for recovery has passed. The voters' final statuses are later used to compare their state
- * machines.
- */
+/** Waits until every member has applied all that is committed, so that their final statuses can be compared. */
 async function awaitApplied(context: RunContext): Promise<void> {
-  const { recoveryLimitMs, configurations, keeper, observer } = context;
+  const { progress, configurations, keeper, observer } = context;
   const restNs = context.recorder.timeNs();
-  await context.until(() => {
-    const statuses = possibleVoters(configurations.possible)
-      .filter((voter) => keeper.isThere(voter) && !keeper.damaged.has(voter))
-      .map((voter) => observer.statusSince(voter, restNs));
-    const highest = Math.max(...statuses.map((status) => status?.commitIndex ?? 0));
+  const hasApplied = (): boolean => {
+    const statuses = certainMembers(configurations.possible)
+      .filter((member) => keeper.isThere(member) && !keeper.damaged.has(member))
+      .map((member) => observer.statusSince(member, restNs));
+    const highest = Math.max(...statuses.map((status) => status?.commitIndex ?? status?.appliedIndex ?? 0));
     // A node that does not report `appliedIndex` counts as caught up.
     return statuses.every((status) => status !== undefined && (status.appliedIndex ?? highest) >= highest);
-  }, recoveryLimitMs);
+  };
+  await context.until(hasApplied, progress.patienceMs);
+  if (!hasApplied())
+    await progress.check({ property: 'status-promises', requests: ['write'], catchesUp: true });
 }
 
 /**

@@ -4,26 +4,22 @@
  */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { isQuorum, isSameMembership, mustServe, possibleVoters } from '../formats/history/configurations.ts';
-import { QuietPhases, type Convergence } from '../formats/history/convergence.ts';
 import type { NemesisEvent, NodeId } from '../formats/history/history.ts';
 import type { Step } from '../formats/plan/plan.ts';
-import { waitFactorMax } from '../support/overload.ts';
 import { isolating } from './final-reads/isolated-reads.ts';
 import type { ClientControl, ResolvedFault } from './nemesis/nemesis.ts';
 import type { Pins } from './nemesis/pins.ts';
 import type { RunContext } from './run-context.ts';
+import { isUnmet } from './progress-checks/progress-checker.ts';
 
 export type QuietStep = Pick<Step, 'id' | 'fault'>;
 type RecordStage = (stage: NemesisEvent['value']['stage'], fault: ResolvedFault, reason?: string) => void;
-
-const retryWriteMs = 250;
 
 export class QuietRunner {
   readonly #context: RunContext;
   readonly #clients: ClientControl;
   readonly #pins: Pins;
   readonly #record: RecordStage;
-  readonly #phases: QuietPhases;
   #hasChangedMembers = false;
   /** The log index of the latest confirmed configuration. A joint one before it is reported with the same voters. */
   #configIndex = 0;
@@ -34,9 +30,7 @@ export class QuietRunner {
     this.#clients = clients;
     this.#pins = pins;
     this.#record = record;
-    this.#phases = new QuietPhases(context.plan);
     context.recorder.onEvent((event) => {
-      this.#phases.take(event);
       if (event.f !== 'change-membership') return;
       this.#hasChangedMembers = true;
       this.#configIndex = event.value.answer?.index ?? this.#configIndex;
@@ -46,11 +40,12 @@ export class QuietRunner {
   /** See `NemesisRunner.quiet`. */
   async run(step: QuietStep, signal: AbortSignal, heal?: () => Promise<void>): Promise<boolean> {
     const context = this.#context;
-    const { cluster, keeper } = context;
+    const { cluster, keeper, progress } = context;
     const { electionMs, recoverWithinMs } = context.plan;
     // While the caller's faults are active, a long wait may be in vain.
     const waitMs = heal === undefined ? recoverWithinMs : 2 * electionMs[1];
     if (this.#needsRemovedNode()) await context.until(() => !this.#needsRemovedNode(), waitMs, signal);
+    if (progress.current !== undefined) await progress.current;
     const nodes = this.#majority(step);
     const rules = keeper.started.flatMap((node) => (nodes.includes(node) ? [] : isolating(node, nodes)));
     const resolved = { step: step.id, fault: step.fault, nodes, rules };
@@ -67,8 +62,10 @@ export class QuietRunner {
     await heal?.();
     await context.unlessFailed(keeper.revive(nodes));
     this.#record('in-force', resolved);
-    const phase = this.#phases.latest;
-    if (phase !== undefined) await this.#converge(phase, signal);
+    const stableMs = (step.fault.kind === 'quiet' ? step.fault.stableMs : undefined) ?? 2 * electionMs[1];
+    this.#hasTimedOut = isUnmet(
+      await progress.check({ property: 'converges', requests: ['write'], catchesUp: true, stableMs }),
+    );
     this.#record('ends', resolved);
     if (rules.length > 0) await context.unlessFailed(cluster.links.lift(step.id));
     cluster.freezeFaults?.(false);
@@ -149,26 +146,5 @@ export class QuietRunner {
       configIndex <= commitIndex &&
       isSameMembership({ voters, learners }, certain)
     );
-  }
-
-  async #converge(phase: Convergence, signal: AbortSignal): Promise<void> {
-    const context = this.#context;
-    const { recorder, recoveryLimitMs, keeper } = context;
-    const { step, nodes } = phase.start.value;
-    const untilNs = phase.start.time + (waitFactorMax * recoveryLimitMs + phase.stableMs) * 1e6;
-    const isOver = (): boolean =>
-      phase.goal === 'done' ||
-      signal.aborted ||
-      recorder.timeNs() >= untilNs ||
-      nodes.some((node) => keeper.state(node) === 'lost') ||
-      context.isOverdue(phase.sinceNs, phase.limitMs(recoveryLimitMs));
-    for (let n = 0; ; n += 1) {
-      await context.until(() => phase.goal === 'write' || isOver(), Infinity, signal);
-      const node = phase.leader ?? nodes[n % nodes.length];
-      if (isOver() || node === undefined) break;
-      await this.#clients.write(node, `${step}-${node}-${n}`);
-      await context.until(() => phase.goal !== 'write', retryWriteMs, signal);
-    }
-    this.#hasTimedOut = phase.goal !== 'done';
   }
 }

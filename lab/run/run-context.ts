@@ -5,7 +5,7 @@
 import type { Endpoint } from '../adapters/endpoint.ts';
 import type { Clock, Cluster } from '../cluster/cluster.ts';
 import { Configurations, isQuorum } from '../formats/history/configurations.ts';
-import { exceededLimit, DelayTracker, waitReportIntervalMs } from '../formats/history/delays.ts';
+import { exceededLimit, waitReportIntervalMs } from '../formats/history/delays.ts';
 import { LabError, messageOf } from '../support/lab-error.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { isDoneBefore } from './is-done-before.ts';
@@ -15,6 +15,7 @@ import type { OpenRequests } from './open-requests.ts';
 import type { Recorder } from './recorder.ts';
 import { adapterLimitMs } from '../formats/history/limits.ts';
 import { limitFactorMax } from '../support/overload.ts';
+import { ProgressChecker } from './progress-checks/progress-checker.ts';
 
 const pollIntervalMs = 20;
 
@@ -40,7 +41,7 @@ export class RunContext implements Parts {
   readonly observer: Observer;
   /** The cluster configurations that could currently be in effect, according to the history. */
   readonly configurations: Configurations;
-  readonly #delays = new DelayTracker();
+  readonly progress: ProgressChecker;
   /** Aborts when the run stops because the lab has failed. */
   readonly #failed = new AbortController();
   readonly requests: Parts['requests'];
@@ -54,14 +55,13 @@ export class RunContext implements Parts {
     this.recorder = recorder;
     this.signal = signal;
     this.stopWith = stopWith;
-    this.configurations = new Configurations(plan.voters);
+    this.progress = new ProgressChecker(this);
+    this.configurations = this.progress.tracker.cluster.configurations;
     this.keeper = new NodeController(cluster, recorder, plan.nodes, (node) => this.#onNodeLost(node), signal);
     this.observer = new Observer(cluster, this.keeper, recorder);
     signal.addEventListener('abort', this.#onAbort, { once: true });
     recorder.onEvent((event) => {
-      this.configurations.take(event);
       if (event.f === 'limit') stopWith(`${event.node} reached a limit of the lab`);
-      this.#delays.take(event);
     });
   }
 
@@ -84,7 +84,7 @@ export class RunContext implements Parts {
     return this.cluster.kind === 'sim';
   }
 
-  /** How long the cluster may take to recover. */
+  /** How long the lab waits for something that it cannot demand, such as a write during a partial partition. */
   get recoveryLimitMs(): number {
     return Math.max(this.plan.recoverWithinMs, this.cluster.hasAdapter === true ? adapterLimitMs : 0);
   }
@@ -147,15 +147,19 @@ export class RunContext implements Parts {
    */
   fairTime(limitMs: number, atMostMs: number): () => boolean {
     const fromNs = this.recorder.timeNs();
-    return () => this.recorder.timeNs() - fromNs < atMostMs * 1e6 && !this.isOverdue(fromNs, limitMs);
+    return () => this.recorder.timeNs() - fromNs < atMostMs * 1e6 && !this.#isOverdue(fromNs, limitMs);
   }
 
   /** Returns whether `limitMs` has passed since `fromNs`, even after allowing for a busy machine. */
-  isOverdue(fromNs: number, limitMs: number): boolean {
+  #isOverdue(fromNs: number, limitMs: number): boolean {
     // CPU waits are recorded only once a second. Leave out the last second, since its waits are not known
     // yet.
     const unrecordedNs = this.cluster.processorWaitMs === undefined ? 0 : waitReportIntervalMs * 1e6;
-    return exceededLimit(this.#delays, { fromNs, toNs: this.recorder.timeNs() - unrecordedNs }, limitMs);
+    return exceededLimit(
+      this.progress.tracker.cluster.delays,
+      { fromNs, toNs: this.recorder.timeNs() - unrecordedNs },
+      limitMs,
+    );
   }
 
   /**

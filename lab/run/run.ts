@@ -261,6 +261,7 @@ function recordSetup(
 ): void {
   const skipsDiskFaults = diskFaultsSkipped !== undefined && plannedFaults(plan).some(affectsDisks);
   const value = {
+    checksProgress: true as const,
     ...(proxy && { proxy }),
     ...(hasAdapter === true && { hasAdapter, progressWithinMs: adapterLimitMs }),
     ...(hasTransparentLinks === true && { hasTransparentLinks }),
@@ -271,7 +272,7 @@ function recordSetup(
       skippedDiskFaults: { ...diskFaultsSkipped, required: !diskFaultsOptional },
     }),
   };
-  if (Object.keys(value).length > 0) recorder.observe({ f: 'setup', value });
+  recorder.observe({ f: 'setup', value });
 }
 
 /**

@@ -123,11 +123,14 @@ describe('disk faults that cannot be injected', () => {
   });
 
   test('do not count as coverage in a history that records them as active, but with a reason', async () => {
-    const history = (await historyOf({}, true)).map((event) =>
-      event.process === 'nemesis' && event.value.stage === 'in-force'
-        ? { ...event, value: { ...event.value, reason: noRoot } }
-        : event,
-    );
+    const withoutSetup = (await historyOf({}, true)).filter(({ f }) => f !== 'setup');
+    const history = withoutSetup
+      .map((event, index) => ({ ...event, index }))
+      .map((event) =>
+        event.process === 'nemesis' && event.value.stage === 'in-force'
+          ? { ...event, value: { ...event.value, reason: noRoot } }
+          : event,
+      );
     const { verdict, coverage } = judge({ plan, history });
     expect(verdict).toBe('pass');
     expect(coverage.filter(({ seen }) => seen === 0).map(({ name }) => name)).toEqual(diskFaults);

@@ -3,7 +3,6 @@
  * real cluster.
  */
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
-import { hasStalled } from '../check/has-stalled.ts';
 import { LiveChecker } from '../check/live-checker.ts';
 import type { PropertyResult } from '../check/property.ts';
 import { judge, type ExitCode, type Judgement, type OverallVerdict } from '../check/verdict.ts';
@@ -133,7 +132,7 @@ export async function simulateReference(
       if (stopsAtExit && event.f === 'exit') stopping.abort();
     },
     liveCheck: checksLive ? liveCheckOf(plan, messages) : undefined,
-    hasStalled: (events) => checksLive && hasStalled({ plan, history: events }),
+    stopsAtStall: checksLive,
     virtualClock: cluster.clock,
   });
   const violation = stopsAtExit ? undefined : cluster.violation;

@@ -6,7 +6,7 @@ import {
   type PropertyOutcome,
   type PropertyResult,
 } from '../check/property.ts';
-import { recoversFrom } from '../check/properties/recovers.ts';
+import { recoversFrom } from '../legacy/time-limits/recovers.ts';
 import { twoLeaders } from '../check/properties/status/one-leader.ts';
 import { isScripted } from '../formats/history/operations.ts';
 import { describeRun, type RunHistory } from './run-history.ts';

@@ -61,7 +61,7 @@ export function hintFrom(properties: readonly PropertyResult[]): Cause | undefin
   // A stall explains neither a crash nor a safety violation.
   const hasWorse = failed.some(({ name, concern }) => name === 'alive' || concern === 'safety');
   const all = failed
-    .filter(({ name }) => name !== 'converges' || !hasWorse)
+    .filter(({ name, concern }) => name === 'alive' || concern !== 'liveness' || !hasWorse)
     .flatMap(({ evidence }) => evidence)
     .filter(({ rule }) => rule !== undefined);
   // A node that lowers its term while it runs also persists the lower term, which looks like a loss in a restart.

@@ -148,11 +148,6 @@ export function lacksTerms({ polls, partialPolls }: Facts): boolean {
   return partialPolls.length > 0 && polls.every(({ status }) => status.role === 'idle');
 }
 
-/** Returns how long the cluster may take to recover. */
-export function recoveryLimitMs({ plan, progressWithinMs = 0 }: Facts): number {
-  return Math.max(plan.recoverWithinMs, progressWithinMs);
-}
-
 function featuresOf(polls: readonly PartialPoll[]): Set<string> {
   const features = new Set<string>();
   for (const { status } of polls) for (const feature of status.features) features.add(feature);

@@ -4,7 +4,7 @@
  */
 import type { Membership, NodeId } from '../../formats/history/history.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
-import { mergePeriods, type Period, type Span } from './periods.ts';
+import { mergePeriods, type Period, type Span, type Conditions } from './periods.ts';
 import type { RunSetup } from '../../formats/history/setup.ts';
 
 /**
@@ -33,9 +33,9 @@ export function stableIntervals(periods: readonly Period[]): StableInterval[] {
 }
 
 /** The heal phase is not fault-free, because the lab is still removing the remaining faults. */
-function isFaultFree({ phase, isCutOff, faults, down, damaged }: Period): boolean {
+export function isFaultFree({ phase, cutOff, faults, down, damaged }: Conditions): boolean {
   const isWorking = phase === 'faults' || phase === 'recover' || phase === 'final-reads';
-  return isWorking && !isCutOff && faults.size === 0 && down.size === 0 && damaged.size === 0;
+  return isWorking && cutOff.size === 0 && faults.size === 0 && down.size === 0 && damaged.size === 0;
 }
 
 const electionsInGrace = 10;

@@ -10,7 +10,7 @@ import { blocksNode } from '../../formats/plan/plan.ts';
 import { mustServe, possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Facts } from './facts.ts';
-import { activeFaultsOf, isCut, mergePeriods, type Period, type Span } from './periods.ts';
+import { activeFaultsOf, isCut, mergePeriods, type Period, type Span, type Conditions } from './periods.ts';
 
 interface Majority {
   readonly nodes: readonly NodeId[];
@@ -36,7 +36,7 @@ export function servingIntervals({ periods, hasAdapter }: Facts): ServingInterva
 /** The state of one direction of a link. `degraded` is any fault short of a full cut, such as latency. */
 type FlowState = 'clean' | 'cut' | 'degraded';
 
-export function servingMajority(period: Period, hasAdapter?: boolean): Majority | undefined {
+export function servingMajority(period: Conditions, hasAdapter?: boolean): Majority | undefined {
   const faults = activeFaultsOf(period);
   if (faults === undefined) return undefined;
   const flows = new Map<string, FlowState>();

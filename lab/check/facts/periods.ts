@@ -15,7 +15,7 @@ export interface Span {
   readonly toNs: number;
 }
 
-interface Conditions {
+export interface Conditions {
   readonly phase: Phase | undefined;
   /**
    * The latest nemesis event of each active fault, keyed by the name of its plan step. Steps that impair no
@@ -34,8 +34,8 @@ interface Conditions {
   readonly damaged: ReadonlySet<NodeId>;
   /** The nodes that had sent no bytes to any peer since the start of the run. */
   readonly silent: ReadonlySet<NodeId>;
-  /** Whether the lab had isolated a voter from its peers for the reads at the end of the run. */
-  readonly isCutOff: boolean;
+  /** The voters that the lab had isolated from their peers for the reads at the end of the run. */
+  readonly cutOff: ReadonlySet<NodeId>;
   /**
    * The IDs of the requests for a membership change or leadership transfer that are still waiting for a
    * response.
@@ -50,15 +50,9 @@ export interface Period extends Conditions, Span {
   readonly endIndex: number;
 }
 
-/** Returns the periods in order. The `endIndex` of the last one is `Infinity`. */
-export function periodsOf(plan: Plan, history: readonly HistoryEvent[]): Period[] {
-  const configurations = new Configurations(plan.voters);
-  const silentUntil = silentNodes(history);
-  const silentAfter = (index: number): Set<NodeId> =>
-    new Set(plan.nodes.filter((node) => index < (silentUntil.get(node) ?? 0)));
-  const periods: Period[] = [];
+export function initialConditions(possible: readonly Membership[]): Conditions {
   const none: ReadonlySet<never> = new Set();
-  let conditions: Conditions = {
+  return {
     phase: undefined,
     faults: new Map(),
     up: none,
@@ -66,14 +60,24 @@ export function periodsOf(plan: Plan, history: readonly HistoryEvent[]): Period[
     starting: none,
     paused: none,
     damaged: none,
-    silent: silentAfter(0),
-    isCutOff: false,
+    silent: none,
+    cutOff: none,
     requests: none,
-    possible: configurations.possible,
+    possible,
   };
+}
+
+/** Returns the periods in order. The `endIndex` of the last one is `Infinity`. */
+export function periodsOf(plan: Plan, history: readonly HistoryEvent[]): Period[] {
+  const configurations = new Configurations(plan.voters);
+  const silentUntil = silentNodes(history);
+  const silentAfter = (index: number): Set<NodeId> =>
+    new Set(plan.nodes.filter((node) => index < (silentUntil.get(node) ?? 0)));
+  const periods: Period[] = [];
+  let conditions: Conditions = { ...initialConditions(configurations.possible), silent: silentAfter(0) };
   let fromNs = 0;
   for (const event of history) {
-    let next = after(conditions, event, plan.nodes);
+    let next = conditionsAfter(conditions, event, plan.nodes);
     if (configurations.take(event)) next = { ...next, possible: configurations.possible };
     if (event.f === 'usage' && [...silentUntil.values()].includes(event.index))
       next = { ...next, silent: silentAfter(event.index) };
@@ -108,7 +112,11 @@ function silentNodes(history: readonly HistoryEvent[]): ReadonlyMap<NodeId, numb
 }
 
 /** Returns the conditions after an event, or the same object if the event changes nothing. */
-function after(conditions: Conditions, event: HistoryEvent, nodes: readonly NodeId[]): Conditions {
+export function conditionsAfter(
+  conditions: Conditions,
+  event: HistoryEvent,
+  nodes: readonly NodeId[],
+): Conditions {
   const { up, down, starting, paused, requests } = conditions;
   if (event.process === 'nemesis') return afterStage(conditions, event.value);
   switch (event.f) {
@@ -138,7 +146,7 @@ function after(conditions: Conditions, event: HistoryEvent, nodes: readonly Node
     case 'damaged':
       return { ...conditions, damaged: withItem(conditions.damaged, event.node) };
     case 'cut-off':
-      return { ...conditions, isCutOff: event.value.cut.length > 0 };
+      return { ...conditions, cutOff: new Set(event.value.cut) };
     case 'change-membership':
     case 'transfer-leadership': {
       const { request } = event.value;

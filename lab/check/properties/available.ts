@@ -1,225 +1,69 @@
-/**
- * Checks that a healthy majority serves requests, after a grace period in which it can elect a leader. The
- * check applies only while Raft guarantees availability (`facts/majorities.ts`). An outage counts only if
- * every voter of the majority received a request, because one node may reject a request that another would
- * serve.
- */
-import type { NodeId } from '../../formats/history/history.ts';
-import { hasWritten, isScripted, type Operation } from '../../formats/history/operations.ts';
+/** Checks that a connected majority serves requests while the faults go on elsewhere. */
 import { conclude } from '../../support/check-outcome.ts';
-import { describeResult, lastLineOf, requestTargets } from '../describe-operation.ts';
-import { lostElections } from '../diagnosis/lost-elections.ts';
-import { configurationsBetween, type Facts } from '../facts/facts.ts';
 import { servingIntervals, type ServingInterval } from '../facts/majorities.ts';
-import type { Span } from '../facts/periods.ts';
-import { counted, listed, nsPerMs, seconds } from '../format.ts';
-import { isQuorum } from '../../formats/history/configurations.ts';
-import { allOf, notApplicable, property, type Check, type Evidence, type Finding } from '../property.ts';
+import { stallsOf } from '../progress/stalls.ts';
+import { allOf, notApplicable, property, type Check } from '../property.ts';
+import { firstIndex } from '../../support/first-index.ts';
 import { voterSetUnknown } from './skips.ts';
-import { lateUnlessProgressing } from './slow-progress.ts';
+import type { Facts } from '../facts/facts.ts';
+import type { Span } from '../facts/periods.ts';
+import { nsPerMs, seconds } from '../format.ts';
+import { patienceMsOf } from '../progress/limits.ts';
 
-const graceMsMin = 5_000;
-const electionsInGrace = 10;
 /** Allows for the last fault or membership change to be confirmed as over. */
 const quietMarginMs = 1_000;
 
-const kinds = ['read', 'write or compare-and-set'] as const;
-
-/**
- * An interval in which a majority had to serve requests, and the operations of one kind (reads or writes)
- * that were sent during it.
- */
-interface Service {
-  readonly kind: (typeof kinds)[number];
-  readonly interval: ServingInterval;
-  readonly operations: readonly Operation[];
-  /** Whether operations succeeded throughout the interval, with no gap longer than the grace period. */
-  readonly isServed: boolean;
-  /** The gaps longer than `limitNs` in which no operation succeeded. */
-  readonly outages: readonly Span[];
-}
-
 export const available = property('available', 'liveness', (facts) => {
   if (facts.plan.othersChangeVoters === true) return notApplicable(voterSetUnknown);
-  const graceNs = graceMs(facts) * nsPerMs;
-  const services = servicesIn(facts, graceNs);
-  const isSlow = facts.progressWithinMs !== undefined && services.length > 0;
-  const noInterval = isSlow
-    ? {
-        reason: `the store paused for more than ${seconds(graceNs)} in every healthy interval, which Raft allows`,
-        remedy: "Declare the store's election timeout in its adapter, or run longer.",
-      }
-    : {
-        reason: `no healthy majority received requests for longer than ${seconds(graceNs)}, the time allowed for an election`,
-        remedy: 'Run longer, or leave enough time for an election between two faults of the plan.',
-      };
-  const checkOf = (kind: Service['kind'], unit: string): Check => {
-    const ofKind = services.filter((service) => service.kind === kind);
-    return {
-      findings: ofKind.flatMap((service) => findingsOn(facts, service)),
-      ...conclude({ [unit]: ofKind.filter(({ isServed }) => isServed).length }, noInterval),
-    };
+  const intervals = watchedIntervals(facts);
+  const patience = seconds(patienceMsOf(facts.plan) * nsPerMs);
+  const unserved = {
+    reason: `no healthy majority was seen to serve requests for longer than ${patience}, the time allowed for an election`,
+    remedy: 'Run longer, or leave enough time for an election between two faults of the plan.',
   };
-  const served = [...new Set(services.filter(({ isServed }) => isServed).map(({ interval }) => interval))];
-  const servedNs = served.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
+  const reads = intervals.filter((interval) => endsInService(facts, interval, true));
+  const writes = intervals.filter((interval) => endsInService(facts, interval, false));
+  const checkOf = (unit: string, { length }: readonly Span[]): Check => ({
+    findings: [],
+    ...conclude({ [unit]: length }, unserved),
+  });
+  const { size } = new Set([...reads, ...writes]);
   return {
     ...allOf(
-      { reads: checkOf(kinds[0], 'read intervals'), writes: checkOf(kinds[1], 'write intervals') },
-      noInterval,
+      { reads: checkOf('read intervals', reads), writes: checkOf('write intervals', writes) },
+      unserved,
     ),
-    skipKind: services.length === 0 ? 'not-applicable' : 'not-checked',
-    holds: `A healthy majority served requests in ${served.length === 1 ? 'one interval' : `${served.length} intervals`} longer than ${seconds(graceNs)}, ${seconds(servedNs)} in total.`,
+    findings: stallsOf(facts, 'available'),
+    skipKind: intervals.length === 0 ? 'not-applicable' : 'not-checked',
+    holds: `A healthy majority served requests in ${size === 1 ? 'one interval' : `${size} intervals`} longer than ${patience}.`,
   };
 });
 
-/**
- * Returns whether a run in progress is stuck: a healthy majority has served no request for longer than the
- * grace period, up to the end of the history.
- */
-export function isStuck(facts: Facts): boolean {
-  if (facts.plan.othersChangeVoters === true) return false;
-  const graceNs = graceMs(facts) * nsPerMs;
-  const now = servicesIn(facts, graceNs)
-    .map((service) => ({
-      ...service,
-      outages: service.outages.filter(({ toNs }) => toNs >= facts.endNs),
-    }))
-    .filter(({ outages }) => outages.length > 0);
-  return (
-    now.length === kinds.length &&
-    now.every((service) => findingsOn(facts, service).every(({ verdict }) => verdict === 'fail'))
-  );
-}
-
-/**
- * Returns how long a run in progress must continue without faults for this check to examine anything. That is zero
- * if a majority has been healthy for longer than the grace period before.
- */
+/** Returns how long a run in progress must continue without faults for this check to examine anything. */
 export function quietMsNeeded(facts: Facts): number {
-  const hasInterval = servicesIn(facts, graceMs(facts) * nsPerMs).length > 0;
-  return hasInterval || facts.plan.othersChangeVoters === true ? 0 : graceMs(facts) + quietMarginMs;
+  return watchedIntervals(facts).length > 0 ? 0 : patienceMsOf(facts.plan) + quietMarginMs;
 }
 
-function servicesIn(facts: Facts, graceNs: number): Service[] {
-  const intervals = servingIntervals(facts).filter(
-    (interval) => interval.toNs - interval.fromNs > graceNs && knowsItsVoters(facts, interval),
-  );
-  return intervals.flatMap((interval) => {
-    const overlapping = facts.operations.filter(
-      ({ startNs, endNs }) => startNs <= interval.toNs && endNs >= interval.fromNs,
-    );
-    return kinds.map((kind) => {
-      const operations = overlapping.filter(({ f }) => (f === 'read') === (kind === 'read'));
-      const served = servedTimes(operations, interval);
-      const gaps = outagesOf(interval, served, graceNs);
-      const outages = outagesOf(interval, served, limitNs(facts)).filter((gap) =>
-        everyVoterGotRequest(interval, gap, operations, limitNs(facts)),
-      );
-      return { kind, interval, operations, isServed: gaps.length === 0, outages };
-    });
-  });
-}
-
-/**
- * A node may stay in the previous configuration until it learns that the change is committed. A later write tells a
- * majority. Without one, the nodes must be a majority of the previous voters too.
- */
-function knowsItsVoters(facts: Facts, { nodes, fromNs, toNs }: ServingInterval): boolean {
-  const write = facts.operations.findLast(({ completion, endNs }) => hasWritten(completion) && endNs <= toNs);
-  const sinceNs = Math.min(write?.startNs ?? 0, fromNs);
-  return isQuorum(configurationsBetween(facts, sinceNs, fromNs), (node) => nodes.includes(node));
-}
-
-function findingsOn(facts: Facts, service: Service): Finding[] {
-  return service.outages.map((outage) =>
-    lateUnlessProgressing(
-      facts,
-      service.interval.voters,
-      outage,
-      limitNs(facts),
-      evidenceOf(facts, service, outage, limitNs(facts)),
-    ),
+/** Returns the intervals that were long enough for the runner to notice an outage. */
+function watchedIntervals(facts: Facts): ServingInterval[] {
+  return servingIntervals(facts).filter(
+    ({ fromNs, toNs }) => toNs - fromNs > patienceMsOf(facts.plan) * nsPerMs,
   );
 }
 
-/** With an adapter, a gap between the grace period and this limit counts neither for nor against the store. */
-function limitNs(facts: Facts): number {
-  return Math.max(graceMs(facts), facts.progressWithinMs ?? 0) * nsPerMs;
-}
-
-function graceMs({ plan }: Facts): number {
-  return Math.max(graceMsMin, electionsInGrace * plan.electionMs[1], plan.recoverWithinMs);
-}
-
-function servedTimes(operations: readonly Operation[], { nodes, fromNs, toNs }: ServingInterval): number[] {
-  return operations
-    .filter(({ completion }) => completion?.type === 'ok' && nodes.includes(completion.node))
-    .map(({ endNs }) => endNs)
-    .filter((endNs) => endNs >= fromNs && endNs <= toNs)
-    .toSorted((a, b) => a - b);
-}
-
-/** Returns the outages: the periods without a successful operation that last longer than the grace period. */
-function outagesOf(interval: Span, served: readonly number[], graceNs: number): Span[] {
-  return [...served, interval.toNs]
-    .map((toNs, at) => ({ fromNs: served[at - 1] ?? interval.fromNs, toNs }))
-    .filter(({ fromNs, toNs }) => toNs - fromNs > graceNs);
-}
-
-/**
- * Returns whether every voter received a request during the outage. Requests early in the outage do not
- * count, because an election may still be running. Nor do requests at its very end, which had no time for a
- * response, or one that succeeded promptly. Scripted operations do not count either: they are too sparse to
- * show that an outage lasted.
- */
-function everyVoterGotRequest(
-  { voters }: ServingInterval,
-  outage: Span,
-  operations: readonly Operation[],
-  graceNs: number,
+function endsInService(
+  { operations, plan }: Facts,
+  { nodes, toNs }: ServingInterval,
+  isRead: boolean,
 ): boolean {
-  const fromNs = outage.fromNs + graceNs / 2;
-  const toNs = Math.max(outage.fromNs + graceNs, outage.toNs - graceNs / 2);
-  const targets = new Set<NodeId>(
-    operations
-      .filter(({ invoke }) => !isScripted(invoke))
-      .flatMap((operation) =>
-        requestTargets(operation).filter(({ node, time }) => !wasServed(operation, node, time + graceNs / 2)),
-      )
-      .filter(({ time }) => time >= fromNs && time <= toNs)
-      .map(({ node }) => node),
-  );
-  return voters.every((node) => targets.has(node));
-}
-
-function wasServed({ completion, endNs }: Operation, node: NodeId, byNs: number): boolean {
-  return completion?.type === 'ok' && completion.node === node && endNs <= byNs;
-}
-
-function evidenceOf(
-  facts: Facts,
-  { kind, interval, operations }: Service,
-  { fromNs, toNs }: Span,
-  graceNs: number,
-): Evidence {
-  const attempts = operations.filter(({ startNs }) => startNs >= fromNs && startNs < toNs);
-  const nodes = listed(interval.voters);
-  return {
-    summary:
-      `Expected ${nodes}, a connected and healthy majority from ${seconds(interval.fromNs)} to ${seconds(interval.toNs)}, ` +
-      `to serve requests within ${seconds(graceNs)}, but no ${kind} succeeded there from ${seconds(fromNs)} to ${seconds(toNs)}.`,
-    // A response after the outage is no evidence of it.
-    events: attempts
-      .slice(-3)
-      .map((operation) => (operation.endNs < toNs ? lastLineOf(operation) : operation.invoke.index))
-      .toSorted((a, b) => a - b),
-    details: [
-      ...counted(
-        attempts
-          .filter(({ invoke }) => interval.voters.includes(invoke.node))
-          .map((operation) => `${operation.invoke.node}: ${describeResult(operation)}`),
-      ),
-      ...lostElections(facts, { fromNs, toNs }),
-    ],
-  };
+  const startedAt = (timeNs: number): number => firstIndex(operations, ({ startNs }) => startNs >= timeNs);
+  return operations
+    .slice(startedAt(toNs - patienceMsOf(plan) * nsPerMs), startedAt(toNs))
+    .some(
+      ({ f, completion, endNs }) =>
+        (f === 'read') === isRead &&
+        completion?.type === 'ok' &&
+        nodes.includes(completion.node) &&
+        endNs <= toNs,
+    );
 }

@@ -6,7 +6,7 @@
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { waitReportIntervalMs, wasOverloadedByOthers } from '../../formats/history/delays.ts';
-import { catchingUpIn } from '../facts/backlog.ts';
+import { catchingUpIn } from '../../legacy/time-limits/backlog.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { inconclusive, notApplicable, overloaded, property, violation } from '../property.ts';
@@ -120,7 +120,7 @@ export function peerBytesSent({ history }: Facts): BytesSent | undefined {
 
 function faultFree(facts: Facts, intervals: readonly Interval[]): Interval[] {
   const faulty = facts.periods.filter(
-    ({ faults, down, damaged, isCutOff }) => faults.size + down.size + damaged.size > 0 || isCutOff,
+    ({ faults, down, damaged, cutOff }) => faults.size + down.size + damaged.size + cutOff.size > 0,
   );
   let isAffected = false;
   return intervals.filter((interval) => {

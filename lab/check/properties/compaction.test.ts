@@ -2,6 +2,8 @@ import { describe, expect, test } from '@jest/globals';
 import { compaction } from './compaction.ts';
 import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
 import { expectWording, mentioning, summaryOf } from '../testdata/evidence.ts';
+import { byFormerLimits } from '../../legacy/time-limits/former-limits.ts';
+import type { Facts } from '../facts/facts.ts';
 
 const reporting = (appliedIndex: number, snapshotIndex: number | undefined) =>
   new RunBuilder()
@@ -30,6 +32,9 @@ test('does not limit the log of a system with an adapter', () => {
 test('is inconclusive if the status has no snapshotIndex', () => {
   expect(compaction(reporting(5, undefined))).toMatchObject({ verdict: 'undecided' });
 });
+
+/** Checks a run without progress checks, as earlier releases stored them. */
+const inStoredRun = (facts: Facts) => byFormerLimits(compaction(facts), facts);
 
 describe('a lagging node', () => {
   const nodes = ['n1', 'n2', 'n3'];
@@ -61,13 +66,13 @@ describe('a lagging node', () => {
   }
 
   test('fails if it never catches up', () => {
-    const result = compaction(healed(300, 300).build());
+    const result = inStoredRun(healed(300, 300).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
     expect(summaryOf(result)).toMatch(mentioning('n3', 300, 500));
   });
 
   test('passes if it catches up, and is named in the evidence', () => {
-    expect(compaction(healed(300, 510).build())).toMatchObject({
+    expect(inStoredRun(healed(300, 510).build())).toMatchObject({
       verdict: 'pass',
       evidence: [{ summary: expect.stringMatching(mentioning('n3')) }],
     });
@@ -75,18 +80,18 @@ describe('a lagging node', () => {
 
   test('is checked although a node that has left the voters never compacted', () => {
     const run = healed(300, 300).status(1_950, 'n2', { ...snapshot, role: 'idle', snapshotIndex: 0 });
-    expect(compaction(run.build())).toMatchObject({ verdict: 'fail' });
+    expect(inStoredRun(run.build())).toMatchObject({ verdict: 'fail' });
   });
 
   test('need not catch up if time was too short, it needed no snapshot, or it was removed', () => {
-    expect(compaction(healed(300, 300, 5_000).build())).toMatchObject({ verdict: 'pass' });
-    expect(compaction(healed(600, 300).build())).toMatchObject({ verdict: 'pass' });
+    expect(inStoredRun(healed(300, 300, 5_000).build())).toMatchObject({ verdict: 'pass' });
+    expect(inStoredRun(healed(600, 300).build())).toMatchObject({ verdict: 'pass' });
     const removed = healed(300, 300).change(2_500, 2_600, { from: nodes, to: ['n1', 'n2'] });
-    expect(compaction(removed.build())).toMatchObject({ verdict: 'pass' });
+    expect(inStoredRun(removed.build())).toMatchObject({ verdict: 'pass' });
   });
 
   test('is inconclusive if the lab stalled after the heal', () => {
-    expect(compaction(healed(300, 300).lag(5_000, 400).build())).toMatchObject({ verdict: 'undecided' });
+    expect(inStoredRun(healed(300, 300).lag(5_000, 400).build())).toMatchObject({ verdict: 'undecided' });
   });
 });
 

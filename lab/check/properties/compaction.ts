@@ -6,13 +6,11 @@
  */
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { graceNs } from '../facts/fault-free.ts';
 import { votersAt, type Facts } from '../facts/facts.ts';
 import type { Poll } from '../facts/polls.ts';
 import {
   allOf,
   inconclusive,
-  late,
   notApplicable,
   property,
   violation,
@@ -54,8 +52,9 @@ export const compaction = property('compaction', 'safety', (facts) => {
     {
       'log-bound': unbound ?? { findings: longLogs(facts, finalPolls), ...conclude({ logs }, tooFew) },
       'disk-bound': unbound ?? diskBound(facts),
+      // A node that never catches up fails a progress check.
       'catch-up': {
-        findings: notCaughtUp(facts, behind),
+        findings: [],
         ...conclude({ 'catch-ups': caughtUp.length }, noneBehind),
       },
     },
@@ -137,7 +136,7 @@ interface LaggingNode {
  * Finds the nodes that needed a snapshot when a `fall-behind` fault was healed. It compares the last status
  * of each node before the heal. Nodes that do not report log indexes are ignored.
  */
-function laggingNodes(facts: Facts): LaggingNode[] {
+export function laggingNodes(facts: Facts): LaggingNode[] {
   return facts.history.flatMap((event) => {
     if (event.f !== 'fall-behind' || event.value.stage !== 'ends') return [];
     const { index, time: healedNs } = event;
@@ -155,30 +154,11 @@ function laggingNodes(facts: Facts): LaggingNode[] {
   });
 }
 
-function hasCaughtUp(facts: Facts, { node, healedNs, compacted }: LaggingNode): boolean {
+export function hasCaughtUp(facts: Facts, { node, healedNs, compacted }: LaggingNode): boolean {
   const polls = pollsSince(facts, node, healedNs);
   return polls.some(({ status }) => (status.appliedIndex ?? 0) >= compacted);
 }
 
-function pollsSince({ pollsByNode }: Facts, node: NodeId, sinceNs: number): readonly Poll[] {
+export function pollsSince({ pollsByNode }: Facts, node: NodeId, sinceNs: number): readonly Poll[] {
   return pollsByNode.get(node)?.filter(({ askedNs }) => askedNs >= sinceNs) ?? [];
-}
-
-function notCaughtUp(facts: Facts, behind: readonly LaggingNode[]): Finding[] {
-  return behind.flatMap((lagging) => {
-    const { node, healedNs, index, lastLogIndex, compacted } = lagging;
-    if (hasCaughtUp(facts, lagging)) return [];
-    // The node is only required to catch up if it was a voter during a long enough fault-free interval.
-    const interval = facts.settled.find(
-      ({ configuration, fromNs, toNs }) =>
-        configuration.voters.includes(node) && toNs - Math.max(fromNs, healedNs) >= graceNs(facts),
-    );
-    const last = pollsSince(facts, node, healedNs).at(-1);
-    if (interval === undefined || last?.status.appliedIndex === undefined) return [];
-    const summary =
-      `Expected ${node} to catch up through a snapshot, since its log ended at index ${lastLogIndex} and the other voters had compacted up to ${compacted}. Its partition was healed ` +
-      `at ${seconds(healedNs)}, but at ${seconds(last.answeredNs)} it had applied only up to index ${last.status.appliedIndex}.`;
-    const measured = { fromNs: Math.max(interval.fromNs, healedNs), toNs: interval.toNs };
-    return [late(facts, measured, graceNs(facts), { summary, events: [index, last.index] })];
-  });
 }

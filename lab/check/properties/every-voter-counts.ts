@@ -4,18 +4,16 @@
  * property `linearizable` checks their values.
  */
 import { registerKeys } from '@raft-lab/workloads';
-import { isScripted } from '../../formats/history/operations.ts';
+import { isScripted, type Operation } from '../../formats/history/operations.ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { isQuorum, mustServe, needsDamaged, possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { describeResult, lastLineOf, requestTargets } from '../describe-operation.ts';
-import { lostElections } from '../diagnosis/lost-elections.ts';
-import { recoveryLimitMs, type Facts } from '../facts/facts.ts';
+import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
-import { inconclusive, notApplicable, property, type Finding } from '../property.ts';
+import { inconclusive, notApplicable, property, type Finding, type PropertyOutcome } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
-import { listed, nsPerMs, seconds } from '../format.ts';
-import { lateUnlessProgressing } from './slow-progress.ts';
+import { listed, seconds } from '../format.ts';
+import { stallsOf } from '../progress/stalls.ts';
 
 /**
  * An interval at the end of the run in which the nodes in `cut` were isolated and the others had to serve
@@ -26,7 +24,26 @@ interface Round extends Span {
   readonly cut: readonly NodeId[];
 }
 
+/** A round in which a majority, `rest`, did not serve some keys. */
+export interface UnreadRound {
+  readonly round: Round;
+  readonly reads: readonly Operation[];
+  readonly unread: readonly string[];
+  readonly rest: readonly NodeId[];
+  readonly seen: string;
+}
+
+type ExplainUnread = (facts: Facts, unread: UnreadRound) => Finding[];
+
 export const everyVoterCounts = property('every-voter-counts', 'liveness', (facts) => {
+  const [stall, ...others] = stallsOf(facts, 'every-voter-counts');
+  if (stall !== undefined) return [stall, ...others];
+  return checkFinalReads(facts, (_, { seen, round }) => [
+    inconclusive('liveness', `${seen}, but no stall was confirmed. Let the run finish.`, [round.index]),
+  ]);
+});
+
+export function checkFinalReads(facts: Facts, explain: ExplainUnread): PropertyOutcome {
   const { finalVoters: voters } = facts;
   if ((voters.length - 1) * 2 <= voters.length)
     return notApplicable({
@@ -46,7 +63,7 @@ export const everyVoterCounts = property('every-voter-counts', 'liveness', (fact
   const uncut = voters.filter((voter) => !damaged.has(voter) && !isolated.includes(voter));
   // A round that does not end well is the reason why the later voters were never isolated.
   const findings = [
-    ...rounds.flatMap((round) => checkRound(facts, round, keys)),
+    ...rounds.flatMap((round) => checkRound(facts, round, keys, explain)),
     ...uncut.map((voter) =>
       inconclusive(
         'liveness',
@@ -56,7 +73,7 @@ export const everyVoterCounts = property('every-voter-counts', 'liveness', (fact
   ];
   const unread = { reason: 'the run had no final reads', remedy: runToTheEnd };
   return { findings, ...conclude({ 'final reads': rounds.length * keys.length }, unread) };
-});
+}
 
 /** The other keys of a workload are read through each voter instead, which `all-data` checks. */
 function contendedKeys({ operations, plan: { workload } }: Facts): string[] {
@@ -77,7 +94,7 @@ function roundsOf({ history, phases, endNs }: Facts): Round[] {
     .filter(({ cut }) => cut.length > 0);
 }
 
-function checkRound(facts: Facts, round: Round, keys: readonly string[]): Finding[] {
+function checkRound(facts: Facts, round: Round, keys: readonly string[], explain: ExplainUnread): Finding[] {
   const { lives, finalConfigurations } = facts;
   const { index, cut, fromNs, toNs } = round;
   const reads = facts.operations.filter(
@@ -103,31 +120,5 @@ function checkRound(facts: Facts, round: Round, keys: readonly string[]): Findin
     return inconclusiveBecause(`only ${listed(rest)} kept running throughout, which is not a majority`);
   if (!mustServe(finalConfigurations, rest, facts.hasAdapter))
     return inconclusiveBecause('a majority needs a node whose addition or removal is unfinished');
-  const limitNs = recoveryLimitMs(facts) * nsPerMs;
-  if (toNs - fromNs < limitNs)
-    return inconclusiveBecause(
-      `the lab gave up after ${seconds(toNs - fromNs)}, before the time limit of ${seconds(limitNs)}`,
-    );
-  const targets = reads
-    .filter(({ key }) => unread.includes(key))
-    .flatMap(requestTargets)
-    .map(({ node }) => node);
-  const untried = rest.filter((node) => !targets.includes(node));
-  if (untried.length > 0) return inconclusiveBecause(`the lab sent no such read to ${listed(untried)}`);
-  const elections = lostElections(facts, round);
-  return [
-    lateUnlessProgressing(facts, rest, round, limitNs, {
-      summary: `Expected ${listed(rest)}, a connected majority, to serve every key, but ${seen}.`,
-      events: [index, ...reads.slice(-3).map(lastLineOf)],
-      details:
-        elections.length > 0
-          ? elections
-          : reads
-              .slice(-6)
-              .map(
-                (read) =>
-                  `read of ${read.key} at ${read.invoke.node}, ${seconds(read.startNs)}: ${describeResult(read)}`,
-              ),
-    }),
-  ];
+  return explain(facts, { round, reads, unread, rest, seen });
 }

@@ -1,102 +1,44 @@
-/**
- * Checks that there is a leader and a successful write soon after the last fault is healed. The time limit
- * starts when all nodes respond to `GET /status` again.
- */
+/** Checks that there is a leader and a successful write after the last fault is healed. */
 import { conclude, describeSkip } from '../../support/check-outcome.ts';
 import { hasWritten } from '../../formats/history/operations.ts';
 import { impairsNodes } from '../../formats/plan/plan.ts';
-import { describeResult, lastLineOf } from '../describe-operation.ts';
-import { lostElections } from '../diagnosis/lost-elections.ts';
-import { lacksTerms, recoveryLimitMs, votersAt, type Facts } from '../facts/facts.ts';
+import { lastLineOf } from '../describe-operation.ts';
+import { votersAt, type Facts } from '../facts/facts.ts';
 import { inconclusive, requiredProperty, type PropertyOutcome } from '../property.ts';
-import { counted, listed, nsPerMs, seconds } from '../format.ts';
-import { lateUnlessProgressing } from './slow-progress.ts';
+import { listed, seconds } from '../format.ts';
+import { stallsOf } from '../progress/stalls.ts';
 
 export const recovers = requiredProperty('recovers', 'liveness', (facts) => {
   const recover = facts.phases.get('recover');
-  if (recover !== undefined)
-    return recoversFrom(facts, recover.fromNs, recover.index, recoveryLimitMs(facts));
-  return [
-    inconclusive(
-      'liveness',
-      'The run ended before all faults were healed, so recovery could not be checked. Let the run finish to check it.',
-    ),
-  ];
+  if (recover === undefined) return [unhealed];
+  const [stall, ...others] = stallsOf(facts, 'recovers');
+  if (stall !== undefined) return [stall, ...others];
+  const [accepted] = facts.operations
+    .filter(({ completion, endNs }) => endNs >= recover.fromNs && hasWritten(completion))
+    .toSorted((a, b) => a.endNs - b.endNs);
+  if (accepted !== undefined)
+    return checkLeaderReported(facts, lastLineOf(accepted), accepted.endNs, recover.fromNs);
+  const summary = `No write succeeded after ${describeStart(facts)}, but no stall was confirmed. That needs a running majority, a workload that writes, and a run that is not interrupted.`;
+  return [inconclusive('liveness', summary, [recover.index])];
 });
 
-/**
- * Checks that the cluster recovers within `withinMs` of a heal.
- * @param healedNs the time at which the last fault was healed
- * @param healed the index of the history event at that time
- */
-export function recoversFrom(
-  facts: Facts,
-  healedNs: number,
-  healed: number,
-  withinMs: number,
-): PropertyOutcome {
-  const withinNs = withinMs * nsPerMs;
-  const limitNs = healedNs + withinNs;
-  const voters = votersAt(facts, healedNs);
-  const writes = facts.operations.filter(({ f, endNs }) => f !== 'read' && endNs >= healedNs);
-  const [accepted] = writes
-    .filter(({ completion }) => hasWritten(completion))
-    .toSorted((a, b) => a.endNs - b.endNs);
-  if (accepted !== undefined) {
-    if (accepted.endNs <= limitNs)
-      return checkLeaderReported(facts, lastLineOf(accepted), accepted.endNs, healedNs);
-    const evidence = {
-      summary: `Expected a successful write within ${seconds(withinNs)} of ${describeStart(facts)}, but the first one took ${seconds(accepted.endNs - healedNs)}.`,
-      events: [healed, lastLineOf(accepted)],
-      details: [
-        ...roles(facts, limitNs),
-        ...lostElections(facts, { fromNs: healedNs, toNs: accepted.endNs }),
-      ],
-    };
-    return [
-      lateUnlessProgressing(facts, voters, { fromNs: healedNs, toNs: accepted.endNs }, withinNs, evidence),
-    ];
-  }
-  const attempts = writes.filter(({ startNs }) => startNs <= limitNs);
-  if (attempts.length === 0 || facts.endNs < limitNs)
-    return [
-      inconclusive(
-        'liveness',
-        `No write succeeded after ${describeStart(facts)}, but the run ${attempts.length === 0 ? 'attempted none' : 'ended'} within the time limit of ${seconds(withinNs)}. Let the run finish to check recovery.`,
-        [healed],
-      ),
-    ];
-  // The measured interval lasts until the last write ended, because on an overloaded machine the lab keeps
-  // writing after the time limit. A write without a response ends when the run does.
-  const untilNs = writes.reduce(
-    (latest, { endNs }) => Math.max(latest, Math.min(endNs, facts.endNs)),
-    limitNs,
-  );
-  return [
-    lateUnlessProgressing(facts, voters, { fromNs: healedNs, toNs: untilNs }, withinNs, {
-      summary: `Expected a leader and a successful write within ${seconds(withinNs)} of ${describeStart(facts)} at ${seconds(healedNs)}, but none of the ${writes.length} writes attempted until ${seconds(untilNs)} succeeded.`,
-      events: [healed, ...writes.slice(-3).map(lastLineOf)],
-      details: [
-        ...roles(facts, untilNs),
-        ...counted(writes.map(describeResult)),
-        ...lostElections(facts, { fromNs: healedNs, toNs: untilNs }),
-      ],
-    }),
-  ];
-}
+export const unhealed = inconclusive(
+  'liveness',
+  'The run ended before all faults were healed, so recovery could not be checked. Let the run finish to check it.',
+);
 
 /**
- * Describes when the time limit for recovery starts: at the last heal, or at the end of the planned duration
+ * Describes when the recovery starts: at the last heal, or at the end of the planned duration
  * if the run had no faults.
  */
-function describeStart({ steps }: Facts): string {
+export function describeStart({ steps }: Facts): string {
   return steps.some(({ fault, struck }) => impairsNodes(fault) && struck !== undefined)
     ? 'the last heal'
     : 'the end of the planned duration';
 }
 
-/** Checks that some node reports being the leader. Called only after a write has succeeded in time. */
-function checkLeaderReported(
+/** Checks that some node reports being the leader. Called only after a write has succeeded. */
+export function checkLeaderReported(
   facts: Facts,
   write: number,
   acceptedNs: number,
@@ -120,16 +62,4 @@ function checkLeaderReported(
   if (!voters.every(wasPolled)) return [inconclusive('liveness', describeSkip(outcome.skipped), [write])];
   const summary = `${took}, but no node reported being the leader. Expected role "leader" in the status of one of ${listed(voters)}.`;
   return [{ verdict: 'fail', concern: 'liveness', evidence: { summary, events: [write] } }];
-}
-
-/** Describes each node's last status up to `untilNs`. */
-function roles(facts: Facts, untilNs: number): string[] {
-  if (lacksTerms(facts)) return [];
-  const { plan, pollsByNode } = facts;
-  return plan.nodes.map((node) => {
-    const last = pollsByNode.get(node)?.findLast(({ answeredNs }) => answeredNs <= untilNs);
-    return last === undefined
-      ? `${node} never responded to GET /status`
-      : `${node} reported at ${seconds(last.answeredNs)}: ${last.status.role} in term ${last.status.term}, leader ${last.status.leader ?? 'unknown'}`;
-  });
 }

@@ -1,5 +1,5 @@
 /** Which membership changes a node accepts, and what it tells the operator (thesis §4.1, §4.2). */
-import { catchUpMs } from '../../check/properties/membership/stuck-changes.ts';
+import { catchUpMs } from '../../formats/history/limits.ts';
 import { followLeader } from '../harness/actions.ts';
 import { ownConfigurationsIn } from '../harness/calls.ts';
 import { lostTo, onlyAppendsTo } from '../harness/delivery.ts';

@@ -3,7 +3,8 @@
  * change of unknown outcome, and during joint consensus, both the old and the requested configuration count
  * as possible. So a group of nodes that is a majority of every possible configuration is certainly a quorum.
  */
-import type { ChangeEvent, HistoryEvent, Membership, NodeId, Status } from './history.ts';
+import type { ChangeEvent, HistoryEvent, Membership, NodeId, Status, ClientEvent } from './history.ts';
+import { hasWritten, isClientEvent } from './operations.ts';
 
 /** A membership request that may have taken effect, or may still do so. */
 interface PendingChange {
@@ -21,16 +22,29 @@ export class Configurations {
   #replacedIndex = -1;
   readonly #pending = new Map<number, PendingChange>();
   #possible: readonly Membership[];
+  #inUse: readonly Membership[];
+  /** The configurations that were possible before the latest changes, until a later write succeeds. */
+  #outdated: readonly Membership[] = [];
+  /** The processes that have invoked an operation since the latest change. */
+  readonly #invokedSince = new Set<number>();
 
   /** @param voters the voters of the initial configuration */
   constructor(voters: readonly NodeId[]) {
     this.#base = sorted({ voters: [...voters], learners: [] });
-    this.#possible = [this.#base];
+    this.#possible = this.#inUse = [this.#base];
   }
 
   /** The distinct configurations that may be active. The last confirmed one comes first. */
   get possible(): readonly Membership[] {
     return this.#possible;
+  }
+
+  /**
+   * The configurations by which a node may count its votes. It may keep a replaced one until it learns that the change
+   * is committed, which a later write tells a majority.
+   */
+  get inUse(): readonly Membership[] {
+    return this.#inUse;
   }
 
   /** The active configuration, if only one is possible. */
@@ -48,13 +62,21 @@ export class Configurations {
 
   /** Processes the next event. Returns whether the set of possible configurations changed. */
   take(event: HistoryEvent): boolean {
+    if (this.#outdated.length > 0 && isClientEvent(event)) this.#takeOperation(event);
     if (event.f === 'change-membership') this.#takeRequest(event);
     else if (event.f === 'status') {
       if (this.#pending.size === 0 || !this.#isSettledBy(event.value.status)) return false;
     } else return false;
     const before = this.#possible;
     this.#possible = this.#all();
+    this.#inUse = [...this.#possible, ...this.#outdated];
     return before.map(nameOf).join(' ') !== this.#possible.map(nameOf).join(' ');
+  }
+
+  #takeOperation(event: ClientEvent): void {
+    if (event.type === 'invoke') this.#invokedSince.add(event.process);
+    else if (this.#invokedSince.delete(event.process) && hasWritten(event))
+      [this.#outdated, this.#inUse] = [[], this.#possible];
   }
 
   #takeRequest({ type, value }: ChangeEvent): void {
@@ -102,6 +124,8 @@ export class Configurations {
    * effect.
    */
   #settle(configuration: Membership): void {
+    this.#outdated = this.#inUse;
+    this.#invokedSince.clear();
     this.#base = configuration;
     for (const [request, { state }] of this.#pending) if (state === 'unknown') this.#pending.delete(request);
   }
@@ -122,6 +146,13 @@ export function possibleVoters(possible: readonly Membership[]): readonly NodeId
 /** Returns the nodes that vote in every possible configuration. */
 export function certainVoters(possible: readonly Membership[]): readonly NodeId[] {
   return possibleVoters(possible).filter((node) => possible.every(({ voters }) => voters.includes(node)));
+}
+
+/** Returns the nodes that are voters or learners in every possible configuration. */
+export function certainMembers(possible: readonly Membership[]): readonly NodeId[] {
+  return certainVoters(
+    possible.map(({ voters, learners }) => ({ voters: [...voters, ...learners], learners: [] })),
+  );
 }
 
 /** Returns whether the nodes that satisfy `has` form a majority of every possible configuration. */

@@ -212,6 +212,28 @@ const aboutRun = <F extends string, Value extends z.ZodRawShape>(f: F, value: Va
   z.strictObject({ ...observer, f: z.literal(f), value: z.strictObject(value) });
 const aboutNode = <F extends string, Value extends z.ZodRawShape>(f: F, value: Value) =>
   z.strictObject({ ...observer, f: z.literal(f), node, value: z.strictObject(value) });
+/** What a progress check asks of the connected majority. */
+const progressDemand = z.strictObject({
+  /** The property that a stall violates. */
+  property: z.enum([
+    'available',
+    'converges',
+    'recovers',
+    'every-voter-counts',
+    'membership',
+    'status-promises',
+  ]),
+  /** The requests that must succeed, in this order. `change` is a membership change. */
+  requests: z.array(z.enum(['write', 'read', 'change'])),
+  /** The key of the read. Default: any. */
+  key: key.optional(),
+  /** Set if the members must apply all that the leader has. */
+  catchesUp: z.literal(true).optional(),
+  /** If set, the voters must agree on a leader, and keep it for this long. */
+  stableMs: z.number().optional(),
+});
+export type ProgressDemand = z.infer<typeof progressDemand>;
+
 const skip = { reason: z.string(), remedy: z.string() };
 export const observerEventSchema = z.discriminatedUnion('f', [
   /**
@@ -231,6 +253,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
     hasAdapter: z.literal(true).optional(),
     /** Set if the nodes may take this long to make progress, even if the plan's `recoverWithinMs` is shorter. */
     progressWithinMs: z.int().min(0).optional(),
+    /** Set if the runner confirms stalls by progress checks. */
+    checksProgress: z.literal(true).optional(),
     /** Set if the nodes had no network path around the lab's links. */
     hasTransparentLinks: z.literal(true).optional(),
     /** Set if the lab counts snapshot installs in the nodes' output. */
@@ -315,6 +339,20 @@ export const observerEventSchema = z.discriminatedUnion('f', [
     ms: z.number(),
     loadPerCore: z.number().optional(),
     nodesCpuMs: z.number().optional(),
+  }),
+  /** While a progress check lasts, there is no load, and the faults do not change. */
+  aboutRun('progress-check', {
+    stage: z.enum(['begins', 'waits', 'ends']),
+    ...progressDemand.shape,
+    /** Set if the messages are captured, so that `replication` events show each step of a repair. */
+    seesMessages: z.literal(true).optional(),
+  }),
+  /** During a progress check, a node responded for the first time at this log index, or this offset of a snapshot. */
+  aboutNode('replication', {
+    leader: node,
+    response: z.enum(['accepts', 'rejects']),
+    index: z.number(),
+    offset: z.number().optional(),
   }),
   /** The lab or its environment failed. This never counts against a node. */
   aboutRun('lab-failure', { message: z.string() }),

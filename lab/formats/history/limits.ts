@@ -5,10 +5,13 @@
 export const unsupportedDesign = 'unsupported-design';
 
 /**
- * How long a store with an adapter may make no progress although no fault prevents it. Raft sets no such limit, and
- * the contract's limits do not bind the store. This one allows for the reconnect backoff of common RPC libraries.
+ * The longest wait for something that the lab cannot observe, such as the first election of a store. Raft sets no such
+ * limit. This one allows for the reconnect backoff of common RPC libraries.
  */
 export const adapterLimitMs = 60_000;
 
 /** The timeout of one membership request to a store, which may respond only after the new node has caught up. */
 export const storeChangeMs = 15_000;
+
+/** The contract's time limit for a new voter to catch up. */
+export const catchUpMs = 30_000;

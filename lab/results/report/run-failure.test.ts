@@ -1,7 +1,7 @@
 /** The screen of a run has one finding, with the fault that caused it. */
 import { expect, test } from '@jest/globals';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
-import { judge } from '../../check/verdict.ts';
+import { judge } from '../../legacy/library.ts';
 import { nodeChange } from '../story/step-text.ts';
 import { exceptionRows, runOutput } from './node-output.ts';
 import { runFailure } from './run-failure.ts';

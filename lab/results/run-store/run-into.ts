@@ -1,8 +1,5 @@
 /** Runs a plan, and stores the run in a folder. */
 import { basename, join } from 'node:path';
-import { factsOf } from '../../check/facts/facts.ts';
-import { hasStalled } from '../../check/has-stalled.ts';
-import { isStuck } from '../../check/properties/available.ts';
 import { unmetRequirements } from '../../check/properties/coverage.ts';
 import { requireValidPlan } from '../../formats/plan/read-plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
@@ -15,8 +12,7 @@ type OwnSettings =
   | 'createCluster'
   | 'clusterOptions'
   | 'lacking'
-  | 'isStuck'
-  | 'hasStalled'
+  | 'stopsAtStall'
   | 'checkNeeds'
   | 'liveCheck'
   | 'openHistory';
@@ -54,12 +50,7 @@ export async function runInto(
     },
     lacking: (history) => unmetRequirements({ plan, history }),
     checkNeeds: (history) => checkNeeds({ plan, history }),
-    ...(settings.keepGoing === true
-      ? {}
-      : {
-          isStuck: (history) => isStuck(factsOf({ plan, history })),
-          hasStalled: (history) => hasStalled({ plan, history }),
-        }),
+    stopsAtStall: settings.keepGoing !== true && settings.conductor === undefined,
     openHistory: (onFailure) => historyFile(join(directory, 'history.jsonl'), onFailure),
   });
 }

@@ -113,6 +113,6 @@ function witnessOf(
   const events = (evidence?.events ?? []).flatMap((line) => history[line] ?? []);
   const statuses = events.flatMap((event) => (event.f === 'status' ? [event] : []));
   const last = statuses.at(-1);
-  const namesNode = raftRules[rule].showsInOwnStatuses === true || property?.name === 'converges';
+  const namesNode = raftRules[rule].showsInOwnStatuses === true || property?.concern === 'liveness';
   return last !== undefined && namesNode ? { node: last.node, atNs: last.time } : undefined;
 }

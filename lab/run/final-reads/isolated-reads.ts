@@ -1,9 +1,9 @@
 import { mustServe, needsDamaged } from '../../formats/history/configurations.ts';
-import type { NodeId } from '../../formats/history/history.ts';
+import type { NodeId, ProgressDemand } from '../../formats/history/history.ts';
 import type { LinkRule } from '../../network/links.ts';
-import { limitFactorMax } from '../../support/overload.ts';
 import type { Clients } from '../clients.ts';
 import type { RunContext } from '../run-context.ts';
+import { retryUntilStall } from '../progress-checks/retry-until-stall.ts';
 
 const cutName = 'final-cut';
 const retryEveryMs = 50;
@@ -32,8 +32,12 @@ export async function readWithout(
   const isOptional =
     needsDamaged(configurations.possible, keeper.damaged, cut) ||
     (cluster.hasAdapter === true && !mustServe(configurations.possible, through, true));
-  const limitMs = isOptional ? damagedElections * plan.electionMs[1] : context.recoveryLimitMs;
-  const isRead = await readAll(through, limitMs, context, clients);
+  const isRead = await readAll(
+    through,
+    isOptional ? damagedElections * plan.electionMs[1] : Infinity,
+    context,
+    clients,
+  );
   if (isRead && beforeHeal !== undefined) await beforeHeal();
   await cluster.links.lift(cutName);
   recorder.observe({ f: 'cut-off', value: { cut: [] } });
@@ -48,8 +52,8 @@ export function isolating(node: NodeId, rest: readonly NodeId[]): LinkRule[] {
 }
 
 /**
- * Reads every key. A failed read is retried at the next of `nodes`, until it succeeds or `limitMs`
- * has passed. Returns whether all reads succeeded.
+ * Reads every key. A failed read is retried at the next of `nodes`, until it succeeds, the nodes have
+ * stalled or `limitMs` has passed. Returns whether all reads succeeded.
  */
 async function readAll(
   nodes: readonly NodeId[],
@@ -57,23 +61,23 @@ async function readAll(
   context: RunContext,
   clients: Clients,
 ): Promise<boolean> {
-  const { plan, cluster, clock, signal } = context;
-  const hasTime = context.fairTime(limitMs, limitFactorMax * limitMs);
-  const overdueNs = clock.nowNs() + plan.recoverWithinMs * 1e6;
-  const areRead = await Promise.all(
-    clients.keys.map(async (key, i) => {
+  const { cluster, clock } = context;
+  const untilNs = clock.nowNs() + limitMs * 1e6;
+  // A store's new leader may append no no-op entry, and then serves reads only after a write.
+  const requests: ProgressDemand['requests'] = cluster.hasAdapter === true ? ['write', 'read'] : ['read'];
+  const unread = new Set(clients.keys);
+  await Promise.all(
+    clients.keys.map((key, first) => {
       const perform = clients.visitor();
-      for (let turn = i; hasTime() && !signal.aborted; turn += 1) {
-        const node = nodes[turn % nodes.length];
-        if (node === undefined) break;
-        const { outcome } = await perform({ f: 'read', key }, node);
-        if (outcome.type === 'ok') return true;
-        // A new leader that appends no no-op entry can serve reads only after a write.
-        if (cluster.hasAdapter === true && clock.nowNs() > overdueNs) await clients.probe([node]);
+      let turn = first;
+      return retryUntilStall(context, { property: 'every-voter-counts', requests, key }, async () => {
+        const node = nodes[turn++ % nodes.length];
+        if (node === undefined) return true;
+        if ((await perform({ f: 'read', key }, node)).outcome.type === 'ok') return unread.delete(key);
         await context.sleep(retryEveryMs);
-      }
-      return false;
+        return clock.nowNs() >= untilNs;
+      });
     }),
   );
-  return areRead.every(Boolean);
+  return unread.size === 0;
 }

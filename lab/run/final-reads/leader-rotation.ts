@@ -1,11 +1,12 @@
 import { isQuorum } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { limitFactorMax } from '../../support/overload.ts';
 import type { Clients } from '../clients.ts';
 import type { Operator } from '../operator.ts';
 import type { RunContext } from '../run-context.ts';
 import { readWithout } from './isolated-reads.ts';
 import { ReadBack, writeMarker } from './read-back.ts';
+import type { Entry } from '../workload/unchecked-writes.ts';
+import { retryUntilStall } from '../progress-checks/retry-until-stall.ts';
 
 /** An election has a random winner, so the rotation may need several for each voter. */
 const electionsPerVoter = 4;
@@ -37,9 +38,8 @@ export class LeaderRotation {
   /** Returns false if a majority stopped serving reads, so that further rounds would show nothing new. */
   async readThroughEach(keys: readonly string[]): Promise<boolean> {
     const [context, clients] = [this.#context, this.#clients];
-    const { observer, signal, recoveryLimitMs } = context;
-    const hasTime = context.fairTime(recoveryLimitMs, limitFactorMax * recoveryLimitMs);
-    const marker = await writeMarker(context, clients, () => hasTime() && !signal.aborted);
+    const { observer, signal } = context;
+    const marker = await this.#writeMarker();
     let left = this.#voters.map((node) => new ReadBack(context, clients, node, keys));
     if (marker === undefined) {
       for (const reads of left) reads.record(false);
@@ -61,6 +61,21 @@ export class LeaderRotation {
       reads.record(false);
     }
     return this.#isAvailable;
+  }
+
+  async #writeMarker(): Promise<Entry | undefined> {
+    const context = this.#context;
+    let marker: Entry | undefined;
+    await retryUntilStall(context, { property: 'recovers', requests: ['write'] }, async () => {
+      const untilNs = context.clock.nowNs() + context.progress.patienceMs * 1e6;
+      marker = await writeMarker(
+        context,
+        this.#clients,
+        () => context.clock.nowNs() < untilNs && !context.signal.aborted,
+      );
+      return marker !== undefined || context.keeper.running.length === 0;
+    });
+    return marker;
   }
 
   /** Returns the one of the nodes that leads, or undefined if the lab has to give up. */

@@ -1,19 +1,18 @@
 import { forkSeed, randomText, seededRandom, type Random, type RegisterRequest } from '@raft-lab/workloads';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { ActionOf } from '../../scenario/scenario.ts';
-import { waitFactorMax } from '../../support/overload.ts';
 import type { Clients } from '../clients.ts';
 import type { RunContext } from '../run-context.ts';
 import { missed, stalled, type Miss } from './miss.ts';
 import type { Names } from './names.ts';
 import type { Watch } from './watch.ts';
+import { demandFor } from '../progress-checks/watch-for-stalls.ts';
+import { retryUntilStall } from '../progress-checks/retry-until-stall.ts';
 
 type Operation = Pick<ActionOf<'send'>, 'f' | 'at' | 'key' | 'value' | 'bytes'>;
 
 /** How many of the workload's keys a read-back samples. The final reads have them all. */
 const keysSampled = 24;
-/** An outage must last longer than the limit for recovery to count. */
-const marginMs = 1_000;
 /** A refused operation is repeated after this share of an election timeout. */
 const retryShare = 1 / 4;
 
@@ -46,15 +45,13 @@ export class RoundOperations {
       for (let n = 0; n < action.count; n += 1) this.#start(action, node, this.#latest);
   }
 
-  /** Repeats an operation until it succeeds, or until the history has enough evidence of an outage. */
+  /** Repeats an operation until it succeeds, or until the cluster has stalled. */
   async perform(operation: Operation, names: Names): Promise<Miss | undefined> {
-    const { observer, plan, recoveryLimitMs, signal, clock } = this.#context;
+    const { observer, plan, clock, progress } = this.#context;
     const [, timeoutMs] = plan.electionMs;
     const isForLeader = operation.at === 'leader';
-    // A follower may refuse every request, so a longer wait for it would prove nothing.
-    const limitMs = isForLeader ? recoveryLimitMs : plan.recoverWithinMs;
-    const hasTime = this.#context.fairTime(limitMs + marginMs, waitFactorMax * limitMs);
-    const overdueNs = clock.nowNs() + (plan.recoverWithinMs / 2) * 1e6;
+    const beganNs = clock.nowNs();
+    const waitedMs = (): number => (clock.nowNs() - beganNs) / 1e6;
     const served = new Set<NodeId>();
     const unserved = (): NodeId[] => names.resolve(operation.at).filter((node) => !served.has(node));
     const isDone = (): boolean => {
@@ -63,13 +60,12 @@ export class RoundOperations {
       const { leader, hasSeen } = observer;
       return served.size > 0 && (!hasSeen.leader || leader === null || served.has(leader));
     };
-    while (!isDone() && hasTime() && !signal.aborted) {
+    const isBypassed = (): boolean => isForLeader && observer.leader !== null && served.size > 1;
+    const result = await retryUntilStall(this.#context, demandFor(operation.f), async () => {
+      if (isDone()) return true;
       const { leader } = observer;
-      const isOverdue = clock.nowNs() > overdueNs;
-      if (isForLeader && leader !== null && served.size > 1)
-        return missed(`other nodes served the ${operation.f}, but the leader ${leader} did not`);
+      const isOverdue = waitedMs() > progress.patienceMs;
       const batch = { open: 0 };
-      // An outage counts only if every voter got a request.
       for (const node of isForLeader && (isOverdue || !observer.hasSeen.leader) ? names.voters : unserved())
         this.#start(operation, node, batch, () => served.add(node));
       // A new leader without a no-op entry serves reads only after a write.
@@ -78,10 +74,14 @@ export class RoundOperations {
       const hasNews = (): boolean => isDone() || observer.leader !== leader;
       await this.#watch.until(hasNews, retryShare * timeoutMs);
       await this.#watch.until(() => hasNews() || (batch.open === 0 && !isOverdue), timeoutMs);
-    }
-    return isDone()
-      ? undefined
-      : (isForLeader ? stalled : missed)(`no ${operation.f} succeeded in ${limitMs / 1_000} s`);
+      return isDone() || isBypassed();
+    });
+    if (isDone()) return undefined;
+    if (isBypassed())
+      return missed(`other nodes served the ${operation.f}, but the leader ${observer.leader} did not`);
+    return (result === 'stalled' ? stalled : missed)(
+      `no ${operation.f} succeeded in ${Math.round(waitedMs() / 1_000)} s`,
+    );
   }
 
   /** Reads the rounds' own keys, and a sample of the workload's, at the leader. */

@@ -17,7 +17,7 @@ export class SimLinks implements Links {
   readonly #onReset: () => void;
   readonly #world: SimContext;
   readonly #messageFaults = new Map<string, MessageFault>();
-  #listener: MessageListener | undefined;
+  readonly #listeners: MessageListener[] = [];
   #triggeredAtNs: number | undefined;
 
   /**
@@ -46,13 +46,15 @@ export class SimLinks implements Links {
   }
 
   onMessage(listener: MessageListener): Promise<void> {
-    this.#listener = listener;
+    this.#listeners.push(listener);
     return Promise.resolve();
   }
 
   /** The network calls this when a node sends a message. */
   announce(line: MessageLine): void {
-    if (this.#listener?.(line) !== true) return;
+    let hasTriggered = false;
+    for (const listener of this.#listeners) hasTriggered = listener(line) || hasTriggered;
+    if (!hasTriggered) return;
     this.#triggeredAtNs = line.time;
     this.#world.time.settled();
   }

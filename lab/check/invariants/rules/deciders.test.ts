@@ -18,7 +18,8 @@ const construction = new RegExp(
  * - the handwritten test cases, which name the rule that they test;
  * - the properties, which name a rule only as a hint for the diagnosis.
  */
-const allowed = /^(check\/invariants\/rules|conformance\/(cases|crash)|check\/properties)\//;
+const allowed =
+  /^(check\/invariants\/rules|conformance\/(cases|crash)|check\/(properties|progress)|legacy\/time-limits)\//;
 
 const rulesConstructedIn = (text: string): readonly (string | undefined)[] =>
   [...text.matchAll(construction)].map(([, rule]) => rule);

@@ -1,13 +1,11 @@
 /** Checks that a new node catches up before it becomes a voter, and applies committed entries afterwards. */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { HistoryEvent, NodeId } from '../../../formats/history/history.ts';
-import { graceNs } from '../../facts/fault-free.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { injectedSteps } from '../../facts/steps.ts';
 import { violation, type Check } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { seconds } from '../../format.ts';
-import { lateUnlessProgressing } from '../slow-progress.ts';
 
 /**
  * Finds membership changes that succeeded although the new voter had been unreachable the whole time. That is
@@ -56,54 +54,31 @@ function requestsNode(event: HistoryEvent, node: NodeId): boolean {
   return voters.includes(node) || learners.includes(node);
 }
 
-/**
- * Finds new voters that failed to catch up. After a long enough fault-free interval, a new voter must have
- * applied all entries that were committed before it joined.
- */
-export function idleJoiners(facts: Facts): Check {
-  const joins = facts.committed.flatMap(({ come: newVoters, toNs }) =>
-    newVoters.map((node) => ({ node, atNs: toNs })),
-  );
+/** Returns when each new voter joined, and the highest commit index that had been reported by then. */
+export function joinsIn({ committed, polls }: Facts): { node: NodeId; atNs: number; committed: number }[] {
   const committedAt = (atNs: number): number =>
-    facts.polls.reduce(
+    polls.reduce(
       (highest, { answeredNs, status }) =>
         answeredNs <= atNs ? Math.max(highest, status.commitIndex ?? 0) : highest,
       0,
     );
-  const findings = joins.flatMap(({ node, atNs }) => {
-    const interval = facts.settled.find(
-      ({ configuration, nodes, fromNs, toNs }) =>
-        configuration.voters.includes(node) &&
-        nodes.includes(node) &&
-        toNs - Math.max(fromNs, atNs) >= graceNs(facts),
-    );
-    if (interval === undefined) return [];
-    const committed = committedAt(atNs);
-    const polls =
-      facts.pollsByNode
-        .get(node)
-        ?.filter(({ askedNs, answeredNs }) => askedNs >= atNs && answeredNs <= interval.toNs) ?? [];
-    const last = polls.at(-1);
-    if (last?.status.appliedIndex === undefined) return [];
-    if (polls.some(({ status }) => (status.appliedIndex ?? 0) >= committed)) return [];
-    const fromNs = Math.max(interval.fromNs, atNs);
-    const summary =
-      `Expected ${node}, a voter since ${seconds(atNs)}, to apply the entries committed by then (up to index ${committed}), but at ${seconds(last.answeredNs)}, ` +
-      `after ${seconds(interval.toNs - fromNs)} without faults, it had applied only up to index ${last.status.appliedIndex}.`;
-    const measured = { fromNs, toNs: interval.toNs };
-    return [
-      lateUnlessProgressing(facts, [node], measured, graceNs(facts), { summary, events: [last.index] }),
-    ];
-  });
-  const caughtUp = joins.filter(({ node, atNs }) => {
-    const committed = Math.max(1, committedAt(atNs));
+  return committed.flatMap(({ come, toNs }) =>
+    come.map((node) => ({ node, atNs: toNs, committed: committedAt(toNs) })),
+  );
+}
+
+/** Counts the new voters that applied the earlier entries. One that never does fails a progress check. */
+export function caughtUpJoiners(facts: Facts): Check {
+  const caughtUp = joinsIn(facts).filter(({ node, atNs, committed }) => {
     const polls = facts.pollsByNode.get(node) ?? [];
-    return polls.some(({ askedNs, status }) => askedNs >= atNs && (status.appliedIndex ?? 0) >= committed);
+    return polls.some(
+      ({ askedNs, status }) => askedNs >= atNs && (status.appliedIndex ?? 0) >= Math.max(1, committed),
+    );
   });
   const noneSeen = withoutChange(
     facts,
     'no new voter was seen to catch up',
     'That needs appliedIndex in the status.',
   );
-  return { findings, ...conclude({ 'new voters': caughtUp.length }, noneSeen) };
+  return { findings: [], ...conclude({ 'new voters': caughtUp.length }, noneSeen) };
 }

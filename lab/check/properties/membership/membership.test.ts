@@ -3,6 +3,8 @@ import type { MessageLine } from '../../../formats/history/messages.ts';
 import { RunBuilder } from '../../testdata/run-builder.ts';
 import { membership } from './membership.ts';
 import { expectWording, mentioning, summaryOf } from '../../testdata/evidence.ts';
+import { byFormerLimits } from '../../../legacy/time-limits/former-limits.ts';
+import type { Facts } from '../../facts/facts.ts';
 
 const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const four = ['n1', 'n2', 'n3', 'n4'];
@@ -42,6 +44,9 @@ test('passes if a change succeeds, and counts the changes', () => {
     evidence: [{ summary: expect.stringContaining('1 × remove') }],
   });
 });
+
+/** Checks a run without progress checks, as earlier releases stored them. */
+const inStoredRun = (facts: Facts) => byFormerLimits(membership(facts), facts);
 
 describe('a successful change', () => {
   test.each([
@@ -99,26 +104,26 @@ describe('a change that never succeeds', () => {
   };
 
   test('fails if no fault was active', () => {
-    const result = membership(tries(run(), 7_000).build());
+    const result = inStoredRun(tries(run(), 7_000).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
     expect(JSON.stringify(result)).toContain('14 × n1: 409 change-in-progress');
   });
 
   test('is skipped if time was too short, a fault was active, or a node was down', () => {
-    expect(membership(tries(run(), 4_000).build())).toHaveProperty('notJudged');
+    expect(inStoredRun(tries(run(), 4_000).build())).toHaveProperty('notJudged');
     const faulty = run().step(3_000, 4_000, 's', isolated);
-    expect(membership(tries(faulty, 7_000).build())).toHaveProperty('notJudged');
+    expect(inStoredRun(tries(faulty, 7_000).build())).toHaveProperty('notJudged');
     const down = run().life(3_000, 'n5', 'down', 1);
-    expect(membership(tries(down, 7_000).build())).toHaveProperty('notJudged');
+    expect(inStoredRun(tries(down, 7_000).build())).toHaveProperty('notJudged');
   });
 
   test('allows a new voter 30 seconds to catch up', () => {
-    expect(membership(tries(run(), 29_000, nodes).build())).toHaveProperty('notJudged');
-    expect(membership(tries(run(), 31_000, nodes).build())).toMatchObject({ verdict: 'fail' });
+    expect(inStoredRun(tries(run(), 29_000, nodes).build())).toHaveProperty('notJudged');
+    expect(inStoredRun(tries(run(), 31_000, nodes).build())).toMatchObject({ verdict: 'fail' });
   });
 
   test('is inconclusive if the lab stalled', () => {
-    expect(membership(tries(run(), 7_000).lag(3_000, 300).build())).toMatchObject({ verdict: 'undecided' });
+    expect(inStoredRun(tries(run(), 7_000).lag(3_000, 300).build())).toMatchObject({ verdict: 'undecided' });
   });
 });
 
@@ -132,15 +137,15 @@ describe('a new voter', () => {
   };
 
   test('fails if it never applies the entries committed before it joined', () => {
-    const result = membership(joined(() => 49).build());
+    const result = inStoredRun(joined(() => 49).build());
     expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
     expect(summaryOf(result)).toMatch(mentioning('n6', '0.300 s'));
   });
 
   test('passes if it applies them, or if faults left it too little time', () => {
-    expect(membership(joined((ms) => (ms > 3_000 ? 50 : 0)).build())).toMatchObject({ verdict: 'pass' });
+    expect(inStoredRun(joined((ms) => (ms > 3_000 ? 50 : 0)).build())).toMatchObject({ verdict: 'pass' });
     expect(
-      membership(
+      inStoredRun(
         joined(() => 49)
           .step(2_000, 3_000, 's', isolated)
           .build(),

@@ -6,22 +6,29 @@ import type { Facts } from '../../facts/facts.ts';
 import { allOf, notApplicable, property } from '../../property.ts';
 import { notBoundByContract, withoutChange, withoutChanges } from '../skips.ts';
 import { counted, seconds } from '../../format.ts';
-import { idleJoiners, votersNeverReached } from './joiners.ts';
+import { caughtUpJoiners, votersNeverReached } from './joiners.ts';
 import { nonMemberViolations, watchedNs } from './non-members.ts';
-import { stuckChanges } from './stuck-changes.ts';
 import { wrongConfigurations, committedDespiteRejection } from './change-responses.ts';
+import { conclude } from '../../../support/check-outcome.ts';
+import { stallsOf } from '../../progress/stalls.ts';
 
 export const membership = property('membership', 'liveness', (facts) => {
   const unchanged = withoutChanges(facts);
   if (unchanged !== undefined) return notApplicable(unchanged);
   // A store may add a voter that has not caught up, and the lab stops the nodes that it has removed.
   const unbound = facts.hasAdapter === true ? { findings: [], skipped: notBoundByContract } : undefined;
+  const changes = facts.goals.filter(({ tries }) =>
+    tries.some(({ completion }) => completion?.type === 'ok'),
+  ).length;
   const checks = {
     'granted-as-requested': wrongConfigurations(facts),
     'refused-stays-refused': unbound ?? committedDespiteRejection(facts),
     'catch-up-before-vote': unbound ?? votersNeverReached(facts),
-    completes: stuckChanges(facts),
-    'new-voters-apply': idleJoiners(facts),
+    completes: {
+      findings: stallsOf(facts, 'membership'),
+      ...conclude({ changes }, withoutChange(facts, 'no membership change succeeded')),
+    },
+    'new-voters-apply': caughtUpJoiners(facts),
     'non-members': unbound ?? nonMemberViolations(facts),
   };
   return {

@@ -86,7 +86,7 @@ function idlePolls({ polls, phases, operations, periods }: Facts): Poll[] {
     ...operations
       .filter(({ endNs }) => endNs > healedNs)
       .map(({ startNs, endNs }) => ({ fromNs: startNs, toNs: endNs })),
-    ...periods.filter(({ isCutOff }) => isCutOff),
+    ...periods.filter(({ cutOff }) => cutOff.size > 0),
   ]);
   return polls
     .filter(({ askedNs, answeredNs }) => askedNs >= healedNs && answeredNs <= untilNs)

@@ -3,31 +3,28 @@
  * commit index that any node reported before the final reads.
  */
 import { conclude } from '../../../support/check-outcome.ts';
-import { recoveryLimitMs, type Facts } from '../../facts/facts.ts';
+import type { Facts } from '../../facts/facts.ts';
 import { inconclusive, type Check } from '../../property.ts';
 import { runToTheEnd, withoutStatusFields } from '../skips.ts';
-import { nsPerMs, seconds } from '../../format.ts';
-import { lateUnlessProgressing } from '../slow-progress.ts';
+import { seconds } from '../../format.ts';
+import { stallsOf } from '../../progress/stalls.ts';
 
 export function behindCommit(facts: Facts): Check {
-  const { polls, pollsByNode, phases, finalVoters, tries } = facts;
+  const { polls, pollsByNode, phases, finalVoters } = facts;
   const recover = phases.get('recover');
   if (recover === undefined)
     return {
       findings: [],
       skipped: { reason: 'the run ended before the cluster was healed', remedy: runToTheEnd },
     };
+  const stalls = stallsOf(facts, 'status-promises');
   const commitOf = ({ status }: (typeof polls)[number]): number => status.commitIndex ?? -1;
   const [highest] = polls
     .filter(({ answeredNs }) => answeredNs <= recover.toNs)
     .toSorted((a, b) => commitOf(b) - commitOf(a));
   const unreported = withoutStatusFields('commitIndex with appliedIndex', facts);
-  if (highest?.status.commitIndex === undefined) return { findings: [], skipped: unreported };
+  if (highest?.status.commitIndex === undefined) return { findings: stalls, skipped: unreported };
   const { commitIndex } = highest.status;
-  // A voter may have been added by the last membership change. So its time to catch up does not start before
-  // that change.
-  const changedNs = Math.max(0, ...tries.map(({ invoke, completion }) => (completion ?? invoke).time));
-  const fromNs = Math.max(recover.fromNs, highest.answeredNs, changedNs);
   const reached = new Set<string>();
   const findings = finalVoters.flatMap((voter) => {
     const nodePolls = (pollsByNode.get(voter) ?? []).filter(({ askedNs }) => askedNs >= recover.fromNs);
@@ -37,22 +34,9 @@ export function behindCommit(facts: Facts): Check {
       reached.add(voter);
       return [];
     }
-    const elapsedNs = last.askedNs - fromNs;
     const events = [highest.index, last.index].toSorted((a, b) => a - b);
     const lag = `${voter} had applied only up to index ${last.status.appliedIndex} at ${seconds(last.answeredNs)}, while ${highest.node} had reported commitIndex ${commitIndex} at ${seconds(highest.answeredNs)}`;
-    const limitNs = recoveryLimitMs(facts) * nsPerMs;
-    if (elapsedNs < limitNs)
-      return [
-        inconclusive(
-          'liveness',
-          `${lag}; the run ended ${seconds(Math.max(0, elapsedNs))} later, too early to tell whether ${voter} catches up. Run longer.`,
-          events,
-        ),
-      ];
-    const summary = `Expected every voter to apply all committed entries within ${seconds(limitNs)} of the heal, but ${lag}.`;
-    return [
-      lateUnlessProgressing(facts, [voter], { fromNs, toNs: last.answeredNs }, limitNs, { summary, events }),
-    ];
+    return [inconclusive('liveness', `${lag}, but no stall was confirmed. Let the run finish.`, events)];
   });
   const uncompared = polls.some(({ status }) => status.appliedIndex !== undefined)
     ? {
@@ -60,5 +44,8 @@ export function behindCommit(facts: Facts): Check {
         remedy: runToTheEnd,
       }
     : unreported;
-  return { findings, ...conclude({ voters: commitIndex > 0 ? reached.size : 0 }, uncompared) };
+  return {
+    findings: stalls.length > 0 ? stalls : findings,
+    ...conclude({ voters: commitIndex > 0 ? reached.size : 0 }, uncompared),
+  };
 }

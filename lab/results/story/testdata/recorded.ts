@@ -8,6 +8,7 @@ import { historyEventSchema } from '../../../formats/history/history.ts';
 import { planSchema } from '../../../formats/plan/plan.ts';
 import { judgeStored } from '../../run-store/stored-run.ts';
 import type { Judgement } from '../../../check/verdict.ts';
+import { withFormerLimits } from '../../../legacy/time-limits/former-limits.ts';
 
 export function recorded(name: string): Promise<Judgement> {
   const directory = join(import.meta.dirname, name);
@@ -16,5 +17,8 @@ export function recorded(name: string): Promise<Judgement> {
     .trimEnd()
     .split('\n')
     .map((line) => historyEventSchema.parse(JSON.parse(line)));
-  return judgeStored({ plan: planSchema.parse(JSON.parse(read('plan.json'))), history }, directory);
+  return judgeStored(
+    withFormerLimits({ plan: planSchema.parse(JSON.parse(read('plan.json'))), history }),
+    directory,
+  );
 }

@@ -1,28 +1,23 @@
 /** Checks that a membership change eventually succeeds if it is retried while no fault is active. */
-import { conclude } from '../../../support/check-outcome.ts';
-import { graceNs } from '../../facts/fault-free.ts';
-import type { RequestedChange } from '../../facts/changes.ts';
-import type { Facts } from '../../facts/facts.ts';
-import type { Span } from '../../facts/periods.ts';
-import { hasWritten } from '../../../formats/history/operations.ts';
-import { inconclusive, type Check, type Evidence } from '../../property.ts';
-import { withoutChange } from '../skips.ts';
-import { counted, listed, nsPerMs, seconds } from '../../format.ts';
-import { lateUnlessProgressing } from '../slow-progress.ts';
+import { graceNs } from '../../check/facts/fault-free.ts';
+import type { RequestedChange } from '../../check/facts/changes.ts';
+import type { Facts } from '../../check/facts/facts.ts';
+import type { Span } from '../../check/facts/periods.ts';
+import { hasWritten } from '../../formats/history/operations.ts';
+import { inconclusive, type Evidence, type Finding } from '../../check/property.ts';
+import { counted, listed, nsPerMs, seconds } from '../../check/format.ts';
+import { lateUnlessProgressing } from './slow-progress.ts';
+import { catchUpMs } from '../../formats/history/limits.ts';
+import { storeMayRefuse } from '../../check/progress/stalls.ts';
 
-/** The contract's time limit for a new voter to catch up. */
-export const catchUpMs = 30_000;
-const storeMayRefuse =
-  'However, a store may reject a change, or the repetition of one. Give the adapter a member list, or let it accept that response.';
-
-export function stuckChanges(facts: Facts): Check {
+export function stuckChanges(facts: Facts): Finding[] {
   const pending = facts.goals.filter(
     ({ tries }) => !tries.some(({ completion }) => completion?.type === 'ok'),
   );
   // A new voter that is still catching up can block later membership changes. So if any unfinished change
   // adds a voter, all unfinished changes get the longer time limit, `catchUpMs`.
   const neededNs = Math.max(graceNs(facts), pending.some(addsVoters) ? catchUpMs * nsPerMs : 0);
-  const findings = pending.flatMap((goal) => {
+  return pending.flatMap((goal) => {
     const { fromNs, toNs } = spanOf(goal);
     return facts.calm
       .map((interval) => ({ fromNs: Math.max(interval.fromNs, fromNs), toNs: Math.min(interval.toNs, toNs) }))
@@ -34,8 +29,6 @@ export function stuckChanges(facts: Facts): Check {
         return inconclusive('liveness', `${evidence.summary} ${storeMayRefuse}`, evidence.events);
       });
   });
-  const changes = facts.goals.length - pending.length;
-  return { findings, ...conclude({ changes }, withoutChange(facts, 'no membership change succeeded')) };
 }
 
 /** Returns the time from the change's first request to its last response. Unfinished requests are ignored. */

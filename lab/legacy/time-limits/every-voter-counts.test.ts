@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import { everyVoterCounts } from './every-voter-counts.ts';
-import { RunBuilder } from '../testdata/run-builder.ts';
-import { mentioning, summaryOf } from '../testdata/evidence.ts';
+import { RunBuilder } from '../../check/testdata/run-builder.ts';
+import { mentioning, summaryOf } from '../../check/testdata/evidence.ts';
 
 const voters = ['n1', 'n2', 'n3'];
 const roundMs = 6_000;

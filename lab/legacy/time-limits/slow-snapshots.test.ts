@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import type { MessageLine } from '../formats/history/messages.ts';
-import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
-import { factsOf } from './facts/facts.ts';
-import { withoutUnfairTiming } from './unfair-timing.ts';
+import type { MessageLine } from '../../formats/history/messages.ts';
+import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
+import { factsOf } from '../../check/facts/facts.ts';
+import { byFormerLimits } from './former-limits.ts';
 
 test.each([
   ['slow chunks', 'mixed', 'liveness', (n: number) => ({ offset: n }), 'undecided'],
@@ -35,7 +35,5 @@ test.each([
     call: { ...call, ...chunkOf(id) },
   }));
   const failure = { name: 'membership', verdict: 'fail', concern, evidence: [] } as const;
-  expect(withoutUnfairTiming(factsOf({ plan, history: [], messages }), [failure])).toMatchObject([
-    { verdict },
-  ]);
+  expect(byFormerLimits(failure, factsOf({ plan, history: [], messages }))).toMatchObject({ verdict });
 });

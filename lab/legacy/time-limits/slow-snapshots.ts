@@ -2,9 +2,9 @@
  * Finds a snapshot transfer that made progress, but slowly. The lab's time limits assume a small state. With a large
  * one, a correct node that sends small chunks may not finish before the leader compacts its log again.
  */
-import type { Facts } from './facts/facts.ts';
-import { seconds } from './format.ts';
-import type { Evidence } from './property.ts';
+import type { Facts } from '../../check/facts/facts.ts';
+import { seconds } from '../../check/format.ts';
+import type { Evidence } from '../../check/property.ts';
 
 const chunksMin = 20;
 const slowNs = 1e9;

@@ -1,54 +1,32 @@
 /** Explains why a majority with a leader did not converge, from the leader's messages to each follower. */
-import type { NodeId } from '../../../formats/history/history.ts';
-import type { Call } from '../../../formats/history/rpc.ts';
-import { describeResult } from '../../describe-operation.ts';
-import { hasBackedUp } from '../../facts/backlog.ts';
-import { counted, listed, seconds } from '../../format.ts';
-import { rejectedAt, type Exchange } from '../../invariants/messages/message-index.ts';
-import type { Diagnosis, Explanation, PhaseView } from './phase-view.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { Call } from '../../formats/history/rpc.ts';
+import { describeResult } from '../describe-operation.ts';
+import { counted, listed, seconds } from '../format.ts';
+import { rejectedAt, type Exchange } from '../invariants/messages/message-index.ts';
+import type { Diagnosis, Explanation, CheckView } from './check-view.ts';
 
-export function explainStall(view: PhaseView): Explanation {
+export function explainStall(view: CheckView): Explanation {
   const { facts, phase, span } = view;
   const waited = seconds(span.toNs - phase.sinceNs);
   if (phase.goal === 'stability') return { expected: 'keep its leader', actual: 'a node stopped responding' };
-  const diagnosis = diagnose(view);
+  const diagnosis = phase.goal === 'read' ? {} : diagnose(view);
   if (phase.goal === 'catch-up') {
     const actual = `${listed(phase.lagging)} stayed behind index ${phase.targetIndex} of the leader ${phase.leader} for ${waited}`;
     return { expected: 'apply the same entries', actual, ...diagnosis };
   }
-  const writes = facts.operations.filter(({ startNs }) => startNs >= span.fromNs && startNs < span.toNs);
+  const requests = facts.operations.filter(
+    ({ f, startNs }) => f === phase.goal && startNs >= span.fromNs && startNs < span.toNs,
+  );
   return {
-    expected: 'commit a write',
+    expected: phase.goal === 'read' ? `serve a read of ${requests.at(-1)?.key}` : 'commit a write',
     actual: `none succeeded for ${waited}`,
-    details: counted(writes.map(describeResult)),
+    details: counted(requests.map(describeResult)),
     ...diagnosis,
   };
 }
 
-/** Returns whether the leader was still repairing a log in the second half of the wait. No status shows that. */
-export function isRepairing(view: PhaseView): boolean {
-  const { phase, span } = view;
-  const middleNs = (phase.sinceNs + span.toNs) / 2;
-  const sent = sentByLeader(view);
-  const backlogEnd = highest(
-    sent.filter(({ timeNs }) => timeNs <= phase.sinceNs),
-    ({ request }) => endOf(request),
-  );
-  const measures: readonly ((exchange: Exchange) => number)[] = [
-    (exchange) => Math.min(acknowledged(exchange), backlogEnd),
-    ({ request }) => (request.type === 'InstallSnapshot' ? request.offset : -Infinity),
-  ];
-  return phase.voters.some((node) => {
-    const all = sent.filter(({ to, timeNs }) => to === node && timeNs >= span.fromNs);
-    const earlier = all.filter(({ timeNs }) => timeNs < middleNs);
-    return (
-      hasBackedUp(all, middleNs) ||
-      measures.some((measure) => highest(all, measure) > highest(earlier, measure))
-    );
-  });
-}
-
-function diagnose(view: PhaseView): Diagnosis {
+function diagnose(view: CheckView): Diagnosis {
   const { leader, goal, lagging, voters, targetIndex = 0 } = view.phase;
   const sent = sentByLeader(view);
   if (leader === undefined || sent.length === 0) return {};
@@ -96,25 +74,25 @@ function diagnoseFollower(
   return { rule: 'followers-catch-up', node: leader, details };
 }
 
-function sentByLeader({ phase: { leader, term }, exchanges }: PhaseView): Exchange[] {
+export function sentByLeader({ phase: { leader, term }, exchanges }: CheckView): Exchange[] {
   return exchanges().filter(
     ({ from, request }) => from === leader && request.term === term && endOf(request) >= 0,
   );
 }
 
 /** Returns the last log index that a request covers, or -1. */
-function endOf(request: Call): number {
+export function endOf(request: Call): number {
   if (request.type === 'AppendEntries') return request.prevLogIndex + request.entries.length;
   return request.type === 'InstallSnapshot' ? request.lastIncludedIndex : -1;
 }
 
-function acknowledged({ request, responses }: Exchange): number {
+export function acknowledged({ request, responses }: Exchange): number {
   const response = responses.at(-1)?.response;
   const isAccepted =
     request.type === 'InstallSnapshot' ? request.done && response?.success !== false : response?.success;
   return isAccepted === true && response?.term === request.term ? (response.matchIndex ?? endOf(request)) : 0;
 }
 
-function highest(exchanges: readonly Exchange[], measure: (exchange: Exchange) => number): number {
+export function highest(exchanges: readonly Exchange[], measure: (exchange: Exchange) => number): number {
   return exchanges.reduce((most, exchange) => Math.max(most, measure(exchange)), -Infinity);
 }

@@ -1,42 +1,35 @@
-/** Collects what a run shows about one quiet phase, and words the evidence against it. */
-import { certainVoters } from '../../../formats/history/configurations.ts';
-import { appliedIn, type Convergence } from '../../../formats/history/convergence.ts';
-import type { NodeId } from '../../../formats/history/history.ts';
-import { configurationsBetween, type Facts } from '../../facts/facts.ts';
-import type { Span } from '../../facts/periods.ts';
-import { listed, nsPerMs, seconds } from '../../format.ts';
-import type { RaftRuleName } from '../../rules/rules.ts';
-import { MessageIndex, type Exchange } from '../../invariants/messages/message-index.ts';
-import type { Evidence } from '../../property.ts';
+/** Collects what a run shows about one progress check, and words the evidence against it. */
+import { appliedIn, type ProgressState } from './progress-state.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import type { Facts } from '../facts/facts.ts';
+import type { Span } from '../facts/periods.ts';
+import { listed, seconds } from '../format.ts';
+import type { RaftRuleName } from '../rules/rules.ts';
+import { MessageIndex, type Exchange } from '../invariants/messages/message-index.ts';
+import type { Evidence } from '../property.ts';
+import { silentNs } from './promptness.ts';
 
-/** A node without a status for this long has stopped responding. */
-const silentNs = 2_000 * nsPerMs;
-
-export interface PhaseView {
+export interface CheckView {
   readonly facts: Facts;
-  readonly phase: Convergence;
+  readonly phase: ProgressState;
   readonly span: Span;
-  /** Whether a node that had to follow the leader may have been removed during the phase. */
-  readonly hasOtherVoters: boolean;
   /** The voters that had stopped responding when the phase ended. */
   readonly silent: readonly NodeId[];
   /** Returns the RPCs from the start of the run to the end of the phase, or none if the capture has a gap. */
   readonly exchanges: () => readonly Exchange[];
 }
 
-export function viewOf(facts: Facts, phase: Convergence): PhaseView {
+export function viewOf(facts: Facts, phase: ProgressState): CheckView {
   const span = { fromNs: phase.start.time, toNs: phase.end?.time ?? facts.endNs };
   const capture = (): readonly Exchange[] => {
     const index = MessageIndex.of(facts.messages?.filter(({ time }) => time <= span.toNs) ?? []);
     return index.hasGap ? [] : index.exchanges;
   };
   let exchanges: readonly Exchange[] | undefined;
-  const voters = certainVoters(configurationsBetween(facts, span.fromNs, span.toNs - 1));
   return {
     facts,
     phase,
     span,
-    hasOtherVoters: phase.voters.some((node) => !voters.includes(node)),
     silent: phase.voters.filter(
       (node) =>
         phase.hasTerms &&
@@ -59,17 +52,17 @@ export interface Explanation extends Diagnosis {
   readonly actual: string;
 }
 
-export function evidenceOf({ phase, span, silent }: PhaseView, explanation: Explanation): Evidence {
+export function evidenceOf({ phase, span, silent }: CheckView, explanation: Explanation): Evidence {
   const { expected, actual, rule, node = '', details = [] } = explanation;
   const { start, end, statuses } = phase;
-  const states = phase.voters.flatMap((voter) => {
+  const states = [...new Set([...phase.voters, ...phase.lagging])].flatMap((voter) => {
     if (silent.includes(voter)) return `${voter} no longer responded to GET /status`;
     const [status, applied] = [phase.status(voter), appliedIn(statuses.get(voter))];
     const index = applied === undefined ? '' : `, applied up to ${applied}`;
     return status === undefined ? [] : `${voter}: ${status.role} in term ${status.term}${index}`;
   });
   return {
-    summary: `Expected ${listed(start.value.nodes)}, a connected majority without faults or load from ${seconds(span.fromNs)} to ${seconds(span.toNs)}, to ${expected}, but ${actual}.`,
+    summary: `Expected ${listed(phase.nodes)}, a connected majority without faults or load from ${seconds(span.fromNs)} to ${seconds(span.toNs)}, to ${expected}, but ${actual}.`,
     events: [start, statuses.get(node), end].flatMap((event) => event?.index ?? []),
     details: [...details, ...states],
     // A node that hangs seems to violate every rule.

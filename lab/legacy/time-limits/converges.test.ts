@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import type { NodeId, Status } from '../../../formats/history/history.ts';
-import type { MessageLine } from '../../../formats/history/messages.ts';
-import type { Call, RpcResponse } from '../../../formats/history/rpc.ts';
-import { mentioning } from '../../testdata/evidence.ts';
-import { cutBetween, RunBuilder } from '../../testdata/run-builder.ts';
-import { judge } from '../../verdict.ts';
+import type { NodeId, Status } from '../../formats/history/history.ts';
+import type { MessageLine } from '../../formats/history/messages.ts';
+import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
+import { mentioning } from '../../check/testdata/evidence.ts';
+import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
+import { judge } from '../../check/verdict.ts';
 import { converges } from './converges.ts';
 
 const majority = ['n1', 'n2'];

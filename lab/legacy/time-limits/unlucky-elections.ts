@@ -4,8 +4,8 @@
  */
 import { isQuorum, possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { configurationsBetween, type Facts } from './facts.ts';
-import type { Span } from './periods.ts';
+import { configurationsBetween, type Facts } from '../../check/facts/facts.ts';
+import type { Span } from '../../check/facts/periods.ts';
 
 /** Random timeouts do not explain a series of elections that is less likely than this. */
 const chanceMin = 1e-4;

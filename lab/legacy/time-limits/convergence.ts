@@ -1,13 +1,9 @@
-/**
- * Follows the progress of the quiet phases in a history. The runner uses it to end a phase, and the property
- * `converges` to check it, so the two cannot disagree.
- */
-import type { Plan } from '../plan/plan.ts';
-import { certainVoters, Configurations } from './configurations.ts';
-import type { HistoryEvent, NemesisEvent, NodeId, Status } from './history.ts';
-import { hasWritten, isClientEvent } from './operations.ts';
-
-export type StatusEvent = Extract<HistoryEvent, { f: 'status' }>;
+/** Follows the quiet phases of a history without progress checks. */
+import type { Plan } from '../../formats/plan/plan.ts';
+import { certainVoters, Configurations } from '../../formats/history/configurations.ts';
+import type { HistoryEvent, NemesisEvent, NodeId, Status } from '../../formats/history/history.ts';
+import { hasWritten, isClientEvent } from '../../formats/history/operations.ts';
+import { type StatusEvent, appliedIn } from '../../check/progress/progress-state.ts';
 
 /** What a quiet phase is waiting for. Each new term begins again with `leader`. */
 type Goal = 'leader' | 'catch-up' | 'write' | 'stability' | 'done';
@@ -111,6 +107,10 @@ export class Convergence {
     this.#progressNs = start.time;
   }
 
+  get nodes(): readonly NodeId[] {
+    return this.start.value.nodes;
+  }
+
   get leader(): NodeId | undefined {
     const node = this.leaders.get(this.term);
     return node !== undefined && this.status(node)?.role === 'leader' ? node : undefined;
@@ -191,8 +191,4 @@ export class Convergence {
     );
     return polledNs >= writtenNs + this.stableMs * 1e6 ? 'done' : 'stability';
   }
-}
-
-export function appliedIn(event: StatusEvent | undefined): number | undefined {
-  return event?.value.status.appliedIndex ?? event?.value.status.commitIndex;
 }

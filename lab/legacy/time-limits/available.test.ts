@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { available, isStuck, quietMsNeeded } from './available.ts';
-import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
-import { mentioning, summaryOf } from '../testdata/evidence.ts';
+import { available } from './available.ts';
+import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
+import { mentioning, summaryOf } from '../../check/testdata/evidence.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 const endMs = 20_000;
@@ -137,36 +137,6 @@ describe('available', () => {
     expect(available(run.build())).toMatchObject({ verdict: 'undecided' });
   });
 
-  describe('isStuck, for a run in progress', () => {
-    /** Builds an unfinished run in which n1 is isolated, and all nodes receive requests until the end. */
-    const now = (from: number, outcome: 'ok' | 'fail') => {
-      const rules = cutBetween(['n1'], ['n2', 'n3']);
-      const fault = { kind: 'partition', shape: 'isolate', target: 'n1', cut: 'black-hole' } as const;
-      const run = new RunBuilder().allUp(1).phase(100, 'faults');
-      run.stage(1_000, 's', 'begins', fault).stage(1_010, 's', 'in-force', fault, { nodes: ['n1'], rules });
-      return load(load(run, nodes, 150, from, 'ok'), nodes, from, 12_000, outcome);
-    };
-
-    test('is true once a majority has served nothing for longer than the grace period', () => {
-      expect(isStuck(now(6_500, 'fail').build())).toBe(true);
-      expect(isStuck(now(7_500, 'fail').build())).toBe(false);
-      expect(isStuck(now(6_500, 'ok').build())).toBe(false);
-    });
-
-    test('is false while reads succeed, or if the lab stalled', () => {
-      const reading = now(6_500, 'fail').read('a', { process: 99, node: 'n2', from: 11_000, to: 11_010 });
-      expect(isStuck(reading.build())).toBe(false);
-      expect(isStuck(now(6_500, 'fail').lag(9_000, 200).build())).toBe(false);
-    });
-
-    test('is false after an outage has ended', () => {
-      const again = now(6_500, 'fail').write('z', { process: 99, node: 'n2', from: 11_900, to: 11_950 });
-      again.read('z', { process: 98, node: 'n2', from: 11_960, to: 11_990 });
-      expect(available(again.build())).toMatchObject({ verdict: 'fail' });
-      expect(isStuck(again.build())).toBe(false);
-    });
-  });
-
   describe('while the configuration is uncertain', () => {
     const both = (outcome: 'ok' | 'info') => {
       const run = new RunBuilder({ nodes: ['n1', 'n2', 'n3', 'n4'], voters: nodes });
@@ -195,10 +165,4 @@ describe('available', () => {
       expect(result).toMatchObject({ verdict: 'fail' });
     });
   });
-});
-
-test('a run needs a quiet period only if no majority was healthy for longer than the grace period', () => {
-  expect(quietMsNeeded(isolated().build())).toBe(0);
-  const brief = new RunBuilder().allUp(1).phase(100, 'faults').phase(4_000, 'heal');
-  expect(quietMsNeeded(brief.build())).toBeGreaterThan(5_000);
 });

@@ -1,11 +1,12 @@
-/** Checks and explains the elections of a quiet phase. */
-import { loadDuring } from '../../../formats/history/delays.ts';
-import type { NodeId } from '../../../formats/history/history.ts';
-import { promptPollGapMs, wasOverloaded } from '../../../support/overload.ts';
-import { lostElections } from '../../diagnosis/lost-elections.ts';
-import { listed, nsPerMs, seconds } from '../../format.ts';
-import { late, overloaded, type Evidence, type Finding } from '../../property.ts';
-import { evidenceOf, type Diagnosis, type Explanation, type PhaseView } from './phase-view.ts';
+/** Checks and explains the elections of a progress check. */
+import type { NodeId } from '../../formats/history/history.ts';
+import { promptPollGapMs } from '../../support/overload.ts';
+import { lostElections } from '../diagnosis/lost-elections.ts';
+import { listed, nsPerMs, seconds } from '../format.ts';
+import { overloaded, type Evidence, type Finding } from '../property.ts';
+import { evidenceOf, type Diagnosis, type Explanation, type CheckView } from './check-view.ts';
+import type { Poll } from '../facts/polls.ts';
+import { configurationsBetween } from '../facts/facts.ts';
 
 /** Fewer campaigns than this can be the result of delays that the lab did not notice. */
 const campaignsMin = 3;
@@ -17,7 +18,7 @@ interface Campaign {
   readonly term: number;
 }
 
-export function explainNoLeader(view: PhaseView): Explanation {
+export function explainNoLeader(view: CheckView): Explanation {
   const { facts, phase, span } = view;
   const isIdle = view.exchanges().length > 0 && voteRequests(view, phase.sinceNs).length === 0;
   const isLeaderless = phase.statuses.values().every(({ value }) => value.status.role !== 'leader');
@@ -31,34 +32,38 @@ export function explainNoLeader(view: PhaseView): Explanation {
   };
 }
 
-export function unstableLeader(view: PhaseView, limitNs: number): Finding {
-  const { facts, phase, span } = view;
+/** Returns the statuses of each term that began during the check. */
+export function newTerms({ facts, phase, span }: CheckView): Poll[][] {
   const polls = facts.polls.filter(
     ({ node, askedNs }) => phase.voters.includes(node) && askedNs >= span.fromNs && askedNs < span.toNs,
   );
   const [, ...terms] = Map.groupBy(polls, ({ status }) => status.term).values();
+  return terms;
+}
+
+export function explainUnstableLeader(view: CheckView): Explanation {
+  const { facts, phase, span } = view;
   const campaigns = [...Map.groupBy(voteRequests(view, span.fromNs), ({ term }) => term).values()].flatMap(
     ([first]) => (first !== undefined && phase.leaders.has(first.term) ? [first] : []),
   );
-  const evidence = evidenceOf(view, {
-    expected: `keep one leader for ${seconds(phase.stableMs * nsPerMs)}`,
-    actual: `their term changed ${terms.length} times, and ${phase.leaders.size} terms had a leader`,
+  return {
+    expected:
+      phase.stableMs === 0 ? 'keep one leader' : `keep one leader for ${seconds(phase.stableMs * nsPerMs)}`,
+    actual: `their term changed ${newTerms(view).length} times, and ${phase.leaders.size} terms had a leader`,
     details: lostElections(facts, span),
     ...diagnose(view, campaigns),
-  });
-  const prompt = terms.filter(([first]) => wasPrompt(view, first?.answeredNs ?? 0));
-  return wasOverloaded(loadDuring(facts, span)) && 2 * prompt.length < terms.length
-    ? excused(evidence)
-    : late(facts, span, limitNs, evidence);
+  };
 }
 
 /**
  * With PreVote, followers that keep timing out do not change the term, so only their messages show it. All nodes run
  * the same code, so every follower must have done so repeatedly, and have followed the leader in between.
  */
-export function needlessPreVotes(view: PhaseView): Finding | undefined {
+export function needlessPreVotes(view: CheckView): Finding | undefined {
   const { facts, phase, span } = view;
   const { leader, writtenNs = span.toNs } = phase;
+  // A node that may have been removed can make the followers campaign.
+  if (new Set(configurationsBetween(facts, span.fromNs, span.toNs)).size > 1) return undefined;
   const requests = voteRequests(view, writtenNs);
   const followers = phase.voters.filter((node) => node !== leader);
   if (leader === undefined || followers.length === 0 || requests.length === 0) return undefined;
@@ -81,7 +86,7 @@ export function needlessPreVotes(view: PhaseView): Finding | undefined {
     : excused(evidence);
 }
 
-function voteRequests({ facts: { messages = [] }, phase, span }: PhaseView, fromNs: number): Campaign[] {
+function voteRequests({ facts: { messages = [] }, phase, span }: CheckView, fromNs: number): Campaign[] {
   return messages
     .filter(({ time }) => time >= fromNs && time <= span.toNs)
     .flatMap((line) =>
@@ -92,7 +97,7 @@ function voteRequests({ facts: { messages = [] }, phase, span }: PhaseView, from
 }
 
 /** Names a rule only if it explains most of the campaigns. */
-function diagnose(view: PhaseView, campaigns: readonly Campaign[]): Diagnosis {
+function diagnose(view: CheckView, campaigns: readonly Campaign[]): Diagnosis {
   const { facts, phase } = view;
   if (campaigns.length < campaignsMin || view.exchanges().length === 0) return {};
   const byFollowers = campaigns
@@ -114,7 +119,7 @@ function diagnose(view: PhaseView, campaigns: readonly Campaign[]): Diagnosis {
 
 /** Returns for how long the node had not responded to its leader. The capture only counts repeated heartbeats. */
 function silenceBefore(
-  { facts: { messages = [] }, exchanges }: PhaseView,
+  { facts: { messages = [] }, exchanges }: CheckView,
   { node, term, atNs }: Campaign,
 ): number {
   const response = exchanges()
@@ -126,7 +131,7 @@ function silenceBefore(
 }
 
 /** Returns whether the lab and every voter kept up with the status polls in the election timeout before `atNs`. */
-function wasPrompt({ facts, phase }: PhaseView, atNs: number): boolean {
+export function wasPrompt({ facts, phase }: CheckView, atNs: number): boolean {
   const fromNs = atNs - facts.plan.electionMs[1] * nsPerMs;
   return phase.voters.every((node) => {
     const times = [0, ...(facts.pollsByNode.get(node) ?? []).map(({ answeredNs }) => answeredNs)];
@@ -137,7 +142,7 @@ function wasPrompt({ facts, phase }: PhaseView, atNs: number): boolean {
   });
 }
 
-function excused({ summary, events }: Evidence): Finding {
+export function excused({ summary, events }: Evidence): Finding {
   const why =
     'However, the nodes or the lab were stalled at those times, which can cause elections. Run again on a machine with less load.';
   return overloaded('liveness', `${summary} ${why}`, events);

@@ -2,31 +2,41 @@
  * Checks the quiet phases of a run. In each, a connected majority must agree on a leader and an applied index, do so
  * again after a single write, and keep that leader.
  */
-import { QuietPhases, type Convergence } from '../../../formats/history/convergence.ts';
-import { wasOverloadedByOthers } from '../../../formats/history/delays.ts';
-import { conclude, type Skip } from '../../../support/check-outcome.ts';
-import { recoveryLimitMs, type Facts } from '../../facts/facts.ts';
-import { servingMajority } from '../../facts/majorities.ts';
-import { nsPerMs, seconds } from '../../format.ts';
-import { lateUnlessOverloaded, overloaded, property, type Finding } from '../../property.ts';
-import { runToTheEnd } from '../skips.ts';
-import { explainNoLeader, needlessPreVotes, unstableLeader } from './elections.ts';
-import { evidenceOf, viewOf, type PhaseView } from './phase-view.ts';
-import { explainStall, isRepairing } from './replication.ts';
+import { QuietPhases, type Convergence } from './convergence.ts';
+import { wasOverloadedByOthers, loadDuring } from '../../formats/history/delays.ts';
+import { conclude, type Skip } from '../../support/check-outcome.ts';
+import { type Facts, configurationsBetween } from '../../check/facts/facts.ts';
+import { servingMajority } from '../../check/facts/majorities.ts';
+import { nsPerMs, seconds } from '../../check/format.ts';
+import { overloaded, property, type Finding, late } from '../../check/property.ts';
+import { runToTheEnd } from '../../check/properties/skips.ts';
+import {
+  explainNoLeader,
+  needlessPreVotes,
+  excused,
+  explainUnstableLeader,
+  newTerms,
+  wasPrompt,
+} from '../../check/progress/explain-elections.ts';
+import { evidenceOf, viewOf, type CheckView } from '../../check/progress/check-view.ts';
+import {
+  explainStall,
+  acknowledged,
+  endOf,
+  highest,
+  sentByLeader,
+} from '../../check/progress/explain-replication.ts';
 
-const withoutTerms: Skip = {
-  reason: 'the nodes report no role and term, so the quiet phases checked only a write',
-  remedy: 'Report both in the status.',
-};
-
-/** A run without a quiet step does not have this property at all, so older runs keep their results. */
-export function hasQuietSteps({ plan, steps }: Facts): boolean {
-  return [...plan.schedule, ...steps].some(({ fault }) => fault.kind === 'quiet');
-}
+import { withoutTerms } from '../../check/properties/converges.ts';
+import type { Exchange } from '../../check/invariants/messages/message-index.ts';
+import { certainVoters } from '../../formats/history/configurations.ts';
+import { hasBackedUp } from './backlog.ts';
+import { lateUnlessOverloaded, recoveryLimitMs } from './slow-progress.ts';
+import { wasOverloaded } from '../../support/overload.ts';
 
 export const converges = property('converges', 'liveness', (facts) => {
   const phases = phasesIn(facts);
-  const results = phases.map((phase) => ({ phase, result: checkPhase(viewOf(facts, phase)) }));
+  const results = phases.map((phase) => ({ phase, result: checkPhase(facts, phase) }));
   const passed = results.filter(({ result }) => result === undefined).length;
   const skips = [
     ...results.flatMap(({ phase, result }) =>
@@ -59,15 +69,17 @@ function phasesIn({ plan, history }: Facts): Convergence[] {
 }
 
 /** Returns undefined if the phase passed. */
-function checkPhase(view: PhaseView): Finding | Skip | undefined {
-  const { facts, phase, span } = view;
+function checkPhase(facts: Facts, phase: Convergence): Finding | Skip | undefined {
+  const view = viewOf(facts, phase);
+  const { span } = view;
+  const voters = certainVoters(configurationsBetween(facts, span.fromNs, span.toNs - 1));
   const periods = facts.periods.filter(({ fromNs, toNs }) => toNs > span.fromNs && fromNs < span.toNs);
   const nodes = phase.start.value.nodes.toSorted().join();
   const isQuiet = periods.every((period) => servingMajority(period)?.nodes.join() === nodes);
   // While a change has an unknown outcome, a connected node may have been removed, and may disrupt the others.
   const isCertain = periods.every(({ possible, requests }) => possible.length === 1 && requests.size === 0);
   if (phase.goal === 'done') return isQuiet && isCertain ? needlessPreVotes(view) : undefined;
-  if (!isQuiet || (phase.isUnstable && !isCertain) || view.hasOtherVoters)
+  if (!isQuiet || (phase.isUnstable && !isCertain) || phase.voters.some((node) => !voters.includes(node)))
     return {
       reason: 'a fault, an exit or a membership change affected the majority during the quiet phase',
       remedy: 'Run again with another seed.',
@@ -84,10 +96,43 @@ function checkPhase(view: PhaseView): Finding | Skip | undefined {
 }
 
 /** Raft sets no limit for slow progress. */
-function unfinished({ facts, span }: PhaseView): Finding | Skip {
+function unfinished({ facts, span }: CheckView): Finding | Skip {
   const lengthNs = span.toNs - span.fromNs;
   const reason = `the majority may still have been making progress when the quiet phase ended after ${seconds(lengthNs)}`;
   return lengthNs >= recoveryLimitMs(facts) * nsPerMs && wasOverloadedByOthers(facts, span)
     ? overloaded('liveness', `The machine was overloaded, and ${reason}. Run again with less load on it.`)
     : { reason, remedy: "Let the run finish, or raise the plan's recoverWithinMs." };
+}
+
+function unstableLeader(view: CheckView, limitNs: number): Finding {
+  const { facts, span } = view;
+  const terms = newTerms(view);
+  const evidence = evidenceOf(view, explainUnstableLeader(view));
+  const prompt = terms.filter(([first]) => wasPrompt(view, first?.answeredNs ?? 0));
+  return wasOverloaded(loadDuring(facts, span)) && 2 * prompt.length < terms.length
+    ? excused(evidence)
+    : late(facts, span, limitNs, evidence);
+}
+
+/** Returns whether the leader was still repairing a log in the second half of the wait. No status shows that. */
+function isRepairing(view: CheckView): boolean {
+  const { phase, span } = view;
+  const middleNs = (phase.sinceNs + span.toNs) / 2;
+  const sent = sentByLeader(view);
+  const backlogEnd = highest(
+    sent.filter(({ timeNs }) => timeNs <= phase.sinceNs),
+    ({ request }) => endOf(request),
+  );
+  const measures: readonly ((exchange: Exchange) => number)[] = [
+    (exchange) => Math.min(acknowledged(exchange), backlogEnd),
+    ({ request }) => (request.type === 'InstallSnapshot' ? request.offset : -Infinity),
+  ];
+  return phase.voters.some((node) => {
+    const all = sent.filter(({ to, timeNs }) => to === node && timeNs >= span.fromNs);
+    const earlier = all.filter(({ timeNs }) => timeNs < middleNs);
+    return (
+      hasBackedUp(all, middleNs) ||
+      measures.some((measure) => highest(all, measure) > highest(earlier, measure))
+    );
+  });
 }

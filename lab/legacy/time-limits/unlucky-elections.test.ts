@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Status } from '../../formats/history/history.ts';
-import { RunBuilder } from '../testdata/run-builder.ts';
+import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { hadUnluckyElections } from './unlucky-elections.ts';
 
 // In five seconds, n1 always campaigns. Each row gives the term and the role of n2 at the nth of 50 polls.

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { recovers } from './recovers.ts';
-import { RunBuilder } from '../testdata/run-builder.ts';
-import { expectWording, mentioning, summaryOf } from '../testdata/evidence.ts';
+import { RunBuilder } from '../../check/testdata/run-builder.ts';
+import { expectWording, mentioning, summaryOf } from '../../check/testdata/evidence.ts';
 
 const healed = 10_000;
 const withoutFaults = () => new RunBuilder().allUp(1).phase(10, 'faults');

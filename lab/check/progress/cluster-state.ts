@@ -1,0 +1,64 @@
+import { Configurations } from '../../formats/history/configurations.ts';
+import { DelayTracker } from '../../formats/history/delays.ts';
+import type { HistoryEvent, NodeId, ClientEvent, NemesisEvent } from '../../formats/history/history.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import { conditionsAfter, initialConditions, type Conditions } from '../facts/periods.ts';
+import type { StatusEvent } from './progress-state.ts';
+import { hasWritten, isClientEvent } from '../../formats/history/operations.ts';
+import { impairsNodes } from '../../scenario/fault-traits.ts';
+
+/** What a history has shown about its cluster so far. */
+export class ClusterState {
+  readonly plan: Plan;
+  readonly configurations: Configurations;
+  readonly delays = new DelayTracker();
+  readonly statuses = new Map<NodeId, StatusEvent>();
+  conditions: Conditions;
+  isStore = false;
+  /** The highest term in which a node has reported being the leader. */
+  leaderTerm: number | undefined;
+  /** The highest `leaderTerm` at which a successful write was invoked. */
+  writtenTerm: number | undefined;
+  /** When every fault will have been over for as long as it lasted. */
+  backoffEndsNs = 0;
+  readonly #invokedInTerm = new Map<number, number | undefined>();
+  readonly #faultBeganNs = new Map<string, number>();
+
+  constructor(plan: Plan) {
+    this.plan = plan;
+    this.configurations = new Configurations(plan.voters);
+    this.conditions = initialConditions(this.configurations.possible);
+  }
+
+  take(event: HistoryEvent): void {
+    this.delays.take(event);
+    this.conditions = conditionsAfter(this.conditions, event, this.plan.nodes);
+    if (this.configurations.take(event))
+      this.conditions = { ...this.conditions, possible: this.configurations.possible };
+    if (isClientEvent(event)) this.#takeOperation(event);
+    else if (event.process === 'nemesis') this.#takeFault(event);
+    else if (event.f === 'setup') this.isStore = event.value.hasAdapter === true;
+    else if (event.f === 'emptied') this.statuses.delete(event.node);
+    else if (event.f === 'status') {
+      const { role, term } = event.value.status;
+      // The lab itself supplies the role `idle`, even for a store without a status.
+      if (role !== 'idle' || this.leaderTerm !== undefined) this.statuses.set(event.node, event);
+      if (role === 'leader') this.leaderTerm = Math.max(this.leaderTerm ?? 0, term);
+    }
+  }
+
+  #takeOperation(event: ClientEvent): void {
+    const term = this.#invokedInTerm.get(event.process);
+    if (event.type === 'invoke') this.#invokedInTerm.set(event.process, this.leaderTerm);
+    else this.#invokedInTerm.delete(event.process);
+    if (term !== undefined && hasWritten(event)) this.writtenTerm = Math.max(this.writtenTerm ?? 0, term);
+  }
+
+  #takeFault({ time, value: { step, stage, fault } }: NemesisEvent): void {
+    if (stage === 'begins' && impairsNodes(fault)) this.#faultBeganNs.set(step, time);
+    if (stage !== 'over') return;
+    const lengthNs = time - (this.#faultBeganNs.get(step) ?? time);
+    this.#faultBeganNs.delete(step);
+    this.backoffEndsNs = Math.max(this.backoffEndsNs, time + lengthNs);
+  }
+}

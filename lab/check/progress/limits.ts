@@ -1,0 +1,37 @@
+/** How long a correct Raft may seem to stand still. Each entry is work or a wait that the lab cannot observe. */
+import { adapterLimitMs, catchUpMs } from '../../formats/history/limits.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import type { ProgressState } from './progress-state.ts';
+
+/** hashicorp/raft waits up to 10 s for an RPC on a dead connection, or before it repeats one. This is twice that. */
+const storeRetryMs = 20_000;
+/** A leader may find and fill the gap in a follower's log at one entry per heartbeat. */
+const heartbeatsPerEntry = 2;
+
+export interface Unobserved {
+  readonly isStore: boolean;
+  /** The length of a recent fault, minus the time since its end. A backoff may have grown that long. */
+  readonly backoffMs: number;
+  /** How many entries a leader may have to search without a captured message to show it. */
+  readonly entries: number;
+}
+
+export function stallLimitMs(
+  plan: Plan,
+  { goal, hasTerms, stableMs }: ProgressState,
+  { isStore, backoffMs, entries }: Unobserved,
+): number {
+  const unobservedMs = Math.max(
+    entries * heartbeatsPerEntry * plan.heartbeatMs,
+    goal === 'change' ? catchUpMs : 0,
+    // The node contract rules out long retries, and requires a status.
+    isStore ? Math.max(storeRetryMs, backoffMs, hasTerms ? 0 : adapterLimitMs) : 0,
+  );
+  const limitMs = Math.max(plan.recoverWithinMs, Math.min(unobservedMs, adapterLimitMs));
+  return goal === 'stability' ? limitMs + stableMs : limitMs;
+}
+
+/** Returns how long the lab waits before it suspects a stall. That is at least five election timeouts, and fails no node. */
+export function patienceMsOf({ recoverWithinMs }: Plan): number {
+  return recoverWithinMs / 2;
+}

@@ -1,0 +1,59 @@
+import type { HistoryEvent, NodeId, ProgressDemand, Status } from '../../formats/history/history.ts';
+import { StallTimer } from './stall-timer.ts';
+
+export type StatusEvent = Extract<HistoryEvent, { f: 'status' }>;
+
+/** What a progress check is waiting for. */
+export type Goal = ProgressDemand['requests'][number] | 'leader' | 'catch-up' | 'stability' | 'done';
+
+/** How far a majority has come in a progress check. A stall is explained from this. */
+export interface ProgressState {
+  readonly start: HistoryEvent;
+  readonly end: HistoryEvent | undefined;
+  readonly goal: Goal;
+  readonly nodes: readonly NodeId[];
+  /** The nodes that are certainly voters. Only these must agree on the leader. */
+  readonly voters: readonly NodeId[];
+  /** Without roles and terms, only the requests can be checked. */
+  readonly hasTerms: boolean;
+  readonly stableMs: number;
+  /** The latest status of each node in this check. */
+  readonly statuses: ReadonlyMap<NodeId, StatusEvent>;
+  /** The leader of each term in this check. */
+  readonly leaders: ReadonlyMap<number, NodeId>;
+  readonly term: number;
+  readonly leader: NodeId | undefined;
+  /** When a write succeeded in `term`. */
+  readonly writtenNs: number | undefined;
+  /** The leader's applied index, which the members must reach. */
+  readonly targetIndex: number | undefined;
+  readonly lagging: readonly NodeId[];
+  /** When the nodes last advanced. */
+  readonly sinceNs: number;
+  status(node: NodeId): Status | undefined;
+}
+
+export function appliedIn(event: StatusEvent | undefined): number | undefined {
+  return event?.value.status.appliedIndex ?? event?.value.status.commitIndex;
+}
+
+export interface Majority {
+  /** The nodes that reach each other without a fault, and no other node. */
+  readonly nodes: readonly NodeId[];
+  /** Those that may lead. */
+  readonly candidates: readonly NodeId[];
+  /** Those that are certainly voters or learners. */
+  readonly members: readonly NodeId[];
+}
+
+/** What the rule needs besides. */
+export interface CheckedState extends ProgressState {
+  readonly demand: ProgressDemand;
+  readonly timer: StallTimer;
+  readonly limitMs: number;
+  /** For how long all voters have kept the term since the write. */
+  readonly keptLeaderMs: number;
+  /** Whether every node that could serve the awaited request has failed it since the last advance. */
+  readonly wasAsked: boolean;
+  hasServed(request: Goal): boolean;
+}

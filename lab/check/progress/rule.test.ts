@@ -1,0 +1,150 @@
+import { describe, expect, test } from '@jest/globals';
+import type { NodeId, ProgressDemand, Status } from '../../formats/history/history.ts';
+import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
+import { checksFor, stallsOf } from './stalls.ts';
+
+const nodes = ['n1', 'n2', 'n3'];
+const endMs = 70_000;
+const every = (ms: number, toMs = endMs) =>
+  Array.from({ length: (toMs - 1_000) / ms }, (_, i) => 1_002 + i * ms);
+const catchUp: ProgressDemand = { property: 'converges', requests: ['write'], catchesUp: true };
+
+/** A check that begins at 1 s. By default, n1 leads in term 1, and all have applied 50 entries. `null` is no response. */
+function checked(statusAt?: (node: NodeId, ms: number) => Partial<Status> | null, pollMs = 125): RunBuilder {
+  const run = new RunBuilder().allUp(0).phase(1, 'faults');
+  const record = (ms: number, stage: string) =>
+    run.observe(ms, { f: 'progress-check', value: { stage, ...catchUp } });
+  record(1_000, 'begins');
+  record(endMs, 'ends');
+  for (const ms of [500, ...every(pollMs)])
+    for (const node of nodes) {
+      const status = statusAt?.(node, ms);
+      if (status !== null)
+        run.status(ms, node, { role: node === 'n1' ? 'leader' : 'follower', appliedIndex: 50, ...status });
+    }
+  return run;
+}
+
+const written = (run: RunBuilder) => run.write('a', { process: 0, from: 1_010, to: 1_020 });
+const lagging = (pollMs?: number) =>
+  written(checked((node) => (node === 'n3' ? { appliedIndex: 3 } : {}), pollMs));
+const asStore = (run: RunBuilder) => run.observe(0, { f: 'setup', value: { hasAdapter: true } });
+
+function refused(run: RunBuilder, at = nodes): RunBuilder {
+  for (const from of every(1_000))
+    for (const [process, node] of at.entries())
+      run.write('a', { process, node, from, to: from + 5, outcome: 'fail' });
+  return run;
+}
+
+function busy(run: RunBuilder, fields = {}): RunBuilder {
+  for (const ms of every(1_000)) run.observe(ms, { f: 'processor-wait', value: { ms: 1_000, ...fields } });
+  return run;
+}
+
+function resultOf(run: RunBuilder): string {
+  const [check] = checksFor(run.build(), 'converges');
+  return check === undefined
+    ? 'not demanded'
+    : `${check.outcome} at ${Math.round((check.end?.time ?? 0) / 1e9)} s`;
+}
+
+describe('a connected majority', () => {
+  test('must serve, if every voter is asked', () => {
+    expect(resultOf(written(checked()))).toBe('met at 1 s');
+    expect(resultOf(refused(checked()))).toBe('stalled at 6 s');
+    expect(resultOf(refused(checked(), ['n1', 'n2']))).toBe('open at 70 s');
+  });
+
+  test('owes nothing once a fault affects it', () => {
+    const paused = refused(checked()).step(
+      3_000,
+      9_000,
+      's',
+      { kind: 'pause', target: 'n2' },
+      { nodes: ['n2'] },
+    );
+    expect(resultOf(paused)).toBe('void at 3 s');
+  });
+
+  test('must also be one of the previous configuration, until a write has followed the change', () => {
+    const fault = { kind: 'partition', shape: 'isolate', target: 'n1', cut: 'close' } as const;
+    const run = refused(checked())
+      .change(100, 200, { from: nodes, to: ['n1'] })
+      .step(400, 80_000, 's', fault, { nodes: ['n1'], rules: cutBetween(['n1'], ['n2', 'n3']) });
+    expect(resultOf(run)).toBe('not demanded');
+    expect(resultOf(run.write('b', { process: 9, from: 250, to: 260 }))).toBe('stalled at 6 s');
+  });
+});
+
+describe('a node that lags', () => {
+  test('fails as a voter and as a learner, but not after its removal', () => {
+    const change = (learners: NodeId[]) =>
+      lagging().change(100, 200, { from: nodes, to: ['n1', 'n2'], learners });
+    expect(resultOf(lagging())).toBe('stalled at 6 s');
+    expect(stallsOf(change(['n3']).build(), 'converges')).toMatchObject([
+      { verdict: 'fail', evidence: { summary: expect.stringContaining('n3 stayed behind index 50') } },
+    ]);
+    expect(resultOf(change([]))).toBe('met at 1 s');
+  });
+
+  test('has time while its applied index advances', () => {
+    const slow = checked((node, ms) => (node === 'n3' ? { appliedIndex: Math.floor(ms / 1_000) } : {}));
+    expect(resultOf(written(slow))).toBe('met at 50 s');
+  });
+
+  test.each([
+    ['its leader searches its log', (n: number) => ({ response: 'rejects', index: 50 - n }), 25],
+    ['a snapshot arrives', (n: number) => ({ response: 'accepts', index: 50, offset: n }), 25],
+    [
+      'a snapshot gets further than before',
+      (n: number) => ({ response: 'accepts', index: 50, offset: n % 3 }),
+      8,
+    ],
+  ])('has time while %s', (_, step, second) => {
+    const run = lagging();
+    for (const [n, ms] of every(1_000, 21_000).entries())
+      run.observe(ms, { f: 'replication', node: 'n3', value: { leader: 'n1', ...step(n) } });
+    expect(resultOf(run)).toBe(`stalled at ${second} s`);
+  });
+
+  test('has time for a search that no captured message would show', () => {
+    const run = written(checked((node) => ({ appliedIndex: node === 'n3' ? 0 : 300 })));
+    expect(resultOf(run)).toBe('stalled at 31 s');
+    run.observe(1_250, { f: 'progress-check', value: { stage: 'waits', ...catchUp, seesMessages: true } });
+    expect(resultOf(run)).toBe('stalled at 6 s');
+  });
+
+  test('is not excused by the entries that the others append', () => {
+    expect(
+      resultOf(written(checked((node, ms) => (node === 'n3' ? { appliedIndex: 3 } : { commitIndex: ms })))),
+    ).toBe('stalled at 6 s');
+  });
+});
+
+test('a store has 20 s, and a minute if it shows no status', () => {
+  expect(resultOf(asStore(lagging()))).toBe('stalled at 21 s');
+  expect(resultOf(asStore(refused(checked(() => ({ role: 'idle' })))))).toBe('stalled at 61 s');
+});
+
+describe('on a busy machine', () => {
+  const hanging = () =>
+    written(checked((node, ms) => (node !== 'n3' ? {} : ms > 500 ? null : { appliedIndex: 3 })));
+
+  test('a stall counts if the nodes respond promptly', () => {
+    expect(resultOf(busy(lagging()))).toBe('stalled at 6 s');
+  });
+
+  test('late responses leave it undecided, unless the nodes cause the load', () => {
+    expect(stallsOf(busy(lagging(500)).build(), 'converges')).toMatchObject([
+      { verdict: 'undecided', evidence: { overloaded: true } },
+    ]);
+    expect(resultOf(busy(lagging(500), { nodesCpuMs: 1_500 }))).toMatch(/^stalled/);
+  });
+
+  test('a silent node gets three times as long, and is never blamed under an extreme load', () => {
+    expect(resultOf(hanging())).toBe('stalled at 6 s');
+    expect(resultOf(busy(hanging()))).toBe('stalled at 18 s');
+    expect(resultOf(busy(hanging(), { loadPerCore: 20 }))).toBe('open at 70 s');
+  });
+});

@@ -1,0 +1,77 @@
+/** Turns the progress checks of a run into the findings of the properties that they were made for. */
+import type { ProgressDemand } from '../../formats/history/history.ts';
+import type { Facts } from '../facts/facts.ts';
+import { inconclusive, overloaded, withSpinning, type Finding } from '../property.ts';
+import { evidenceOf, viewOf, type CheckView, type Explanation } from './check-view.ts';
+import { explainNoLeader, explainUnstableLeader } from './explain-elections.ts';
+import { explainStall } from './explain-replication.ts';
+import type { ProgressCheck } from './progress-check.ts';
+import { ProgressTracker } from './progress-tracker.ts';
+import { counted, listed, nsPerMs, seconds } from '../format.ts';
+import { wasOverloaded } from '../../support/overload.ts';
+
+const checksByRun = new WeakMap<Facts, readonly ProgressCheck[]>();
+
+export function checksFor(facts: Facts, property: ProgressDemand['property']): ProgressCheck[] {
+  const { plan, history } = facts;
+  const last = history.findLastIndex(({ f }) => f === 'progress-check');
+  if (!checksByRun.has(facts)) {
+    const tracker = new ProgressTracker(plan);
+    for (const event of history.slice(0, last + 1)) tracker.take(event);
+    checksByRun.set(facts, tracker.checks);
+  }
+  return checksByRun.get(facts)?.filter(({ demand }) => demand.property === property) ?? [];
+}
+
+/** Returns a failure for each stall, and an inconclusive finding for each check that ended without a result. */
+export function stallsOf(facts: Facts, property: ProgressDemand['property']): Finding[] {
+  return checksFor(facts, property).flatMap((check): Finding | [] => {
+    if (check.outcome === 'met' || check.outcome === 'void') return [];
+    const view = viewOf(facts, check);
+    if (check.outcome === 'open') return unfinished(check, view);
+    const evidence = withSpinning(facts, view.span, evidenceOf(view, explain(check, view)));
+    return isViolation(check, facts.hasAdapter === true)
+      ? { verdict: 'fail', concern: 'liveness', evidence }
+      : inconclusive('liveness', `${evidence.summary} ${storeMayRefuse}`, evidence.events);
+  });
+}
+
+/** Only the node contract says which membership changes must succeed. */
+export function isViolation({ outcome, goal }: ProgressCheck, isStore: boolean): boolean {
+  return outcome === 'stalled' && !(goal === 'change' && isStore);
+}
+
+export const storeMayRefuse =
+  'However, a store may reject a change, or the repetition of one. Give the adapter a member list, or let it accept that response.';
+
+function explain({ timer, goal, leaders, leader, hasTerms }: ProgressCheck, view: CheckView): Explanation {
+  if (timer.isUnstable && leaders.size > 1) return explainUnstableLeader(view);
+  if (goal === 'leader' || (hasTerms && leader === undefined)) return explainNoLeader(view);
+  return goal === 'change' ? explainChange(view) : explainStall(view);
+}
+
+function explainChange({ facts, span }: CheckView): Explanation {
+  const responses = facts.tries
+    .flatMap(({ completion }) => completion ?? [])
+    .filter(({ time }) => time >= span.fromNs && time <= span.toNs);
+  // The check has committed a write, so the previous change could have been committed too.
+  const isBlocked = responses.every(({ error }) => error?.includes('change-in-progress') === true);
+  return {
+    expected: `commit the change to voters ${listed(responses[0]?.value.to.voters ?? [])}`,
+    actual: `none of its ${responses.length} requests succeeded`,
+    details: counted(responses.map(({ node, error }) => `${node}: ${error}`)),
+    ...(isBlocked && { rule: 'joint-ends' }),
+  };
+}
+
+function unfinished({ start, nodes, uncountedMs }: ProgressCheck, { span }: CheckView): Finding {
+  const lengthNs = span.toNs - span.fromNs;
+  const seen = `After ${seconds(lengthNs)} without faults or load, ${listed(nodes)} had neither recovered nor certainly stalled.`;
+  return wasOverloaded({ ms: lengthNs / nsPerMs, cpuWaitMs: uncountedMs, stalledMs: 0 })
+    ? overloaded('liveness', `${seen} The machine was overloaded. Run again with less load on it.`, [
+        start.index,
+      ])
+    : inconclusive('liveness', `${seen} Let the run finish, or raise the plan's recoverWithinMs.`, [
+        start.index,
+      ]);
+}

@@ -1,0 +1,51 @@
+import type { ProgressCheck } from '../../check/progress/progress-check.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+
+/** Each function sends one request, and records it. */
+export interface ProbeSender {
+  readonly write: (node: NodeId, value: string) => Promise<unknown>;
+  readonly read: (node: NodeId, key: string | undefined) => Promise<unknown>;
+  readonly change: ((node: NodeId) => Promise<unknown>) | undefined;
+}
+
+/** Every write of unknown outcome makes the history harder to check, so most attempts go only to the leader. */
+const attemptsPerBroadcast = 4;
+
+/** The requests of one progress check. A node has at most one open, so they are no load. */
+export class Probes {
+  readonly #sender: ProbeSender;
+  readonly #fail: (error: unknown) => void;
+  readonly #open = new Map<NodeId, Promise<unknown>>();
+  #attempts = 0;
+
+  constructor(sender: ProbeSender, fail: (error: unknown) => void) {
+    this.#sender = sender;
+    this.#fail = fail;
+  }
+
+  /** Sends the request that the check is waiting for, if it waits for one. */
+  send({ goal, leader, demand, start, majority: { candidates } }: ProgressCheck): void {
+    const sender = this.#sender;
+    if (goal !== 'read' && goal !== 'write' && goal !== 'change') return;
+    if (goal === 'change' && this.#open.size > 0) return;
+    this.#attempts += 1;
+    const one = leader ?? candidates[this.#attempts % candidates.length];
+    const isBroadcast = goal !== 'change' && this.#attempts % attemptsPerBroadcast === 0;
+    for (const node of candidates) {
+      if ((node !== one && !isBroadcast) || this.#open.has(node)) continue;
+      const request = {
+        write: () => sender.write(node, `progress-${start.index}-${node}-${this.#attempts}`),
+        read: () => sender.read(node, demand.key),
+        change: () => Promise.resolve(sender.change?.(node)),
+      }[goal];
+      this.#open.set(
+        node,
+        request().then(() => this.#open.delete(node), this.#fail),
+      );
+    }
+  }
+
+  async ended(): Promise<void> {
+    await Promise.all(this.#open.values());
+  }
+}
