@@ -3,7 +3,7 @@ export interface Miss {
   /**
    * - `unconfirmed`: the lab cannot observe it here, and the scenario goes on.
    * - `missed`: it did not happen.
-   * - `stalled`: it did not happen within the limit for recovery.
+   * - `stalled`: it did not happen, and a progress check was not met.
    */
   readonly kind: 'unconfirmed' | 'missed' | 'stalled';
   readonly reason: string;

@@ -7,11 +7,7 @@ import { limitPerUsualTime, waitFor, type RoundTools } from './waits.ts';
  * Runs a round that a plan's schedule gives as steps with `next`. It goes on if a fault or an event fails to come, but
  * not if a node fails to restart.
  */
-export async function playSteps(
-  tools: RoundTools,
-  steps: readonly Step[],
-  onStall: () => void,
-): Promise<void> {
+export async function playSteps(tools: RoundTools, steps: readonly Step[]): Promise<void> {
   const { context, faults, triggers, operations } = tools;
   const { recorder, signal } = context;
   const names = new Names(context, []);
@@ -32,10 +28,9 @@ export async function playSteps(
         await context.sleep(next.ms);
         continue;
       }
-      const miss = await (until === 'write'
+      await (until === 'write'
         ? operations.perform({ f: 'write', at: 'leader' }, names)
         : waitFor(tools, names, { kind: 'wait', until, withinMs: limitPerUsualTime * next.ms }, sinceNs));
-      if (miss?.kind === 'stalled') onStall();
       if (eventNames.some((name) => name === until)) sinceNs = recorder.timeNs();
     }
   }

@@ -16,8 +16,6 @@ import { noRoles, waitFor, type RoundTools } from './waits.ts';
 
 export interface RoundOptions extends Attempt {
   readonly converge: (names: Names) => Promise<Miss | undefined>;
-  /** Called while the faults that may have caused the stall are still active. */
-  readonly onStall: () => void;
 }
 
 /** The line that ended a scenario early, or else the first that the lab could not confirm. */
@@ -43,13 +41,12 @@ export class Round {
 
   async run(): Promise<RoundResult> {
     const { recorder, signal } = this.#tools.context;
-    const { scenario, onStall } = this.#options;
+    const { scenario } = this.#options;
     let result: RoundResult;
     for (const action of scenario.actions) {
       recorder.observe({ f: 'scenario', value: { name: scenario.name, stage: 'runs', line: action.line } });
       const miss = await this.#withLeader(action, action.isOptional);
       if (signal.aborted) return { ...missed('the run ended'), action };
-      if (miss?.kind === 'stalled') onStall();
       if (miss !== undefined && action.kind === 'elect') await this.#faults.endLabelled(electionNames);
       if (miss === undefined || action.isOptional) continue;
       if (miss.kind !== 'unconfirmed') return { ...miss, action };

@@ -1,5 +1,5 @@
 /** Runs a plan's scenarios and rounds one after another, on a recovered cluster. `NemesisRunner` injects their faults. */
-import { certainVoters } from '../../formats/history/configurations.ts';
+import { certainMembers } from '../../formats/history/configurations.ts';
 import type { ScenarioProgress } from '../../formats/history/history.ts';
 import type { Feature } from '../../formats/plan/features.ts';
 import type { Step } from '../../formats/plan/plan.ts';
@@ -27,21 +27,18 @@ interface Injector {
   readonly settle: () => Promise<void>;
 }
 
-/** Each stall takes the whole limit for recovery. No round begins after this many, which bounds the time of a run. */
+/** No round begins after this many stalls, which bounds the time of a run that does not stop at the first. */
 const stallsMax = 3;
-/** For how many election timeouts the voters may lag, before a quiet phase collects evidence of it. */
+/** For how many election timeouts a member may lag, before a quiet phase collects evidence of it. */
 const lagTimeouts = 3;
 /** After this multiple of a plan's duration, only the scenarios of the core begin. */
 const overtimeFactor = 1.7;
 
 export class Rounds {
-  /** Called when the cluster has made no progress within the limit for recovery. It may stop the run. */
-  onStall: (() => void) | undefined;
   readonly #tools: RoundTools;
   readonly #injector: Injector;
   /** Whether there has been no fault since the wait that ended the previous round. */
   #isRecovered = false;
-  #stalls = 0;
   #extraSteps = 0;
   /** The numbers of missed writes that may make a node need a snapshot. One remains once it has. */
   #writesBehind: readonly number[];
@@ -86,7 +83,7 @@ export class Rounds {
   /** Does the same for the steps of the schedule that form one round. */
   runSteps(steps: readonly Step[]): Promise<void> {
     return this.#whenRecovered(async () => {
-      await playSteps(this.#tools, steps, () => this.#countStall());
+      await playSteps(this.#tools, steps);
       await this.#tools.faults.endAll();
     });
   }
@@ -120,7 +117,8 @@ export class Rounds {
   }
 
   get #mayGoOn(): boolean {
-    return this.#stalls < stallsMax && !this.#tools.context.signal.aborted;
+    const { progress, signal } = this.#tools.context;
+    return progress.unmet.length < stallsMax && !signal.aborted;
   }
 
   #whySkipped(features: readonly Feature[], fallsBehind: boolean): string | undefined {
@@ -163,7 +161,6 @@ export class Rounds {
       idSuffix,
       writesBehind: this.#writesBehind[0] ?? 1,
       converge: (names) => this.#converge(names),
-      onStall: () => this.#countStall(),
     }).run();
     await this.#tools.faults.endAll();
     return result;
@@ -171,28 +168,27 @@ export class Rounds {
 
   async #recover(): Promise<void> {
     if (this.#isRecovered || !this.#mayGoOn) return;
-    const miss = await this.#converge(new Names(this.#tools.context, []));
-    if (miss?.kind === 'stalled') this.#countStall();
+    await this.#converge(new Names(this.#tools.context, []));
     this.#isRecovered = true;
   }
 
-  /** Waits until the leader accepts a write, and the voters follow it. An election would hide one that is stuck. */
+  /** Waits until the leader accepts a write, and the members follow it. An election would hide one that is stuck. */
   async #converge(names: Names): Promise<Miss | undefined> {
     const { context, operations, watch, faults } = this.#tools;
     const { observer, keeper, plan, configurations } = context;
     const unwritten = await operations.perform({ f: 'write', at: 'leader' }, names);
     if (unwritten?.kind === 'stalled') return unwritten;
-    const voters = certainVoters(configurations.possible).filter(
+    const members = certainMembers(configurations.possible).filter(
       (node) => keeper.isThere(node) && !keeper.damaged.has(node),
     );
-    const hasCaughtUp = caughtUp(context, voters);
-    const hasOneTerm = (): boolean => new Set(voters.map((node) => observer.status(node)?.term)).size === 1;
+    const hasCaughtUp = caughtUp(context, members);
+    const hasOneTerm = (): boolean => new Set(members.map((node) => observer.status(node)?.term)).size === 1;
     if (
       unwritten === undefined &&
       (await watch.until(() => hasCaughtUp() && hasOneTerm(), lagTimeouts * plan.electionMs[1]))
     )
       return undefined;
-    const reason = unwritten?.reason ?? 'a voter did not catch up with the leader';
+    const reason = unwritten?.reason ?? 'a member did not catch up with the leader';
     if (faults.impairsNodes || plan.scenarios === undefined) return missed(reason);
     const fault = { kind: 'quiet', target: 'all', stableMs: 1 } as const;
     return (await this.#injector.quiet({ id: this.#extraId('converge'), fault }))
@@ -214,11 +210,6 @@ export class Rounds {
       await faults.endAll();
       if (miss !== undefined) return;
     }
-  }
-
-  #countStall(): void {
-    this.#stalls += 1;
-    if (!this.#tools.context.signal.aborted) this.onStall?.();
   }
 
   #extraId(purpose: string): string {
