@@ -3,7 +3,10 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { folder, raftLab } from '../lab/cli/testdata/command-line.ts';
+import type { Plan } from '../lab/formats/plan/plan.ts';
 import { readPlanFile } from '../lab/formats/plan/read-plan-file.ts';
+import { plannedFaults } from '../lab/formats/plan/scenario/plan-scenarios.ts';
+import { partsOf } from '../lab/scenario/effects.ts';
 import { changedNode } from '../lab/sim/reference/changed-node.ts';
 import { generateSimRun, simDefaults } from '../lab/sim/sim-plan.ts';
 import { simulateReference } from '../lab/sim/sim-run.ts';
@@ -42,4 +45,27 @@ test.each([
   expect(await raftLab(['replay', stored(file), '--course', course], await folder())).toMatchObject({
     exitCode,
   });
+});
+
+test('a stored default plan keeps its scenarios, their faults and their ids', async () => {
+  const file = stored('plans/default-run.json');
+  const { schedule } = JSON.parse(readFileSync(file, 'utf8')) as Plan;
+  const plan = await readPlanFile(file, setup.plan);
+  const firstSteps = schedule.filter(
+    ({ round }, at) => round !== undefined && round !== schedule[at - 1]?.round,
+  );
+  expect(plan.scenarios?.map(({ name, idPrefix, before }) => [name, `${idPrefix}1`, before])).toEqual(
+    firstSteps.map(({ round, id }) => [round, id, 'q1']),
+  );
+  expect(plannedFaults(plan).flatMap((fault) => partsOf(fault).map(() => fault.kind))).toEqual(
+    schedule.map(({ fault }) => fault.kind),
+  );
+});
+
+test('a saved built-in scenario passes, although its heal has no effect', async () => {
+  const { scenarios = [] } = JSON.parse(readFileSync(stored('plans/default-run.json'), 'utf8')) as Plan;
+  const file = join(await folder(), 'failed.scenario');
+  writeFileSync(file, scenarios.find(({ name }) => name === 'joined/write-and-kill')?.text ?? '');
+  const plan = await readPlanFile(file, setup.plan);
+  expect((await simulateReference(undefined, { ...setup, plan })).verdict).toBe('pass');
 });

@@ -6,6 +6,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import type { Plan } from '../formats/plan/plan.ts';
 import { classRubric } from './class-rubric.ts';
 import { grade } from './grade.ts';
 import { courseRubric, defaultRubric, predecessorOf, readRubric } from './rubric/read-rubric.ts';
@@ -128,6 +129,27 @@ describe.each([
       expect(printed).toEqual([]);
     },
   );
+});
+
+test('a scenario file is not run again because an earlier release compiled it', async () => {
+  await writeFile(join(out, 'a.scenario'), 'kill n1');
+  const now = await rubricWith('plan: a.scenario, seeds: [1]');
+  const compiled: Pick<Plan, 'schedule' | 'scenarios'> = {
+    schedule: [{ id: 's1', afterMs: 0, round: 'a', fault: { kind: 'kill', target: 'n1' }, forMs: 1 }],
+    scenarios: [
+      { name: 'a', text: 'kill n1', features: [], actions: [{ kind: 'inject', step: 's1', line: 1 }] },
+    ],
+  };
+  const older = (item: Item): Item =>
+    item.kind === 'plan' ? { ...item, plan: { ...item.plan, ...compiled } } : item;
+  const rubric = withDigest({
+    ...now,
+    parts: now.parts.map((part) => ({ ...part, items: part.items.map(older) })),
+  });
+  await using cleanup = new AsyncDisposableStack();
+  await beginGrading(cleanup, out, { cluster: 'process', rubric, submissions: [ada] }, logLine);
+  expect(jobContents(now)).not.toEqual(jobContents(rubric));
+  expect(jobContents(await classRubric(now, { out, logLine }))).toEqual(jobContents(rubric));
 });
 
 test('plans are not run again when the lab gains a property', async () => {

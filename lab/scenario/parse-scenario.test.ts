@@ -4,6 +4,7 @@ import { messageOf } from '../support/lab-error.ts';
 import { expectGolden } from '../support/testing/golden.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { readPlan, requireValidPlan } from '../formats/plan/read-plan.ts';
+import { readCatalogue } from './catalogue-assets.ts';
 import { LineError } from './line.ts';
 import { parseScenario } from './parse-scenario.ts';
 import { readLines } from './read-lines.ts';
@@ -117,4 +118,10 @@ test.each([
 test('a plan names the invalid line of its scenario', () => {
   const text = JSON.stringify({ scenarios: [{ name: 'a', text: 'kill n1\nheal' }] });
   expect(() => readPlan(text, 'plan.json', base)).toThrow(/scenarios\[0\]\.text: line 2: /);
+});
+
+test('every built-in file is valid as it is', () => {
+  const files = Object.entries(readCatalogue());
+  expect(files.length).toBeGreaterThan(70);
+  for (const [file, text] of files) expect(() => parseScenario(text, { file })).not.toThrow();
 });

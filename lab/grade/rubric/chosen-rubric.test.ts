@@ -6,6 +6,7 @@ import { writeSolution } from '../../../examples/mit/write-solution.ts';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { requestedPlan } from '../../formats/plan/generate/requested-plan.ts';
 import { faultTraits, restartsNodes } from '../../formats/plan/plan.ts';
+import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { combine } from '../../raftgo/go-test/skeleton.ts';
 import { coursePlanLimits } from '../../sim/simulator/go-simulator.ts';
@@ -72,10 +73,10 @@ test('the last part searches with the plans of verify', async () => {
 test('the search of 3b neither restarts nor compacts', async () => {
   const search = await searchOf('3b');
   for (const plan of [clusterPlan(search, 1), searchPlan(coursePlanLimits, 1, search)]) {
-    expect(plan.schedule.length).toBeGreaterThan(20);
+    expect(plannedFaults(plan).length).toBeGreaterThan(20);
     expect(
-      plan.schedule.filter(
-        ({ fault }) => restartsNodes(fault) || faultTraits[fault.kind].feature === 'snapshot',
+      plannedFaults(plan).filter(
+        (fault) => restartsNodes(fault) || faultTraits[fault.kind].feature === 'snapshot',
       ),
     ).toEqual([]);
     expect(plan.snapshotEntries).toBeGreaterThan(100_000);

@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { judgesByAll } from '../../check/judged-by.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { allCases, selectCases } from '../../conformance/cases/all-cases.ts';
+import { isCompiled, upgradePlan } from '../../formats/plan/scenario/upgrade.ts';
 import { topicIn } from '../../sim/counterexamples/tests.ts';
 import { hasCheckpoints, withDigest, type Item, type Part, type Rubric, type RulesItem } from './rubric.ts';
 
@@ -24,7 +25,7 @@ export function pinRubric(rubric: Rubric, earlier: readonly Rubric[]): Rubric {
     return {
       ...(hadNoSearch ? unsearched : pinScenarios(part, before.at(-1))),
       judgedBy: pinProperties(part.judgedBy, before.at(-1)?.judgedBy ?? []),
-      items: part.items.map((item) => pinItem(item, itemsBefore)),
+      items: part.items.map((item) => pinPlan(pinItem(item, itemsBefore), itemsBefore)),
     };
   });
   return withDigest({ ...rubric, parts });
@@ -71,6 +72,18 @@ function pinScenarios(part: Part, before: Part | undefined): Part {
 
 function pinProperties(now: readonly string[], before: readonly string[]): readonly string[] {
   return isDeepStrictEqual(now, propertyNames) && judgesByAll(before) ? before : now;
+}
+
+/** Earlier releases compiled a scenario file into its plan, and the digests of their jobs cover that form. */
+function pinPlan(item: Item, before: readonly Item[]): Item {
+  const planItemOf = (each: Item) =>
+    each.kind === 'rules' ? each.otherwise : each.kind === 'plan' ? each : undefined;
+  const now = planItemOf(item);
+  const plan = before
+    .flatMap((each) => (each.name === item.name ? (planItemOf(each)?.plan ?? []) : []))
+    .findLast((each) => isCompiled(each) && isDeepStrictEqual(upgradePlan(each), now?.plan));
+  if (now === undefined || plan === undefined) return item;
+  return item.kind === 'rules' ? { ...item, otherwise: { ...now, plan } } : { ...now, plan };
 }
 
 function pinItem(item: Item, before: readonly Item[]): Item {

@@ -53,7 +53,10 @@ export function contentOf(lines: readonly string[]) {
     const job = jobLineSchema.safeParse(data).data;
     if (job !== undefined) jobs.push(withFailures(job));
     const gradedClass = job === undefined ? classLineSchema.safeParse(data).data?.class : undefined;
-    if (gradedClass !== undefined) classes.push(gradedClass);
+    if (gradedClass === undefined) continue;
+    // Validation reorders the fields of a compiled scenario, but a job's digest covers them as they were written.
+    const { rubric } = line.includes('"actions":[') ? (data as { class: GradedClass }).class : gradedClass;
+    classes.push({ ...gradedClass, rubric });
   }
   return { gradedClass: classes.at(-1), rubrics: classes.map(({ rubric }) => rubric), jobs };
 }

@@ -21,6 +21,28 @@ test('a readiness timeout reports the last response, not the final poll that the
   expect(polls).toBeGreaterThan(1);
 });
 
+test.each([
+  [true, 'ready'],
+  [false, 'not ready'],
+])('a node that waits for its majority, with hasAdapter %s, is %s', async (hasAdapter, expected) => {
+  let polls = 0;
+  const ready = untilReady({
+    node: 'n1',
+    endpoint: { send: () => Promise.resolve({ status: ++polls < 8 ? 503 : 200, headers: {}, body: '{}' }) },
+    readyTimeoutMs: 40,
+    signal: new AbortController().signal,
+    output: () => '',
+    hasAdapter,
+    lacksMajority: () => true,
+  });
+  expect(
+    await ready.then(
+      () => 'ready',
+      () => 'not ready',
+    ),
+  ).toBe(expected);
+});
+
 test('CPU waits extend the readiness timeout, up to a limit', async () => {
   const began = performance.now();
   const ready = (readyAfterMs: number): Promise<void> =>

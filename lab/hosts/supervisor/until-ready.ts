@@ -42,12 +42,13 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
   let lastProblem: string | undefined;
   for (;;) {
     signal.throwIfAborted();
-    if (options.hasAdapter === true && options.lacksMajority?.() === true) {
+    const isExcused = options.hasAdapter === true && options.lacksMajority?.() === true;
+    if (isExcused) {
       [beganMs, waitedBeforeMs] = [performance.now(), waitedMs()];
       untilMs = beganMs + waitFactorMax * readyTimeoutMs;
     }
     const limitMs = extendedLimitMs(readyTimeoutMs, waitedMs() - waitedBeforeMs);
-    const leftMs = Math.ceil(Math.min(beganMs + limitMs, untilMs) - performance.now());
+    const leftMs = isExcused ? limitMs : Math.ceil(Math.min(beganMs + limitMs, untilMs) - performance.now());
     if (leftMs <= 0) break;
     const timeoutMs = Math.min(pollTimeoutMs, leftMs);
     let response: EndpointResponse | undefined;

@@ -69,6 +69,10 @@ export class ScenarioFaults {
     const affected = faults.flatMap((fault) => fault.nodes);
     const isLate = kind === 'resume' && affected.length > 0 && !affected.some((node) => keeper.isThere(node));
     const miss = await this.#end(faults);
+    const left = this.#named(kind, undefined).find((fault) =>
+      fault.nodes.some((node) => unaffected.includes(node)),
+    );
+    if (left !== undefined) return missed(`the fault of "${left.words.join(' ')}" ends only as a whole`);
     return isLate ? missed(`${affected.join(', ')} is not running`) : miss;
   }
 
@@ -136,7 +140,7 @@ export class ScenarioFaults {
   }
 
   async #end(faults: readonly OpenFault[]): Promise<Miss | undefined> {
-    if (faults.length === 0) return missed('it ends no active fault; name all the nodes of one');
+    if (faults.length === 0) return missed('it ends no active fault');
     for (const fault of faults) this.#open.delete(fault);
     return this.#tools.faults.end(faults.map(({ id }) => id));
   }

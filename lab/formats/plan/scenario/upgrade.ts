@@ -4,10 +4,14 @@ import { isSetting } from '../../../scenario/settings.ts';
 import { isTriggered, type Plan } from '../plan.ts';
 import type { PlannedScenario } from './planned-scenario.ts';
 
+export function isCompiled({ scenarios = [] }: Plan): boolean {
+  return scenarios.some(({ actions }) => actions !== undefined);
+}
+
 /** Replaces compiled scenarios, whose faults were steps of the schedule, by their texts. Other plans stay as they are. */
 export function upgradePlan(plan: Plan): Plan {
   const { schedule, scenarios = [] } = plan;
-  if (scenarios.every(({ actions }) => actions === undefined)) return plan;
+  if (!isCompiled(plan)) return plan;
   const byName = new Map(scenarios.map((scenario) => [scenario.name, scenario]));
   const upgraded: Plan = { ...plan, schedule: [] };
   const kept = new Map<string, PlannedScenario>();
