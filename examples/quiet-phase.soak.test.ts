@@ -60,7 +60,7 @@ const seedsMax = 150;
     const fault = { kind: 'quiet', target: 'majority', stableMs: 1_500 };
     const plan = { durationMs: 500, coverage: [], schedule: [{ id: 'q', afterMs: 400, forMs: 1, fault }] };
     writeFileSync(join(folder, 'plan.json'), JSON.stringify(plan));
-    const args = ['test', '--cluster', 'process', '--nodes', '3', '--plan', 'plan.json'];
+    const args = ['test', '--cluster', 'process', '--nodes', '3', '--plan', 'plan.json', '--no-shrink'];
     await retryTest(3, () => {
       const { status } = spawnSync(join(import.meta.dirname, '../raft-lab'), args, { cwd: folder });
       retryIf(status === 3, 'the run was inconclusive');

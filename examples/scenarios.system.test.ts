@@ -1,8 +1,8 @@
 /** Runs scenario files on real processes, through the testkit, `test` and `replay`. */
-import { writeFile } from 'node:fs/promises';
+import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { folder, raftLab } from '../lab/cli/testdata/command-line.ts';
+import { folder, raftLab, singleNodeCommand } from '../lab/cli/testdata/command-line.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
 import { runScenario } from '../lab/testkit/index.ts';
 
@@ -16,16 +16,15 @@ test('a scenario file passes once a node has printed its line', () =>
     expect(result.outcome).toBe('passed');
   }));
 
-test('a failed scenario is saved, and its replay fails on the same node', () =>
-  retryTest(3, async () => {
-    const cwd = await folder();
-    const plan = ['--plan', join(import.meta.dirname, 'scenarios/even-split.scenario')];
-    for (const command of [
-      ['test', ...plan, '--mutant', 'commits-with-half', '--cluster', 'process'],
-      ['replay', 'store/latest/failed.scenario'],
-    ]) {
-      const { exitCode, stdout } = await raftLab([...command, '--no-shrink'], cwd);
-      retryIf(exitCode === 0 || exitCode === 3, stdout);
-      expect([exitCode, stdout]).toEqual([1, expect.stringContaining('failed.scenario')]);
-    }
-  }));
+test('a failed scenario is shrunk without captured messages, and the printed command fails too', async () => {
+  const cwd = await folder();
+  // After 20 writes every read of this node is stale, so it fails with any seed and timing.
+  const node = ['--cmd', singleNodeCommand, '--env', 'SINGLE_NODE_BUG=reads-are-stale'];
+  await writeFile(join(cwd, 'stale.scenario'), 'nodes 1\nrate 200\nsleep 1s');
+  const { exitCode, stdout } = await raftLab(['test', '--plan', 'stale.scenario', ...node], cwd);
+  expect(exitCode).toBe(1);
+  expect((await readdir(join(cwd, 'store'))).filter((name) => name.endsWith('-cmd'))).toHaveLength(1);
+  expect((await readdir(join(cwd, 'store/latest'))).join()).not.toContain('shrinking');
+  const [, file = ''] = /^ +shrunk .* replay (\S+)$/m.exec(stdout) ?? [];
+  expect(await raftLab(['replay', file], cwd)).toMatchObject({ exitCode: 1 });
+});

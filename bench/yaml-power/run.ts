@@ -71,7 +71,17 @@ function measure(job: Job): Result {
   const adapter = side === 'yaml' ? ['--adapter', join(import.meta.dirname, 'reference.yaml')] : [];
   const { status, stdout, stderr } = spawnSync(
     join(import.meta.dirname, '../../raft-lab'),
-    ['test', '--cmd', argv.map((word) => `"${word}"`).join(' '), ...adapter, '--plan', plan, '--out', out],
+    [
+      'test',
+      '--cmd',
+      argv.map((word) => `"${word}"`).join(' '),
+      ...adapter,
+      '--plan',
+      plan,
+      '--no-shrink',
+      '--out',
+      out,
+    ],
     { encoding: 'utf8' },
   );
   writeFileSync(join(out, 'output.txt'), stderr + stdout);

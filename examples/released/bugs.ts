@@ -157,7 +157,6 @@ export const releasedBugs: readonly ReleasedBug[] = [
     summary: 'the replicas diverge after a kill during defragmentation',
     plan: 'etcd/defragment.yaml',
     breaks: ['status-promises'],
-    options: ['--no-shrink'],
     buggy: { label: 'etcd 3.5.1', install: etcd, adapter: 'etcd' },
     fixed: { label: 'etcd 3.4', install: etcd34, adapter: 'etcd' },
   },

@@ -98,7 +98,7 @@ function test(bug: BugWithPlan, version: 'buggy' | 'fixed'): Outcome {
   rmSync(latest, { force: true }); // never read the results of an earlier run
   const { options = [] } = bug;
   runLab(
-    ['test', ...options, '--plan', join('examples/released', bug[version].plan ?? bug.plan)],
+    ['test', '--no-shrink', ...options, '--plan', join('examples/released', bug[version].plan ?? bug.plan)],
     bug,
     version,
   );

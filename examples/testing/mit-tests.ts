@@ -46,7 +46,7 @@ export function runUntil(code: number, ...args: readonly string[]): Promise<Exit
   let seed = 0;
   return retryTest(attemptsMax, async () => {
     seed += 1;
-    const exit = await raftLab('test', '--nodes', '3', '--seed', String(seed), ...args);
+    const exit = await raftLab('test', '--nodes', '3', '--seed', String(seed), '--no-shrink', ...args);
     const isUndecided = code === 0 ? exit.code === inconclusive : exit.code !== code;
     retryIf(isUndecided, `exit code ${exit.code}\n${exit.stdout}${exit.stderr}`);
     return exit;

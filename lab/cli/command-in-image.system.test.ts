@@ -51,7 +51,7 @@ containerCases('in a container', (echoImage) => {
   });
 
   test('a correct node passes and a faulty node fails', () => {
-    const brief = ['--nodes', '1', '--nemesis', 'none', '--rate', '200', '--out', directory];
+    const brief = ['--nodes', '1', '--nemesis', 'none', '--rate', '200', '--no-shrink', '--out', directory];
     const runSingleNode = (...more: string[]) =>
       raftLab(['test', '--cmd', 'node single-node.mjs', '--image', echoImage, ...brief, ...more], {
         cwd: join(home, 'lab/cli/testdata'),

@@ -10,12 +10,12 @@ import { Progress } from '../run/progress.ts';
 import type { RunOutcome } from '../run/run.ts';
 import {
   openRun,
-  withReproducer,
   type ClusterEvidence,
   type OpenRun,
   type RunOptions as StageOptions,
 } from '../stages/cluster-stage.ts';
 import { exitCodeOf, type StageResult } from '../stages/result.ts';
+import { withShrunkFailure } from '../stages/shrink/shrink-on-clusters.ts';
 import { messageOf } from '../support/lab-error.ts';
 import { openExpectedFailures, type ExpectedFailuresOptions } from './expected-failures.ts';
 import { interruptSignal } from './interrupt.ts';
@@ -66,7 +66,7 @@ export async function runAndPrint(
   const checked = await run.finish(outcome, options.driver?.executedPlan());
   using shrinking = interruptSignal();
   const signal = AbortSignal.any([interrupt.signal, shrinking.signal]);
-  const result = options.shrink ? await withReproducer(node, { ...context, signal }, checked) : checked;
+  const result = options.shrink ? await withShrunkFailure(node, { ...context, signal }, checked) : checked;
   await printRun(result, { ...options, expected });
   if (signal.aborted) options.onInterrupt?.();
   return result;

@@ -1,5 +1,5 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { Option, type Command } from 'commander';
 import { referencedRun } from '../conformance/reproducer/run-reference.ts';
 import { isScripted } from '../formats/history/operations.ts';
@@ -10,14 +10,18 @@ import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan
 import type { Plan } from '../formats/plan/plan.ts';
 import { readPlanFile, readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
+import { failedScenarioFile } from '../results/report/failed-scenario.ts';
+import { readStoredResults } from '../results/run-store/stored-results.ts';
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import { readNodeRecord } from '../results/run-store/node-record.ts';
 import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import { defaultRun, planRequest } from '../stages/random-runs.ts';
 import { nodeOfRun, recordedNode, recordOfRun } from '../stages/recorded-node.ts';
+import { planOfFailedScenario } from '../stages/shrink/failed-scenario-plan.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
+import { readText } from '../support/read-text.ts';
 import { clockedTestbed, readClocked, runClockedFile } from './clocked-files.ts';
 import { executeRun } from './execute-run.ts';
 import {
@@ -100,6 +104,11 @@ async function replayScenario(file: string, options: ReplayOptions): Promise<num
     return (await runClockedFile({ file, scenario, testbed: await clockedTestbed(node, file) }, options))
       .exitCode;
   }
+  if (
+    basename(file) === failedScenarioFile &&
+    (await readStoredResults(dirname(file)))?.shrunkScenario !== undefined
+  )
+    return replayRun(dirname(file), options, await readText(file, 'the scenario', 1));
   const spec = await recordedNode(
     file,
     existsSync(join(dirname(file), 'plan.json')) ? await recordOfRun(dirname(file)) : undefined,
@@ -131,11 +140,16 @@ function isReproducer(path: string): boolean {
   return existsSync(path) ? !statSync(path).isDirectory() : path.endsWith('.json');
 }
 
-async function replayRun(path: string, options: ReplayOptions): Promise<number> {
+/** @param scenario the text that the run was shrunk to, which then runs in its place, on the same host */
+async function replayRun(path: string, options: ReplayOptions, scenario?: string): Promise<number> {
   const run = directoryOf(path);
   if (!existsSync(join(run, 'plan.json')))
     throw usage(`${run} is not a run directory: it has no plan.json. Specify one, such as store/latest.`);
   const record = await recordOfRun(run);
+  const shrunk =
+    scenario === undefined
+      ? undefined
+      : planOfFailedScenario(scenario, await readStoredPlan(join(run, 'plan.json')));
   if (record?.simulated !== undefined && options.cluster === undefined) {
     const spec = await nodeOfRun(run, record, options);
     const { program } = spec;
@@ -152,9 +166,12 @@ async function replayRun(path: string, options: ReplayOptions): Promise<number> 
           expected: await openExpectedFailures(options),
           out: await openStore(options.out),
         },
+        shrunk,
       );
     }
   }
+  if (shrunk !== undefined)
+    return executeRun(await nodeOfRun(run, record, options), { ...options, plan: shrunk, shrink: false });
   const { plan, pins, diskFaultsOptional } = await readRecorded(run);
   const spec = await nodeOfRun(run, record, options);
   return executeRun(spec, { ...options, plan, diskFaultsOptional, replayed: { run, pins } });

@@ -63,6 +63,7 @@ export async function storedInfo(directory: string, history: readonly HistoryEve
     smallTest: reproducer,
     source,
     search,
+    shrunkScenario,
   } = stored;
   return {
     runId,
@@ -73,6 +74,7 @@ export async function storedInfo(directory: string, history: readonly HistoryEve
     durationsMs,
     source: source && { ...source, recording: await readRecording(directory) },
     search,
+    shrunkScenario,
     notes,
     ...(replay !== null && { replay }),
     ...(reproducer !== null && { reproducer }),

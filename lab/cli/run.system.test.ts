@@ -21,7 +21,7 @@ test.each([
     const command = `${process.execPath} ${join(import.meta.dirname, 'testdata/shared-file-node.mjs')}`;
     const about = ['--cluster', 'process', '--nodes', '3', '--time', '7', '--rate', '100', '--seed', '1'];
     const cwd = await folder();
-    const { exitCode } = await raftLab(['test', '--cmd', command, ...about, ...options], cwd);
+    const { exitCode } = await raftLab(['test', '--cmd', command, ...about, '--no-shrink', ...options], cwd);
     const { properties } = JSON.parse(await latest(cwd, 'results.json')) as Results;
     const failed = properties.filter(({ verdict }) => verdict === 'fail');
     expect(failed.map(({ name }) => name)).toEqual(['lab']);

@@ -20,6 +20,7 @@ import {
 import { crashPointSchema } from '../conformance/steps/steps.ts';
 import { readHistory } from '../formats/history/read-history.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
+import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import { numberedSteps } from '../results/report/failure-screen.ts';
@@ -39,6 +40,7 @@ import { logLine } from './log-line.ts';
 import { printFailure } from './print-failure.ts';
 import * as z from 'zod';
 import { withFormerLimits } from '../legacy/time-limits/former-limits.ts';
+import { shrinkToScenario } from './shrink-to-scenario.ts';
 
 export interface ShrinkOptions extends NodeOptions {
   readonly out: string;
@@ -65,13 +67,21 @@ async function shrinkStoredRun(run: string, options: ShrinkOptions): Promise<num
   // Leave out the failures that the run's report lists as expected, so that the reproducer shows a new one.
   const stored = (await readStoredResults(folder))?.expectedFailures ?? undefined;
   const expected = stored && { file: stored.file, entries: stored.expected };
-  return searchWith(run, await recordOfRun(run), options, async (node, limits) => {
-    const judgement = withExpectedFailures(
-      await judgeStored(withFormerLimits({ plan, history }), folder),
-      expected,
+  const judgement = await judgeStored(withFormerLimits({ plan, history }), folder);
+  const failed = failedRun(reportedJudgement(withExpectedFailures(judgement, expected)));
+  const { out, timeLimit: ms } = options;
+  const copy = isScenarioFile(out) ? out : undefined;
+  const isOtherNode = namesProgram(options) || options.adapter !== undefined;
+  if (copy !== undefined && isOtherNode)
+    throw usage(
+      `A run is shrunk to a scenario on its own node. To use another node, replay ${run} without --shrink.`,
     );
-    return shrinkRun(failedRun(reportedJudgement(judgement)), node, limits);
-  });
+  const needsCluster = failed === 'no-messages' || failed === 'needs-cluster';
+  if (copy !== undefined || (needsCluster && out === shrinkDefaults.out && !isOtherNode))
+    return (await shrinkToScenario(folder, judgement, { ...options, ms, copy, expected }))
+      ? 0
+      : noReproducerExitCode;
+  return searchWith(run, await recordOfRun(run), options, (node, limits) => shrinkRun(failed, node, limits));
 }
 
 const suiteSchema = z.object({

@@ -21,13 +21,17 @@ type ReportOptions = SimulatedRunOptions & { readonly json: boolean };
 
 const onProgress = (text: string): void => logLine(text, 'progress');
 
-/** Repeats a stored run of the simulator with the node's present code. */
+/**
+ * Repeats a stored run of the simulator with the node's present code.
+ * @param shrunk runs instead of the stored plan
+ */
 export async function replaySimulatedRun(
   directory: string,
   spec: NodeSpec,
   { out, expected, ...options }: ReportOptions & Pick<StageContext, 'out' | 'expected'>,
+  shrunk?: Plan,
 ): Promise<number> {
-  const plan = await readPlanAsWritten(join(directory, 'plan.json'));
+  const plan = shrunk ?? (await readPlanAsWritten(join(directory, 'plan.json')));
   using interrupt = interruptSignal('stopping');
   const { signal } = interrupt;
   const simulation = await buildVirtualTestbed(spec, { logLine, signal });

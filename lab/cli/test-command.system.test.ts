@@ -5,7 +5,7 @@ import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
 import { brief, folder, raftLab, singleNodeCommand } from './testdata/command-line.ts';
 
-const search = ['test', '--cmd', singleNodeCommand, ...brief(), '--json'];
+const search = ['test', '--cmd', singleNodeCommand, ...brief(), '--no-shrink', '--json'];
 const resultsIn = (stdout: string): Results[] =>
   (stdout.match(/^\{$[^]*?^\}$/gm) ?? []).map((text) => JSON.parse(text) as Results);
 

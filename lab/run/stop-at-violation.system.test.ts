@@ -39,7 +39,7 @@ const stale = (store: string, seconds: number, ...more: string[]) =>
   raftLab(
     ...['test', '--cmd', `${process.execPath} ${singleNode}`, '--env', 'SINGLE_NODE_BUG=reads-are-stale'],
     ...['--nodes', '1', '--nemesis', 'none', '--rate', '200', '--seed', '1'],
-    ...['--time', String(seconds), '--out', store, ...more],
+    ...['--time', String(seconds), '--out', store, '--no-shrink', ...more],
   );
 
 async function history(store: string): Promise<HistoryEvent[]> {

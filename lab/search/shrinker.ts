@@ -92,7 +92,7 @@ export class Shrinker<Candidate> {
     changes: Iterable<Change>,
     candidateOf: (change: Change) => Candidate | undefined,
   ): Generator<{ readonly change: Change; readonly candidate: Candidate; readonly key: string }> {
-    const { keyOf = (candidate) => candidate, isSpent } = this.#options;
+    const { keyOf = (candidate: Candidate): unknown => candidate, isSpent } = this.#options;
     const seen = new Set([JSON.stringify(keyOf(this.smallest))]);
     for (const change of changes) {
       const candidate = candidateOf(change);

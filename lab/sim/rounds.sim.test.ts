@@ -5,7 +5,7 @@ import { scenarioOutcomes } from '../check/facts/scenarios.ts';
 import { valueToWrite } from '../formats/history/operations.ts';
 import { coreScenarios, furtherScenarios } from '../formats/plan/generate/scenarios/catalogue.ts';
 import { allAbilities } from '../formats/plan/generate/scenarios/source.ts';
-import { scenarioFileOf, scenarioPlan } from '../formats/plan/scenario/scenario-file.ts';
+import { scenarioPlan } from '../formats/plan/scenario/scenario-file.ts';
 import { failedScenario } from '../results/report/failed-scenario.ts';
 import { buildStory } from '../results/story/build-story.ts';
 import { changedNode } from './reference/changed-node.ts';
@@ -139,11 +139,10 @@ test('a chosen value that was refused before it succeeded accuses no node', asyn
   expect((await play(text)).finding).toBeUndefined();
 });
 
-test('the scenario at which a default run failed fails alone too', async () => {
-  const { judgement, plan } = await simulateReference(changedNode({ mutant: 'stale-reads' }), setup);
+test('a failed default run names its scenario', async () => {
+  const { judgement } = await simulateReference(changedNode({ mutant: 'stale-reads' }), setup);
   const { scenario } = failedScenario(judgement) ?? {};
   expect(scenario?.name).toBe('partitions/isolated-leader');
-  expect(scenario && (await play(scenarioFileOf(scenario, plan), 'stale-reads', false)).verdict).toBe('fail');
 });
 
 test('the explanation of a stall ends with the partition that was active', async () => {

@@ -57,6 +57,8 @@ export interface ClusterEvidence extends CheckedRun {
 export interface OpenRun {
   readonly runId: string;
   readonly directory: string;
+  /** The plan, with only the data that the node can take. */
+  readonly plan: Plan;
   /** Resolves when the run is over and its cluster is removed. After an abort, the partial history counts. */
   start(signal: AbortSignal, driver?: RunDriver, onEvent?: RunSettings['onEvent']): Promise<RunOutcome>;
   /** @param executed the plan with the faults that a driver chose */
@@ -85,6 +87,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
   return {
     runId,
     directory,
+    plan,
     async start(signal, driver, onEvent) {
       const outcome = await runInto(
         directory,

@@ -6,7 +6,7 @@ import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { referencePlanLimits } from '../../sim/simulator/reference-simulator.ts';
 import { folder, latest, raftLab } from '../testdata/command-line.ts';
 
-test('verify shrinks the plan of a failed seed, and its replay command repeats the run exactly', async () => {
+test('verify shrinks the plan of a failed seed, its replay repeats the run exactly, and its scenario fails', async () => {
   const cwd = await folder();
   const verified = await raftLab(
     ['verify', '--mutant', 'votes-for-any-log', '--stage', 'simulation', '--json'],
@@ -23,4 +23,11 @@ test('verify shrinks the plan of a failed seed, and its replay command repeats t
   const replay = new Map(failure.links).get('replay') ?? '';
   expect(await raftLab(replay.split(' ').slice(-2), cwd)).toMatchObject({ exitCode: 1 });
   expect(await files()).toEqual(recorded);
+
+  const shrunk = new Map(failure.links).get('shrunk') ?? '';
+  expect(await raftLab(shrunk.split(' ').slice(-2), cwd)).toMatchObject({ exitCode: 1 });
+  expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({
+    cluster: 'sim',
+    scenarios: [{ name: 'failed' }],
+  });
 });

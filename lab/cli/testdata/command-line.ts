@@ -69,7 +69,7 @@ export function raftLab(
 
 export const testSingleNode = (cwd: string, bug: string | undefined, ...more: string[]) => {
   const env = bug === undefined ? [] : ['--env', `SINGLE_NODE_BUG=${bug}`];
-  return raftLab(['test', '--cmd', singleNodeCommand, ...env, ...brief(...more)], cwd);
+  return raftLab(['test', '--cmd', singleNodeCommand, ...env, '--no-shrink', ...brief(...more)], cwd);
 };
 
 /** Reads a file of the latest run under `cwd`. */

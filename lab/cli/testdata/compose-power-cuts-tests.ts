@@ -46,7 +46,10 @@ export function describeMounts(unflushed: readonly string[], flushed: readonly s
       const compose = { services: { kv: { image, environment, volumes } }, volumes: { named: {} } };
       for (const [name, content] of Object.entries({ adapter, plan, compose }))
         await writeFile(join(cwd, `${name}.yaml`), JSON.stringify(content));
-      return { cwd, ...(await raftLab(['test', '--adapter', 'adapter.yaml', '--plan', 'plan.yaml'], cwd)) };
+      return {
+        cwd,
+        ...(await raftLab(['test', '--adapter', 'adapter.yaml', '--plan', 'plan.yaml', '--no-shrink'], cwd)),
+      };
     }
 
     test.each(unflushed)('fails if it never flushes to %s', (mount) =>

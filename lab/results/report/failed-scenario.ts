@@ -2,9 +2,10 @@ import { scenarioAt } from '../../check/facts/scenarios.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { lineText } from '../../formats/plan/scenario/planned-scenario.ts';
 import { buildStory } from '../story/build-story.ts';
-import type { RunInfo } from './run-info.ts';
+import type { Row } from './failure-screen.ts';
+import type { RunInfo, ShrunkScenario } from './run-info.ts';
 
-/** The name of the failed scenario's file in the folder of its run. */
+/** The name of the shrunk scenario's file in the folder of its run. */
 export const failedScenarioFile = 'failed.scenario';
 
 /** Returns the scenario during or after which the failure showed. Its cause may lie in an earlier one. */
@@ -20,11 +21,33 @@ export function failedScenario(judgement: Judgement): ReturnType<typeof scenario
     : scenarioAt(facts, atNs);
 }
 
-export function describeFailedScenario(judgement: Judgement, { directory }: RunInfo): string {
+/** Says where the failure showed, what it was shrunk to, and how to run that. */
+export function scenarioRows(judgement: Judgement, { shrunkScenario: shrunk }: RunInfo): Row[] {
+  const rows: Row[] = [
+    [
+      'scenario',
+      [describePlace(judgement) ?? [], shrunk === undefined ? [] : describeShrunk(shrunk)].flat().join('; '),
+    ],
+    ['shrunk', shrunk !== undefined && 'text' in shrunk ? (shrunk.replay ?? '') : ''],
+  ];
+  return rows.filter(([, text]) => text !== '');
+}
+
+function describePlace(judgement: Judgement): string | undefined {
   const failed = failedScenario(judgement);
-  if (failed === undefined) return '';
+  if (failed === undefined) return undefined;
   const { scenario, line } = failed;
-  const where =
-    line === undefined ? `after ${scenario.name}` : `${scenario.name}, at "${lineText(scenario, line)}"`;
-  return `${where}: ${directory}/${failedScenarioFile}`;
+  return line === undefined ? `after ${scenario.name}` : `${scenario.name}, at "${lineText(scenario, line)}"`;
+}
+
+export function describeShrunk(shrunk: ShrunkScenario): string {
+  if ('reason' in shrunk) return `no shrunk scenario: ${shrunk.reason}`;
+  const { text, runs, failures } = shrunk;
+  const often = runs === 1 ? 'again' : `in ${failures < runs ? 'only ' : ''}${failures} of ${runs} runs`;
+  return `shrunk to ${lengthOf(text)} lines, which failed ${often}`;
+}
+
+/** Counts the settings and the actions of a shrunk scenario. */
+export function lengthOf(text: string): number {
+  return text.split('\n').filter((line) => /^\w/.test(line)).length;
 }

@@ -8,13 +8,18 @@ import { isTriggered } from '../../formats/plan/plan.ts';
 import { failureToExplain } from '../story/build-story.ts';
 import { timeOf } from '../story/text.ts';
 
-/** Returns the steps that had begun when the evidence of the failure was complete. */
-export function stepsBeforeFailure(judgement: Judgement): StepTimes[] {
+/** Returns the time at which the evidence of the failure was complete. */
+export function failureTimeNs(judgement: Judgement): number {
   const { properties, facts } = reportedJudgement(judgement);
   const evidence = failureToExplain(properties)?.evidence[0];
   const lastEvent = facts.history[Math.max(-1, ...(evidence?.events ?? []))];
-  const atNs = detailsOf(evidence)?.atNs ?? lastEvent?.time ?? facts.endNs;
-  return facts.steps.filter(
+  return detailsOf(evidence)?.atNs ?? lastEvent?.time ?? facts.endNs;
+}
+
+/** Returns the steps that had begun by then. */
+export function stepsBeforeFailure(judgement: Judgement): StepTimes[] {
+  const atNs = failureTimeNs(judgement);
+  return judgement.facts.steps.filter(
     ({ times: [beginsNs], last }) => beginsNs <= atNs && last.value.stage !== 'skipped',
   );
 }

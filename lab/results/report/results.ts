@@ -84,6 +84,7 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     /** How the failures compare with the user's file of expected failures, or null without such a file. */
     expectedFailures: judgement.comparison ?? null,
     ...(simViolation && { simViolation }),
+    ...(info.shrunkScenario && { shrunkScenario: info.shrunkScenario }),
     ...(info.source && { source: sourceStory.parse(info.source) }),
     ...(info.search && { search: info.search }),
   };

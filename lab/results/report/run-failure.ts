@@ -10,7 +10,7 @@ import type { Story, StoryStep } from '../story/story.ts';
 import { timeOf, type Language } from '../story/text.ts';
 import { comparisonRows } from './comparison.ts';
 import { exitIn, linesWithoutException } from './crash-lines.ts';
-import { describeFailedScenario } from './failed-scenario.ts';
+import { scenarioRows } from './failed-scenario.ts';
 import { describeFailureFaults } from './failure-faults.ts';
 import type { FailureScreen, Row, ScreenStep } from './failure-screen.ts';
 import { storyHeadline } from './headline.ts';
@@ -50,7 +50,6 @@ export function runFailure(
   const [extent = '', timing = ''] = isLinearizability(explained.name)
     ? describeDataLoss(facts, story.key)
     : [];
-  const scenario = describeFailedScenario(judgement, info);
   const screen: FailureScreen = {
     headline: storyHeadline(story, source)[language],
     steps,
@@ -81,7 +80,7 @@ export function runFailure(
     node: testedOf(info),
     replay: reproducer?.again ?? info.replay,
     report: `${info.directory}/report.html`,
-    links: [...(scenario === '' ? [] : [['scenario', scenario] as const]), ...links(info)],
+    links: [...scenarioRows(judgement, info), ...links(info)],
   };
   return withNodeOutput(screen, {
     ...runOutput(judgement, info),

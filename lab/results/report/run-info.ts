@@ -29,6 +29,8 @@ export interface RunInfo {
   readonly playground?: string;
   /** The minimal steps that reproduce the failure on a single node. */
   readonly reproducer?: ReproducerInfo;
+  /** Unset if the failure was not to be shrunk. */
+  readonly shrunkScenario?: ShrunkScenario | undefined;
   /** Public reports of the same bug in other projects. */
   readonly known?: string;
   /** For a student's code that failed in the simulator, the source lines that led to the failure. */
@@ -36,6 +38,20 @@ export interface RunInfo {
   /** The search of seeds that this run was part of. */
   readonly search?: SearchInfo | undefined;
 }
+
+/** The scenario that a failure was shrunk to, or why there is none. */
+export const shrunkScenario = z.union([
+  z.object({
+    text: z.string(),
+    /** How often exactly this text has run, and how often it had the run's failure. */
+    runs: z.int(),
+    failures: z.int(),
+    /** The command that runs the saved file. */
+    replay: z.string().optional(),
+  }),
+  z.object({ reason: z.string() }),
+]);
+export type ShrunkScenario = Readonly<z.infer<typeof shrunkScenario>>;
 
 export const reproducerInfo = z.object({
   /** One sentence per step. */

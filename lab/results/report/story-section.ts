@@ -2,6 +2,7 @@
 import { markup, type Markup } from '../../support/escape.ts';
 import { raftRules } from '../../check/rules/rules.ts';
 import type { Story } from '../story/story.ts';
+import { describeShrunk } from './failed-scenario.ts';
 import { bilingual } from './html-page.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { describeFailureFaults } from './failure-faults.ts';
@@ -12,6 +13,7 @@ const texts = {
   play: { en: 'To watch this run:', zh: '观看这次运行：' },
   correct: { en: 'See the correct behaviour in the playground:', zh: '在演示页中观看正确的做法：' },
   reproducer: { en: 'Minimal reproducer (single node)', zh: '最小复现用例（单节点）' },
+  scenario: { en: 'Shrunk scenario', zh: '缩减后的场景' },
   faults: { en: 'Faults before the failure', zh: '失败之前的故障' },
   replay: { en: 'To replay it:', zh: '重放：' },
   known: { en: 'The same bug in other projects:', zh: '其他项目中的同类缺陷：' },
@@ -24,6 +26,7 @@ export function storySection(story: Story, view: View, info: RunInfo): Markup {
     below: [
       ...(stalls === '' ? [] : [markup`<p class="small">${stalls}</p>`]),
       ...reproducerSection(info),
+      ...scenarioSection(info),
       markup`<p>${bilingual('span', playground === undefined ? texts.afterFix : texts.play)} <code>${nextCommand(info)}</code></p>`,
       ...(known === undefined || !story.isDiagnosisObserved
         ? []
@@ -48,6 +51,19 @@ function reproducerSection({ reproducer: test }: RunInfo): Markup[] {
     markup`<ol>${test.steps.map((step) => markup`<li>${step}</li>`)}</ol>`,
     markup`<p><b>${test.seen}</b></p>`,
     markup`<p>${bilingual('span', texts.replay)} <code>${test.again}</code></p>`,
+    markup`</div>`,
+  ];
+}
+
+function scenarioSection({ shrunkScenario: shrunk }: RunInfo): Markup[] {
+  if (shrunk === undefined) return [];
+  if ('reason' in shrunk) return [markup`<p class="small">There is ${describeShrunk(shrunk)}.</p>`];
+  return [
+    markup`<div class="reproducer">`,
+    bilingual('h2', texts.scenario),
+    markup`<pre>${shrunk.text}</pre>`,
+    markup`<p>The run was ${describeShrunk(shrunk)}.</p>`,
+    markup`<p>${bilingual('span', texts.replay)} <code>${shrunk.replay ?? ''}</code></p>`,
     markup`</div>`,
   ];
 }

@@ -1,11 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { scenarioFileOf } from '../../formats/plan/scenario/scenario-file.ts';
 import { writeError } from '../../support/lab-error.ts';
 import { replaceFile } from '../../support/replace-file.ts';
-import { failedScenario, failedScenarioFile } from './failed-scenario.ts';
+import { failedScenarioFile } from './failed-scenario.ts';
 import { renderHtml } from './html.ts';
 import { renderResults } from './results.ts';
 import type { RunInfo } from './run-info.ts';
@@ -23,17 +21,13 @@ export async function writeReports(
   info: RunInfo,
   results = renderResults(judgement, info),
 ): Promise<void> {
-  const { directory } = info;
+  const { directory, shrunkScenario } = info;
   const page = renderHtml(judgement, results, info);
-  const failed = failedScenario(reportedJudgement(judgement));
   try {
     await writeFile(join(directory, 'report.html'), page);
     if (info.source?.recording !== undefined) await writeRecording(directory, info.source.recording);
-    if (failed !== undefined)
-      await writeFile(
-        join(directory, failedScenarioFile),
-        scenarioFileOf(failed.scenario, judgement.facts.plan),
-      );
+    if (shrunkScenario !== undefined && 'text' in shrunkScenario)
+      await writeFile(join(directory, failedScenarioFile), shrunkScenario.text);
   } catch (cause) {
     throw writeError(`cannot write the report into ${directory}`, cause, advice);
   }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
-import { reproducerInfo } from '../report/run-info.ts';
+import { reproducerInfo, shrunkScenario } from '../report/run-info.ts';
 import { searchInfo } from '../report/search-info.ts';
 import { sourceStory } from '../story/source-story.ts';
 import type { SimViolation } from '../../check/invariants/violation.ts';
@@ -27,6 +27,7 @@ const storedResults = z.looseObject({
     .object({ invariant: z.enum(invariants), node: z.string(), message: z.string(), atNs: z.number() })
     .optional(),
   smallTest: reproducerInfo.nullable().default(null),
+  shrunkScenario: shrunkScenario.optional(),
   source: sourceStory.optional(),
   search: searchInfo.optional(),
   expectedFailures: z

@@ -118,7 +118,7 @@ interface ChangeTargets {
   readonly joining: readonly NodeId[];
 }
 
-function splitTargets({ change }: Change, nodes: readonly NodeId[]): ChangeTargets {
+export function splitTargets({ change }: Change, nodes: readonly NodeId[]): ChangeTargets {
   switch (change) {
     case 'add':
       return { leaving: [], joining: nodes };

@@ -1,24 +1,20 @@
 /** The search on real clusters, with plans whose faults are triggered by protocol events. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { shrinkNotes, shrinkPlan } from '../../conformance/shrink/shrink-plan.ts';
 import { randomSeed } from '../../formats/plan/generate/generate-plan.ts';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { isTriggered, type Plan } from '../../formats/plan/plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { seedVerdict } from '../../sim/simulator/seed-result.ts';
-import { LabError } from '../../support/lab-error.ts';
-import { withTimeLimit } from '../../support/with-time-limit.ts';
-import { reportRun } from '../check-run.ts';
-import { clusterStage, withReproducer, type ClusterEvidence } from '../cluster-stage.ts';
+import { clusterStage, type ClusterEvidence } from '../cluster-stage.ts';
 import { outcomeOf, type StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import { savedReproducerFile } from '../saved-failures.ts';
+import { withShrunkFailure } from '../shrink/shrink-on-clusters.ts';
 import type { StageContext } from '../stage.ts';
 import { clusterPlans, probePlan } from './cluster-plans.ts';
 import { searchMs, type Search, type Searcher, type SeedRun } from './search.ts';
 
-const shrinkMs = 120_000;
 /** The last run is shortened to the time that is left, but not below this many election timeouts. */
 const runTimeoutsMin = 5;
 
@@ -37,7 +33,7 @@ export async function clusterSearcher(
   const context = { ...outer, out: folder };
   const seedRun = (result: StageResult<CheckedRun>): SeedRun => ({
     ...clusterSeedRun(result),
-    ...(shrink && { report: () => shrunk(node, context, result.evidence, reproducerFile) }),
+    ...(shrink && { report: () => withShrunkFailure(node, context, result, reproducerFile) }),
     discard: () => discard(result.evidence),
   });
   const common = { firstSeed, runsMin: 1, lanes: 1, requiresEach: false };
@@ -105,34 +101,4 @@ function runPlan(
   runId: string,
 ): Promise<StageResult<ClusterEvidence>> {
   return clusterStage(node, context, { plan, fixed: { runId }, diskFaultsOptional: true });
-}
-
-/** Shrinks the plan of a failed run, and then searches for a reproducer that needs only one node. */
-async function shrunk(
-  node: BuiltNode,
-  context: StageContext,
-  first: CheckedRun,
-  file: string,
-): Promise<StageResult<CheckedRun>> {
-  const progress = `Seed ${first.judgement.facts.plan.seed} failed. Shrinking for up to ${shrinkMs / 1_000} s; Ctrl-C skips this.`;
-  if (context.onProgress === undefined) context.logLine?.(progress, 'progress');
-  else context.onProgress(progress);
-  const signal = withTimeLimit(context.signal, shrinkMs);
-  const attempts: CheckedRun[] = [];
-  const attempt = async (plan: Plan): Promise<CheckedRun | undefined> => {
-    try {
-      const runId = `${first.info.runId}-shrunk-${attempts.length + 1}`;
-      const { evidence } = await runPlan(node, { ...context, signal }, plan, runId);
-      attempts.push(evidence);
-      return evidence.outcome.interrupted ? undefined : evidence;
-    } catch (error) {
-      // The failure stands, even if no further cluster starts.
-      if (error instanceof LabError) return undefined;
-      throw error;
-    }
-  };
-  const smallest = await shrinkPlan(first, attempt, { signal });
-  await Promise.all(attempts.filter((run) => run !== smallest).map(discard));
-  const info = { ...smallest.info, notes: [...shrinkNotes(first, smallest), ...(smallest.info.notes ?? [])] };
-  return withReproducer(node, context, await reportRun(smallest.whole, info, context), { file });
 }

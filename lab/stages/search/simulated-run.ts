@@ -12,12 +12,10 @@ import type {
 import { LabError } from '../../support/lab-error.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
+import { shrinkInSimulator, shrinkRunsMax } from '../shrink/shrink-in-simulator.ts';
 import { interrupted, type StageContext } from '../stage.ts';
 import type { SimulatedInfo, Store } from '../testbed/store.ts';
 import type { Search } from './search.ts';
-
-/** About this much work goes into shrinking a plan. */
-const shrinkWorkMax = 5e9;
 
 export interface Simulation {
   readonly simulator: Simulator;
@@ -27,7 +25,7 @@ export interface Simulation {
 export interface SimulatedRunOptions
   extends
     Omit<SimulatedInfo, 'details'>,
-    Pick<RunInfo, 'notes' | 'search'>,
+    Pick<RunInfo, 'notes' | 'search' | 'shrunkScenario'>,
     Pick<Search, 'onDigest'>,
     Pick<SourceOptions, 'shrink'> {
   /** Set for a plan that the user gave, whose faults all stay. */
@@ -47,17 +45,22 @@ export async function simulatedRunStage(
   const request = { plan, mode, expected, signal };
   const whole = await runWhole(simulator, request, first?.verdict === 'fail' ? first.digest : undefined);
   let run = whole;
+  let { shrunkScenario } = options;
   if (shrink && keepsPlan !== true && whole.judgement.verdict === 'fail') {
     onProgress?.(`Seed ${plan.seed} failed. Searching for the faults that it needs; Ctrl-C skips this.`);
     run = await shrinkPlan(whole, (smaller) => simulator.run({ ...request, plan: smaller }), {
       signal,
-      runsMax: Math.min(simulator.shrinkRunsMax, Math.floor(shrinkWorkMax / (whole.work ?? 0))),
+      runsMax: shrinkRunsMax(simulator, whole),
     });
+    shrunkScenario = await shrinkInSimulator(simulator, context, { ...run, mode });
   }
   const explained = await run.explain({ shrink, signal, onProgress });
   const notes = [...(options.notes ?? []), ...(explained.notes ?? []), ...shrinkNotes(whole, run)];
   options.onDigest?.(`seed ${plan.seed}, digest ${run.digest}: ${run.judgement.verdict}`);
-  return store.saveRun(context, run, { ...options, details: { ...explained, search, notes } });
+  return store.saveRun(context, run, {
+    ...options,
+    details: { ...explained, search, notes, shrunkScenario },
+  });
 }
 
 /** @param digest that of a failure which the search has found. It is reported even after Ctrl-C. */

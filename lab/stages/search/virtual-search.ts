@@ -71,6 +71,9 @@ export function virtualSearcher(
     return simulatedRunStage(simulation, context, plan, {
       mode,
       shrink,
+      ...(verdict === 'fail' &&
+        hasFailure &&
+        search.shrink === undefined && { shrunkScenario: { reason: 'an earlier stage has failed too' } }),
       notes,
       fixed,
       onDigest,

@@ -21,6 +21,7 @@ import { createFolder } from '../cluster-stage.ts';
 import { exitCodeOf, type StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import { verdictOf } from '../run-stages.ts';
+import { withReplayCommand } from '../shrink/replay-command.ts';
 import { casesFormat } from '../stage-junit.ts';
 import { removeStageReports, writeCiReports, writeFailurePage } from '../stage-reports.ts';
 import { expectedFlag, type StageContext } from '../stage.ts';
@@ -111,6 +112,8 @@ async function saveRun(
       [replayCommand(directory), ...unrecordedArguments(spec), ...expectedFlag(context)].join(' '),
     durationsMs: { start: 0, run: Math.round(run.virtualSeconds * 1_000) },
     ...details,
+    shrunkScenario:
+      details.shrunkScenario && withReplayCommand(details.shrunkScenario, directory, spec, context),
   };
   return checkRun(run, info, context, run.judgement);
 }

@@ -6,11 +6,12 @@ import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { describePosition } from '../../run/describe-position.ts';
 import { Progress } from '../../run/progress.ts';
 import type { Skip } from '../../support/check-outcome.ts';
-import { clusterStage, withReproducer } from '../cluster-stage.ts';
+import { clusterStage } from '../cluster-stage.ts';
 import { countOf, outcomeOf, type StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import { clusterSearcher } from '../search/cluster-search.ts';
 import type { SelectedPlan } from '../selection/selection.ts';
+import { withShrunkFailure } from '../shrink/shrink-on-clusters.ts';
 import { interrupted, readyTimeoutMs, toleratingCleanup, type StageContext } from '../stage.ts';
 import { examineCluster } from './examine-cluster.ts';
 import { noSeparateClocks, type Host, type Test } from './host.ts';
@@ -69,5 +70,5 @@ async function runPlan(
   });
   if (outcomeOf(checked) !== 'failed' && context.signal.aborted)
     throw interrupted(`during the run ${checked.evidence.info.directory}`);
-  return file === undefined ? checked : withReproducer(node, context, checked, { file });
+  return file === undefined ? checked : withShrunkFailure(node, context, checked, file);
 }

@@ -34,7 +34,9 @@ export interface SavedCases extends ConformanceEvidence {
 /** What the store cannot tell from a simulated run itself. */
 export interface SimulatedInfo extends Pick<SelectedPlan, 'name' | 'fixed'> {
   readonly mode: RunMode;
-  readonly details: Partial<Pick<RunInfo, 'source' | 'search' | 'notes' | 'node' | 'playground'>>;
+  readonly details: Partial<
+    Pick<RunInfo, 'source' | 'search' | 'notes' | 'node' | 'playground' | 'shrunkScenario'>
+  >;
 }
 
 export interface Store {

@@ -9,6 +9,7 @@ import type { Simulation } from '../search/simulated-run.ts';
 import { virtualSearcher, type OpenPool } from '../search/virtual-search.ts';
 import { planOutcome } from '../selection/plan-outcome.ts';
 import type { SelectedPlan } from '../selection/selection.ts';
+import { shrinkInSimulator } from '../shrink/shrink-in-simulator.ts';
 import { interrupted, type StageContext } from '../stage.ts';
 import type { Host, Test, VirtualHost } from './host.ts';
 
@@ -26,7 +27,7 @@ export function virtualHost(simulation: Simulation, openPool?: OpenPool): Virtua
     },
     testCases: ({ signal, expected }, cases, starter) =>
       simulator.testCases(cases, { signal, expected, starter }),
-    runPlan: (context, selected) => runPlan(simulation, context, selected),
+    runPlan: (...args) => runPlan(simulation, ...args),
     openSearch: (context, search) => Promise.resolve(virtualSearcher(simulation, context, search, openPool)),
   };
 }
@@ -63,18 +64,21 @@ async function runPlan(
   { simulator, store }: Simulation,
   context: StageContext,
   { plan, name, fixed }: SelectedPlan,
+  reproducerFile?: string,
 ): ReturnType<Host['runPlan']> {
   const { signal, expected } = context;
   const mode = { stalls: false, reliable: true };
   const run = await simulator.run({ plan, mode, expected, signal });
   if (signal.aborted) throw interrupted('during a simulated run');
-  if (isDecided(reportedJudgement(run.judgement)))
-    return store.saveRun(context, run, {
-      mode,
-      name,
-      fixed,
-      details: await run.explain({ shrink: false, signal }),
-    });
+  const judgement = reportedJudgement(run.judgement);
+  if (isDecided(judgement)) {
+    const explained = await run.explain({ shrink: false, signal });
+    const shrinks = reproducerFile !== undefined && judgement.verdict === 'fail';
+    const shrunkScenario = shrinks
+      ? await shrinkInSimulator(simulator, context, { ...run, mode })
+      : undefined;
+    return store.saveRun(context, run, { mode, name, fixed, details: { ...explained, shrunkScenario } });
+  }
   return run.limit === undefined
     ? 'the simulated run did not decide everything'
     : `the simulation reached its limit on ${run.limit.kind}`;

@@ -53,8 +53,6 @@ test('a failure can be replayed, even if its shrinking is interrupted', async ()
 test('a failure is shrunk to a reproducer', () =>
   retryTest(3, async () => {
     const { failure } = await fuzz(searchMsMax, 'forgets-log');
-    // In real time, a plan can fail by luck, and none of the smaller ones then fails again.
-    retryIf(failure?.run === `seed-${failure?.seed}`, 'no smaller plan failed');
-    expect(failure?.run).toContain('shrunk');
+    retryIf(failure?.isUnconfirmed === true, 'no candidate failed reliably');
     expect((await readReproducer(file)).steps).not.toEqual([]);
   }));

@@ -82,7 +82,7 @@ const keysByDefault = 5;
  * The number of entries between snapshots. It is small so that each node compacts its log dozens of times a
  * minute, and a node that is away for a second or two needs a snapshot.
  */
-const snapshotEntries = 100;
+export const defaultSnapshotEntries = 100;
 
 /** Generates a plan. The same options always produce an identical plan. */
 export function generatePlan(options: PlanOptions): Plan {
@@ -108,7 +108,7 @@ export function generatePlan(options: PlanOptions): Plan {
     durationMs,
     heartbeatMs: times.heartbeatMs,
     electionMs: times.electionMs,
-    snapshotEntries,
+    snapshotEntries: defaultSnapshotEntries,
     requestTimeoutMs,
     recoverWithinMs: Math.max(recoverWithinMs, recoverWithinElections * longestMs),
     workload: {

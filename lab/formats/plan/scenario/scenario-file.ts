@@ -1,13 +1,12 @@
-/** Turns a scenario file into a plan, and a plan's scenario into a file. */
+/** Turns a scenario file into a plan. */
 import { dataKinds } from '@raft-lab/workloads';
 import { defaultWorkload, numberedNodes, type Plan } from '../plan.ts';
 import { parseForPlan } from './plan-scenarios.ts';
-import type { PlannedScenario } from './planned-scenario.ts';
 
 const extension = '.scenario';
 
 /** Enough to check availability, but too little to compact a log between two lines. */
-const rateByDefault = 20;
+export const rateByDefault = 20;
 
 export function isScenarioFile(path: string): boolean {
   return path.toLowerCase().endsWith(extension);
@@ -48,19 +47,4 @@ export function scenarioPlan(text: string, file: string, base: Plan): Plan {
       { name: 'scenarios', atLeast: 1 },
     ],
   };
-}
-
-/** Returns the text with which a scenario runs alone, on the cluster and under the load of its plan. */
-export function scenarioFileOf(
-  { text }: PlannedScenario,
-  { voters, workload, scenarios = [] }: Plan,
-): string {
-  const settings = [`nodes ${voters.length}`, `rate ${Math.ceil(workload.rate)}`];
-  const warmUp = scenarios.length > 1 ? ['sleep 2s # The clients write some data first.'] : [];
-  const lines = text
-    .trimEnd()
-    .split('\n')
-    .filter((line) => !/^\s*(?:nodes|rate)\s/.test(line));
-  const first = lines.findIndex((line) => !line.startsWith('#'));
-  return `${lines.toSpliced(first, 0, ...settings, ...warmUp).join('\n')}\n`;
 }

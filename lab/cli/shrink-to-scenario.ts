@@ -1,0 +1,61 @@
+/** `raft-lab replay --shrink`, where its result is a scenario. */
+import { withExpectedFailures } from '../check/expected/compare-run.ts';
+import type { Judgement } from '../check/verdict.ts';
+import type { NodeOptions } from '../cluster/node-spec.ts';
+import { buildNode } from '../prepare/build-node.ts';
+import { describeShrunk } from '../results/report/failed-scenario.ts';
+import type { ShrunkScenario } from '../results/report/run-info.ts';
+import { checkRun } from '../stages/check-run.ts';
+import { nodeOfRun, recordedNotice, recordOfRun } from '../stages/recorded-node.ts';
+import { withReplayCommand } from '../stages/shrink/replay-command.ts';
+import { shrinkInSimulator } from '../stages/shrink/shrink-in-simulator.ts';
+import { shrinkOnClusters } from '../stages/shrink/shrink-on-clusters.ts';
+import { describeWait } from '../stages/shrink/shrink-scenario.ts';
+import type { StageContext } from '../stages/stage.ts';
+import { buildVirtualTestbed } from '../stages/testbed/build-testbed.ts';
+import { openOutputFile } from '../support/open-output-file.ts';
+import { replaceFile } from '../support/replace-file.ts';
+import { interruptSignal } from './interrupt.ts';
+import { logLine, printLine } from './log-line.ts';
+import { storedInfo } from './report.ts';
+
+interface Request extends Pick<StageContext, 'expected'>, Pick<NodeOptions, 'env'> {
+  readonly ms: number;
+  /** Where a copy of the scenario is written. */
+  readonly copy: string | undefined;
+}
+
+/** Shrinks a stored run on its own node and host, and saves the scenario with it. Returns whether there is one. */
+export async function shrinkToScenario(
+  folder: string,
+  judgement: Judgement,
+  { ms, copy, expected, env = {} }: Request,
+): Promise<boolean> {
+  const record = await recordOfRun(folder);
+  const spec = await nodeOfRun(folder, record, { env });
+  if (copy !== undefined) await openOutputFile(copy, '--out');
+  logLine(recordedNotice(folder, spec));
+  using interrupt = interruptSignal('stopping');
+  const context = { out: folder, signal: interrupt.signal, expected, logLine };
+  logLine(describeWait(ms), 'progress');
+  const failed = withExpectedFailures(judgement, expected);
+  let shrunk: ShrunkScenario;
+  if (record?.simulated === undefined)
+    shrunk = await shrinkOnClusters(await buildNode(spec, context), context, failed, ms);
+  else {
+    const { simulator } = await buildVirtualTestbed({ ...spec, cluster: 'auto' }, context);
+    shrunk = await shrinkInSimulator(simulator, context, { judgement: failed, mode: record.simulated }, ms);
+  }
+  const shrunkScenario = withReplayCommand(shrunk, folder, spec, context);
+  if ('reason' in shrunkScenario) {
+    logLine(`There is ${describeShrunk(shrunk)}.`);
+    return false;
+  }
+  const { facts } = judgement;
+  await checkRun(facts, { ...(await storedInfo(folder, facts.history)), shrunkScenario }, context, judgement);
+  if (copy !== undefined) await replaceFile(copy, shrunkScenario.text);
+  printLine(
+    `${shrunkScenario.text}\nThe run was ${describeShrunk(shrunk)}. To run them: ${shrunkScenario.replay}`,
+  );
+  return true;
+}

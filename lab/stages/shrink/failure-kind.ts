@@ -1,0 +1,29 @@
+/** Decides whether two runs have the same kind of failure, since a node may have several bugs. */
+import { reportedJudgement } from '../../check/expected/compare-run.ts';
+import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
+import type { PropertyResult } from '../../check/property.ts';
+import type { Judgement } from '../../check/verdict.ts';
+import { failureToExplain } from '../../results/story/build-story.ts';
+
+/** Which of these reports a stall depends only on when it happens. */
+const progressProperties = ['available', 'recovers', 'converges', 'every-voter-counts'];
+
+function kindOf({ name, evidence: [first] }: PropertyResult): string {
+  if (progressProperties.includes(name)) return 'no progress';
+  // The rule behind a linearizability violation is only a diagnosis.
+  return first?.rule === undefined || isLinearizability(name) ? name : `${name}/${first.rule}`;
+}
+
+/** Returns the kind of the failure that the run's report explains. */
+export function failureKind(judgement: Judgement): string | undefined {
+  const { verdict, properties } = reportedJudgement(judgement);
+  const failed = verdict === 'fail' ? failureToExplain(properties) : undefined;
+  return failed && kindOf(failed);
+}
+
+export function hasFailure(judgement: Judgement, kind: string): boolean {
+  const { verdict, properties, facts } = reportedJudgement(judgement);
+  // Nodes that do not even start say nothing about a scenario.
+  if (verdict !== 'fail' || !facts.phases.has('faults')) return false;
+  return properties.some((property) => property.verdict === 'fail' && kindOf(property) === kind);
+}

@@ -1,0 +1,18 @@
+import { join } from 'node:path';
+import { unrecordedArguments, type NodeSpec } from '../../cluster/node-spec.ts';
+import { failedScenarioFile } from '../../results/report/failed-scenario.ts';
+import type { ShrunkScenario } from '../../results/report/run-info.ts';
+import { replayCommand } from '../../support/lab-command.ts';
+import { expectedFlag, type StageContext } from '../stage.ts';
+
+/** Adds the command that runs the scenario, once it is saved in the folder of its run. */
+export function withReplayCommand(
+  shrunk: ShrunkScenario,
+  directory: string,
+  spec: NodeSpec,
+  context: Pick<StageContext, 'expected'>,
+): ShrunkScenario {
+  if ('reason' in shrunk) return shrunk;
+  const command = replayCommand(join(directory, failedScenarioFile));
+  return { ...shrunk, replay: [command, ...unrecordedArguments(spec), ...expectedFlag(context)].join(' ') };
+}
