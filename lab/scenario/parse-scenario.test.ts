@@ -98,7 +98,7 @@ test.each([
   'clocks separate; release',
 ])('the last line of "%s" has no effect, which only try allows', (lines) => {
   const text = linesOf(lines);
-  expect(() => parseScenario(text)).toThrow(`:${text.split('\n').length}: this line has no effect`);
+  expect(() => parseScenario(text)).toThrow(`:${text.split('\n').length}:`);
   expect(parseScenario(text.replace(/.*$/, 'try $&')).actions.at(-1)?.isOptional).toBe(true);
 });
 

@@ -20,14 +20,10 @@ export function isSetting(line: string): boolean {
   return settingLine.test(line);
 }
 
-/**
- * Replaces all settings of a text. The new ones follow its leading comments.
- * @param firstActions lines to put before the text's own actions
- */
+/** Replaces all settings of a text. The new ones follow its leading comments. */
 export function withSettings(
   text: string,
   { clocks, nodes, rate, seed, compactEvery }: Partial<Settings>,
-  firstActions: readonly string[] = [],
 ): string {
   const values = {
     clocks: clocks === 'shared' ? undefined : clocks,
@@ -43,6 +39,6 @@ export function withSettings(
   const first = lines.findIndex((line) => !line.startsWith('#'));
   return lines
     .filter((line) => !isSetting(line))
-    .toSpliced(first, 0, ...settings, ...firstActions)
+    .toSpliced(first, 0, ...settings)
     .join('\n');
 }

@@ -66,6 +66,7 @@ export const plainBuild = {
   format: 'esm',
   target: 'es2022',
   logLevel: 'silent',
+  plugins: [assets],
 } satisfies BuildOptions;
 
 export const browserBuild = {
