@@ -99,7 +99,7 @@ test.each([
   ['wipe n1; restart', /^-n1 wiped \+n1$/],
   ['stop n1; wipe n1; restart n1', /^-n1 wiped \+n1$/],
   ['let a = follower; let a = follower; let b = follower; let b = follower', /^$/],
-])('"%s" passes, and stops and starts the right nodes', async (lines, expected) => {
+])('"%s" passes, and stops and starts only the nodes that it names', async (lines, expected) => {
   const { verdict, history } = await play(`nodes 3; write x; ${lines}; read x`.replaceAll('; ', '\n'));
   const changes = history.flatMap((event) => {
     if (event.f === 'damaged') return 'wiped';

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import type { Browser } from 'playwright-core';
 import { describeInBrowser, launchBrowser } from '../results/report/testdata/browser.ts';
+import { plainBuild } from '../web/runtime/bundle.ts';
 import { simulate, type SimOutcome } from './sim-run.ts';
 
 /**
@@ -21,6 +22,7 @@ async function bundled(): Promise<string> {
     platform: 'browser',
     conditions: ['raft-lab:source'],
     format: 'iife',
+    plugins: plainBuild.plugins,
     globalName: 'sim',
     target: 'es2022',
     logLevel: 'silent',

@@ -35,7 +35,6 @@ const roundActionSchema = z.union([
   /** Heals these steps of the round. */
   z.strictObject({ ends: z.array(z.string()).min(1) }),
 ]);
-export type RoundAction = z.infer<typeof roundActionSchema>;
 
 const stepSchema = z.strictObject({
   /** Identifies the step in the history. Unique within the plan. */
