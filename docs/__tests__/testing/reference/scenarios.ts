@@ -40,7 +40,7 @@ export function scenariosPage(): Block[] {
     markdownTable(
       ['scenario', 'what every correct Raft does', 'rules'],
       handwrittenScenarios.map(({ name, rules }) => [
-        code(name),
+        fileLink(name),
         prose(expectedIn(name)),
         linksTo('rules.md', rules),
       ]),
