@@ -62,6 +62,10 @@ const packagesOf = ({ skeleton, root, source }: CourseFolder): string => (skelet
 
 /** @throws LabError `usage` if the folder has no tests of the Raft lab */
 export async function readSkeleton(named: string): Promise<Skeleton> {
+  return (await readWithCourse(named)).skeleton;
+}
+
+async function readWithCourse(named: string): Promise<{ skeleton: Skeleton; course: CourseFolder }> {
   const remedy = "--skeleton takes your own copy of the course's repository, or the folder of its raft.go.";
   const { course, servers } = await readTestSuite(named).catch((error: unknown) => {
     if (!(error instanceof LabError)) throw error;
@@ -95,7 +99,7 @@ export async function readSkeleton(named: string): Promise<Skeleton> {
   if (!course.isGenerated)
     for (const name of ['go.mod', 'go.sum'])
       files[name] = await readFile(join(course.root, name), 'utf8').catch(() => '');
-  return {
+  const skeleton = {
     digest: hash('sha256', JSON.stringify(files)).slice(0, 16),
     tests,
     files,
@@ -103,6 +107,7 @@ export async function readSkeleton(named: string): Promise<Skeleton> {
     packages: relative(course.root, packagesOf(course)),
     prefix: importPath(course, packagesOf(course)),
   };
+  return { skeleton, course };
 }
 
 /**
@@ -110,8 +115,8 @@ export async function readSkeleton(named: string): Promise<Skeleton> {
  * solution, so only its imports remain: they lead to the course's other packages.
  */
 export async function publishedSkeleton(named: string): Promise<Pick<Skeleton, 'files' | 'raft'>> {
-  const { files, raft } = await readSkeleton(named);
-  const { course } = await readTestSuite(named);
+  const { skeleton, course } = await readWithCourse(named);
+  const { files, raft } = skeleton;
   const imported = new Set(course.files.flatMap(({ text }) => importsOf(text).map(({ path }) => path)));
   const lines = [`package ${course.packageName}`, ...[...imported].map((path) => `import _ "${path}"`)];
   return { raft, files: { ...files, [join(raft, 'raft.go')]: `${lines.join('\n')}\n` } };
