@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Plan } from '../formats/plan/plan.ts';
+import { totalMs } from '../results/report/run-info.ts';
 import { exitCodeOf, type StageResult } from '../stages/result.ts';
 import type { CheckedRun } from '../stages/run-result.ts';
 import { verdictOf, type EndedStage, type Verdict } from '../stages/run-stages.ts';
@@ -79,6 +80,6 @@ function ended(name: string, result: StageResult<CheckedRun> | Verdict): EndedSt
   }
   const { checks, screen, evidence } = result;
   const { directory, durationsMs } = evidence.info;
-  const ms = durationsMs.start + durationsMs.run + durationsMs.check;
+  const ms = totalMs(durationsMs);
   return { name, ms, summary: directory, checks: [asOneCheck(name, checks)], screen, evidence: undefined };
 }

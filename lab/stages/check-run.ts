@@ -5,7 +5,7 @@ import { lateLines } from '../check/notes/late-lines.ts';
 import { notesOn } from '../check/notes/notes.ts';
 import type { Judgement } from '../check/verdict.ts';
 import { describeReports, reportsOfRule } from '../conformance/report/bug-reports.ts';
-import { testedOf, type RunInfo } from '../results/report/run-info.ts';
+import { testedOf, totalMs, type RunInfo } from '../results/report/run-info.ts';
 import { describeProxy } from '../results/report/skips.ts';
 import { writeReports } from '../results/report/write-reports.ts';
 import { judgeStored, type UnjudgedInfo } from '../results/run-store/stored-run.ts';
@@ -78,7 +78,7 @@ export function runReport(stage: StageResult<CheckedRun>): readonly [Verdict, Ju
   const [scenario, ...others] = judgement.facts.plan.scenarios ?? [];
   if (scenario !== undefined && others.length === 0)
     checks.push(asOneCheck(`scenario/${scenario.name}`, checks));
-  const ms = durationsMs.start + durationsMs.run + durationsMs.check;
+  const ms = totalMs(durationsMs);
   const properties = {
     run,
     verdict,

@@ -81,6 +81,10 @@ export function testedOf({ tested, node }: RunInfo): string {
   return tested ?? (node === 'reference' ? 'the reference node' : node);
 }
 
+export function totalMs({ start, run, check }: RunInfo['durationsMs']): number {
+  return start + run + check;
+}
+
 export function describeDuration({ durationsMs, cluster }: Pick<RunInfo, 'durationsMs' | 'cluster'>): string {
   const [run, check] = [durationsMs.start + durationsMs.run, durationsMs.check].map((ms) =>
     (ms / 1_000).toFixed(1),
