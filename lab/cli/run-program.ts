@@ -1,7 +1,7 @@
 import { CommanderError } from 'commander';
 import { firstCause, LabError } from '../support/lab-error.ts';
 import { commandLineWith } from '../support/lab-command.ts';
-import { logLine } from './log-line.ts';
+import { eraseProgress, logLine } from './log-line.ts';
 import { buildProgram } from './program.ts';
 
 const usageExitCode = 64;
@@ -23,9 +23,8 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
       if (Object.keys(error.fixedBy).length > 0) logLine(`\n  ${commandLineWith(error.fixedBy)}\n`);
       return error.code === 'usage' ? usageExitCode : labExitCode;
     }
-    logLine(
-      `raft-lab: internal error; please report this.\n${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
-    );
-    return labExitCode;
+    // `exit-on-crash.cjs` reports an internal error.
+    eraseProgress();
+    throw error;
   }
 }
