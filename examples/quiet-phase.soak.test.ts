@@ -3,30 +3,25 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { afterAll, expect } from '@jest/globals';
 import { searchPlan } from '../lab/formats/plan/generate/plan-shape.ts';
-import { buildCourseWasm, canSimulate } from '../lab/raftgo/build-wasm.ts';
+import { buildCourseWasm } from '../lab/raftgo/build-wasm.ts';
+import { testWithWasm } from '../lab/raftgo/testing/test-with-wasm.ts';
 import type { Results } from '../lab/results/report/results.ts';
 import { loadGoProgram } from '../lab/sim/go/go-program.ts';
 import { simulateProgram } from '../lab/sim/program/simulate-program.ts';
 import { coursePlanLimits } from '../lab/sim/simulator/go-simulator.ts';
 import { retryIf, retryTest } from '../lab/support/testing/retry-test.ts';
+import { testWith } from '../lab/support/testing/test-with.ts';
 import { writeSolution } from './mit/write-solution.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-quiet-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-const hasGo = canSimulate(Number(/go1\.(\d+)/.exec(String(spawnSync('go', ['version']).stdout))?.[1]));
-const hasPython = spawnSync('python3', ['--version']).status === 0;
-if (!hasGo || !hasPython)
-  process.stderr.write(
-    '\nSKIPPED: some tests of quiet phases did not run. They need Go 1.24 and python3.\n\n',
-  );
-
 /** A change of Go or of the simulator gives each seed another run. The test then tries this many. */
 const seedsMax = 150;
 
-(hasGo ? test : test.skip).each([
+testWithWasm().each([
   { rule: 'election-timer-reset', knownSeed: 1, from: 'rf.resetElectionTimer()', to: '' },
   {
     rule: 'followers-catch-up',
@@ -50,7 +45,7 @@ const seedsMax = 150;
   },
 );
 
-(hasPython ? test : test.skip)(
+testWith('python3')(
   'the Python node fails as real processes if heartbeats do not reset its election timer',
   async () => {
     const folder = join(directory, 'python');

@@ -1,12 +1,12 @@
 /** Looks for counterexamples in the sample solution, with one change at a time. */
-import { spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { fieldsAfter, lastWrite, writesUntil } from '../../lab/formats/recording/fields.ts';
 import type { SourceLine } from '../../lab/formats/recording/recording.ts';
-import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
+import { buildCourseWasm } from '../../lab/raftgo/build-wasm.ts';
 import { temporaryFolder } from '../../lab/raftgo/temporary-folder.ts';
+import { describeWithWasm } from '../../lab/raftgo/testing/test-with-wasm.ts';
 import { parseScenario } from '../../lab/scenario/parse-scenario.ts';
 import { findCounterexamples } from '../../lab/sim/counterexamples/find-counterexamples.ts';
 import { handwrittenScenarios } from '../../lab/sim/counterexamples/handwritten.ts';
@@ -17,11 +17,7 @@ import { testsNamed, usualTests } from '../../lab/stages/counterexamples/select-
 import { harmfulSamples } from './harmful-samples.ts';
 import { writeSolution } from './write-solution.ts';
 
-const [, goMinor] = /go1\.(\d+)/.exec(String(spawnSync('go', ['version']).stdout)) ?? [];
-const hasGo = canSimulate(Number(goMinor));
-if (!hasGo) process.stderr.write('\nSKIPPED: the counterexamples did not run. They need Go 1.24.\n\n');
-
-(hasGo ? describe : describe.skip)('a solution', () => {
+describeWithWasm()('a solution', () => {
   let built: GoProgram;
   beforeAll(async () => {
     await using folder = await temporaryFolder(join(tmpdir(), 'raft-lab-samples-'));

@@ -1,8 +1,7 @@
 /** Runs conformance test cases on the changes of `samples.ts`, in virtual time. */
-import { spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { allCases } from '../../lab/conformance/cases/all-cases.ts';
 import { findingsOf } from '../../lab/conformance/runner/findings.ts';
 import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
@@ -10,8 +9,9 @@ import { unsupportedDesign } from '../../lab/formats/history/limits.ts';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
 import { runRulesJob } from '../../lab/grade/work/rules-job.ts';
 import type { BuiltNode } from '../../lab/hosts/choose-cluster.ts';
-import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
+import { buildCourseWasm } from '../../lab/raftgo/build-wasm.ts';
 import { temporaryFolder } from '../../lab/raftgo/temporary-folder.ts';
+import { describeWithWasm } from '../../lab/raftgo/testing/test-with-wasm.ts';
 import { locateCaseFailure } from '../../lab/sim/locate/locate-case.ts';
 import { testProgram } from '../../lab/sim/simulator/program-cases.ts';
 import { loadGoProgram, type GoProgram } from '../../lab/sim/go/go-program.ts';
@@ -22,11 +22,7 @@ import { testbedOf } from '../../lab/stages/testbed/build-testbed.ts';
 import { samples } from './samples.ts';
 import { writeSolution } from './write-solution.ts';
 
-const [, goMinor] = /go1\.(\d+)/.exec(String(spawnSync('go', ['version']).stdout)) ?? [];
-const hasGo = canSimulate(Number(goMinor));
-if (!hasGo) process.stderr.write('\nSKIPPED: the course samples did not run. They need Go 1.24.\n\n');
-
-(hasGo ? describe : describe.skip)('a solution', () => {
+describeWithWasm()('a solution', () => {
   let bytes: Uint8Array;
   let built: GoProgram;
   beforeAll(async () => {

@@ -2,18 +2,15 @@
  * Tests `raft-lab verify` on a course repository: it finds a bug, tries that first, and sees the fix.
  * @background
  */
-import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
 import { folder, raftLab } from '../../lab/cli/testdata/command-line.ts';
 import type { SourceLocation } from '../../lab/formats/source-location.ts';
+import { testWith } from '../../lab/support/testing/test-with.ts';
 import { writeSolution } from './write-solution.ts';
 
-const hasGo = spawnSync('go', ['version']).status === 0;
-if (!hasGo)
-  process.stderr.write('\nSKIPPED: the tests of verify on a raft.go did not run. They need Go.\n\n');
-const testWithGo = hasGo ? test : test.skip;
+const testWithGo = testWith('go');
 
 async function verify(cwd: string, ...args: readonly string[]): Promise<unknown> {
   const { exitCode, stdout } = await raftLab(['verify', ...args, '--json'], cwd);

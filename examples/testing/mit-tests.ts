@@ -1,10 +1,11 @@
 /** Shared by `mit.system.test.ts` and `mit.soak.test.ts`. */
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, describe, expect, test } from '@jest/globals';
+import { afterAll, describe, expect } from '@jest/globals';
 import { retryIf, retryTest } from '../../lab/support/testing/retry-test.ts';
+import { testWith } from '../../lab/support/testing/test-with.ts';
 import type { bugs } from '../mit/bugs.ts';
 import { writeSolution, type skeletonYears } from '../mit/write-solution.ts';
 
@@ -12,9 +13,7 @@ const root = resolve(import.meta.dirname, '../..');
 export const directory = mkdtempSync(join(tmpdir(), 'raft-lab-mit-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-const hasGo = spawnSync('go', ['version']).status === 0;
-if (!hasGo) process.stderr.write('\nSKIPPED: the tests of examples/mit did not run. They need Go.\n\n');
-export const testWithGo = hasGo ? test : test.skip;
+export const testWithGo = testWith('go');
 
 interface Exit {
   readonly code: number | null;

@@ -1,9 +1,8 @@
 /** Shared by `simulation.sim.test.ts` and `rare-bugs.soak.test.ts`. */
-import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { describe } from '@jest/globals';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
-import { buildCourseWasm, canSimulate } from '../../lab/raftgo/build-wasm.ts';
+import { buildCourseWasm } from '../../lab/raftgo/build-wasm.ts';
+import { describeWithWasm } from '../../lab/raftgo/testing/test-with-wasm.ts';
 import { loadGoProgram } from '../../lab/sim/go/go-program.ts';
 import { explainFailure } from '../../lab/sim/locate/explain-failure.ts';
 import { simulateProgram } from '../../lab/sim/program/simulate-program.ts';
@@ -11,10 +10,7 @@ import { coursePlanLimits } from '../../lab/sim/simulator/go-simulator.ts';
 import { leadsToLine, type RareBugName } from '../mit/bugs.ts';
 import { writeSolution } from '../mit/write-solution.ts';
 
-const [, goMinor] = /go1\.(\d+)/.exec(String(spawnSync('go', ['version']).stdout)) ?? [];
-const hasGo = canSimulate(Number(goMinor));
-if (!hasGo) process.stderr.write('\nSKIPPED: the tests of sim --course did not run. They need Go 1.24.\n\n');
-export const describeWithGo = hasGo ? describe : describe.skip;
+export const describeWithGo = describeWithWasm();
 
 /** A seed that exposes each bug with the Go version of CI. */
 const knownSeeds: Readonly<Record<RareBugName, number>> = {

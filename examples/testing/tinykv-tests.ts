@@ -4,13 +4,11 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { canSimulate } from '../../lab/raftgo/build-wasm.ts';
+import { testWithWasm } from '../../lab/raftgo/testing/test-with-wasm.ts';
+import { testWith } from '../../lab/support/testing/test-with.ts';
 
-const [, goMinor] = /go1\.(\d+)/.exec(String(spawnSync('go', ['version']).stdout)) ?? [];
-const hasGo = goMinor !== undefined;
-if (!hasGo) process.stderr.write('\nSKIPPED: the tests of examples/tinykv did not run. They need Go.\n\n');
-export const testWithGo = hasGo ? test : test.skip;
-export const hasSimulator = canSimulate(Number(goMinor));
+export const testWithGo = testWith('go');
+export const hasSimulator = testWithWasm() === test;
 if (!hasSimulator)
   process.stderr.write('\nSKIPPED: examples/tinykv was not simulated. That needs Go 1.24.\n\n');
 export const course = join(import.meta.dirname, '../tinykv');

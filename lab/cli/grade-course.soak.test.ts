@@ -1,13 +1,14 @@
 /** Grades course code with the course's tests, with reviews, and in real time. */
 import { appendFile, cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { writeSolution } from '../../examples/mit/write-solution.ts';
+import { describeWith } from '../support/testing/test-with.ts';
 import { raftLab } from './testdata/command-line.ts';
-import { hasGo, at, grade, writeWrongSolution } from './testdata/grade-course-tests.ts';
+import { at, grade, writeWrongSolution } from './testdata/grade-course-tests.ts';
 
-(hasGo ? describe : describe.skip)('with Go', () => {
+describeWith('go')('with Go', () => {
   test('virtual time is the default, an exception is reported, and each failure replays exactly', async () => {
     const { clock, scores, outcomes, stdout } = await grade('class', 'grades');
     expect({ clock, scores }).toEqual({

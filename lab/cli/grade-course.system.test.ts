@@ -1,12 +1,13 @@
 /** Grades a variation of the sample solution for MIT's course. The soak test has others, also in real time. */
 import { readFile } from 'node:fs/promises';
-import { describe, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { writeSolution } from '../../examples/mit/write-solution.ts';
 import { readGradedFolder } from '../grade/merge/gather.ts';
+import { describeWith } from '../support/testing/test-with.ts';
 import { raftLab } from './testdata/command-line.ts';
-import { hasGo, at } from './testdata/grade-course-tests.ts';
+import { at } from './testdata/grade-course-tests.ts';
 
-(hasGo ? describe : describe.skip)('with Go', () => {
+describeWith('go')('with Go', () => {
   test('a counterexample leads the grade and verify, and its command and its file repeat it', async () => {
     await writeSolution(at('forgets'), { bug: 'vote-not-saved' });
     expect(await raftLab(['grade', 'forgets', '--single', '--part', '3c', '--out', 'by-harm'])).toMatchObject(

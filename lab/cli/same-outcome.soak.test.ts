@@ -3,15 +3,12 @@ import { readFile, appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test, expect } from '@jest/globals';
 import { writeSolution } from '../../examples/mit/write-solution.ts';
-import { programOnPath } from '../grade/submission/work-folder.ts';
+import { testWith } from '../support/testing/test-with.ts';
 import { raftLab } from './testdata/command-line.ts';
 import { LabFixture, outcomeIn } from './testdata/lab-fixture.ts';
 import { expectSameOutcome, lineOf, rubric, rubricFor, gradedCases } from './testdata/same-outcome-tests.ts';
 
-const hasGo = programOnPath('go') !== undefined;
-if (!hasGo) process.stderr.write('SKIPPED: the entry points on course code need Go.\n');
-
-(hasGo ? test : test.skip)('course code', async () => {
+testWith('go')('course code', async () => {
   const lab = await LabFixture.create({ 'rubric.yaml': rubric });
   const changes = [[' || rf.votedFor != nobody && rf.votedFor != args.CandidateId', '']] as const;
   const folder = await writeSolution(lab.node, { patches: [{ file: 'election.go', changes }] });

@@ -9,19 +9,17 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { runConformanceTests } from '../jest/index.ts';
+import { describeWith } from '../support/testing/test-with.ts';
 import { buildCourse } from './build-course.ts';
 import { goCaches } from './go-environment.ts';
 import { describeMapping, readHints, readMapping } from './mapping.ts';
 import { writeBridgeInto } from './write-bridge.ts';
 import { goSettings } from './go-tool.ts';
 
-const hasGo = spawnSync('go', ['version']).status === 0;
-if (!hasGo) process.stderr.write('\nSKIPPED: the tests of lab/raftgo did not run. They need Go.\n\n');
-
 const sample = join(import.meta.dirname, '../../examples/mit');
 const fullyMapped = { fatal: [], partial: [] };
 
-(hasGo ? describe : describe.skip)('with Go', () => {
+describeWith('go')('with Go', () => {
   let home: string;
   let folder: string;
   let program: string;

@@ -1,9 +1,8 @@
 /** Tests `sim --go-test` and the stage `course-tests` on the sample solution, with the testers in lab/raftgo/go-test/testdata. */
-import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
 import { livingProcesses } from '../../os/proc.ts';
 import { eventually } from '../../support/testing/eventually.ts';
@@ -14,10 +13,8 @@ import { readTestSuite } from '../../raftgo/go-test/test-suite.ts';
 import { writeSolutionWithTester } from '../../raftgo/go-test/testdata/with-tester.ts';
 import type { CourseTestsEvidence } from '../../stages/course-tests/conclude-tests.ts';
 import { courseTestsStage } from '../../stages/course-tests-stage.ts';
+import { describeWith } from '../../support/testing/test-with.ts';
 import { folder, raftLab } from '../testdata/command-line.ts';
-
-const hasGo = spawnSync('go', ['version']).status === 0;
-if (!hasGo) process.stderr.write('\nSKIPPED: the tests of --go-test did not run. They need Go.\n\n');
 
 const course = join(import.meta.dirname, '../../raftgo');
 
@@ -27,7 +24,7 @@ const resultOf = ({ stdout }: { readonly stdout: string }) => JSON.parse(stdout)
 const argumentsOf = (command = '') => command.replaceAll("'", '').split(' ').slice(1);
 const context = { signal: new AbortController().signal };
 
-(hasGo ? describe : describe.skip)('with Go', () => {
+describeWith('go')('with Go', () => {
   let raft: string;
   beforeAll(async () => {
     raft = await writeSolutionWithTester(await folder());

@@ -1,5 +1,4 @@
 /** Shared by `grade-course.system.test.ts` and `grade-course.soak.test.ts`. */
-import { spawnSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect } from '@jest/globals';
@@ -9,10 +8,6 @@ import { writeSolution } from '../../../examples/mit/write-solution.ts';
 import { readGradedFolder } from '../../grade/merge/gather.ts';
 import { writeClass } from '../../grade/testdata/write-class.ts';
 import { directory, raftLab, withDefaults } from './command-line.ts';
-
-export const hasGo = spawnSync('go', ['version']).status === 0;
-if (!hasGo)
-  process.stderr.write('\nSKIPPED: the tests of grading course code did not run. They need Go.\n\n');
 
 const rubric = `version: 1
 title: Small course

@@ -17,11 +17,12 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect } from '@jest/globals';
 import { ownTemporaryFolder } from '../../os/work-folder.ts';
 import { courseProgram } from '../../raftgo/write-bridge.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { readFolder } from '../../support/read-folder.ts';
+import { testWith } from '../../support/testing/test-with.ts';
 import { contentDigest } from '../submission/content-digest.ts';
 import { submissionLimits } from '../submission/submission.ts';
 import { inconclusiveOutcome } from './job.ts';
@@ -29,9 +30,7 @@ import { prepare } from './prepare.ts';
 import type { Task } from './task.ts';
 import { withVariables } from '../../support/testing/with-variables.ts';
 
-const hasGo = spawnSync('go', ['version']).status === 0;
-if (!hasGo) process.stderr.write('SKIPPED: the course build tests, because Go is not installed.\n');
-const testWithGo = hasGo ? test : test.skip;
+const testWithGo = testWith('go');
 const solution = join(import.meta.dirname, '../../../examples/mit');
 
 let folder: string;

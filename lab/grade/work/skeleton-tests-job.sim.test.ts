@@ -1,8 +1,7 @@
 /** Builds and tests a solution that is a Go workspace, reads data files, and has changed its persister and network. */
-import { spawnSync } from 'node:child_process';
 import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { folder } from '../../cli/testdata/command-line.ts';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { buildLimits } from '../../hosts/build-watch.ts';
@@ -14,12 +13,10 @@ import { simulateProgram } from '../../sim/program/simulate-program.ts';
 import { coursePlanLimits } from '../../sim/simulator/go-simulator.ts';
 import { courseTestsStage } from '../../stages/course-tests-stage.ts';
 import { gradedRuns } from '../../stages/course-tests/decide-tests.ts';
+import { describeWith } from '../../support/testing/test-with.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { buildModule, loadModule } from './course-module.ts';
 import { runSkeletonTests } from './skeleton-tests-job.ts';
-
-const hasGo = spawnSync('go', ['version']).status === 0;
-if (!hasGo) process.stderr.write("SKIPPED: a skeleton's tests need Go.\n");
 
 const tests = `package raft
 import ("math/rand"; "testing"; "time")
@@ -51,7 +48,7 @@ func init() {
   'src/raft/more_test.go': tests,
 };
 
-(hasGo ? describe : describe.skip)('with Go', () => {
+describeWith('go')('with Go', () => {
   const { signal } = new AbortController();
   const course = 'src/raft';
   let [source, raft] = ['', ''];

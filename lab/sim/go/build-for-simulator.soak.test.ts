@@ -1,18 +1,16 @@
 /** Valid Go is simulated, or else the reason names the simulator. Only the code's own failures are blamed on it. */
-import { spawnSync } from 'node:child_process';
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
 import { folder, latest, raftLab } from '../../cli/testdata/command-line.ts';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { startsNatively } from '../../raftgo/starts-natively.ts';
+import { describeWith } from '../../support/testing/test-with.ts';
 import { coursePlanLimits } from '../simulator/go-simulator.ts';
 import { buildForSimulator } from './build-for-simulator.ts';
 import { simulateProgram } from '../program/simulate-program.ts';
 
-const hasGo = spawnSync('go', ['version']).status === 0;
-if (!hasGo) process.stderr.write('\nSKIPPED: the tests of buildForSimulator did not run. They need Go.\n\n');
 // The first build compiles Go's standard library.
 
 async function simulate(course: string, env: Record<string, string> = {}) {
@@ -22,7 +20,7 @@ async function simulate(course: string, env: Record<string, string> = {}) {
     simulateProgram(built.program, { plan: searchPlan(coursePlanLimits, 1, { durationMs: 2_000 }) });
 }
 
-(hasGo ? describe : describe.skip)('with Go', () => {
+describeWith('go')('with Go', () => {
   let course: string;
   beforeAll(async () => {
     course = await writeSolution(await folder());

@@ -1,10 +1,10 @@
 /** Builds the sample solution as WebAssembly with the installed Go, and runs it in virtual time. */
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { buildCourseWasm } from '../../raftgo/build-wasm.ts';
@@ -12,6 +12,7 @@ import { runtimeOverlay } from '../../raftgo/runtime-edits.ts';
 import { courseProgram, writeBridgeInto } from '../../raftgo/write-bridge.ts';
 import { judgeStored } from '../../results/run-store/stored-run.ts';
 import { writeSimulatedRun } from '../../stages/testbed/write-simulated-run.ts';
+import { describeWith } from '../../support/testing/test-with.ts';
 import { coursePlanLimits } from '../simulator/go-simulator.ts';
 import { realConditions } from '../world/conditions.ts';
 import { loadGoProgram, type GoProgram } from '../go/go-program.ts';
@@ -19,14 +20,11 @@ import type { ProgramRunOptions, SourceLine } from '../incarnation/program-run.t
 import { simulateProgram } from './simulate-program.ts';
 import { addPrints } from '../go/testdata/with-prints.ts';
 
-const hasGo = spawnSync('go', ['version']).status === 0;
-if (!hasGo) process.stderr.write('\nSKIPPED: the tests of lab/sim/go did not run. They need Go.\n\n');
-
 /** A lost request would make a storm pause. The rate is not zero, so that no time limits are checked. */
 const conditions = { ...realConditions, network: { ...realConditions.network, lost: 1e-9 } };
 const seeds = [1, 2];
 
-(hasGo ? describe : describe.skip)('course code in virtual time', () => {
+describeWith('go')('course code in virtual time', () => {
   let home: string;
   let folder: string;
   let program: GoProgram;

@@ -1,20 +1,15 @@
 /** Runs the stage on a starter and on TinyKV. `examples/mit/counterexamples.sim.test.ts` has the bugs of each scenario. */
-import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { findNode } from '../../prepare/find-node.ts';
-import { canSimulate } from '../../raftgo/build-wasm.ts';
+import { testWithWasm } from '../../raftgo/testing/test-with-wasm.ts';
 import { writeSolution } from '../../tutorial/testing/solution.ts';
 import { outcomeOf } from '../result.ts';
 import { buildVirtualTestbed } from '../testbed/build-testbed.ts';
 import { counterexampleStage } from './counterexample-stage.ts';
 import { testsNamed, usualTests } from './select-tests.ts';
-
-const [, goMinor] = /go1\.(\d+)/.exec(String(spawnSync('go', ['version']).stdout)) ?? [];
-const hasGo = canSimulate(Number(goMinor));
-if (!hasGo) process.stderr.write('\nSKIPPED: the scenarios did not run on TinyKV. They need Go 1.24.\n\n');
 
 const root = await mkdtemp(join(tmpdir(), 'raft-lab-scenarios-'));
 afterAll(() => rm(root, { recursive: true, force: true }));
@@ -36,7 +31,7 @@ test('the finished starter, which has PreVote and CheckQuorum, reaches every sta
   expect(checks.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
 });
 
-(hasGo ? test : test.skip)('so does the sample for TinyKV', async () => {
+testWithWasm()('so does the sample for TinyKV', async () => {
   const { checks } = await stageOn(join(import.meta.dirname, '../../../examples/tinykv'));
   expect(checks.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
 });

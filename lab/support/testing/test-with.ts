@@ -7,7 +7,7 @@ import { describe, test } from '@jest/globals';
 import { whyNoLinux } from '../linux-facilities.ts';
 
 /** Returns `test`, or prints the reason and returns `test.skip` if there is one. */
-function testUnless(reason: string | undefined): typeof test | typeof test.skip {
+export function testUnless(reason: string | undefined): typeof test | typeof test.skip {
   if (reason === undefined) return test;
   process.stderr.write(`SKIPPED: ${reason}.\n`);
   return test.skip;
@@ -16,6 +16,10 @@ function testUnless(reason: string | undefined): typeof test | typeof test.skip 
 export function testWith(program: string): typeof test | typeof test.skip {
   const isInstalled = spawnSync('which', [program]).status === 0;
   return testUnless(isInstalled ? undefined : `some tests need ${program}, which is not installed here`);
+}
+
+export function describeWith(program: string): typeof describe | typeof describe.skip {
+  return testWith(program) === test ? describe : describe.skip;
 }
 
 /** @param what the subject of "needs Linux" */
