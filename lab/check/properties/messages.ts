@@ -100,7 +100,7 @@ export function compareResponses(
     (fromNs, toNs) => [...configurationsBetween(facts, fromNs, toNs), ...outdated],
     // If the history records which proxy was used, then messages and history events were timed by the same
     // clock. No allowance for clock error is needed in that case.
-    facts.proxy === undefined ? undefined : 0,
+    { errorNs: facts.proxy === undefined ? undefined : 0, hasAdapter: facts.hasAdapter },
   );
 }
 
@@ -184,9 +184,7 @@ function writeResponses({ operations }: Facts): readonly WriteResponse[] {
 }
 
 /** Returns the responses that promise a completed membership change or leadership transfer. */
-function operatorResponses({ history, stoppedAt, hasAdapter }: Facts): readonly OperatorResponse[] {
-  // A store may respond as soon as it has accepted the request.
-  if (hasAdapter === true) return [];
+function operatorResponses({ history, stoppedAt }: Facts): readonly OperatorResponse[] {
   const sentNs = new Map<number, number>();
   return history.flatMap((event): OperatorResponse[] => {
     if (event.f !== 'change-membership' && event.f !== 'transfer-leadership') return [];

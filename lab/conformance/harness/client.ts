@@ -110,8 +110,7 @@ export class HarnessClient {
     if (status !== undefined) judge.states.node = afterStatus(judge.states.node, status);
     judge.record(realNode, 'client', 'answer', `${response.status} ${response.body.slice(0, bodyShown)}`);
     countResponse?.(response.status === 200);
-    // A store may respond as soon as it has accepted the request.
-    if (response.status === 200 && claim !== undefined && cluster.hasAdapter !== true)
+    if (response.status === 200 && claim !== undefined)
       judge.responses.toOperator.push({ node: realNode, sentNs, timeNs: time.nowNs, ...claim });
     return response;
   }

@@ -300,7 +300,7 @@ export class Harness implements AsyncDisposable {
    * Also throws if a response to a client or the operator contradicts the node's RPCs.
    */
   checkResponses(): Promise<void> {
-    return this.judge.checkResponses(this.voters, this.settings.electionMs[0]);
+    return this.judge.checkResponses(this.voters, this.settings.electionMs[0], this.cluster.hasAdapter);
   }
 
   /**

@@ -179,10 +179,10 @@ export class HarnessJudge {
    * Runs the checks at the end of a test case. Throws `ViolationError` if the node has lost an entry or left
    * a client without a response. Also throws if one of the node's responses contradicts the node's RPCs.
    */
-  async checkResponses(voters: readonly NodeId[], pauseMs: number): Promise<void> {
+  async checkResponses(voters: readonly NodeId[], pauseMs: number, hasAdapter?: boolean): Promise<void> {
     this.violation ??= this.#lostEntry ?? this.#unknownEntry;
     if (this.isLearning) return;
-    this.violation ??= toError(this.responses.firstViolation({ voters, outgoing: [] }));
+    this.violation ??= toError(this.responses.firstViolation({ voters, outgoing: [] }, hasAdapter));
     this.throwIfViolated();
     await this.responses.requireResponses(pauseMs);
   }

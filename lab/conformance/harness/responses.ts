@@ -37,11 +37,11 @@ export class HarnessResponses {
     this.#time = time;
   }
 
-  firstViolation(initialConfig: VoterConfig): Violation | undefined {
+  firstViolation(initialConfig: VoterConfig, hasAdapter?: boolean): Violation | undefined {
     const sent = [initialConfig, ...this.#index.configurations.sent.map(({ config }) => config)];
     const configs = [...sent, ...this.#index.unsent.after(sent)];
     const responses = [...this.toClients.filter(this.#isCheckable), ...this.toOperator];
-    return checkResponses(this.#index, responses, () => configs).violations[0];
+    return checkResponses(this.#index, responses, () => configs, { hasAdapter }).violations[0];
   }
 
   /**

@@ -59,6 +59,13 @@ export type OperatorResponse = TransferResponse | ChangeResponse;
  */
 export const estimatedClockErrorNs = 1e6;
 
+interface ResponseOptions {
+  /** The maximum difference between the clocks of messages and responses; 0 if they share a clock. */
+  readonly errorNs?: number | undefined;
+  /** A store may respond to an operator as soon as it has accepted the request, so only its writes are checked. */
+  readonly hasAdapter?: boolean | undefined;
+}
+
 interface Capture {
   readonly timeline: Timeline;
   /** The maximum difference between the clocks of the messages and of the responses. */
@@ -71,13 +78,12 @@ interface Capture {
  * @param voterSetsBetween returns every configuration that may have been active at some point between two
  * times. All of them count, because a leader may have counted replicas in the configuration that it was about
  * to leave.
- * @param errorNs the maximum difference between the clocks of messages and responses; 0 if they share a clock
  */
 export function checkResponses(
   { entries, timeline, gapNs }: MessageIndex,
   responses: readonly (WriteResponse | OperatorResponse)[],
   voterSetsBetween: (fromNs: number, toNs: number) => VoterSets,
-  errorNs = estimatedClockErrorNs,
+  { errorNs = estimatedClockErrorNs, hasAdapter = false }: ResponseOptions = {},
 ): { readonly violations: readonly Violation[]; readonly compared: number } {
   const capture = { timeline, errorNs };
   const writesByValue = Map.groupBy(
@@ -103,13 +109,15 @@ export function checkResponses(
     if ('successor' in response) return timeline.lastTermLedBy(response.node, response.timeNs) !== undefined;
     return ('voters' in response || response.outcome !== 'info') && entriesOf(response).length > 0;
   };
-  const beforeGap = responses.filter(({ timeNs }) => timeNs <= gapNs);
+  const checkable = responses.filter(
+    (response) => response.timeNs <= gapNs && (!hasAdapter || 'value' in response),
+  );
   return {
-    violations: beforeGap.flatMap((response) => {
+    violations: checkable.flatMap((response) => {
       const violation = check(response);
       return violation === undefined ? [] : [{ atNs: response.timeNs, ...violation }];
     }),
-    compared: beforeGap.filter(isCompared).length,
+    compared: checkable.filter(isCompared).length,
   };
 }
 
