@@ -6,7 +6,7 @@ import { tickMs, type ClockedCluster } from './clocked-cluster.ts';
 const pollEveryMs = 100;
 const deadlockMs = 5_000;
 
-/** For how long the nodes may stand still. Grades depend on these. MIT's tests allow 10 s for an agreement. */
+/** After how long without an advance the nodes have stalled. Grades depend on these. MIT's tests allow 10 s for an agreement. */
 const limitsMs = { usual: 15_000, unstable: 60_000, busy: 3_000 };
 /** A retry loop without a pause would use up the run's budget of work before the usual limit. */
 const busyResponses = 3_000;
