@@ -13,6 +13,8 @@ export class ClusterState {
   readonly configurations: Configurations;
   readonly delays = new DelayTracker();
   readonly statuses = new Map<NodeId, StatusEvent>();
+  /** The latest applied index of each node that reports one, with or without a term. */
+  readonly applied = new Map<NodeId, number>();
   conditions: Conditions;
   isStore = false;
   /** The highest term in which a node has reported being the leader. */
@@ -38,13 +40,20 @@ export class ClusterState {
     if (isClientEvent(event)) this.#takeOperation(event);
     else if (event.process === 'nemesis') this.#takeFault(event);
     else if (event.f === 'setup') this.isStore = event.value.hasAdapter === true;
-    else if (event.f === 'emptied') this.statuses.delete(event.node);
-    else if (event.f === 'status') {
-      const { role, term } = event.value.status;
-      // The lab itself supplies the role `idle`, even for a store without a status.
-      if (role !== 'idle' || this.leaderTerm !== undefined) this.statuses.set(event.node, event);
-      if (role === 'leader') this.leaderTerm = Math.max(this.leaderTerm ?? 0, term);
-    }
+    else if (event.f === 'status' || event.f === 'partial-status') this.#takeStatus(event);
+    else if (event.f === 'emptied')
+      for (const known of [this.statuses, this.applied]) known.delete(event.node);
+  }
+
+  #takeStatus(event: Extract<HistoryEvent, { f: 'status' | 'partial-status' }>): void {
+    const { commitIndex, appliedIndex = commitIndex } = event.value.status;
+    if (appliedIndex === undefined) this.applied.delete(event.node);
+    else this.applied.set(event.node, appliedIndex);
+    if (event.f !== 'status') return;
+    const { role, term } = event.value.status;
+    // The lab itself supplies the role `idle`, even for a store without a status.
+    if (role !== 'idle' || this.leaderTerm !== undefined) this.statuses.set(event.node, event);
+    if (role === 'leader') this.leaderTerm = Math.max(this.leaderTerm ?? 0, term);
   }
 
   #takeOperation(event: ClientEvent): void {

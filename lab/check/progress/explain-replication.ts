@@ -12,7 +12,8 @@ export function explainStall(view: CheckView): Explanation {
   if (phase.goal === 'stability') return { expected: 'keep its leader', actual: 'a node stopped responding' };
   const diagnosis = phase.goal === 'read' ? {} : diagnose(view);
   if (phase.goal === 'catch-up') {
-    const actual = `${listed(phase.lagging)} stayed behind index ${phase.targetIndex} of the leader ${phase.leader} for ${waited}`;
+    const whose = phase.leader === undefined ? '' : ` of the leader ${phase.leader}`;
+    const actual = `${listed(phase.lagging)} stayed behind index ${phase.targetIndex}${whose} for ${waited}`;
     return { expected: 'apply the same entries', actual, ...diagnosis };
   }
   const requests = facts.operations.filter(

@@ -8,8 +8,10 @@ const storeRetryMs = 20_000;
 /** A leader may find and fill the gap in a follower's log at one entry per heartbeat. */
 const heartbeatsPerEntry = 2;
 
-export interface Unobserved {
+interface Unobserved {
   readonly isStore: boolean;
+  /** Whether the statuses have neither terms nor indexes. */
+  readonly isOpaque: boolean;
   /** The length of a recent fault, minus the time since its end. A backoff may have grown that long. */
   readonly backoffMs: number;
   /** How many entries a leader may have to search without a captured message to show it. */
@@ -18,14 +20,14 @@ export interface Unobserved {
 
 export function stallLimitMs(
   plan: Plan,
-  { goal, hasTerms, stableMs }: ProgressState,
-  { isStore, backoffMs, entries }: Unobserved,
+  { goal, stableMs }: ProgressState,
+  { isStore, isOpaque, backoffMs, entries }: Unobserved,
 ): number {
   const unobservedMs = Math.max(
     entries * heartbeatsPerEntry * plan.heartbeatMs,
     goal === 'change' ? catchUpMs : 0,
     // The node contract rules out long retries, and requires a status.
-    isStore ? Math.max(storeRetryMs, backoffMs, hasTerms ? 0 : adapterLimitMs) : 0,
+    isStore ? Math.max(storeRetryMs, backoffMs, isOpaque ? adapterLimitMs : 0) : 0,
   );
   const limitMs = Math.max(plan.recoverWithinMs, Math.min(unobservedMs, adapterLimitMs));
   return goal === 'stability' ? limitMs + stableMs : limitMs;

@@ -68,10 +68,8 @@ export class ProgressCheck implements CheckedState {
     this.voters = this.#votersIn(majority);
     this.sinceNs = this.#nowNs = start.time;
     this.#respondedNs = new Map(majority.nodes.map((node) => [node, start.time]));
-    const ends = [...cluster.statuses.values()].map(
-      (each) => each.value.status.lastLogIndex ?? appliedIn(each) ?? 0,
-    );
-    this.timer = new StallTimer(Math.max(0, ...ends));
+    const ends = cluster.statuses.values().map(({ value }) => value.status.lastLogIndex ?? 0);
+    this.timer = new StallTimer(Math.max(0, ...ends, ...cluster.applied.values()));
     this.#updateGoal();
   }
 
@@ -108,7 +106,12 @@ export class ProgressCheck implements CheckedState {
   get limitMs(): number {
     const { plan, isStore, backoffEndsNs } = this.#cluster;
     const backoffMs = (backoffEndsNs - this.sinceNs) / nsPerMs;
-    return stallLimitMs(plan, this, { isStore, backoffMs, entries: this.#seesReplication ? 0 : this.#gap() });
+    return stallLimitMs(plan, this, {
+      isStore,
+      isOpaque: !this.hasTerms && this.#applied.length === 0,
+      backoffMs,
+      entries: this.#seesReplication ? 0 : this.#gap(),
+    });
   }
 
   status(node: NodeId): Status | undefined {
@@ -147,11 +150,15 @@ export class ProgressCheck implements CheckedState {
     );
   }
 
+  get #applied(): number[] {
+    return this.majority.members.flatMap((node) => this.#cluster.applied.get(node) ?? []);
+  }
+
   #updateGoal(): void {
-    const { leaderTerm, statuses } = this.#cluster;
+    const { leaderTerm, statuses, applied } = this.#cluster;
     this.hasTerms = leaderTerm !== undefined && this.voters.every((node) => statuses.has(node));
     this.lagging = this.majority.members.filter(
-      (node) => (appliedIn(statuses.get(node)) ?? Infinity) < (this.targetIndex ?? 0),
+      (node) => (applied.get(node) ?? Infinity) < (this.targetIndex ?? 0),
     );
     this.goal = goalOf(this);
   }
@@ -208,7 +215,8 @@ export class ProgressCheck implements CheckedState {
       if (request === this.goal) this.#asked.add(node);
     } else if (!this.hasServed(request)) {
       this.#servedNs.set(request, time);
-      if (request === 'write') this.targetIndex = undefined;
+      // With terms, the leader's next status gives an index that includes this write.
+      if (request === 'write') this.targetIndex = this.hasTerms ? undefined : Math.max(0, ...this.#applied);
     }
   }
 
@@ -237,8 +245,7 @@ export class ProgressCheck implements CheckedState {
   /** Returns how many entries of the leader's log a member has not applied. */
   #gap(): number {
     const leader = this.statuses.get(this.leader ?? '');
-    const applied = this.majority.members.flatMap((node) => appliedIn(this.statuses.get(node)) ?? []);
     const { lastLogIndex = appliedIn(leader) ?? 0, snapshotIndex = 0 } = leader?.value.status ?? {};
-    return lastLogIndex - Math.max(snapshotIndex, Math.min(...applied));
+    return lastLogIndex - Math.max(snapshotIndex, Math.min(...this.#applied));
   }
 }

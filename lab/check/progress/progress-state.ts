@@ -14,7 +14,7 @@ export interface ProgressState {
   readonly nodes: readonly NodeId[];
   /** The nodes that are certainly voters. Only these must agree on the leader. */
   readonly voters: readonly NodeId[];
-  /** Without roles and terms, only the requests can be checked. */
+  /** Without roles and terms, no leader is demanded. */
   readonly hasTerms: boolean;
   readonly stableMs: number;
   /** The latest status of each node in this check. */

@@ -124,7 +124,19 @@ describe('a node that lags', () => {
 
 test('a store has 20 s, and a minute if it shows no status', () => {
   expect(resultOf(asStore(lagging()))).toBe('stalled at 21 s');
-  expect(resultOf(asStore(refused(checked(() => ({ role: 'idle' })))))).toBe('stalled at 61 s');
+  expect(resultOf(asStore(refused(checked(() => ({ role: 'idle', appliedIndex: undefined })))))).toBe(
+    'stalled at 61 s',
+  );
+});
+
+test('a store without terms must catch up too', () => {
+  const run = asStore(written(checked(() => null)));
+  for (const ms of every(125, 25_000))
+    for (const id of nodes) {
+      const status = { id, leader: null, features: [], appliedIndex: id === 'n3' ? 3 : 50 };
+      run.observe(ms, { f: 'partial-status', node: id, value: { life: 1, asked: ms * 1e6, status } });
+    }
+  expect(resultOf(run)).toBe('stalled at 21 s');
 });
 
 describe('on a busy machine', () => {
