@@ -1,0 +1,98 @@
+/** Tests how a run confirms a stall. The reference node runs in virtual time, and its responses are altered. */
+import { expect, test } from '@jest/globals';
+import type { EndpointRequest, EndpointResponse } from '../adapters/endpoint.ts';
+import { judge } from '../check/verdict.ts';
+import type { HistoryEvent, Status } from '../formats/history/history.ts';
+import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
+import { scenarioPlan } from '../formats/plan/scenario/scenario-file.ts';
+import { run } from '../run/run.ts';
+import { ReferenceCluster } from './reference/reference-cluster.ts';
+import { realConditions } from './world/conditions.ts';
+import { simClusterOptions } from './world/cluster-options.ts';
+
+const base = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 20 });
+const error = { status: 500, body: '' };
+
+/** Returns what replaces the response, given the latest event of each kind. */
+type Alter = (
+  request: EndpointRequest,
+  body: string,
+  latest: Map<string, HistoryEvent>,
+) => Partial<EndpointResponse> | false;
+
+async function play(text: string, alter: Alter, traits = {}) {
+  const plan = scenarioPlan(text, 'a.scenario', base);
+  await using cluster = Object.assign(new ReferenceCluster({ ...plan, conditions: realConditions }), traits);
+  const latest = new Map<string, HistoryEvent>();
+  const endpoint = cluster.endpoint.bind(cluster);
+  cluster.endpoint = (node, via) => ({
+    async send(request) {
+      const response = await endpoint(node, via).send(request);
+      return { ...response, ...alter(request, response.body, latest) };
+    },
+  });
+  const { history } = await run({
+    plan,
+    createCluster: () => Promise.resolve(cluster),
+    clusterOptions: simClusterOptions,
+    openHistory: () => ({ append: () => undefined, close: () => Promise.resolve() }),
+    signal: new AbortController().signal,
+    virtualClock: cluster.clock,
+    stopsAtStall: true,
+    onEvent: (event) => latest.set(event.f, event),
+  });
+  const { verdict, properties } = judge({ plan, history });
+  const failed = properties.filter((each) => each.verdict === 'fail').map(({ name }) => name);
+  return { verdict, failed, latest, history };
+}
+
+const isOperation = ({ path }: EndpointRequest): boolean => path.startsWith('/registers');
+
+test.each([
+  ['while it is connected', 'sleep 20s'],
+  ['at the end of its scenario', ''],
+])('a learner that never catches up fails %s', async (_, rest) => {
+  const { failed } = await play(`write x\nlet a = spare\nadd-learner a\n${rest}`, ({ path }, body) => {
+    const status = path === '/status' ? (JSON.parse(body) as Status) : undefined;
+    return (
+      status?.id === 'n4' && { body: JSON.stringify({ ...status, appliedIndex: 0, appliedHash: undefined }) }
+    );
+  });
+  expect(failed).toEqual(['converges']);
+});
+
+test("a store's stall ends the run within 30 s, and its fault stays until then", async () => {
+  const { failed, history } = await play(
+    'isolate leader\nsleep 4s\nheal\nsleep 60s',
+    (request, _, latest) => isOperation(request) && latest.has('partition') && error,
+    { hasAdapter: true },
+  );
+  const [begins = 0, , ends = 0] = history.filter(({ f }) => f === 'partition').map(({ time }) => time);
+  expect(failed).toEqual(['available']);
+  expect(ends - begins).toBeGreaterThan(20e9);
+  expect((history.at(-1)?.time ?? Infinity) - begins).toBeLessThan(30e9);
+});
+
+test('a cluster that serves again once the load is gone passes', async () => {
+  const { verdict, latest } = await play(
+    'isolate leader\nsleep 8s',
+    (request, _, seen) =>
+      isOperation(request) && seen.has('partition') && !seen.has('progress-check') && error,
+  );
+  expect(verdict).toBe('pass');
+  expect(latest.get('progress-check')).toMatchObject({ value: { property: 'available', stage: 'ends' } });
+});
+
+test('one key that cannot be read without a voter fails', async () => {
+  const { failed } = await play(
+    'write lost',
+    ({ path }, _, latest) => path === '/registers/lost' && latest.has('cut-off') && error,
+  );
+  expect(failed).toEqual(['every-voter-counts']);
+});
+
+test('a write without a majority is not reached, and no stall', async () => {
+  const { verdict, latest } = await play('kill followers\nwrite x', () => false);
+  expect(verdict).toBe('undecided');
+  expect(latest.has('progress-check')).toBe(false);
+});
