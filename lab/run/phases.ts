@@ -260,7 +260,7 @@ async function awaitApplied(context: RunContext): Promise<void> {
     // A node that does not report `appliedIndex` counts as caught up.
     return statuses.every((status) => status !== undefined && (status.appliedIndex ?? highest) >= highest);
   };
-  await context.until(hasApplied, progress.patienceMs);
+  await context.until(hasApplied, progress.suspicionMs);
   if (!hasApplied())
     await progress.check({ property: 'status-promises', requests: ['write'], catchesUp: true });
 }

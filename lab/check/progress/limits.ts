@@ -1,4 +1,4 @@
-/** How long a correct Raft may seem to stand still. Each entry is work or a wait that the lab cannot observe. */
+/** How long a correct Raft may seem stalled. Each entry is work or a wait that the lab cannot observe. */
 import { adapterLimitMs, catchUpMs } from '../../formats/history/limits.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { ProgressState } from './progress-state.ts';
@@ -34,6 +34,6 @@ export function stallLimitMs(
 }
 
 /** Returns how long the lab waits before it suspects a stall. That is at least five election timeouts, and fails no node. */
-export function patienceMsOf({ recoverWithinMs }: Plan): number {
+export function suspicionMsOf({ recoverWithinMs }: Plan): number {
   return recoverWithinMs / 2;
 }

@@ -54,7 +54,7 @@ export class ProgressCheck implements CheckedState {
   /** The processes whose open operation began in this check. */
   readonly #invoked = new Set<number>();
   /** The nodes that have failed a request since the last advance. */
-  readonly #asked = new Set<NodeId>();
+  readonly #failing = new Set<NodeId>();
   readonly #respondedNs: Map<NodeId, number>;
   #seesReplication = false;
   #nowNs: number;
@@ -86,6 +86,12 @@ export class ProgressCheck implements CheckedState {
     return node !== undefined && this.status(node)?.role === 'leader' ? node : undefined;
   }
 
+  /** The nodes of which one must serve. If the voters must agree on a leader, that leader must. */
+  get servers(): readonly NodeId[] {
+    const { leader, stableMs, majority } = this;
+    return leader !== undefined && stableMs > 0 ? [leader] : majority.candidates;
+  }
+
   get writtenNs(): number | undefined {
     return this.#servedNs.get('write');
   }
@@ -95,11 +101,10 @@ export class ProgressCheck implements CheckedState {
     return (polledNs - (this.writtenNs ?? Infinity)) / nsPerMs;
   }
 
-  get wasAsked(): boolean {
-    if (this.goal === 'change') return this.#asked.size > 0;
+  get hasFailedRequests(): boolean {
+    if (this.goal === 'change') return this.#failing.size > 0;
     return (
-      (this.goal !== 'read' && this.goal !== 'write') ||
-      this.majority.candidates.every((node) => this.#asked.has(node))
+      (this.goal !== 'read' && this.goal !== 'write') || this.servers.every((node) => this.#failing.has(node))
     );
   }
 
@@ -134,7 +139,7 @@ export class ProgressCheck implements CheckedState {
       this.timer.see(`${majority.members.join()} owe ${this.goal} after ${this.#servedNs.size} requests`);
       if (this.timer.advances > advances) {
         this.sinceNs = event.time;
-        this.#asked.clear();
+        this.#failing.clear();
       }
       if (this.goal === 'done') this.outcome = 'met';
       else if (hasStalled(this)) this.outcome = this.#mayBeDisrupted ? 'void' : 'stalled';
@@ -210,9 +215,9 @@ export class ProgressCheck implements CheckedState {
 
   #seeRequest(request: Goal | undefined, { type, node, time }: ClientEvent | ChangeEvent): void {
     if (type === 'invoke' || type === 'fail') this.timer.seeRequest(type === 'invoke' ? 1 : -1);
-    if (type === 'invoke' || request === undefined || !this.majority.candidates.includes(node)) return;
+    if (type === 'invoke' || request === undefined || !this.servers.includes(node)) return;
     if (type !== 'ok') {
-      if (request === this.goal) this.#asked.add(node);
+      if (request === this.goal) this.#failing.add(node);
     } else if (!this.hasServed(request)) {
       this.#servedNs.set(request, time);
       // With terms, the leader's next status gives an index that includes this write.

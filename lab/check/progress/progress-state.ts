@@ -54,6 +54,6 @@ export interface CheckedState extends ProgressState {
   /** For how long all voters have kept the term since the write. */
   readonly keptLeaderMs: number;
   /** Whether every node that could serve the awaited request has failed it since the last advance. */
-  readonly wasAsked: boolean;
+  readonly hasFailedRequests: boolean;
   hasServed(request: Goal): boolean;
 }

@@ -33,7 +33,7 @@ export function goalOf(check: CheckedState): Goal {
   return keepsLeader && check.keptLeaderMs < stableMs ? 'stability' : 'done';
 }
 
-/** A majority has stalled if it was asked, and has not advanced for the limit while it was able to run. */
+/** A majority has stalled if it has failed its requests, and has not advanced for the limit while it was able to run. */
 export function hasStalled(check: CheckedState): boolean {
-  return check.goal !== 'done' && check.wasAsked && check.timer.hasExpired(check.limitMs);
+  return check.goal !== 'done' && check.hasFailedRequests && check.timer.hasExpired(check.limitMs);
 }

@@ -8,7 +8,7 @@ import { voterSetUnknown } from './skips.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { nsPerMs, seconds } from '../format.ts';
-import { patienceMsOf } from '../progress/limits.ts';
+import { suspicionMsOf } from '../progress/limits.ts';
 
 /** Allows for the last fault or membership change to be confirmed as over. */
 const quietMarginMs = 1_000;
@@ -16,9 +16,9 @@ const quietMarginMs = 1_000;
 export const available = property('available', 'liveness', (facts) => {
   if (facts.plan.othersChangeVoters === true) return notApplicable(voterSetUnknown);
   const intervals = watchedIntervals(facts);
-  const patience = seconds(patienceMsOf(facts.plan) * nsPerMs);
+  const time = seconds(suspicionMsOf(facts.plan) * nsPerMs);
   const unserved = {
-    reason: `no healthy majority was seen to serve requests for longer than ${patience}, the time allowed for an election`,
+    reason: `no healthy majority was seen to serve requests for longer than ${time}, the time allowed for an election`,
     remedy: 'Run longer, or leave enough time for an election between two faults of the plan.',
   };
   const reads = intervals.filter((interval) => endsInService(facts, interval, true));
@@ -35,19 +35,19 @@ export const available = property('available', 'liveness', (facts) => {
     ),
     findings: stallsOf(facts, 'available'),
     skipKind: intervals.length === 0 ? 'not-applicable' : 'not-checked',
-    holds: `A healthy majority served requests in ${size === 1 ? 'one interval' : `${size} intervals`} longer than ${patience}.`,
+    holds: `A healthy majority served requests in ${size === 1 ? 'one interval' : `${size} intervals`} longer than ${time}.`,
   };
 });
 
 /** Returns how long a run in progress must continue without faults for this check to examine anything. */
 export function quietMsNeeded(facts: Facts): number {
-  return watchedIntervals(facts).length > 0 ? 0 : patienceMsOf(facts.plan) + quietMarginMs;
+  return watchedIntervals(facts).length > 0 ? 0 : suspicionMsOf(facts.plan) + quietMarginMs;
 }
 
 /** Returns the intervals that were long enough for the runner to notice an outage. */
 function watchedIntervals(facts: Facts): ServingInterval[] {
   return servingIntervals(facts).filter(
-    ({ fromNs, toNs }) => toNs - fromNs > patienceMsOf(facts.plan) * nsPerMs,
+    ({ fromNs, toNs }) => toNs - fromNs > suspicionMsOf(facts.plan) * nsPerMs,
   );
 }
 
@@ -58,7 +58,7 @@ function endsInService(
 ): boolean {
   const startedAt = (timeNs: number): number => firstIndex(operations, ({ startNs }) => startNs >= timeNs);
   return operations
-    .slice(startedAt(toNs - patienceMsOf(plan) * nsPerMs), startedAt(toNs))
+    .slice(startedAt(toNs - suspicionMsOf(plan) * nsPerMs), startedAt(toNs))
     .some(
       ({ f, completion, endNs }) =>
         (f === 'read') === isRead &&

@@ -6,7 +6,7 @@
 import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { waitReportIntervalMs, wasOverloadedByOthers } from '../../formats/history/delays.ts';
-import { catchingUpIn } from '../../legacy/time-limits/backlog.ts';
+import { catchingUpIn } from '../facts/backlog.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { inconclusive, notApplicable, overloaded, property, violation } from '../property.ts';

@@ -30,7 +30,7 @@ import {
 import { withoutTerms } from '../../check/properties/converges.ts';
 import type { Exchange } from '../../check/invariants/messages/message-index.ts';
 import { certainVoters } from '../../formats/history/configurations.ts';
-import { hasBackedUp } from './backlog.ts';
+import { hasBackedUp } from '../../check/facts/backlog.ts';
 import { lateUnlessOverloaded, recoveryLimitMs } from './slow-progress.ts';
 import { wasOverloaded } from '../../support/overload.ts';
 

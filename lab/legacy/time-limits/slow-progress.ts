@@ -1,5 +1,5 @@
 import type { NodeId } from '../../formats/history/history.ts';
-import { catchingUpIn } from './backlog.ts';
+import { catchingUpIn } from '../../check/facts/backlog.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Span } from '../../check/facts/periods.ts';
 import { hadUnluckyElections } from './unlucky-elections.ts';

@@ -67,7 +67,7 @@ export class LeaderRotation {
     const context = this.#context;
     let marker: Entry | undefined;
     await retryUntilStall(context, { property: 'recovers', requests: ['write'] }, async () => {
-      const untilNs = context.clock.nowNs() + context.progress.patienceMs * 1e6;
+      const untilNs = context.clock.nowNs() + context.progress.suspicionMs * 1e6;
       marker = await writeMarker(
         context,
         this.#clients,

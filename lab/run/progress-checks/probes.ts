@@ -24,14 +24,14 @@ export class Probes {
   }
 
   /** Sends the request that the check is waiting for, if it waits for one. */
-  send({ goal, leader, demand, start, majority: { candidates } }: ProgressCheck): void {
+  send({ goal, leader, demand, start, servers }: ProgressCheck): void {
     const sender = this.#sender;
     if (goal !== 'read' && goal !== 'write' && goal !== 'change') return;
     if (goal === 'change' && this.#open.size > 0) return;
     this.#attempts += 1;
-    const one = leader ?? candidates[this.#attempts % candidates.length];
+    const one = leader ?? servers[this.#attempts % servers.length];
     const isBroadcast = goal !== 'change' && this.#attempts % attemptsPerBroadcast === 0;
-    for (const node of candidates) {
+    for (const node of servers) {
       if ((node !== one && !isBroadcast) || this.#open.has(node)) continue;
       const request = {
         write: () => sender.write(node, `progress-${start.index}-${node}-${this.#attempts}`),

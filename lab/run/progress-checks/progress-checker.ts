@@ -12,7 +12,7 @@ import { waitFactorMax } from '../../support/overload.ts';
 import type { Recorder } from '../recorder.ts';
 import { Probes, type ProbeSender } from './probes.ts';
 import { ReplicationRecorder } from './replication-recorder.ts';
-import { patienceMsOf } from '../../check/progress/limits.ts';
+import { suspicionMsOf } from '../../check/progress/limits.ts';
 
 interface Context {
   readonly plan: Plan;
@@ -49,8 +49,8 @@ export class ProgressChecker {
     context.recorder.onEvent((event) => this.tracker.take(event));
   }
 
-  get patienceMs(): number {
-    return patienceMsOf(this.#context.plan);
+  get suspicionMs(): number {
+    return suspicionMsOf(this.#context.plan);
   }
 
   /** The checks that have ended with a majority that was still not done. */

@@ -27,7 +27,7 @@ export async function watchForStalls(context: RunContext, signal: AbortSignal): 
   let sinceNs = new Map<string, number>();
   while (!signal.aborted && progress.unmet.length === 0) {
     const nowNs = recorder.timeNs();
-    const overdueNs = nowNs - progress.patienceMs * 1e6;
+    const overdueNs = nowNs - progress.suspicionMs * 1e6;
     const { majority, cluster } = progress.tracker;
     const outages = [...unservedNs]
       .filter(([, sentNs]) => sentNs > overdueNs)

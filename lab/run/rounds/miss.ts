@@ -3,7 +3,7 @@ export interface Miss {
   /**
    * - `unconfirmed`: the lab cannot observe it here, and the scenario goes on.
    * - `missed`: it did not happen.
-   * - `stalled`: it did not happen, and a progress check was not met.
+   * - `stalled`: the cluster has stalled, or no majority was connected for long.
    */
   readonly kind: 'unconfirmed' | 'missed' | 'stalled';
   readonly reason: string;

@@ -18,6 +18,8 @@ const retryShare = 1 / 4;
 
 /** The reads and writes of rounds. They assert nothing, because the history is checked. */
 export class RoundOperations {
+  /** How many lines have waited in vain for the cluster. */
+  timeouts = 0;
   readonly #context: RunContext;
   readonly #clients: Clients;
   readonly #watch: Watch;
@@ -50,6 +52,8 @@ export class RoundOperations {
     const { observer, plan, clock, progress } = this.#context;
     const [, timeoutMs] = plan.electionMs;
     const isForLeader = operation.at === 'leader';
+    // The concurrent reads of one line count once.
+    const { timeouts } = this;
     const beganNs = clock.nowNs();
     const waitedMs = (): number => (clock.nowNs() - beganNs) / 1e6;
     const served = new Set<NodeId>();
@@ -61,10 +65,10 @@ export class RoundOperations {
       return served.size > 0 && (!hasSeen.leader || leader === null || served.has(leader));
     };
     const isBypassed = (): boolean => isForLeader && observer.leader !== null && served.size > 1;
-    const result = await retryUntilStall(this.#context, demandFor(operation.f), async () => {
+    const hasTimedOut = await retryUntilStall(this.#context, demandFor(operation.f), async () => {
       if (isDone()) return true;
       const { leader } = observer;
-      const isOverdue = waitedMs() > progress.patienceMs;
+      const isOverdue = waitedMs() > progress.suspicionMs;
       const batch = { open: 0 };
       for (const node of isForLeader && (isOverdue || !observer.hasSeen.leader) ? names.voters : unserved())
         this.#start(operation, node, batch, () => served.add(node));
@@ -79,7 +83,8 @@ export class RoundOperations {
     if (isDone()) return undefined;
     if (isBypassed())
       return missed(`other nodes served the ${operation.f}, but the leader ${observer.leader} did not`);
-    return (result === 'stalled' ? stalled : missed)(
+    if (hasTimedOut) this.timeouts = timeouts + 1;
+    return (hasTimedOut ? stalled : missed)(
       `no ${operation.f} succeeded in ${Math.round(waitedMs() / 1_000)} s`,
     );
   }

@@ -118,7 +118,7 @@ export class Rounds {
 
   get #mayGoOn(): boolean {
     const { progress, signal } = this.#tools.context;
-    return progress.unmet.length < stallsMax && !signal.aborted;
+    return Math.max(progress.unmet.length, this.#tools.operations.timeouts) < stallsMax && !signal.aborted;
   }
 
   #whySkipped(features: readonly Feature[], fallsBehind: boolean): string | undefined {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { linesOf, Transcript } from '../../check/invariants/messages/testing/transcript.ts';
-import { RunBuilder } from '../../check/testdata/run-builder.ts';
+import { linesOf, Transcript } from '../invariants/messages/testing/transcript.ts';
+import { RunBuilder } from '../testdata/run-builder.ts';
 import { catchingUpIn } from './backlog.ts';
 
 const nodes = ['n1', 'n2', 'n3'];

@@ -1,10 +1,10 @@
-/** Tells a cluster that replicates slowly from one that is stuck. Raft sets no limit for slow progress. */
+/** Finds the nodes that were still working through old entries, which takes more traffic than new ones. */
 import type { NodeId } from '../../formats/history/history.ts';
-import { nsPerMs } from '../../check/format.ts';
-import { MessageIndex, rejectedAt, type Exchange } from '../../check/invariants/messages/message-index.ts';
-import type { Facts } from '../../check/facts/facts.ts';
-import type { Span } from '../../check/facts/periods.ts';
-import type { Poll } from '../../check/facts/polls.ts';
+import { nsPerMs } from '../format.ts';
+import { MessageIndex, rejectedAt, type Exchange } from '../invariants/messages/message-index.ts';
+import type { Facts } from './facts.ts';
+import type { Span } from './periods.ts';
+import type { Poll } from './polls.ts';
 
 /** Returns one of the nodes that worked through old entries during the span, if any did. */
 export function catchingUpIn(facts: Facts, nodes: readonly NodeId[], span: Span): NodeId | undefined {
