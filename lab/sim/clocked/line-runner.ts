@@ -154,6 +154,7 @@ export class LineRunner {
     return { nodes, peers: this.#resolve(others).filter((peer) => !nodes.includes(peer)) };
   }
 
+  /** In released files, `restart all` also restarts the nodes that have started since `kill all`. */
   #toRestart({ nodes }: ActionOf<'restart'>): ClockedNode[] {
     const named = nodes
       ?.split('+')
