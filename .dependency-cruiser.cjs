@@ -23,6 +23,7 @@ const layers = [
   'measure',
   'tutorial',
   'web',
+  'legacy',
   'grade',
   'testkit',
   'jest',
@@ -63,11 +64,6 @@ module.exports = {
   forbidden: [
     ...importsOnlyDownwards('lab', layers),
     ...Object.entries(sublayers).flatMap(([layer, folders]) => importsOnlyDownwards(`lab/${layer}`, folders)),
-    {
-      name: 'engine-never-imports-legacy',
-      from: { path: '^lab/[^/]+/', pathNot: '^lab/(legacy|grade|testkit|jest|cli)/|\\.test\\.ts$' },
-      to: { path: '^lab/legacy/' },
-    },
     {
       name: 'no-cycles',
       from: {},

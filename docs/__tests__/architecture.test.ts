@@ -23,7 +23,6 @@ const planted: Record<string, { file: string; imports: string }> = {
         : [[name, { file: `${folder}/up.ts`, imports: `../${higher}/main.ts` }]];
     }),
   ),
-  'engine-never-imports-legacy': { file: 'lab/run/e.ts', imports: '../legacy/main.ts' },
   'no-cycles': { file: 'lab/run/a.ts', imports: './b.ts' },
   'checker-imports-nothing': { file: 'checker/model.ts', imports: 'node:fs' },
   'checker-imports-no-package-of-ours': { file: 'checker/cli/main.ts', imports: '../../workloads/index.ts' },
@@ -51,7 +50,6 @@ const otherFiles: Record<string, string> = {
   'lab/run/b.ts': "import './a.ts';",
   'lab/run/d.test.ts': '',
   'lab/index.ts': '',
-  'lab/legacy/main.ts': '',
   'lab/hosts/docker/main.ts': '',
   'lab/conformance/runner/test-node.ts': '',
   'lab/formats/history/main.ts': '',

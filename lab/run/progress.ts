@@ -111,6 +111,8 @@ export class Progress {
       case 'limit':
         this.alarms.push(event.value.message);
         return;
+      case 'progress-check':
+      case 'replication':
       case 'setup':
       case 'bad-status':
       case 'bad-answer':
