@@ -15,6 +15,7 @@ const killAfterSeconds = 60;
 const shortenedBy: readonly (readonly [RegExp, string])[] = [
   [/(?<!--mutant .*) --stage search\b/, '--for 2s'],
   [/ verify (?:~\S+|--cmd \S+|--mutant votes-twice)(?: --stage conformance)?$/, '--only one-vote'],
+  [/raft-lab test .*--mutant /, '--no-shrink'],
   [/ grade .* --share /, '--rubric my-rubric.yaml'],
 ];
 

@@ -6,10 +6,10 @@ import type { Judgement } from '../../check/verdict.ts';
 import { failureToExplain } from '../../results/story/build-story.ts';
 
 /** Which of these reports a stall depends only on when it happens. */
-const progressProperties = ['available', 'recovers', 'converges', 'every-voter-counts'];
+const progressProperties = ['available', 'recovers', 'converges', 'every-voter-counts', 'status-promises'];
 
-function kindOf({ name, evidence: [first] }: PropertyResult): string {
-  if (progressProperties.includes(name)) return 'no progress';
+function kindOf({ name, concern, evidence: [first] }: PropertyResult): string {
+  if (concern === 'liveness' && progressProperties.includes(name)) return 'no progress';
   // The rule behind a linearizability violation is only a diagnosis.
   return first?.rule === undefined || isLinearizability(name) ? name : `${name}/${first.rule}`;
 }

@@ -20,14 +20,14 @@ export function firstDrafts(judgement: Judgement): Draft[] {
   const { facts } = judgement;
   const { voters, workload, snapshotEntries } = facts.plan;
   const untilNs = failureTimeNs(judgement);
-  const played = playedScenarios(facts, untilNs);
+  const begun = begunScenarios(facts, untilNs);
   // A membership change that the lab has given up may still have had an effect.
   const steps = facts.steps.filter(
     ({ times, last }) => times[0] <= untilNs && (last.value.stage !== 'skipped' || last.f === 'membership'),
   );
   const lastScenarios = (count: number): string[] => [
-    ...(count < played.length ? [`sleep ${duration(omissionMs)}`] : []),
-    ...inSequence(played.slice(-count)),
+    ...(count < begun.length ? [`sleep ${duration(omissionMs)}`] : []),
+    ...inSequence(begun.slice(-count)),
   ];
   const lastFaults = (count: number, among = steps): string[] =>
     among.length === 0 ? [] : linesOfHistory(facts, among.slice(-count), untilNs, omissionMs);
@@ -56,7 +56,7 @@ export function firstDrafts(judgement: Judgement): Draft[] {
   const light = {
     nodes: Math.min(voters.length, votersMin),
     rate: rate < rateByDefault ? rate : undefined,
-    lines: played.length > 0 ? inSequence(played.slice(-1)) : lastFaults(3),
+    lines: begun.length > 0 ? inSequence(begun.slice(-1)) : lastFaults(3),
   };
   return [light, ...guesses.map((lines) => ({ lines }))]
     .filter(({ lines }) => lines.length > 0 && lines.length <= linesMax)
@@ -64,19 +64,19 @@ export function firstDrafts(judgement: Judgement): Draft[] {
 }
 
 /** Returns the lines of each scenario that had begun by this time. A line that did not succeed would end the draft. */
-function playedScenarios({ plan, history }: Facts, untilNs: number): ScenarioLine[][] {
+function begunScenarios({ plan, history }: Facts, untilNs: number): ScenarioLine[][] {
   const latest = new Map(
     history.flatMap(({ f, time, value }) =>
       f === 'scenario' && time <= untilNs ? [[value.name, value]] : [],
     ),
   );
-  const played = (plan.scenarios ?? []).filter(
+  const begun = (plan.scenarios ?? []).filter(
     ({ name }) => (latest.get(name)?.stage ?? 'skipped') !== 'skipped',
   );
-  return played.map(({ name, text }, at) => {
+  return begun.map(({ name, text }, at) => {
     const { stage, line: last = Infinity } = latest.get(name) ?? {};
     const { actions } = parseScenario(text, { nodes: plan.voters.length, onNoEffect: () => undefined });
-    return actions.filter(({ line }) => stage !== 'missed' || line < last || at === played.length - 1);
+    return actions.filter(({ line }) => stage !== 'missed' || line < last || at === begun.length - 1);
   });
 }
 

@@ -61,7 +61,13 @@ describe('in real time', () => {
     verdict: 'fail',
     properties: passed.properties
       .slice(0, 1)
-      .map((each) => ({ ...each, name, verdict: 'fail', evidence: [] })),
+      .map((each) => ({
+        ...each,
+        name,
+        concern: name === 'linearizable' ? 'safety' : 'liveness',
+        verdict: 'fail',
+        evidence: [],
+      })),
   });
   beforeAll(async () => {
     const scenarios = texts.map((text, at) => ({ name: `s${at}`, text, idPrefix: `s${at}-` }));

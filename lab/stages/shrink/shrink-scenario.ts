@@ -53,26 +53,19 @@ export async function shrinkScenario(
   if (kind === undefined || obstacle !== undefined) return { reason: obstacle ?? 'the run did not fail' };
   const { isExact, lanes, runsMax = Infinity } = runner;
   const trials = new Trials(failed.facts.plan, kind, runner);
-  const [search, confirmation] = [
-    withTimeLimit(signal, Math.round(searchShare * ms)),
-    withTimeLimit(signal, ms),
-  ];
+  const search = withTimeLimit(signal, Math.round(searchShare * ms));
+  const whole = withTimeLimit(signal, ms);
   const attempt: Attempt<Draft> = async (draft, cancelled) =>
     (await trials.fails(draft, cancelled)) ? draft : undefined;
   const options = { lanes, signal: search, isSpent: () => trials.runs >= runsMax, keyOf: textOf };
-  const confirming = { lanes, signal: confirmation, replays: isExact ? 0 : confirmingRuns };
+  const confirming = { lanes, signal: whole, replays: isExact ? 0 : confirmingRuns };
   const starts = startingDrafts(failed, isExact).slice(0, runsMax);
   const failing: Draft[] = [];
   let reliable: Draft | undefined;
   // One failure for each candidate is quick, but may lead to a scenario that needs luck. Only then are more required.
   for (const failuresInARow of [1, confirmingRuns]) {
-    const first =
-      reliable ??
-      (await race(
-        starts.filter((draft) => !failing.includes(draft)),
-        attempt,
-        options,
-      ));
+    const untried = starts.filter((draft) => !failing.includes(draft));
+    const first = reliable ?? (await race(untried, attempt, { lanes, signal: whole }));
     if (first === undefined) break;
     const shrinker = new Shrinker(first, attempt, { ...options, failuresInARow });
     await reduce(shrinker);
@@ -84,7 +77,7 @@ export async function shrinkScenario(
   const best = reliable ?? trials.mostReliable(failing);
   if (best !== undefined) return trials.recordOf(best);
   if (signal.aborted) return { reason: 'shrinking was interrupted' };
-  const limit = search.aborted ? ` within the time limit of ${ms / 1_000} s` : '';
+  const limit = whole.aborted ? ` within the time limit of ${ms / 1_000} s` : '';
   const error = trials.error === undefined ? '' : `; others could not run: ${trials.error}`;
   return {
     reason: `the failure did not recur in ${countOf(trials.runs, 'run')} of scenarios${limit}${error}`,
