@@ -1,7 +1,7 @@
 /** Runs tests with many seeds in parallel, and counts how they end. */
-import { inParallel } from '../../support/in-parallel.ts';
 import { runTest, type RunOptions, type TestProgram } from './run-test.ts';
 import type { GoTestFailure } from './test-output.ts';
+import { searchLoop } from '../../search/search-loop.ts';
 
 /** The runs of one test that ended in the same way. */
 export interface Problem extends Partial<GoTestFailure> {
@@ -65,14 +65,21 @@ export async function searchSeeds(program: TestProgram, search: Search): Promise
         if (inconclusiveRuns(test) < inconclusiveRunsMax) yield [test, seed];
       }
   }
-  await inParallel(allRuns(), workers, async ([test, seed]) => {
-    const end = await runTest(program, test, seed, search);
-    if (end === undefined) return;
+  const run = async ([test, seed]: readonly [string, number]) => ({
+    test,
+    seed,
+    end: await runTest(program, test, seed, search),
+  });
+  for await (const { test, seed, end } of searchLoop(allRuns(), run, {
+    lanes: workers,
+    order: 'completion',
+  })) {
+    if (end === undefined) continue;
     tally.runs[end.outcome] += 1;
     tally.passes.set(test, (tally.passes.get(test) ?? 0) + Number(end.outcome === 'passed'));
     search.onRun?.(tally);
     if (end.outcome === 'passed' && program.clock === 'virtual') tally.virtualSeconds += end.virtualSeconds;
-    if (!('reason' in end)) return;
+    if (!('reason' in end)) continue;
     const kind = withoutNumbers(end.reason);
     const known = tally.problems.find(
       (other) => other.test === test && withoutNumbers(other.reason) === kind,
@@ -81,12 +88,12 @@ export async function searchSeeds(program: TestProgram, search: Search): Promise
       const problem = { test, ...end, seeds: [seed] };
       tally.problems.push(problem);
       search.onProblem?.(problem);
-      return;
+      continue;
     }
     const position = known.seeds.findLastIndex((other) => other < seed) + 1;
     known.seeds.splice(position, 0, seed);
     if (position === 0) Object.assign(known, end);
-  });
+  }
   const order = ({ test }: Problem): number => tests.indexOf(test);
   tally.problems.sort((a, b) => order(a) - order(b) || (a.seeds[0] ?? 0) - (b.seeds[0] ?? 0));
   return tally;
