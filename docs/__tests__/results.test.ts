@@ -34,6 +34,7 @@ describe('the results documentation', () => {
       directory: 'store/run',
       command: 'raft-lab',
       durationsMs: { start: 1, run: 1, check: 1 },
+      shrunkScenario: { reason: 'shrinking was interrupted' },
     });
     expect(firstColumnUnder('results.json')).toEqual(Object.keys(results));
   });
