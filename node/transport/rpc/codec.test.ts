@@ -245,3 +245,18 @@ describe('responses', () => {
     ]);
   });
 });
+
+test('ignored pre-vote requests do not take the responses to all later ones', () => {
+  const { n1, n2, sendRequest } = pair();
+  const request = { kind: 'vote-request', term: 5, pre: true, ...vote } as const;
+  for (let ignored = 0; ignored < 50; ignored += 1) sendRequest(request);
+  const attempts = [1, 2].map(() => {
+    const [line] = n1.outgoing({ ...request, term: 6 });
+    if (line === undefined || 're' in line) throw new Error('expected a request');
+    n2.incoming(overTheWire(line));
+    return n2
+      .outgoing({ kind: 'vote', term: 6, voterTerm: 5, pre: true, granted: true, committed: nowhere })
+      .some((response) => 're' in response && response.re === line.id);
+  });
+  expect(attempts).toContain(true);
+});

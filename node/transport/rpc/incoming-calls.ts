@@ -105,10 +105,16 @@ export class IncomingCalls {
       case 'vote': {
         const { pre, granted, committed, voterTerm } = message;
         const response = { voteGranted: granted, committed };
-        // The core responds to every pre-vote request, so each pre-vote response completes exactly one
-        // request. But the core ignores real vote requests while it has a live leader. So the response to a
-        // real vote request also completes that candidate's earlier, ignored requests.
-        if (pre) return this.#settleFirst(voterTerm, (open) => isVoteRequest(open, true) && response);
+        // The core ignores the requests of a removed node, and real vote requests while it has a live leader. So
+        // a response also completes the repetitions of its pre-vote request, or the earlier real requests.
+        // Otherwise every later response would go to an old request.
+        if (pre) {
+          const first = this.#openRequests.find((open) => isVoteRequest(open.message, true))?.message;
+          return this.#settle(
+            voterTerm,
+            (open) => isVoteRequest(open, true) && JSON.stringify(open) === JSON.stringify(first) && response,
+          );
+        }
         return this.#settle(voterTerm, (open) => {
           if (!isVoteRequest(open, false) || open.term > term) return false;
           return open.term === term ? response : { ...response, voteGranted: false };
