@@ -146,19 +146,25 @@ export class Operator implements ClusterOperator {
     const goal = this.#newGoal();
     let edit: Edit = new Map();
     let isFree = true;
+    const lastAttempt = { wasSent: false };
     const attempt = async (leader: NodeId): Promise<ClusterOutcome> => {
+      lastAttempt.wasSent = false;
       const endpoint = this.#context.endpoint(leader, 'observer');
       const now = await this.#client.membership(endpoint);
       if (typeof now === 'string') return { type: 'fail', error: now };
       // Choose the change again for each attempt. The exception is if an earlier attempt with an unknown
       // outcome has taken effect by now: choosing again could then make a second, different change.
       if (isFree || !isSameMembership(now, edited(now, edit))) edit = choose(leader, isFree);
+      const requests = this.#requests;
       const outcome = await this.#requestChange(step, goal, leader, now, edited(now, edit));
+      lastAttempt.wasSent = this.#requests > requests;
       if (outcome.type === 'info') isFree = false;
       return outcome;
     };
     let outcome = await this.#retryAtLeader(forMs, attempt);
-    if (outcome.kind !== 'done' && (await this.#demandChange(attempt))) outcome = { kind: 'done' };
+    // The lab itself refuses some changes, such as the removal of the last voter.
+    if (outcome.kind !== 'done' && lastAttempt.wasSent && (await this.#demandChange(attempt)))
+      outcome = { kind: 'done' };
     this.#wanted = edited(this.#wanted, edit);
     this.#timeoutsInRow = outcome.kind === 'done' ? 0 : this.#timeoutsInRow + 1;
     return outcome;

@@ -199,9 +199,9 @@ export class ProgressCheck implements CheckedState {
     } else if (event.f === 'change-membership') this.#seeRequest('change', event);
   }
 
-  /** A store may append entries by itself, which must not excuse the nodes that lag. */
+  /** Only a write can depend on entries beyond the target. A store may append those by itself, or for each failed change. */
   #seeIndex(node: NodeId, name: string, index: number): void {
-    if (this.goal !== 'catch-up' || this.lagging.includes(node))
+    if (this.goal === 'write' || index <= (this.targetIndex ?? Infinity))
       this.timer.seeIndex(`${node} ${name}`, index);
   }
 

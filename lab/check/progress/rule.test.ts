@@ -10,10 +10,14 @@ const every = (ms: number, toMs = endMs) =>
 const catchUp: ProgressDemand = { property: 'converges', requests: ['write'], catchesUp: true };
 
 /** A check that begins at 1 s. By default, n1 leads in term 1, and all have applied 50 entries. `null` is no response. */
-function checked(statusAt?: (node: NodeId, ms: number) => Partial<Status> | null, pollMs = 125): RunBuilder {
+function checked(
+  statusAt?: (node: NodeId, ms: number) => Partial<Status> | null,
+  pollMs = 125,
+  demand = catchUp,
+): RunBuilder {
   const run = new RunBuilder().allUp(0).phase(1, 'faults');
   const record = (ms: number, stage: string) =>
-    run.observe(ms, { f: 'progress-check', value: { stage, ...catchUp } });
+    run.observe(ms, { f: 'progress-check', value: { stage, ...demand } });
   record(1_000, 'begins');
   record(endMs, 'ends');
   for (const ms of [500, ...every(pollMs)])
@@ -159,4 +163,12 @@ describe('on a busy machine', () => {
     expect(resultOf(busy(hanging()))).toBe('stalled at 18 s');
     expect(resultOf(busy(hanging(), { loadPerCore: 20 }))).toBe('open at 70 s');
   });
+});
+
+test('the entries of failed attempts do not prolong the wait for a membership change', () => {
+  const demand: ProgressDemand = { property: 'converges', requests: ['write', 'change'] };
+  const run = written(checked((_, ms) => ({ appliedIndex: 50 + Math.floor(ms / 2_000) }), 125, demand));
+  for (const ms of every(5_000))
+    run.change(ms + 500, ms + 600, { from: nodes, to: ['n1', 'n2'], outcome: 'fail' });
+  expect(resultOf(run)).toBe('stalled at 32 s');
 });
