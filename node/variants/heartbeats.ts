@@ -3,6 +3,18 @@ import type { Append } from '../core/messages.ts';
 import type { State } from '../core/state.ts';
 import { progressOf } from './state-queries.ts';
 import type { Hooks, Variants } from './variant.ts';
+import type { NodeId } from '../core/ids.ts';
+
+/** Rare enough that a test case cannot rely on it. */
+const roundsPerReminder = 40;
+
+/** Returns an append without entries at the follower's match index, if the leader knows that entry's term. */
+function emptyAppend(state: State, to: NodeId): Append | undefined {
+  const index = progressOf(state, to)?.match ?? 0;
+  const term = state.log.termAt(index);
+  if (index === 0 || term === undefined) return undefined;
+  return { kind: 'append', term: state.term, previous: { index, term }, entries: [], commit: state.commit };
+}
 
 /**
  * Returns the `step` hook of a leader whose heartbeat responses say nothing about the follower's log. On each
@@ -17,6 +29,11 @@ function resendAfterHeartbeat(state: State): NonNullable<Hooks['step']> {
     const progress = progressOf(state, input.from);
     const missing = progress !== undefined && progress.match < progress.next - 1;
     next({ ...input, message: { ...input.message, missing } });
+    // A follower that has restarted no longer knows which entries match, and only an append lets it commit them.
+    const { matched, round } = input.message;
+    const append = emptyAppend(state, input.from);
+    if (append !== undefined && matched < append.previous.index && round % roundsPerReminder === 0)
+      state.outbox.send(input.from, append);
   };
 }
 
@@ -43,17 +60,8 @@ export const heartbeats: Variants = {
         if (message.kind !== 'heartbeat') return [{ to, message }];
         const bare = { to, message: { ...message, commit: 0 } };
         // A separate empty append carries the commit index.
-        const index = progressOf(state, to)?.match ?? 0;
-        const term = state.log.termAt(index);
-        if (index === 0 || term === undefined) return [bare];
-        const append: Append = {
-          kind: 'append',
-          term: message.term,
-          previous: { index, term },
-          entries: [],
-          commit: state.commit,
-        };
-        return [bare, { to, message: append }];
+        const append = emptyAppend(state, to);
+        return append === undefined ? [bare] : [bare, { to, message: { ...append, term: message.term } }];
       },
     }),
   },

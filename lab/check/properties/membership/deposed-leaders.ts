@@ -34,9 +34,10 @@ export function wasInContact(
   const { term } = led.status;
   // A node that counts ticks can time out one tick early.
   const sinceNs = next.answeredNs - (plan.electionMs[0] - plan.heartbeatMs) * nsPerMs;
-  const lines = messages.filter((line) => ('call' in line ? line.call.term === term : 'answer' in line));
+  const lines = messages.filter((line) => ('call' in line ? line.call.term <= term : 'answer' in line));
   const { exchanges } = MessageIndex.of(lines);
-  // Stickiness does not apply to responses, and a leader may still replicate to a removed node.
+  // Stickiness does not apply to responses, and a leader may still replicate to a removed node. That node may
+  // also respond late to a request of an earlier term.
   const hasCalledOutsider = exchanges.some(
     ({ from, to, responses }) =>
       members.includes(from) &&
@@ -44,7 +45,9 @@ export function wasInContact(
       responses.some(({ response }) => response.term > term),
   );
   if (hasCalledOutsider) return false;
-  const accepted = exchanges.filter((exchange) => exchange.timeNs > sinceNs && isAccepted(exchange));
+  const accepted = exchanges.filter(
+    (exchange) => exchange.request.term === term && exchange.timeNs > sinceNs && isAccepted(exchange),
+  );
   const hasCommitted = ([before, after]: readonly [Poll, Poll]): boolean =>
     before.askedNs > sinceNs &&
     [before, after].every(({ status }) => status.term === term && status.leader === led.node) &&
