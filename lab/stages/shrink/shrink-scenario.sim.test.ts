@@ -59,15 +59,13 @@ describe('in real time', () => {
   const failing = (name: string): Judgement => ({
     ...passed,
     verdict: 'fail',
-    properties: passed.properties
-      .slice(0, 1)
-      .map((each) => ({
-        ...each,
-        name,
-        concern: name === 'linearizable' ? 'safety' : 'liveness',
-        verdict: 'fail',
-        evidence: [],
-      })),
+    properties: passed.properties.slice(0, 1).map((each) => ({
+      ...each,
+      name,
+      concern: name === 'linearizable' ? 'safety' : 'liveness',
+      verdict: 'fail',
+      evidence: [],
+    })),
   });
   beforeAll(async () => {
     const scenarios = texts.map((text, at) => ({ name: `s${at}`, text, idPrefix: `s${at}-` }));
