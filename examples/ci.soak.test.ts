@@ -5,7 +5,7 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, readFileSync, rmSync, mkdirSync, readlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
@@ -18,6 +18,7 @@ import {
   runUntilFailure,
   succeed,
 } from '../lab/cli/testdata/user-shell.ts';
+import { clusterIdOf } from '../lab/results/run-store/run-into.ts';
 import { leftoversOf } from '../lab/hosts/testdata/leftovers.ts';
 import { labVersion } from '../lab/support/lab-version.ts';
 import { eventually } from '../lab/support/testing/eventually.ts';
@@ -155,7 +156,7 @@ test('killing Jest leaves no processes or folders behind', async () => {
   rmSync(join(project, 'store'), { recursive: true, force: true });
   const child = startTests({});
   const exited = once(child, 'exit');
-  const runId = await eventually(() => `${readlinkSync(join(project, 'store/latest'))}-${child.pid}`);
+  const runId = await eventually(() => clusterIdOf(realpathSync(join(project, 'store/latest')), child.pid));
   // Wait until the cluster is up: three nodes, the network proxy and the cluster's directory.
   await eventually(() => expect(leftoversOf(runId).length).toBeGreaterThanOrEqual(5));
   child.kill('SIGKILL');

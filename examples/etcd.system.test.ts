@@ -1,9 +1,10 @@
 /** Tests membership changes from YAML on etcd, if `etcd` is on the PATH. */
 import { globSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import { inconclusiveExitCode } from '../lab/cli/exit-codes.ts';
 import { folder, latest, raftLab } from '../lab/cli/testdata/command-line.ts';
+import { clusterIdOf } from '../lab/results/run-store/run-into.ts';
 import { leftoversOf } from '../lab/hosts/testdata/leftovers.ts';
 import { livingProcesses } from '../lab/os/proc.ts';
 import type { Results } from '../lab/results/report/results.ts';
@@ -30,7 +31,7 @@ test('nothing is left after the lab is killed while a node joins', async () => {
   await eventually(() =>
     expect(readFileSync(join(run(), 'adapter-check/nodes/n4.log'), 'utf8')).toContain('etcd'),
   );
-  const runId = `${basename(run())}-${pid}-check`;
+  const runId = `${clusterIdOf(run(), pid)}-check`;
   const [descendants, resources] = [descendantsOf(pid), leftoversOf(runId)];
   process.kill(pid, 'SIGKILL');
   await ended;

@@ -84,8 +84,13 @@ export interface ClusterOptions {
   readonly alone?: NodeId;
   /** Whether to give the nodes disks that support power cuts, if the machine has such disks. */
   readonly powerCuts?: boolean;
-  /** Whether to try loop devices before the recorder. By default, this is true unless `alone` is set. */
+  /** Whether to try loop devices before the recorder. By default, this is true unless `alone` or `isPooled` is set. */
   readonly prefersLoopDisks?: boolean;
+  /**
+   * Whether this is one of many short-lived clusters that the lab runs at once. Such a cluster is cheap rather than
+   * fast (`docs/reference/systems.md#pooled-clusters`).
+   */
+  readonly isPooled?: boolean;
   /** Whether the cluster is part of a control experiment, and so must not run one itself. */
   readonly isTrial?: boolean;
   /**

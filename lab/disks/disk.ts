@@ -37,6 +37,7 @@ type DiskKind = 'recorder' | 'loop';
 /** The options of a cluster that decide which kind of disk is tried first. */
 interface DiskPreference {
   readonly alone?: NodeId;
+  readonly isPooled?: boolean;
   readonly prefersLoopDisks?: boolean;
 }
 
@@ -72,11 +73,12 @@ export function noDisks(cause: string, remedy?: string): NodeDisks {
 /**
  * Returns the kinds of disk to try, in order. A single node among fake peers prefers the recorder, so that the
  * conformance tests give the same results for every user. A whole cluster prefers loop devices, which are
- * faster. The environment variable `RAFT_LAB_DISKS` can select one kind.
+ * faster, unless it is pooled: they are expensive to set up.
+ * The environment variable `RAFT_LAB_DISKS` can select one kind.
  * @throws LabError `usage` if the variable has an unknown value
  */
 export function diskKinds(
-  { alone, prefersLoopDisks = alone === undefined }: DiskPreference,
+  { alone, isPooled = false, prefersLoopDisks = alone === undefined && !isPooled }: DiskPreference,
   selected = process.env.RAFT_LAB_DISKS ?? '',
 ): DiskKind[] {
   if (selected === '' || selected === 'auto')

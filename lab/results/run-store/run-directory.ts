@@ -25,7 +25,7 @@ export async function createRunDirectory(
     const path = resolve(store, runId);
     await fillRunDirectory(path, plan, node);
     // Replace the symlink atomically by renaming, so that `latest` is never missing.
-    const link = join(store, `.latest-${process.pid}`);
+    const link = join(store, `.latest-${runId}`);
     await rm(link, { force: true });
     await symlink(runId, link);
     await rename(link, join(store, 'latest'));

@@ -1,5 +1,6 @@
 /** Runs a plan, and stores the run in a folder. */
-import { basename, join } from 'node:path';
+import { createHash } from 'node:crypto';
+import { basename, join, resolve } from 'node:path';
 import { unmetRequirements } from '../../check/properties/coverage.ts';
 import { requireValidPlan } from '../../formats/plan/read-plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
@@ -24,6 +25,12 @@ interface StoredRunSettings extends Omit<RunSettings, OwnSettings> {
   readonly checksLive?: boolean;
 }
 
+/** Returns the `runId` of a run's cluster. The folder's name is not enough, because another output folder may have it too. */
+export function clusterIdOf(directory: string, pid = process.pid): string {
+  const digest = createHash('sha256').update(resolve(directory)).digest('hex');
+  return `${basename(directory)}-${pid}-${digest.slice(0, 8)}`;
+}
+
 /** Runs a plan on the chosen cluster, and writes the history and the node logs to `directory`. */
 export async function runInto(
   directory: string,
@@ -40,8 +47,7 @@ export async function runInto(
     liveCheck: thread?.check,
     createCluster: create,
     clusterOptions: {
-      // Append the process id, because runs in different output folders on one host can have the same name.
-      runId: `${basename(directory)}-${process.pid}`,
+      runId: clusterIdOf(directory),
       source,
       logDirectory: join(directory, 'nodes'),
       env: {},
