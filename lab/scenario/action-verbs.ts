@@ -51,6 +51,7 @@ const operation =
     );
     const value = f === 'write' && line.has('=') && { value: line.text('a value') };
     const fields = { f, key, ...value, at: line.has('at') ? line.nodes() : 'leader' };
+    if (line.has('within')) return { kind: 'perform', ...fields, withinMs: line.durationMs() };
     return isOptional ? { kind: 'send', count: 1, ...fields } : { kind: 'perform', ...fields };
   };
 

@@ -36,11 +36,12 @@ function clocksFor(action: Action): Settings['clocks'] | 'either' {
       return action.peers === undefined || action.peers === 'all' ? 'either' : 'separate';
     case 'restart':
     case 'converge':
-    case 'perform':
     case 'send':
     case 'read-back':
     case 'sleep':
       return 'either';
+    case 'perform':
+      return action.withinMs === undefined ? 'either' : 'shared';
     case 'let':
       return ['spare', 'sender', 'receiver'].includes(action.selector) ? 'shared' : 'either';
     case 'inject':

@@ -10,6 +10,16 @@ const onNodes =
   (kind: Fault['kind'], fields = {}): Verb =>
   (line) => ({ kind, target: line.nodes(), ...fields });
 
+const request =
+  (kind: 'membership' | 'transfer', fields: Record<string, unknown> = {}): Verb =>
+  (line) => ({
+    kind,
+    target: line.nodes(['keep-running', 'once']),
+    ...fields,
+    ...(fields.change === 'remove' && line.has('keep-running') && { keepsRunning: true }),
+    ...(line.has('once') && { once: true }),
+  });
+
 function cutOf(line: Line, usual = 'black-hole'): string {
   return line.has('by') ? line.oneOf(['close', 'black-hole', 'hold']) : usual;
 }
@@ -63,12 +73,12 @@ const verbs = {
   'power-cut': onNodes('power-cut'),
   'stall-disk': onNodes('stalled-disk'),
   snapshot: onNodes('snapshot'),
-  transfer: onNodes('transfer'),
-  add: onNodes('membership', { change: 'add' }),
-  'add-learner': onNodes('membership', { change: 'add', learner: true }),
-  promote: onNodes('membership', { change: 'add' }),
-  demote: onNodes('membership', { change: 'demote' }),
-  remove: onNodes('membership', { change: 'remove' }),
+  transfer: request('transfer'),
+  add: request('membership', { change: 'add' }),
+  'add-learner': request('membership', { change: 'add', learner: true }),
+  promote: request('membership', { change: 'add' }),
+  demote: request('membership', { change: 'demote' }),
+  remove: request('membership', { change: 'remove' }),
   'stop-clients': () => ({ kind: 'rest', target: 'all' }),
   'fall-behind': (line) => ({ kind: 'fall-behind', target: line.nodes(), cut: cutOf(line, 'close') }),
   isolate: (line) => ({

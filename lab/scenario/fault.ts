@@ -42,6 +42,9 @@ const direction = z.enum(['inbound', 'outbound']).optional();
 /** Restricts the fault to the links between the target and these nodes. Default: all other nodes. */
 const others = targetSchema.optional();
 
+/** The request is not repeated if it fails or times out. */
+const once = z.literal(true).optional();
+
 const fault = <Kind extends string, Fields extends z.ZodRawShape>(kind: Kind, fields: Fields) =>
   z.strictObject({ kind: z.literal(kind), target: targetSchema, ...fields });
 
@@ -135,11 +138,14 @@ export const faultSchema = z.discriminatedUnion(
       stays: z.literal(true).optional(),
       /** With `add`: the node joins as a learner. */
       learner: z.literal(true).optional(),
+      once,
+      /** With `remove`: a store's node is stopped when the step ends, and not as soon as it is removed. */
+      keepsRunning: z.literal(true).optional(),
     }),
     /** Requests an immediate snapshot from each target. */
     fault('snapshot', {}),
     /** Transfers leadership to the target. */
-    fault('transfer', {}),
+    fault('transfer', { once }),
     /** Like `kill`, but the target also loses all unflushed writes. */
     fault('power-cut', {}),
     /** `count` extra clients each send one request to every target, all at the same time. */

@@ -70,7 +70,7 @@ interface ActionFields {
     withinMs?: number;
   };
   /** Repeats an operation until it succeeds. */
-  perform: Operation;
+  perform: Operation & { withinMs?: number };
   /** Sends operations once, and does not wait for their responses. */
   send: Operation & { count: number; bytes?: number };
   'read-back': object;

@@ -9,7 +9,8 @@ import type { Watch } from './watch.ts';
 import { demandFor } from '../progress-checks/watch-for-stalls.ts';
 import { retryUntilStall } from '../progress-checks/retry-until-stall.ts';
 
-type Operation = Pick<ActionOf<'send'>, 'f' | 'at' | 'key' | 'value' | 'bytes'>;
+type Operation = Pick<ActionOf<'send'>, 'f' | 'at' | 'key' | 'value' | 'bytes'> &
+  Pick<ActionOf<'perform'>, 'withinMs'>;
 
 /** How many of the workload's keys a read-back samples. The final reads have them all. */
 const keysSampled = 24;
@@ -47,7 +48,7 @@ export class RoundOperations {
       for (let n = 0; n < action.count; n += 1) this.#start(action, node, this.#latest);
   }
 
-  /** Repeats an operation until it succeeds, or until the cluster has stalled. */
+  /** Repeats an operation until it succeeds, its time is up, or the cluster has stalled. */
   async perform(operation: Operation, names: Names): Promise<Miss | undefined> {
     const { observer, plan, clock, progress } = this.#context;
     const [, timeoutMs] = plan.electionMs;
@@ -56,6 +57,7 @@ export class RoundOperations {
     const { timeouts } = this;
     const beganNs = clock.nowNs();
     const waitedMs = (): number => (clock.nowNs() - beganNs) / 1e6;
+    const leftMs = (): number => (operation.withinMs ?? Infinity) - waitedMs();
     const served = new Set<NodeId>();
     const unserved = (): NodeId[] => names.resolve(operation.at).filter((node) => !served.has(node));
     const isDone = (): boolean => {
@@ -76,9 +78,12 @@ export class RoundOperations {
       if (isOverdue && operation.f === 'read' && leader !== null)
         this.#start({ f: 'write', at: leader }, leader, batch);
       const hasNews = (): boolean => isDone() || observer.leader !== leader;
-      await this.#watch.until(hasNews, retryShare * timeoutMs);
-      await this.#watch.until(() => hasNews() || (batch.open === 0 && !isOverdue), timeoutMs);
-      return isDone() || isBypassed();
+      await this.#watch.until(hasNews, Math.min(leftMs(), retryShare * timeoutMs));
+      await this.#watch.until(
+        () => hasNews() || (batch.open === 0 && !isOverdue),
+        Math.min(leftMs(), timeoutMs),
+      );
+      return isDone() || isBypassed() || leftMs() < 1;
     });
     if (isDone()) return undefined;
     if (isBypassed())

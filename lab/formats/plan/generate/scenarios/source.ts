@@ -1,19 +1,9 @@
 /** Fits the files of `lab/scenario/catalogue/` to a cluster. */
 import { builtInText } from '../../../../scenario/catalogue.ts';
 import { withSettings } from '../../../../scenario/settings.ts';
+import type { Abilities } from '../../../../scenario/generate/limits.ts';
 
-/** What a cluster can do besides its kinds of fault. A node that implements the contract has all of these. */
-export interface Abilities {
-  /** The node implements the contract, and has no adapter. */
-  readonly contract: boolean;
-  readonly capture: boolean;
-  readonly spares: boolean;
-  readonly learners: boolean;
-  /** A removed node can be added again. */
-  readonly rejoin: boolean;
-  /** The members can be listed. Nothing else settles a change whose response is lost. */
-  readonly list: boolean;
-}
+export type { Abilities };
 
 export const allAbilities: Abilities = {
   contract: true,

@@ -1,0 +1,44 @@
+/** Every move, and the random subset of one episode. */
+import type { Random } from '@raft-lab/workloads';
+import { allows } from './episode-writer.ts';
+import { faultMoves } from './fault-moves.ts';
+import type { EpisodeLimits } from './limits.ts';
+import { membershipMove } from './membership-moves.ts';
+import type { Alphabet, Move } from './move.ts';
+import type { Profile } from './profile.ts';
+import { requestMoves } from './request-moves.ts';
+import { triggerMoves } from './trigger-moves.ts';
+
+export const alphabet: Alphabet = {
+  faults: faultMoves,
+  requests: [...requestMoves, membershipMove],
+  triggers: triggerMoves,
+  rounds: [],
+};
+
+/**
+ * One move can undo the work of another, as a restart clears a leak. So an episode has only a few, and repeats them
+ * (Groce et al., "Swarm Testing", 2012).
+ */
+export function drawAlphabet(
+  limits: EpisodeLimits,
+  { nodes, leaderChance }: Profile,
+  random: Random,
+): Alphabet {
+  const subset = <Kind extends Move>(moves: readonly Kind[], size: number): Kind[] =>
+    random.sample(
+      moves
+        .filter((move) => allows(limits, nodes, move))
+        .flatMap((move) => Array.from({ length: move.weight ?? 1 }, () => move)),
+      size,
+    );
+  const faults = alphabet.faults.filter(
+    ({ hitsLeader }) => leaderChance > 0 || nodes === 1 || hitsLeader !== true,
+  );
+  return {
+    faults: subset(faults, random.int(1, 6)),
+    requests: subset(alphabet.requests, random.int(2, 5)),
+    triggers: subset(alphabet.triggers, random.int(2, 6)),
+    rounds: subset(alphabet.rounds, random.pick([0, 0, 1])),
+  };
+}

@@ -1,0 +1,94 @@
+/** The generator of episodes: short random scenarios (docs/reference/search.md#episodes). */
+import { forkSeed, seededRandom } from '@raft-lab/workloads';
+import { parseScenario } from '../parse-scenario.ts';
+import { withSettings } from '../settings.ts';
+import { drawAlphabet } from './alphabet.ts';
+import { EpisodeWriter } from './episode-writer.ts';
+import { demand, demandOfAll, faultRound, faultWithRequests } from './fault-round.ts';
+import type { EpisodeLimits } from './limits.ts';
+import { join, membershipMove } from './membership-moves.ts';
+import { drawProfile } from './profile.ts';
+
+/** A handwritten scenario, without settings, with which an episode can begin. */
+export interface Opening {
+  readonly name: string;
+  readonly text: string;
+  /** The name of the node that it has brought into a rare state. Its faults then stay for the first random one. */
+  readonly focus?: string | undefined;
+}
+
+const openingChance = 0.3;
+
+/** A node of an opening may have to fall behind a snapshot. */
+const openingCompactEveryMax = 20;
+
+/**
+ * Returns the text of an episode. The same arguments give the same text.
+ * @param openingsFor returns the openings that a cluster of this many voters can run
+ */
+export function drawEpisode(
+  limits: EpisodeLimits,
+  seed: number,
+  openingsFor: (nodes: number) => readonly Opening[] = () => [],
+): string {
+  const random = seededRandom(forkSeed(seed, 'episode'));
+  let profile = drawProfile(limits, random);
+  const [opening] = random.chance(openingChance) ? random.sample(openingsFor(profile.nodes), 1) : [];
+  if (opening?.text.includes('fall-behind') === true)
+    profile = { ...profile, compactEvery: Math.min(profile.compactEvery, openingCompactEveryMax) };
+  const episode = new EpisodeWriter(limits, profile, drawAlphabet(limits, profile, random), random);
+
+  let { rounds = random.int(2, 4) } = limits;
+  episode.lines.push(
+    `# episode ${seed}${opening === undefined ? '' : `, which begins with ${opening.name}`}`,
+  );
+  if (opening === undefined) begin(episode);
+  else {
+    beginWith(episode, opening);
+    rounds -= 1;
+  }
+  for (; rounds > 0; rounds -= 1) round(episode);
+  return withSettings(episode.lines.join('\n'), { ...profile, seed });
+}
+
+function round(episode: EpisodeWriter): void {
+  const { random, alphabet } = episode;
+  if (alphabet.rounds.length === 0 || random.chance(0.5)) {
+    faultRound(episode);
+    return;
+  }
+  demandOfAll(episode);
+  random.pick(alphabet.rounds).write(episode);
+}
+
+function begin(episode: EpisodeWriter): void {
+  const { random, alphabet } = episode;
+  episode.writeAndRead(4);
+  const joinChance = alphabet.requests.includes(membershipMove) ? 0.5 : 0.15;
+  if (!episode.allows({ kinds: ['membership'], needs: ['spares'] }) || !random.chance(joinChance)) return;
+  const role = episode.allows({ needs: ['learners'] }) && random.chance(0.7) ? 'learner' : 'voter';
+  episode.add(join(episode, role), 'wait done within 6 timeouts');
+}
+
+function beginWith(episode: EpisodeWriter, { name, text, focus }: Opening): void {
+  const { actions, spares } = parseScenario(text, { file: name, nodes: episode.voters });
+  episode.spares = spares;
+  for (const action of actions) {
+    // The episode goes on even if the opening misses its state.
+    if (action.kind === 'wait' && !action.isOptional) episode.add(action.text);
+    else episode.lines.push(action.text);
+    if (action.kind !== 'inject' || action.fault.kind !== 'membership') continue;
+    const { change, learner, target } = action.fault;
+    episode.learner = learner === true ? target : undefined;
+    if (learner !== true) episode.voters = Math.max(1, episode.voters + (change === 'add' ? 1 : -1));
+  }
+  if (focus === undefined) {
+    episode.add('end');
+    return;
+  }
+  episode.focus = focus;
+  episode.active = [{ target: focus, endedBy: `heal ${focus}`, absent: 1 }];
+  if (episode.random.chance(0.7)) faultWithRequests(episode, focus);
+  demand(episode);
+  episode.add('start-clients');
+}

@@ -1,0 +1,117 @@
+/** The usual round: faults, with requests between them, and then a demand for service. */
+import { largestMinority } from '../node-ids.ts';
+import type { EpisodeWriter } from './episode-writer.ts';
+import { someCut } from './fault-moves.ts';
+import type { Activity } from './move.ts';
+import { sendWrites } from './request-moves.ts';
+
+/** Long enough for an election or two. */
+const electionTimeouts = 4;
+
+/** Long enough for the runner to suspect a stall. Its progress check then takes as long as it needs. */
+export const demandTimeouts = 12;
+
+export function faultRound(episode: EpisodeWriter): void {
+  const { random } = episode;
+  for (let left = random.pick([1, 1, 2, 2, 3]); left > 0; left -= 1) {
+    episode.restoreMajority();
+    if (random.chance(0.4)) request(episode);
+    episode.restoreMajority();
+    faultWithRequests(episode, episode.target());
+    if (random.chance(0.3)) repair(episode);
+  }
+  demand(episode);
+}
+
+/** Injects a fault, and gives it something to spoil. */
+export function faultWithRequests(episode: EpisodeWriter, target: string): void {
+  const { random } = episode;
+  const deposes = fault(episode, target);
+  // A leader that has lost its majority still accepts these.
+  if (deposes && random.chance(0.6)) sendWrites(episode, episode.focus ?? target, random.pick([1, 2, 4, 20]));
+  if (deposes && episode.active.length > 0 && random.chance(0.3)) randomRequest(episode);
+  if (!episode.hasMajority) episode.sleep(random.pick([0, 0.2, 1, 2]));
+  episode.restoreMajority();
+  if (deposes) interrupt(episode, 'election');
+  if (deposes || random.chance(0.5)) serve(episode, electionTimeouts);
+  for (let left = random.pick([0, 1, 1, 2, 3]); left > 0; left -= 1) request(episode);
+}
+
+/** Returns whether an election is likely to follow. */
+function fault(episode: EpisodeWriter, target: string): boolean {
+  const { random, alphabet } = episode;
+  if (alphabet.faults.length === 0) return false;
+  const move = random.pick(alphabet.faults);
+  episode.focus = target;
+  move.write(episode, target);
+  return move.hitsLeader ?? (move.isMild !== true && episode.mayLead(target));
+}
+
+function randomRequest(episode: EpisodeWriter): Activity | undefined {
+  return episode.random.pick(episode.alphabet.requests).write(episode);
+}
+
+function request(episode: EpisodeWriter): void {
+  const activity = randomRequest(episode);
+  if (activity === undefined || interrupt(episode, activity) || episode.random.chance(0.25)) return;
+  episode.add(`wait ${activity === 'replication' ? 'responses' : 'done'} within 2 timeouts`);
+  episode.sleep(episode.random.pick([0, 0, 0, 0.25, 1]));
+}
+
+/** Sometimes injects a fault in the middle of the activity. Returns whether it did. */
+function interrupt(episode: EpisodeWriter, activity: Activity): boolean {
+  const { random, alphabet, profile } = episode;
+  const triggers = alphabet.triggers.filter(({ during }) => during.includes(activity));
+  if (triggers.length === 0 || !random.chance(profile.triggerChance)) return false;
+  const target = random.pick(triggers).write(episode, activity);
+  episode.readAt(target);
+  if (random.chance(0.2)) randomRequest(episode);
+  else fault(episode, target);
+  episode.restoreMajority();
+  return true;
+}
+
+function repair(episode: EpisodeWriter): void {
+  if (episode.active.length === 0) return;
+  episode.endAll();
+  episode.readAt('all');
+  if (!interrupt(episode, 'repair')) episode.sleep(episode.random.pick([0, 0.05, 0.25, 1]));
+}
+
+/** A read may come first, because a write brings a new leader up to date. */
+function serve(episode: EpisodeWriter, withinTimeouts: number): void {
+  const key = episode.keys.at(-1);
+  if (key !== undefined && episode.random.chance(0.4)) episode.add(`read ${key} within 3 timeouts`);
+  episode.writeAndRead(withinTimeouts);
+}
+
+export function demand(episode: EpisodeWriter): void {
+  const { random } = episode;
+  const hasMinority = largestMinority(episode.voters) > 0 && episode.allows({ kinds: ['partition'] });
+  if (!hasMinority || random.chance(0.3)) {
+    demandOfAll(episode);
+    return;
+  }
+  for (let left = random.pick([1, 1, 2]); left > 0; left -= 1) demandOfMajority(episode);
+  if (random.chance(0.6)) repair(episode);
+}
+
+/** Leaves a smallest majority that needs the node in focus. The others are cut off before they can repair it. */
+function demandOfMajority(episode: EpisodeWriter): void {
+  const { random, profile, active, focus } = episode;
+  const keepsLeader = profile.leaderChance === 0 || random.chance(0.25);
+  const needed = [focus ?? [], keepsLeader ? 'leader' : []].flat().join(' ');
+  const target = episode.name(needed === '' ? 'minority' : `minority except ${needed}`);
+  const absent = largestMinority(episode.voters);
+  episode.inject(`isolate ${target} by ${someCut(episode)}`, { target, endedBy: `heal ${target}`, absent });
+  episode.end(active);
+  serve(episode, demandTimeouts);
+  for (const key of random.sample(episode.keys.slice(0, -1), 3)) episode.add(`read ${key}`);
+  if (random.chance(0.5)) episode.focus = undefined;
+}
+
+export function demandOfAll(episode: EpisodeWriter): void {
+  episode.endAll();
+  episode.readAt('all');
+  episode.add('converge');
+}

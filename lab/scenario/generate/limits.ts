@@ -1,0 +1,27 @@
+/** What a cluster allows an episode to do. */
+import type { FaultKind } from '../fault.ts';
+
+/** What a cluster can do besides its kinds of fault. A node that implements the contract has all of these. */
+export interface Abilities {
+  /** The node implements the contract, and has no adapter. */
+  readonly contract: boolean;
+  readonly capture: boolean;
+  readonly spares: boolean;
+  readonly learners: boolean;
+  /** A removed node can be added again. */
+  readonly rejoin: boolean;
+  /** The members can be listed. Nothing else settles a change whose response is lost. */
+  readonly list: boolean;
+}
+
+export interface EpisodeLimits {
+  /** The kinds of fault that the alphabet keeps. */
+  readonly kinds: readonly FaultKind[];
+  readonly abilities: Abilities;
+  /** Whether the nodes can change several voters at once. */
+  readonly changesJointly: boolean;
+  /** The initial numbers of voters from which the seed chooses. By default, one to five. */
+  readonly sizes?: readonly number[] | undefined;
+  /** How often the episode injects faults and then demands service. By default, two to four times. */
+  readonly rounds?: number | undefined;
+}

@@ -1,0 +1,33 @@
+/** What stays the same throughout one episode. A value that is listed twice is drawn twice as often. */
+import type { Random } from '@raft-lab/workloads';
+import type { EpisodeLimits } from './limits.ts';
+
+export interface Profile {
+  readonly nodes: number;
+  readonly rate: number;
+  readonly compactEvery: number;
+  /** Whether bursts of writes have large values, which fill batches, windows and snapshots. */
+  readonly hasLargeValues: boolean;
+  /** The chance that a fault hits the leader. At 0, one leader stays, and whatever it leaks adds up. */
+  readonly leaderChance: number;
+  /** The chance that a move aims at the same node as the one before. */
+  readonly repeatChance: number;
+  /** The chance that a fault interrupts an election, a request or a repair. */
+  readonly triggerChance: number;
+}
+
+/** Three voters cost least of the sizes that survive a fault. */
+const usualSizes = [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5];
+
+export function drawProfile({ sizes = usualSizes }: EpisodeLimits, random: Random): Profile {
+  return {
+    nodes: random.pick(sizes),
+    // Load costs CPU, and its writes repair what a bug has left behind.
+    rate: random.pick([1, 1, 1, 2, 5, 30]),
+    compactEvery: random.pick([5, 5, 10, 20, 1_000, 1_000]),
+    hasLargeValues: random.chance(0.2),
+    leaderChance: random.pick([0, 0.3, 0.6, 0.9]),
+    repeatChance: random.pick([0.2, 0.5, 0.8]),
+    triggerChance: random.pick([0, 0.25, 0.5]),
+  };
+}
