@@ -187,6 +187,11 @@ export interface Adapter {
   /** Set this if the system keeps no data across restarts. Default runs then never restart a node. */
   readonly inMemory?: boolean;
   /**
+   * Declares that the store has pre-vote and check-quorum. A stall under a lasting partial partition then fails the
+   * run. Otherwise it is advice.
+   */
+  readonly survivesPartialPartitions?: boolean;
+  /**
    * With `transparent` links, each node has one address in a private network, and may use any port. With
    * `assigned` links, it must use the addresses in its settings, and a process stays in this machine's network.
    * By default, clusters have transparent links if the machine supports them.

@@ -70,6 +70,7 @@ const optionalFields = z.object({
   times: times.optional(),
   acknowledgesUnflushed: flag.optional(),
   inMemory: flag.optional(),
+  survivesPartialPartitions: flag.optional(),
   links: z.enum(['transparent', 'assigned'], '"transparent" or "assigned"').optional(),
   ports: method.optional(),
   localhost: flag.optional(),

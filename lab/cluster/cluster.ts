@@ -157,6 +157,8 @@ export interface Cluster extends AsyncDisposable {
   readonly hasAdapter?: boolean;
   /** Whether the adapter declares that the nodes keep no data across restarts. */
   readonly inMemory?: boolean;
+  /** Whether the adapter declares that the nodes have pre-vote and check-quorum. */
+  readonly survivesPartialPartitions?: boolean;
   /** Whether the adapter has `digest`. */
   readonly hasDigests?: boolean;
   /** Whether all network traffic between the nodes passes the links, whatever address they dial. */

@@ -248,6 +248,9 @@ export const storeSchema = fieldsOf({
   }).describe("Reports a node's own state"),
   members: members.describe('Membership changes'),
   transfer: memberRequests.describe('Transfers the leadership to the node {id}'),
+  survivesPartialPartitions: z
+    .boolean()
+    .describe('The store has pre-vote and check-quorum, so a stall under a partial partition is a failure'),
   snapshotInstallLine: name.describe(
     "The words or /pattern/ that a node prints when it has installed a leader's snapshot",
   ),

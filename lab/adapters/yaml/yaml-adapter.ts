@@ -48,6 +48,7 @@ export function yamlAdapter(store: Store): Adapter {
     times: { heartbeatMs: Math.ceil(electionMs[0] / 10), electionMs },
     acknowledgesUnflushed: durability === 'unflushed',
     inMemory: durability === 'none',
+    survivesPartialPartitions: store.survivesPartialPartitions ?? false,
     ...(nodes !== undefined && { nodes }),
     ...(wire && { wire }),
     ...(Object.keys(store.files).length + store.copies.length > 0 && {

@@ -257,6 +257,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
     checksProgress: z.literal(true).optional(),
     /** Set if the nodes had no network path around the lab's links. */
     hasTransparentLinks: z.literal(true).optional(),
+    /** Set if a stall under a partial partition is a failure. */
+    survivesPartialPartitions: z.literal(true).optional(),
     /** Set if the lab counts snapshot installs in the nodes' output. */
     logsInstalls: z.literal(true).optional(),
     captureSkipped: z.strictObject(skip).optional(),

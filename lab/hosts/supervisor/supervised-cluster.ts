@@ -106,6 +106,7 @@ export class SupervisedCluster implements Cluster {
   readonly token: string;
   readonly hasAdapter: boolean;
   readonly inMemory: boolean;
+  readonly survivesPartialPartitions: boolean;
   readonly hasDigests: boolean;
   readonly hasTransparentLinks: boolean;
   readonly promotesLearners: boolean;
@@ -161,6 +162,7 @@ export class SupervisedCluster implements Cluster {
     this.kind = kind;
     this.hasAdapter = adapter !== undefined;
     this.inMemory = adapter?.inMemory === true;
+    this.survivesPartialPartitions = adapter?.survivesPartialPartitions === true;
     this.hasDigests = adapter?.digest !== undefined;
     this.hasTransparentLinks = links instanceof TransparentLinks;
     this.#hasFakePeers = alone !== undefined;
