@@ -244,6 +244,8 @@ export interface Cluster extends AsyncDisposable {
    * arrival. Absent if the node's own runtime decides that.
    */
   readonly orderInputs?: ((kinds: readonly InputKind[] | undefined) => void) | undefined;
+  /** A store's node is stopped once it is removed, but not while it is kept. Other nodes always keep running. */
+  keepRemoved?(node: NodeId, isKept: boolean): Promise<void>;
   /** Empties the disk of a node that is down. */
   wipe(node: NodeId): Promise<void>;
   /** Lets `damage` change the files of a node that is down, and makes the change durable. */

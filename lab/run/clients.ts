@@ -21,6 +21,7 @@ import type { ClientControl } from './nemesis/nemesis.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { RunContext } from './run-context.ts';
 import { ActiveWorkload } from './workload/active-workload.ts';
+import { progressKey } from '../check/progress/rule.ts';
 
 /** How long a client waits before trying again if no suitable node is running. */
 const noNodeMs = 50;
@@ -102,7 +103,10 @@ export class Clients implements ClientControl {
     this.#settings = settings;
     this.#isWorking = true;
     if (settings.readOnly !== true)
-      this.#context.progress.sender = { write: this.write.bind(this), read: this.read.bind(this) };
+      this.#context.progress.sender = {
+        write: (node, value) => this.write(node, value, progressKey),
+        read: this.read.bind(this),
+      };
     await Promise.all(
       roles.map((role, client) => this.#workAs(role, client, () => generator.next(client), signal)),
     );
@@ -125,8 +129,8 @@ export class Clients implements ClientControl {
       this.#extraOperations.push(this.#perform(this.#newProcess(), request, this.#once(node)));
   }
 
-  async write(node: NodeId, value: string): Promise<void> {
-    await this.visitor()({ f: 'write', key: this.keys[0] ?? '', value }, node);
+  async write(node: NodeId, value: string, key = this.keys[0] ?? ''): Promise<void> {
+    await this.visitor()({ f: 'write', key, value }, node);
   }
 
   async read(node: NodeId, key = this.keys[0] ?? ''): Promise<void> {

@@ -145,6 +145,10 @@ export class NodeController implements NodeControl {
     return this.#end(node, () => this.#cluster.cutPower(node));
   }
 
+  async keepRemoved(node: NodeId, isKept: boolean): Promise<void> {
+    await this.#cluster.keepRemoved?.(node, isKept);
+  }
+
   async stallDisk(node: NodeId): Promise<void> {
     if (this.isThere(node)) await this.#cluster.stallDisk(node);
   }

@@ -149,6 +149,28 @@ describe('a membership change', () => {
     expect(possible()).toEqual(['n1+n2+n3', 'n1+n2']);
   });
 
+  test.each([
+    ['maybe', 504, ['n1+n2']],
+    ['change-in-progress', 409, ['n1+n2+n3']],
+  ])(
+    'an abandoned change is completed at the end only if it may take effect: %s',
+    async (type, status, settled) => {
+      const { operator, seen, possible } = operating([refusal(status, type)]);
+      expect(await operator.changeOnce('s', withoutLast())).toMatchObject({ kind: 'given-up' });
+      expect(seen).toHaveLength(1);
+      await operator.settle();
+      expect(possible()).toEqual(settled);
+    },
+  );
+
+  test('gives up at once if no voter would be left', async () => {
+    const { operator } = operating([]);
+    expect(await operator.change('s', () => editOf(voters, 'outside'))).toEqual({
+      kind: 'given-up',
+      reason: 'no voter would be left',
+    });
+  });
+
   test('times out without a request if there is no leader', async () => {
     const { operator, seen } = operating([], null);
     expect(await operator.change('s', withoutLast)).toMatchObject({ kind: 'given-up' });

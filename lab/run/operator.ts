@@ -34,6 +34,11 @@ export const revertWithinMs = 10_000;
 /** An administrative request, and the node that it is sent to. */
 type OperatorRequest = Without<Extract<RecordedEvent, { process: 'operator' }>, 'process' | 'type' | 'error'>;
 
+/** The lab itself holds a change back if the leader's configuration is unknown, or if the change is impossible. */
+type Attempt = ClusterOutcome | { readonly type: 'unsent' | 'impossible'; readonly error: string };
+
+const noLeader = 'there was no leader';
+
 /**
  * Sends administrative requests to the cluster, and records them in the history. The requests use an endpoint
  * that injected faults do not affect.
@@ -70,6 +75,17 @@ export class Operator implements ClusterOperator {
           : this.#changeWithRetries(step, this.#timeoutsInRow > 0 ? whileStuck.ms : adapterLimitMs, choose);
       const isStuck = this.#timeoutsInRow >= whileStuck.timeouts && hasRounds(this.#context.plan);
       return this.#changeWithRetries(step, isStuck ? whileStuck.ms : changeTimeoutMs, choose);
+    });
+  }
+
+  changeOnce(step: string, edit: Edit): Promise<RequestOutcome> {
+    return this.#inTurn(async () => {
+      const { leader } = this.#context.observer;
+      if (leader === null) return { kind: 'given-up', reason: noLeader };
+      const outcome = await this.#attemptChange(step, this.#newGoal(), leader, () => edit);
+      // A change that may still take effect is completed before the final reads.
+      if (outcome.type === 'ok' || outcome.type === 'info') this.#wanted = edited(this.#wanted, edit);
+      return outcome.type === 'ok' ? { kind: 'done' } : { kind: 'given-up', reason: outcome.error };
     });
   }
 
@@ -124,7 +140,7 @@ export class Operator implements ClusterOperator {
     return outcome.type === 'ok' ? { tookMs: Math.ceil((clock.nowNs() - beganNs) / 1e6) } : outcome;
   }
 
-  async transferLeadership(step: string, to: NodeId): Promise<RequestOutcome> {
+  async transferLeadership(step: string, to: NodeId, once = false): Promise<RequestOutcome> {
     const goal = this.#newGoal();
     return this.#retryAtLeader(transferTimeoutMs, async (leader) => {
       const value = { ...this.#requestFor(step, goal), to };
@@ -134,7 +150,7 @@ export class Operator implements ClusterOperator {
       );
       // Treat an unknown outcome as success, because the leader has at least attempted the transfer. Status
       // polls will show which node leads next.
-      return outcome.type === 'info' ? { type: 'ok' } : outcome;
+      return outcome.type === 'info' || once ? { type: 'ok' } : outcome;
     });
   }
 
@@ -145,25 +161,22 @@ export class Operator implements ClusterOperator {
   ): Promise<RequestOutcome> {
     const goal = this.#newGoal();
     let edit: Edit = new Map();
-    let isFree = true;
-    const lastAttempt = { wasSent: false };
-    const attempt = async (leader: NodeId): Promise<ClusterOutcome> => {
-      lastAttempt.wasSent = false;
-      const endpoint = this.#context.endpoint(leader, 'observer');
-      const now = await this.#client.membership(endpoint);
-      if (typeof now === 'string') return { type: 'fail', error: now };
-      // Choose the change again for each attempt. The exception is if an earlier attempt with an unknown
-      // outcome has taken effect by now: choosing again could then make a second, different change.
-      if (isFree || !isSameMembership(now, edited(now, edit))) edit = choose(leader, isFree);
-      const requests = this.#requests;
-      const outcome = await this.#requestChange(step, goal, leader, now, edited(now, edit));
-      lastAttempt.wasSent = this.#requests > requests;
-      if (outcome.type === 'info') isFree = false;
+    const attempts: Attempt['type'][] = [];
+    const attempt = async (leader: NodeId): Promise<Attempt> => {
+      const isFree = !attempts.includes('info');
+      const outcome = await this.#attemptChange(step, goal, leader, (now) => {
+        // Choose the change again for each attempt. The exception is if an earlier attempt with an unknown
+        // outcome has taken effect by now: choosing again could then make a second, different change.
+        if (isFree || !isSameMembership(now, edited(now, edit))) edit = choose(leader, isFree);
+        return edit;
+      });
+      attempts.push(outcome.type);
       return outcome;
     };
     let outcome = await this.#retryAtLeader(forMs, attempt);
-    // The lab itself refuses some changes, such as the removal of the last voter.
-    if (outcome.kind !== 'done' && lastAttempt.wasSent && (await this.#demandChange(attempt)))
+    const last = attempts.at(-1);
+    if (last === 'impossible') return outcome;
+    if ((last === 'fail' || last === 'info') && (await this.#demandChange(attempt)))
       outcome = { kind: 'done' };
     this.#wanted = edited(this.#wanted, edit);
     this.#timeoutsInRow = outcome.kind === 'done' ? 0 : this.#timeoutsInRow + 1;
@@ -171,7 +184,7 @@ export class Operator implements ClusterOperator {
   }
 
   /** Requests a change in a progress check, if no fault can be the reason why it failed. Returns whether it succeeded. */
-  async #demandChange(attempt: (leader: NodeId) => Promise<ClusterOutcome>): Promise<boolean> {
+  async #demandChange(attempt: (leader: NodeId) => Promise<Attempt>): Promise<boolean> {
     const { progress } = this.#context;
     await progress.current;
     const hasFailed = progress.unmet.some(({ demand }) => demand.property === 'membership');
@@ -183,18 +196,29 @@ export class Operator implements ClusterOperator {
     return change.isDone;
   }
 
+  async #attemptChange(
+    step: string,
+    goal: number,
+    node: NodeId,
+    choose: (now: Membership) => Edit,
+  ): Promise<Attempt> {
+    const now = await this.#client.membership(this.#context.endpoint(node, 'observer'));
+    if (typeof now === 'string') return { type: 'unsent', error: now };
+    return this.#requestChange(step, goal, node, now, edited(now, choose(now)));
+  }
+
   async #requestChange(
     step: string,
     goal: number,
     node: NodeId,
     now: TaggedMembership,
     to: Membership,
-  ): Promise<ClusterOutcome> {
-    if (to.voters.length === 0) return { type: 'fail', error: 'no voter would be left' };
+  ): Promise<Attempt> {
+    if (to.voters.length === 0) return { type: 'impossible', error: 'no voter would be left' };
     const { index: onTopOf, voters, learners, etag } = now;
     const from = { voters, learners };
     if (this.#context.configurations.repeatsReplaced({ from, to, onTopOf }))
-      return { type: 'fail', error: `${node} reports a configuration that has been replaced` };
+      return { type: 'unsent', error: `${node} reports a configuration that has been replaced` };
     const value = { ...this.#requestFor(step, goal), onTopOf, from, to };
     this.#firstEtag ??= etag;
     return this.#recorded({ f: 'change-membership', node, value }, () =>
@@ -205,16 +229,17 @@ export class Operator implements ClusterOperator {
   /** Calls `attempt` with the current leader until it succeeds, or for `forMs`. */
   async #retryAtLeader(
     forMs: number,
-    attempt: (leader: NodeId) => Promise<ClusterOutcome>,
+    attempt: (leader: NodeId) => Promise<Attempt>,
   ): Promise<RequestOutcome> {
     const { clock, signal } = this.#context;
     const untilNs = clock.nowNs() + forMs * 1e6;
-    let reason = 'there was no leader';
+    let reason = noLeader;
     for (let turn = 0; clock.nowNs() < untilNs && !signal.aborted; turn += 1) {
       const leader = this.#recipient(turn);
       if (leader !== null) {
         const outcome = await attempt(leader);
         if (outcome.type === 'ok') return { kind: 'done' };
+        if (outcome.type === 'impossible') return { kind: 'given-up', reason: outcome.error };
         reason = outcome.error;
       }
       await this.#context.sleep(retryIntervalMs);

@@ -176,3 +176,12 @@ test('starts a removed node again only after a reset', async () => {
   await joins.start('n3');
   expect(done).toEqual(['remove n3', 'kill n3', 'start n3']);
 });
+
+test.each(['released', 'added again'])('a removed node keeps running until it is %s', async (end) => {
+  const { joins, change, done } = await fakeStore();
+  await joins.keepRemoved('n3', true);
+  await change(two);
+  expect(done).toEqual(['remove n3']);
+  await (end === 'released' ? joins.keepRemoved('n3', false) : change(three));
+  expect(done[1]).toBe('kill n3');
+});

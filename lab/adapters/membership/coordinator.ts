@@ -65,6 +65,8 @@ export class MembershipCoordinator {
   /** How often each node has been wiped for its latest addition. */
   readonly #wipeCounts = new Map<NodeId, number>();
   readonly #removed = new Set<NodeId>();
+  /** The nodes that keep running after their removal. */
+  readonly #kept = new Set<NodeId>();
 
   constructor(adapter: ProbedAdapter, members: Members, cluster: CoordinatedCluster) {
     const { rejoin = 'empty' } = members;
@@ -88,6 +90,12 @@ export class MembershipCoordinator {
     this.#processes.want(node);
     if (this.standingOf(node) === 'member') await this.#processes.start(node);
     else if (isIn(this.#certain, node) || this.#hasAdded(node)) this.#launch(node);
+  }
+
+  async keepRemoved(node: NodeId, isKept: boolean): Promise<void> {
+    if (isKept) this.#kept.add(node);
+    else if (this.#kept.delete(node) && ['outside', 'joining'].includes(this.standingOf(node)))
+      await this.#processes.kill(node);
   }
 
   onNodeDown(node: NodeId): void {
@@ -219,6 +227,7 @@ export class MembershipCoordinator {
     const members = this.#members;
     const { kind, subject, to } = step;
     const isLearner = to.learners.includes(subject);
+    if (kind === 'add') await this.keepRemoved(subject, false);
     // Without a list, a lost response may never be resolved. So only a node that can commit gets the request.
     if (members.list === undefined || (kind === 'add' && addsItself(members)))
       await this.#probes.barrier(node);
@@ -274,7 +283,7 @@ export class MembershipCoordinator {
     if (kind !== 'remove') return;
     this.#removed.add(subject);
     this.#joining.delete(subject);
-    await this.#processes.kill(subject);
+    if (!this.#kept.has(subject)) await this.#processes.kill(subject);
   }
 
   async #startJoiner(node: NodeHandle, step: PendingStep): Promise<void> {

@@ -23,6 +23,8 @@ export class ClusterState {
   writtenTerm: number | undefined;
   /** When every fault will have been over for as long as it lasted. */
   backoffEndsNs = 0;
+  /** The steps that leave a store's node running after its removal. */
+  readonly keepingRemoved = new Set<string>();
   readonly #invokedInTerm = new Map<number, number | undefined>();
   readonly #faultBeganNs = new Map<string, number>();
 
@@ -65,6 +67,8 @@ export class ClusterState {
 
   #takeFault({ time, value: { step, stage, fault } }: NemesisEvent): void {
     if (stage === 'begins' && impairsNodes(fault)) this.#faultBeganNs.set(step, time);
+    if (stage === 'begins' && 'keepsRunning' in fault && this.isStore) this.keepingRemoved.add(step);
+    if (stage === 'over' || stage === 'skipped') this.keepingRemoved.delete(step);
     if (stage !== 'over') return;
     const lengthNs = time - (this.#faultBeganNs.get(step) ?? time);
     this.#faultBeganNs.delete(step);

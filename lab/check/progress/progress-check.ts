@@ -150,6 +150,7 @@ export class ProgressCheck implements CheckedState {
 
   /** Whether a connected node may have been removed, which lets it depose correct leaders. */
   get #mayBeDisrupted(): boolean {
+    if (this.#cluster.keepingRemoved.size > 0) return this.timer.isUnstable;
     return (
       this.timer.isUnstable && this.leaders.size > 1 && this.#cluster.configurations.certain === undefined
     );

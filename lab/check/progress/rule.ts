@@ -37,3 +37,6 @@ export function goalOf(check: CheckedState): Goal {
 export function hasStalled(check: CheckedState): boolean {
   return check.goal !== 'done' && check.hasFailedRequests && check.timer.hasExpired(check.limitMs);
 }
+
+/** A check writes to a key of its own, so that it cannot overwrite a lost value before that is read. */
+export const progressKey = 'raft-lab-progress';

@@ -14,6 +14,7 @@ import { inconclusive, notApplicable, property, type Finding, type PropertyOutco
 import { runToTheEnd } from './skips.ts';
 import { listed, seconds } from '../format.ts';
 import { stallsOf } from '../progress/stalls.ts';
+import { progressKey } from '../progress/rule.ts';
 
 /**
  * An interval at the end of the run in which the nodes in `cut` were isolated and the others had to serve
@@ -79,7 +80,8 @@ export function checkFinalReads(facts: Facts, explain: ExplainUnread): PropertyO
 function contendedKeys({ operations, plan: { workload } }: Facts): string[] {
   const registers = new Set(registerKeys(workload.keys));
   const contended = operations.filter(
-    ({ key, invoke }) => workload.name === 'registers' || registers.has(key) || isScripted(invoke),
+    ({ key, invoke }) =>
+      (workload.name === 'registers' && key !== progressKey) || registers.has(key) || isScripted(invoke),
   );
   return [...new Set(contended.map(({ key }) => key))].toSorted();
 }

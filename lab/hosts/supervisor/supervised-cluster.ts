@@ -231,6 +231,10 @@ export class SupervisedCluster implements Cluster {
     await ordered.start({ id: node, start, settings, handle, endpoint: endpoints.observer });
   }
 
+  async keepRemoved(node: NodeId, isKept: boolean): Promise<void> {
+    await this.#joins?.keepRemoved(node, isKept);
+  }
+
   async damage(node: NodeId, damage: DamageData): ReturnType<DamageData> {
     const { supervisor, initialData } = this.#member(node);
     const spared = (await initialData()).map(({ path }) => path);

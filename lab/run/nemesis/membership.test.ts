@@ -123,6 +123,7 @@ function granting(leaders: readonly string[] = ['n1'], refusals = 0) {
       failDisk: unused,
       pause: unused,
       resume: unused,
+      keepRemoved: unused,
       start: (node) => Promise.resolve(void started.push(node)),
     },
     damage: unused,
@@ -135,6 +136,7 @@ function granting(leaders: readonly string[] = ['n1'], refusals = 0) {
         }
         return Promise.resolve({ kind: 'done' });
       },
+      changeOnce: unused,
       takeSnapshot: unused,
       maintain: unused,
       transferLeadership: unused,

@@ -67,17 +67,21 @@ export const membership: Nemesis<Change> = {
   async begin({ step, fault, nodes }, context) {
     const { leaving, joining } = splitTargets(fault, nodes);
     await context.delaySchedule(Promise.all(joining.map((node) => bringUp(node, context))));
+    if (fault.keepsRunning === true)
+      for (const node of leaving) await context.control.keepRemoved(node, true);
     // A store may refuse to remove its leader, so the target stays the same after an election.
     const followsLeader = fault.target === 'leader' && context.view().memberLimits === undefined;
     let chosen = leaving;
     let lastRecipient: NodeId | undefined;
     const request = (): Promise<RequestOutcome> =>
-      context.operator.change(step, (leader, isFree) => {
-        // Target the leader at the time of the request, not the leader when the step started.
-        if (followsLeader && isFree) chosen = [leader];
-        lastRecipient = leader;
-        return editFor(fault, chosen, joining);
-      });
+      fault.once === true
+        ? context.operator.changeOnce(step, editFor(fault, leaving, joining))
+        : context.operator.change(step, (leader, isFree) => {
+            // Target the leader at the time of the request, not the leader when the step started.
+            if (followsLeader && isFree) chosen = [leader];
+            lastRecipient = leader;
+            return editFor(fault, chosen, joining);
+          });
     const hasMoved = (): boolean =>
       followsLeader && lastRecipient !== undefined && !chosen.includes(lastRecipient);
     let outcome = await request();
@@ -91,7 +95,8 @@ export const membership: Nemesis<Change> = {
     const now = [...chosen, ...joining];
     return outcome.kind === 'done' ? { nodes: now } : { nodes: now, givenUp: outcome.reason };
   },
-  async end({ step, fault, nodes }, { operator, view }) {
+  async end({ step, fault, nodes }, { operator, control, view }) {
+    if (fault.keepsRunning === true) for (const node of nodes) await control.keepRemoved(node, false);
     if (fault.stays === true) return;
     const { leaving, joining } = splitTargets(fault, nodes);
     // If the step removed the leader, that leader may have been a spare node, which was a member only

@@ -58,6 +58,8 @@ export interface NodeControl {
   start(node: NodeId): Promise<void>;
   pause(node: NodeId): Promise<void>;
   resume(node: NodeId): Promise<void>;
+  /** See `Cluster.keepRemoved`. */
+  keepRemoved(node: NodeId, isKept: boolean): Promise<void>;
 }
 
 /** The outcome of an administrative request, including its retries. */
@@ -79,10 +81,13 @@ export interface ClusterOperator {
     choose: (leader: NodeId, isFree: boolean) => Edit,
     owed?: Edit,
   ): Promise<RequestOutcome>;
+  /** Requests a change in its turn, and abandons it if that fails. */
+  changeOnce(step: string, edit: Edit): Promise<RequestOutcome>;
   takeSnapshot(step: string, node: NodeId): Promise<void>;
   /** Calls the adapter's `maintain` once. */
   maintain(step: string, node: NodeId): Promise<{ readonly tookMs: number } | { readonly error: string }>;
-  transferLeadership(step: string, to: NodeId): Promise<RequestOutcome>;
+  /** @param once whether any response ends the request */
+  transferLeadership(step: string, to: NodeId, once?: boolean): Promise<RequestOutcome>;
 }
 
 /** Lets a nemesis add client load or direct it away from a node. */

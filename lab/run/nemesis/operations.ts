@@ -24,10 +24,10 @@ export const transfer: Nemesis<Transfer> = {
     if (view.leader === null) return noLeader;
     return missingFeature(view, [view.leader], 'transfer') ?? { ...found, nodes: found.nodes.slice(0, 1) };
   },
-  async begin({ step, nodes }, { operator }) {
+  async begin({ step, fault, nodes }, { operator }) {
     const [to] = nodes;
     if (to === undefined) return undefined;
-    const outcome = await operator.transferLeadership(step, to);
+    const outcome = await operator.transferLeadership(step, to, fault.once);
     return outcome.kind === 'done' ? undefined : { nodes, givenUp: outcome.reason };
   },
   end: () => Promise.resolve(),
