@@ -29,6 +29,8 @@ export class Round {
   readonly #faults: ScenarioFaults;
   /** When the latest fault or operation began or ended, or the latest protocol event came. */
   #sinceNs: number;
+  /** Whether a wait for a leader has timed out since a line last ended a fault. An optional line does not repeat it. */
+  #isLeaderless = false;
 
   constructor(tools: RoundTools, options: RoundOptions) {
     const { scenario } = options;
@@ -59,8 +61,9 @@ export class Round {
   async #withLeader(action: Action, isOptional = false): Promise<Miss | undefined> {
     const { context, watch } = this.#tools;
     if (!this.#needsLeader(action)) return this.#perform(action, isOptional);
-    if (!(await watch.until(() => context.observer.leader !== null, context.plan.recoverWithinMs)))
-      return missed('there is no leader');
+    const withinMs = isOptional && this.#isLeaderless ? 0 : context.plan.recoverWithinMs;
+    this.#isLeaderless = !(await watch.until(() => context.observer.leader !== null, withinMs));
+    if (this.#isLeaderless) return missed('there is no leader');
     const guessed = context.observer.hasSeen.leader ? undefined : noRoles;
     return (await this.#perform(action, isOptional)) ?? guessed;
   }
@@ -83,8 +86,10 @@ export class Round {
       case 'restart':
       case 'resume':
       case 'start-clients':
+        this.#isLeaderless = false;
         return this.#faults.endOn(action);
       case 'end':
+        this.#isLeaderless = false;
         return this.#faults.endLabelled(action.labels);
       case 'elect':
         return this.#elect(action.node);

@@ -8,6 +8,7 @@ import type { Alphabet, Move } from './move.ts';
 import type { Profile } from './profile.ts';
 import { requestMoves } from './request-moves.ts';
 import { triggerMoves } from './trigger-moves.ts';
+import { faultTraits } from '../fault-traits.ts';
 
 export const alphabet: Alphabet = {
   faults: faultMoves,
@@ -15,6 +16,9 @@ export const alphabet: Alphabet = {
   triggers: triggerMoves,
   rounds: [],
 };
+
+/** Disks that can fail make a real node dearer. A sole voter has little else to fear, so it always gets them. */
+const diskChance = 0.5;
 
 /**
  * One move can undo the work of another, as a restart clears a leak. So an episode has only a few, and repeats them
@@ -32,9 +36,14 @@ export function drawAlphabet(
         .flatMap((move) => Array.from({ length: move.weight ?? 1 }, () => move)),
       size,
     );
-  const faults = alphabet.faults.filter(
-    ({ hitsLeader }) => leaderChance > 0 || nodes === 1 || hitsLeader !== true,
+  const possible = alphabet.faults.filter((move) => allows(limits, nodes, move));
+  const usesDisks = nodes === 1 || random.chance(diskChance);
+  const fitting = possible.filter(
+    ({ hitsLeader, kinds = [] }) =>
+      (leaderChance > 0 || nodes === 1 || hitsLeader !== true) &&
+      (usesDisks || kinds.every((kind) => faultTraits[kind].affects !== 'disks')),
   );
+  const faults = fitting.length > 0 ? fitting : possible;
   return {
     faults: subset(faults, random.int(1, 6)),
     requests: subset(alphabet.requests, random.int(2, 5)),

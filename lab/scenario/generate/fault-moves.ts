@@ -38,7 +38,7 @@ const partitions: FaultMove[] = [
     write(episode, target) {
       const peer = episode.name(`minority except ${target}`);
       const link = episode.random.pick([`isolate ${target} from ${peer}`, `cut ${target} -> ${peer}`]);
-      episode.inject(`${link} by ${someCut(episode)}`, { target, endedBy: `heal ${target}`, absent: 0 });
+      episode.inject(`${link} by ${someCut(episode)}`, { target, endedBy: `heal ${target}`, absent: 1 });
     },
   },
   // The leader keeps the learner, and is one voter short of a majority.

@@ -14,7 +14,6 @@ export const demandTimeouts = 12;
 export function faultRound(episode: EpisodeWriter): void {
   const { random } = episode;
   for (let left = random.pick([1, 1, 2, 2, 3]); left > 0; left -= 1) {
-    episode.restoreMajority();
     if (random.chance(0.4)) request(episode);
     episode.restoreMajority();
     faultWithRequests(episode, episode.target());
@@ -52,6 +51,7 @@ function randomRequest(episode: EpisodeWriter): Activity | undefined {
 }
 
 function request(episode: EpisodeWriter): void {
+  episode.restoreMajority();
   const activity = randomRequest(episode);
   if (activity === undefined || interrupt(episode, activity) || episode.random.chance(0.25)) return;
   episode.add(`wait ${activity === 'replication' ? 'responses' : 'done'} within 2 timeouts`);

@@ -22,6 +22,8 @@ export interface EpisodeLimits {
   readonly changesJointly: boolean;
   /** The initial numbers of voters from which the seed chooses. By default, one to five. */
   readonly sizes?: readonly number[] | undefined;
+  /** Whether some episodes write large values. Default true. */
+  readonly largeValues?: boolean | undefined;
   /** How often the episode injects faults and then demands service. By default, two to four times. */
   readonly rounds?: number | undefined;
 }

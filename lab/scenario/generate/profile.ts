@@ -19,13 +19,16 @@ export interface Profile {
 /** Three voters cost least of the sizes that survive a fault. */
 const usualSizes = [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5];
 
-export function drawProfile({ sizes = usualSizes }: EpisodeLimits, random: Random): Profile {
+export function drawProfile(
+  { sizes = usualSizes, largeValues = true }: EpisodeLimits,
+  random: Random,
+): Profile {
   return {
     nodes: random.pick(sizes),
     // Load costs CPU, and its writes repair what a bug has left behind.
     rate: random.pick([1, 1, 1, 2, 5, 30]),
     compactEvery: random.pick([5, 5, 10, 20, 1_000, 1_000]),
-    hasLargeValues: random.chance(0.2),
+    hasLargeValues: random.chance(0.2) && largeValues,
     leaderChance: random.pick([0, 0.3, 0.6, 0.9]),
     repeatChance: random.pick([0.2, 0.5, 0.8]),
     triggerChance: random.pick([0, 0.25, 0.5]),

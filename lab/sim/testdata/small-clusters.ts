@@ -18,7 +18,10 @@ export function simulateSmallCluster(seed: number): Promise<SimOutcome> {
   const capture = seed % 3 !== 0;
   const abilities = { ...allAbilities, capture };
   const setup = searchSetup(
-    episodePlan({ kinds: generatedKinds, abilities, changesJointly: true, sizes: [1, 2, 3, 4] }, seed),
+    episodePlan(
+      { kinds: generatedKinds, abilities, changesJointly: true, largeValues: false, sizes: [1, 2, 3, 4] },
+      seed,
+    ),
   );
   const variants = seed % 4 === 0 ? undefined : withVariants(randomVariants(seed));
   return capture
