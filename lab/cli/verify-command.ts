@@ -60,6 +60,7 @@ async function verify(options: VerifyOptions): Promise<number> {
     signal,
     isThorough: options.thorough,
     stopsAtFailure: !options.keepGoing,
+    shrinks: options.shrink,
   };
   if (options.step !== undefined || (isStarter(spec) && selectingFlags(options).size === 0))
     return await (await import('./verify-steps.ts')).verifySteps(spec, context, options);

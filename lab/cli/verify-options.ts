@@ -21,6 +21,7 @@ export interface VerifyOptions extends NodeOptions, ExpectedFailuresOptions {
   readonly list: boolean;
   readonly watch: boolean;
   readonly keepGoing: boolean;
+  readonly shrink: boolean;
   readonly thorough: boolean;
   /** In milliseconds. */
   readonly for?: number;
@@ -56,6 +57,7 @@ export function addVerifyOptions(command: Command): Command {
     .optionsGroup('How to run it:')
     .option('--watch', 'run again whenever a source file changes', false)
     .option('--keep-going', 'finish a stage after its first failure', false)
+    .option('--no-shrink', 'report a failed run at once, without shrinking it')
     .option('--thorough', 'try every crash point, and search for three minutes', false)
     .addOption(durationOption('--for <time>', 'search for a failing seed for this long: 30s, 5m, 1h'))
     .addOption(numberOption('--seed <number>', 'the first seed to try', [0, seedMax]))

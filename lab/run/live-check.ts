@@ -12,7 +12,7 @@ export interface NewRecords {
 /** Checks the records that follow the earlier ones. Calls never overlap. */
 export type LiveCheck = (records: NewRecords) => Promise<CertainViolation | undefined>;
 
-/** A shorter plan would end only seconds sooner, which is not worth the CPU time. */
+/** A shorter plan would end only seconds sooner, which is not worth the CPU time. A scenario is checked at each exit. */
 const durationMsMin = 20_000;
 const intervalNsMin = 1e9;
 /** Most bugs show within this time. */
@@ -27,7 +27,8 @@ export async function startLiveCheck(
   onViolation: (violation: CertainViolation) => void,
 ): Promise<void> {
   const { plan, cluster, recorder, signal } = context;
-  if (plan.durationMs < durationMsMin) return;
+  const isPeriodic = plan.durationMs >= durationMsMin;
+  if (!isPeriodic && (context.isSimulated || plan.scenarios === undefined)) return;
   const events = [...recorder.events];
   const messages: MessageLine[] = [];
   let [records, beganNs, dueNs] = [0, 0, Infinity];
@@ -40,11 +41,11 @@ export async function startLiveCheck(
     if (isOver()) return;
     events.push(event);
     records += 1;
-    if (f === 'phase' && value === 'faults') [beganNs, dueNs] = [time, time + intervalNsMin];
+    if (isPeriodic && f === 'phase' && value === 'faults') [beganNs, dueNs] = [time, time + intervalNsMin];
     if (f === 'exit' || f === 'start-failed') dueNs = time;
     if (isChecking || time < dueNs) return;
     isChecking = true;
-    dueNs = time + intervalNs(time - beganNs);
+    dueNs = isPeriodic ? time + intervalNs(time - beganNs) : Infinity;
     check({ events: events.splice(0), messages: messages.splice(0) }).then(
       (violation) => {
         isChecking = false;
@@ -54,7 +55,7 @@ export async function startLiveCheck(
     );
   });
 
-  if (context.isSimulated || plan.judgedBy?.includes('messages') === false) return;
+  if (!isPeriodic || context.isSimulated || plan.judgedBy?.includes('messages') === false) return;
   await cluster.links.onMessage?.((line) => {
     // After a gap, these messages may differ from the stored ones.
     hasGap ||= 'unheard' in line;

@@ -1,8 +1,8 @@
-import { searchLoop, type Slot } from './search-loop.ts';
+import { searchLoop, type Lanes, type Slot } from './search-loop.ts';
 
 export interface RaceOptions {
   /** How many attempts run at once. By default, one. */
-  readonly lanes?: number | undefined;
+  readonly lanes?: Lanes | undefined;
   /** Cancels the running attempts, and prevents new ones. */
   readonly signal?: AbortSignal | undefined;
 }

@@ -8,9 +8,15 @@ export interface Slot {
   readonly cancelled: AbortSignal;
 }
 
+/**
+ * How many tasks run at once. A function says whether one more may start. It is asked at short intervals, so that it
+ * sees the effect of each start, and one task always runs.
+ */
+export type Lanes = number | (() => boolean);
+
 export interface LoopOptions<Result> {
-  /** How many tasks run at once. By default, one. */
-  readonly lanes?: number | undefined;
+  /** By default, one. */
+  readonly lanes?: Lanes | undefined;
   /** No task starts after it has aborted. */
   readonly signal?: AbortSignal | undefined;
   /** No task starts after this time. */
@@ -21,11 +27,12 @@ export interface LoopOptions<Result> {
   readonly workMax?: number | undefined;
   readonly workOf?: (result: Result) => number;
   /** By default, results come in the order of their tasks, so that the number of lanes never changes an outcome. */
-  readonly order?: 'tasks' | 'completion';
+  readonly order?: 'tasks' | 'completion' | undefined;
 }
 
 /** After this much work, a search no longer overruns its time to reach `runsMin`. */
 const overtimeWorkMax = 2e9;
+const admissionIntervalMs = 100;
 
 /**
  * Yields the result of each task, or throws its error in its place. A task is taken only when a lane is free and the
@@ -39,7 +46,7 @@ export async function* searchLoop<Task, Result>(
   const { lanes = 1, signal, ms = Infinity, runsMin = 0, workMax = Infinity, workOf, order } = options;
   const endMs = performance.now() + ms;
   const left = tasks[Symbol.iterator]();
-  const idle = Array.from({ length: lanes }, (_, lane) => lane);
+  const idle = Array.from({ length: typeof lanes === 'number' ? lanes : 0 }, (_, lane) => lane);
   const running = new Map<Promise<void>, AbortController>();
   /** The runs that have ended, by their position in the output. */
   const settled = new Map<number, Promise<Result>>();
@@ -64,13 +71,22 @@ export async function* searchLoop<Task, Result>(
     running.set(end, cancel);
   }
 
+  async function fillLanes(): Promise<void> {
+    for (const lane of idle.splice(0)) startIn(lane);
+    if (running.size > 0) await Promise.race(running.keys());
+  }
+
+  async function admitOne(admits: () => boolean): Promise<void> {
+    if (admits() || running.size === 0) startIn(idle.pop() ?? started);
+    if (running.size > 0) await new Promise((resolve) => setTimeout(resolve, admissionIntervalMs));
+  }
+
   try {
     while (work < workMax) {
       const due = settled.get(yielded);
       if (due === undefined) {
-        for (const lane of idle.splice(0)) startIn(lane);
-        if (running.size === 0) return;
-        await Promise.race(running.keys());
+        await (typeof lanes === 'number' ? fillLanes() : admitOne(lanes));
+        if (running.size === 0 && !settled.has(yielded)) return;
         continue;
       }
       settled.delete(yielded);

@@ -23,7 +23,7 @@ import type { RunOutcome, RunSettings } from '../run/run.ts';
 import { loadWorkload } from '../run/workload/custom-workload.ts';
 import { flag, labCommand, replayCommand } from '../support/lab-command.ts';
 import { adapterAdditions } from './adapter-additions.ts';
-import { withAdapterCheck } from './adapter-check/with-adapter-check.ts';
+import { withAdapterCheck, type AdapterCheck } from './adapter-check/with-adapter-check.ts';
 import { checkRun, reportRun } from './check-run.ts';
 import type { CheckedRun } from './run-result.ts';
 import { replayNotes } from './replay-notes.ts';
@@ -42,6 +42,10 @@ export interface RunOptions {
   readonly keepGoing?: boolean | undefined;
   /** Whether the run can pass without its disk faults, because the user did not ask for them. */
   readonly diskFaultsOptional?: boolean | undefined;
+  /** By default, what the plan needs. */
+  readonly adapterCheck?: AdapterCheck;
+  /** Whether the cluster is one of many. */
+  readonly isPooled?: boolean;
   readonly firstPort?: number | undefined;
   /** For a replay: the folder of the recorded run, and the nodes that each step targeted there. */
   readonly replayed?: { readonly run: string; readonly pins: Pins } | undefined;
@@ -77,10 +81,10 @@ export async function clusterStage(
 }
 
 export async function openRun(node: BuiltNode, context: StageContext, options: RunOptions): Promise<OpenRun> {
-  const { firstPort, replayed, diskFaultsOptional = false } = options;
+  const { firstPort, replayed, isPooled, diskFaultsOptional = false } = options;
   const plan = isYamlAdapter(node.spec.adapter) ? withOnlyData(options.plan, unencodedData) : options.plan;
   const customWorkload = await loadWorkload(plan.workload, options.workload);
-  const hasChanges = plannedFaults(plan).some(({ kind }) => kind === 'membership');
+  const { adapterCheck = adapterCheckFor(plan) } = options;
   const record = nodeRecord(node);
   const runId = await createFolder(context.out, { ...options, plan }, node.name, record);
   const directory = join(context.out, runId);
@@ -91,13 +95,14 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
     async start(signal, driver, onEvent) {
       const outcome = await runInto(
         directory,
-        withAdapterCheck(node, signal, hasChanges, context.onProgress),
+        withAdapterCheck(node, signal, adapterCheck, context.onProgress),
         {
           plan,
           signal,
           clusterOptions: {
             // Fixed folders of different submissions have the same name.
             ...(options.fixed && { runId: `grade-${process.pid}-${randomBytes(4).toString('hex')}` }),
+            ...(isPooled === true && { isPooled }),
             env: node.spec.env,
             readyTimeoutMs: readyTimeoutMs(context),
             ...(firstPort !== undefined && { firstPort }),
@@ -140,6 +145,10 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
       return { ...checked, evidence: { ...checked.evidence, outcome } };
     },
   };
+}
+
+export function adapterCheckFor(plan: Plan): AdapterCheck {
+  return plannedFaults(plan).some(({ kind }) => kind === 'membership') ? 'changes' : 'operations';
 }
 
 /** Returns the name of the run's folder, relative to `out`. */

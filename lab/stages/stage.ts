@@ -18,6 +18,8 @@ export interface StageContext {
   readonly isThorough?: boolean | undefined;
   /** Whether the stage starts nothing more in real time after its first failure. */
   readonly stopsAtFailure?: boolean | undefined;
+  /** Whether a failed run is shrunk. By default it is. */
+  readonly shrinks?: boolean | undefined;
 
   /** What the earlier stages have found. */
   readonly findings?: readonly Finding[] | undefined;

@@ -1,6 +1,7 @@
 /** Runs a plan, and stores the run in a folder. */
 import { createHash } from 'node:crypto';
 import { basename, join, resolve } from 'node:path';
+import { LiveChecker } from '../../check/live-checker.ts';
 import { unmetRequirements } from '../../check/properties/coverage.ts';
 import { requireValidPlan } from '../../formats/plan/read-plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
@@ -41,10 +42,10 @@ export async function runInto(
   // Do not validate the plan of a replay, for which `pins` is set. That plan may come from the simulator, or
   // from an earlier release that validated less strictly.
   if (settings.pins === undefined) requireValidPlan(plan);
-  using thread = checksLive ? new CheckThread(plan) : undefined;
+  using thread = checksLive && clusterOptions?.isPooled !== true ? new CheckThread(plan) : undefined;
   return await run({
     ...settings,
-    liveCheck: thread?.check,
+    liveCheck: checksLive ? (thread?.check ?? checkInThisThread(plan)) : undefined,
     createCluster: create,
     clusterOptions: {
       runId: clusterIdOf(directory),
@@ -59,4 +60,13 @@ export async function runInto(
     stopsAtStall: settings.keepGoing !== true && settings.conductor === undefined,
     openHistory: (onFailure) => historyFile(join(directory, 'history.jsonl'), onFailure),
   });
+}
+
+/** The runs of a pool are short, so a check costs far less than the start of a thread. */
+function checkInThisThread(plan: RunSettings['plan']): RunSettings['liveCheck'] {
+  const checker = new LiveChecker(plan, []);
+  return ({ events }) => {
+    checker.add(events);
+    return Promise.resolve(checker.check());
+  };
 }

@@ -37,8 +37,8 @@ const scratchKey = keyNamed('first');
 
 /** @throws SetupError */
 export async function checkOperations(cluster: ProbedCluster, options: CheckOptions): Promise<void> {
-  const { voters, electionMs, hasStatus, hasCas, signal } = options;
-  const stepMs = Math.max(stepMsMin, electionsInStep * electionMs[1]);
+  const { voters, hasStatus, hasCas, signal } = options;
+  const stepMs = stepMsOf(options);
   const probe = new Probe(cluster, voters, stepMs, signal, options.onProgress);
   await acceptsWrite(probe, hasStatus, stepMs);
   await readsBack(probe, 'old-1', 'lost-write');
@@ -54,6 +54,24 @@ export async function checkOperations(cluster: ProbedCluster, options: CheckOpti
   if (options.hasJoiners && voters.length >= votersMin) await joinersVote(probe, stepMs, signal);
   if (hasCas) await comparesAndSets(probe);
   if (hasStatus) await reportsLeader(probe);
+}
+
+/**
+ * Waits until every node is a voter, as the checks of a run assume.
+ * @throws SetupError
+ */
+export async function awaitFormation(cluster: ProbedCluster, options: CheckOptions): Promise<void> {
+  const { voters, hasStatus, hasJoiners, signal } = options;
+  const stepMs = stepMsOf(options);
+  const probe = new Probe(cluster, voters, stepMs, signal, options.onProgress);
+  await acceptsWrite(probe, hasStatus, stepMs);
+  await readsBack(probe, 'old-1', 'lost-write');
+  await Promise.all(voters.map((node) => hasJoined(probe, node, hasStatus)));
+  if (hasJoiners && voters.length >= votersMin) await joinersVote(probe, stepMs, signal);
+}
+
+function stepMsOf({ electionMs }: CheckOptions): number {
+  return Math.max(stepMsMin, electionsInStep * electionMs[1]);
 }
 
 async function acceptsWrite(probe: Probe, hasStatus: boolean, stepMs: number): Promise<void> {

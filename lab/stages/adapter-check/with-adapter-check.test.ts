@@ -51,7 +51,7 @@ function create(
   };
   const node = { spec: { adapter }, create: () => Promise.resolve(cluster) } as unknown as BuiltNode;
   const options: Partial<ClusterOptions> = { voters, electionMs: [150, 300] };
-  return withAdapterCheck(node, new AbortController().signal, false, onProgress).create(
+  return withAdapterCheck(node, new AbortController().signal, 'operations', onProgress).create(
     options as ClusterOptions,
   );
 }

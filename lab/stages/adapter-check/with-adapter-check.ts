@@ -15,22 +15,30 @@ import { isDoneBefore } from '../../run/is-done-before.ts';
 import { usage, type LabError } from '../../support/lab-error.ts';
 import { interrupted, type StageContext } from '../stage.ts';
 import { checkMembership } from './check-membership.ts';
-import { checkOperations } from './check-operations.ts';
+import { awaitFormation, checkOperations } from './check-operations.ts';
 import { SetupError } from './setup-error.ts';
 
 type OnProgress = StageContext['onProgress'];
+
+/** Each includes those before it. `formation` only waits until all nodes have joined, for an adapter that is known to work. */
+export type AdapterCheck = 'formation' | 'operations' | 'changes';
+
+interface CheckSettings {
+  readonly scope?: AdapterCheck;
+  readonly onProgress: OnProgress;
+  readonly trialCrash?: NodeExit | undefined;
+}
 
 /**
  * Returns the node with clusters that check its adapter, if it has one. The check is part of the start of the last
  * voter, so it needs no cluster of its own. Until it has passed, whatever goes wrong makes `start` reject with a
  * usage error. Only the crash of a node that has started is the store's, and ends the check.
- * @param hasChanges whether the run changes the membership
  * @param onProgress receives what the set-up waits for
  */
 export function withAdapterCheck(
   node: BuiltNode,
   signal: AbortSignal,
-  hasChanges = false,
+  scope: AdapterCheck,
   onProgress?: OnProgress,
 ): BuiltNode {
   const { adapter: source } = node.spec;
@@ -39,7 +47,7 @@ export function withAdapterCheck(
     const adapter = await adapterFor(source);
     let trialCrash: NodeExit | undefined;
     if (
-      hasChanges &&
+      scope === 'changes' &&
       adapter.members !== undefined &&
       !allowsAnyChange(adapter.members) &&
       !changed.has(node.spec)
@@ -47,7 +55,7 @@ export function withAdapterCheck(
       trialCrash = await tryChanges(node, adapter, options, signal, onProgress);
       if (trialCrash === undefined) changed.add(node.spec);
     }
-    return checked(await node.create(options), adapter, options, signal, { onProgress, trialCrash });
+    return checked(await node.create(options), adapter, options, signal, { scope, onProgress, trialCrash });
   };
   return { ...node, create };
 }
@@ -93,7 +101,7 @@ function checked(
   adapter: Adapter,
   { voters, electionMs }: ClusterOptions,
   interruption: AbortSignal,
-  { onProgress, trialCrash }: { readonly onProgress: OnProgress; readonly trialCrash?: NodeExit | undefined },
+  { scope, onProgress, trialCrash }: CheckSettings,
 ): Cluster {
   const start = cluster.start.bind(cluster);
   const onExit = cluster.onExit.bind(cluster);
@@ -163,7 +171,7 @@ function checked(
   async function check(signal: AbortSignal): Promise<void> {
     onProgress?.("checking the adapter's operations");
     const [hasStatus, hasCas] = [adapter.status !== undefined, adapter.compareAndSet !== undefined];
-    await checkOperations(cluster, {
+    await (scope === 'formation' ? awaitFormation : checkOperations)(cluster, {
       voters,
       electionMs,
       hasStatus,

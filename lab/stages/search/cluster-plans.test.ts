@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { nodeSpec } from '../../cluster/node-spec.ts';
 import { features } from '../../formats/plan/features.ts';
-import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
+import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { clusterPlans } from './cluster-plans.ts';
 
 const optional = ['message', 'fall-behind', 'membership', 'snapshot', 'transfer'];
@@ -11,8 +11,8 @@ test.each([
   [['fall-behind', 'membership', 'snapshot', 'transfer'], { features: new Set(['rpc'] as const) }],
   [['message'], { features: new Set(features), captureSkipped: { reason: 'no route', remedy: '' } }],
 ])('exactly the unsupported faults %j are left out and reported', async (unsupported: string[], probe) => {
-  const { limits, skippedFaults } = await clusterPlans(nodeSpec({}), probe);
-  const steps = Array.from({ length: 200 }, (_, seed) => searchPlan(limits, seed).schedule).flat();
-  expect(optional.filter((kind) => steps.every(({ fault }) => fault.kind !== kind))).toEqual(unsupported);
+  const { planOf, skippedFaults } = await clusterPlans(nodeSpec({}), probe);
+  const steps = Array.from({ length: 200 }, (_, seed) => plannedFaults(planOf(seed))).flat();
+  expect(optional.filter((kind) => steps.every((fault) => fault.kind !== kind))).toEqual(unsupported);
   expect(skippedFaults.map(({ name }) => name)).toEqual(unsupported);
 });

@@ -1,19 +1,23 @@
-/** Fits the generated plans of the search to a real node. */
-import { planOptionsForAdapter } from '../../adapters/load-adapter.ts';
+/** Fits the episodes of the search to a real node. */
+import { adapterFor, planOptionsForAdapter } from '../../adapters/load-adapter.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 import type { NodeSpec } from '../../cluster/node-spec.ts';
-import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
-import { generateTriggeredPlan } from '../../formats/plan/generate/triggered-plan.ts';
-import { faultKinds, faultTraits, type Plan } from '../../formats/plan/plan.ts';
-import { fixedSizeOf } from '../../hosts/cluster-size.ts';
+import { episodePlan } from '../../formats/plan/generate/episode-plan.ts';
+import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
+import { shapedPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
+import { allAbilities } from '../../formats/plan/generate/scenarios/source.ts';
+import { faultKinds, faultTraits, storageKinds, type Plan } from '../../formats/plan/plan.ts';
+import { allowsSpares, fixedSizeOf } from '../../hosts/cluster-size.ts';
+import { startsInOrder } from '../../hosts/supervisor/ordered-start.ts';
+import { numberedNodes } from '../../scenario/node-ids.ts';
 import { defaultRun, planRequest } from '../random-runs.ts';
 
 const adapterRemedy =
   'Add it to the adapter. Snapshots also need snapshotIndex in its status (docs/reference/adapter.md).';
 
-interface ClusterPlans {
-  readonly limits: PlanLimits;
+export interface ClusterPlans {
+  readonly planOf: (seed: number) => Plan;
   /** The kinds of faults that the plans leave out. */
   readonly skippedFaults: readonly SkippedCheck[];
 }
@@ -21,16 +25,17 @@ interface ClusterPlans {
 /** Returns a plan without faults, whose run shows what the node and the machine support. */
 export async function probePlan(spec: NodeSpec, seed: number): Promise<Plan> {
   const { times } = await planOptionsForAdapter(spec.adapter);
-  const plan = generateTriggeredPlan({ seed, times, features: [], nodes: (await fixedSizeOf(spec)) ?? 3 });
-  // A triggered fault turns message capture on.
-  const fault = { kind: 'burst', target: 'leader', of: 'write', count: 1 } as const;
-  return { ...plan, schedule: [{ id: 'probe', afterMs: 0, on: { withinMs: 0 }, fault, forMs: 1 }] };
+  const nodes = (await fixedSizeOf(spec)) ?? 3;
+  const plan = generatePlan({ seed, nodes, durationMs: 1_000, kinds: [], rate: 20, ...(times && { times }) });
+  // The check of an adapter adds the spare.
+  return { ...plan, nodes: numberedNodes(nodes + Number(await allowsSpares(spec))), coverage: [] };
 }
 
 /** @param probe the run of `probePlan` */
 export async function clusterPlans(
   spec: NodeSpec,
   probe: Pick<Facts, 'features' | 'captureSkipped'>,
+  shape: PlanShape = {},
 ): Promise<ClusterPlans> {
   const { options, leftOut } = await planRequest(spec, { ...defaultRun, seed: 0 });
   const skips = new Map<string, Omit<SkippedCheck, 'name'>>();
@@ -45,21 +50,28 @@ export async function clusterPlans(
       });
   if (probe.captureSkipped !== undefined) skips.set('message', probe.captureSkipped);
   for (const { kinds, ...skip } of leftOut) for (const kind of kinds) skips.set(kind, skip);
-  if (options.storeRounds?.kinds.includes('membership') === true)
-    skips.set('membership', {
-      reason: 'the search reverts its membership changes, which this store may not allow',
-      remedy: 'There is nothing to fix: the cluster run changes the membership.',
-    });
+  const { times, abilities = allAbilities } = options;
   const limits = {
-    times: options.times,
-    // A short run is quicker to shrink and to replay.
-    rounds: 2,
-    nodes: await fixedSizeOf(spec),
-    kinds: faultKinds.filter((kind) => !skips.has(kind)),
-    features: [...probe.features],
+    times,
+    abilities: { ...abilities, capture: abilities.capture && !skips.has('message') },
+    changesJointly: probe.features.has('joint'),
+    sizes: await sizesOf(spec, shape),
   };
+  const possible = faultKinds.filter(
+    (kind) => !skips.has(kind) && (!storageKinds.includes(kind) || options.kinds.includes(kind)),
+  );
   return {
-    limits,
+    planOf: (seed) => shapedPlan(shape, possible, (kinds) => episodePlan({ ...limits, kinds }, seed)),
     skippedFaults: [...skips].map(([name, skip]) => ({ name, ...skip })),
   };
+}
+
+/** Returns undefined if an episode may have any size. */
+async function sizesOf(spec: NodeSpec, { nodes }: PlanShape): Promise<number[] | undefined> {
+  const fixed = (await fixedSizeOf(spec)) ?? nodes;
+  if (fixed !== undefined) return [fixed];
+  // Only an election without the first node shows that those who have joined it vote, and a single one cannot win that.
+  return spec.adapter !== undefined && startsInOrder(await adapterFor(spec.adapter))
+    ? [1, 3, 3, 3, 4, 5, 5]
+    : undefined;
 }

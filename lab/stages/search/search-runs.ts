@@ -12,6 +12,7 @@ export async function searchRuns(
   { seeds, workMax, kindOf, reportsPass }: Search,
   signal: AbortSignal,
 ): Promise<SearchResult> {
+  using _ = { [Symbol.dispose]: () => searcher.release?.() };
   let tally: SearchEvidence = { ...emptyTally, skippedFaults: searcher.skippedFaults ?? [] };
   const failed = new Map<string | undefined, SeedRun>();
   /** The first run with each other verdict. */
@@ -19,14 +20,16 @@ export async function searchRuns(
   for await (const run of seedRuns(searcher, signal, seeds, workMax)) {
     if (run.verdict === 'fail') {
       const kind = kindOf?.(run.failed);
-      if (!failed.has(kind)) failed.set(kind, run);
+      if (failed.has(kind)) await run.discard?.();
+      else failed.set(kind, run);
       if (kindOf === undefined) break;
       continue;
     }
     const before = tally;
     tally = addRun(tally, run);
     first[run.verdict] ??= run;
-    if (!isWorthKeeping(before, tally)) await run.discard?.();
+    if (isWorthKeeping(before, tally)) await run.keep?.();
+    if (first[run.verdict] !== run) await run.discard?.();
   }
   const doubted = searcher.requiresEach ? (first.error ?? first.undecided) : undefined;
   const other = doubted ?? (reportsPass === true && !signal.aborted ? first.pass : undefined);
@@ -35,8 +38,12 @@ export async function searchRuns(
     reports.push(await run.report(tally));
   const [decisive] = reports;
   if (decisive !== undefined)
-    return { ...decisive, evidence: { ...tally, runs: reports.map(({ evidence }) => evidence) } };
-  const result = concludeSearch(tally);
+    return {
+      ...decisive,
+      findings: reports.flatMap(({ findings = [] }) => findings),
+      evidence: { ...tally, runs: reports.map(({ evidence }) => evidence) },
+    };
+  const result = concludeSearch(tally, searcher.unit);
   return searcher.annotate?.(result) ?? result;
 }
 
@@ -46,12 +53,13 @@ async function* seedRuns(
   seeds = Infinity,
   workMax = Infinity,
 ): AsyncGenerator<SeedRun> {
-  const { firstSeed, runsMin, lanes, ms } = searcher;
+  const { firstSeed, runsMin, lanes, ms, order } = searcher;
   function* consecutive(): Generator<number> {
     for (let at = 0; at < seeds; at += 1) yield (firstSeed + at) % (seedMax + 1);
   }
   const runs = searchLoop(consecutive(), (seed, slot) => searcher.run(seed, slot), {
     lanes,
+    order,
     signal,
     ms,
     runsMin,
@@ -60,8 +68,7 @@ async function* seedRuns(
   });
   try {
     for await (const run of runs) {
-      if (run === undefined) return;
-      yield run;
+      if (run !== undefined) yield run;
     }
   } finally {
     await searcher.close?.();

@@ -1,8 +1,8 @@
-/** A search runs one generated plan after another. This is what a selection asks for, and what a host supplies. */
+/** A search runs generated plans. This is what a selection asks for, and what a host supplies. */
 import type { PropertyResult } from '../../check/property.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { PlanShape } from '../../formats/plan/generate/plan-shape.ts';
-import type { Slot } from '../../search/search-loop.ts';
+import type { Lanes, LoopOptions, Slot } from '../../search/search-loop.ts';
 import type { SeedVerdict } from '../../sim/simulator/seed-result.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
@@ -48,25 +48,31 @@ export interface SeedRun extends SeedVerdict, Pick<SearchEvidence, 'examined' | 
   readonly work?: number;
   /** Stores and explains the run. */
   report(tally: SearchEvidence): Promise<StageResult<CheckedRun>>;
-  /** Removes the files of a run that is not worth keeping. */
+  /** Stores the run without reports. */
+  keep?(): Promise<void>;
+  /** Removes the run's temporary files. */
   discard?(): Promise<void>;
 }
 
 /** The part of a search that depends on the host. */
-export interface Searcher extends Pick<SearchEvidence, 'skippedFaults'> {
+export interface Searcher extends Pick<SearchEvidence, 'skippedFaults'>, Pick<LoopOptions<SeedRun>, 'order'> {
+  /** What the summary calls a run. By default, a seed. */
+  readonly unit?: string;
   readonly firstSeed: number;
   readonly ms: number;
   /** This many runs start even if the time is up, unless they take too much work. */
   readonly runsMin: number;
-  /** How many runs can go on at once. */
-  readonly lanes: number;
+  readonly lanes: Lanes;
   /** Whether one inconclusive run makes the search inconclusive, as it does if the machine's load cannot be the cause. */
   readonly requiresEach: boolean;
-  /** Resolves with undefined if the run was interrupted before it had failed. */
+  /** Resolves with undefined if the run was left out, or interrupted before it had failed. */
   run(seed: number, slot: Slot): Promise<SeedRun | undefined>;
   /** Adds what the host knows about a search in which no run is reported. */
   annotate?(result: SearchResult): SearchResult;
+  /** Called after the last run. */
   close?(): Promise<void>;
+  /** Called after the last report. */
+  release?(): void;
 }
 
 export const defaultSearchMs = { virtual: 20_000, real: 60_000, thorough: 180_000 };

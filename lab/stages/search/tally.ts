@@ -53,7 +53,7 @@ export function addRun(tally: SearchEvidence, run: CountedRun): SearchEvidence {
 }
 
 /** Returns the result of a search in which no run failed. Inconclusive runs are listed as not tested. */
-export function concludeSearch(tally: SearchEvidence): SearchResult {
+export function concludeSearch(tally: SearchEvidence, unit = 'seed'): SearchResult {
   const { passed, inconclusive, expected, skippedFaults = [], skippedDiskFaults } = tally;
   const [doubt] = inconclusive;
   const others: CheckResult[] = [
@@ -82,7 +82,7 @@ export function concludeSearch(tally: SearchEvidence): SearchResult {
     });
   return {
     checks: [{ name: 'seeds', outcome: 'passed' }, ...others],
-    summary: `${countOf(passed, 'seed')} passed${doubt === undefined ? '' : `, ${inconclusive.length} inconclusive`}`,
+    summary: `${countOf(passed, unit)} passed${doubt === undefined ? '' : `, ${inconclusive.length} inconclusive`}`,
     evidence: tally,
   };
 }

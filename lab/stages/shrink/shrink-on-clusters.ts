@@ -35,7 +35,7 @@ export async function withShrunkFailure<Evidence extends CheckedRun>(
   file?: string,
 ): Promise<StageResult<Evidence>> {
   const { whole, judgement } = checked.evidence;
-  if (judgement.verdict !== 'fail') return checked;
+  if (judgement.verdict !== 'fail' || context.shrinks === false) return checked;
   const { signal, logLine, onProgress } = context;
   const takesTime = whyUnshrinkable(judgement) === undefined && !signal.aborted;
   if (takesTime) logLine?.(`The run failed: ${checked.screen?.headline}\nReport: ${checked.report}`);

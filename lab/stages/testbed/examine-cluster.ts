@@ -69,7 +69,7 @@ async function examineOnce(
   const checked = withAdapterCheck(
     toleratingCleanup(node, context),
     context.signal,
-    false,
+    'operations',
     context.onProgress,
   );
   context.onProgress?.('starting nodes');

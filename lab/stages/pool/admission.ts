@@ -1,0 +1,74 @@
+/**
+ * Decides how many clusters run at once. Like a congestion window, the limit grows while everything responds promptly,
+ * and shrinks otherwise. Delays show any shortage of CPU time, whether the cause is a quota or another program.
+ */
+
+/** The pool and its machine since the previous reading. */
+export interface Reading {
+  readonly ms: number;
+  readonly running: number;
+  /** The clusters whose nodes are not up yet, so that the other fields do not show their cost. */
+  readonly starting: number;
+  /** Whether a cluster seems to have stalled. Only the time in which its nodes are prompt can confirm that. */
+  readonly hasSuspect: boolean;
+  /** The share of the responses that were late, or of the time in which the lab was. */
+  readonly lateShare: number;
+  /** The share of the time in which the lab's event loop was busy. */
+  readonly busyShare: number;
+  readonly freeBytes: number;
+}
+
+/** A cluster that starts or stops causes a short peak, so the shares are averaged over about this long. */
+const smoothingMs = 1_000;
+const lateShares = { grows: 0.08, shrinks: 0.16 };
+const busyShares = { grows: 0.8, shrinks: 0.92 };
+/** In clusters per second. The limit grows quickly until it first has to shrink. */
+const rates = { rampUp: 4, growth: 1.5, decline: 1 };
+/** On a machine that others keep busy, fewer clusters would only get less of it. */
+const limitMin = 4;
+const reservedBytes = 512 * 2 ** 20;
+
+export class Admission {
+  readonly #clustersMax: number;
+  readonly #startingMax: number;
+  #limit = limitMin;
+  #hasShrunk = false;
+  #lateShare = 0;
+  #busyShare = 0;
+  #freeBytesMax = 0;
+
+  constructor(cores: number, clustersMax: number) {
+    this.#clustersMax = clustersMax;
+    this.#startingMax = 3 * cores;
+  }
+
+  /** Returns whether one more cluster may start. */
+  admits(reading: Reading): boolean {
+    const { ms, running, starting, hasSuspect, lateShare, busyShare } = reading;
+    const weight = Math.min(1, ms / smoothingMs);
+    this.#lateShare += weight * (lateShare - this.#lateShare);
+    this.#busyShare += weight * (busyShare - this.#busyShare);
+    const isPrompt = this.#lateShare < lateShares.grows && this.#busyShare < busyShares.grows;
+    const isCongested = this.#lateShare > lateShares.shrinks || this.#busyShare > busyShares.shrinks;
+    const seconds = Math.min(ms, smoothingMs) / 1_000;
+    if (isCongested) {
+      this.#limit = Math.max(limitMin, this.#limit - rates.decline * seconds);
+      this.#hasShrunk = true;
+    } else if (isPrompt && running + 1 > this.#limit)
+      this.#limit += (this.#hasShrunk ? rates.growth : rates.rampUp) * seconds;
+    return (
+      this.#hasMemory(reading) &&
+      running + 1 <= Math.min(this.#limit, this.#clustersMax) &&
+      starting < this.#startingMax &&
+      (isPrompt || !hasSuspect)
+    );
+  }
+
+  /** Running clusters grow, so half of what they use now stays free. */
+  #hasMemory({ running, starting, freeBytes }: Reading): boolean {
+    this.#freeBytesMax = Math.max(this.#freeBytesMax, freeBytes);
+    const usedBytes = this.#freeBytesMax - freeBytes;
+    const clusterBytes = usedBytes / Math.max(1, running - starting);
+    return freeBytes > reservedBytes + usedBytes / 2 + (starting + 1) * clusterBytes;
+  }
+}

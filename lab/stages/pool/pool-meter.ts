@@ -1,0 +1,62 @@
+/** Measures what `Admission` needs to know about the machine. */
+import { freemem, totalmem } from 'node:os';
+import { performance } from 'node:perf_hooks';
+import type { HistoryEvent } from '../../formats/history/history.ts';
+import { processorWaitMs } from '../../os/proc.ts';
+import { StallDetector } from '../../support/load-meter.ts';
+import type { Reading } from './admission.ts';
+
+/** A status is late if it takes this much longer than the quickest one. A progress check tolerates as much. */
+const lateNs = 50e6;
+/** Without statuses, the nodes count as late while some process waits for a CPU for this share of the time. */
+const waitShareMax = 0.9;
+
+export class PoolMeter implements Disposable {
+  readonly #stalls = new StallDetector();
+  #last = this.#totals();
+  #quickestNs = Infinity;
+  #statuses = 0;
+  #late = 0;
+
+  see({ f, time, value }: HistoryEvent): void {
+    if (f !== 'status' && (f !== 'partial-status' || value.status.hasStatus === false)) return;
+    const ns = time - value.asked;
+    this.#quickestNs = Math.min(this.#quickestNs, ns);
+    this.#statuses += 1;
+    if (ns > this.#quickestNs + lateNs) this.#late += 1;
+  }
+
+  /** Returns the figures since the previous call. */
+  read(): Omit<Reading, 'running' | 'starting' | 'hasSuspect'> {
+    const [last, now] = [this.#last, this.#totals()];
+    const ms = Math.max(1, now.ms - last.ms);
+    const shareOf = (total: keyof typeof now): number => Math.min(1, (now[total] - last[total]) / ms);
+    const ofNodes =
+      this.#statuses > 0 ? this.#late / this.#statuses : Number(shareOf('waitMs') > waitShareMax);
+    [this.#last, this.#statuses, this.#late] = [now, 0, 0];
+    return {
+      ms,
+      lateShare: Math.max(ofNodes, shareOf('stalledMs')),
+      busyShare: shareOf('busyMs'),
+      freeBytes: freeBytes(),
+    };
+  }
+
+  [Symbol.dispose](): void {
+    this.#stalls[Symbol.dispose]();
+  }
+
+  #totals(): Readonly<Record<'ms' | 'busyMs' | 'stalledMs' | 'waitMs', number>> {
+    return {
+      ms: performance.now(),
+      busyMs: performance.eventLoopUtilization().active,
+      stalledMs: this.#stalls.stalledMs,
+      waitMs: processorWaitMs(),
+    };
+  }
+}
+
+/** `availableMemory` knows a cgroup's limit. macOS counts its caches as used, so its figure says nothing. */
+function freeBytes(): number {
+  return process.platform === 'darwin' ? totalmem() : Math.min(freemem(), process.availableMemory());
+}
