@@ -1,5 +1,5 @@
 /**
- * Disk faults: power cuts, stalls and write errors. `NemesisRunner` skips these faults if the cluster's disks
+ * Disk faults: power cuts, stalls and write errors. `FaultInjector` skips these faults if the cluster's disks
  * do not support them.
  */
 import { restartsNodes, type Fault } from '../../formats/plan/plan.ts';

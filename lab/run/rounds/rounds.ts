@@ -1,4 +1,4 @@
-/** Runs a plan's scenarios and rounds one after another, on a recovered cluster. `NemesisRunner` injects their faults. */
+/** Runs a plan's scenarios and rounds one after another, on a recovered cluster. `FaultInjector` injects their faults. */
 import { certainMembers } from '../../formats/history/configurations.ts';
 import type { ScenarioProgress } from '../../formats/history/history.ts';
 import type { Feature } from '../../formats/plan/features.ts';
