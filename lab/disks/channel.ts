@@ -1,9 +1,8 @@
 /** The lab's end of `recorder/channel.c`: a named pipe for the events, and a file for the controls. */
-import { execFile } from 'node:child_process';
 import { chmodSync, closeSync, constants, openSync, readSync, writeSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { runTool, spawnDirectly, type InheritedFile } from '../os/spawner/spawn.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
 import type { CallFault } from './recording.ts';
 
@@ -36,10 +35,10 @@ export class Channel implements Disposable {
   #isClosed = false;
 
   /** Creates the two files in a new folder, to which only the lab's user has access. */
-  static async create(folder: string): Promise<Channel> {
+  static async create(folder: string, spawn = spawnDirectly): Promise<Channel> {
     await mkdir(folder, { recursive: true, mode: 0o700 });
-    await promisify(execFile)('mkfifo', ['-m', '622', join(folder, eventsFile)], {
-      env: { PATH: `${process.env.PATH ?? ''}:/usr/bin:/bin` },
+    await runTool(spawn, ['mkfifo', '-m', '622', join(folder, eventsFile)], {
+      environment: { PATH: `${process.env.PATH ?? ''}:/usr/bin:/bin` },
     });
     return new Channel(folder);
   }
@@ -53,13 +52,12 @@ export class Channel implements Disposable {
     writeSync(this.#control, Buffer.alloc(fields.length * fieldBytes + pathBytes));
   }
 
-  /** Opens the recorder's ends, for a child process to inherit. Dispose of them once the child has started. */
-  openForRecorder(): Disposable & { readonly descriptors: readonly [events: number, control: number] } {
-    const descriptors = [
-      openSync(join(this.#folder, eventsFile), constants.O_WRONLY),
-      openSync(join(this.#folder, controlFile), 'r'),
-    ] as const;
-    return { descriptors, [Symbol.dispose]: () => descriptors.forEach((fd) => closeSync(fd)) };
+  /** The files for the recorder to inherit. */
+  get recorderEnds(): readonly [events: InheritedFile, control: InheritedFile] {
+    return [
+      { path: join(this.#folder, eventsFile), flags: constants.O_WRONLY },
+      { path: join(this.#folder, controlFile), flags: constants.O_RDONLY },
+    ];
   }
 
   /** Returns all bytes that have arrived. Undefined if there are none and no recorder has the pipe open. */

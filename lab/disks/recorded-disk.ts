@@ -5,6 +5,7 @@
 import { readdir, rm } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stallMsMax, type DiskFailure } from '../formats/plan/plan.ts';
+import type { Spawn } from '../os/spawner/spawn.ts';
 import { Channel } from './channel.ts';
 import type { Disk } from './disk.ts';
 import { DirectoryState } from './record/directory-state.ts';
@@ -25,6 +26,7 @@ interface RecordedDiskOptions {
   readonly directory: string;
   /** A new folder for the channel to the recorder. */
   readonly channelFolder: string;
+  readonly spawn?: Spawn;
 }
 
 /** The state of the record from a start of the node until the last event of that start. */
@@ -63,7 +65,7 @@ export class RecordedDisk implements Disk, Recording {
   }
 
   async mount(): Promise<void> {
-    this.#mountedChannel = await Channel.create(this.options.channelFolder);
+    this.#mountedChannel = await Channel.create(this.options.channelFolder, this.options.spawn);
     await this.#directory.adopt();
   }
 

@@ -1,6 +1,7 @@
 /** Checks once for each process that the recorder works on this machine. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { closeSync, openSync } from 'node:fs';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -31,13 +32,14 @@ export async function runRecorded(
   const { program, directory } = disk.options;
   const channel = await disk.beginIncarnation();
   const start = () => {
-    using ends = channel.openForRecorder();
+    using files = new DisposableStack();
+    const ends = channel.recorderEnds.map(({ path, flags }) => files.adopt(openSync(path, flags), closeSync));
     return spawn(program, [directory, '3', '4', ...argv], {
       cwd: directory,
       timeout: runTimeoutMs,
       killSignal: 'SIGKILL',
       signal,
-      stdio: ['ignore', 'ignore', 'pipe', ...ends.descriptors],
+      stdio: ['ignore', 'ignore', 'pipe', ...ends],
     });
   };
   const child = start();

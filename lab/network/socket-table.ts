@@ -1,5 +1,5 @@
 /** Reads the listening sockets of a network namespace from Linux's /proc/PID/net. */
-import { open } from 'node:fs/promises';
+import { closeSync, openSync, readSync } from 'node:fs';
 
 export interface Listener {
   readonly protocol: 'tcp' | 'udp';
@@ -23,22 +23,31 @@ export function listenersIn(tables: string): Listener[] {
 }
 
 /** Returns the listeners in the namespace of a process, or none if the process is gone. */
-export async function readListeners(
-  pid: number,
-  protocol: Listener['protocol'] = 'tcp',
-): Promise<Listener[]> {
-  const read = async (table: string): Promise<Listener[]> => {
-    await using file = await open(`/proc/${pid}/net/${table}`).catch(() => undefined);
-    const listeners: Listener[] = [];
-    for await (const line of file?.readLines() ?? []) {
-      const found = listenersIn(line).filter((listener) => listener.protocol === protocol);
-      // The kernel lists TCP listeners first, and tens of thousands of closed connections may follow.
-      if (protocol === 'tcp' && found.length === 0 && line.includes(':')) break;
-      listeners.push(...found);
+export function readListeners(pid: number, protocol: Listener['protocol'] = 'tcp'): Listener[] {
+  return [protocol, `${protocol}6`]
+    .flatMap((table) => listenersIn(readTable(`/proc/${pid}/net/${table}`, protocol)))
+    .filter((listener) => listener.protocol === protocol);
+}
+
+/** The kernel formats only as many lines as a read asks for. */
+const block = Buffer.allocUnsafeSlow(1_024);
+const connectionLine = /^ *\d+: \S+ \S+ (?!0A)\w\w /m;
+
+function readTable(path: string, protocol: Listener['protocol']): string {
+  using files = new DisposableStack();
+  let text = '';
+  try {
+    const file = files.adopt(openSync(path, 'r'), closeSync);
+    // The kernel lists TCP listeners first, and tens of thousands of closed connections may follow.
+    while (protocol === 'udp' || !connectionLine.test(text)) {
+      const length = readSync(file, block);
+      if (length === 0) break;
+      text += block.toString('latin1', 0, length);
     }
-    return listeners;
-  };
-  return (await Promise.all([read(protocol), read(`${protocol}6`)])).flat();
+    return text;
+  } catch {
+    return '';
+  }
 }
 
 export function isLoopback(host: string): boolean {

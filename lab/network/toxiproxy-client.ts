@@ -2,11 +2,13 @@
  * Wraps toxiproxy-node-client. Every call gets a timeout, so that a stuck proxy cannot hang a run. Errors
  * include the server's error text and the numeric HTTP status.
  */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Toxiproxy } from 'toxiproxy-node-client';
 import type { HttpClient, HttpResponse } from 'toxiproxy-node-client/dist/HttpClient.js';
 import { Agent, request } from 'undici';
 import { LineSplitter } from '../adapters/protocols/line-splitter.ts';
 import { LabError, messageOf } from '../support/lab-error.ts';
+import type { ApiCall, ApiResponse } from './proxy/api.ts';
 
 /**
  * The timeout for one API call. A call normally takes milliseconds, but can take seconds on a busy machine.
@@ -48,6 +50,31 @@ export function connectToxiproxy(baseUrl: string, timeoutMs = callTimeoutMs): To
     },
     getText: (url) => call(timeoutMs, 'GET', url),
   } satisfies Pick<HttpClient, keyof HttpClient>);
+  return toxiproxy;
+}
+
+/**
+ * Connects to the built-in proxy. The changes of one turn of the event loop travel in one request, because a
+ * partition or a restart takes dozens.
+ */
+export function connectWithBatches(baseUrl: string): Toxiproxy {
+  const toxiproxy = connectToxiproxy(baseUrl);
+  const waiting: ApiCall[] = [];
+  let batch: Promise<HttpResponse<ApiResponse[]>> | undefined;
+  async function change<Data>(method: string, url: string, body?: unknown): Promise<HttpResponse<Data>> {
+    const position = waiting.push({ method, path: url.slice(baseUrl.length), body }) - 1;
+    batch ??= nextTurn().then(async () => {
+      batch = undefined;
+      return parse(url, await call(callTimeoutMs, 'POST', `${baseUrl}/batch`, waiting.splice(0)));
+    });
+    const { status = 500, body: data } = (await batch).data[position] ?? {};
+    if (status >= 300) throw refusal(`${method} ${url} on the network proxy`, status, JSON.stringify(data));
+    return { data: data as Data };
+  }
+  Object.assign(toxiproxy.api, {
+    post: (url, body) => change('POST', url, body),
+    delete: async (url) => void (await change('DELETE', url)),
+  } satisfies Partial<HttpClient>);
   return toxiproxy;
 }
 
@@ -97,5 +124,9 @@ async function call(timeoutMs: number, method: string, url: string, body?: unkno
     throw new ProxyCallError(`${label} failed: ${reason}`, { cause, timedOut });
   }
   if (status < 300) return text;
-  throw new ProxyCallError(`${label} was refused with ${status}: ${text.trim().slice(0, 500)}`, { status });
+  throw refusal(label, status, text);
+}
+
+function refusal(label: string, status: number, text: string): ProxyCallError {
+  return new ProxyCallError(`${label} was refused with ${status}: ${text.trim().slice(0, 500)}`, { status });
 }

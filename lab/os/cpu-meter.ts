@@ -1,6 +1,6 @@
 import { hasLinuxFacilities } from '../support/linux-facilities.ts';
 import { cpuMsOf, type ProcessStat } from './proc.ts';
-import { ProcessSearch } from './process-search.ts';
+import { ProcessSearch, type ProcessTest } from './process-search.ts';
 
 /**
  * Returns a function that gives the CPU time that the matching processes and their descendants have used since its
@@ -8,8 +8,9 @@ import { ProcessSearch } from './process-search.ts';
  */
 export function cpuMeter(matches: (stat: ProcessStat) => boolean): (() => number) | undefined {
   if (!hasLinuxFacilities()) return undefined;
+  const counts: ProcessTest = (stat, found) => found.has(stat.parent) || matches(stat);
   const read = (): ReadonlyMap<number, number> => {
-    const search = new ProcessSearch((stat, found) => found.has(stat.parent) || matches(stat));
+    const search = new ProcessSearch(counts, counts);
     return new Map(search.find().map(({ pid }) => [pid, cpuMsOf(pid) ?? 0]));
   };
   let last = read();

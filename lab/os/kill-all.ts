@@ -7,7 +7,9 @@ import { listWithPs, type ListedProcess } from './ps.ts';
 
 /** How long to wait for SIGKILL or SIGSTOP to take effect. */
 export const signalTimeoutMs = 10_000;
-const pollIntervalMs = 2;
+/** The interval between two searches doubles, because a process on a busy machine takes a while to exit. */
+const pollMsMin = 2;
+const pollMsMax = 32;
 const namedMax = 3;
 
 /**
@@ -44,12 +46,17 @@ async function killMarkedWithPs(variable: string): Promise<void> {
  */
 export async function killAll(name: string, search: ProcessSearch): Promise<void> {
   const deadline = performance.now() + signalTimeoutMs;
+  const signalled = new Set<number>();
+  let pollMs = pollMsMin;
   for (let living = search.find(); living.length > 0; living = search.find()) {
     const reachable = living.filter((stat) => !isForeign(stat));
     if (reachable.length === 0 || performance.now() > deadline) throw notControlled(`kill ${name}`, living);
     const signal = reachable.every(({ state }) => 'TtDZ'.includes(state)) ? 'SIGKILL' : 'SIGSTOP';
     for (const { pid } of reachable) signalTo(pid, signal);
-    await sleep(pollIntervalMs);
+    await sleep(pollMs);
+    // A process that has just been paused may have children, which must not get time to fork.
+    pollMs = reachable.every(({ pid }) => signalled.has(pid)) ? Math.min(2 * pollMs, pollMsMax) : pollMsMin;
+    for (const { pid } of reachable) signalled.add(pid);
   }
 }
 

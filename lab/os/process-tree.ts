@@ -16,7 +16,7 @@ import { hasLinuxFacilities } from '../support/linux-facilities.ts';
 import { isForeign, killAll, notControlled, signalTimeoutMs } from './kill-all.ts';
 import { fileLockLimitOf, isStopped, readStat, signalTo, type ProcessStat } from './proc.ts';
 import { killGroup, type ProcessGroup } from './process-group.ts';
-import { ProcessSearch } from './process-search.ts';
+import { ProcessSearch, type ProcessTest } from './process-search.ts';
 
 const pollIntervalMs = 1;
 /** Without /proc the lab cannot see that SIGSTOP has taken effect, and waits this long instead. */
@@ -40,6 +40,13 @@ export function newTag(): number {
  */
 export function tagCommand(tag: number): string {
   return `ulimit -x ${tag} 2>/dev/null || ulimit -w ${tag} 2>/dev/null`;
+}
+
+const tags = new WeakMap<ProcessStat, number | undefined>();
+
+function tagOf(stat: ProcessStat): number | undefined {
+  if (!tags.has(stat)) tags.set(stat, fileLockLimitOf(stat.pid));
+  return tags.get(stat);
 }
 
 /** The processes of one incarnation of a node. */
@@ -94,16 +101,19 @@ export class ProcessTree implements NodeProcesses {
     // The session ID equals the pid of the tree's root process. If another process has since reused that pid,
     // the tree's session has ended, and the ID no longer identifies this tree.
     const hasSession = (readStat(root.pid) ?? root).startTime === root.startTime;
-    return new ProcessSearch(({ pid, parent, session, startTime }, found) => {
-      const belongs =
-        startTime >= root.startTime &&
-        (this.#known.get(pid) === startTime ||
-          found.has(parent) ||
-          (hasSession && session === root.pid) ||
-          fileLockLimitOf(pid) === root.tag);
-      if (belongs) this.#known.set(pid, startTime);
-      return belongs;
-    });
+    const belongs: ProcessTest = (stat, found) =>
+      stat.startTime >= root.startTime &&
+      (this.#known.get(stat.pid) === stat.startTime ||
+        found.has(stat.parent) ||
+        (hasSession && stat.session === root.pid) ||
+        tagOf(stat) === root.tag);
+    const remember: ProcessTest = (stat, found) => {
+      if (!belongs(stat, found)) return false;
+      this.#known.set(stat.pid, stat.startTime);
+      return true;
+    };
+    // A process is born into a tree, and cannot join it later. So an earlier reading can rule it out.
+    return new ProcessSearch(remember, belongs);
   }
 
   watch(): () => boolean {

@@ -9,7 +9,7 @@ import type { StartedTestContainer } from 'testcontainers';
 import type { NodeId } from '../../formats/history/history.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { listenersIn } from '../../network/socket-table.ts';
-import { routerRoutes, routerRules } from '../../network/transparent/router.ts';
+import { routerRoutes, routerRules, subnetRules } from '../../network/transparent/router.ts';
 import type { RoutedNetwork } from '../../network/transparent/transparent-links.ts';
 import { runningNodes } from '../supervisor/launch.ts';
 import { allFinished, labelsOf } from './engine.ts';
@@ -138,7 +138,8 @@ export async function startRoutedContainers(
     await router.run('nft -f -', commands);
   };
   await router.run('ip -batch -', routerRoutes).catch(unsupported);
-  await applyRules(`${routerRules(ips)}\n${isolationRules}`).catch(unsupported);
+  await applyRules(`${routerRules}\n${isolationRules}`).catch(unsupported);
+  await applyRules(subnetRules([...ips.values()])).catch(unsupported);
   const holders = new Map(await allFinished(runningNodes(options).map(startHolder)).catch(unsupported));
   const holderOf = (node: NodeId): ShellContainer => {
     const holder = holders.get(node);

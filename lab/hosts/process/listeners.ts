@@ -15,7 +15,7 @@ export async function listenersOn(
   processes: readonly ProcessStat[],
   networkOf = process.pid,
 ): Promise<readonly ProcessStat[] | 'outsider' | 'nobody' | 'unknown'> {
-  const sockets = await socketsOn(port, networkOf);
+  const sockets = socketsOn(port, networkOf);
   if (sockets.length === 0) return 'nobody';
   const files = await Promise.all(processes.map(({ pid }) => openFilesOf(pid)));
   const listeners = processes.filter((_, at) => files[at]?.some((file) => sockets.includes(file)));
@@ -23,12 +23,12 @@ export async function listenersOn(
   if (files.includes(undefined)) return 'unknown';
   // Check that the port still has a listener. The listener may have been one of `processes`, and may have
   // exited during the search.
-  return (await socketsOn(port, networkOf)).length > 0 ? 'outsider' : 'nobody';
+  return socketsOn(port, networkOf).length > 0 ? 'outsider' : 'nobody';
 }
 
 /** Returns the sockets that listen on `port`, in the form `socket:[INODE]` that /proc/PID/fd uses. */
-async function socketsOn(port: number, networkOf: number): Promise<string[]> {
-  const listeners = await readListeners(networkOf);
+function socketsOn(port: number, networkOf: number): string[] {
+  const listeners = readListeners(networkOf);
   return listeners.filter((listener) => listener.port === port).map(({ inode }) => `socket:[${inode}]`);
 }
 

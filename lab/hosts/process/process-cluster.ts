@@ -15,7 +15,7 @@ import { processDisks } from './process-disks.ts';
 import { processGroupOf } from '../../os/process-group.ts';
 import { processHost } from './process-host.ts';
 import { createProcessNetwork } from './process-network.ts';
-import { requireOwnHosts } from './spawn-command.ts';
+import { Infrastructure } from './infrastructure.ts';
 import { dataDirectoryIn, removeRunDirectory, runDirectoryOf } from '../../os/run-directory.ts';
 
 /**
@@ -32,14 +32,16 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   }
   const { argv, directory = process.cwd() } = options.source;
   const user = await sandboxUserOf(directory);
-  if (options.adapter !== undefined) await requireOwnHosts(user);
   await using building = new AsyncDisposableStack();
+  const infrastructure = Infrastructure.join(options, user, building);
+  const { spawn } = infrastructure;
+  if (options.adapter !== undefined) await infrastructure.requireOwnHosts();
 
   // Start the proxy without waiting for the watchdog. If the lab dies before the watchdog is ready, the
   // proxy's standard input closes, and the proxy exits by itself.
   const starts = [
     Watchdog.start().then((started) => building.use(started)),
-    createProcessNetwork(options, user, building),
+    createProcessNetwork(options, infrastructure, building),
   ] as const;
   // Wait for both starts, even if one fails. Otherwise the slower process could finish starting after the
   // cleanup, and would be left running.
@@ -64,7 +66,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     await chown(dataDirectoryOf(node), user.uid, user.gid);
     await chmod(dataDirectoryOf(node), 0o700);
   }
-  const outputPipes = await makeOutputPipes(runDirectory, runningNodes(options), user);
+  const outputPipes = await makeOutputPipes(runDirectory, runningNodes(options), user, spawn);
 
   return new SupervisedCluster({
     kind: 'process',
@@ -73,7 +75,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
     token,
     ...network,
     proxy: proxy === undefined ? undefined : { name: 'built-in' },
-    disks: await processDisks(options, runDirectory, user),
+    disks: await processDisks(options, runDirectory, user, spawn),
     inherited: environmentFor(user, directory),
     addressesOf: (id) => ({ ...addressesOf(id), data: dataDirectoryOf(id) }),
     hostOf(hosted) {
@@ -84,6 +86,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
         command: argv,
         directory,
         user,
+        spawn,
         watchdog,
         dataDirectory: dataDirectoryOf(hosted.id),
         clientAddress: addressesOf(hosted.id).listenClient,

@@ -10,12 +10,14 @@ import { workingRecorder } from '../../disks/working-recorder.ts';
 import { runningNodes } from '../supervisor/launch.ts';
 import { dataDirectoryIn, imagesOf, removeOldImages } from '../../os/run-directory.ts';
 import { isRoot, type SandboxUser } from '../../os/sandbox-user.ts';
+import type { Spawn } from '../../os/spawner/spawn.ts';
 
 /** Gives each node a disk that supports power cuts. */
 export async function processDisks(
   options: ClusterOptions,
   runDirectory: string,
   user: SandboxUser | undefined,
+  spawn: Spawn,
 ): Promise<NodeDisks> {
   if (options.powerCuts !== true) return noDisks('no power cut was planned');
   const noLinux = whyNoLinux();
@@ -46,7 +48,7 @@ export async function processDisks(
             dataDirectoryIn(runDirectory, node),
             join(runDirectory, '.channels', node),
           ];
-          return [node, new RecordedDisk({ program, directory, channelFolder })];
+          return [node, new RecordedDisk({ program, directory, channelFolder, spawn })];
         }),
       );
     },

@@ -14,6 +14,7 @@ import { diskUseOf } from '../../os/disk-bytes.ts';
 import { listenersOn } from './listeners.ts';
 import type { Namespace } from './namespaces/namespace.ts';
 import type { SandboxUser } from '../../os/sandbox-user.ts';
+import type { Spawn } from '../../os/spawner/spawn.ts';
 import { catchesSignal, isAlive, readStat, signalTo, type ProcessStat } from '../../os/proc.ts';
 import { ProcessTree, type NodeProcesses } from '../../os/process-tree.ts';
 import { processExec } from './process-exec.ts';
@@ -42,6 +43,7 @@ export interface ProcessHostOptions extends HostedNode {
   /** The node's own network, on transparent links. */
   readonly namespace?: Namespace | undefined;
   readonly outputPipe: string | undefined;
+  readonly spawn: Spawn;
   readonly watchdog: Watchdog;
 }
 
@@ -66,7 +68,7 @@ export function processHost(options: ProcessHostOptions): NodeHost {
       session = spawned.root.pid;
       return new ProcessIncarnation(options, command, spawned, node);
     },
-    owns: (stat) => stat.session === session,
+    owns: (stat) => stat.pid === session || stat.session === session,
     async exec(argv, timeoutMs) {
       if (started === undefined) throw new Error(`${options.id} has not started`);
       return processExec({ ...started, argv, directory: options.directory }, options.watchdog, timeoutMs);
@@ -170,8 +172,9 @@ class ProcessIncarnation implements Incarnation {
   }
 
   async #end(command: Command, { exited, finish }: SpawnedCommand, release: () => void): Promise<NodeEnd> {
-    const end = await exited;
+    let end: NodeEnd = { code: null, signal: null };
     try {
+      end = await exited;
       if (end.code === 0 && !this.#isEnding()) await this.#followBackground();
       const isOwnEnd = !this.#isEnding();
       await this.#gracePeriod;
@@ -242,6 +245,7 @@ async function commandOf(options: ProcessHostOptions): Promise<Command> {
     user,
     hostsFile: hosts && hostsFile,
     outputPipe,
+    spawn: options.spawn,
     onOutput: (chunk) => log.write(chunk),
   };
 }

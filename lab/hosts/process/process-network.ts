@@ -9,12 +9,12 @@ import { ToxiproxyLinks } from '../../network/toxiproxy-links.ts';
 import { addressesOf, portsOf, prefersTransparentLinks } from '../../network/transparent/addresses.ts';
 import { proxiesTo } from '../../network/transparent/router.ts';
 import { TransparentLinks } from '../../network/transparent/transparent-links.ts';
-import { ProxyProcess } from '../../network/proxy/proxy-process.ts';
+import type { ClusterProxy } from '../../network/proxy/proxy-process.ts';
 import { runningNodes } from '../supervisor/launch.ts';
 import type { LabAccess, SupervisedClusterOptions } from '../supervisor/supervised-cluster.ts';
 import { createNamespaceNetwork, type NamespaceNetwork } from './namespaces/namespace-network.ts';
 import { reservePorts } from './ports.ts';
-import type { SandboxUser } from '../../os/sandbox-user.ts';
+import type { Infrastructure } from './infrastructure.ts';
 import { addressFromLab, addressIn, createTopology, peersOf, portsNeeded } from './topology.ts';
 import { type NodeAddresses, needsTransparentLinks } from '../../adapters/addressing.ts';
 
@@ -22,7 +22,7 @@ export interface ProcessNetwork extends Pick<
   SupervisedClusterOptions,
   'links' | 'originOf' | 'fakePeersOf' | 'failure'
 > {
-  readonly proxy: ProxyProcess | undefined;
+  readonly proxy: ClusterProxy | undefined;
   readonly addressesOf: (node: NodeId) => Omit<NodeAddresses, 'data'>;
   readonly namespaces?: NamespaceNetwork['ofNode'];
   /** Why the cluster has assigned links, although it would prefer transparent ones. */
@@ -32,33 +32,35 @@ export interface ProcessNetwork extends Pick<
 /** @param resources receives what has to be released with the cluster */
 export async function createProcessNetwork(
   options: ClusterOptions,
-  user: SandboxUser | undefined,
+  infrastructure: Infrastructure,
   resources: AsyncDisposableStack,
 ): Promise<ProcessNetwork> {
-  if (!prefersTransparentLinks(options)) return assignedNetwork(options, resources);
+  if (!prefersTransparentLinks(options)) return assignedNetwork(options, infrastructure, resources);
   let network: NamespaceNetwork;
   try {
-    network = resources.use(await createNamespaceNetwork(options, user));
+    network = resources.use(await createNamespaceNetwork(options, await infrastructure.router(options)));
   } catch (error) {
     if (needsTransparentLinks(options.adapter ?? {})) throw error;
-    return { ...(await assignedNetwork(options, resources)), whyAssigned: messageOf(error) };
+    return { ...(await assignedNetwork(options, infrastructure, resources)), whyAssigned: messageOf(error) };
   }
-  return transparentNetwork(options, network, resources);
+  return transparentNetwork(options, network, infrastructure, resources);
 }
 
 async function assignedNetwork(
   options: ClusterOptions,
+  infrastructure: Infrastructure,
   resources: AsyncDisposableStack,
 ): Promise<ProcessNetwork> {
-  const { nodes, firstPort, adapter, runId } = options;
+  const { nodes, firstPort, adapter } = options;
   const isDirect = options.alone !== undefined;
   const ports = resources.use(await reservePorts(portsNeeded(nodes.length), firstPort));
   const topology = createTopology(nodes, ports, { isDirect, hasAdapter: adapter !== undefined });
   const proxy = isDirect
     ? undefined
-    : resources.use(await ProxyProcess.start(topology.proxyAddress, { RAFT_LAB_RUN: runId }));
+    : resources.use(await (await infrastructure.proxy(options, topology.proxyAddress)).forCluster());
   return {
     proxy,
+    ...(proxy && { failure: proxy.failure }),
     links:
       proxy === undefined
         ? directLinks
@@ -85,9 +87,10 @@ const labLinks = [
 async function transparentNetwork(
   options: ClusterOptions,
   network: NamespaceNetwork,
+  infrastructure: Infrastructure,
   resources: AsyncDisposableStack,
 ): Promise<ProcessNetwork> {
-  const { nodes, firstPort, adapter, alone, runId } = options;
+  const { nodes, firstPort, adapter, alone } = options;
   const { ips, router } = network;
   const { host, first } = resources.use(await reservePorts(1 + labLinks.length * nodes.length, firstPort));
   const onLoopback = (node: NodeId, via: LabAccess): string =>
@@ -100,12 +103,14 @@ async function transparentNetwork(
       upstream: `${ips.get(to)}:${portsOf(adapter, to)[port]}`,
     })),
   );
-  const betweenNodes = nodes.flatMap((node) => proxiesTo(ips, node, portsOf(adapter, node).peer));
+  const betweenNodes = nodes.flatMap((node) =>
+    proxiesTo(ips, node, portsOf(adapter, node).peer, network.subnet),
+  );
   const toFakePeers = betweenNodes
     .filter(({ from }) => from === alone)
     .map((link) => ({ ...link, upstream: onLoopback(link.to, 'peers') }));
   const proxy = resources.use(
-    await ProxyProcess.start(`${host}:${first}`, { RAFT_LAB_RUN: runId }, router.entry()),
+    await (await infrastructure.proxy(options, `${host}:${first}`, router)).forCluster(),
   );
   const server =
     alone === undefined
@@ -115,7 +120,7 @@ async function transparentNetwork(
   return {
     proxy,
     links,
-    failure: links.failure,
+    failure: Promise.race([links.failure, proxy.failure]),
     namespaces: network.ofNode,
     addressesOf: (node) => addressesOf(adapter, ips, node),
     originOf: (node, via) => `http://${onLoopback(node, via)}`,

@@ -3,8 +3,7 @@
  * shell reports its progress on file descriptor 3. These reports let the lab distinguish a failure of the
  * shell from an exit of the node.
  */
-import { spawn, type ChildProcess } from 'node:child_process';
-import { Readable } from 'node:stream';
+import { constants } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { hasLinuxFacilities, requireLinux } from '../../support/linux-facilities.ts';
@@ -13,7 +12,7 @@ import type { NodeEnd } from '../supervisor/node-host.ts';
 import { namespaceRemedy } from './namespaces/prerequisites.ts';
 import { openOutputPipe } from './output-pipe.ts';
 import { boundedCommand, isRoot, type SandboxUser } from '../../os/sandbox-user.ts';
-import { processGroupOf } from '../../os/process-group.ts';
+import { spawnDirectly, type Spawn, type SpawnRequest } from '../../os/spawner/spawn.ts';
 import { newTag, processesOf, tagCommand, type NodeProcesses, type TreeRoot } from '../../os/process-tree.ts';
 
 type Argv = readonly [string, ...string[]];
@@ -48,6 +47,8 @@ export interface Command {
     | undefined;
   /** The named pipe that becomes the command's standard output and standard error. By default they are sockets. */
   readonly outputPipe?: string | undefined;
+  /** By default, the command is a child of the lab's own process. */
+  readonly spawn?: Spawn;
   readonly onOutput?: (chunk: Buffer, isStderr: boolean) => void;
 }
 
@@ -69,36 +70,31 @@ export interface SpawnedCommand {
  * @throws LabError `environment`
  */
 export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
-  const { onOutput } = command;
+  const { onOutput, outputPipe, spawn = spawnDirectly } = command;
   const tag = newTag();
-  const { child, reader } = spawnWrapped(command, tag);
-  if (child.pid === undefined) {
-    reader?.destroy();
-    throw notPrepared(command, messageOf(await new Promise((resolve) => child.once('error', resolve))));
-  }
-  const root = { ...processGroupOf(child.pid), tag };
-  const tree = processesOf(root);
   const prepared = Promise.withResolvers<undefined>();
   let [output, progress] = ['', ''];
-  for (const [descriptor, stream] of [...child.stdio, reader].entries()) {
-    if (!(stream instanceof Readable)) continue;
-    stream.on('error', () => undefined);
-    stream.on('data', (chunk: Buffer) => {
-      if (descriptor === 3) {
-        progress += chunk.toString();
-        prepared.resolve(undefined);
-        return;
-      }
-      output = (output + chunk.subarray(-outputKeptCharacters).toString()).slice(-outputKeptCharacters);
-      onOutput?.(chunk, descriptor === 2);
-    });
-  }
-  const exited = new Promise<NodeEnd>((resolve) =>
-    child.once('exit', (code, signal) => resolve({ code, signal })),
-  );
-  const closed = Promise.all(
-    [child, reader ?? child].map((source) => new Promise((resolve) => source.once('close', resolve))),
-  );
+  const onData = (descriptor: number, chunk: Buffer): void => {
+    if (descriptor === 3) {
+      progress += chunk.toString();
+      prepared.resolve(undefined);
+      return;
+    }
+    output = (output + chunk.subarray(-outputKeptCharacters).toString()).slice(-outputKeptCharacters);
+    onOutput?.(chunk, descriptor === 2);
+  };
+  const pipe = outputPipe === undefined ? undefined : openOutputPipe(outputPipe);
+  const reader = pipe?.reader.on('error', () => undefined).on('data', (chunk: Buffer) => onData(1, chunk));
+  const drained = reader && new Promise((resolve) => reader.once('close', resolve));
+  const child = await spawn(requestFor(command, tag), onData)
+    .catch((error: unknown) => {
+      throw error instanceof LabError ? error : notPrepared(command, messageOf(error));
+    })
+    .finally(() => pipe?.[Symbol.dispose]());
+  const root = { ...child.group, tag };
+  const tree = processesOf(root);
+  const { exited } = child;
+  const closed = Promise.all([child.closed, drained]);
   const finish = async () => {
     await Promise.race([closed, sleep(lastOutputTimeoutMs, undefined, { ref: false })]);
     reader?.destroy();
@@ -115,27 +111,19 @@ export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
  * Checks, before any node starts, that this machine lets the lab give each node its own `/etc/hosts`.
  * @throws LabError `environment`
  */
-export async function requireOwnHosts(user: SandboxUser | undefined): Promise<void> {
+export async function requireOwnHosts(user: SandboxUser | undefined, spawn: Spawn): Promise<void> {
   requireLinux('Running processes with an adapter (--adapter)', 'Run the nodes in containers (--image).');
   const probe = { argv: ['/bin/sh', '-c', ':'], directory: '/', hostsFile: '/etc/hosts' } as const;
   await (
-    await spawnCommand({ ...probe, environment: process.env, user })
+    await spawnCommand({ ...probe, environment: process.env, user, spawn })
   ).exited;
 }
 
-function spawnWrapped(command: Command, tag: number): { child: ChildProcess; reader: Readable | undefined } {
-  const [program, ...args] = wrap(command, tag);
-  using channel = command.recorder?.channel.openForRecorder();
-  using pipe = command.outputPipe === undefined ? undefined : openOutputPipe(command.outputPipe);
-  const output = pipe?.writer ?? 'pipe';
-  const child = spawn(program, args, {
-    cwd: command.directory,
-    env: command.environment,
-    detached: true,
-    stdio: ['ignore', output, output, 'pipe', ...(channel?.descriptors ?? [])],
-    ...command.user,
-  });
-  return { child, reader: pipe?.reader };
+function requestFor(command: Command, tag: number): SpawnRequest {
+  const { directory, environment, user, outputPipe, recorder } = command;
+  const output = outputPipe === undefined ? 'pipe' : { path: outputPipe, flags: constants.O_WRONLY };
+  const stdio = ['ignore', output, output, 'pipe', ...(recorder?.channel.recorderEnds ?? [])] as const;
+  return { argv: wrap(command, tag), directory, environment, user, stdio, isLowPriority: true };
 }
 
 function wrap({ argv, environment, user, hostsFile, entry = [], recorder }: Command, tag: number): Argv {

@@ -1,8 +1,7 @@
 /**
- * The HTTP API of the built-in proxy: the subset of Toxiproxy's API that the lab uses, plus `/traffic`,
- * `/listening`, `/messages`, `/dropped` and `/message-faults`.
+ * The calls on one collection of the built-in proxy: the subset of Toxiproxy's API that the lab uses, and the lab's own.
+ * `api-server.ts` serves them over HTTP.
  */
-import express, { type ErrorRequestHandler, type Express, type Request } from 'express';
 import * as z from 'zod';
 import { messageOf } from '../../support/lab-error.ts';
 import { ApiError, type ProxyCollection } from './collection.ts';
@@ -11,120 +10,132 @@ import { messageFaultSchema } from './messages/message-fault.ts';
 import { proxySchema, type Proxy } from './proxy.ts';
 import { toxicSchema, type Toxic } from './toxic.ts';
 
-/** A reader of `/messages` that falls this far behind misses messages. */
-const unreadBytesMax = 1024 * 1024;
+const callSchema = z.object({ method: z.string(), path: z.string(), body: z.unknown().optional() });
+export type ApiCall = z.infer<typeof callSchema>;
 
+export interface ApiResponse {
+  readonly status: number;
+  readonly body?: unknown;
+}
+
+const batchSchema = z.array(callSchema);
+const proxiesSchema = z.array(proxySchema);
 const changeSchema = z.object({ enabled: z.boolean() });
 const attributesSchema = z.object({ attributes: z.record(z.string(), z.unknown()) });
 
-export function createApi(collection: ProxyCollection): Express {
-  const app = express();
-  app.disable('x-powered-by');
-  app.disable('etag');
-  // Reject browsers, so that a web page cannot control the proxy.
-  app.use((request, response, next) => {
-    if (request.get('user-agent')?.startsWith('Mozilla/') === true)
-      response.status(403).type('text').send('User agent not allowed\n');
-    else next();
-  });
-  app.use(express.json({ type: () => true, limit: '1mb' }));
+/** @param names the segments of the path for which the route has a placeholder */
+type Handler = (
+  collection: ProxyCollection,
+  body: unknown,
+  ...names: string[]
+) => ApiResponse | Promise<ApiResponse>;
 
-  app.get('/traffic', (_request, response) => void response.json(Object.fromEntries(collection.traffic)));
-  app.get('/proxies', (_request, response) => void response.json(Object.fromEntries(collection.proxies)));
-  app.post('/populate', async (request, response) => {
+const ok = (body: unknown): ApiResponse => ({ status: 200, body });
+export const noContent: ApiResponse = { status: 204 };
+
+const routes: Readonly<Record<string, Handler>> = {
+  // The calls of a batch are independent, like concurrent requests.
+  'POST /batch': async (collection, body) =>
+    ok(await Promise.all(batchSchema.parse(body).map((call) => respond(collection, call)))),
+  'GET /traffic': ({ traffic }) => ok(Object.fromEntries(traffic)),
+  'GET /proxies': ({ proxies }) => ok(Object.fromEntries(proxies)),
+  async 'POST /populate'(collection, body) {
     const proxies: Proxy[] = [];
-    for (const settings of z.array(proxySchema).parse(request.body))
-      proxies.push(await collection.add(settings));
-    response.status(201).json({ proxies });
-  });
-  app.post('/proxies', async (request, response) => {
-    response.status(201).json(await collection.add(proxySchema.parse(request.body)));
-  });
-  app.post('/proxies/:proxy', async (request, response) => {
-    const proxy = collection.get(request.params.proxy);
-    await proxy.enable(changeSchema.parse(request.body).enabled);
-    response.json(proxy);
-  });
-  app.delete('/proxies/:proxy', async (request, response) => {
-    await collection.remove(request.params.proxy);
-    response.status(204).end();
-  });
+    for (const settings of proxiesSchema.parse(body)) proxies.push(await collection.add(settings));
+    return { status: 201, body: { proxies } };
+  },
+  'POST /proxies': async (collection, body) => ({
+    status: 201,
+    body: await collection.add(proxySchema.parse(body)),
+  }),
+  async 'POST /proxies/:name'(collection, body, name) {
+    const proxy = collection.get(name);
+    await proxy.enable(changeSchema.parse(body).enabled);
+    return ok(proxy);
+  },
+  async 'DELETE /proxies/:name'(collection, _body, name) {
+    await collection.remove(name);
+    return noContent;
+  },
 
-  app.post('/proxies/:proxy/toxics', (request, response) => {
-    const proxy = collection.get(request.params.proxy);
-    const toxic = toxicSchema.parse(request.body);
+  'POST /proxies/:name/toxics'(collection, body, name) {
+    const proxy = collection.get(name);
+    const toxic = toxicSchema.parse(body);
     if (proxy.toxics.has(toxic.name)) throw new ApiError(409, 'toxic already exists');
     proxy.addToxic(toxic);
-    response.json(toxic);
-  });
-  app.post('/proxies/:proxy/toxics/:toxic', (request, response) => {
-    const { proxy, toxic } = toxicOf(collection, request);
-    const { attributes } = attributesSchema.parse(request.body);
+    return ok(toxic);
+  },
+  'POST /proxies/:name/toxics/:name'(collection, body, proxyName, toxicName) {
+    const proxy = collection.get(proxyName);
+    const toxic = toxicOf(proxy, toxicName);
+    const { attributes } = attributesSchema.parse(body);
     const changed = toxicSchema.parse({ ...toxic, attributes: { ...toxic.attributes, ...attributes } });
     proxy.updateToxic(toxic, changed.attributes);
-    response.json(toxic);
-  });
-  app.delete('/proxies/:proxy/toxics/:toxic', (request, response) => {
-    const { proxy, toxic } = toxicOf(collection, request);
-    proxy.removeToxic(toxic);
-    response.status(204).end();
-  });
+    return ok(toxic);
+  },
+  'DELETE /proxies/:name/toxics/:name'(collection, _body, proxyName, toxicName) {
+    const proxy = collection.get(proxyName);
+    proxy.removeToxic(toxicOf(proxy, toxicName));
+    return noContent;
+  },
 
-  app.post('/listening', (request, response) => {
-    collection.messageCapture = new MessageCapture(captureSchema.parse(request.body));
-    response.status(204).end();
-  });
-  app.get('/messages', (_request, response) => {
-    let hasGap = false;
-    captureOf(collection).follow((line) => {
-      if (response.writableLength < unreadBytesMax) response.write(`${JSON.stringify(line)}\n`);
-      else if (!hasGap) {
-        hasGap = true;
-        response.write(`${JSON.stringify({ time: line.time, unheard: 'the reader is too slow' })}\n`);
-      }
-    });
-    response.type('application/jsonl').flushHeaders();
-  });
-  app.post('/dropped', (request, response) => {
-    captureOf(collection).setDropped(droppedSchema.parse(request.body));
-    response.status(204).end();
-  });
-  app.post('/message-faults', (request, response) => {
-    captureOf(collection).impose(messageFaultSchema.parse(request.body));
-    response.status(204).end();
-  });
-  app.get('/message-faults/:name', (request, response) => {
-    const fault = captureOf(collection).fault(request.params.name);
+  'POST /listening'(collection, body) {
+    collection.messageCapture = new MessageCapture(captureSchema.parse(body));
+    return noContent;
+  },
+  'POST /dropped'(collection, body) {
+    captureOf(collection).setDropped(droppedSchema.parse(body));
+    return noContent;
+  },
+  'POST /message-faults'(collection, body) {
+    captureOf(collection).impose(messageFaultSchema.parse(body));
+    return noContent;
+  },
+  'GET /message-faults/:name'(collection, _body, name) {
+    const fault = captureOf(collection).fault(name);
     if (fault === undefined) throw new ApiError(404, 'fault not found');
-    response.json({ hasMet: fault.hasMet });
-  });
-  app.delete('/message-faults/:name', (request, response) => {
-    captureOf(collection).lift(request.params.name);
-    response.status(204).end();
-  });
+    return ok({ hasMet: fault.hasMet });
+  },
+  'DELETE /message-faults/:name'(collection, _body, name) {
+    captureOf(collection).lift(name);
+    return noContent;
+  },
+};
 
-  app.use(sendError);
-  return app;
+export async function respond(
+  collection: ProxyCollection,
+  { method, path, body }: ApiCall,
+): Promise<ApiResponse> {
+  try {
+    // Every second segment of a path is a name.
+    const segments = path.split('/').slice(1);
+    const handler =
+      routes[`${method} /${segments.map((each, at) => (at % 2 === 0 ? each : ':name')).join('/')}`];
+    if (handler === undefined) throw new ApiError(404, 'route not found');
+    return await handler(
+      collection,
+      body,
+      ...segments.filter((_, at) => at % 2 === 1).map(decodeURIComponent),
+    );
+  } catch (error) {
+    return errorResponse(error);
+  }
 }
 
-function captureOf({ messageCapture }: ProxyCollection): MessageCapture {
+export function captureOf({ messageCapture }: ProxyCollection): MessageCapture {
   if (messageCapture === undefined) throw new ApiError(409, 'message capture is not enabled');
   return messageCapture;
 }
 
-function toxicOf(
-  collection: ProxyCollection,
-  { params }: Request<{ proxy: string; toxic: string }>,
-): { readonly proxy: Proxy; readonly toxic: Toxic } {
-  const proxy = collection.get(params.proxy);
-  const toxic = proxy.toxics.get(params.toxic);
+function toxicOf({ toxics }: Proxy, name: string): Toxic {
+  const toxic = toxics.get(name);
   if (toxic === undefined) throw new ApiError(404, 'toxic not found');
-  return { proxy, toxic };
+  return toxic;
 }
 
-const sendError: ErrorRequestHandler = (error: unknown, _request, response, _next) => {
-  const isOfBody = error instanceof z.ZodError || (error instanceof Error && 'body' in error);
+export function errorResponse(error: unknown): ApiResponse {
+  const isOfBody = error instanceof z.ZodError || error instanceof SyntaxError;
   const status = error instanceof ApiError ? error.status : isOfBody ? 400 : 500;
   const message = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error);
-  response.status(status).json({ error: isOfBody ? `bad request body: ${message}` : message, status });
-};
+  return { status, body: { error: isOfBody ? `bad request body: ${message}` : message, status } };
+}

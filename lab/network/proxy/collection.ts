@@ -28,6 +28,8 @@ export class ProxyCollection {
    * up.
    */
   messageCapture: MessageCapture | undefined;
+  readonly #closed = Promise.withResolvers<undefined>();
+  readonly closed = this.#closed.promise;
   readonly #sockets: Sockets;
 
   constructor(sockets = ownSockets) {
@@ -55,6 +57,13 @@ export class ProxyCollection {
       throw error;
     }
     return proxy;
+  }
+
+  /** Removes all proxies, and writes the captured messages. */
+  async close(): Promise<void> {
+    await Promise.all([...this.proxies.keys()].map((name) => this.remove(name)));
+    this.#closed.resolve(undefined);
+    await this.messageCapture?.close();
   }
 
   async remove(name: string): Promise<void> {

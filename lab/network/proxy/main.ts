@@ -6,15 +6,17 @@
 import { fstatSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { addressOf } from '../../support/address.ts';
-import { createApi } from './api.ts';
-import { ProxyCollection } from './collection.ts';
+import { ApiServer } from './api-server.ts';
 import { ownSockets, socketsWithParent } from './sockets.ts';
 
 const [, , address = '127.0.0.1:0'] = process.argv;
 const sockets = process.send === undefined ? ownSockets : socketsWithParent();
-const proxies = new ProxyCollection(sockets);
+const api = new ApiServer(sockets);
 // No keep-alive timeout: closing an idle connection could race with a new API call on it.
-const server = createServer({ keepAliveTimeout: 0 }, createApi(proxies));
+const server = createServer(
+  { keepAliveTimeout: 0 },
+  (request, response) => void api.serve(request, response),
+);
 sockets.listen(server, address).then(
   () => process.stdout.write(`${JSON.stringify({ listening: addressOf(server) })}\n`),
   (error: unknown) => {
@@ -22,7 +24,7 @@ sockets.listen(server, address).then(
     process.exit(1);
   },
 );
-process.on('exit', () => proxies.messageCapture?.[Symbol.dispose]());
+process.on('exit', () => api[Symbol.dispose]());
 if (!fstatSync(0).isCharacterDevice())
   process.stdin
     .on('end', () => process.exit(0))

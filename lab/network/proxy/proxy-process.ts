@@ -1,17 +1,12 @@
 import { spawn, type ChildProcess, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
-import { join } from 'node:path';
+import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import type { NodeId } from '../../formats/history/history.ts';
-import { messagesFile } from '../../formats/history/messages.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
-import { captureSettingsOf, type KnownProtocol } from '../../adapters/protocols/known-protocols.ts';
 import { connectToxiproxy } from '../toxiproxy-client.ts';
-import type { DirectedProxy } from '../toxics-of.ts';
-import { proxyNameOf, type ProxyServer } from '../toxiproxy-links.ts';
+import { ProxyClient } from './proxy-client.ts';
 import { serveSockets } from './sockets.ts';
-import type { Traffic } from './toxic.ts';
 
 /**
  * How long the proxy may take to start. It is generous, because starting a process can be slow on a busy
@@ -25,35 +20,29 @@ const startTimeoutMs = 120_000;
  */
 const endTimeoutMs = 120_000;
 
-interface RecordOptions {
-  readonly voters: readonly NodeId[];
-  /**
-   * The adapter, whose `wire` field names the peer protocol. The default protocol is that of `docs/reference/rpc.md`.
-   */
-  readonly adapter?: { readonly wire?: KnownProtocol } | undefined;
-  /** The directory for `messages.jsonl`. */
-  readonly logDirectory: string;
-  readonly timeNs?: () => number;
-  /** The value of `process.hrtime.bigint()` at which `timeNs` was 0. */
-  readonly originNs?: bigint | undefined;
+/** One cluster's collection of proxies. Disposing of it closes them, and writes the captured messages. */
+export interface ClusterProxy extends ProxyClient, AsyncDisposable {
+  readonly pid: number;
+  /** Resolves if the process exits before that. */
+  readonly failure: Promise<LabError>;
 }
 
 /**
  * The built-in proxy. It runs in its own process and process group, so that a busy lab does not slow down the
  * links.
  */
-export class ProxyProcess implements AsyncDisposable {
-  readonly url: string;
+export class ProxyProcess extends ProxyClient implements AsyncDisposable {
   readonly pid: number;
+  readonly ended: Promise<unknown>;
   readonly #child: ChildProcess;
-  readonly #ended: Promise<unknown>;
+  #collections = 0;
 
   private constructor(child: ChildProcess, pid: number, url: string) {
-    this.#child = child;
-    this.#ended =
+    super(url);
+    this.#child = child.setMaxListeners(0);
+    this.ended =
       child.exitCode === null ? new Promise((resolve) => child.once('exit', resolve)) : Promise.resolve();
     this.pid = pid;
-    this.url = url;
   }
 
   /**
@@ -102,29 +91,32 @@ export class ProxyProcess implements AsyncDisposable {
     }
   }
 
-  /** Enables message capture, and returns this process as the server for `proxies`. */
-  async recording(options: RecordOptions, proxies: readonly DirectedProxy[]): Promise<ProxyServer> {
-    const { logDirectory, timeNs, voters, adapter } = options;
-    const originNs = options.originNs ?? process.hrtime.bigint() - BigInt(Math.round(timeNs?.() ?? 0));
-    const between = proxies.filter(
-      ({ from, to, extraPort }) =>
-        from !== 'clients' && from !== 'observer' && from !== to && extraPort === undefined,
-    );
-    const toxiproxy = connectToxiproxy(this.url);
-    await toxiproxy.api.post(`${this.url}/listening`, {
-      path: join(logDirectory, messagesFile),
-      beganNs: String(originNs),
-      links: Object.fromEntries(between.map(({ from, to }) => [proxyNameOf({ from, to }), { from, to }])),
-      voters,
-      wire: captureSettingsOf(adapter?.wire),
+  async forCluster(): Promise<ClusterProxy> {
+    const url = `${this.url}/collections/${++this.#collections}`;
+    const { api } = connectToxiproxy(url, endTimeoutMs);
+    const failure = Promise.withResolvers<LabError>();
+    const onExit = (code: number | null, signal: string | null): void =>
+      failure.resolve(
+        new LabError('links', `the network proxy exited with ${signal ?? `exit code ${code}`}`),
+      );
+    await api.post(url, {});
+    this.#child.once('exit', onExit);
+    return Object.assign(new ProxyClient(url), {
+      pid: this.pid,
+      failure: failure.promise,
+      [Symbol.asyncDispose]: async () => {
+        this.#child.off('exit', onExit);
+        // An error here would hide the one that has ended the run. The checks report a missing capture.
+        await api.delete(url).catch(() => undefined);
+      },
     });
-    return { toxiproxy, proxies, isCapturing: true };
   }
 
-  /** Returns the byte counters by proxy name. */
-  async traffic(): Promise<ReadonlyMap<string, Traffic>> {
-    const { data } = await connectToxiproxy(this.url).api.get<Record<string, Traffic>>(`${this.url}/traffic`);
-    return new Map(Object.entries(data));
+  /** Lets the lab exit while the proxy runs. */
+  unref(): void {
+    this.#child.unref();
+    this.#child.channel?.unref();
+    for (const pipe of this.#child.stdio) if (pipe instanceof Socket) pipe.unref();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -132,7 +124,7 @@ export class ProxyProcess implements AsyncDisposable {
     // it hangs.
     this.#child.stdin?.end();
     const limit = setTimeout(() => this.#child.kill('SIGKILL'), endTimeoutMs);
-    await this.#ended;
+    await this.ended;
     clearTimeout(limit);
   }
 }

@@ -21,6 +21,8 @@ const pollGrowth = 1.1;
 /** The nodes' networks and their router, as namespaces or in containers. */
 export interface RoutedNetwork {
   readonly ips: NodeIps;
+  /** Distinguishes the clusters that share a router. */
+  readonly subnet?: number;
   /** Runs `nft` commands in the router. */
   applyRules(commands: string): Promise<void>;
   listenersOf(node: NodeId): Promise<readonly Listener[]>;
@@ -60,7 +62,7 @@ export class TransparentLinks implements Links, AsyncDisposable {
   private constructor(options: TransparentLinkOptions, links: ToxiproxyLinks) {
     this.#options = options;
     this.#links = links;
-    this.#cutRules = cutRules(options.network.ips, []);
+    this.#cutRules = cutRules(options.network.ips, [], options.network.subnet);
   }
 
   static async create(options: TransparentLinkOptions): Promise<TransparentLinks> {
@@ -168,7 +170,10 @@ export class TransparentLinks implements Links, AsyncDisposable {
     if (alone !== undefined || port === portsOf(adapter, node).peer || this.#proxied.has(`${node}:${port}`))
       return;
     this.#proxied.add(`${node}:${port}`);
-    const proxies = proxiesTo(network.ips, node, port).map((proxy) => ({ ...proxy, extraPort: `${port}` }));
+    const proxies = proxiesTo(network.ips, node, port, network.subnet).map((proxy) => ({
+      ...proxy,
+      extraPort: `${port}`,
+    }));
     const added = Promise.all([this.#changes, this.#additions]).then(() =>
       this.#links.addProxies(servers[0], proxies),
     );
@@ -210,7 +215,7 @@ export class TransparentLinks implements Links, AsyncDisposable {
       .flat()
       .flatMap(({ flow, effect }) => (['close', 'black-hole', 'hold'].includes(effect.kind) ? [flow] : []))
       .filter(({ from, to }) => network.ips.has(from) && network.ips.has(to));
-    const rules = cutRules(network.ips, flows);
+    const rules = cutRules(network.ips, flows, network.subnet);
     if (rules !== this.#cutRules) await network.applyRules(rules);
     this.#cutRules = rules;
   }

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
-import { toolEnvironment } from './namespace.ts';
+import { toolEnvironment } from '../../../os/spawner/spawn.ts';
 
 const packages = { ip: 'iproute2', nft: 'nftables', unshare: 'util-linux', nsenter: 'util-linux' };
 

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import * as z from 'zod';
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
@@ -14,6 +15,9 @@ import { Spool, type Side } from './spool.ts';
 
 /** Limits the captured traffic, so that nodes that send endlessly cannot fill the disk. */
 const captureBytesMax = 256 * 1024 * 1024;
+
+/** A few milliseconds of parsing. */
+const chunksPerTurn = 64;
 
 export const captureSchema = z.object({
   path: z.string(),
@@ -93,6 +97,8 @@ export class MessageCapture implements Disposable {
   #liveReader: Reader | undefined;
   /** What `#liveReader` has parsed. If it is complete, the end of the run need not parse the traffic again. */
   #draft: MessageDraft | undefined;
+  /** A late response to a duplicate must not be written to a descriptor that another capture has by then. */
+  #isClosed = false;
 
   constructor(settings: z.input<typeof captureSchema>, bytesMax = captureBytesMax) {
     const { path, beganNs, links, voters = [], wire } = settings;
@@ -111,6 +117,7 @@ export class MessageCapture implements Disposable {
     const connection = this.#connections.push(nodeLink) - 1;
     const addresses = this.#addresses.set(nodeLink.to, upstream);
     const capture = (side: Side, bytes: Buffer, isLostHere: boolean): void => {
+      if (this.#isClosed) return;
       const lost = isLostHere || (this.#dropped.size > 0 && this.#dropped.has(`${name} ${side}`));
       const chunk = { time: this.#timeNs(), connection, side, lost, bytes };
       this.#spool.add(chunk);
@@ -159,17 +166,29 @@ export class MessageCapture implements Disposable {
     };
   }
 
+  /** Like disposal, but lets the traffic of other clusters pass meanwhile. */
+  async close(): Promise<void> {
+    for (const chunks of this.#writeMessages()) if (chunks % chunksPerTurn === 0) await nextTurn();
+  }
+
   [Symbol.dispose](): void {
+    Array.from(this.#writeMessages());
+  }
+
+  /** Yields the number of chunks that it has parsed, after each. */
+  *#writeMessages(): Generator<number> {
+    this.#isClosed = true;
     using spool = this.#spool;
     using draft = this.#draft;
     if (spool.end === undefined && draft?.publish() === true) return;
     using file = new MessageFile(this.#path);
     const record = new MessageRecord((line) => file.append(line));
     const read = this.#readerInto(record);
-    let lastNs = 0;
+    let [lastNs, chunks] = [0, 0];
     for (const chunk of spool.read()) {
       read(chunk);
       lastNs = chunk.time;
+      yield ++chunks;
     }
     if (spool.end !== undefined) record.gap(lastNs, spool.end);
   }

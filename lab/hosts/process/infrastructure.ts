@@ -1,0 +1,105 @@
+/** What a process cluster needs besides its nodes. Pooled clusters of one program share it, and others have their own. */
+import { clearInterval, clearTimeout, setInterval, setTimeout } from 'node:timers';
+import type { ClusterOptions } from '../../cluster/cluster.ts';
+import { ProxyProcess } from '../../network/proxy/proxy-process.ts';
+import type { SandboxUser } from '../../os/sandbox-user.ts';
+import { spawnDirectly, type Spawn } from '../../os/spawner/spawn.ts';
+import { SpawnerProcess } from '../../os/spawner/spawner-process.ts';
+import { NamespaceRouter } from './namespaces/namespace-router.ts';
+import type { Namespace } from './namespaces/namespace.ts';
+import { requireOwnHosts } from './spawn-command.ts';
+
+/** The proxy has one thread, and the router has addresses for 254 subnets. */
+const clustersMax = 64;
+/** How long a pool's infrastructure waits for its next cluster. It does not keep the lab alive meanwhile. */
+const idleMs = 10_000;
+
+/** The infrastructures that further clusters may join. */
+const joinable = new Set<Infrastructure>();
+
+export class Infrastructure {
+  readonly spawn: Spawn = spawnDirectly;
+  /** Equal for clusters that may share. Undefined if the cluster is not pooled. */
+  readonly #poolKey: string | undefined;
+  readonly #user: SandboxUser | undefined;
+  readonly #resources = new AsyncDisposableStack();
+  /** By the namespace in which the proxy runs, which is undefined for assigned links. */
+  readonly #proxies = new Map<Namespace | undefined, Promise<ProxyProcess>>();
+  #router: Promise<NamespaceRouter> | undefined;
+  #hostsCheck: Promise<void> | undefined;
+  #clusters = 0;
+  #idleTimer: NodeJS.Timeout | undefined;
+
+  private constructor(poolKey: string | undefined, user: SandboxUser | undefined) {
+    this.#poolKey = poolKey;
+    this.#user = user;
+    if (poolKey === undefined) return;
+    const spawner = this.#resources.use(new SpawnerProcess());
+    this.spawn = spawner.spawn;
+    joinable.add(this);
+    void spawner.ended.then(() => joinable.delete(this));
+  }
+
+  /** @param resources the cluster's. Disposing of them ends its use of the infrastructure. */
+  static join(
+    options: ClusterOptions,
+    user: SandboxUser | undefined,
+    resources: AsyncDisposableStack,
+  ): Infrastructure {
+    const { isPooled = false, source, adapter } = options;
+    const key = isPooled ? JSON.stringify([source, user, adapter?.localhost === true]) : undefined;
+    const joined =
+      [...joinable].find((each) => each.#poolKey === key && each.#clusters < clustersMax) ??
+      new Infrastructure(key, user);
+    joined.#clusters++;
+    clearTimeout(joined.#idleTimer);
+    // The shared processes do not keep the lab alive, so this timer does while a cluster waits for them.
+    if (isPooled)
+      resources.adopt(
+        setInterval(() => undefined, idleMs),
+        clearInterval,
+      );
+    resources.defer(() => joined.#leave());
+    return joined;
+  }
+
+  requireOwnHosts(): Promise<void> {
+    return (this.#hostsCheck ??= requireOwnHosts(this.#user, this.spawn));
+  }
+
+  router({ adapter }: ClusterOptions): Promise<NamespaceRouter> {
+    const owner = { user: this.#user, spawn: this.spawn };
+    return (this.#router ??= NamespaceRouter.create(owner, adapter?.localhost === true).then((router) =>
+      this.#resources.use(router),
+    ));
+  }
+
+  /** @param address where the API listens, if the proxy is the cluster's own */
+  proxy({ runId }: ClusterOptions, address: string, router?: Namespace): Promise<ProxyProcess> {
+    const start = async (): Promise<ProxyProcess> => {
+      if (this.#poolKey === undefined)
+        return this.#resources.use(
+          await ProxyProcess.start(address, { RAFT_LAB_RUN: runId }, router?.entry()),
+        );
+      const shared = this.#resources.use(await ProxyProcess.start(undefined, {}, router?.entry()));
+      shared.unref();
+      return shared;
+    };
+    let proxy = this.#proxies.get(router);
+    if (proxy === undefined) {
+      this.#proxies.set(router, (proxy = start()));
+      const retire = (): boolean => joinable.delete(this);
+      proxy.then(({ ended }) => ended).then(retire, retire);
+    }
+    return proxy;
+  }
+
+  async #leave(): Promise<void> {
+    if (--this.#clusters > 0) return;
+    if (!joinable.has(this)) return this.#resources.disposeAsync();
+    this.#idleTimer = setTimeout(() => {
+      joinable.delete(this);
+      void this.#resources.disposeAsync();
+    }, idleMs).unref();
+  }
+}
