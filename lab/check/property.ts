@@ -35,6 +35,8 @@ export interface Evidence extends HasDetails {
   readonly rule?: RaftRuleName;
   /** Set if the evidence shows another impact than is usual for the rule. */
   readonly impact?: Impact;
+  /** Tells one crash or stall from another. It is the same in every run with that failure. */
+  readonly signature?: string;
   /** The kind of violation, if a history is not linearizable. */
   readonly anomaly?: Anomaly;
   /** The result is inconclusive because the machine was overloaded. */

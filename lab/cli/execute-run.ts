@@ -1,5 +1,6 @@
 /** Executes a run for `test` and `replay`: creates its folder, shows its progress, and reports the verdict. */
 import { resolve } from 'node:path';
+import { copiesOf } from '../formats/plan/scenario/copies.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { requireSize } from '../hosts/cluster-size.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
@@ -14,6 +15,7 @@ import {
   type OpenRun,
   type RunOptions as StageOptions,
 } from '../stages/cluster-stage.ts';
+import { runCopies } from '../stages/pool/run-copies.ts';
 import { exitCodeOf, type StageResult } from '../stages/result.ts';
 import { withShrunkFailure } from '../stages/shrink/shrink-on-clusters.ts';
 import { messageOf } from '../support/lab-error.ts';
@@ -56,6 +58,17 @@ export async function runAndPrint(
   const context = { out, expected, logLine, signal: interrupt.signal };
   const node = await buildNode(spec, { ...context, prefersContainers: true });
   if (node.whyProcesses !== undefined) logLine(`Using processes: ${node.whyProcesses}`);
+  if (runsCopies(options)) {
+    logLine(`Running ${copiesOf(options.plan)} copies of the scenario, until one fails.`);
+    const copy = await runCopies(
+      node,
+      { ...context, onProgress: (text) => logLine(text, 'progress') },
+      options,
+    );
+    await printRun(copy, { ...options, expected });
+    if (interrupt.signal.aborted) options.onInterrupt?.();
+    return copy;
+  }
   const run = await openRun(node, context, options);
   await showRun(options, out, run);
   const outcome = await runWithProgress(options, node, run, interrupt.signal);
@@ -70,6 +83,11 @@ export async function runAndPrint(
   await printRun(result, { ...options, expected });
   if (signal.aborted) options.onInterrupt?.();
   return result;
+}
+
+/** A live page, fixed ports and recorded targets are about a single cluster. */
+function runsCopies({ plan, open, firstPort, replayed }: ExecuteOptions): boolean {
+  return !open && (firstPort ?? replayed) === undefined && copiesOf(plan) > 1;
 }
 
 async function runWithProgress(

@@ -99,6 +99,8 @@ class Parser {
     line.requireEnd();
     if (settings.clocks === 'separate' && settings.rate !== undefined)
       throw new LineError('separate clocks have no random clients; remove the line "rate"');
+    if (settings.clocks === 'separate' && settings.copies !== undefined)
+      throw new LineError('a run with separate clocks repeats exactly; remove the line "copies"');
     this.settings = settings;
     const earlier = this.#stated.get(verb);
     this.#stated.set(verb, number);

@@ -106,6 +106,8 @@ export interface Settings {
   readonly seed?: number | undefined;
   /** Each node takes a snapshot whenever it has applied this many entries. */
   readonly compactEvery?: number | undefined;
+  /** On how many real clusters the scenario runs. */
+  readonly copies?: number | undefined;
 }
 
 export interface Scenario extends Settings {

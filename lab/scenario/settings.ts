@@ -8,6 +8,7 @@ export const settingVerbs = {
   nodes: (line) => ({ nodes: line.count(votersMax) }),
   rate: (line) => ({ rate: line.count(100_000) }),
   seed: (line) => ({ seed: line.has('0') ? 0 : line.count(2 ** 32 - 1) }),
+  copies: (line) => ({ copies: line.count(1_000) }),
   compact(line) {
     line.oneOf(['every']);
     return { compactEvery: line.count(1_000_000_000) };
@@ -23,7 +24,7 @@ export function isSetting(line: string): boolean {
 /** Replaces all settings of a text. The new ones follow its leading comments. */
 export function withSettings(
   text: string,
-  { clocks, nodes, rate, seed, compactEvery }: Partial<Settings>,
+  { clocks, nodes, rate, seed, compactEvery, copies }: Partial<Settings>,
 ): string {
   const values = {
     clocks: clocks === 'shared' ? undefined : clocks,
@@ -31,6 +32,7 @@ export function withSettings(
     rate,
     seed,
     'compact every': compactEvery,
+    copies,
   };
   const settings = Object.entries(values).flatMap(([name, value]) =>
     value === undefined ? [] : `${name} ${value}`,

@@ -147,7 +147,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
   };
 }
 
-export function adapterCheckFor(plan: Plan): AdapterCheck {
+function adapterCheckFor(plan: Plan): AdapterCheck {
   return plannedFaults(plan).some(({ kind }) => kind === 'membership') ? 'changes' : 'operations';
 }
 

@@ -1,7 +1,12 @@
 /** Tries the failure of an earlier call first, and says whether it is fixed. */
+import { existsSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
+import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { LabError } from '../support/lab-error.ts';
+import { readText } from '../support/read-text.ts';
+import { runCopies } from './pool/run-copies.ts';
 import { replayStage } from './replay-stage.ts';
 import { countExpected, failedName, outcomeOf, skippedStage, type StageResult } from './result.ts';
 import type { StageGroups } from './run-stages.ts';
@@ -13,6 +18,7 @@ import {
   type Rerun,
   type SavedReproducer,
 } from './saved-failures.ts';
+import { planOfFailedScenario } from './shrink/failed-scenario-plan.ts';
 import type { Stage, StageContext } from './stage.ts';
 import type { LocalTestbed } from './testbed/testbed.ts';
 
@@ -29,7 +35,54 @@ export async function withSavedReproducers(
   const replays = saved.map((each): Stage[] => [
     { name: 'last failure', run: (context) => replaySaved(testbed, context, each) },
   ]);
+  for (const name of names) {
+    const { scenario, failed = name } = (await savedRerunOf(out, nodeRecord(testbed.node), name)) ?? {};
+    if (scenario !== undefined && existsSync(join(out, scenario)))
+      replays.push([
+        {
+          name: 'last failure',
+          run: (context) => rerunScenario(testbed, context, join(out, scenario), failed),
+        },
+      ]);
+  }
   return [...replays, ...groups];
+}
+
+/** The other stages need the rest of the command's time. */
+const rerunMs = 45_000;
+
+async function rerunScenario(
+  { node }: LocalTestbed,
+  context: StageContext,
+  file: string,
+  failed: string,
+): Promise<StageResult> {
+  let stage;
+  try {
+    const plan = planOfFailedScenario(
+      await readText(file, 'the scenario', 1),
+      await readStoredPlan(join(dirname(file), 'plan.json')),
+    );
+    stage = await runCopies(node, context, { plan, diskFaultsOptional: true }, rerunMs);
+  } catch (error) {
+    if (error instanceof LabError && error.code === 'usage') return notReplayed(file, error.message);
+    throw error;
+  }
+  if (outcomeOf(stage) === 'failed') {
+    const findings = stage.findings?.map((finding) => ({ ...finding, scenario: file }));
+    return { ...stage, findings, summary: `not fixed: ${failedName(stage)}` };
+  }
+  if (outcomeOf(stage) !== 'passed') return notReplayed(file, stage.summary);
+  const summary = `${countExpected(stage) > 0 ? 'fails as expected' : 'no longer fails'}: ${failed}`;
+  return { checks: [{ name: file, outcome: 'passed' }], summary, evidence: undefined };
+}
+
+/** If the node no longer starts, or no longer has a feature, the stages that follow report that. */
+function notReplayed(file: string, reason: string): StageResult {
+  return skippedStage(file, 'feature', {
+    reason,
+    remedy: 'Delete the file if it no longer applies to your node.',
+  });
 }
 
 async function replaySaved(
@@ -40,22 +93,16 @@ async function replaySaved(
   const { file, test: reproducer } = saved;
   const [first] = reproducer.steps;
   const failed = first?.do === 'question' ? first.name : reproducer.mistake;
-  // If the node no longer starts, or no longer has a feature, the stages that follow report that.
-  const notReplayed = (reason: string): StageResult =>
-    skippedStage(file, 'feature', {
-      reason,
-      remedy: 'Delete the file if it no longer applies to your node.',
-    });
   let stage;
   try {
     stage = await replayStage(testbed, context, { file, reproducer });
   } catch (error) {
-    if (error instanceof LabError && error.code === 'usage') return notReplayed(error.message);
+    if (error instanceof LabError && error.code === 'usage') return notReplayed(file, error.message);
     throw error;
   }
   const { result, obstacle } = stage.evidence;
   if (obstacle !== undefined)
-    return notReplayed(obstacle instanceof NodeNotTestable ? obstacle.why : obstacle.reason);
+    return notReplayed(file, obstacle instanceof NodeNotTestable ? obstacle.why : obstacle.reason);
   if (result.outcome === 'skipped') return { ...stage, summary: result.skipped.reason };
   if (result.outcome === 'inconclusive') return { ...stage, summary: stage.screen?.headline ?? '' };
   if (outcomeOf(stage) === 'failed') return { ...stage, summary: `not fixed: ${failed}`, failed };
@@ -81,11 +128,13 @@ export async function withReruns(node: RecordedNode, out: string, groups: StageG
       const outcome = outcomeOf(result);
       if (outcome !== 'failed' && (outcome !== 'passed' || context.signal.aborted)) return result;
       if (rerun !== undefined) await deleteSavedFailure(rerun);
+      const scenario = result.results?.cluster === 'sim' ? undefined : result.findings?.[0]?.scenario;
       if (outcome === 'failed' && (await savedReproducersOf(out, record, [stage.name])).length === 0)
         await saveRerun(out, stage.name, {
           node: record.node,
           failed: failedName(result) ?? stage.name,
           seed: result.seed,
+          scenario: scenario && relative(out, scenario),
         });
       return rerun === undefined
         ? result
@@ -100,6 +149,7 @@ export async function withReruns(node: RecordedNode, out: string, groups: StageG
 /** Says what became of the earlier failure. Returns an empty text if the new result does not tell. */
 function comparedWith(earlier: Rerun, result: StageResult): string {
   // A run depends on timing, or on the exact code, so a seed that passes now does not prove a fix.
+  if (earlier.scenario !== undefined) return '';
   if (earlier.seed !== undefined)
     return result.seed === earlier.seed ? 'not fixed: ' : `seed ${earlier.seed} no longer fails; `;
   if (outcomeOf(result) === 'passed') return `fixed: ${earlier.failed}; `;

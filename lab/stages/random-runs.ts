@@ -23,6 +23,7 @@ import { savedReproducerFile } from './saved-failures.ts';
 import { selectionStage } from './selection/selection-stage.ts';
 import { selectionOf } from './selection/selection.ts';
 import type { StageContext } from './stage.ts';
+import { steadyPlan } from './steady-plan.ts';
 import type { Testbed } from './testbed/testbed.ts';
 
 export const defaultRun = { nodes: 5, durationMs: 60_000, rate: 400 };
@@ -138,6 +139,7 @@ export async function randomRunsStage(
   testbed: Testbed,
   context: StageContext,
   seed = randomSeed(),
+  isShort = false,
 ): Promise<StageResult> {
   const { options, leftOut } = await planRequest(testbed.node.spec, {
     ...defaultRun,
@@ -147,7 +149,10 @@ export async function randomRunsStage(
   const { plan } = requestedPlan(options, { hasNemesisOption: false, hasTimeOption: false });
   const result = await selectionStage(testbed)(
     context,
-    selectionOf({ plans: [{ plan, diskFaultsOptional: true }], isEndToEnd: true }),
+    selectionOf({
+      plans: [{ plan: isShort ? steadyPlan(plan) : plan, diskFaultsOptional: true }],
+      isEndToEnd: true,
+    }),
     { name: 'cluster', reproducerFile: savedReproducerFile(context.out, 'cluster') },
   );
   const skips = leftOut.flatMap(({ kinds, ...skip }) =>

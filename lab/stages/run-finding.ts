@@ -5,6 +5,7 @@ import { isRaftRule, raftRules } from '../check/rules/rules.ts';
 import type { Judgement } from '../check/verdict.ts';
 import { crashed, stuck, worstFirst, type Impact } from '../check/rules/impacts.ts';
 import { exitIn } from '../results/report/crash-lines.ts';
+import { failedScenarioFile } from '../results/report/failed-scenario.ts';
 import { exitLocation } from '../results/report/node-output.ts';
 import type { RunInfo } from '../results/report/run-info.ts';
 import { failureToExplain } from '../results/story/build-story.ts';
@@ -30,12 +31,13 @@ const withoutDataLoss: Readonly<Partial<Record<string, string>>> = {
 
 export function findingOfRun(
   { cause, properties, facts }: Judgement,
-  { source }: RunInfo,
+  { source, directory: run, shrunkScenario }: RunInfo,
 ): Omit<Finding, 'screen'> {
   const evidence = failureToExplain(properties)?.evidence[0];
   const exit = evidence && exitIn(evidence, facts.history);
   const location = source?.location ?? (exit && exitLocation(exit.node ?? 'a node', exit.output));
-  const common = { name: `seed ${facts.plan.seed}`, location };
+  const scenario = shrunkScenario && 'text' in shrunkScenario ? `${run}/${failedScenarioFile}` : undefined;
+  const common = { name: `seed ${facts.plan.seed}`, location, run, scenario };
   const impacts = properties
     .filter(({ verdict, concern }) => verdict === 'fail' && (concern === 'safety' || concern === 'liveness'))
     .flatMap((property) => impactsOf(property, cause && raftRules[cause.rule].impact));

@@ -55,6 +55,8 @@ const rerunSchema = z.object({
   node: nodeRecordSchema.shape.node,
   failed: z.string(),
   seed: z.int().optional(),
+  /** The saved scenario of a real run, relative to the store. */
+  scenario: z.string().optional(),
 });
 export type Rerun = z.infer<typeof rerunSchema>;
 

@@ -82,7 +82,10 @@ export function verdictLines(node: string, verdict: Verdict, options: TerminalOp
 /** The plans of other stages, such as the steps of the tutorial, leave faults out on purpose. */
 function untestedOf({ stages, headline }: Verdict): EndedStage['untested'] {
   const isSingle = headline !== undefined;
-  return stages.find(({ name }) => isSingle || name === 'cluster')?.untested;
+  const searched = stages.find(({ name }) => name === 'search')?.untested;
+  const ofRun = stages.find(({ name }) => isSingle || name === 'cluster')?.untested;
+  if (searched === undefined || ofRun === undefined) return ofRun ?? searched;
+  return { ...ofRun, topics: ofRun.topics.filter((topic) => searched.topics.includes(topic)) };
 }
 
 /** Names the large gaps of a pass. Empty if it has none. */

@@ -111,7 +111,7 @@ export function verdictToJson(node: string, { exitCode, stages, findings, screen
 }
 
 function findingToJson(finding: Finding): object {
-  const { stage, name, cases, symptom, severity, consequence, location, screen } = finding;
+  const { stage, name, cases, symptom, severity, consequence, location, screen, run, scenario } = finding;
   const { replay, report } = screen;
   return {
     stage: stage && storedStageName(stage),
@@ -124,5 +124,7 @@ function findingToJson(finding: Finding): object {
     location,
     replay,
     report,
+    run,
+    scenario,
   };
 }

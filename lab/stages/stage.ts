@@ -20,6 +20,8 @@ export interface StageContext {
   readonly stopsAtFailure?: boolean | undefined;
   /** Whether a failed run is shrunk. By default it is. */
   readonly shrinks?: boolean | undefined;
+  /** When the command should be over, on the clock of `performance.now`. Searching and shrinking adapt to it. */
+  readonly endMs?: number | undefined;
 
   /** What the earlier stages have found. */
   readonly findings?: readonly Finding[] | undefined;

@@ -19,7 +19,7 @@ import { savedReproducerFile } from './saved-failures.ts';
 import { selectionStage } from './selection/selection-stage.ts';
 import { selectionNamed, selectionOf, type Selection } from './selection/selection.ts';
 import type { Stage, StageContext } from './stage.ts';
-import { clockFor, ownCodeSimulator, type Testbed } from './testbed/testbed.ts';
+import { clockFor, isHost, ownCodeSimulator, type Testbed } from './testbed/testbed.ts';
 
 export const stageNames = [
   'scenarios',
@@ -126,6 +126,8 @@ export async function standardStages(
     simulatesOwnCode ? knownCases : allCases,
   );
   const isNamed = (request.stages ?? request.only) !== undefined;
+  const isDefault = !isNamed && request.searchMs === undefined;
+  const endMs = isDefault ? performance.now() + defaultVerifyMs : undefined;
   const leadsWithHarm = isNamed || simulatesOwnCode;
   const groups = [leadsWithHarm ? (['scenarios'] as const) : [], ...order]
     .map((group) => group.filter((name) => names.includes(name)))
@@ -136,7 +138,10 @@ export async function standardStages(
         name,
         isVirtual: isVirtual && virtualStages.includes(name),
         async run(context, seed) {
-          const result = await runs[name](context, request.seed ?? seed);
+          const result = await runs[name](
+            { ...context, endMs: context.isThorough === true ? undefined : endMs },
+            request.seed ?? seed,
+          );
           const shows = name === 'cluster' ? result.results?.headline : passShows[name];
           return { ...(isNamed ? asRequired(result) : result), shows };
         },
@@ -149,6 +154,9 @@ export async function standardStages(
 export function isExact({ only, seed }: StageRequest): boolean {
   return (only ?? seed) !== undefined;
 }
+
+/** With the lab's start and its reports, that is four minutes. */
+const defaultVerifyMs = 230_000;
 
 const virtualStages: readonly StageName[] = ['scenarios', 'conformance', 'search', 'course-tests'];
 
@@ -219,7 +227,8 @@ function seededRuns(
       return counterexampleStage(testbed, context, tests);
     },
     search(context, firstSeed) {
-      const isOptional = (stages ?? ms) === undefined && context.isThorough !== true;
+      const isOptional =
+        (stages ?? ms) === undefined && context.isThorough !== true && isHost(testbed.virtual);
       return selectionStage(testbed)(
         context,
         selectionOf({ search: { ms, firstSeed, stalls, isOptional } }),
@@ -228,7 +237,14 @@ function seededRuns(
     },
     'course-tests': (context, firstSeed) =>
       requestedCourseTests(testbed.node.spec, context, request, { firstSeed }),
-    cluster: (context, seed) => randomRunsStage(testbed, context, seed),
+    cluster(context, seed) {
+      // A node of the lab's contract keeps the whole plan, many of whose scenarios need its messages under load.
+      const isShort =
+        testbed.node.spec.adapter !== undefined &&
+        stages?.includes('search') !== false &&
+        context.isThorough !== true;
+      return randomRunsStage(testbed, context, seed, isShort);
+    },
   };
 }
 

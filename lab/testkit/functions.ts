@@ -61,7 +61,12 @@ const stages = z.preprocess((value) => [value].flat(), z.array(z.enum([...stageN
 
 export const verify = guard('verify', allStages, {
   parameters: {
-    settings: nodeSettings({ thorough: specialFields.thorough, stage: stages, part: text }),
+    settings: nodeSettings({
+      thorough: specialFields.thorough,
+      stage: stages,
+      part: text,
+      searchMs: z.number().min(0),
+    }),
   },
   example: "{ folder: 'my-raft', stage: 'api' }",
 });

@@ -5,7 +5,8 @@ import type { Plan } from '../formats/plan/plan.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import type { RunDriver } from '../run/phases.ts';
 import type { RunOutcome } from '../run/run.ts';
-import { openRun as openStage, type RunOptions } from '../stages/cluster-stage.ts';
+import { openRun as openStage, type ClusterEvidence, type RunOptions } from '../stages/cluster-stage.ts';
+import { runCopies } from '../stages/pool/run-copies.ts';
 import { printComparison } from './print-comparison.ts';
 import { RunHistory } from './run-history.ts';
 import { runningTest } from './running-test.ts';
@@ -24,26 +25,37 @@ export async function openRun(
   plan: Plan,
   workload?: RunOptions['workload'],
 ): Promise<OpenRun> {
-  const spec = await specFrom(settings);
-  await requireSize(spec, plan.nodes.length);
-  const given = await contextFrom(settings, new AbortController().signal);
-  const context = { ...given, out: relative(process.cwd(), given.out) || '.' };
-  const node = await buildNode(spec, { ...context, prefersContainers: true });
-  const run = await openStage(node, context, {
-    plan,
-    workload,
-    name: nameOfTest(),
-    keepGoing: settings.keepGoing,
-  });
+  const run = await openStage(...(await prepare(settings, plan, workload, new AbortController().signal)));
   return {
     directory: run.directory,
     start: (signal, driver) => run.start(signal, driver),
-    async finish(outcome, executed) {
-      const { whole, info } = (await run.finish(outcome, executed)).evidence;
-      printComparison(whole.comparison);
-      return new RunHistory({ plan: executed, history: outcome.history }, whole, info);
-    },
+    finish: async (outcome, executed) => historyOf((await run.finish(outcome, executed)).evidence, executed),
   };
+}
+
+/** Runs the copies of a scenario, and returns the one that decides the verdict. */
+export async function decisiveCopy(...args: Parameters<typeof prepare>): Promise<RunHistory> {
+  const { evidence } = await runCopies(...(await prepare(...args)));
+  return historyOf(evidence, evidence.whole.facts.plan);
+}
+
+async function prepare(
+  settings: NodeSettings,
+  plan: Plan,
+  workload: RunOptions['workload'],
+  signal: AbortSignal,
+): Promise<Parameters<typeof openStage>> {
+  const spec = await specFrom(settings);
+  await requireSize(spec, plan.nodes.length);
+  const given = await contextFrom(settings, signal);
+  const context = { ...given, out: relative(process.cwd(), given.out) || '.' };
+  const node = await buildNode(spec, { ...context, prefersContainers: true });
+  return [node, context, { plan, workload, name: nameOfTest(), keepGoing: settings.keepGoing }];
+}
+
+function historyOf({ whole, info, outcome }: ClusterEvidence, plan: Plan): RunHistory {
+  printComparison(whole.comparison);
+  return new RunHistory({ plan, history: outcome.history }, whole, info);
 }
 
 const nameCharactersMax = 60;

@@ -2,8 +2,9 @@ import type { Workload } from '@raft-lab/workloads';
 import { planOptionsForAdapter } from '../adapters/load-adapter.ts';
 import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
+import { copiesOf } from '../formats/plan/scenario/copies.ts';
 import { selectWorkload } from '../run/workload/custom-workload.ts';
-import { openRun } from './open-run.ts';
+import { decisiveCopy, openRun } from './open-run.ts';
 import { watchTimers } from './real-timers.ts';
 import { ReportNotice } from './report-notice.ts';
 import type { RunHistory } from './run-history.ts';
@@ -35,13 +36,20 @@ export async function runPlan(file: string, settings: PlanSettings = {}): Promis
   if (settings.workload !== undefined) plan.workload = selectWorkload(plan.workload, settings.workload);
   requireTime(plan.durationMs);
   using time = outOfTime();
-  const opened = await openRun(settings, plan, settings.workload);
+  const opened = copiesOf(plan) > 1 ? undefined : await openRun(settings, plan, settings.workload);
   const notice = new ReportNotice();
   notice.watchTest();
   // Times that were measured with fake timers must not get a verdict.
   const faked = new AbortController();
   using _watch = watchTimers((error) => faked.abort(error));
   const finished = (async () => {
+    if (opened === undefined) {
+      const copy = await decisiveCopy(settings, plan, settings.workload, time.signal).finally(() =>
+        faked.signal.throwIfAborted(),
+      );
+      notice.written(copy.report, true);
+      return copy;
+    }
     const outcome = await opened.start(time.signal);
     await outcome.removed.catch(() => undefined);
     faked.signal.throwIfAborted();

@@ -21,6 +21,8 @@ export interface VerifySettings extends Omit<NodeSettings, 'seed' | 'keepGoing'>
   readonly part?: string;
   /** Tries every crash point, and searches for three minutes. */
   readonly thorough?: boolean;
+  /** How long the stage `search` runs, like `--for`. */
+  readonly searchMs?: number;
 }
 
 /** The result of `verify`, for `assertPassed`. */
@@ -67,12 +69,13 @@ export async function verify(settings: VerifySettings = {}): Promise<VerifyResul
 }
 
 async function stagesFor(testbed: Testbed, out: string, settings: VerifySettings): Promise<StageGroups> {
-  const { part, stage } = settings;
+  const { part, stage, searchMs } = settings;
   if (part === undefined)
     return standardStages(testbed, out, {
       stages: stage === undefined ? undefined : [stage].flat().map(stageNamed),
+      searchMs,
     });
-  const other = (['stage', 'thorough', 'adapter', 'expectedFailures'] as const).find((name) =>
+  const other = (['stage', 'thorough', 'searchMs', 'adapter', 'expectedFailures'] as const).find((name) =>
     Boolean(settings[name]),
   );
   if (other !== undefined)

@@ -69,6 +69,9 @@ export function failuresOf({ properties }: Judgement): ObservedFailure[] {
     .flatMap(({ name, evidence }) => evidence.slice(0, evidenceMax).map((item) => failureOf(name, item)));
 }
 
-function failureOf(property: string, { rule, summary }: Pick<Evidence, 'rule' | 'summary'>): ObservedFailure {
-  return { property, rule, seen: summary };
+function failureOf(
+  property: string,
+  { rule, summary, signature }: Pick<Evidence, 'rule' | 'summary' | 'signature'>,
+): ObservedFailure {
+  return { property, rule, signature, seen: summary };
 }

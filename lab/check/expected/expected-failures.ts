@@ -10,6 +10,8 @@ export interface FailureId {
   readonly case?: string | undefined;
   readonly property?: string | undefined;
   readonly rule?: ViolatedCheck;
+  /** Tells crashes and stalls apart. An entry may give a part of it, or none to accept them all. */
+  readonly signature?: string | undefined;
 }
 
 export interface ObservedFailure extends FailureId {
@@ -52,6 +54,8 @@ export function isRuleOnly(entry: FailureId): boolean {
 
 function matches(entry: ExpectedFailure, failure: ObservedFailure): boolean {
   if (entry.rule !== failure.rule) return false;
+  // Which property reports a stall depends only on when it happens.
+  if (entry.signature !== undefined) return failure.signature?.includes(entry.signature) === true;
   // A test case that was cut short may have hidden another bug, so the user has to list it by name.
   if (isRuleOnly(entry)) return failure.isCutShort !== true;
   return entry.api === failure.api && entry.case === failure.case && entry.property === failure.property;
@@ -66,8 +70,8 @@ export function isExpected(list: ExpectedFailures | undefined, failure: Observed
 }
 
 /** Formats an id with the field names of the file: "property messages, rule terms-grow". */
-export function describeId({ api, case: name, property, rule }: FailureId): string {
-  return Object.entries({ api, case: name, property, rule })
+export function describeId({ api, case: name, property, rule, signature }: FailureId): string {
+  return Object.entries({ api, case: name, property, rule, signature })
     .flatMap(([field, value]) => (value === undefined ? [] : `${field} ${value}`))
     .join(', ');
 }

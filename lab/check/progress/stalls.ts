@@ -31,7 +31,7 @@ export function stallsOf(facts: Facts, property: ProgressDemand['property']): Fi
     if (check.outcome === 'open') return unfinished(check, view);
     const evidence = withSpinning(facts, view.span, evidenceOf(view, explain(check, view)));
     return isViolation(check, facts.hasAdapter === true)
-      ? { verdict: 'fail', concern: 'liveness', evidence }
+      ? { verdict: 'fail', concern: 'liveness', evidence: { ...evidence, signature: signatureOf(check) } }
       : inconclusive('liveness', `${evidence.summary} ${storeMayRefuse}`, evidence.events);
   });
 }
@@ -48,6 +48,11 @@ function explain({ timer, goal, leaders, leader, hasTerms }: ProgressCheck, view
   if (timer.isUnstable && leaders.size > 1) return explainUnstableLeader(view);
   if (goal === 'leader' || (hasTerms && leader === undefined)) return explainNoLeader(view);
   return goal === 'change' ? explainChange(view) : explainStall(view);
+}
+
+function signatureOf({ timer, goal, leaders, leader, hasTerms }: ProgressCheck): string {
+  if (timer.isUnstable && leaders.size > 1) return 'stall: no stability';
+  return `stall: no ${hasTerms && leader === undefined ? 'leader' : goal}`;
 }
 
 function explainChange({ facts, span }: CheckView): Explanation {

@@ -2,6 +2,7 @@
 import { parseExitOutput } from '../../formats/history/exit-output.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { conclude } from '../../support/check-outcome.ts';
+import { crashSignature } from '../expected/crash-signature.ts';
 import { nsPerMs, seconds } from '../format.ts';
 import { inconclusive, late, property, violation, type Finding } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
@@ -24,7 +25,8 @@ export const alive = property('alive', 'safety', (facts) => {
     // An exit is expected once the lab has recorded that it is stopping the node.
     if (event.f === 'exit' && !goingDown.has(event.node)) {
       const evidence = exitEvidence(event);
-      if (isBoundByContract || event.value.limit === undefined) return [violation(evidence)];
+      if (isBoundByContract || event.value.limit === undefined)
+        return [violation({ ...evidence, signature: crashSignature(event.value.output) })];
       return [
         inconclusive(
           'safety',
@@ -42,7 +44,8 @@ export const alive = property('alive', 'safety', (facts) => {
       events: [index],
       details: lines,
     };
-    if (value.reason !== 'not-ready') return [violation(evidence)];
+    if (value.reason !== 'not-ready')
+      return [violation({ ...evidence, signature: crashSignature(value.output) })];
     if (!isBoundByContract) {
       const summary = `${evidence.summary} Raft allows a node to wait for its peers first. Check its output and its client port.`;
       return [{ verdict: 'undecided', concern: 'liveness', evidence: { ...evidence, summary } }];

@@ -48,6 +48,7 @@ const entrySchema = z
         propertyNames.filter((name) => !labProperties.includes(name)),
       ).optional(),
       rule: nameIn('rule', checkNames).optional(),
+      signature: z.string('must be text').trim().min(1, 'must not be empty').optional(),
       reason: z.string(noReason).trim().min(1, noReason),
       flaky: z.boolean('must be true or false').optional(),
     },
@@ -59,6 +60,8 @@ const entrySchema = z
       context.addIssue('has both a case and a property; write one entry for each');
     else if (entry.api !== undefined && (entry.case ?? entry.property) !== undefined)
       context.addIssue('has both an API check and another check; write one entry for each');
+    else if (entry.signature !== undefined && entry.property === undefined)
+      context.addIssue('has a signature, which needs a property');
     else if ((rule ?? entry.property ?? entry.api) === undefined)
       context.addIssue(
         entry.case === undefined ? 'needs an api, a case, a property or a rule' : 'needs a rule',

@@ -51,8 +51,8 @@ export async function updateExpectedFailures({
     );
   }
   list.items = list.items.filter((_, at) => isFixed[at] !== true);
-  for (const { api, case: name, property, rule, reason, seen } of added) {
-    const entry = document.createNode({ api, case: name, property, rule, reason });
+  for (const { api, case: name, property, rule, signature, reason, seen } of added) {
+    const entry = document.createNode({ api, case: name, property, rule, signature, reason });
     entry.commentBefore = `${seenLabel}${seen.replaceAll(/[\s\p{Cc}]+/gu, ' ').slice(0, seenCharactersMax)}`;
     list.items.push(entry);
   }

@@ -43,7 +43,11 @@ function describePlace(judgement: Judgement): string | undefined {
 export function describeShrunk(shrunk: ShrunkScenario): string {
   if ('reason' in shrunk) return `no shrunk scenario: ${shrunk.reason}`;
   const { text, runs, failures } = shrunk;
-  const often = runs === 1 ? 'again' : `in ${failures < runs ? 'only ' : ''}${failures} of ${runs} runs`;
+  if (runs === 0) return `saved as ${lengthOf(text)} lines, without shrinking`;
+  const often =
+    runs === 1 && !/^copies /m.test(text)
+      ? 'again'
+      : `in ${failures < runs ? 'only ' : ''}${failures} of ${runs} runs`;
   return `shrunk to ${lengthOf(text)} lines, which failed ${often}`;
 }
 

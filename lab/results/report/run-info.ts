@@ -43,7 +43,7 @@ export interface RunInfo {
 export const shrunkScenario = z.union([
   z.object({
     text: z.string(),
-    /** How often exactly this text has run, and how often it had the run's failure. */
+    /** How often these lines have run, and how often they had the run's failure. */
     runs: z.int(),
     failures: z.int(),
     /** The command that runs the saved file. */

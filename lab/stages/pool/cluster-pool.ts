@@ -32,7 +32,10 @@ export interface PooledRun {
 
 type Folder = Pick<RunOptions, 'name' | 'fixed' | 'notes'>;
 
-export interface PooledOptions extends Pick<RunOptions, 'workload' | 'diskFaultsOptional' | 'adapterCheck'> {
+export interface PooledOptions extends Pick<
+  RunOptions,
+  'workload' | 'keepGoing' | 'diskFaultsOptional' | 'adapterCheck'
+> {
   readonly onFormed?: () => void;
 }
 
@@ -76,6 +79,10 @@ export class ClusterPool implements Disposable {
     return this.#members.size;
   }
 
+  get isInterrupted(): boolean {
+    return this.#context.signal.aborted;
+  }
+
   /** The `lanes` of a search loop. */
   readonly admits = (): boolean => {
     const members = [...this.#members];
@@ -90,7 +97,7 @@ export class ClusterPool implements Disposable {
     );
   };
 
-  /** Resolves when the cluster has been removed. A run ends at its first violation, even if that is expected. */
+  /** Resolves when the cluster has been removed. By default, a run ends at its first violation, even if that is expected. */
   async run(
     plan: Plan,
     cancelled: AbortSignal,
@@ -159,6 +166,11 @@ export class ClusterPool implements Disposable {
       discard: () => rm(directory, { recursive: true, force: true }),
     };
   }
+}
+
+/** Load does not explain why a node that has started exits, so that counts even before the cluster has formed. */
+export function crashedAfterStart({ exitCode, facts }: Judgement): boolean {
+  return exitCode === 1 && facts.history.find(({ f }) => f === 'exit' || f === 'start-failed')?.f === 'exit';
 }
 
 function beginsFaults({ f, value }: HistoryEvent): boolean {

@@ -1,7 +1,7 @@
 import type { ClusterPool } from './cluster-pool.ts';
 
 /** A store's stall is confirmed after 20 s. */
-export const graceMs = 20_000;
+const graceMs = 20_000;
 const intervalMs = 250;
 
 /**

@@ -2,7 +2,6 @@
 import { factsOf, type Facts } from '../../check/facts/facts.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import { adapterCheckFor } from '../cluster-stage.ts';
 import type { ClusterPool, PooledOptions, PooledRun } from './cluster-pool.ts';
 
 /** The nodes of which two clusters have run at once. */
@@ -19,11 +18,10 @@ export async function probe(
   { spec }: BuiltNode,
   pool: ClusterPool,
   wanted: Plan,
-  options: PooledOptions = {},
+  checking: PooledOptions,
 ): Promise<Facts | undefined> {
   const plan = { ...wanted, schedule: [], scenarios: [], coverage: [], durationMs: waitMsMax };
-  const checking = { adapterCheck: adapterCheckFor(wanted), ...options };
-  const other = { ...options, adapterCheck: 'formation' } as const;
+  const other = { ...checking, adapterCheck: 'formation' } as const;
   const paired = await formTogether(pool, plan, [checking, other]);
   const run = paired ?? (await formTogether(pool, plan, [checking]));
   if (run === undefined) return undefined;
@@ -44,6 +42,7 @@ async function formTogether(
   plan: Plan,
   clusters: readonly PooledOptions[],
 ): Promise<PooledRun | undefined> {
+  if (pool.isInterrupted) return undefined;
   const stop = new AbortController();
   let formed = 0;
   const onFormed = (): void => {

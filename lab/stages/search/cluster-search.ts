@@ -7,12 +7,13 @@ import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { Slot } from '../../search/search-loop.ts';
 import { seedVerdict } from '../../sim/simulator/seed-result.ts';
 import { clusterStage } from '../cluster-stage.ts';
-import { ClusterPool, type PooledRun } from '../pool/cluster-pool.ts';
+import { ClusterPool, crashedAfterStart, type PooledRun } from '../pool/cluster-pool.ts';
 import { deadline } from '../pool/deadline.ts';
 import { probe } from '../pool/probe.ts';
 import { countOf, type CheckResult, type StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import { savedReproducerFile } from '../saved-failures.ts';
+import { findingKey } from '../shrink/failure-kind.ts';
 import { withShrunkFailure } from '../shrink/shrink-on-clusters.ts';
 import { interrupted, type StageContext } from '../stage.ts';
 import { clusterPlans, probePlan, type ClusterPlans } from './cluster-plans.ts';
@@ -79,6 +80,9 @@ export async function clusterSearcher(
     order: 'completion',
     unit: 'episode',
     skippedFaults: plans.skippedFaults,
+    ...(context.stopsAtFailure === false && { kindOf: findingKey }),
+    onFailure: ({ seed, failed }) =>
+      context.logLine?.(`Episode ${seed} failed: ${failed[0]?.evidence[0]?.summary}`),
     run: (seed, slot) => episodes.run(seed, slot),
     annotate: (result) => episodes.annotate(result),
     release: () => resources.dispose(),
@@ -117,7 +121,7 @@ class Episodes {
     if (cancelled.aborted) return undefined;
     const judgement = await run.judge();
     const result =
-      run.hasFormed || this.#hasCrashed(judgement)
+      run.hasFormed || (this.#formedSizes.has(size) && crashedAfterStart(judgement))
         ? verdictOf(judgement)
         : this.#noteUnformed(run, judgement);
     if (run.outcome.interrupted && result.verdict !== 'fail') return undefined;
@@ -151,12 +155,6 @@ class Episodes {
     return (
       !this.#formedSizes.has(size) && this.#unformed.filter((each) => each === size).length >= unformedMax
     );
-  }
-
-  /** Neither load nor a size that works explains why a node that has started exits. */
-  #hasCrashed({ exitCode, facts: { plan, history } }: Judgement): boolean {
-    const first = history.find(({ f }) => f === 'exit' || f === 'start-failed');
-    return exitCode === 1 && first?.f === 'exit' && this.#formedSizes.has(plan.voters.length);
   }
 
   #noteUnformed({ outcome }: PooledRun, judgement: Judgement): Verdict {

@@ -9,7 +9,7 @@ import { addRun, concludeSearch, emptyTally, type SearchEvidence, type SearchRes
 
 export async function searchRuns(
   searcher: Searcher,
-  { seeds, workMax, kindOf, reportsPass }: Search,
+  { seeds, workMax, kindOf = searcher.kindOf, reportsPass }: Search,
   signal: AbortSignal,
 ): Promise<SearchResult> {
   using _ = { [Symbol.dispose]: () => searcher.release?.() };
@@ -21,7 +21,10 @@ export async function searchRuns(
     if (run.verdict === 'fail') {
       const kind = kindOf?.(run.failed);
       if (failed.has(kind)) await run.discard?.();
-      else failed.set(kind, run);
+      else {
+        failed.set(kind, run);
+        searcher.onFailure?.(run);
+      }
       if (kindOf === undefined) break;
       continue;
     }

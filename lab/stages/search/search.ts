@@ -17,7 +17,7 @@ export interface Search {
   readonly ms?: number | undefined;
   /** Each further run uses the next seed. By default, 1 in virtual time, and random on real clusters. */
   readonly firstSeed?: number | undefined;
-  /** Set if the user has not asked for the search, which is then skipped where it would take minutes. */
+  /** Set if the search is skipped unless it can run in virtual time. */
   readonly isOptional?: boolean;
   /** If set, the search goes on after a failure, and reports the first run with each kind of failure. */
   readonly kindOf?: (failed: readonly PropertyResult[]) => string;
@@ -55,7 +55,8 @@ export interface SeedRun extends SeedVerdict, Pick<SearchEvidence, 'examined' | 
 }
 
 /** The part of a search that depends on the host. */
-export interface Searcher extends Pick<SearchEvidence, 'skippedFaults'>, Pick<LoopOptions<SeedRun>, 'order'> {
+export interface Searcher
+  extends Pick<SearchEvidence, 'skippedFaults'>, Pick<Search, 'kindOf'>, Pick<LoopOptions<SeedRun>, 'order'> {
   /** What the summary calls a run. By default, a seed. */
   readonly unit?: string;
   readonly firstSeed: number;
@@ -67,6 +68,8 @@ export interface Searcher extends Pick<SearchEvidence, 'skippedFaults'>, Pick<Lo
   readonly requiresEach: boolean;
   /** Resolves with undefined if the run was left out, or interrupted before it had failed. */
   run(seed: number, slot: Slot): Promise<SeedRun | undefined>;
+  /** Called at once for each failure that will be reported. */
+  onFailure?(run: SeedRun): void;
   /** Adds what the host knows about a search in which no run is reported. */
   annotate?(result: SearchResult): SearchResult;
   /** Called after the last run. */
@@ -77,10 +80,15 @@ export interface Searcher extends Pick<SearchEvidence, 'skippedFaults'>, Pick<Lo
 
 export const defaultSearchMs = { virtual: 20_000, real: 60_000, thorough: 180_000 };
 
+/** What a default `verify` keeps for the search's last suspicions and for the stage `cluster`. */
+const laterStagesMs = 65_000;
+
 export function searchMs(
   clock: 'virtual' | 'real',
-  { isThorough }: StageContext,
+  { isThorough, endMs = 0 }: StageContext,
   { ms, seeds }: Search,
 ): number {
-  return ms ?? (seeds === undefined ? defaultSearchMs[isThorough === true ? 'thorough' : clock] : Infinity);
+  if (ms !== undefined || seeds !== undefined) return ms ?? Infinity;
+  const leftMs = clock === 'real' ? endMs - laterStagesMs - performance.now() : 0;
+  return Math.max(leftMs, defaultSearchMs[isThorough === true ? 'thorough' : clock]);
 }

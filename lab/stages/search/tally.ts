@@ -42,8 +42,8 @@ export const emptyTally: SearchEvidence = {
 export function addRun(tally: SearchEvidence, run: CountedRun): SearchEvidence {
   const label = `seed ${run.seed}`;
   const expected = [...tally.expected];
-  for (const { property, rule, seen } of run.expected) {
-    const failure = { property, rule, seen: `${label}: ${seen}` };
+  for (const { property, rule, signature, seen } of run.expected) {
+    const failure = { property, rule, signature, seen: `${label}: ${seen}` };
     if (expected.every((known) => describeId(known) !== describeId(failure))) expected.push(failure);
   }
   const common = { ...tally, expected, skippedDiskFaults: tally.skippedDiskFaults ?? run.skippedDiskFaults };

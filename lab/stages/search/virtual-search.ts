@@ -45,7 +45,7 @@ export function virtualSearcher(
   const {
     firstSeed = 1,
     stalls = true,
-    shrink = !hasFailure,
+    shrink = !hasFailure && context.shrinks !== false,
     ignoredRules = harmlessRules(context),
     replay,
     onDigest,

@@ -80,9 +80,9 @@ function uses(action: ScenarioLine, name: string): boolean {
 }
 
 /** A name disappears with its last use, so its line need not be tried. */
-const nameLine = /^let /;
+const nameLine = /^(?:try )?let /;
 /** Without a fault, its end disappears too. And while the sleeps stay, the clients write as much data as before. */
-const nameEndOrSleep = /^(?:let |sleep |end\b|(?:heal|restart|resume|start-clients)$)/;
+const nameEndOrSleep = /^(?:try )?(?:let |sleep |end\b|(?:heal|restart|resume|start-clients)$)/;
 /** The lines that each pass of delta debugging leaves alone. The first pass has few items, and so is quick. */
 export const sparedLines = [nameEndOrSleep, nameLine];
 

@@ -21,6 +21,12 @@ export function failureKind(judgement: Judgement): string | undefined {
   return failed && kindOf(failed);
 }
 
+/** Returns a text that two failed runs share unless their evidence tells them apart. */
+export function findingKey(properties: readonly PropertyResult[]): string {
+  const failed = failureToExplain(properties);
+  return failed === undefined ? '' : `${kindOf(failed)}: ${failed.evidence[0]?.signature}`;
+}
+
 export function hasFailure(judgement: Judgement, kind: string): boolean {
   const { verdict, properties, facts } = reportedJudgement(judgement);
   // Nodes that do not even start say nothing about a scenario.

@@ -3,6 +3,7 @@ import type { Facts } from '../../check/facts/facts.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { defaultSnapshotEntries } from '../../formats/plan/generate/generate-plan.ts';
 import { isRequest, restartsNodes } from '../../formats/plan/plan.ts';
+import { onlyScenario } from '../../formats/plan/scenario/copies.ts';
 import { rateByDefault } from '../../formats/plan/scenario/scenario-file.ts';
 import { failureTimeNs } from '../../results/report/failure-faults.ts';
 import { parseScenario } from '../../scenario/parse-scenario.ts';
@@ -61,6 +62,20 @@ export function firstDrafts(judgement: Judgement): Draft[] {
   return [light, ...guesses.map((lines) => ({ lines }))]
     .filter(({ lines }) => lines.length > 0 && lines.length <= linesMax)
     .map((own) => repaired({ ...settings, ...own }));
+}
+
+/** In another run, the failure may show this many lines later. */
+const laterLines = 3;
+
+/** Returns the scenario of a run that had only one, such as an episode, as far as it got. */
+export function ownDraft({ facts: { plan, history } }: Judgement): Draft | undefined {
+  const scenario = onlyScenario(plan);
+  if (scenario === undefined) return undefined;
+  const { nodes, rate, seed, compactEvery, actions } = scenario;
+  const begun = history.flatMap(({ f, value }) => (f === 'scenario' ? (value.line ?? []) : []));
+  const last = Math.max(actions[0]?.line ?? 0, ...begun) + laterLines;
+  const lines = actions.filter(({ line }) => line <= last).map(({ text }) => text);
+  return { nodes, rate, seed, compactEvery, lines };
 }
 
 /** Returns the lines of each scenario that had begun by this time. A line that did not succeed would end the draft. */

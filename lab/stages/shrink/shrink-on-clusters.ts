@@ -1,27 +1,27 @@
-/** Shrinks a failed run of real nodes. Each candidate gets a cluster of its own. */
-import { rmSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
-import { basename, join } from 'node:path';
-import { withExpectedFailures } from '../../check/expected/compare-run.ts';
+/** Shrinks a failed run of real nodes. Each candidate gets a cluster of the pool. */
 import type { Judgement } from '../../check/verdict.ts';
-import type { Plan } from '../../formats/plan/plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { fixedSizeOf } from '../../hosts/cluster-size.ts';
-import { temporaryFolder } from '../../raftgo/temporary-folder.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
-import { judgeStored } from '../../results/run-store/stored-run.ts';
 import { reportRun } from '../check-run.ts';
-import { openRun, withReproducer } from '../cluster-stage.ts';
+import { withReproducer } from '../cluster-stage.ts';
+import { ClusterPool } from '../pool/cluster-pool.ts';
+import { ensureProbed } from '../pool/probe.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import type { StageContext } from '../stage.ts';
 import { withReplayCommand } from './replay-command.ts';
-import { describeWait, shrinkScenario, whyUnshrinkable } from './shrink-scenario.ts';
+import {
+  describeWait,
+  shrinkMs,
+  shrinkScenario,
+  unshrunkScenario,
+  whyUnshrinkable,
+} from './shrink-scenario.ts';
 import type { ScenarioRunner } from './trials.ts';
 
-/** A candidate waits for part of its time. One thread drives all clusters, which limits their number. */
-const clustersPerCore = { process: 1.5, docker: 1 };
-const clustersMax = 4;
+/** Even at the end of a command's time, one round of copies runs. */
+const shrinkMsMin = 45_000;
 
 /**
  * Searches for a reproducer on a single node and for a scenario, and adds both to the reports of a failed run. The
@@ -34,18 +34,28 @@ export async function withShrunkFailure<Evidence extends CheckedRun>(
   checked: StageResult<Evidence>,
   file?: string,
 ): Promise<StageResult<Evidence>> {
-  const { whole, judgement } = checked.evidence;
-  if (judgement.verdict !== 'fail' || context.shrinks === false) return checked;
-  const { signal, logLine, onProgress } = context;
+  const { whole, judgement, info } = checked.evidence;
+  if (judgement.verdict !== 'fail') return checked;
+  const { signal, logLine, onProgress, endMs = Infinity } = context;
+  const save = async (evidence: Evidence, scenario: ShrunkScenario): Promise<StageResult<Evidence>> => {
+    const shrunkScenario = withReplayCommand(scenario, info.directory, node.spec, context);
+    const reported = await reportRun(whole, { ...evidence.info, shrunkScenario }, context);
+    return { ...reported, evidence: { ...evidence, ...reported.evidence } };
+  };
+  // A job that is killed while it shrinks still leaves a regression test.
+  const unshrunk = unshrunkScenario(whole);
+  const saved = unshrunk === undefined ? checked : await save(checked.evidence, unshrunk);
+  if (context.shrinks === false) return saved;
   const takesTime = whyUnshrinkable(judgement) === undefined && !signal.aborted;
   if (takesTime) logLine?.(`The run failed: ${checked.screen?.headline}\nReport: ${checked.report}`);
-  const { evidence } = await withReproducer(node, context, checked, file === undefined ? {} : { file });
-  if (takesTime) (onProgress ?? logLine)?.(describeWait(), 'progress');
-  const { directory } = evidence.info;
-  const shrunk = await shrinkOnClusters(node, { ...context, out: directory }, whole);
-  const shrunkScenario = withReplayCommand(shrunk, directory, node.spec, context);
-  const reported = await reportRun(whole, { ...evidence.info, shrunkScenario }, context);
-  return { ...reported, evidence: { ...evidence, ...reported.evidence } };
+  const { evidence } = await withReproducer(node, context, saved, file === undefined ? {} : { file });
+  const ms = Math.min(
+    shrinkMs,
+    Math.max(shrinkMsMin, 1_000 * Math.floor((endMs - performance.now()) / 1_000)),
+  );
+  if (takesTime) (onProgress ?? logLine)?.(describeWait(ms), 'progress');
+  const shrunk = await shrinkOnClusters(node, { ...context, out: info.directory }, whole, ms);
+  return save(evidence, 'reason' in shrunk ? (unshrunk ?? shrunk) : shrunk);
 }
 
 /** The candidates' files are in `context.out` while they run. */
@@ -56,45 +66,21 @@ export async function shrinkOnClusters(
   ms?: number,
 ): Promise<ShrunkScenario> {
   const size = await fixedSizeOf(node.spec);
+  using pool = new ClusterPool(node, context);
+  let probing: Promise<boolean> | undefined;
+  let forms = false;
   const runner: ScenarioRunner = {
     isExact: false,
-    // The services of a Compose file may share files of the host.
-    lanes:
-      node.program.kind === 'compose'
-        ? 1
-        : Math.min(clustersMax, Math.floor(clustersPerCore[node.kind] * availableParallelism())),
-    run: async (plan, signal) =>
-      size === undefined || plan.nodes.length === size
-        ? runCandidate(node, { ...context, signal, onProgress: undefined }, plan)
-        : undefined,
+    lanes: () => forms && pool.admits(),
+    async run(plan, signal) {
+      if (size !== undefined && plan.nodes.length !== size) return undefined;
+      forms = await (probing ??= ensureProbed(node, pool, plan, { adapterCheck: 'operations' }));
+      const run = await pool.run(plan, signal);
+      await using _ = { [Symbol.asyncDispose]: () => run.discard() };
+      if (signal.aborted) return undefined;
+      if (run.outcome.failure !== undefined) throw run.outcome.failure;
+      return await run.judge();
+    },
   };
-  return shrinkScenario(failed, runner, { signal: context.signal, ms });
-}
-
-async function runCandidate(
-  node: BuiltNode,
-  context: StageContext,
-  wanted: Plan,
-): Promise<Judgement | undefined> {
-  const { signal, expected, out } = context;
-  await using folder = await temporaryFolder(join(out, 'shrinking-'));
-  // A second Ctrl-C exits at once.
-  const remove = (): void => rmSync(folder.path, { recursive: true, force: true, maxRetries: 3 });
-  process.once('exit', remove);
-  try {
-    const run = await openRun(
-      node,
-      { ...context, stopsAtFailure: true },
-      { plan: wanted, fixed: { runId: basename(folder.path) } },
-    );
-    const { history, rest, failure } = await run.start(signal);
-    if (signal.aborted) return undefined;
-    if (failure !== undefined) throw failure;
-    return withExpectedFailures(
-      await judgeStored({ plan: run.plan, history, rest }, run.directory),
-      expected,
-    );
-  } finally {
-    process.off('exit', remove);
-  }
+  return await shrinkScenario(failed, runner, { signal: context.signal, ms });
 }

@@ -2,6 +2,7 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
+import { copiesOf } from '../../formats/plan/scenario/copies.ts';
 import { lengthOf } from '../../results/report/failed-scenario.ts';
 import { changedNode } from '../../sim/reference/changed-node.ts';
 import { generateSimRun, simDefaults } from '../../sim/sim-plan.ts';
@@ -81,16 +82,46 @@ describe('in real time', () => {
 
   test('earlier scenarios are included if the failure needs them, and counts are reduced', async () => {
     expect(await shrink((text) => (/snapshot[^]*send [2-8]/.test(text) ? failed : passed))).toEqual({
-      text: expect.stringMatching(/^#.*\nnodes 3\nsnapshot all\nsend 2 writes to leader\n$/),
+      text: expect.stringMatching(/^#.*\nnodes 3\ncopies \d\nsnapshot all\nsend 2 writes to leader\n$/),
       runs: 4,
       failures: 4,
+    });
+  });
+
+  describe('an episode', () => {
+    const text = 'nodes 3\nseed 7\ntry snapshot all\ntry pause n1\ntry resume';
+    let episode: Judgement;
+    beforeAll(async () => {
+      episode = { ...failed, facts: (await simulated()(planOfFailedScenario(text, setup.plan))).facts };
+    });
+
+    test('is saved whole if it never fails again', async () => {
+      expect(await shrink(() => passed, undefined, episode)).toMatchObject({
+        text: expect.stringContaining(text.replace('seed 7', 'seed 7\ncopies 40')),
+        failures: 1,
+      });
+    });
+
+    test.each([1, 3, 6])('that fails in one of %i runs gets enough copies', async (period) => {
+      let runs = 0;
+      const shrunk = await shrink(
+        (lines) => (lines.includes('pause') && ++runs % period === 0 ? failed : passed),
+        undefined,
+        episode,
+      );
+      if ('reason' in shrunk) throw new Error(shrunk.reason);
+      const copies = copiesOf(planOfFailedScenario(shrunk.text, setup.plan));
+      expect((1 - 1 / period) ** copies).toBeLessThan(0.1);
+      expect(copies).toBeLessThan(10 * period);
     });
   });
 
   test('a smaller scenario that fails only by luck gives way to a reliable one', async () => {
     let runs = 0;
     const shrunk = await shrink((text) => (text.includes('isolate') || (runs += 1) <= 2 ? failed : passed));
-    expect(shrunk).toMatchObject({ text: expect.stringMatching(/\nnodes 3\nlet .*\nisolate \w\n$/) });
+    expect(shrunk).toMatchObject({
+      text: expect.stringMatching(/\nnodes 3\ncopies \d+\nlet .*\nisolate \w\n$/),
+    });
   });
 
   test('another failure is no reproducer, but all stalls are one kind', async () => {

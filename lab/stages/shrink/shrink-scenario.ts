@@ -2,7 +2,6 @@
 import type { Judgement } from '../../check/verdict.ts';
 import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
-import { firstReliable } from '../../search/confirm.ts';
 import { race } from '../../search/race.ts';
 import { Shrinker, type Attempt } from '../../search/shrinker.ts';
 import { withTimeLimit } from '../../support/with-time-limit.ts';
@@ -17,8 +16,9 @@ import {
   type Draft,
 } from './draft.ts';
 import { failureKind } from './failure-kind.ts';
-import { firstDrafts } from './first-drafts.ts';
-import { Trials, type ScenarioRunner } from './trials.ts';
+import { firstDrafts, ownDraft } from './first-drafts.ts';
+import { copiesFor, copiesMax, mostReliable } from './reliability.ts';
+import { savedText, Trials, type ScenarioRunner } from './trials.ts';
 
 interface ShrinkLimits {
   /** Ends the shrinking at once, with the best scenario so far. */
@@ -27,10 +27,11 @@ interface ShrinkLimits {
 }
 
 /** The time limit, unless the user gives one. */
-const shrinkMs = 120_000;
-/** In real time, the rest of the time is kept for confirming the result. */
-const searchShare = 0.8;
-const confirmingRuns = 3;
+export const shrinkMs = 120_000;
+/** In real time, this share of the time is kept for measuring the results, or more if the failed run took long. */
+const measuringShare = 0.25;
+/** The pool needs this long to fill. */
+const rampUpMs = 15_000;
 /** A bug may need luck, so each of the first drafts gets this many seeds. */
 const seedsPerDraft = 12;
 /** Longer drafts take long to run and to shrink, so they wait for the second seed. */
@@ -44,6 +45,13 @@ export function whyUnshrinkable({ facts }: Judgement): string | undefined {
   return facts.phases.has('faults') ? undefined : 'the run failed before its first fault could begin';
 }
 
+/** Returns the regression test for a real run of one scenario, without running anything. */
+export function unshrunkScenario(failed: Judgement): ShrunkScenario | undefined {
+  const [kind, draft] = [failureKind(failed), ownDraft(failed)];
+  if (kind === undefined || draft === undefined) return undefined;
+  return { text: savedText({ ...draft, copies: copiesMax }, kind), runs: 0, failures: 0 };
+}
+
 export async function shrinkScenario(
   failed: Judgement,
   runner: ScenarioRunner,
@@ -53,29 +61,35 @@ export async function shrinkScenario(
   if (kind === undefined || obstacle !== undefined) return { reason: obstacle ?? 'the run did not fail' };
   const { isExact, lanes, runsMax = Infinity } = runner;
   const trials = new Trials(failed.facts.plan, kind, runner);
-  const search = withTimeLimit(signal, Math.round(searchShare * ms));
+  const own = isExact ? undefined : ownDraft(failed);
+  const measuringMs = Math.max(
+    measuringShare * ms,
+    own === undefined ? 0 : failed.facts.endNs / 1e6 + rampUpMs,
+  );
+  const search = withTimeLimit(signal, Math.max(0, Math.round(ms - measuringMs)));
   const whole = withTimeLimit(signal, ms);
   const attempt: Attempt<Draft> = async (draft, cancelled) =>
     (await trials.fails(draft, cancelled)) ? draft : undefined;
   const options = { lanes, signal: search, isSpent: () => trials.runs >= runsMax, keyOf: textOf };
-  const confirming = { lanes, signal: whole, replays: isExact ? 0 : confirmingRuns };
-  const starts = startingDrafts(failed, isExact).slice(0, runsMax);
-  const failing: Draft[] = [];
-  let reliable: Draft | undefined;
-  // One failure for each candidate is quick, but may lead to a scenario that needs luck. Only then are more required.
-  for (const failuresInARow of [1, confirmingRuns]) {
-    const untried = starts.filter((draft) => !failing.includes(draft));
-    const first = reliable ?? (await race(untried, attempt, { lanes, signal: whole }));
-    if (first === undefined) break;
-    const shrinker = new Shrinker(first, attempt, { ...options, failuresInARow });
-    await reduce(shrinker);
-    const found = reliable === undefined ? [...shrinker.adopted, first] : shrinker.adopted;
-    failing.unshift(...found);
-    reliable = (await firstReliable(found, trials.fails, confirming)) ?? reliable;
-    if (reliable === shrinker.smallest) break;
+  // The failed run was the first trial of its own scenario.
+  if (own !== undefined) Object.assign(trials.recordOf(own), { started: 1, runs: 1, failures: 1 });
+  const first =
+    own ?? (await race(startingDrafts(failed, isExact).slice(0, runsMax), attempt, { lanes, signal: whole }));
+  if (first !== undefined) {
+    let best = first;
+    // One failure for each candidate is quick, but may lead to a scenario that needs luck. Only then are more required.
+    for (const failuresInARow of [1, 2]) {
+      const shrinker = new Shrinker(best, attempt, { ...options, failuresInARow });
+      await reduce(shrinker);
+      best = isExact
+        ? shrinker.smallest
+        : await mostReliable(shrinker.adopted, best, trials, { lanes, signal: whole });
+      if (best === shrinker.smallest) break;
+    }
+    const record = trials.recordOf(best);
+    const text = savedText({ ...best, copies: isExact ? undefined : copiesFor(record) }, kind);
+    return { text, runs: record.runs, failures: record.failures };
   }
-  const best = reliable ?? trials.mostReliable(failing);
-  if (best !== undefined) return trials.recordOf(best);
   if (signal.aborted) return { reason: 'shrinking was interrupted' };
   const limit = whole.aborted ? ` within the time limit of ${ms / 1_000} s` : '';
   const error = trials.error === undefined ? '' : `; others could not run: ${trials.error}`;

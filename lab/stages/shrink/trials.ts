@@ -1,6 +1,8 @@
 import { forkSeed } from '@raft-lab/workloads';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
+import { copyOf } from '../../formats/plan/scenario/copies.ts';
+import type { Lanes } from '../../search/search-loop.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { textOf, type Draft } from './draft.ts';
 import { planOfFailedScenario } from './failed-scenario-plan.ts';
@@ -10,16 +12,22 @@ import { hasFailure } from './failure-kind.ts';
 export interface ScenarioRunner {
   /** Whether a seed repeats a run exactly. The scenario then states its seed, and one failure confirms it. */
   readonly isExact: boolean;
-  readonly lanes: number;
+  readonly lanes: Lanes;
   readonly runsMax?: number;
   /** Writes no report. Resolves with undefined if the plan cannot run. */
   run(plan: Plan, cancelled: AbortSignal): Promise<Judgement | undefined>;
 }
 
-interface DraftRecord {
+export interface DraftRecord {
   readonly text: string;
+  /** Includes the runs that were cancelled. */
+  started: number;
   runs: number;
   failures: number;
+}
+
+export function savedText(draft: Draft, kind: string): string {
+  return `# Shrunk from a failed run: ${kind}\n${textOf(draft)}`;
 }
 
 /** Runs drafts, and counts how often each has the failure. */
@@ -42,7 +50,7 @@ export class Trials {
 
   readonly fails = async (draft: Draft, cancelled: AbortSignal): Promise<boolean> => {
     const record = this.recordOf(draft);
-    const judgement = await this.#run(record.text, cancelled);
+    const judgement = await this.#run(record, cancelled);
     if (judgement === undefined || cancelled.aborted) return false;
     const fails = hasFailure(judgement, this.#kind);
     this.runs += 1;
@@ -51,26 +59,23 @@ export class Trials {
     return fails;
   };
 
-  /** The text is that of the saved file, to the letter. */
   recordOf(draft: Draft): DraftRecord {
-    const text = `# Shrunk from a failed run: ${this.#kind}\n${textOf(draft)}`;
-    const record = this.#records.get(text) ?? { text, runs: 0, failures: 0 };
+    const text = savedText(draft, this.#kind);
+    const record = this.#records.get(text) ?? { text, started: 0, runs: 0, failures: 0 };
     this.#records.set(text, record);
     return record;
   }
 
-  /** Returns the first of the drafts that are most likely to fail again, by Laplace's rule of succession. */
-  mostReliable(drafts: readonly Draft[]): Draft | undefined {
-    const chance = (draft: Draft): number =>
-      (this.recordOf(draft).failures + 1) / (this.recordOf(draft).runs + 2);
-    return drafts.toSorted((a, b) => chance(b) - chance(a))[0];
-  }
-
-  async #run(text: string, cancelled: AbortSignal): Promise<Judgement | undefined> {
+  async #run(record: DraftRecord, cancelled: AbortSignal): Promise<Judgement | undefined> {
     this.#started += 1;
+    record.started += 1;
     const seed = forkSeed(this.#plan.seed, `shrink ${this.#started}`);
     try {
-      return await this.#runner.run(planOfFailedScenario(text, this.#plan, seed), cancelled);
+      const plan = planOfFailedScenario(record.text, this.#plan, seed);
+      return await this.#runner.run(
+        this.#runner.isExact ? plan : copyOf(plan, record.started - 1),
+        cancelled,
+      );
     } catch (error) {
       // The run already has its verdict, which no error here may replace.
       if (!cancelled.aborted) this.error ??= messageOf(error).split('\n')[0];

@@ -73,7 +73,7 @@ async function runPlan(
   const judgement = reportedJudgement(run.judgement);
   if (isDecided(judgement)) {
     const explained = await run.explain({ shrink: false, signal });
-    const shrinks = reproducerFile !== undefined && judgement.verdict === 'fail';
+    const shrinks = reproducerFile !== undefined && context.shrinks !== false && judgement.verdict === 'fail';
     const shrunkScenario = shrinks
       ? await shrinkInSimulator(simulator, context, { ...run, mode })
       : undefined;

@@ -28,11 +28,11 @@ async function fuzz(ms: number, mutant?: string, context?: Partial<StageContext>
   });
 }
 
-test('the reference node passes, under faults that its messages trigger', () =>
+test('the reference node passes, and its messages are checked', () =>
   retryTest(3, async () => {
     const summary = await fuzz(60_000);
     expect(summary).toMatchObject({ failure: undefined, skippedFaults: [] });
-    retryIf(!('examined' in summary && 'stepsAtEvents' in summary.examined), JSON.stringify(summary));
+    retryIf(!('examined' in summary && 'peerMessages' in summary.examined), JSON.stringify(summary));
   }));
 
 test('fuzzing that is interrupted before its first run is no pass', async () => {

@@ -1,0 +1,33 @@
+/** Shortens the default plan to what episodes lack: steady load, and more data than any of them writes. */
+import type { Plan } from '../formats/plan/plan.ts';
+
+const durationMs = 20_000;
+
+/** These replicate, transfer or reload all the data. Each is the start of a name. */
+const keptScenarios = [
+  'partitions/isolated-leader',
+  'crashes/leader-loses-power',
+  'installed-snapshot/',
+  'joined/',
+  'crashes/full-disks',
+  'crashes/restart-all',
+  'partitions/long-outage',
+];
+
+export function steadyPlan(plan: Plan): Plan {
+  const { omittedScenarios: _, scenarios = [], schedule, coverage, ...rest } = plan;
+  const kept = scenarios.filter(
+    ({ name, isCore }) => isCore === true && keptScenarios.some((start) => name.startsWith(start)),
+  );
+  // A cluster of one or two nodes runs none of them.
+  if (kept.length === 0) return plan;
+  const oneOfEachKind = new Map(schedule.map((step) => [step.fault.kind, step]));
+  return {
+    ...rest,
+    durationMs,
+    // The last of them takes seconds and needs no data, so it writes the data for the others.
+    scenarios: [...kept.slice(-1), ...kept.slice(0, -1)].map(({ before: _step, ...scenario }) => scenario),
+    schedule: [...oneOfEachKind.values()].map((step) => ({ ...step, afterMs: 0 })),
+    coverage: coverage.filter(({ name }) => name === 'operations-ok'),
+  };
+}
