@@ -97,3 +97,25 @@ test('an accepted decrease of the term does not hide a term that is lost in a re
   expect(newRules(1)).toEqual(['term-remembered']);
   expect(newRules(4)).toEqual([]);
 });
+
+test('a signature accepts the same crash with other numbers, but no other crash', () => {
+  const crash = (message: string): Run => {
+    const run = new RunBuilder().allUp(0).build();
+    const value = { code: 2, signal: null, output: `panic: ${message}\n` };
+    const exit = {
+      index: run.history.length,
+      time: 1e9,
+      process: 'observer',
+      type: 'info',
+      f: 'exit',
+      node: 'n1',
+      value,
+    } as const;
+    return { ...run, history: [...run.history, exit] };
+  };
+  const known = compare(crash('commit 17 of a3f9 is out of range [1 2]')).comparison?.unexpected ?? [];
+  expect(known).toMatchObject([{ property: 'alive', signature: 'panic: commit # of # is out of range [#]' }]);
+  expect(compare(crash('commit 5 of 77b is out of range [3]'), ...known).comparison?.unexpected).toEqual([]);
+  expect(compare(crash('no such entry'), ...known).comparison?.unexpected).toHaveLength(1);
+  expect(compare(crash('no such entry'), { property: 'alive' }).comparison?.unexpected).toEqual([]);
+});

@@ -26,20 +26,23 @@ const busyShares = { grows: 0.8, shrinks: 0.92 };
 const rates = { rampUp: 4, growth: 1.5, decline: 1 };
 /** On a machine that others keep busy, fewer clusters would only get less of it. */
 const limitMin = 4;
+const startingMax = 8;
 const reservedBytes = 512 * 2 ** 20;
 
 export class Admission {
   readonly #clustersMax: number;
-  readonly #startingMax: number;
   #limit = limitMin;
   #hasShrunk = false;
   #lateShare = 0;
   #busyShare = 0;
   #freeBytesMax = 0;
 
-  constructor(cores: number, clustersMax: number) {
+  constructor(clustersMax: number) {
     this.#clustersMax = clustersMax;
-    this.#startingMax = 3 * cores;
+  }
+
+  get isSaturated(): boolean {
+    return this.#busyShare >= busyShares.grows || this.#limit >= this.#clustersMax;
   }
 
   /** Returns whether one more cluster may start. */
@@ -59,7 +62,7 @@ export class Admission {
     return (
       this.#hasMemory(reading) &&
       running + 1 <= Math.min(this.#limit, this.#clustersMax) &&
-      starting < this.#startingMax &&
+      starting < startingMax &&
       (isPrompt || !hasSuspect)
     );
   }

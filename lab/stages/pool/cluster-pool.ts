@@ -5,7 +5,6 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { reportedJudgement, withExpectedFailures } from '../../check/expected/compare-run.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import type { HistoryEvent } from '../../formats/history/history.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { judgeStored } from '../../results/run-store/stored-run.ts';
@@ -13,12 +12,14 @@ import type { RunOutcome } from '../../run/run.ts';
 import { openRun, type ClusterEvidence, type OpenRun, type RunOptions } from '../cluster-stage.ts';
 import type { StageResult } from '../result.ts';
 import type { StageContext } from '../stage.ts';
-import { Admission } from './admission.ts';
-import { PoolMeter } from './pool-meter.ts';
+import { DriverProcess } from './driver-process/driver-process.ts';
+import { beginsFaults, LocalDriver, type DrivenRun, type Driver } from './driver.ts';
 
 /** A run that has ended. Its files last until it is discarded, or until the pool is closed. */
 export interface PooledRun {
   readonly outcome: RunOutcome;
+  /** Whether the run was ended from outside, before it had a reason of its own. It then proves nothing. */
+  readonly wasCancelled: boolean;
   /** Whether the cluster started and elected a leader. If not, the load or its size may be the cause. */
   readonly hasFormed: boolean;
   /** Returns the verdict without the expected failures. */
@@ -39,29 +40,25 @@ export interface PooledOptions extends Pick<
   readonly onFormed?: () => void;
 }
 
-interface Member {
-  readonly stop: AbortController;
-  isStarting: boolean;
-  /** Since when a progress check has been open. */
-  checkedSinceMs: number | undefined;
-}
-
-/** Ports and open files limit processes, and an engine's address pools limit containers. */
-const clustersMax = { process: 64, docker: 8 };
-/** A healthy cluster meets most progress checks sooner. */
-const suspectAfterMs = 2_000;
+/** A driver's nodes and proxy need at least as much CPU time as it does. */
+const coresPerDriver = 2;
+/** All runs are checked in this process, which could not keep up with more. */
+const driversMax = 8;
 
 export class ClusterPool implements Disposable {
   /** Set if two clusters of the node cannot run at once. */
   isSerial = false;
+  running = 0;
   /** The most clusters that have run at once. */
   peak = 0;
   readonly #node: BuiltNode;
   readonly #context: StageContext;
   readonly #folder: string;
-  readonly #admission: Admission;
-  readonly #meter: PoolMeter;
-  readonly #members = new Set<Member>();
+  readonly #local: LocalDriver;
+  readonly #drivers: Driver[];
+  /** The driver that has admitted the next run. */
+  #next: Driver | undefined;
+  #isLocal: boolean;
   #started = 0;
 
   constructor(node: BuiltNode, context: StageContext) {
@@ -69,14 +66,12 @@ export class ClusterPool implements Disposable {
     this.#context = context;
     mkdirSync(context.out, { recursive: true });
     this.#folder = mkdtempSync(join(context.out, '.running-'));
-    this.#admission = new Admission(availableParallelism(), clustersMax[node.kind]);
-    this.#meter = new PoolMeter();
+    const { logLine, limitFactor } = context;
+    this.#local = new LocalDriver(node, { out: this.#folder, logLine, limitFactor });
+    this.#drivers = [this.#local];
+    this.#isLocal = node.kind !== 'process' || typeof node.spec.adapter === 'object';
     // A second Ctrl-C exits at once.
     process.once('exit', this.#remove);
-  }
-
-  get running(): number {
-    return this.#members.size;
   }
 
   get isInterrupted(): boolean {
@@ -85,16 +80,10 @@ export class ClusterPool implements Disposable {
 
   /** The `lanes` of a search loop. */
   readonly admits = (): boolean => {
-    const members = [...this.#members];
-    return (
-      !this.isSerial &&
-      this.#admission.admits({
-        ...this.#meter.read(),
-        running: members.length,
-        starting: members.filter(({ isStarting }) => isStarting).length,
-        hasSuspect: members.some(isSuspect),
-      })
-    );
+    if (this.isSerial) return false;
+    if (this.#drivers.every(({ isSaturated }) => isSaturated)) this.#addDriver();
+    this.#next = this.#drivers.find((driver) => driver.admits());
+    return this.#next !== undefined;
   };
 
   /** Resolves when the cluster has been removed. By default, a run ends at its first violation, even if that is expected. */
@@ -103,59 +92,55 @@ export class ClusterPool implements Disposable {
     cancelled: AbortSignal,
     { onFormed, ...options }: PooledOptions = {},
   ): Promise<PooledRun> {
-    const { signal, logLine, limitFactor } = this.#context;
-    const member: Member = { stop: new AbortController(), isStarting: true, checkedSinceMs: undefined };
-    this.peak = Math.max(this.peak, this.#members.add(member).size);
-    const onEvent = (event: HistoryEvent): void => {
-      this.#meter.see(event);
-      follow(member, event);
-      if (beginsFaults(event)) onFormed?.();
-    };
+    const signal = AbortSignal.any([this.#context.signal, cancelled]);
+    const fixed = { runId: `${this.#started++}` };
+    const request = { adapterCheck: 'formation', ...options, plan, fixed, isPooled: true } as const;
+    // A function cannot be sent to another process.
+    this.#isLocal ||= typeof options.workload === 'object';
+    const driver = onFormed === undefined ? this.#next : undefined;
+    this.running += 1;
+    this.peak = Math.max(this.peak, this.running);
     try {
-      const run = await openRun(
-        this.#node,
-        { out: this.#folder, signal, logLine, limitFactor },
-        {
-          adapterCheck: 'formation',
-          ...options,
-          plan,
-          isPooled: true,
-          fixed: { runId: `${this.#started++}` },
-        },
+      return this.#ended(
+        await (driver?.run(request, signal) ?? this.#local.run(request, signal, onFormed)),
+        options,
       );
-      const outcome = await run.start(
-        AbortSignal.any([signal, cancelled, member.stop.signal]),
-        undefined,
-        onEvent,
-      );
-      return this.#ended(run, outcome, options);
     } finally {
-      this.#members.delete(member);
+      this.running -= 1;
     }
   }
 
-  /** Ends the runs early. Each still gets a verdict on what it has done. */
-  stop({ sparesSuspects }: { readonly sparesSuspects: boolean }): void {
-    for (const member of this.#members) if (!sparesSuspects || !isSuspect(member)) member.stop.abort();
+  stop(sparesSuspects: boolean): void {
+    for (const driver of this.#drivers) driver.stop(sparesSuspects);
   }
 
   [Symbol.dispose](): void {
-    this.#meter[Symbol.dispose]();
+    for (const driver of this.#drivers) driver[Symbol.dispose]();
     process.off('exit', this.#remove);
     this.#remove();
   }
 
   readonly #remove = (): void => rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
 
-  #ended({ plan, directory }: OpenRun, outcome: RunOutcome, options: PooledOptions): PooledRun {
-    const { history, rest } = outcome;
+  #addDriver(): void {
+    const { spec, program } = this.#node;
+    const { logLine, limitFactor } = this.#context;
+    const hasCores =
+      this.#drivers.length + 1 <= Math.min(driversMax, availableParallelism() / coresPerDriver);
+    if (hasCores && !this.#isLocal && program.kind !== 'course')
+      this.#drivers.push(new DriverProcess({ spec, program, out: this.#folder, limitFactor }, logLine));
+  }
+
+  #ended({ plan, directory, outcome }: DrivenRun, options: PooledOptions): PooledRun {
+    const { history, rest, interrupted, stoppedBy, endedSince } = outcome;
     const store: PooledRun['store'] = async (folder) => {
       const stored = await openRun(this.#node, this.#context, { ...options, ...folder, plan });
-      await cp(directory, stored.directory, { recursive: true });
+      await cp(directory, stored.directory, { recursive: true, force: false });
       return stored;
     };
     return {
       outcome,
+      wasCancelled: interrupted && (stoppedBy ?? endedSince) === undefined,
       hasFormed: history.some(beginsFaults),
       judge: async () =>
         reportedJudgement(
@@ -171,18 +156,4 @@ export class ClusterPool implements Disposable {
 /** Load does not explain why a node that has started exits, so that counts even before the cluster has formed. */
 export function crashedAfterStart({ exitCode, facts }: Judgement): boolean {
   return exitCode === 1 && facts.history.find(({ f }) => f === 'exit' || f === 'start-failed')?.f === 'exit';
-}
-
-function beginsFaults({ f, value }: HistoryEvent): boolean {
-  return f === 'phase' && value === 'faults';
-}
-
-function follow(member: Member, { f, value }: HistoryEvent): void {
-  if (f === 'status' || f === 'partial-status') member.isStarting = false;
-  if (f === 'progress-check' && value.stage !== 'waits')
-    member.checkedSinceMs = value.stage === 'begins' ? performance.now() : undefined;
-}
-
-function isSuspect({ checkedSinceMs = Infinity }: Member): boolean {
-  return performance.now() - checkedSinceMs > suspectAfterMs;
 }

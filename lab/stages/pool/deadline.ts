@@ -12,7 +12,7 @@ export function deadline(pool: Pick<ClusterPool, 'stop'>, ms: number, hasResult:
   const endMs = performance.now() + ms;
   const timer = setInterval(() => {
     const overMs = performance.now() - endMs;
-    if (overMs > 0 && hasResult()) pool.stop({ sparesSuspects: overMs < graceMs });
+    if (overMs > 0 && hasResult()) pool.stop(overMs < graceMs);
   }, intervalMs);
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }

@@ -40,9 +40,9 @@ export async function runCopies(
 
   async function runCopy(copy: typeof plan, { cancelled }: Slot): Promise<Copy | undefined> {
     const run = await pool.run(copy, cancelled, options);
-    if (cancelled.aborted) return undefined;
-    const outcome = outcomeOf(run, await run.judge());
-    return run.outcome.interrupted && outcome !== 'fail' ? undefined : { run, outcome };
+    return cancelled.aborted || run.wasCancelled
+      ? undefined
+      : { run, outcome: outcomeOf(run, await run.judge()) };
   }
 
   for await (const copy of searchLoop(plans, runCopy, {

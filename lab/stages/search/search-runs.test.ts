@@ -91,3 +91,9 @@ test('an error in a run ends the search', async () => {
     search(['pass', 'pass'], { lanes: 2, run: () => Promise.reject(new Error('no engine')) }),
   ).rejects.toThrow('no engine');
 });
+
+test('without admission, one run at a time still goes on', async () => {
+  expect(
+    await search(['pass', 'pass', 'alive', 'pass'], { lanes: () => false, order: 'completion' }),
+  ).toMatchObject({ started: [0, 1, 2], reported: [2] });
+});

@@ -17,6 +17,7 @@ import {
 } from './draft.ts';
 import { failureKind } from './failure-kind.ts';
 import { firstDrafts, ownDraft } from './first-drafts.ts';
+import { randomCuts } from './random-cuts.ts';
 import { copiesFor, copiesMax, mostReliable } from './reliability.ts';
 import { savedText, Trials, type ScenarioRunner } from './trials.ts';
 
@@ -38,7 +39,7 @@ const seedsPerDraft = 12;
 const shortLinesMax = 50;
 
 export function describeWait(ms = shrinkMs): string {
-  return `Shrinking the run to a scenario for up to ${ms / 1_000} s. Ctrl-C keeps the best so far.`;
+  return `Shrinking the run for up to ${ms / 1_000} s. Ctrl-C keeps the best so far.`;
 }
 
 export function whyUnshrinkable({ facts }: Judgement): string | undefined {
@@ -80,6 +81,7 @@ export async function shrinkScenario(
     // One failure for each candidate is quick, but may lead to a scenario that needs luck. Only then are more required.
     for (const failuresInARow of [1, 2]) {
       const shrinker = new Shrinker(best, attempt, { ...options, failuresInARow });
+      if (own !== undefined && !isExact) await shrinker.simplify(randomCuts);
       await reduce(shrinker);
       best = isExact
         ? shrinker.smallest

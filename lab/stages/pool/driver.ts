@@ -1,0 +1,104 @@
+/** A driver runs the clients, faults and observers of several clusters on one event loop. */
+import type { HistoryEvent } from '../../formats/history/history.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import type { RunOutcome } from '../../run/run.ts';
+import { openRun, type OpenRun, type RunOptions } from '../cluster-stage.ts';
+import type { StageContext } from '../stage.ts';
+import { Admission } from './admission.ts';
+import { PoolMeter } from './pool-meter.ts';
+
+export interface DrivenRun extends Pick<OpenRun, 'plan' | 'directory'> {
+  readonly outcome: RunOutcome;
+}
+
+export interface Driver extends Disposable {
+  /** Whether its event loop is too busy for another cluster. */
+  readonly isSaturated: boolean;
+  /** Whether another cluster may start. */
+  admits(): boolean;
+  /** Resolves when the cluster has been removed. */
+  run(options: RunOptions, cancelled: AbortSignal): Promise<DrivenRun>;
+  /** Cancels the runs, or only those that do not seem to have stalled. */
+  stop(sparesSuspects: boolean): void;
+}
+
+export type DriverContext = Pick<StageContext, 'out' | 'logLine' | 'limitFactor'>;
+
+interface Member {
+  readonly stop: AbortController;
+  isStarting: boolean;
+  /** Since when a progress check has been open. */
+  checkedSinceMs: number | undefined;
+}
+
+/** Ports and open files limit processes, and an engine's address pools limit containers. */
+const clustersMax = { process: 64, docker: 8 };
+/** A healthy cluster meets most progress checks sooner. */
+const suspectAfterMs = 2_000;
+
+export class LocalDriver implements Driver {
+  readonly #node: BuiltNode;
+  readonly #context: DriverContext;
+  readonly #admission: Admission;
+  readonly #meter = new PoolMeter();
+  readonly #members = new Set<Member>();
+
+  constructor(node: BuiltNode, context: DriverContext) {
+    this.#node = node;
+    this.#context = context;
+    this.#admission = new Admission(clustersMax[node.kind]);
+  }
+
+  get isSaturated(): boolean {
+    return this.#admission.isSaturated;
+  }
+
+  admits(): boolean {
+    const members = [...this.#members];
+    return this.#admission.admits({
+      ...this.#meter.read(),
+      running: members.length,
+      starting: members.filter(({ isStarting }) => isStarting).length,
+      hasSuspect: members.some(isSuspect),
+    });
+  }
+
+  async run(options: RunOptions, cancelled: AbortSignal, onFormed?: () => void): Promise<DrivenRun> {
+    const member: Member = { stop: new AbortController(), isStarting: true, checkedSinceMs: undefined };
+    const signal = AbortSignal.any([cancelled, member.stop.signal]);
+    this.#members.add(member);
+    try {
+      const run = await openRun(this.#node, { ...this.#context, signal }, options);
+      const outcome = await run.start(signal, undefined, (event) => {
+        this.#meter.see(event);
+        follow(member, event);
+        if (beginsFaults(event)) onFormed?.();
+      });
+      return { plan: run.plan, directory: run.directory, outcome };
+    } finally {
+      this.#members.delete(member);
+    }
+  }
+
+  stop(sparesSuspects: boolean): void {
+    for (const member of this.#members) if (!sparesSuspects || !isSuspect(member)) member.stop.abort();
+  }
+
+  [Symbol.dispose](): void {
+    this.#meter[Symbol.dispose]();
+  }
+}
+
+export function beginsFaults({ f, value }: HistoryEvent): boolean {
+  return f === 'phase' && value === 'faults';
+}
+
+function follow(member: Member, { f, value }: HistoryEvent): void {
+  if (f === 'status' || f === 'partial-status') member.isStarting = false;
+  if (f === 'progress-check' && value.stage !== 'waits')
+    member.checkedSinceMs = value.stage === 'begins' ? performance.now() : undefined;
+}
+
+function isSuspect({ checkedSinceMs = Infinity }: Member): boolean {
+  return performance.now() - checkedSinceMs > suspectAfterMs;
+}

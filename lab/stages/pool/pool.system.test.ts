@@ -1,0 +1,51 @@
+/** Runs a few clusters of one node side by side. */
+import { readdir } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { judge } from '../../check/verdict.ts';
+import { nodeSpec } from '../../cluster/node-spec.ts';
+import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
+import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
+import { buildNode } from '../../prepare/build-node.ts';
+import { temporaryFolder } from '../../raftgo/temporary-folder.ts';
+import { eventually } from '../../support/testing/eventually.ts';
+import { exitCodeOf } from '../result.ts';
+import { DriverProcess } from './driver-process/driver-process.ts';
+import { runCopies } from './run-copies.ts';
+
+const { signal } = new AbortController();
+const base = generatePlan({ seed: 1, nodes: 1, durationMs: 1, kinds: [], rate: 1 });
+const plan = scenarioPlan('copies 2\nwrite x\nkill all\nrestart\nread x', 'restart.scenario', base);
+const folder = () => temporaryFolder(join(tmpdir(), 'pool-test-'));
+
+test.each([
+  [undefined, 0, '2 passed'],
+  ['forgets-log', 1, '0 passed'],
+])(
+  'the copies of a scenario on the mutant %s leave one run, with exit code %i',
+  async (mutant, exitCode, note) => {
+    await using out = await folder();
+    const node = await buildNode(nodeSpec({ cluster: 'process', mutant }));
+    const result = await runCopies(node, { out: out.path, signal }, { plan });
+    const { runId, notes = [] } = result.evidence.info;
+    expect([exitCodeOf(result), notes[0]]).toEqual([exitCode, expect.stringContaining(note)]);
+    expect((await readdir(out.path)).filter((name) => /^\d|running/.test(name))).toEqual([runId]);
+  },
+);
+
+test('a driver in another process runs and cancels plans', async () => {
+  await using out = await folder();
+  using driver = new DriverProcess({
+    spec: nodeSpec({ cluster: 'process' }),
+    program: { kind: 'reference' },
+    out: out.path,
+  });
+  await eventually(() => expect(driver.admits()).toBe(true));
+  const [whole, cancelled] = await Promise.all([
+    driver.run({ plan, isPooled: true, fixed: { runId: 'whole' } }, signal),
+    driver.run({ plan, isPooled: true, fixed: { runId: 'cancelled' } }, AbortSignal.abort()),
+  ]);
+  expect(judge({ plan, history: whole.outcome.history }).verdict).toBe('pass');
+  expect(cancelled.outcome.interrupted).toBe(true);
+});
