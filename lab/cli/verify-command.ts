@@ -114,7 +114,10 @@ async function show(
   const deeper =
     options.thorough || options.for !== undefined
       ? []
-      : ['', `A pass is no proof. To search for longer: ${whole} --thorough`];
+      : [
+          '',
+          `A pass is no proof. To search for longer: ${whole} ${spec.adapter === undefined ? '--thorough' : '--for 30m'}`,
+        ];
   const wider = ['', `To run all stages: ${whole}${isStarter(spec) ? ' --all-stages' : ''}`];
   const { exitCode, stages } = await showStages(subject, groups, context, {
     title: `Verifying ${subject.description ?? describeNode(spec)}`,
