@@ -270,6 +270,8 @@ export interface Cluster extends AsyncDisposable {
   output(node: NodeId): Promise<string>;
   /** Returns all of a node's output with timestamps. A marker line precedes each start of the node. */
   log(node: NodeId): Promise<string>;
+  /** Each of these gets every line that a node prints, at once and without colours. A simulator has only `log`. */
+  readonly printListeners?: Set<(node: NodeId, line: string) => void>;
   /**
    * Waits until the cluster's membership matches the test plan again, or until that has become impossible.
    * Call this after `links.reset()`. The voters are unknown until the promise resolves. Only simulated

@@ -34,6 +34,13 @@ export type MessageEffect = Extract<LinkEffect, { kind: 'message' }>;
  */
 export type MessageListener = (line: MessageLine) => boolean;
 
+/** An amount of traffic on some flows together. A chunk is what one read from a socket returns. */
+export interface TrafficGoal {
+  readonly flows: readonly Flow[];
+  readonly bytes: number;
+  readonly chunks: number;
+}
+
 /**
  * Injects faults into the links of a cluster. Several faults can be active at once, each under its own name.
  * Lifting (ending) one fault leaves the others active.
@@ -51,7 +58,7 @@ export interface Links {
    */
   lift(name: string): Promise<void>;
   /**
-   * Whether the fault `name` has hit a message yet. Applies only to faults that target a single message.
+   * Whether the fault `name` has hit anything yet. Applies only to faults on single messages or connections.
    * Implementations that cannot parse messages omit this method and reject such faults.
    */
   hasMet?(name: string): Promise<boolean>;
@@ -60,5 +67,9 @@ export interface Links {
    * Without this method, triggered steps begin when their time runs out.
    */
   onMessage?(listener: MessageListener): Promise<void>;
+  /** Whether `impose` takes the effect `held-connection`. */
+  readonly holdsConnections?: boolean;
+  /** Resolves with the flow whose chunk reaches the goal, as soon as it is sent, or with undefined at the signal. */
+  readonly nextTraffic?: ((goal: TrafficGoal, signal: AbortSignal) => Promise<Flow | undefined>) | undefined;
   reset(): Promise<void>;
 }

@@ -40,8 +40,8 @@ export interface ToxicPlacement extends Flow {
   readonly toxics: readonly ToxicBody[];
 }
 
-/** The effects that toxics implement. Faults on single messages are injected by the capture proxy. */
-type ToxicEffect = Exclude<LinkEffect, { readonly kind: 'message' }>;
+/** The effects that toxics implement. Faults on single messages or connections need the built-in proxy. */
+type ToxicEffect = Exclude<LinkEffect, { readonly kind: 'message' | 'held-connection' }>;
 
 /**
  * The `hold` fault is implemented as a latency of about 11 days. That is longer than any fault lasts, but too
@@ -66,7 +66,7 @@ function latency(latencyMs: number, jitterMs = 0): ToxicBody {
  * that the receiver opened. Nodes never connect to clients, so a rule for clients needs only one proxy.
  */
 export function toxicsOf({ flow, effect }: LinkRule): ToxicPlacement[] {
-  if (effect.kind === 'message') return [];
+  if (effect.kind === 'message' || effect.kind === 'held-connection') return [];
   const { from, to } = flow;
   const toxics = toxicsFor(effect);
   // A one-way `close` fault must leave the opposite direction working. So connections that the receiver

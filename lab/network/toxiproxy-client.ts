@@ -98,6 +98,20 @@ export async function streamJson(url: string, listener: (value: unknown) => void
     });
 }
 
+/** Posts a request whose response may take any time. Resolves with undefined if the signal aborts first. */
+export async function longPoll<Data>(
+  url: string,
+  body: unknown,
+  signal: AbortSignal,
+): Promise<Data | undefined> {
+  try {
+    return parse<Data>(url, await call(signal, 'POST', url, body)).data;
+  } catch (error) {
+    if (signal.aborted) return undefined;
+    throw error;
+  }
+}
+
 function parse<Data>(url: string, text: string): HttpResponse<Data> {
   try {
     // The response is not validated, just as in toxiproxy-node-client.
@@ -107,20 +121,32 @@ function parse<Data>(url: string, text: string): HttpResponse<Data> {
   }
 }
 
-async function call(timeoutMs: number, method: string, url: string, body?: unknown): Promise<string> {
+/** @param limit a timeout in milliseconds, or a signal that ends the call */
+async function call(
+  limit: number | AbortSignal,
+  method: string,
+  url: string,
+  body?: unknown,
+): Promise<string> {
   const label = `${method} ${url} on the network proxy`;
-  const signal = AbortSignal.timeout(timeoutMs);
+  const signal = typeof limit === 'number' ? AbortSignal.timeout(limit) : limit;
   const json = { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
   let status: number;
   let text: string;
   try {
     // `fetch` would cost several times as much CPU, and one partition takes dozens of calls.
-    const response = await request(url, { method, signal, dispatcher, ...(body !== undefined && json) });
+    const response = await request(url, {
+      method,
+      signal,
+      dispatcher,
+      headersTimeout: 0,
+      ...(body !== undefined && json),
+    });
     status = response.statusCode;
     text = await response.body.text();
   } catch (cause) {
-    const timedOut = signal.aborted;
-    const reason = timedOut ? `no response within ${timeoutMs} ms` : messageOf(cause);
+    const timedOut = typeof limit === 'number' && signal.aborted;
+    const reason = timedOut ? `no response within ${limit} ms` : messageOf(cause);
     throw new ProxyCallError(`${label} failed: ${reason}`, { cause, timedOut });
   }
   if (status < 300) return text;

@@ -1,14 +1,15 @@
 import { Proxy, type ICreateProxyBody, type Toxiproxy } from 'toxiproxy-node-client';
 import { LabError } from '../support/lab-error.ts';
 import { inParallel } from './in-parallel.ts';
-import type { Flow, LinkRule, Links, MessageListener } from './links.ts';
+import type { Flow, LinkRule, Links, MessageListener, TrafficGoal } from './links.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import type { MessageLine } from '../formats/history/messages.ts';
-import { MessageFaults } from './message-faults.ts';
+import { SelectiveFaults } from './selective-faults.ts';
 import { ProxiedLink, type DropListener, type NamedToxic } from './proxied-link.ts';
+import type { ProxyStream } from './proxy/toxic.ts';
 import { ServerRecovery } from './server-recovery.ts';
 import { takesToxics, toxicsOf, type DirectedProxy, type ToxicPlacement } from './toxics-of.ts';
-import { streamJson } from './toxiproxy-client.ts';
+import { longPoll, streamJson } from './toxiproxy-client.ts';
 
 /** The maximum number of links that are updated concurrently through the proxy's API. */
 const linksMax = 16;
@@ -40,17 +41,23 @@ export interface ProxyServer {
  * the others active.
  */
 export class ToxiproxyLinks implements Links {
+  readonly holdsConnections: boolean;
+  readonly nextTraffic: Links['nextTraffic'];
   readonly #links: Link[] = [];
   readonly #recoveries = new Map<ProxyServer, ServerRecovery>();
   readonly #capture: Toxiproxy | undefined;
-  readonly #messageFaults: MessageFaults;
+  readonly #selectiveFaults: SelectiveFaults;
   readonly #imposed = new Map<string, readonly Placement[]>();
   readonly #messageListeners: MessageListener[] = [];
   #impositions = 0;
 
   private constructor(servers: readonly ProxyServer[]) {
-    this.#capture = servers.find(({ isCapturing }) => isCapturing)?.toxiproxy;
-    this.#messageFaults = new MessageFaults(this.#capture);
+    const capture = servers.find(({ isCapturing }) => isCapturing)?.toxiproxy;
+    this.#capture = capture;
+    this.#selectiveFaults = new SelectiveFaults(capture, (flow) => this.#streamsOf(flow));
+    // Between two hops of Toxiproxy, a held message could be recorded as lost, and then arrive after all.
+    this.holdsConnections = servers.every(({ isCapturing }) => isCapturing === true);
+    this.nextTraffic = capture && ((goal, signal) => this.#nextTraffic(capture, goal, signal));
   }
 
   /**
@@ -85,12 +92,12 @@ export class ToxiproxyLinks implements Links {
     const placements = this.#placementsOf(rules);
     // Record the fault before the calls, so that it can still be lifted if a call fails.
     this.#imposed.set(name, placements);
-    await this.#messageFaults.impose(name, rules);
+    await this.#selectiveFaults.impose(name, rules);
     await this.#add(placements);
   }
 
   hasMet(name: string): Promise<boolean> {
-    return this.#messageFaults.hasMet(name);
+    return this.#selectiveFaults.hasMet(name);
   }
 
   async onMessage(listener: MessageListener): Promise<void> {
@@ -116,7 +123,7 @@ export class ToxiproxyLinks implements Links {
 
   async lift(name: string): Promise<void> {
     const placements = this.#activePlacements(name);
-    await this.#messageFaults.lift(name);
+    await this.#selectiveFaults.lift(name);
     await this.#remove(placements);
     this.#imposed.delete(name);
   }
@@ -126,7 +133,7 @@ export class ToxiproxyLinks implements Links {
    * down.
    */
   async reset(): Promise<void> {
-    for (const name of this.#imposed.keys()) await this.#messageFaults.lift(name);
+    for (const name of this.#imposed.keys()) await this.#selectiveFaults.lift(name);
     await this.#remove([...this.#imposed.values()].flat());
     this.#imposed.clear();
   }
@@ -153,6 +160,29 @@ export class ToxiproxyLinks implements Links {
       isSelected(ends) ? [() => link.enable(enabled)] : [],
     );
     await inParallel(linksMax, calls);
+  }
+
+  async #nextTraffic(
+    { host }: Toxiproxy,
+    { flows, ...amounts }: TrafficGoal,
+    signal: AbortSignal,
+  ): Promise<Flow | undefined> {
+    const streams = flows.flatMap((flow) => this.#streamsOf(flow).map((stream) => ({ ...stream, flow })));
+    const reached = await longPoll<{ position: number }>(
+      `${host}/next-traffic`,
+      { streams, ...amounts },
+      signal,
+    );
+    return reached && streams[reached.position]?.flow;
+  }
+
+  /** Returns where a flow passes the built-in proxy, whichever side has dialled. */
+  #streamsOf({ from, to }: Flow): ProxyStream[] {
+    return this.#links.flatMap(({ ends, server }): ProxyStream | [] => {
+      if (server.isCapturing !== true) return [];
+      if (ends.from === from && ends.to === to) return { proxy: proxyNameOf(ends), stream: 'upstream' };
+      return ends.from === to && ends.to === from ? { proxy: proxyNameOf(ends), stream: 'downstream' } : [];
+    });
   }
 
   #register(server: ProxyServer, ends: DirectedProxy): ProxiedLink {

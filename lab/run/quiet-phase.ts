@@ -10,7 +10,7 @@ import { isolating } from './final-reads/isolated-reads.ts';
 import type { ClientControl, ResolvedFault } from './nemesis/nemesis.ts';
 import type { Pins } from './nemesis/pins.ts';
 import type { RunContext } from './run-context.ts';
-import { isUnmet } from './progress-checks/progress-checker.ts';
+import { isUnmet } from '../check/progress/progress-check.ts';
 
 export type QuietStep = Pick<Step, 'id' | 'fault'>;
 type RecordStage = (stage: NemesisEvent['value']['stage'], fault: ResolvedFault, reason?: string) => void;

@@ -9,13 +9,17 @@ import {
   roleNames,
   selectors,
   type Action,
+  type ActionOf,
   type Nodes,
 } from './scenario.ts';
 
 const roundTripsMax = 100;
+const chunksMax = 10_000;
 const nodeEvents = [...nodeStates, ...eventNames, 'prints'] as const;
 
 function wait(line: Line): Action {
+  // `progress` may also be a name, which an event then follows.
+  if (line.peek(1) === undefined && line.has('progress')) return { kind: 'wait', until: 'progress' };
   const isOfLeader = line.peek() === 'leader' && ![undefined, 'within'].includes(line.peek(1));
   const general = isOfLeader ? undefined : line.accept(...clusterStates, ...eventNames, 'traffic');
   const nodes = general === undefined && { nodes: line.nodes(nodeEvents, ' or an event') };
@@ -24,14 +28,27 @@ function wait(line: Line): Action {
     kind: 'wait',
     until,
     ...nodes,
-    ...(until === 'prints' && { pattern: patternOf(line) }),
-    ...(until === 'traffic' && { bytes: line.bytes() }),
+    ...(until === 'prints' && !line.has('new') && { pattern: patternOf(line) }),
+    ...(until === 'traffic' && trafficOf(line)),
     ...(line.has('within') && { withinMs: line.durationMs() }),
   };
 }
 
+function trafficOf(line: Line): Partial<ActionOf<'wait'>> {
+  const isCounted = line.peek(1) === 'chunks' || line.peek(1) === 'chunk';
+  const amount = isCounted
+    ? { chunks: line.count(chunksMax) }
+    : line.startsWithNumber && { bytes: line.bytes() };
+  if (isCounted) line.oneOf(['chunks', 'chunk']);
+  return {
+    ...amount,
+    ...(line.has('from') && { nodes: line.nodes() }),
+    ...(line.has('to') && { to: line.nodes() }),
+  };
+}
+
 function patternOf(line: Line): string {
-  const what = 'a "text" or a /regular expression/';
+  const what = 'a "text", a /regular expression/ or the word new';
   if (line.peek()?.startsWith('"') === true)
     return line.text(what).replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
   const [written, source = ''] = line.match(/^\/(.+)\/$/, what);

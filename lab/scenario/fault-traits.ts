@@ -53,6 +53,7 @@ const table = {
   message:         { affects: 'peer-links',   targets: 'running',     ending: 'heal',    nodesMin: 2, feature: 'rpc',        isGenerated: false, simulation: 'approximate' },
   corrupt:         { affects: 'processes',    targets: 'killed',      ending: 'restart', nodesMin: 3, feature: null,         isGenerated: false, simulation: 'none' },
   'maintenance-kill': { affects: 'processes', targets: 'killed',      ending: 'restart', nodesMin: 1, feature: null,         isGenerated: false, simulation: 'none' },
+  'held-connection': { affects: 'peer-links', targets: 'running',     ending: 'heal',    nodesMin: 2, feature: null,         isGenerated: false, simulation: 'none' },
 } as const satisfies Record<FaultKind, FaultTraits>;
 
 export const faultTraits: Readonly<Record<FaultKind, FaultTraits>> = table;

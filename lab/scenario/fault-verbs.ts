@@ -32,6 +32,11 @@ function directed(from: string, line: Line): Record<string, string> {
   return { target: from, direction: 'outbound', ...(to !== 'all' && { others: to }) };
 }
 
+const fromAndTo: Verb = (line) => ({
+  target: line.has('from') ? line.nodes() : 'all',
+  ...(line.has('to') && { others: line.nodes() }),
+});
+
 const messagesMax = 1_000;
 
 const onMessages =
@@ -46,10 +51,22 @@ const onMessages =
       of,
       ...(line.has('entries') && { entries: true }),
       ...(line.has('responses') && { answer: true }),
-      target: line.has('from') ? line.nodes() : 'all',
-      ...(line.has('to') && { others: line.nodes() }),
+      ...fromAndTo(line),
     };
   };
+
+const hold: Verb = (line) => {
+  const which = line.accept('connection', 'connections');
+  if (which === undefined) return onMessages('hold')(line);
+  const fields = {
+    kind: 'held-connection',
+    ...(which === 'connections' && { all: true }),
+    ...fromAndTo(line),
+  };
+  if (!line.has('by')) return fields;
+  line.oneOf(['reset']);
+  return { ...fields, resets: true };
+};
 
 const anyFault: Verb = (line) => {
   const fields: Record<string, unknown> = {
@@ -96,7 +113,7 @@ const verbs = {
     return { kind: 'latency', ...ends, latencyMs: line.durationMs(), jitterMs: 0 };
   },
   drop: onMessages('lose'),
-  hold: onMessages('hold'),
+  hold,
   repeat: onMessages('repeat'),
   inject: anyFault,
 } satisfies Record<string, Verb>;

@@ -71,6 +71,15 @@ export const messageEffectSchema = z.strictObject({
   how: z.enum(['lose', 'hold', 'repeat']),
 });
 
+/** Holds back the bytes of the first open connection that carries some. Newer connections work. */
+export const heldConnectionSchema = z.strictObject({
+  kind: z.literal('held-connection'),
+  /** Holds every open connection. */
+  all: z.literal(true).optional(),
+  /** Resets the sender's side, so that it dials again. The receiver still gets the held bytes. */
+  resets: z.literal(true).optional(),
+});
+
 export const damageKind = z.enum(['flip', 'truncate', 'wipe']);
 
 export const faultSchema = z.discriminatedUnion(
@@ -183,6 +192,8 @@ export const faultSchema = z.discriminatedUnion(
     }),
     /** Like `kill`, but during a call of the adapter's `maintain`. */
     fault('maintenance-kill', {}),
+    /** Delays what the target sends to `others` on an open connection, until the step ends. */
+    heldConnectionSchema.extend({ target: targetSchema, others }),
   ],
   {
     error: ({ input }) => adviceForUnknownFault((input as { kind?: unknown } | null | undefined)?.kind),

@@ -63,10 +63,18 @@ interface ActionFields {
   elect: OnClock;
   sleep: { ms: number };
   wait: {
-    until: (typeof eventNames | typeof nodeStates | typeof clusterStates)[number] | 'prints' | 'traffic';
+    until:
+      | (typeof eventNames | typeof nodeStates | typeof clusterStates)[number]
+      | 'prints'
+      | 'traffic'
+      | 'progress';
     nodes?: Nodes;
+    /** The receivers of traffic. `nodes` are its senders. */
+    to?: Nodes;
+    /** Without it, `prints` waits for a new kind of line. */
     pattern?: string;
     bytes?: number;
+    chunks?: number;
     withinMs?: number;
   };
   /** Repeats an operation until it succeeds. */
@@ -124,6 +132,7 @@ export interface Scenario extends Settings {
 /** Returns each list of nodes that the action acts on. */
 export function nodesOf(action: Action): Nodes[] {
   if (action.kind === 'inject') return targetsOf(action.fault).map(([, target]) => target);
+  if (action.kind === 'wait') return [action.nodes ?? [], action.to ?? []].flat();
   if ('at' in action) return [action.at];
   if ('node' in action) return [action.node, action.peers ?? []].flat();
   return 'nodes' in action ? [action.nodes] : [];

@@ -36,7 +36,21 @@ export function servingIntervals({ periods, hasAdapter }: Facts): ServingInterva
 /** The state of one direction of a link. `degraded` is any fault short of a full cut, such as latency. */
 type FlowState = 'clean' | 'cut' | 'degraded';
 
+/** Unimpaired nodes that include a majority and reach no other node. Each of their links works or is cut both ways. */
+export interface Component {
+  readonly nodes: readonly NodeId[];
+  /** The pairs that cannot reach each other directly. If there is one, the partition is partial. */
+  readonly cuts: readonly (readonly [NodeId, NodeId])[];
+}
+
 export function servingMajority(period: Conditions, hasAdapter?: boolean): Majority | undefined {
+  const component = majorityComponent(period, hasAdapter);
+  if (component === undefined || component.cuts.length > 0) return undefined;
+  const voters = possibleVoters(period.possible);
+  return { nodes: component.nodes, voters: component.nodes.filter((node) => voters.includes(node)) };
+}
+
+export function majorityComponent(period: Conditions, hasAdapter?: boolean): Component | undefined {
   const faults = activeFaultsOf(period);
   if (faults === undefined) return undefined;
   const flows = new Map<string, FlowState>();
@@ -61,10 +75,10 @@ export function servingMajority(period: Conditions, hasAdapter?: boolean): Major
     ),
   );
   if (majority === undefined || majority.some((node) => impaired.has(node))) return undefined;
-  const isConnected = majority.every((a) => majority.every((b) => a === b || between(a, b) === 'clean'));
-  if (!isConnected) return undefined;
-  const voters = possibleVoters(possible);
-  return { nodes: majority, voters: majority.filter((node) => voters.includes(node)) };
+  const cuts = majority
+    .flatMap((a, at) => majority.slice(at + 1).map((b) => [a, b] as const))
+    .filter(([a, b]) => between(a, b) !== 'clean' || between(b, a) !== 'clean');
+  return cuts.every(([a, b]) => apart(a, b)) ? { nodes: majority, cuts } : undefined;
 }
 
 function flowName(from: string, to: string): string {

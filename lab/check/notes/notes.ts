@@ -5,6 +5,7 @@ import { lagWithin } from '../../formats/history/delays.ts';
 import type { Facts } from '../facts/facts.ts';
 import { stallsIn } from '../stalled-nodes.ts';
 import { listed, nsPerMs, seconds } from '../format.ts';
+import { adviceOf } from '../progress/stalls.ts';
 import { applyOrder } from './apply-order.ts';
 import { lowThroughput } from './low-throughput.ts';
 import { omittedData } from './omitted-data.ts';
@@ -17,6 +18,7 @@ export function notesOn(facts: Facts): string[] {
     applyOrder,
     stalledNode,
     faultyClient,
+    partialPartition,
     lowThroughput,
     slowRecovery,
     spuriousElections,
@@ -33,6 +35,10 @@ function stalledNode(facts: Facts): string | undefined {
   if (first === undefined) return undefined;
   const { node, fromNs, waits } = first;
   return `${node} stalled at ${seconds(fromNs)}, although no fault was blocking it. It was waiting at: ${waits.join(', ')}.`;
+}
+
+function partialPartition(facts: Facts): string | undefined {
+  return adviceOf(facts)[0]?.summary;
 }
 
 function faultyClient({ history }: Facts): string | undefined {

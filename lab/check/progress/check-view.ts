@@ -61,11 +61,17 @@ export function evidenceOf({ phase, span, silent }: CheckView, explanation: Expl
     const index = applied === undefined ? '' : `, applied up to ${applied}`;
     return status === undefined ? [] : `${voter}: ${status.role} in term ${status.term}${index}`;
   });
+  const cuts = phase.majority?.cuts.map((ends) => ends.join('–')) ?? [];
+  const who =
+    cuts.length === 0
+      ? 'a connected majority without faults or load'
+      : `which could elect a leader despite a partial partition (${listed(cuts)} cut) and had no load`;
   return {
-    summary: `Expected ${listed(phase.nodes)}, a connected majority without faults or load from ${seconds(span.fromNs)} to ${seconds(span.toNs)}, to ${expected}, but ${actual}.`,
+    summary: `Expected ${listed(phase.nodes)}, ${who} from ${seconds(span.fromNs)} to ${seconds(span.toNs)}, to ${expected}, but ${actual}.`,
     events: [start, statuses.get(node), end].flatMap((event) => event?.index ?? []),
-    details: [...details, ...states],
+    // The diagnoses assume that all these nodes reach each other.
+    details: cuts.length === 0 ? [...details, ...states] : states,
     // A node that hangs seems to violate every rule.
-    ...(rule !== undefined && silent.length === 0 && { rule }),
+    ...(rule !== undefined && silent.length === 0 && cuts.length === 0 && { rule }),
   };
 }

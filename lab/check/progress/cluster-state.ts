@@ -5,7 +5,7 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import { conditionsAfter, initialConditions, type Conditions } from '../facts/periods.ts';
 import type { StatusEvent } from './progress-state.ts';
 import { hasWritten, isClientEvent } from '../../formats/history/operations.ts';
-import { impairsNodes } from '../../scenario/fault-traits.ts';
+import { affectsDisks, impairsNodes } from '../../scenario/fault-traits.ts';
 
 /** What a history has shown about its cluster so far. */
 export class ClusterState {
@@ -15,8 +15,11 @@ export class ClusterState {
   readonly statuses = new Map<NodeId, StatusEvent>();
   /** The latest applied index of each node that reports one, with or without a term. */
   readonly applied = new Map<NodeId, number>();
+  /** The highest commit index of each node. A restart may reset that index, but keeps the entries. */
+  readonly committed = new Map<NodeId, number>();
   conditions: Conditions;
   isStore = false;
+  survivesPartialPartitions = false;
   /** The highest term in which a node has reported being the leader. */
   leaderTerm: number | undefined;
   /** The highest `leaderTerm` at which a successful write was invoked. */
@@ -41,16 +44,20 @@ export class ClusterState {
       this.conditions = { ...this.conditions, possible: this.configurations.possible };
     if (isClientEvent(event)) this.#takeOperation(event);
     else if (event.process === 'nemesis') this.#takeFault(event);
-    else if (event.f === 'setup') this.isStore = event.value.hasAdapter === true;
-    else if (event.f === 'status' || event.f === 'partial-status') this.#takeStatus(event);
+    else if (event.f === 'setup') {
+      this.isStore = event.value.hasAdapter === true;
+      this.survivesPartialPartitions = event.value.survivesPartialPartitions === true;
+    } else if (event.f === 'status' || event.f === 'partial-status') this.#takeStatus(event);
     else if (event.f === 'emptied')
-      for (const known of [this.statuses, this.applied]) known.delete(event.node);
+      for (const known of [this.statuses, this.applied, this.committed]) known.delete(event.node);
   }
 
   #takeStatus(event: Extract<HistoryEvent, { f: 'status' | 'partial-status' }>): void {
     const { commitIndex, appliedIndex = commitIndex } = event.value.status;
     if (appliedIndex === undefined) this.applied.delete(event.node);
     else this.applied.set(event.node, appliedIndex);
+    if (commitIndex !== undefined)
+      this.committed.set(event.node, Math.max(commitIndex, this.committed.get(event.node) ?? 0));
     if (event.f !== 'status') return;
     const { role, term } = event.value.status;
     // The lab itself supplies the role `idle`, even for a store without a status.
@@ -65,11 +72,13 @@ export class ClusterState {
     if (term !== undefined && hasWritten(event)) this.writtenTerm = Math.max(this.writtenTerm ?? 0, term);
   }
 
-  #takeFault({ time, value: { step, stage, fault } }: NemesisEvent): void {
+  #takeFault({ time, value: { step, stage, fault, nodes } }: NemesisEvent): void {
     if (stage === 'begins' && impairsNodes(fault)) this.#faultBeganNs.set(step, time);
     if (stage === 'begins' && 'keepsRunning' in fault && this.isStore) this.keepingRemoved.add(step);
     if (stage === 'over' || stage === 'skipped') this.keepingRemoved.delete(step);
     if (stage !== 'over') return;
+    // A node may have reported entries that it had not flushed.
+    if (affectsDisks(fault)) for (const node of nodes) this.committed.delete(node);
     const lengthNs = time - (this.#faultBeganNs.get(step) ?? time);
     this.#faultBeganNs.delete(step);
     this.backoffEndsNs = Math.max(this.backoffEndsNs, time + lengthNs);

@@ -24,8 +24,15 @@ import { nsPerMs } from '../format.ts';
 
 type CheckEvent = Extract<HistoryEvent, { f: 'progress-check' }>;
 
-/** `void` means that a fault, an exit or a membership change took the majority away. `open` is no result yet. */
-export type ProgressOutcome = 'met' | 'stalled' | 'void' | 'open';
+/**
+ * `void` means that a fault, an exit or a membership change took the majority away. `open` is no result yet.
+ * An advisory check that is not met ends as `advice`.
+ */
+export type ProgressOutcome = 'met' | 'stalled' | 'advice' | 'void' | 'open';
+
+export function isUnmet(outcome: ProgressOutcome): boolean {
+  return outcome === 'stalled' || outcome === 'open';
+}
 
 /** The runner records an event at least this often during a check. A longer gap is the lab's, and does not count. */
 export const eventGapMsMax = 500;
@@ -77,6 +84,10 @@ export class ProgressCheck implements CheckedState {
     return this.majority.nodes;
   }
 
+  get isAdvisory(): boolean {
+    return this.majority.cuts.length > 0 && !this.#cluster.survivesPartialPartitions;
+  }
+
   get stableMs(): number {
     return this.demand.stableMs ?? 0;
   }
@@ -110,6 +121,7 @@ export class ProgressCheck implements CheckedState {
 
   get limitMs(): number {
     const { plan, isStore, backoffEndsNs } = this.#cluster;
+    if (this.isAdvisory) return plan.recoverWithinMs;
     const backoffMs = (backoffEndsNs - this.sinceNs) / nsPerMs;
     return stallLimitMs(plan, this, {
       isStore,
@@ -146,6 +158,7 @@ export class ProgressCheck implements CheckedState {
     }
     if (this.outcome !== 'open' || (event.f === 'progress-check' && event.value.stage === 'ends'))
       this.end = event;
+    if (this.isAdvisory && this.end !== undefined && isUnmet(this.outcome)) this.outcome = 'advice';
   }
 
   /** Whether a connected node may have been removed, which lets it depose correct leaders. */

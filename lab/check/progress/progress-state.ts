@@ -1,4 +1,5 @@
 import type { HistoryEvent, NodeId, ProgressDemand, Status } from '../../formats/history/history.ts';
+import type { Component } from '../facts/majorities.ts';
 import { StallTimer } from './stall-timer.ts';
 
 export type StatusEvent = Extract<HistoryEvent, { f: 'status' }>;
@@ -12,6 +13,7 @@ export interface ProgressState {
   readonly end: HistoryEvent | undefined;
   readonly goal: Goal;
   readonly nodes: readonly NodeId[];
+  readonly majority?: Majority;
   /** The nodes that are certainly voters. Only these must agree on the leader. */
   readonly voters: readonly NodeId[];
   /** Without roles and terms, no leader is demanded. */
@@ -38,8 +40,11 @@ export function appliedIn(event: StatusEvent | undefined): number | undefined {
 }
 
 export interface Majority {
-  /** The nodes that reach each other without a fault, and no other node. */
+  /** The nodes that reach each other without a fault, except across `cuts`, and no other node. */
   readonly nodes: readonly NodeId[];
+  readonly cuts: Component['cuts'];
+  /** Set if no majority is connected pairwise: the voters that reach one. */
+  readonly hubs?: readonly NodeId[];
   /** Those that may lead. */
   readonly candidates: readonly NodeId[];
   /** Those that are certainly voters or learners. */
@@ -51,6 +56,8 @@ export interface CheckedState extends ProgressState {
   readonly demand: ProgressDemand;
   readonly timer: StallTimer;
   readonly limitMs: number;
+  /** Whether the nodes are under a partial partition that they do not claim to survive. */
+  readonly isAdvisory: boolean;
   /** For how long all voters have kept the term since the write. */
   readonly keptLeaderMs: number;
   /** Whether every node that could serve the awaited request has failed it since the last advance. */

@@ -1,22 +1,47 @@
 /** The rule for progress (docs/reference/results.md#progress): who owes what, and for how long the lab waits. */
 import { certainMembers, isQuorum, possibleVoters } from '../../formats/history/configurations.ts';
-import type { Membership } from '../../formats/history/history.ts';
-import { servingMajority } from '../facts/majorities.ts';
+import type { Membership, ProgressDemand } from '../../formats/history/history.ts';
+import { majorityComponent } from '../facts/majorities.ts';
 import type { Conditions } from '../facts/periods.ts';
+import type { ClusterState } from './cluster-state.ts';
+import { canWin, hasPairwiseMajority, hubsOf } from './partial-partitions.ts';
 import type { Goal, CheckedState, Majority } from './progress-state.ts';
 
-/** Returns the nodes that must make progress: a connected majority of every configuration that may be in use. */
+/** Returns the nodes that may owe progress: a connected majority of every configuration that may be in use. */
 export function majorityOf(
   now: Conditions,
   inUse: readonly Membership[],
   hasAdapter: boolean,
 ): Majority | undefined {
-  const connected = servingMajority({ ...now, up: now.up.difference(now.cutOff) }, hasAdapter)?.nodes ?? [];
+  // Its peers cannot tell a paused node from one whose messages are held back.
+  const up = now.up.difference(now.cutOff).difference(now.paused);
+  const { nodes: connected = [], cuts = [] } = majorityComponent({ ...now, up }, hasAdapter) ?? {};
   const nodes = connected.filter((node) => !now.damaged.has(node));
   const members = certainMembers(now.possible).filter((node) => nodes.includes(node));
   // A store's node may exit as soon as it is no member.
   if (!isQuorum(inUse, (node) => (hasAdapter ? members : nodes).includes(node))) return undefined;
-  return { nodes, members, candidates: possibleVoters(inUse).filter((node) => connected.includes(node)) };
+  const candidates = possibleVoters(inUse).filter((node) => connected.includes(node));
+  const majority = { nodes, members, cuts, candidates };
+  if (cuts.length === 0) return majority;
+  // A damaged node can keep a leader in office without storing its entries.
+  if (nodes.length < connected.length) return undefined;
+  const component = { nodes: members, cuts };
+  return hasPairwiseMajority(component, inUse) ? majority : { ...majority, hubs: hubsOf(component, inUse) };
+}
+
+/** Whether the majority can be checked for this demand now. */
+export function owes(
+  majority: Majority,
+  { property, isRequested }: Pick<ProgressDemand, 'property' | 'isRequested'>,
+  cluster: ClusterState,
+): boolean {
+  // Released rubrics grade plans with pauses, in which nothing was demanded.
+  if (cluster.conditions.paused.size > 0 && !cluster.isStore && isRequested !== true) return false;
+  if (majority.cuts.length === 0) return true;
+  // A member that cannot reach the leader neither follows it nor catches up.
+  if (property !== 'available') return false;
+  if (!cluster.survivesPartialPartitions && isRequested !== true) return false;
+  return majority.hubs?.some((hub) => canWin(hub, majority, cluster)) ?? true;
 }
 
 /** Returns what the majority still owes. Catching up comes before the requests, because a write would hide a stall. */
@@ -35,7 +60,10 @@ export function goalOf(check: CheckedState): Goal {
 
 /** A majority has stalled if it has failed its requests, and has not advanced for the limit while it was able to run. */
 export function hasStalled(check: CheckedState): boolean {
-  return check.goal !== 'done' && check.hasFailedRequests && check.timer.hasExpired(check.limitMs);
+  const { timer, limitMs } = check;
+  // Advice accuses no node, so it need not wait until bad luck in elections is ruled out.
+  const hasExpired = check.isAdvisory ? timer.idleMs >= limitMs : timer.hasExpired(limitMs);
+  return check.goal !== 'done' && check.hasFailedRequests && hasExpired;
 }
 
 /** A check writes to a key of its own, so that it cannot overwrite a lost value before that is read. */

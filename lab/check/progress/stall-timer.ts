@@ -32,6 +32,10 @@ export class StallTimer {
     return this.#idle.terms > termsMax || this.#idle.leaders > leadersMax;
   }
 
+  get idleMs(): number {
+    return this.#idle.ms;
+  }
+
   hasExpired(limitMs: number): boolean {
     return (this.isUnstable ? this.#idle.ms : this.#idle.inTermMs) >= limitMs;
   }

@@ -1,11 +1,12 @@
 /** Turns the progress checks of a run into the findings of the properties that they were made for. */
 import type { ProgressDemand } from '../../formats/history/history.ts';
 import type { Facts } from '../facts/facts.ts';
-import { inconclusive, overloaded, withSpinning, type Finding } from '../property.ts';
+import { inconclusive, overloaded, withSpinning, type Evidence, type Finding } from '../property.ts';
 import { evidenceOf, viewOf, type CheckView, type Explanation } from './check-view.ts';
 import { explainNoLeader, explainUnstableLeader } from './explain-elections.ts';
 import { explainStall } from './explain-replication.ts';
-import type { ProgressCheck } from './progress-check.ts';
+import { isUnmet, type ProgressCheck } from './progress-check.ts';
+import { hasStalled } from './rule.ts';
 import { ProgressTracker } from './progress-tracker.ts';
 import { counted, listed, nsPerMs, seconds } from '../format.ts';
 import { wasOverloaded } from '../../support/overload.ts';
@@ -26,7 +27,7 @@ export function checksFor(facts: Facts, property: ProgressDemand['property']): P
 /** Returns a failure for each stall, and an inconclusive finding for each check that ended without a result. */
 export function stallsOf(facts: Facts, property: ProgressDemand['property']): Finding[] {
   return checksFor(facts, property).flatMap((check): Finding | [] => {
-    if (check.outcome === 'met' || check.outcome === 'void') return [];
+    if (!isUnmet(check.outcome)) return [];
     const view = viewOf(facts, check);
     if (check.outcome === 'open') return unfinished(check, view);
     const evidence = withSpinning(facts, view.span, evidenceOf(view, explain(check, view)));
@@ -34,6 +35,24 @@ export function stallsOf(facts: Facts, property: ProgressDemand['property']): Fi
       ? { verdict: 'fail', concern: 'liveness', evidence: { ...evidence, signature: signatureOf(check) } }
       : inconclusive('liveness', `${evidence.summary} ${storeMayRefuse}`, evidence.events);
   });
+}
+
+/** Returns the stalls under a partial partition of nodes that do not claim to survive one. They decide nothing. */
+export function adviceOf(facts: Facts): Evidence[] {
+  return checksFor(facts, 'available')
+    .filter((check) => check.outcome === 'advice' && hasStalled(check))
+    .map((check) => {
+      const view = viewOf(facts, check);
+      const evidence = evidenceOf(view, explain(check, view));
+      const remedy =
+        facts.hasAdapter === true
+          ? ' If the store has both, set survivesPartialPartitions in its adapter.'
+          : '';
+      return {
+        ...evidence,
+        summary: `${evidence.summary} That is allowed, but pre-vote and check-quorum prevent it.${remedy}`,
+      };
+    });
 }
 
 /** Only the node contract says which membership changes must succeed. */

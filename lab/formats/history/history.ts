@@ -4,6 +4,7 @@
  * history and the plan.
  */
 import * as z from 'zod';
+import { heldConnectionSchema } from '../../scenario/fault.ts';
 import {
   damageKind,
   faultKinds,
@@ -77,6 +78,7 @@ const linkEffect = z.discriminatedUnion('kind', [
   }),
   z.strictObject({ kind: z.literal('reset'), afterMs: z.number() }),
   messageEffectSchema,
+  heldConnectionSchema,
 ]);
 const linkRule = z.strictObject({
   flow: z.strictObject({ from: z.string(), to: z.string() }),
@@ -231,6 +233,8 @@ const progressDemand = z.strictObject({
   catchesUp: z.literal(true).optional(),
   /** If set, the voters must agree on a leader, and keep it for this long. */
   stableMs: z.number().optional(),
+  /** Set if a scenario has asked for the check, with `wait progress`. */
+  isRequested: z.literal(true).optional(),
 });
 export type ProgressDemand = z.infer<typeof progressDemand>;
 

@@ -70,6 +70,8 @@ export function describeFault(fault: Fault, nodes: readonly string[]): string {
       return `no client requests to ${targets}`;
     case 'burst':
       return `${fault.count} ${fault.of}${fault.count === 1 ? '' : 's'} at ${targets}`;
+    case 'held-connection':
+      return `hold ${fault.all ? 'connections' : 'a connection'} ${targets} → ${others ?? 'all'}${fault.resets ? ' (sender reset)' : ''}`;
     case 'message': {
       const which = fault.answer === true ? `response to ${fault.of}` : fault.of;
       const { nth = 1, upTo = 1 } = fault;

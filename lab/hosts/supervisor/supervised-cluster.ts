@@ -31,7 +31,7 @@ import { loadPerCore, processorWaitMs } from '../../os/proc.ts';
 import type { LabError } from '../../support/lab-error.ts';
 import { beginAfterStart } from './after-start.ts';
 import { hostsOf, launchOf, namesIn, runningNodes, settingsOf } from './launch.ts';
-import { lineMatcher } from './line-matcher.ts';
+import { lineReader } from './line-reader.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
 import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
@@ -113,6 +113,7 @@ export class SupervisedCluster implements Cluster {
   readonly memberLimits: Cluster['memberLimits'];
   readonly takesSnapshots: boolean;
   readonly onSnapshotInstall: Cluster['onSnapshotInstall'];
+  readonly printListeners: NonNullable<Cluster['printListeners']> = new Set();
   readonly peerBytesSent: Cluster['peerBytesSent'];
   readonly playPeers: Cluster['playPeers'];
   readonly processorWaitMs = processorWaitMs;
@@ -357,12 +358,13 @@ export class SupervisedCluster implements Cluster {
     let ownPorts: ReturnType<typeof portsAt> | undefined;
     const handle: Member['handle'] = (timeoutMs) =>
       createHandle((ownPorts ??= portsAt('observer')), timeoutMs);
-    if (adapter?.snapshotInstallLine !== undefined)
-      log.onOutput = lineMatcher(adapter.snapshotInstallLine, () => {
-        // Many stores print the same line when they load their own snapshot.
-        const isRestarting = supervisor.starting !== undefined && !supervisor.isEmpty;
-        if (!isRestarting) for (const listener of this.#installListeners) listener(id);
-      });
+    log.onOutput = lineReader((line) => {
+      for (const listener of this.printListeners) listener(id, line);
+      if (adapter?.snapshotInstallLine === undefined || line.search(adapter.snapshotInstallLine) < 0) return;
+      // Many stores print the same line when they load their own snapshot.
+      const isRestarting = supervisor.starting !== undefined && !supervisor.isEmpty;
+      if (!isRestarting) for (const listener of this.#installListeners) listener(id);
+    });
     return { host, supervisor, log, endpoints, settings, handle, initialData };
   }
 

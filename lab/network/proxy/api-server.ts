@@ -6,6 +6,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { captureOf, errorResponse, noContent, respond, type ApiResponse } from './api.ts';
 import { ApiError, ProxyCollection } from './collection.ts';
 import type { Sockets } from './sockets.ts';
+import { trafficWatch, trafficWatchSchema } from './traffic-watch.ts';
 
 const bodyLengthMax = 1024 * 1024;
 /** A reader of `/messages` that falls this far behind misses messages. */
@@ -54,6 +55,8 @@ export class ApiServer implements Disposable {
       await collection.close();
       return noContent;
     }
+    if (method === 'POST' && path === '/next-traffic')
+      return nextTraffic(collection, JSON.parse(text), response);
     if (method !== 'GET' || path !== '/messages')
       return respond(collection, { method, path, body: text === '' ? undefined : JSON.parse(text) });
     streamMessages(collection, response);
@@ -69,6 +72,21 @@ function bodyOf(request: IncomingMessage): Promise<string> {
       else reject(new ApiError(413, 'request body too large'));
     });
     request.on('error', reject).on('end', () => resolve(text));
+  });
+}
+
+/** Responds once the traffic has passed. The caller ends the wait by closing its connection. */
+function nextTraffic(
+  { chunkListeners }: ProxyCollection,
+  body: unknown,
+  response: ServerResponse,
+): Promise<ApiResponse> {
+  return new Promise((resolve) => {
+    const watch = trafficWatch(trafficWatchSchema.parse(body), (position) =>
+      resolve({ status: 200, body: { position } }),
+    );
+    chunkListeners.add(watch);
+    response.once('close', () => chunkListeners.delete(watch));
   });
 }
 

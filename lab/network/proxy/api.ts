@@ -5,6 +5,7 @@
 import * as z from 'zod';
 import { messageOf } from '../../support/lab-error.ts';
 import { ApiError, type ProxyCollection } from './collection.ts';
+import { ConnectionHold, holdSchema } from './connection-hold.ts';
 import { droppedSchema, captureSchema, MessageCapture } from './messages/message-capture.ts';
 import { messageFaultSchema } from './messages/message-fault.ts';
 import { proxySchema, type Proxy } from './proxy.ts';
@@ -76,6 +77,21 @@ const routes: Readonly<Record<string, Handler>> = {
   'DELETE /proxies/:name/toxics/:name'(collection, _body, proxyName, toxicName) {
     const proxy = collection.get(proxyName);
     proxy.removeToxic(toxicOf(proxy, toxicName));
+    return noContent;
+  },
+
+  'POST /holds'({ holds, proxies }, body) {
+    const { name, streams, ...settings } = holdSchema.parse(body);
+    if (holds.has(name)) throw new ApiError(409, 'hold already exists');
+    // A proxy that is being recreated has no connections.
+    const gates = streams.flatMap(({ proxy, stream }) => proxies.get(proxy)?.gates(stream) ?? []);
+    holds.set(name, new ConnectionHold(gates, settings));
+    return noContent;
+  },
+  'GET /holds/:name': ({ holds }, _body, name) => ok({ hasMet: holds.get(name)?.hasMet === true }),
+  'DELETE /holds/:name'({ holds }, _body, name) {
+    holds.get(name)?.release();
+    holds.delete(name);
     return noContent;
   },
 

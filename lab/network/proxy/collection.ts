@@ -1,7 +1,9 @@
+import type { ConnectionHold } from './connection-hold.ts';
 import type { MessageCapture } from './messages/message-capture.ts';
 import { Proxy, type ProxySettings } from './proxy.ts';
 import { ownSockets, type Sockets } from './sockets.ts';
-import type { Traffic } from './toxic.ts';
+import type { Stream, Traffic } from './toxic.ts';
+import type { ChunkListener } from './traffic-watch.ts';
 
 /**
  * An API error. As in Toxiproxy, the response has the HTTP status `status`, and a JSON body with the fields
@@ -30,6 +32,8 @@ export class ProxyCollection {
   messageCapture: MessageCapture | undefined;
   readonly #closed = Promise.withResolvers<undefined>();
   readonly closed = this.#closed.promise;
+  readonly holds = new Map<string, ConnectionHold>();
+  readonly chunkListeners = new Set<ChunkListener>();
   readonly #sockets: Sockets;
 
   constructor(sockets = ownSockets) {
@@ -47,7 +51,11 @@ export class ProxyCollection {
     const { name, enabled } = settings;
     if (this.proxies.has(name)) throw new ApiError(409, 'proxy already exists');
     const traffic = this.traffic.get(name) ?? { upstream: 0, downstream: 0 };
-    const proxy = new Proxy(settings, this.#sockets, traffic, this.messageCapture);
+    const onChunk = (stream: Stream, bytes: number): void => {
+      traffic[stream] += bytes;
+      for (const listener of this.chunkListeners) listener({ proxy: name, stream }, bytes);
+    };
+    const proxy = new Proxy(settings, this.#sockets, onChunk, this.messageCapture);
     this.proxies.set(name, proxy);
     this.traffic.set(name, traffic);
     try {

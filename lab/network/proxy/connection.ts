@@ -49,7 +49,7 @@ export class Connection {
     client.resume();
   }
 
-  chain({ stream }: Toxic): ToxicChain {
+  chain({ stream }: Pick<Toxic, 'stream'>): ToxicChain {
     return this.#chains[stream];
   }
 

@@ -1,10 +1,11 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import * as z from 'zod';
 import { addressOf } from '../../support/address.ts';
+import type { Gate } from './connection-hold.ts';
 import { Connection } from './connection.ts';
 import type { MessageCapture } from './messages/message-capture.ts';
 import type { Sockets } from './sockets.ts';
-import type { Toxic, Traffic } from './toxic.ts';
+import type { Stream, Toxic } from './toxic.ts';
 
 /** Connections to one proxy beyond this number are closed immediately. */
 const connectionsMax = 4096;
@@ -27,7 +28,7 @@ export class Proxy {
   readonly toxics = new Map<string, Toxic>();
   readonly #upstream: string;
   readonly #sockets: Sockets;
-  readonly #traffic: Traffic;
+  readonly #onChunk: (stream: Stream, bytes: number) => void;
   readonly #messageCapture: MessageCapture | undefined;
   readonly #connections = new Set<Connection>();
   readonly #dialling = new Set<Socket>();
@@ -36,20 +37,20 @@ export class Proxy {
   #turn: Promise<unknown> = Promise.resolve();
 
   /**
-   * @param traffic the byte counters to add to
+   * @param onChunk takes the size of each chunk that the proxy reads
    * @param messageCapture captures the messages between nodes
    */
   constructor(
     { name, listen, upstream }: ProxySettings,
     sockets: Sockets,
-    traffic: Traffic,
+    onChunk: (stream: Stream, bytes: number) => void,
     messageCapture?: MessageCapture,
   ) {
     this.name = name;
     this.#listen = listen;
     this.#upstream = upstream;
     this.#sockets = sockets;
-    this.#traffic = traffic;
+    this.#onChunk = onChunk;
     this.#messageCapture = messageCapture;
   }
 
@@ -73,6 +74,11 @@ export class Proxy {
   removeToxic(toxic: Toxic): void {
     this.toxics.delete(toxic.name);
     for (const connection of this.#connections) connection.chain(toxic).remove(toxic);
+  }
+
+  /** Returns the gates of the connections that are open now. */
+  gates(stream: Stream): Gate[] {
+    return [...this.#connections].map((connection) => connection.chain({ stream }).gate);
   }
 
   toJSON() {
@@ -124,8 +130,8 @@ export class Proxy {
       for (const socket of [client, upstream]) socket?.destroy();
       return;
     }
-    client.on('data', (bytes) => (this.#traffic.upstream += bytes.length));
-    upstream.on('data', (bytes) => (this.#traffic.downstream += bytes.length)).resume();
+    client.on('data', (bytes) => this.#onChunk('upstream', bytes.length));
+    upstream.on('data', (bytes) => this.#onChunk('downstream', bytes.length)).resume();
     const tap = this.#messageCapture?.connection(this.name, this.#upstream);
     const connection = new Connection(client, upstream, [...this.toxics.values()], tap, () =>
       this.#connections.delete(connection),

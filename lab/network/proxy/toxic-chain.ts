@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { Gate } from './connection-hold.ts';
 import { DelayingStage } from './delaying-stage.ts';
 import type { InterceptorOptions } from './messages/interceptor.ts';
 import type { Outlet, ToxicStage } from './toxic-stage.ts';
@@ -15,6 +16,7 @@ const bufferedBytesMax = 4 * 1024 * 1024;
  * written to `destination`.
  */
 export class ToxicChain {
+  readonly gate: Gate;
   readonly #source: Socket;
   readonly #destination: Socket;
   /** Closes the whole connection immediately with a TCP reset. */
@@ -40,6 +42,10 @@ export class ToxicChain {
     this.#source = source;
     this.#destination = destination;
     this.#reset = reset;
+    this.gate = new Gate(this.#toDestination, this.#addBuffered, () => {
+      // A socket that is already closing cannot be reset.
+      if (source.writable) source.resetAndDestroy();
+    });
     const next: Outlet = {
       write: (bytes) => this.#outletAt(0).write(bytes),
       end: () => this.#outletAt(0).end(),
@@ -93,7 +99,7 @@ export class ToxicChain {
   }
 
   #outletAt(place: number): Outlet {
-    return this.#stages[place]?.stage ?? this.#toDestination;
+    return this.#stages[place]?.stage ?? this.gate;
   }
 
   /** Adjusts the count of buffered bytes. The argument is negative when bytes are released. */

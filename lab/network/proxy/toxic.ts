@@ -9,6 +9,10 @@ export type Stream = z.infer<typeof stream>;
 /** The number of bytes that a proxy has received in each direction, summed over all its connections. */
 export type Traffic = Record<Stream, number>;
 
+/** Directions of proxies. Two nodes have a proxy for each port and for each side that may dial. */
+export const proxyStreamsSchema = z.array(z.object({ proxy: z.string(), stream }));
+export type ProxyStream = z.infer<typeof proxyStreamsSchema>[number];
+
 const whole = z.int().min(0);
 const about = { name: z.string().min(1), stream };
 

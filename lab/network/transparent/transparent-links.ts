@@ -46,6 +46,8 @@ export class TransparentLinks implements Links, AsyncDisposable {
   readonly #failure = Promise.withResolvers<LabError>();
   /** Resolves if the proxies for a new port cannot be opened. */
   readonly failure = this.#failure.promise;
+  readonly holdsConnections: boolean;
+  readonly nextTraffic: Links['nextTraffic'];
   readonly #options: TransparentLinkOptions;
   readonly #links: ToxiproxyLinks;
   readonly #active = new Map<string, readonly LinkRule[]>();
@@ -63,6 +65,8 @@ export class TransparentLinks implements Links, AsyncDisposable {
     this.#options = options;
     this.#links = links;
     this.#cutRules = cutRules(options.network.ips, [], options.network.subnet);
+    this.holdsConnections = links.holdsConnections;
+    this.nextTraffic = links.nextTraffic;
   }
 
   static async create(options: TransparentLinkOptions): Promise<TransparentLinks> {

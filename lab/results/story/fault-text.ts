@@ -9,6 +9,7 @@ const sentences: Readonly<Partial<Record<FaultKind, readonly [en: string, zh: st
   bandwidth: ['limits the bandwidth of {}', '限制 {} 的带宽'],
   slicer: ['splits the messages of {} into small chunks', '把 {} 的消息切成小块'],
   reset: ['keeps resetting the connections of {}', '反复重置 {} 的连接'],
+  'held-connection': ['holds back what {} sends on an open connection', '扣留 {} 在已有连接上发送的数据'],
   'lost-requests': ['blocks the requests of clients to {}', '拦截客户端发给 {} 的请求'],
   'lost-answers': ['blocks the responses of {} to clients', '拦截 {} 发给客户端的响应'],
   transfer: ['requests a leadership transfer to {}', '请求把领导权转移给 {}'],

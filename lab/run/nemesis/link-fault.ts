@@ -2,7 +2,7 @@ import type { Random } from '@raft-lab/workloads';
 import type { Flow, LinkEffect } from '../../network/links.ts';
 import type { LinkRule, NodeId } from '../../formats/history/history.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
-import type { Nemesis, Skip, View } from './nemesis.ts';
+import type { Context, Nemesis, Onset, ResolvedFault, Skip, View } from './nemesis.ts';
 
 interface LinkFaultRules<F extends Fault> {
   /**
@@ -34,4 +34,20 @@ export function linkFault<F extends Fault>(rules: LinkFaultRules<F>): Nemesis<F>
     },
     end: ({ step }, { links }) => links.lift(step),
   };
+}
+
+const pollIntervalMs = 20;
+
+/** Waits until a fault on single messages or connections has hit one, and otherwise gives up with the reason. */
+export async function untilMet(
+  { step, nodes }: ResolvedFault,
+  { links, sleep }: Context,
+  withinMs: number,
+  reason: string,
+): Promise<Onset | undefined> {
+  for (let waitedMs = 0; waitedMs < withinMs; waitedMs += pollIntervalMs) {
+    if ((await links.hasMet?.(step)) === true) return undefined;
+    await sleep(pollIntervalMs);
+  }
+  return { nodes, givenUp: `${reason} within ${withinMs / 1_000} s` };
 }

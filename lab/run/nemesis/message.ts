@@ -1,5 +1,5 @@
 import type { Fault } from '../../formats/plan/plan.ts';
-import { linkFault } from './link-fault.ts';
+import { linkFault, untilMet } from './link-fault.ts';
 import { noOtherSide, type Nemesis } from './nemesis.ts';
 import { between } from './partition.ts';
 import { missingFeature, resolveEnds } from './targets.ts';
@@ -8,7 +8,6 @@ type Message = Extract<Fault, { kind: 'message' }>;
 
 /** How long to wait for a matching message. This allows for an election, which may have to happen first. */
 const messageTimeoutMs = 10_000;
-const pollIntervalMs = 20;
 
 const onMessage = linkFault<Message>({
   resolve(fault, view, random) {
@@ -31,16 +30,8 @@ const onMessage = linkFault<Message>({
 export const message: Nemesis<Message> = {
   ...onMessage,
   async begin(resolved, context) {
-    const { links, sleep } = context;
     await onMessage.begin(resolved, context);
     if (resolved.fault.upTo !== undefined) return undefined;
-    for (let waitedMs = 0; waitedMs < messageTimeoutMs; waitedMs += pollIntervalMs) {
-      if ((await links.hasMet?.(resolved.step)) === true) return undefined;
-      await sleep(pollIntervalMs);
-    }
-    return {
-      nodes: resolved.nodes,
-      givenUp: `no matching message was sent within ${messageTimeoutMs / 1_000} s`,
-    };
+    return untilMet(resolved, context, messageTimeoutMs, 'no matching message was sent');
   },
 };

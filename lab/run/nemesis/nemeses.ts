@@ -2,6 +2,7 @@ import type { Fault, FaultKind } from '../../formats/plan/plan.ts';
 import { lostResponses, lostRequests } from './client-links.ts';
 import { failingDisk, powerCut, stalledDisk } from './disks.ts';
 import { fallBehind } from './fall-behind.ts';
+import { heldConnection } from './held-connection.ts';
 import { kill } from './kill.ts';
 import { membership } from './membership.ts';
 import { message } from './message.ts';
@@ -35,6 +36,7 @@ const nemeses: { readonly [Kind in Exclude<FaultKind, 'quiet'>]: Nemesis<Extract
   message,
   corrupt,
   'maintenance-kill': maintenanceKill,
+  'held-connection': heldConnection,
 };
 
 export function nemesisFor(fault: Fault): Nemesis {

@@ -1,5 +1,6 @@
 import {
   eventGapMsMax,
+  isUnmet,
   type ProgressCheck,
   type ProgressOutcome,
 } from '../../check/progress/progress-check.ts';
@@ -25,6 +26,8 @@ interface Context {
 
 /** A check ends without a result after this multiple of its limit: the longest wait for a stall, and as long to advance. */
 const limitsPerCheck = 2 * waitFactorMax;
+/** Advice is not worth a long wait. */
+const limitsPerAdvice = 2;
 
 /**
  * Runs progress checks, one at a time. During a check the load stops and the faults stay as they are, so that nothing
@@ -62,7 +65,8 @@ export class ProgressChecker {
   async check(demand: ProgressDemand, change?: ProbeSender['change']): Promise<ProgressOutcome> {
     while (this.current !== undefined) await this.current;
     const { sender, tracker } = this;
-    if (sender === undefined || tracker.majority === undefined || this.#context.signal.aborted) return 'void';
+    if (sender === undefined || tracker.majorityFor(demand) === undefined || this.#context.signal.aborted)
+      return 'void';
     const probes = new Probes({ ...sender, change }, (error) => this.#context.fail(error));
     this.current = this.#run(demand, probes).finally(() => (this.current = undefined));
     return this.current;
@@ -83,7 +87,8 @@ export class ProgressChecker {
     if (freezes) cluster.freezeFaults?.(true);
     await this.#replication.start();
     const hasTime = (): boolean =>
-      recorder.timeNs() - check.start.time < limitsPerCheck * check.limitMs * 1e6;
+      recorder.timeNs() - check.start.time <
+      (check.isAdvisory ? limitsPerAdvice : limitsPerCheck) * check.limitMs * 1e6;
     while (check.end === undefined && hasTime() && !signal.aborted) {
       const { goal } = check;
       probes.send(check);
@@ -97,8 +102,4 @@ export class ProgressChecker {
     if (freezes && !signal.aborted) cluster.freezeFaults?.(false);
     return check.outcome;
   }
-}
-
-export function isUnmet(outcome: ProgressOutcome): boolean {
-  return outcome === 'stalled' || outcome === 'open';
 }

@@ -1,7 +1,7 @@
 import type { ProgressDemand } from '../../formats/history/history.ts';
 import { waitFactorMax } from '../../support/overload.ts';
 import type { RunContext } from '../run-context.ts';
-import { isUnmet } from './progress-checker.ts';
+import { isUnmet } from '../../check/progress/progress-check.ts';
 
 /** If the attempts still fail after this many checks that were met, a further one would show nothing new. */
 const checksMax = 3;

@@ -56,11 +56,11 @@ export function demandFor(kind: 'read' | 'write'): ProgressDemand {
 
 function suspectStatuses(
   { observer, configurations }: RunContext,
-  { nodes, members }: Majority,
+  { nodes, members, cuts }: Majority,
 ): Suspicion[] {
   const leader = observer.leaders.find((node) => nodes.includes(node));
   if (leader === undefined) return observer.hasSeen.leader ? [['no leader', demandFor('write')]] : [];
-  if (members.length < certainMembers(configurations.possible).length) return [];
+  if (cuts.length > 0 || members.length < certainMembers(configurations.possible).length) return [];
   const applied = (node: NodeId): number | undefined => observer.status(node)?.appliedIndex;
   return members
     .filter((node) => (applied(node) ?? Infinity) < (applied(leader) ?? 0))

@@ -1,4 +1,4 @@
-import { isQuorum } from '../../formats/history/configurations.ts';
+import { isQuorum, possibleVoters } from '../../formats/history/configurations.ts';
 import type { HistoryEvent, LinkRule, NodeId } from '../../formats/history/history.ts';
 import {
   affectsDisks,
@@ -13,6 +13,7 @@ import {
   type Step,
 } from '../../formats/plan/plan.ts';
 import { fallbackId } from '../nemesis/disks.ts';
+import { cannotHold } from '../nemesis/held-connection.ts';
 import type { RunContext } from '../run-context.ts';
 import { nodeWaitMsMax } from '../step-clock.ts';
 import type { Trigger } from '../triggers.ts';
@@ -132,15 +133,26 @@ export class RoundFaults {
     this.all = [];
   }
 
+  /** Under a partial partition, a node may reach a majority but not its leader, so this is false. */
   #reachesMajority(node: NodeId): boolean {
-    const unreachable = this.all
+    const { possible } = this.#context.configurations;
+    const votersOf = (from: NodeId): NodeId[] =>
+      possibleVoters(possible).filter((voter) => !this.#unreachableFrom(from).includes(voter));
+    const reached = votersOf(node);
+    return (
+      isQuorum(possible, (voter) => reached.includes(voter)) &&
+      reached.every((peer) => votersOf(peer).join() === reached.join())
+    );
+  }
+
+  #unreachableFrom(node: NodeId): NodeId[] {
+    return this.all
       .filter(({ state, healing }) => state !== 'over' && !healing.signal.aborted)
       .flatMap(({ step, nodes, rules }) =>
         killsNodes(step.fault) || blocksNode(step.fault)
           ? nodes
           : rules.flatMap(({ flow: { from, to } }) => (from === node ? to : to === node ? from : [])),
       );
-    return isQuorum(this.#context.configurations.possible, (voter) => !unreachable.includes(voter));
   }
 
   #see(event: HistoryEvent): void {
@@ -154,7 +166,8 @@ export class RoundFaults {
     }
     const { stage, nodes, rules, reason = '' } = event.value;
     fault.nodes = nodes;
-    if (stage === 'skipped') fault.miss = (affectsDisks(fault.step.fault) ? unconfirmed : missed)(reason);
+    if (stage === 'skipped')
+      fault.miss = (affectsDisks(fault.step.fault) || reason === cannotHold ? unconfirmed : missed)(reason);
     if (stage !== 'in-force') return;
     fault.state = 'in-force';
     fault.rules = rules;

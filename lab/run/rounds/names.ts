@@ -2,6 +2,7 @@ import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Fault, ProtocolEvent } from '../../formats/plan/plan.ts';
+import type { Flow } from '../../network/links.ts';
 import { ScenarioNames, type Roles } from '../../scenario/names.ts';
 import type { ActionOf } from '../../scenario/scenario.ts';
 import type { RunContext } from '../run-context.ts';
@@ -10,6 +11,8 @@ import type { RunContext } from '../run-context.ts';
 export class Names extends ScenarioNames {
   /** The latest protocol event that the round has waited for. */
   event: ProtocolEvent | undefined;
+  /** The sender and the receiver of the traffic or the output that the latest wait saw. */
+  flow: Flow | undefined;
   readonly #context: RunContext;
   /** The names whose nodes a later line removes. */
   readonly #leaving: readonly string[];
@@ -52,9 +55,9 @@ export class Names extends ScenarioNames {
       case 'spare':
         return this.spares;
       case 'sender':
-        return this.event === undefined ? [] : [this.event.node];
+        return [this.event?.node ?? this.flow?.from ?? []].flat();
       case 'receiver':
-        return this.event === undefined ? [] : [this.event.peer];
+        return [this.event?.peer ?? this.flow?.to ?? []].flat();
       default:
         return super.candidates(action);
     }

@@ -98,7 +98,7 @@ export class Round {
         await context.sleep(action.ms);
         return undefined;
       case 'wait':
-        return this.#ifEmpty(action.nodes) ?? this.#wait(action);
+        return this.#wait(action);
       case 'perform':
         names.event = undefined;
         return this.#ifEmpty(action.at) ?? operations.perform(action, names);
@@ -131,8 +131,9 @@ export class Round {
   }
 
   async #wait(action: ActionOf<'wait'>): Promise<Miss | undefined> {
-    this.#names.event = undefined;
-    const miss = await waitFor(this.#tools, this.#names, action, this.#sinceNs);
+    this.#names.event = this.#names.flow = undefined;
+    const miss =
+      this.#ifEmpty(action.nodes) ?? (await waitFor(this.#tools, this.#names, action, this.#sinceNs));
     // The same event must not end the next wait too.
     if (eventNames.some((name) => name === action.until))
       this.#sinceNs = this.#tools.context.recorder.timeNs();

@@ -1,5 +1,4 @@
 /** What a round can wait for, and how the lab observes each. */
-import { printedSince } from '../../formats/history/free-form-lines.ts';
 import type { NodeId, Status } from '../../formats/history/history.ts';
 import type { ActionOf } from '../../scenario/scenario.ts';
 import type { RunContext } from '../run-context.ts';
@@ -8,6 +7,10 @@ import type { RoundFaults } from './faults.ts';
 import { missed, unconfirmed, type Miss } from './miss.ts';
 import type { Names } from './names.ts';
 import type { RoundOperations } from './operations.ts';
+import { untilPrinted } from './until-printed.ts';
+import { untilProgress } from './until-progress.ts';
+import { untilTraffic } from './until-traffic.ts';
+import type { Scope } from './wait-scope.ts';
 import type { Watch } from './watch.ts';
 
 export interface RoundTools {
@@ -25,7 +28,6 @@ type IndexField = Extract<keyof Status, `${string}Index`>;
 export const limitPerUsualTime = 4;
 /** A leader backs off from a follower that was unreachable. */
 const storeCatchUpMs = 15_000;
-const pollIntervalMs = 50;
 
 export const noRoles = unconfirmed('the status does not say which node leads');
 
@@ -39,6 +41,7 @@ export async function waitFor(
   const { context, faults, operations } = tools;
   const { observer, plan, cluster } = context;
   if (wait.until === 'done') return faults.untilDone(wait.withinMs);
+  if (wait.until === 'progress') return untilProgress(context);
   const isElection = wait.until === 'leader' || wait.until === 'leads';
   const usualLimitMs = Math.max(plan.recoverWithinMs, cluster.hasAdapter === true ? storeCatchUpMs : 0);
   const withinMs = wait.withinMs ?? (isElection ? context.recoveryLimitMs : usualLimitMs);
@@ -53,17 +56,11 @@ export async function waitFor(
   return result;
 }
 
-interface Scope {
-  readonly nodes: readonly NodeId[];
-  readonly sinceNs: number;
-  readonly withinMs: number;
-}
-
 /** Returns whether it happened in time, or why there was no point in waiting. */
 async function observe(
   tools: RoundTools,
   names: Names,
-  wait: Wait & { until: Exclude<Wait['until'], 'done'> },
+  wait: Wait & { until: Exclude<Wait['until'], 'done' | 'progress'> },
   scope: Scope,
 ): Promise<boolean | Miss> {
   const { context, watch, triggers, operations } = tools;
@@ -100,14 +97,14 @@ async function observe(
     case 'catches-up':
       return unreported(context, 'appliedIndex') ?? until(caughtUp(context, nodes));
     case 'prints':
-      return poll(context, withinMs, () => hasPrinted(context, scope, new RegExp(wait.pattern ?? '')));
     case 'traffic': {
-      if ((await context.cluster.peerBytesSent()).size === 0)
-        return unconfirmed('this cluster does not count the bytes between nodes');
-      const sent = async (): Promise<number> =>
-        [...(await context.cluster.peerBytesSent()).values()].reduce((a, b) => a + b, 0);
-      const goal = (await sent()) + (wait.bytes ?? 0);
-      return poll(context, withinMs, async () => (await sent()) >= goal);
+      const receivers = wait.to === undefined ? context.plan.nodes : names.resolve(wait.to);
+      const seen = await (wait.until === 'prints'
+        ? untilPrinted(context, scope, wait.pattern)
+        : untilTraffic(context, scope, receivers, wait));
+      if (typeof seen === 'boolean' || 'reason' in seen) return seen;
+      names.flow = seen;
+      return true;
     }
     default:
       if (
@@ -155,22 +152,4 @@ function unreported({ observer, plan }: RunContext, field: keyof Status): Miss |
   return plan.nodes.some((node) => observer.status(node)?.[field] !== undefined)
     ? undefined
     : unconfirmed(`the status has no ${field}`);
-}
-
-async function hasPrinted(
-  { cluster }: RunContext,
-  { nodes, sinceNs }: Scope,
-  pattern: RegExp,
-): Promise<boolean> {
-  const logs = await Promise.all(nodes.map((node) => cluster.log(node)));
-  return logs.some((log) => printedSince(log, sinceNs).some((line) => pattern.test(line)));
-}
-
-async function poll(context: RunContext, withinMs: number, holds: () => Promise<boolean>): Promise<boolean> {
-  const untilNs = context.clock.nowNs() + withinMs * 1e6;
-  while (!(await holds())) {
-    if (context.clock.nowNs() >= untilNs || context.signal.aborted) return false;
-    await context.sleep(pollIntervalMs);
-  }
-  return true;
 }
