@@ -19,10 +19,22 @@ test.each([
   ['cut n1->n2 # one way', { target: 'n1', others: 'n2', direction: 'outbound' }],
   ['delay n1, n2 by 0.5 timeouts', { kind: 'latency', target: 'n1+n2', latencyMs: 150 }],
   ['hold 2 RequestVote responses from n1', { how: 'hold', upTo: 2, answer: true, target: 'n1' }],
+  ['hold connection to n2', { kind: 'held-connection', target: 'all', others: 'n2' }],
+  ['hold connections from n1 by reset as a', { target: 'n1', all: true, resets: true }],
   ['stop n1 n2 n1', { kind: 'kill', graceful: true, target: 'n1+n2' }],
   ['inject reset n1 afterMs=20', { kind: 'reset', target: 'n1', afterMs: 20 }],
 ])('%s gives its fault', (line, fault) => {
   expect(parseScenario(line).actions).toMatchObject([{ fault }]);
+});
+
+test.each([
+  ['wait traffic 2 kB to n1 within 1s', { until: 'traffic', bytes: 2_000, to: 'n1', withinMs: 1_000 }],
+  ['wait traffic 3 chunks from n1 n2', { chunks: 3, nodes: 'n1+n2' }],
+  ['wait all prints new', { until: 'prints', nodes: 'all' }],
+  ['wait progress', { until: 'progress' }],
+  ['let progress = follower\nwait progress leads', { until: 'leads', nodes: 'progress' }],
+])('%j gives its wait', (text, wait) => {
+  expect(parseScenario(text).actions.at(-1)).toMatchObject(wait);
 });
 
 test('a file becomes a valid plan with its spares, which is stored without a change', () => {

@@ -96,3 +96,62 @@ test('a write without a majority is not reached, and no stall', async () => {
   expect(verdict).toBe('undecided');
   expect(latest.has('progress-check')).toBe(false);
 });
+
+const declared = { survivesPartialPartitions: true };
+const refusesUnderFaults: Alter = (request, _, latest) =>
+  isOperation(request) &&
+  latest
+    .values()
+    .some((event) => event.process === 'nemesis' && event.f !== 'rest' && event.value.stage === 'in-force') &&
+  error;
+
+/** The hub is down while the leaves are separated, so no node leads when it returns. */
+const star = (meanwhile = ''): string => `
+  nodes 5
+  stop-clients
+  converge
+  let hub = follower
+  let a = leader
+  let b = follower
+  let c = follower
+  let d = follower
+  kill hub
+  ${meanwhile}
+  isolate a from b c d
+  isolate b from c d
+  isolate c from d
+  sleep 3 timeouts
+  restart hub
+  try wait progress`;
+
+test('a star must serve, unless its hub is behind', async () => {
+  const [served, behind] = [
+    await play(star(), () => false, declared),
+    await play(star('write x'), () => false, declared),
+  ];
+  expect([served.verdict, served.latest.has('progress-check')]).toEqual(['pass', true]);
+  expect([behind.verdict, behind.latest.has('progress-check')]).toEqual(['pass', false]);
+  expect((await play(star(), refusesUnderFaults, declared)).failed).toEqual(['available']);
+});
+
+test('an outage under a bridge fails only nodes that claim to survive it, and costs the others no time unasked', async () => {
+  const bridge = 'write x\nisolate n1 from n2\nsleep 6s';
+  expect((await play(bridge, refusesUnderFaults, declared)).failed).toEqual(['available']);
+  expect((await play(bridge, refusesUnderFaults)).latest.has('progress-check')).toBe(false);
+  const { verdict, latest } = await play(`${bridge}\nwait progress`, refusesUnderFaults);
+  expect([verdict, latest.has('progress-check')]).toEqual(['pass', true]);
+});
+
+test('a paused node counts as absent', async () => {
+  const text = 'pause leader\nwait progress';
+  expect((await play(text, () => false)).verdict).toBe('pass');
+  expect((await play(text, refusesUnderFaults)).failed).toEqual(['available']);
+});
+
+test.each(['hold connection from leader\nheal', 'wait traffic to n1', 'wait all prints new'])(
+  '%j is not observed in the simulator',
+  async (text) => {
+    const { latest } = await play(text, () => false);
+    expect(latest.get('scenario')).toMatchObject({ value: { stage: 'unconfirmed', line: 1 } });
+  },
+);

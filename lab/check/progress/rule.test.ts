@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { NodeId, ProgressDemand, Status } from '../../formats/history/history.ts';
 import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
-import { checksFor, stallsOf } from './stalls.ts';
+import { adviceOf, checksFor, stallsOf } from './stalls.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 const endMs = 70_000;
@@ -46,8 +46,8 @@ function busy(run: RunBuilder, fields = {}): RunBuilder {
   return run;
 }
 
-function resultOf(run: RunBuilder): string {
-  const [check] = checksFor(run.build(), 'converges');
+function resultOf(run: RunBuilder, property = catchUp.property): string {
+  const [check] = checksFor(run.build(), property);
   return check === undefined
     ? 'not demanded'
     : `${check.outcome} at ${Math.round((check.end?.time ?? 0) / 1e9)} s`;
@@ -171,4 +171,46 @@ test('the entries of failed attempts do not prolong the wait for a membership ch
   for (const ms of every(5_000))
     run.change(ms + 500, ms + 600, { from: nodes, to: ['n1', 'n2'], outcome: 'fail' });
   expect(resultOf(run)).toBe('stalled at 32 s');
+});
+
+describe('under a partial partition', () => {
+  const demand: ProgressDemand = { property: 'available', requests: ['write'], isRequested: true };
+  const fault = { kind: 'partition', shape: 'bridge', target: 'all', cut: 'close' } as const;
+  const bridged = (run: RunBuilder, rules = cutBetween(['n1'], ['n3'])) =>
+    run.step(400, 80_000, 's', fault, { nodes: [], rules });
+  const declared = (run: RunBuilder) =>
+    run.observe(0, { f: 'setup', value: { hasAdapter: true, survivesPartialPartitions: true } });
+  const leaderless = (termAt: (ms: number) => number = () => 1, at = nodes) =>
+    refused(
+      checked((_, ms) => (ms > 500 ? { role: 'candidate', term: termAt(ms) } : {}), 125, demand),
+      at,
+    );
+
+  test.each([
+    ['pre-votes', () => 1],
+    ['elections', (ms: number) => Math.floor(ms / 400)],
+  ])('endless %s fail a store that claims to survive it, and are advice otherwise', (_, termAt) => {
+    const run = bridged(leaderless(termAt));
+    expect(resultOf(run, 'available')).toBe('advice at 6 s');
+    expect([stallsOf(run.build(), 'available').length, adviceOf(run.build()).length]).toEqual([0, 1]);
+    expect(resultOf(declared(run), 'available')).toBe('stalled at 21 s');
+    expect([stallsOf(run.build(), 'available').length, adviceOf(run.build()).length]).toEqual([1, 0]);
+  });
+
+  test('any voter may be the one that serves, and unfinished advice is nothing', () => {
+    const run = bridged(leaderless(undefined, ['n1', 'n2']));
+    expect([...stallsOf(run.build(), 'available'), ...adviceOf(run.build())]).toEqual([]);
+    expect(resultOf(declared(run), 'available')).toBe('open at 70 s');
+  });
+
+  test('no member has to catch up', () => {
+    expect(resultOf(declared(bridged(lagging())))).toBe('not demanded');
+  });
+
+  test('a one-way cut or a held connection demands nothing', () => {
+    const both = cutBetween(['n1'], ['n3']);
+    const held = both.map(({ flow }) => ({ flow, effect: { kind: 'held-connection', all: true } as const }));
+    for (const rules of [both.slice(1), held])
+      expect(resultOf(declared(bridged(leaderless(), rules)), 'available')).toBe('not demanded');
+  });
 });
