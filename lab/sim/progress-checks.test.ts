@@ -110,6 +110,7 @@ const star = (meanwhile = ''): string => `
   nodes 5
   stop-clients
   converge
+  sleep 1 timeout
   let hub = follower
   let a = leader
   let b = follower

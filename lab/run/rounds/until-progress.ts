@@ -1,17 +1,22 @@
+import { isUnmet } from '../../check/progress/progress-check.ts';
 import { demandFor } from '../progress-checks/watch-for-stalls.ts';
 import type { RunContext } from '../run-context.ts';
 import { missed, stalled, type Miss } from './miss.ts';
 
+/** The statuses that show whether a hub can win may be outdated for a few polls, as when it has just been elected. */
+const statusesWithinMs = 300;
+const checksMax = 3;
+
 /** Performs `wait progress`: a progress check under the faults that are active. */
-export async function untilProgress({ progress }: RunContext): Promise<Miss | undefined> {
-  switch (await progress.check({ ...demandFor('read'), isRequested: true })) {
-    case 'met':
-    case 'advice':
-      return undefined;
-    case 'void':
-      return missed('no majority was certain to make progress under these faults');
-    case 'stalled':
-    case 'open':
-      return stalled('the majority made no progress');
+export async function untilProgress(context: RunContext): Promise<Miss | undefined> {
+  const { progress } = context;
+  const demand = { ...demandFor('read'), isRequested: true } as const;
+  const isOwed = (): boolean => progress.tracker.majorityFor(demand) !== undefined;
+  for (let checks = 0; checks < checksMax; checks += 1) {
+    await context.until(isOwed, statusesWithinMs);
+    if (!isOwed()) break;
+    const outcome = await progress.check(demand);
+    if (outcome !== 'void') return isUnmet(outcome) ? stalled('the majority made no progress') : undefined;
   }
+  return missed('no majority was certain to make progress under these faults');
 }

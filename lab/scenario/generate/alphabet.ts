@@ -1,20 +1,23 @@
 /** Every move, and the random subset of one episode. */
 import type { Random } from '@raft-lab/workloads';
+import { heldConnectionMove, lateBytesRound } from './connection-moves.ts';
 import { allows } from './episode-writer.ts';
 import { faultMoves } from './fault-moves.ts';
 import type { EpisodeLimits } from './limits.ts';
 import { membershipMove } from './membership-moves.ts';
 import type { Alphabet, Move } from './move.ts';
+import { partialPartitionRound } from './partial-partition-round.ts';
 import type { Profile } from './profile.ts';
 import { requestMoves } from './request-moves.ts';
+import { trafficTriggers } from './traffic-triggers.ts';
 import { triggerMoves } from './trigger-moves.ts';
 import { faultTraits } from '../fault-traits.ts';
 
 export const alphabet: Alphabet = {
-  faults: faultMoves,
+  faults: [...faultMoves, heldConnectionMove],
   requests: [...requestMoves, membershipMove],
-  triggers: triggerMoves,
-  rounds: [],
+  triggers: [...triggerMoves, ...trafficTriggers],
+  rounds: [partialPartitionRound, lateBytesRound],
 };
 
 /** Disks that can fail make a real node dearer. A sole voter has little else to fear, so it always gets them. */
@@ -48,6 +51,7 @@ export function drawAlphabet(
     faults: subset(faults, random.int(1, 6)),
     requests: subset(alphabet.requests, random.int(2, 5)),
     triggers: subset(alphabet.triggers, random.int(2, 6)),
-    rounds: subset(alphabet.rounds, random.pick([0, 0, 1])),
+    // Larger clusters are rare, and only they have more than one shape of partial partition.
+    rounds: subset(alphabet.rounds, random.pick(nodes > 3 ? [0, 1, 1, 2] : [0, 0, 1])),
   };
 }

@@ -44,6 +44,7 @@ function partialPartition(episode: EpisodeWriter): void {
   // Equal logs let every voter campaign, and show the lab that a hub can win.
   if (episode.allows({ kinds: ['rest'] }) && random.chance(0.7)) episode.add('stop-clients');
   episode.add('converge');
+  episode.sleep(0.7);
   const leader = episode.name('leader');
   const voters = [leader];
   while (voters.length < episode.voters) voters.push(episode.name(`follower except ${voters.join(' ')}`));
