@@ -6,7 +6,7 @@ const mebibyte = 2 ** 20;
 /** The limit for all files in `RAFT_DATA` together. A node that compacts its log needs a few MiB. */
 export const diskBytesMax = 1_024 * mebibyte;
 
-const checkIntervalMs = 1_000;
+const checkIntervalsMs = { alone: 1_000, pooled: 5_000 };
 /**
  * After each check, the monitor sleeps at least this many times as long as the check took. Measuring many
  * files is slow, so this caps the share of time that the monitor spends measuring.
@@ -21,7 +21,12 @@ export interface LimitedNode {
 }
 
 /** Checks the disk usage of all nodes periodically. Dispose of the result to stop the checks. */
-export function watchDisks(nodes: readonly LimitedNode[], bytesMax = diskBytesMax): Disposable {
+export function watchDisks(
+  nodes: readonly LimitedNode[],
+  bytesMax = diskBytesMax,
+  isPooled = false,
+): Disposable {
+  const checkIntervalMs = checkIntervalsMs[isPooled ? 'pooled' : 'alone'];
   const over = new AbortController();
   const limit = `it stored more than ${bytesMax / mebibyte} MiB in RAFT_DATA`;
   const check = async (node: LimitedNode): Promise<void> => {

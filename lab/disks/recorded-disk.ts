@@ -14,6 +14,8 @@ import { RecordedDirectory } from './recorded-directory.ts';
 import type { CallFault, FileRecord, InjectedFault, Recording } from './recording.ts';
 
 const pollIntervalMs = 10;
+/** While nothing waits for an event, the pipe only has to keep from filling up. The smallest pipe holds a page. */
+const quiet = { pollIntervalMs: 150, bytesMax: 2_048 };
 /** How long the recorder may take to exit after the node has exited. It normally takes a millisecond. */
 const exitTimeoutMs = 20_000;
 /** The recorder's last event, unless it is killed. */
@@ -26,13 +28,17 @@ interface RecordedDiskOptions {
   readonly directory: string;
   /** A new folder for the channel to the recorder. */
   readonly channelFolder: string;
+  /** Whether the events of a nearly idle node may be read late. */
+  readonly isPooled?: boolean | undefined;
   readonly spawn?: Spawn;
 }
 
 /** The state of the record from a start of the node until the last event of that start. */
 interface Incarnation {
   readonly parser: EventParser;
-  readonly poller: NodeJS.Timeout;
+  poller?: NodeJS.Timeout;
+  /** When a read last returned more than a nearly idle node writes. */
+  busyMs: number;
   hasRecorderExited: boolean;
   ending?: Promise<void>;
 }
@@ -86,8 +92,8 @@ export class RecordedDisk implements Disk, Recording {
     }
     // A new recorder counts calls from zero, and would apply the fault again.
     if (this.#isFaultSpent) this.#channel.clearFault();
-    const poller = setInterval(() => this.#poll(), pollIntervalMs).unref();
-    this.#incarnation = { parser: new EventParser(), poller, hasRecorderExited: false };
+    this.#incarnation = { parser: new EventParser(), busyMs: -Infinity, hasRecorderExited: false };
+    this.#schedulePoll(this.#incarnation);
     return this.#channel;
   }
 
@@ -149,7 +155,7 @@ export class RecordedDisk implements Disk, Recording {
 
   async remove(): Promise<void> {
     await this.resume();
-    clearInterval(this.#incarnation?.poller);
+    clearTimeout(this.#incarnation?.poller);
     this.#mountedChannel?.[Symbol.dispose]();
     await rm(this.options.channelFolder, { recursive: true, force: true });
   }
@@ -198,11 +204,24 @@ export class RecordedDisk implements Disk, Recording {
     return this.#mountedChannel;
   }
 
+  #schedulePoll(incarnation: Incarnation): void {
+    const isQuiet =
+      this.options.isPooled === true &&
+      this.#fault === undefined &&
+      performance.now() - incarnation.busyMs > quiet.pollIntervalMs;
+    const poll = (): void => {
+      this.#poll();
+      this.#schedulePoll(incarnation);
+    };
+    incarnation.poller = setTimeout(poll, isQuiet ? quiet.pollIntervalMs : pollIntervalMs).unref();
+  }
+
   /** Adds the events that have arrived to the record. Returns false if no recorder is running. */
   #poll(): boolean {
     const [incarnation, bytes] = [this.#incarnation, this.#channel.read()];
     if (incarnation === undefined || bytes === undefined) return false;
     if (bytes.length === 0) return true;
+    if (bytes.length > quiet.bytesMax) incarnation.busyMs = performance.now();
     // This is checked without the parser, which stops when the record becomes incomplete.
     incarnation.hasRecorderExited = bytes.toString('latin1', bytes.length - exitEvent.length) === exitEvent;
     this.#directory.record((interpreter) => {
@@ -231,7 +250,7 @@ export class RecordedDisk implements Disk, Recording {
       const deadline = performance.now() + exitTimeoutMs;
       while (this.#poll() && performance.now() < deadline) await sleep(1);
       if (this.#poll()) this.#directory.giveUp('the recorder did not exit with the node');
-      clearInterval(incarnation.poller);
+      clearTimeout(incarnation.poller);
       await this.#directory.endIncarnation();
       this.#incarnation = undefined;
     };

@@ -1,5 +1,6 @@
 /** Reads the listening sockets of a network namespace from Linux's /proc/PID/net. */
 import { closeSync, openSync, readSync } from 'node:fs';
+import { readProc } from '../os/proc.ts';
 
 export interface Listener {
   readonly protocol: 'tcp' | 'udp';
@@ -22,11 +23,48 @@ export function listenersIn(tables: string): Listener[] {
   }));
 }
 
-/** Returns the listeners in the namespace of a process, or none if the process is gone. */
-export function readListeners(pid: number, protocol: Listener['protocol'] = 'tcp'): Listener[] {
-  return [protocol, `${protocol}6`]
-    .flatMap((table) => listenersIn(readTable(`/proc/${pid}/net/${table}`, protocol)))
-    .filter((listener) => listener.protocol === protocol);
+/** Returns the TCP listeners in the namespace of a process, or none if the process is gone. */
+export function readListeners(pid: number): Listener[] {
+  return new ListenerReader(pid).read(['tcp']);
+}
+
+/** The number of sockets stays the same if one closes while a listener opens, so a table is not skipped forever. */
+const skipsMax = 7;
+
+/**
+ * Reads the listeners of one namespace repeatedly. For each table, the kernel walks a hash table of the whole machine,
+ * which can take a millisecond. So a table is read only if the namespace's count of such sockets has changed.
+ */
+export class ListenerReader {
+  /** Whether the namespace had a UDP socket at any reading. */
+  hasSeenUdp = false;
+  readonly #pid: number;
+  readonly #tables = new Map<
+    string,
+    { readonly sockets: number; readonly listeners: Listener[]; skips: number }
+  >();
+
+  constructor(pid: number) {
+    this.#pid = pid;
+  }
+
+  read(protocols: readonly Listener['protocol'][]): Listener[] {
+    const counts = readProc(`${this.#pid}/net/sockstat`) + readProc(`${this.#pid}/net/sockstat6`);
+    this.hasSeenUdp ||= /^UDP6?: inuse [1-9]/m.test(counts);
+    return protocols.flatMap((protocol) =>
+      [protocol, `${protocol}6`].flatMap((table) => this.#listenersIn(table, protocol, counts)),
+    );
+  }
+
+  #listenersIn(table: string, protocol: Listener['protocol'], counts: string): Listener[] {
+    const sockets = Number.parseInt(counts.split(`${table.toUpperCase()}: inuse `)[1] ?? '', 10);
+    const last = this.#tables.get(table);
+    if (last?.sockets === sockets && last.skips++ < skipsMax) return last.listeners;
+    const text = sockets === 0 ? '' : readTable(`/proc/${this.#pid}/net/${table}`, protocol);
+    const listeners = listenersIn(text).filter((listener) => listener.protocol === protocol);
+    this.#tables.set(table, { sockets, listeners, skips: 0 });
+    return listeners;
+  }
 }
 
 /** The kernel formats only as many lines as a read asks for. */

@@ -20,7 +20,7 @@ export interface ProcessStat {
 }
 
 /** Reads a file below /proc. Returns an empty string if it is missing or unreadable. */
-function readProc(path: string): string {
+export function readProc(path: string): string {
   if (!hasLinuxFacilities()) return '';
   try {
     // Node reads UTF-8 twice as fast as other encodings.

@@ -8,7 +8,11 @@ import type { HistorySink } from './recorder.ts';
  * Returns a sink that writes the history to a file, one JSON object per line.
  * @param onFailure is called once if a write fails. The lines written before the failure stay in the file
  */
-export function historyFile(path: string, onFailure: (error: LabError) => void): HistorySink {
+export function historyFile(
+  path: string,
+  onFailure: (error: LabError) => void,
+  isPooled = false,
+): HistorySink {
   const stream = createWriteStream(path, { flags: 'wx' });
   let failure: LabError | undefined;
   stream.on('error', (cause) => {
@@ -18,7 +22,7 @@ export function historyFile(path: string, onFailure: (error: LabError) => void):
   });
   return {
     append(line) {
-      if (failure === undefined) writeBatched(stream, `${line}\n`);
+      if (failure === undefined) writeBatched(stream, `${line}\n`, isPooled);
     },
     async close() {
       if (failure === undefined) {

@@ -48,7 +48,10 @@ export async function processDisks(
             dataDirectoryIn(runDirectory, node),
             join(runDirectory, '.channels', node),
           ];
-          return [node, new RecordedDisk({ program, directory, channelFolder, spawn })];
+          return [
+            node,
+            new RecordedDisk({ program, directory, channelFolder, spawn, isPooled: options.isPooled }),
+          ];
         }),
       );
     },

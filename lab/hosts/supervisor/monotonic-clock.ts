@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { clearTimeout, setTimeout } from 'node:timers';
 import type { Clock } from '../../cluster/cluster.ts';
 
 /** The clock of clusters that run in real time. It starts at 0 when it is created. */
@@ -9,12 +9,22 @@ export class MonotonicClock implements Clock {
     return Number(process.hrtime.bigint() - this.#beginning);
   }
 
-  async sleep(ms: number, signal?: AbortSignal): Promise<void> {
-    try {
-      await sleep(Math.max(0, ms), undefined, signal === undefined ? {} : { signal });
-    } catch (error) {
+  /** `node:timers/promises` would cost more, and a pool sleeps thousands of times a second. */
+  sleep(ms: number, signal?: AbortSignal): Promise<void> {
+    return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
-      throw error;
-    }
+      const onAbort = (): void => {
+        clearTimeout(timer);
+        reject(signal?.reason as Error);
+      };
+      const timer = setTimeout(
+        () => {
+          signal?.removeEventListener('abort', onAbort);
+          resolve();
+        },
+        Math.max(0, ms),
+      );
+      signal?.addEventListener('abort', onAbort, { once: true });
+    });
   }
 }

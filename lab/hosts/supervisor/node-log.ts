@@ -20,6 +20,7 @@ export class NodeLog implements AsyncDisposable {
   onOutput: ((chunk: Buffer) => void) | undefined;
   readonly #name: string;
   readonly #timeNs: () => number;
+  readonly #isPooled: boolean;
   readonly #path: string;
   readonly #file: WriteStream;
   #tail: Buffer[] = [];
@@ -29,9 +30,13 @@ export class NodeLog implements AsyncDisposable {
   #isInsideLine = false;
 
   /** @param name the node's name; the output is appended to `<name>.log` */
-  constructor({ logDirectory, timeNs }: Pick<ClusterOptions, 'logDirectory' | 'timeNs'>, name: string) {
+  constructor(
+    { logDirectory, timeNs, isPooled = false }: Pick<ClusterOptions, 'logDirectory' | 'timeNs' | 'isPooled'>,
+    name: string,
+  ) {
     const ownClock = new MonotonicClock();
     this.#name = name;
+    this.#isPooled = isPooled;
     this.#timeNs = timeNs ?? (() => ownClock.nowNs());
     this.#path = join(logDirectory, `${name}.log`);
     this.#file = createWriteStream(this.#path, { flags: 'a' });
@@ -80,6 +85,7 @@ export class NodeLog implements AsyncDisposable {
 
   /** Returns the whole file, including all output so far. */
   async whole(): Promise<string> {
+    this.#file.uncork();
     await new Promise((resolve) => this.#file.write('', resolve));
     return readFile(this.#path, 'utf8');
   }
@@ -106,6 +112,6 @@ export class NodeLog implements AsyncDisposable {
     const stamped = Buffer.from(this.#isInsideLine ? lines : `${stamp}${lines}`, 'latin1');
     this.#isInsideLine = !lines.endsWith('\n');
     this.#fileBytes += stamped.length;
-    writeBatched(this.#file, stamped);
+    writeBatched(this.#file, stamped, this.#isPooled);
   }
 }

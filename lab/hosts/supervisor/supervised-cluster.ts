@@ -217,7 +217,7 @@ export class SupervisedCluster implements Cluster {
     for (const disk of parts.disks.disks.values())
       if (disk instanceof RecordedDisk) this.#resources.defer(() => disk.remove());
     this.#resources.defer(() => remove(supervisors));
-    this.#resources.use(watchDisks(supervisors, options.diskBytesMax));
+    this.#resources.use(watchDisks(supervisors, options.diskBytesMax, options.isPooled));
   }
 
   async start(node: NodeId, lacksMajority?: () => boolean): Promise<void> {

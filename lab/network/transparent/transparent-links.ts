@@ -16,7 +16,7 @@ import { cutRules, proxiesTo } from './router.ts';
 /** The interval between looks at a node's listeners grows with the time since it last opened one. */
 const pollMsMin = 20;
 const pollMsMax = 500;
-const pollGrowth = 1.1;
+const pollGrowths = { starting: 1.1, listening: 1.4 };
 
 /** The nodes' networks and their router, as namespaces or in containers. */
 export interface RoutedNetwork {
@@ -26,6 +26,8 @@ export interface RoutedNetwork {
   /** Runs `nft` commands in the router. */
   applyRules(commands: string): Promise<void>;
   listenersOf(node: NodeId): Promise<readonly Listener[]>;
+  /** False while no node could receive a datagram. That saves a process for each partition. */
+  needsDatagramCuts?(): boolean;
   /** Lets the other nodes reach these listeners as `localhost:PORT`. Defined if the adapter asks for that. */
   readonly shareLocalhost?: ((node: NodeId, listeners: readonly Listener[]) => Promise<void>) | undefined;
 }
@@ -56,6 +58,7 @@ export class TransparentLinks implements Links, AsyncDisposable {
   /** The further ports that have proxies, as `node:port`. */
   readonly #proxied = new Set<string>();
   #cutRules: string;
+  #hasSkippedCut = false;
   /** Changes of faults and nodes run concurrently, but never while proxies are being added. */
   #changes: Promise<unknown> = Promise.resolve();
   #additions: Promise<unknown> = Promise.resolve();
@@ -149,10 +152,12 @@ export class TransparentLinks implements Links, AsyncDisposable {
     const { network } = this.#options;
     const seen = new Set<string>();
     const keyOf = ({ protocol, port }: Listener): string => `${protocol}:${port}`;
-    for (let pollMs = pollMsMin; ; pollMs = Math.min(pollMs * pollGrowth, pollMsMax)) {
+    const growth = (): number => pollGrowths[seen.size === 0 ? 'starting' : 'listening'];
+    for (let pollMs = pollMsMin; ; pollMs = Math.min(pollMs * growth(), pollMsMax)) {
       await sleep(pollMs, undefined, { signal });
       const listeners = await network.listenersOf(node);
       this.#listeners.set(node, listeners);
+      if (this.#hasSkippedCut && network.needsDatagramCuts?.() === true) await this.#changeDatagrams();
       const fresh = listeners.filter((listener) => this.#isReachable(listener) && !seen.has(keyOf(listener)));
       if (fresh.length === 0) continue;
       for (const listener of fresh) seen.add(keyOf(listener));
@@ -208,13 +213,19 @@ export class TransparentLinks implements Links, AsyncDisposable {
   }
 
   async #changeFaults(change: () => Promise<void>): Promise<void> {
+    await Promise.all([this.#changeDatagrams(), this.#change(change)]);
+  }
+
+  #changeDatagrams(): Promise<void> {
     const cut = this.#datagrams.then(() => this.#cutDatagrams());
     this.#datagrams = Promise.allSettled([cut]);
-    await Promise.all([cut, this.#change(change)]);
+    return cut;
   }
 
   async #cutDatagrams(): Promise<void> {
     const { network } = this.#options;
+    this.#hasSkippedCut = network.needsDatagramCuts?.() === false;
+    if (this.#hasSkippedCut) return;
     const flows = [...this.#active.values()]
       .flat()
       .flatMap(({ flow, effect }) => (['close', 'black-hole', 'hold'].includes(effect.kind) ? [flow] : []))

@@ -58,7 +58,8 @@ export async function runInto(
     lacking: (history) => unmetRequirements({ plan, history }),
     checkNeeds: (history) => checkNeeds({ plan, history }),
     stopsAtStall: settings.keepGoing !== true && settings.conductor === undefined,
-    openHistory: (onFailure) => historyFile(join(directory, 'history.jsonl'), onFailure),
+    openHistory: (onFailure) =>
+      historyFile(join(directory, 'history.jsonl'), onFailure, clusterOptions?.isPooled),
   });
 }
 

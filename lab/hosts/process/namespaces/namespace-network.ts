@@ -1,7 +1,7 @@
 /** The network of one cluster: a namespace for each node, in a subnet of a router. */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { ClusterOptions } from '../../../cluster/cluster.ts';
-import { readListeners, type Listener } from '../../../network/socket-table.ts';
+import { ListenerReader, type Listener } from '../../../network/socket-table.ts';
 import type { NodeIps } from '../../../network/transparent/addresses.ts';
 import type { RoutedNetwork } from '../../../network/transparent/transparent-links.ts';
 import { runningNodes } from '../../supervisor/launch.ts';
@@ -29,6 +29,7 @@ export async function createNamespaceNetwork(
       .filter(([at]) => positions.includes(at))
       .map(([at, namespace]) => [nodes[at] ?? '', namespace]),
   );
+  const readers = new Map([...ofNode].map(([node, { pid }]) => [node, new ListenerReader(pid)]));
   return {
     ips,
     subnet: subnet.index,
@@ -36,9 +37,12 @@ export async function createNamespaceNetwork(
     ofNode,
     applyRules: (commands) => router.namespace.run('nft', commands),
     listenersOf(node) {
-      const pid = ofNode.get(node)?.pid ?? 0;
-      return Promise.resolve([...readListeners(pid), ...(usesLocalhost ? readListeners(pid, 'udp') : [])]);
+      const reader = readers.get(node);
+      const listeners = reader?.read(usesLocalhost ? ['tcp', 'udp'] : ['tcp']) ?? [];
+      router.hasSeenUdp ||= reader?.hasSeenUdp === true;
+      return Promise.resolve(listeners);
     },
+    needsDatagramCuts: () => options.isPooled !== true || router.hasSeenUdp,
     shareLocalhost: usesLocalhost ? localhostSharing(ips, ofNode) : undefined,
     [Symbol.dispose]: () => subnet[Symbol.dispose](),
   };

@@ -23,6 +23,8 @@ export interface Subnet {
 
 export class NamespaceRouter implements AsyncDisposable {
   readonly namespace: Namespace;
+  /** Whether a node of any cluster has had a UDP socket. */
+  hasSeenUdp = false;
   readonly #owner: NamespaceOwner;
   readonly #usesLocalhost: boolean;
   readonly #subnets: Subnet[] = [];
@@ -42,7 +44,7 @@ export class NamespaceRouter implements AsyncDisposable {
     // Since Linux 6.1, the nodes can have small socket tables of their own, which are much cheaper to read.
     const script = `
       echo 1 > ${settings}/ip_forward
-      [ ! -e ${settings}/tcp_child_ehash_entries ] || echo 8192 > ${settings}/tcp_child_ehash_entries
+      [ ! -e ${settings}/tcp_child_ehash_entries ] || echo 2048 > ${settings}/tcp_child_ehash_entries
       echo "$1" | ip -batch -
       nft "$2"`;
     await namespace
