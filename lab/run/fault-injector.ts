@@ -25,7 +25,7 @@ export const leaderWithinMs = 12_000;
  */
 const doneEveryMs = 20;
 
-type Actors = Pick<Context, 'operator' | 'clients'>;
+type Actors = Pick<Context, 'operator' | 'clients' | 'lacksMajority'>;
 
 /** Chooses the nodes of a fault that is due, injects and heals it, and records each stage in the history. */
 export class FaultInjector {

@@ -50,7 +50,13 @@ export class NemesisRunner {
       this.#injector.record(...stage),
     );
     this.#triggers = new Triggers(context);
-    this.#injector = new FaultInjector(context, actors, pins, this.#clock, this.#triggers);
+    this.#injector = new FaultInjector(
+      context,
+      { ...actors, lacksMajority: (node) => this.rounds.lacksMajority(node) },
+      pins,
+      this.#clock,
+      this.#triggers,
+    );
     this.rounds = new Rounds(context, actors.clients, this.#triggers, {
       inject: (...args) => this.runTriggered(...args),
       quiet: (step) => this.quiet(step, context.signal),

@@ -29,8 +29,6 @@ export class NodeController implements NodeControl {
   readonly nodes: readonly NodeId[];
   /** The nodes whose files the lab has damaged. They need not start, keep running or catch up. */
   readonly damaged = new Set<NodeId>();
-  /** Whether the faults keep a node from a majority, for which a store may wait before it is ready. */
-  lacksMajority: (node: NodeId) => boolean = () => false;
   readonly #cluster: Cluster;
   readonly #recorder: Recorder;
   readonly #nodes: ReadonlyMap<NodeId, NodeRecord>;
@@ -93,7 +91,7 @@ export class NodeController implements NodeControl {
     return this.#of(node).life;
   }
 
-  async start(node: NodeId): Promise<void> {
+  async start(node: NodeId, lacksMajority?: () => boolean): Promise<void> {
     const entry = this.#of(node);
     if (entry.state !== 'down') return;
     entry.state = 'starting';
@@ -103,7 +101,7 @@ export class NodeController implements NodeControl {
       // Wait until the old process has exited. If two plan steps kill the same node, the shorter step can
       // request a restart before the kill has finished.
       await entry.ending;
-      const starting = this.#cluster.start(node, () => this.lacksMajority(node));
+      const starting = this.#cluster.start(node, lacksMajority);
       if (!(await isDoneBefore(this.#signal, starting))) {
         // The run is stopping. The half-started node will be killed when the cluster is torn down.
         entry.state = 'down';

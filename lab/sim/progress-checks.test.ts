@@ -156,3 +156,37 @@ test.each(['hold connection from leader\nheal', 'wait traffic to n1', 'wait all 
     expect(latest.get('scenario')).toMatchObject({ value: { stage: 'unconfirmed', line: 1 } });
   },
 );
+
+test('a progress check overwrites no key of the workload', async () => {
+  const { history, verdict } = await play('wait progress', () => false);
+  const probes = history.filter(({ f, value }) => f === 'write' && /^"progress-/.test(JSON.stringify(value)));
+  expect(verdict).toBe('pass');
+  expect(probes[0]).toMatchObject({ key: 'raft-lab-progress' });
+});
+
+test('without a majority, a write ends at its limit, and optional lines wait for a leader only once', async () => {
+  const lines = [
+    'kill all',
+    'try write x within 700ms',
+    'try let a = leader',
+    'try let b = leader',
+    'restart',
+  ];
+  const { history } = await play(lines.join('\n'), () => false);
+  const times = history.filter(({ f }) => f === 'scenario').map(({ time }) => time / 1e8);
+  expect([1, 2, 3].map((at) => Math.round((times[at + 1] ?? 0) - (times[at] ?? 0)))).toEqual([7, 50, 0]);
+});
+
+test.each([
+  ['once', false],
+  ['', true],
+])('"transfer a %s" is repeated after a refusal: %s', async (suffix, isRepeated) => {
+  const { history } = await play(
+    `let a = follower\nkill a\ntry transfer a ${suffix}\ntry wait done`,
+    ({ path }) => path === '/leader' && { status: 503, body: '{"type":"not-leader"}' },
+  );
+  const sent = history.filter(
+    (event) => event.f === 'transfer-leadership' && event.type === 'invoke' && event.value.step === 's2',
+  );
+  expect(Math.min(sent.length, 2)).toBe(isRepeated ? 2 : 1);
+});

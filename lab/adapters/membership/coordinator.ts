@@ -86,9 +86,9 @@ export class MembershipCoordinator {
   }
 
   /** Starts a member. Any other node starts when it is added. */
-  async start(node: NodeId): Promise<void> {
+  async start(node: NodeId, lacksMajority?: () => boolean): Promise<void> {
     this.#processes.want(node);
-    if (this.standingOf(node) === 'member') await this.#processes.start(node);
+    if (this.standingOf(node) === 'member') await this.#processes.start(node, lacksMajority);
     else if (isIn(this.#certain, node) || this.#hasAdded(node)) this.#launch(node);
   }
 

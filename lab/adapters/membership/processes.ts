@@ -3,7 +3,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { messageOf } from '../../support/lab-error.ts';
 
 export interface ProcessControl {
-  start(node: NodeId): Promise<void>;
+  start(node: NodeId, lacksMajority?: () => boolean): Promise<void>;
   /** Tells the checks that the node, which is down, is about to join. */
   prepare(node: NodeId, disk: 'empty' | 'with-data'): Promise<void>;
   kill(node: NodeId): Promise<void>;
@@ -57,11 +57,11 @@ export class MemberProcesses {
   }
 
   /** Starts a member, whose failure to start is the store's. */
-  async start(node: NodeId): Promise<void> {
+  async start(node: NodeId, lacksMajority?: () => boolean): Promise<void> {
     await this.#launches.get(node);
     const process: Process = { beganMs: performance.now(), state: 'starting' };
     this.#processes.set(node, process);
-    await this.#control.start(node);
+    await this.#control.start(node, lacksMajority);
     process.state = 'ready';
   }
 

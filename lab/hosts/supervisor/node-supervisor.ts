@@ -55,8 +55,6 @@ interface Running {
 
 /** Starts, stops and restarts one node, and distinguishes unexpected exits from those that the lab caused. */
 export class NodeSupervisor {
-  /** See `Cluster.start`. */
-  lacksMajority: (() => boolean) | undefined;
   readonly #options: SupervisorOptions;
   #running: Running | undefined;
   #starting: Promise<void> | undefined;
@@ -84,11 +82,12 @@ export class NodeSupervisor {
     return this.#isEmpty;
   }
 
-  async start(): Promise<void> {
+  /** @param lacksMajority see `Cluster.start` */
+  async start(lacksMajority?: () => boolean): Promise<void> {
     if (this.#running !== undefined)
       throw new Error(`${this.#options.id} is already running; stop or kill it first`);
     this.#isEndWanted = false;
-    this.#starting = this.#start();
+    this.#starting = this.#start(lacksMajority);
     try {
       await this.#starting;
     } finally {
@@ -207,14 +206,14 @@ export class NodeSupervisor {
     return (this.#diskChange = this.#diskChange.then(change, change));
   }
 
-  async #start(): Promise<void> {
+  async #start(lacksMajority: (() => boolean) | undefined): Promise<void> {
     const { control, log } = this.#options;
     if (this.#isDiskFailing) await this.#losePower();
     log.startIncarnation();
     const start: NodeStart = {
       isFirst: !this.#wasEverReady,
       isCancelled: () => this.#isEndWanted,
-      launch: (note) => this.#launchOrFallBack(note),
+      launch: (note) => this.#launchOrFallBack(lacksMajority, note),
       kill: () => this.#kill(),
     };
     // A damaged node may refuse to start, which says nothing about the recorder.
@@ -224,23 +223,23 @@ export class NodeSupervisor {
   }
 
   /** @param note why the node is launched again, for its log */
-  async #launchOrFallBack(note?: string): Promise<void> {
+  async #launchOrFallBack(lacksMajority: (() => boolean) | undefined, note?: string): Promise<void> {
     const { host, log } = this.#options;
     if (note !== undefined) {
       log.note(`[raft-lab] ${note}`);
       log.clearTail();
     }
     try {
-      await this.#launch();
+      await this.#launch(lacksMajority);
     } catch (error) {
       const hasExited = error instanceof NodeStartError && error.reason === 'exited' && !this.#isEndWanted;
       const change = hasExited && !this.#wasEverReady ? await host.fallBack?.() : undefined;
       if (change === undefined) throw error;
-      await this.#launchOrFallBack(change);
+      await this.#launchOrFallBack(lacksMajority, change);
     }
   }
 
-  async #launch(): Promise<void> {
+  async #launch(lacksMajority: (() => boolean) | undefined): Promise<void> {
     const { id, host, log, gate, endpoint, hasAdapter = false } = this.#options;
     const factor = hasAdapter ? adapterStartFactors[this.#wasEverReady ? 'restart' : 'first'] : 1;
     this.#creating = host.start().finally(() => (this.#creating = undefined));
@@ -265,7 +264,7 @@ export class NodeSupervisor {
         readyTimeoutMs: factor * this.#options.readyTimeoutMs,
         signal: giveUp.signal,
         output: () => log.tail(),
-        lacksMajority: this.lacksMajority,
+        lacksMajority,
         whyUnreachable: () => gate.whyUnreachable?.(id),
       });
       await incarnation.onReady?.();

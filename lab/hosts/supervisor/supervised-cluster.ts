@@ -222,10 +222,9 @@ export class SupervisedCluster implements Cluster {
 
   async start(node: NodeId, lacksMajority?: () => boolean): Promise<void> {
     const { supervisor, endpoints, settings, handle } = this.#member(node);
-    supervisor.lacksMajority = lacksMajority;
     const start = async (): Promise<void> => {
       this.#startable(node);
-      await (this.#joins?.start(node) ?? supervisor.start());
+      await (this.#joins?.start(node, lacksMajority) ?? supervisor.start(lacksMajority));
     };
     const ordered = supervisor.isEmpty && this.#joins?.hasChanged !== true ? this.#orderedStart : undefined;
     if (ordered === undefined || !this.#voters.includes(node)) return start();
@@ -388,7 +387,7 @@ export class SupervisedCluster implements Cluster {
       hasFakePeers: alone !== undefined,
       handleOf: (node, timeoutMs) => this.#member(alone ?? node).handle(timeoutMs),
       settingsOf: (id) => ({ ...this.#member(alone ?? id).settings(), id }),
-      start: (node) => this.#startable(node).start(),
+      start: (node, lacksMajority) => this.#startable(node).start(lacksMajority),
       onLaunchError: (node, error) => {
         if (error instanceof NodeStartError && error.exit !== undefined)
           this.#report(error.exit, this.#joins?.excuseOf(node) ?? 'no-member');

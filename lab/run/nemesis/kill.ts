@@ -14,11 +14,11 @@ type Kill = Extract<Fault, { kind: KindWith<{ targets: 'killed' }> }>;
 export function killedBy(inject: NodeAction<Kill>): Nemesis<Kill> {
   return {
     ...nodeFault(inject),
-    async end({ nodes }, { control, random, sleep }) {
+    async end({ nodes }, { control, random, sleep, lacksMajority }) {
       const starting: Promise<void>[] = [];
       for (const node of random.sample(nodes, nodes.length)) {
         if (starting.length > 0) await sleep(random.int(0, staggerMsMax));
-        starting.push(control.start(node));
+        starting.push(control.start(node, () => lacksMajority?.(node) === true));
       }
       await Promise.all(starting);
     },

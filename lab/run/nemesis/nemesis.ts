@@ -55,7 +55,7 @@ export interface NodeControl {
    * does not count as a crash.
    */
   failDisk(node: NodeId, how: DiskFailure): Promise<void>;
-  start(node: NodeId): Promise<void>;
+  start(node: NodeId, lacksMajority?: () => boolean): Promise<void>;
   pause(node: NodeId): Promise<void>;
   resume(node: NodeId): Promise<void>;
   /** See `Cluster.keepRemoved`. */
@@ -112,6 +112,8 @@ export interface Context {
   readonly operator: ClusterOperator;
   readonly clients: ClientControl;
   readonly view: () => View;
+  /** Whether the faults keep a node from a majority, for which a store may wait before it is ready. */
+  readonly lacksMajority?: (node: NodeId) => boolean;
   /** Kills the targets, and damages their files once that is safe. Returns the reason if it did not. */
   readonly damage: (resolved: ResolvedFault<CorruptFault>) => Promise<string | undefined>;
   /** The approximate number of entries after which nodes compact their logs. */

@@ -51,7 +51,6 @@ export class RoundFaults {
     this.#context = context;
     this.#watch = watch;
     this.#inject = inject;
-    context.keeper.lacksMajority = (node) => this.isRestarting && !this.#reachesMajority(node);
     context.recorder.onEvent((event) => this.#see(event));
   }
 
@@ -66,6 +65,10 @@ export class RoundFaults {
   /** Whether a node is still starting, although `end` has returned. */
   get isRestarting(): boolean {
     return this.all.some(isEnding);
+  }
+
+  lacksMajority(node: NodeId): boolean {
+    return this.isRestarting && !this.#reachesMajority(node);
   }
 
   /** Resolves when the fault is active. A request is only sent, because it may need a later action to succeed. */

@@ -1,6 +1,6 @@
 /** Runs a plan's scenarios and rounds one after another, on a recovered cluster. `FaultInjector` injects their faults. */
 import { certainMembers } from '../../formats/history/configurations.ts';
-import type { ScenarioProgress } from '../../formats/history/history.ts';
+import type { ScenarioProgress, NodeId } from '../../formats/history/history.ts';
 import type { Feature } from '../../formats/plan/features.ts';
 import type { Step } from '../../formats/plan/plan.ts';
 import { faultsOf, featuresOf, type PlayableScenario } from '../../formats/plan/scenario/plan-scenarios.ts';
@@ -114,6 +114,11 @@ export class Rounds {
     }
     recorder.observe({ f: 'scenario', value });
     return value;
+  }
+
+  /** Whether the current round restarts the node without a majority. */
+  lacksMajority(node: NodeId): boolean {
+    return this.#tools.faults.lacksMajority(node);
   }
 
   get #mayGoOn(): boolean {
