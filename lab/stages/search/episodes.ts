@@ -1,5 +1,6 @@
 /** Runs the episodes of a search on a pool, and keeps track of what they have shown. */
 import { injectedSteps } from '../../check/facts/steps.ts';
+import { adviceOf } from '../../check/progress/stalls.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Slot } from '../../search/search-loop.ts';
 import { seedVerdict } from '../../sim/simulator/seed-result.ts';
@@ -30,6 +31,7 @@ export class Episodes {
   readonly #formedSizes: Set<number>;
   /** The size of each cluster that has not formed. */
   readonly #unformed: number[] = [];
+  #advice: string | undefined;
 
   constructor(pool: ClusterPool, plans: ClusterPlans, probedSize: number, report: Report) {
     this.#pool = pool;
@@ -53,6 +55,7 @@ export class Episodes {
     if (run.hasFormed) this.completed += 1;
     this.hasResult ||= result.doubt === undefined || result.verdict === 'fail';
     if (result.doubt === undefined) this.#reach.add(judgement.facts);
+    this.#noteAdvice(judgement);
     return {
       ...result,
       report: () => this.#report(run, seed),
@@ -73,8 +76,17 @@ export class Episodes {
         summary: `${summary}, ${isSerial ? 'one at a time' : `on up to ${peak} clusters at once`}`,
         untested: { topics, additions: [] },
       }),
-      notes: [...this.#reach.describe(evidence.examined.operations ?? 0), ...(isSerial ? [serialNote] : [])],
+      notes: [
+        ...this.#reach.describe(evidence.examined.operations ?? 0),
+        ...[this.#advice ?? []].flat(),
+        ...(isSerial ? [serialNote] : []),
+      ],
     };
+  }
+
+  #noteAdvice({ facts }: Judgement): void {
+    const [advice] = this.#advice === undefined ? adviceOf(facts) : [];
+    if (advice !== undefined) this.#advice = `Advice from episode ${facts.plan.seed}: ${advice.summary}`;
   }
 
   #isUnfit(size: number): boolean {
