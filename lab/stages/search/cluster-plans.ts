@@ -8,6 +8,7 @@ import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { shapedPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
 import { allAbilities } from '../../formats/plan/generate/scenarios/source.ts';
 import { faultKinds, faultTraits, storageKinds, type Plan } from '../../formats/plan/plan.ts';
+import { clusterKindOf } from '../../hosts/choose-cluster.ts';
 import { allowsSpares, fixedSizeOf } from '../../hosts/cluster-size.ts';
 import { startsInOrder } from '../../hosts/supervisor/ordered-start.ts';
 import { numberedNodes } from '../../scenario/node-ids.ts';
@@ -15,6 +16,15 @@ import { defaultRun, planRequest } from '../random-runs.ts';
 
 const adapterRemedy =
   'Add it to the adapter. Snapshots also need snapshotIndex in its status (docs/reference/adapter.md).';
+
+const unreadable = {
+  reason: 'the adapter names no peer protocol that the lab can read',
+  remedy: 'That is optional (docs/reference/adapter.md).',
+};
+const inContainers = {
+  reason: 'Toxiproxy cannot hold a single connection',
+  remedy: 'Run the nodes as processes.',
+};
 
 export interface ClusterPlans {
   readonly planOf: (seed: number) => Plan;
@@ -48,6 +58,12 @@ export async function clusterPlans(
             ? 'The feature is optional (docs/reference/contract.md).'
             : adapterRemedy,
       });
+  if (spec.adapter !== undefined) {
+    // A store compacts its log even if the lab cannot see that.
+    skips.delete('fall-behind');
+    if (skips.has('message')) skips.set('message', unreadable);
+  }
+  if (clusterKindOf(spec) === 'docker') skips.set('held-connection', inContainers);
   if (probe.captureSkipped !== undefined) skips.set('message', probe.captureSkipped);
   for (const { kinds, ...skip } of leftOut) for (const kind of kinds) skips.set(kind, skip);
   const { times, abilities = allAbilities } = options;

@@ -1,4 +1,5 @@
 /** Runs the episodes of a search on a pool, and keeps track of what they have shown. */
+import { scenarioOutcomes } from '../../check/facts/scenarios.ts';
 import { injectedSteps } from '../../check/facts/steps.ts';
 import { adviceOf } from '../../check/progress/stalls.ts';
 import type { Judgement } from '../../check/verdict.ts';
@@ -127,8 +128,12 @@ type Verdict = Omit<SeedRun, 'report'>;
 export function verdictOf(judgement: Judgement): Verdict {
   const { steps, operations, messages = [], skippedDiskFaults: disks } = judgement.facts;
   const [verdict, faults] = [seedVerdict(judgement), injectedSteps(steps)];
+  const scenarios = scenarioOutcomes(judgement.facts);
+  const hasRun = scenarios.length === 0 || scenarios.some(({ outcome }) => outcome !== 'skipped');
   return {
     ...verdict,
+    ...(verdict.verdict === 'pass' &&
+      !hasRun && { doubt: `the episode was left out: ${scenarios[0]?.reason}` }),
     // An episode that has ended at an expected failure could not check the rest.
     ...(verdict.verdict === 'undecided' && verdict.expected.length > 0 && { doubt: undefined }),
     examined: {
