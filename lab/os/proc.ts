@@ -48,10 +48,12 @@ export function readStat(pid: number): ProcessStat | undefined {
 
 const msPerClockTick = 10;
 
-/** Returns the CPU time of a process without its children, or undefined if it does not exist. */
-export function cpuMsOf(pid: number): number | undefined {
+/** Returns the CPU time of a process, or undefined if it does not exist. `withChildren` adds those that it has reaped. */
+export function cpuMsOf(pid: number, { withChildren = false } = {}): number | undefined {
   const fields = statFields(`${pid}/stat`);
-  return fields && (Number(fields[11]) + Number(fields[12])) * msPerClockTick;
+  return fields
+    ?.slice(11, withChildren ? 15 : 13)
+    .reduce((ms, ticks) => ms + Number(ticks) * msPerClockTick, 0);
 }
 
 /**

@@ -11,6 +11,7 @@ import {
 } from '../formats/history/history.ts';
 import { parseJson } from '../support/parse-json.ts';
 import type { NodeController } from './node-controller.ts';
+import { PollDemand } from './poll-demand.ts';
 import type { Recorder } from './recorder.ts';
 import { recordLoad } from './record-load.ts';
 import { RecentWrites } from './recent-writes.ts';
@@ -56,12 +57,18 @@ export class Observer {
    */
   readonly #installs = new Map<NodeId, number>();
   readonly #installedNs = new Map<NodeId, number>();
+  /** Set for a pooled cluster. */
+  readonly #demand: PollDemand | undefined;
   #isObserving = false;
 
-  constructor(cluster: Cluster, keeper: NodeController, recorder: Recorder) {
+  constructor(cluster: Cluster, keeper: NodeController, recorder: Recorder, isPooled = false) {
     this.#cluster = cluster;
     this.#keeper = keeper;
     this.#recorder = recorder;
+    if (isPooled) {
+      this.#demand = new PollDemand();
+      recorder.onEvent((event) => this.#demand?.see(event));
+    }
     cluster.onSnapshotInstall?.((node) => {
       if (!this.#isObserving) return;
       recorder.observe({ f: 'snapshot-install', node, value: {} });
@@ -72,12 +79,10 @@ export class Observer {
   /** Polls until the signal aborts, and then waits for pending polls to finish or time out. */
   async observe(signal: AbortSignal): Promise<void> {
     this.#isObserving = true;
-    const polling = this.#keeper.nodes.map(async (node) => {
-      while (!signal.aborted) {
-        await this.#poll(node);
-        await this.#cluster.clock.sleep(pollEveryMs, signal).catch(() => undefined);
-      }
-    });
+    const polling =
+      this.#demand === undefined
+        ? this.#keeper.nodes.map((node) => this.#pollSteadily(node, signal))
+        : [this.#pollOnDemand(this.#demand, signal)];
     await Promise.all([
       ...polling,
       this.#recordUsage(signal),
@@ -86,8 +91,14 @@ export class Observer {
     this.#isObserving = false;
   }
 
+  /** Evaluates the condition of a wait, and keeps the statuses that it waits for up to date. */
+  evaluate(holds: () => boolean): boolean {
+    return this.#demand?.evaluate(holds) ?? holds();
+  }
+
   /** Returns the latest status of the node's current incarnation. */
   status(node: NodeId): Status | undefined {
+    this.#demand?.onRead(node);
     return this.#keeper.isThere(node) ? this.#latest.get(node)?.status : undefined;
   }
 
@@ -96,6 +107,7 @@ export class Observer {
    * time is in nanoseconds since the start of the run.
    */
   statusSince(node: NodeId, sinceNs: number): Status | undefined {
+    this.#demand?.onRead(node);
     const poll = this.#latest.get(node);
     // A node without a status is polled only once in each incarnation.
     const isCurrent = poll !== undefined && (poll.sentNs >= sinceNs || poll.reported.hasStatus === false);
@@ -122,6 +134,7 @@ export class Observer {
   }
 
   hasInstalled(node: NodeId, sinceNs: number): boolean {
+    this.#demand?.onRead(node);
     return (this.#installedNs.get(node) ?? -1) >= sinceNs;
   }
 
@@ -139,6 +152,36 @@ export class Observer {
   /** The first of `leaders`. If no node with an adapter has ever claimed to be leader, this is a guess. */
   get leader(): NodeId | null {
     return (this.hasSeen.leader ? this.leaders[0] : this.writes.likelyLeader(this.#keeper.running)) ?? null;
+  }
+
+  async #pollSteadily(node: NodeId, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await this.#poll(node);
+      await this.#cluster.clock.sleep(pollEveryMs, signal).catch(() => undefined);
+    }
+  }
+
+  /** Polls the nodes together, so that the lab and the proxy wake up once for all of them. */
+  async #pollOnDemand(demand: PollDemand, signal: AbortSignal): Promise<void> {
+    const pending = new Map<NodeId, Promise<unknown>>();
+    const errors: unknown[] = [];
+    while (!signal.aborted && errors.length === 0) {
+      for (const node of this.#keeper.nodes) {
+        const isKnown =
+          this.#keeper.isThere(node) && this.#latest.get(node)?.life === this.#keeper.life(node);
+        if (pending.has(node) || (!demand.takeTurn(node) && isKnown)) continue;
+        pending.set(
+          node,
+          this.#poll(node).then(
+            () => pending.delete(node),
+            (error: unknown) => errors.push(error),
+          ),
+        );
+      }
+      await this.#cluster.clock.sleep(pollEveryMs, signal).catch(() => undefined);
+    }
+    await Promise.all(pending.values());
+    if (errors.length > 0) throw errors[0];
   }
 
   async #poll(node: NodeId): Promise<void> {
@@ -187,6 +230,8 @@ export class Observer {
     this.hasSeen.role ||= reported.role !== undefined;
     this.hasSeen.leader ||= status.role === 'leader';
     this.hasSeen.leaderTerm ||= status.role === 'leader' && isComplete(reported);
+    if (latest?.status.role !== status.role || latest.status.leader !== status.leader)
+      this.#demand?.wantAll();
     const sinceNs = latest?.status.role === status.role ? latest.sinceNs : sentNs;
     if (life === this.#keeper.life(node))
       this.#latest.set(node, { sentNs, body, life, reported, status, sinceNs });

@@ -28,6 +28,7 @@ interface Parts {
   /** Stops the run early. The reason is a `LabError` if the lab or its environment is the cause. */
   readonly stopWith: (reason: LabError | string) => void;
   readonly requests?: OpenRequests | undefined;
+  readonly isPooled?: boolean | undefined;
 }
 
 export class RunContext implements Parts {
@@ -47,7 +48,7 @@ export class RunContext implements Parts {
   readonly requests: Parts['requests'];
   #isUp = false;
 
-  constructor({ plan, cluster, recorder, signal, stopWith, requests }: Parts) {
+  constructor({ plan, cluster, recorder, signal, stopWith, requests, isPooled }: Parts) {
     this.requests = requests;
     this.plan = plan;
     this.cluster = cluster;
@@ -58,7 +59,7 @@ export class RunContext implements Parts {
     this.progress = new ProgressChecker(this);
     this.configurations = this.progress.tracker.cluster.configurations;
     this.keeper = new NodeController(cluster, recorder, plan.nodes, (node) => this.#onNodeLost(node), signal);
-    this.observer = new Observer(cluster, this.keeper, recorder);
+    this.observer = new Observer(cluster, this.keeper, recorder, isPooled);
     signal.addEventListener('abort', this.#onAbort, { once: true });
     recorder.onEvent((event) => {
       if (event.f === 'limit') stopWith(`${event.node} reached a limit of the lab`);
@@ -124,7 +125,7 @@ export class RunContext implements Parts {
   /** Waits until the condition holds, `withinMs` has passed, or the signal aborts. */
   async until(holds: () => boolean, withinMs: number, signal = this.signal): Promise<void> {
     const untilNs = this.clock.nowNs() + withinMs * 1e6;
-    while (!holds() && this.clock.nowNs() < untilNs && !signal.aborted)
+    while (!this.observer.evaluate(holds) && this.clock.nowNs() < untilNs && !signal.aborted)
       await this.sleep(pollIntervalMs, signal);
   }
 

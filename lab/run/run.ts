@@ -167,7 +167,15 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
       void own.exceededLimit?.then(({ node, kind, message }) => {
         recorder.observe({ f: 'limit', node, value: { kind, message } });
       });
-      context = new RunContext({ plan, cluster: withFallbacks(own), recorder, signal, stopWith, requests });
+      context = new RunContext({
+        plan,
+        cluster: withFallbacks(own),
+        recorder,
+        signal,
+        stopWith,
+        requests,
+        isPooled: settings.clusterOptions.isPooled,
+      });
       const { cluster } = context;
       const updateSetup = trackSetup(recorder, cluster, settings);
       if (liveCheck !== undefined)

@@ -3,6 +3,10 @@ import { stallMsMin, type Load } from './overload.ts';
 
 const tickMs = 20;
 
+/** All detectors share one timer, because a pool has one for each cluster. */
+const ticks = new Set<() => void>();
+let timer: ReturnType<typeof setInterval> | undefined;
+
 /**
  * Detects stalls of the lab's event loop until it is disposed of. It measures real time, so do not use it
  * with a virtual clock.
@@ -10,17 +14,18 @@ const tickMs = 20;
 export class StallDetector implements Disposable {
   #recordedMs = 0;
   #nextTickMs = performance.now() + tickMs;
-  readonly #timer: ReturnType<typeof setInterval>;
+  readonly #tick: () => void;
 
   /** @param onStall is called after each stall, with its length */
   constructor(onStall?: (ms: number) => void) {
-    this.#timer = setInterval(() => {
+    this.#tick = () => {
       const ms = this.#unrecordedMs();
       this.#nextTickMs = performance.now() + tickMs;
       if (ms === 0) return;
       this.#recordedMs += ms;
       onStall?.(ms);
-    }, tickMs);
+    };
+    if (ticks.add(this.#tick).size === 1) timer = setInterval(() => ticks.forEach((tick) => tick()), tickMs);
   }
 
   /**
@@ -32,7 +37,8 @@ export class StallDetector implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    clearInterval(this.#timer);
+    ticks.delete(this.#tick);
+    if (ticks.size === 0) clearInterval(timer);
     this.#nextTickMs = Infinity;
   }
 

@@ -25,7 +25,7 @@ export class Watch {
     const met = new AbortController();
     const woken = AbortSignal.any([signal, met.signal]);
     const check = (): void => {
-      if (holds()) met.abort('met');
+      if (this.#context.observer.evaluate(holds)) met.abort('met');
     };
     this.#checks.add(check);
     check();
