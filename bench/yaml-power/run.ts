@@ -16,7 +16,6 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { generatePlan } from '../../lab/formats/plan/generate/generate-plan.ts';
 import { allAbilities } from '../../lab/formats/plan/generate/scenarios/source.ts';
-import { withScenariosFor } from '../../lab/formats/plan/generate/scenarios/with-scenarios.ts';
 import { referenceCommand, referenceNodeDirectory } from '../../lab/hosts/reference-node.ts';
 
 /** Those that bench/results/power.md lists as caught, unless they need messages, a joint change or a demotion. */
@@ -53,20 +52,25 @@ const programs = await referenceNodeDirectory();
 
 function measure(job: Job): Result {
   const { node, side, seed } = job;
-  const base = generatePlan({ seed, nodes: 3, durationMs: 6_000, kinds: [], rate: 400, workload: 'mixed' });
   const abilities = { ...allAbilities, contract: false, capture: false, rejoin: false };
   const kinds = ['membership', 'fall-behind'] as const;
-  const limits = {
+  const generated = generatePlan({
+    seed,
     nodes: 3,
-    kinds: [...kinds, 'kill'] as const,
-    timeoutMs: base.electionMs[1],
+    durationMs: 6_000,
+    rate: 400,
+    workload: 'mixed',
+    kinds: ['kill'],
+    storeRounds: { kinds },
+    requiredKinds: kinds,
     changesJointly: false,
     abilities,
-  };
+  });
+  const scenarios = generated.scenarios?.filter(({ isCore }) => isCore);
   const out = join(options.out, nameOf(job));
   const plan = join(out, 'plan.json');
   mkdirSync(out, { recursive: true });
-  writeFileSync(plan, JSON.stringify(withScenariosFor(kinds, base, limits)));
+  writeFileSync(plan, JSON.stringify({ ...generated, scenarios }));
   const argv = referenceCommand(process.execPath, programs, node === 'correct' ? undefined : node);
   const adapter = side === 'yaml' ? ['--adapter', join(import.meta.dirname, 'reference.yaml')] : [];
   const { status, stdout, stderr } = spawnSync(

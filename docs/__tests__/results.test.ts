@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { generatePlan } from '../../lab/formats/plan/generate/generate-plan.ts';
-import { withQuietSteps } from '../../lab/formats/plan/generate/quiet-steps.ts';
+import { withFixedSteps } from '../../lab/formats/plan/generate/fixed-steps.ts';
 import { renderResults } from '../../lab/results/report/results.ts';
 import { judge, workloadPropertyNames } from '../../lab/check/verdict.ts';
 
@@ -15,7 +15,7 @@ function firstColumnUnder(heading: string): string[] {
 }
 
 const run = {
-  plan: withQuietSteps(generatePlan({ seed: 1, nodes: 3, durationMs: 30_000, kinds: [], rate: 10 })),
+  plan: withFixedSteps(generatePlan({ seed: 1, nodes: 3, durationMs: 30_000, kinds: [], rate: 10 }), []),
   history: [],
 };
 const judgement = judge(run);

@@ -95,7 +95,7 @@ function plainLines({ plan, title, progress, stream, nowNs }: ScreenOptions): Sc
 
 /** Announces a default plan, which takes much longer than its `--time`. */
 function outlook({ scenarios = [], durationMs }: Plan): string[] {
-  if (!scenarios.some(({ isCore }) => isCore)) return [];
+  if (scenarios.at(-1)?.isCore !== true) return [];
   return [
     `Clients read and write during ${scenarios.length} scenarios of faults, and then all data is read back.`,
     `The scenarios wait for the cluster, so the planned ${Math.round(durationMs / 1_000)} s often take twice as long.`,

@@ -164,7 +164,7 @@ async function testFiles(
   options: TestOptions,
 ): Promise<number> {
   const { options: wanted } = await requestOf(spec, options);
-  const base = generatePlan({ ...wanted, requiredKinds: [] });
+  const base = generatePlan(wanted);
   // An error in the last file must not wait for the runs of the others.
   const plans: (PlanFile | ClockedFile)[] = [];
   let testbed: ClockedFile['testbed'] | undefined;

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { loadPlan } from '../formats/plan/generate/load-plan.ts';
+import { loadPlan } from '../legacy/graded-plans/load-plan.ts';
 import { readStarter } from '../prepare/starters.ts';
-import { clusterPlan } from '../stages/random-runs.ts';
+import { clusterPlan } from '../legacy/graded-plans/cluster-plan.ts';
 import { taskOf } from './job-task.ts';
 import { defaultRubric, readRubric } from './rubric/read-rubric.ts';
 import { progressWith } from './testdata/built-in-grade.ts';

@@ -2,11 +2,11 @@
 import { join } from 'node:path';
 import { nodesElectLeader, nodesStart } from '../conformance/api/checks/start.ts';
 import { features } from '../formats/plan/features.ts';
-import { loadPlan } from '../formats/plan/generate/load-plan.ts';
+import { loadPlan } from '../legacy/graded-plans/load-plan.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { Skeleton } from '../raftgo/go-test/skeleton.ts';
 import { runReproducer } from '../stages/cluster-stage.ts';
-import { clusterPlan } from '../stages/random-runs.ts';
+import { clusterPlan } from '../legacy/graded-plans/cluster-plan.ts';
 import { labCommand, replayCommand } from '../support/lab-command.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { counterexampleNames } from './rubric/counterexample-names.ts';

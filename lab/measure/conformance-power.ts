@@ -3,7 +3,6 @@
  * lists the mutants that the suite catches.
  */
 import type { NamedMutant } from '../support/mutants.ts';
-import { faultTemplates } from '../formats/plan/generate/fault-templates.ts';
 import { failedCases } from '../conformance/runner/suite-result.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';
 import { reportsInMarkdown } from '../conformance/report/bug-reports.ts';
@@ -169,20 +168,10 @@ function reportsTable(): readonly Block[] {
   const reported = [...allCases, ...invariants].flatMap(({ name, says, reports = [] }) =>
     reports.length > 0 ? [[name, says, reportsInMarkdown(reports)]] : [],
   );
-  const combinations = new Map(
-    faultTemplates.flatMap(({ combination }) =>
-      combination ? [[combination.name, combination.reports]] : [],
-    ),
-  );
   return [
     '## Bugs in other implementations',
     `The following table links each test case to public reports of the bug that it detects. ${allCases.filter(({ reports }) => reports === undefined).length} of ${allCases.length} test cases have no such report.`,
     markdownTable(['test case or rule', 'correct behaviour', 'reports'], reported),
-    'Generated plans have combinations of faults that are designed to trigger known bugs. The following table links each combination to public reports of those bugs.',
-    markdownTable(
-      ['faults', 'reports'],
-      [...combinations].map(([name, reports]) => [name, reportsInMarkdown(reports)]),
-    ),
   ];
 }
 

@@ -60,7 +60,7 @@ function sectionOf(failures: ReadonlyMap<string, SeedSummary>): readonly Block[]
   return [
     '## Accuracy of the diagnosis',
     [
-      'Each mutant ran as a black box under the random plans of `raft-lab test` until a run failed. The lab then diagnosed which Raft rule was probably violated,',
+      'Each mutant ran as a black box under the episodes of `raft-lab test` until a run failed. The lab then diagnosed which Raft rule was probably violated,',
       'once with the [trace lines](../../docs/reference/trace.md) that the nodes print and once without them. A diagnosis is correct if it cites the section of the Raft paper that the mutant violates,',
       'or the section of any invariant that was violated in that run. The summary counts only runs with a safety violation.',
       '',

@@ -192,7 +192,9 @@ export class Clients implements ClientControl {
   /** Performs an operation of a round, once. Before the workload has started, only a user's test can run a round. */
   performChosen(request: RegisterRequest, node: NodeId): Promise<Outcome> {
     if (!this.#isWorking) return this.performScripted(request, node, scriptedRoundMs);
-    if (request.f !== 'read') this.#scriptedKeys.add(request.key);
+    // With `registers`, the final reads must include every key of the history.
+    if (request.f !== 'read' || this.#context.plan.workload.name === 'registers')
+      this.#scriptedKeys.add(request.key);
     return this.#performExtra(request, this.#once(node));
   }
 

@@ -16,7 +16,7 @@ export function describePosition(
   const scenario = scenarios[at];
   if (scenario !== undefined && progress.scenario !== undefined) {
     const { stage, line = 1, timeNs } = progress.scenario;
-    const position = `scenario ${at + 1} of ${scenarios.length}`;
+    const position = `scenario ${at + 1}${scenarios.at(-1)?.fillsTime === true ? '' : ` of ${scenarios.length}`}`;
     if (nowNs - timeNs < slowLineNs) return `${position}: ${titleOf(scenario)}`;
     return stage === 'runs'
       ? `${position}: waiting at ${quoteLine(scenario, line)} of ${scenario.name}`

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import type { Cluster } from '../cluster/cluster.ts';
-import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
+import { planWithoutFaults } from '../formats/plan/generate/generate-plan.ts';
 import type { Step } from '../formats/plan/plan.ts';
 import { LabError } from '../support/lab-error.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
@@ -21,7 +21,13 @@ const done = () => Promise.resolve();
 async function timesOf(schedule: Step[], parts: object, leaderAtMs = 0) {
   const clock = { nowNs: () => Date.now() * 1e6, sleep };
   const recorder = new Recorder(clock.nowNs, { append: () => undefined, close: done });
-  const generated = generatePlan({ seed: 1, nodes: 3, durationMs: 60_000, kinds: ['membership'], rate: 1 });
+  const generated = planWithoutFaults({
+    seed: 1,
+    nodes: 3,
+    durationMs: 60_000,
+    kinds: ['membership'],
+    rate: 1,
+  });
   const plan = { ...generated, schedule };
   const links = { impose: done, lift: done };
   const cluster = { kind: 'docker', clock, links, start: done, kill: done, onExit: () => undefined };

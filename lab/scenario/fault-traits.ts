@@ -18,7 +18,7 @@ export interface FaultTraits {
   readonly nodesMin: 1 | 2 | 3;
   /** The optional feature that the nodes must list. */
   readonly feature: 'membership' | 'rpc' | 'snapshot' | 'transfer' | null;
-  /** Whether `--nemesis all` includes the kind. It then needs a template in `generate/fault-templates.ts`. */
+  /** Whether `--nemesis all` includes the kind. It then needs a move in `generate/alphabet.ts`. */
   readonly isGenerated: boolean;
   /**
    * How the fault is simulated for a raft.go, whose network carries whole messages and whose disk is the lab's
@@ -68,10 +68,10 @@ export function kindsWhere(matches: (traits: FaultTraits) => boolean): FaultKind
   return faultKinds.filter((kind) => matches(faultTraits[kind]));
 }
 
-/** The kinds in generated plans with fixed times. Only a triggered step can choose a meaningful message. */
+/** The kinds of `--nemesis all`. */
 export const generatedKinds = kindsWhere(({ isGenerated }) => isGenerated);
 
-/** The kinds that `generate/storage-steps.ts` adds to a generated plan. */
+/** The kinds that `fixed-steps.ts` adds to a generated plan. */
 export const storageKinds: readonly FaultKind[] = ['corrupt', 'maintenance-kill'];
 
 /** The kinds that `--nemesis` can name. */

@@ -103,7 +103,7 @@ export const faultSchema = z.discriminatedUnion(
       others,
     }),
     fault('latency', {
-      latencyMs: z.int().min(1).max(10_000),
+      latencyMs: positiveMs,
       jitterMs: z.int().min(0).max(10_000),
       /** Default: both directions. */
       direction,

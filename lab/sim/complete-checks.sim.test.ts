@@ -1,7 +1,7 @@
 /** Tests the end of a long run (`lab/run/complete-checks.ts`) in virtual time. */
 import { expect, test } from '@jest/globals';
 import { checkNeeds } from '../results/run-store/check-needs.ts';
-import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
+import { planWithoutFaults } from '../formats/plan/generate/generate-plan.ts';
 import type { Step } from '../formats/plan/plan.ts';
 import { run } from '../run/run.ts';
 import { realConditions } from './world/conditions.ts';
@@ -19,7 +19,6 @@ const obstacle: Step[] = [
   { id: 'add', afterMs: 1_200, forMs: 100, fault: { ...remove, change: 'add', target: 'spare' } },
 ];
 
-/** Default plans end with such a change. */
 const replace = (target: string): Step => ({
   id: 'replace',
   afterMs: 20_000,
@@ -30,7 +29,13 @@ const both = ['cut, again', 'change, again'];
 
 /** @param unmet the coverage requirements that stay unmet */
 async function simulated(schedule: Step[], unmet: string[] = []) {
-  const generated = generatePlan({ seed: 1, nodes: 5, durationMs: 40_000, kinds: ['membership'], rate: 20 });
+  const generated = planWithoutFaults({
+    seed: 1,
+    nodes: 5,
+    durationMs: 40_000,
+    kinds: ['membership'],
+    rate: 20,
+  });
   const plan = { ...generated, snapshotEntries: 2, schedule };
   const cluster = new ReferenceCluster({ ...plan, conditions: realConditions, checksInvariants: false });
   const source = { kind: 'command', argv: ['core'] } as const;

@@ -44,7 +44,7 @@ async function judged(store: Store, mutant?: string, seed = 1, fields?: Partial<
     concurrency: Math.max(8, rate / 5),
     keys: 2,
   });
-  const plan = { ...generated, ...fields };
+  const plan = { ...generated, ...(fields && { scenarios: undefined }), ...fields };
   await using cluster = new ReducedStore(
     { ...plan, ...world, ...store.times, mutant: mutant === undefined ? undefined : mutantNamed(mutant) },
     store,

@@ -3,7 +3,7 @@
  * and clocks.
  */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
-import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
+import { generatePlan, planWithoutFaults } from '../formats/plan/generate/generate-plan.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import { generatedKinds, type Plan } from '../formats/plan/plan.ts';
 import { generateConditions, realConditions } from './world/conditions.ts';
@@ -39,7 +39,7 @@ export interface SimRunOptions {
    * pairs responses with requests, which needs a network that neither reorders nor shortens messages.
    */
   readonly captured?: boolean | undefined;
-  /** Replaces the generated schedule. Used only with `blackBox`. */
+  /** Replaces the episodes. Used only with `blackBox`. */
   readonly schedule?: Plan['schedule'] | undefined;
 }
 
@@ -68,16 +68,18 @@ export function generateSimRun({
   isDefaultRun,
   schedule,
 }: SimRunOptions): SimSetup {
+  const options = { seed, nodes, durationMs, kinds: generatedKinds, rate };
   if (isDefaultRun === true) {
-    const options = { seed, nodes, durationMs, kinds: generatedKinds, rate };
     const { plan } = requestedPlan(options, { hasNemesisOption: false, hasTimeOption: true });
     return { conditions: realConditions, plan, usesRpc: true };
   }
   if (blackBox === true) {
-    const plan = generatePlan({ seed, nodes, durationMs, kinds: generatedKinds, rate });
     return {
       conditions: realConditions,
-      plan: schedule === undefined ? plan : { ...plan, schedule, coverage: [] },
+      plan:
+        schedule === undefined
+          ? generatePlan(options)
+          : { ...planWithoutFaults(options), schedule, coverage: [] },
     };
   }
   const conditions = generateConditions(seed);
@@ -97,15 +99,14 @@ export function generateSimRun({
     rate: rate * random.pick(rateFactors),
     concurrency: clientsPerNode * nodes,
     keys: random.int(2, 5),
-    // The invariants check every vote, so they need no staggered kills. Leaving these out keeps the seeds in
-    // bench/results/mutants.md valid.
+    // The invariants check every vote, so they need no staggered kills.
     staggersKills: false,
+    requiredKinds: [],
   });
   return {
     conditions,
     plan: {
       ...plan,
-      schedule: random.chance(1 / 2) ? plan.schedule : slowed(plan),
       snapshotEntries: conditions.snapshotEntries,
       othersChangeVoters: conditions.churnEveryMs !== null,
       // A single run is not required to cover any particular situation. Coverage is checked over all seeds
@@ -140,16 +141,4 @@ function environmentOf(seed: number): Omit<SimSetup, 'plan'> {
       remedy: 'Other seeds check this.',
     },
   };
-}
-
-const slowedBy = 3;
-
-/**
- * Makes all start times and durations of the faults `slowedBy` times longer, because some bugs need a fault
- * that lasts for seconds. Drops the faults that would then outlast the run.
- */
-function slowed({ schedule, durationMs }: Plan): Plan['schedule'] {
-  return schedule
-    .map((step) => ({ ...step, afterMs: step.afterMs * slowedBy, forMs: step.forMs * slowedBy }))
-    .filter(({ afterMs, forMs }) => afterMs + forMs <= durationMs);
 }

@@ -5,6 +5,7 @@
 import { expect, test } from '@jest/globals';
 import { ReferenceCluster } from './reference/reference-cluster.ts';
 import { generateSimRun } from './sim-plan.ts';
+import { timedScheduleOf } from './testdata/timed-schedule.ts';
 import { pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { run } from '../run/run.ts';
@@ -13,7 +14,9 @@ const options = { seed: 11, nodes: 5, durationMs: 12_000, rate: 40 };
 const { conditions } = generateSimRun(options);
 // Use only faults that the lab can always inject. A membership change, for example, is a request that the
 // cluster may reject.
-const plan = generatePlan({ ...options, kinds: ['partition', 'latency', 'kill', 'pause'] });
+const kinds = ['partition', 'latency', 'kill', 'pause'];
+const schedule = timedScheduleOf(options.durationMs).filter(({ fault }) => kinds.includes(fault.kind));
+const plan = { ...generatePlan({ ...options, kinds: [] }), schedule };
 
 /** Runs the plan on a cluster with the given seed, and returns the nodes that each step targeted. */
 async function targetsIn(seed: number, pins?: Pins): Promise<Pins> {

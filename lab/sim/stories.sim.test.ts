@@ -19,6 +19,7 @@ import { buildStory } from '../results/story/build-story.ts';
 import { recorded } from '../results/story/testdata/recorded.ts';
 import { simDefaults, type SimRunOptions } from './sim-plan.ts';
 import { simulate } from './sim-run.ts';
+import { timedScheduleOf } from './testdata/timed-schedule.ts';
 
 const testdata = join(import.meta.dirname, '../results/story/testdata');
 
@@ -31,7 +32,13 @@ async function simulated(
   seed: number,
   evidence: Partial<SimRunOptions> = {},
 ): Promise<Judgement> {
-  const options = { ...simDefaults, seed, blackBox: true, ...evidence };
+  const options = {
+    ...simDefaults,
+    seed,
+    blackBox: true,
+    schedule: timedScheduleOf(simDefaults.durationMs),
+    ...evidence,
+  };
   return (await simulate(options, mutantNamed(name))).judgement;
 }
 
@@ -72,7 +79,7 @@ function chineseOf(story: Story): string[] {
 
 test.each([
   ['votes-for-any-log', () => simulated('votes-for-any-log', 1, { traced: true })],
-  ['stale-reads', () => simulated('stale-reads', 3, { traced: true })],
+  ['stale-reads', () => simulated('stale-reads', 1, { traced: true, rate: 200 })],
   ['never-truncates', () => simulated('never-truncates', 1, { traced: true })],
   ['never-flushes', () => simulated('never-flushes', 1, { traced: true })],
   ['real-early-ack', () => recorded('real-early-ack')],

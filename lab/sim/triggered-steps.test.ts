@@ -1,6 +1,6 @@
 /** Tests when and where triggered steps inject their faults, on the simulated reference node. */
 import { expect, test } from '@jest/globals';
-import { isolate } from '../formats/plan/generate/fault-template.ts';
+import { isolate } from '../formats/plan/generate/triggered-actions.ts';
 import { generateTriggeredPlan } from '../formats/plan/generate/triggered-plan.ts';
 import type { Step } from '../formats/plan/plan.ts';
 import { searchSetup } from './sim-plan.ts';

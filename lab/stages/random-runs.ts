@@ -10,10 +10,9 @@ import { allowsAnyChange, hasLearners } from '../adapters/membership/steps.ts';
 import { isReadable } from '../adapters/protocols/known-protocols.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { randomSeed, type PlanOptions } from '../formats/plan/generate/generate-plan.ts';
-import { shapedPlan, type PlanShape } from '../formats/plan/generate/plan-shape.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import { allAbilities, type Abilities } from '../formats/plan/generate/scenarios/source.ts';
-import { generatedKinds, type FaultKind, type Plan } from '../formats/plan/plan.ts';
+import { generatedKinds, type FaultKind } from '../formats/plan/plan.ts';
 import { allowsSpares, defaultSizeOf } from '../hosts/cluster-size.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { labCommand } from '../support/lab-command.ts';
@@ -123,16 +122,6 @@ async function impossibleFaults(spec: NodeSpec): Promise<Omission[]> {
   const kinds = operations.filter(([, name]) => adapter?.[name] === undefined).map(([kind]) => kind);
   const remedy = `That is optional (docs/reference/${isYamlAdapter(spec.adapter) ? 'yaml-adapter' : 'adapter'}.md).`;
   return kinds.length === 0 ? [] : [{ kinds, reason: 'the adapter has no such operation', remedy }];
-}
-
-/** Returns the plan of the stage `cluster` for a rubric. Its workload has no unusual data, so that grades stay the same. */
-export function clusterPlan(shape: PlanShape, seed: number): Plan {
-  const asked = { hasNemesisOption: false, hasTimeOption: false };
-  return shapedPlan(
-    shape,
-    generatedKinds,
-    (kinds) => requestedPlan({ ...defaultRun, ...shape, seed, kinds, data: undefined }, asked).plan,
-  );
 }
 
 export async function randomRunsStage(

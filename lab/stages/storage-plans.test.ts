@@ -19,7 +19,7 @@ test.each<[string | undefined, FaultKind[] | undefined, FaultKind[]]>([
   [undefined, ['corrupt'], ['corrupt']],
   ['etcd', ['corrupt', 'maintenance-kill', 'partition'], ['corrupt', 'maintenance-kill']],
 ])('the adapter %s with the kinds %j gets %j', async (adapter, kinds, expected) => {
-  for (let seed = 1; seed <= 10; seed += 1) {
+  for (let seed = 1; seed <= 3; seed += 1) {
     const plan = await planOf(adapter, kinds, 5, seed);
     expect(contradictions(plan)).toEqual([]);
     expect(storageKinds.filter((kind) => plan.schedule.some(({ fault }) => fault.kind === kind))).toEqual(

@@ -6,6 +6,7 @@ import { folder, storeFile } from '../adapters/yaml/testdata/store-files.ts';
 import { requireSize } from '../hosts/cluster-size.ts';
 import { nodeArguments, type Program } from '../cluster/node-spec.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
+import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import { contradictions } from '../formats/plan/read-plan.ts';
 import { findNode } from '../prepare/find-node.ts';
@@ -52,12 +53,12 @@ test.each([
   ['port: [1, 2, 3, 4]\ndurability: none', 4, []],
 ])('the plan for %j has %d nodes and the crashes %j', async (yaml, size, crashes) => {
   const spec = await findNode({ adapter: storeFile('command: kv', yaml) });
-  const { options } = await planRequest(spec, { seed: 1, durationMs: 300_000, rate: 1 });
-  const { nodes, schedule } = generatePlan(options);
-  expect(nodes).toHaveLength(size);
-  expect(['kill', 'power-cut'].filter((kind) => schedule.some(({ fault }) => fault.kind === kind))).toEqual(
-    crashes,
-  );
+  const { options } = await planRequest(spec, { seed: 1, durationMs: 10_000, rate: 1 });
+  const plan = generatePlan(options);
+  expect(plan.nodes).toHaveLength(size);
+  expect(
+    ['kill', 'power-cut'].filter((kind) => plannedFaults(plan).some((fault) => fault.kind === kind)),
+  ).toEqual(crashes);
 });
 
 test.each([

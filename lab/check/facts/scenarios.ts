@@ -16,7 +16,10 @@ export interface ScenarioOutcome {
 
 export function scenarioOutcomes({ plan, history }: Run): ScenarioOutcome[] {
   const latest = new Map(history.flatMap(({ f, value }) => (f === 'scenario' ? [[value.name, value]] : [])));
-  const planned = (plan.scenarios ?? []).map((scenario): ScenarioOutcome => {
+  const due = (plan.scenarios ?? []).filter(
+    ({ name, fillsTime }) => fillsTime !== true || latest.get(name)?.stage !== 'skipped',
+  );
+  const planned = due.map((scenario): ScenarioOutcome => {
     const { name, isCore = false } = scenario;
     const { stage = 'runs', line, reason } = latest.get(name) ?? {};
     if (stage === 'runs')

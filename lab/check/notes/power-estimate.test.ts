@@ -1,21 +1,22 @@
 import { expect, test } from '@jest/globals';
 import { features } from '../../formats/plan/features.ts';
-import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { requestedPlan } from '../../formats/plan/generate/requested-plan.ts';
-import { faultKinds, generatedKinds, planSchema } from '../../formats/plan/plan.ts';
+import { generatedKinds, planSchema } from '../../formats/plan/plan.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { powerEstimate } from './power-estimate.ts';
 import { expectWording } from '../testdata/evidence.ts';
 
-const defaults = { seed: 4, nodes: 5, durationMs: 60_000, kinds: faultKinds, rate: 400 };
+const defaults = { seed: 4, nodes: 5, durationMs: 60_000, kinds: generatedKinds, rate: 400 };
 /** Builds a run whose fault phase lasts as planned, with `rate` responses per second. */
 function runOf(
   options: Partial<typeof defaults>,
   listed: readonly string[] = features,
   rate = 150,
 ): RunBuilder {
-  const run = new RunBuilder(generatePlan({ ...defaults, ...options }));
-  const { durationMs } = run.plan;
+  const { durationMs, kinds } = { ...defaults, ...options };
+  const { plan } = requestedPlan({ ...defaults, kinds }, { hasNemesisOption: false, hasTimeOption: true });
+  const schedule = plan.schedule.map((step) => ({ ...step, afterMs: durationMs - 1 }));
+  const run = new RunBuilder({ ...plan, durationMs, schedule });
   for (let ms = 100; ms < durationMs; ms += 1_000 / rate)
     run.read(null, { process: 0, from: ms, to: ms + 1 });
   return run
@@ -37,23 +38,16 @@ test('a run that went as planned gets no note, nor does a slow one with other fa
 });
 
 test('the plan of a default run is recognized after it was stored', () => {
-  const { plan } = requestedPlan(
-    { ...defaults, kinds: generatedKinds },
-    { hasNemesisOption: false, hasTimeOption: false },
-  );
+  const { plan } = requestedPlan(defaults, { hasNemesisOption: false, hasTimeOption: false });
   const stored = planSchema.parse(JSON.parse(JSON.stringify(plan)));
   expect(powerEstimate({ ...runOf({}, features, 30).build(), plan: stored })).toMatch(/weaker/);
 });
 
-test('a run whose faults lost their order, or that ended early, gets a warning', () => {
-  const bunched = runOf({});
-  for (const { id, fault } of bunched.plan.schedule)
-    bunched.stage(59_000, id, 'begins', fault, { nodes: [] });
+test('a run that ended early gets a warning', () => {
   const cutShort = {
     ...runOf({}).build(),
     phases: new Map([['faults', { fromNs: 0, toNs: 5e10, index: 0 }]] as const),
   };
-  expect(powerEstimate(bunched.build())).toMatch(/weaker.*order/);
   expect(powerEstimate(cutShort)).toMatch(/weaker.*ended/);
 });
 

@@ -1,10 +1,7 @@
 /** Warns if a run with the default plan tested less than that plan intends. */
-import { isDeepStrictEqual } from 'node:util';
 import { features, type Feature } from '../../formats/plan/features.ts';
-import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
-import { generatedKinds, type Plan } from '../../formats/plan/plan.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
 import type { Facts } from '../facts/facts.ts';
-import { stepOrder } from '../facts/step-order.ts';
 import { responseTimesDuringFaults, starvation } from '../starvation.ts';
 
 const defaultVoters = 5;
@@ -13,8 +10,6 @@ const defaultVoters = 5;
  * The limit is this low because even a correct cluster loses almost half of its throughput to the faults.
  */
 const responsesPerSecondMin = 400 / 3;
-/** Combined faults find bugs only if they overlap as planned, so few steps may lose their order. */
-const overtakenShareMax = 0.15;
 /** The plan's faults need all features but these. */
 const optionalFeatures: readonly Feature[] = ['trace', 'rpc'];
 
@@ -38,19 +33,11 @@ function weaknessOf(facts: Facts): string | undefined {
   if (rate < responsesPerSecondMin)
     return `only ${Math.round(rate)} operations per second succeeded during the faults`;
   if (starvation(facts) !== undefined) return 'the cluster was unavailable for most of the faults';
-  const { begun, overtaken } = stepOrder(facts);
-  if (overtaken > overtakenShareMax * begun) return `${overtaken} of its ${begun} faults began out of order`;
   return facts.skippedDiskFaults && 'without disk faults it cannot detect, for example, a missing fsync';
 }
 
-function isDefaultPlan(plan: Plan): boolean {
-  const { seed, durationMs, workload, voters } = plan;
-  if (voters.length !== defaultVoters) return false;
-  const options = { seed, nodes: defaultVoters, durationMs, kinds: generatedKinds, rate: workload.rate };
-  const schedule = plan.schedule.filter(({ fault }) => fault.kind !== 'quiet');
-  // The stored runs of earlier releases begin with this round, or have only random faults.
-  return (
-    (plan.scenarios?.[0]?.name ?? schedule[0]?.round)?.endsWith('isolated-leader') ??
-    isDeepStrictEqual(generatePlan(options).schedule, schedule)
-  );
+function isDefaultPlan({ voters, scenarios, schedule }: Plan): boolean {
+  // In the stored runs of earlier releases, the scenario is a round of the schedule.
+  const first = scenarios?.[0]?.name ?? schedule[0]?.round;
+  return voters.length === defaultVoters && first?.endsWith('isolated-leader') === true;
 }

@@ -4,10 +4,14 @@ import { labCommand } from '../../support/lab-command.ts';
 import { usage } from '../../support/lab-error.ts';
 import { openOutput } from '../../support/make-folder.ts';
 import { mutants } from '../../support/mutants.ts';
-import { describeFault } from '../../formats/plan/describe-fault.ts';
+import type { Judgement } from '../../check/verdict.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { changedNode } from '../../sim/reference/changed-node.ts';
-import { minePlans, type MinedPlan } from '../../measure/mine.ts';
+import { generateSimRun } from '../../sim/sim-plan.ts';
+import { simulateReference } from '../../sim/sim-run.ts';
+import { planOfFailedScenario } from '../../stages/shrink/failed-scenario-plan.ts';
+import { shrinkScenario } from '../../stages/shrink/shrink-scenario.ts';
 import { runMutantBank, type MutantBank } from '../../measure/mutant-bank.ts';
 import { catchingSeeds, mutantTable } from '../../measure/mutant-table.ts';
 import { measureDiagnosis } from '../../measure/diagnosis-accuracy.ts';
@@ -105,36 +109,31 @@ async function variantCampaign(runs: CampaignOptions, options: SimCommandOptions
   return exitCodeOfTally(tally, runs);
 }
 
-/**
- * Searches for fault schedules that make a mutant's bug visible to clients. Saves each schedule as a plan for
- * `raft-lab test`.
- */
+/** Runs a mutant as a black box, shrinks each failure, and saves it as a plan for `raft-lab test`. */
 async function mine(runs: CampaignOptions, { mutant, seeds, out }: SimCommandOptions): Promise<number> {
   if (mutant === undefined)
     throw usage('--mine needs a mutant. Specify it with --mutant (bench/results/mutants.md).');
   const folder = join(out, 'mined');
   await openOutput(folder);
-  const minedPlans = await minePlans(runs);
-  for (const mined of minedPlans) {
-    const file = join(folder, `${mutant}-${mined.plan.seed}.json`);
-    await replaceFile(file, jsonOf(mined.plan));
-    process.stdout.write(`${describeMinedPlan(mined)}\n  ${labCommand} test --plan ${file}\n\n`);
+  const { firstSeed, nodes, durationMs, rate, signal } = runs;
+  let plans = 0;
+  for (let seed = firstSeed; seed < firstSeed + seeds && !signal.aborted; seed += 1) {
+    const setup = generateSimRun({ seed, nodes, durationMs, rate, blackBox: true });
+    const run = async (plan: Plan): Promise<Judgement> =>
+      (await simulateReference(changedNode(runs), { ...setup, plan }, { checksLive: true, signal }))
+        .judgement;
+    const shrunk = await shrinkScenario(await run(setup.plan), { isExact: true, lanes: 1, run }, { signal });
+    if ('reason' in shrunk) {
+      logLine(`seed ${seed}: ${shrunk.reason}`);
+      continue;
+    }
+    const file = join(folder, `${mutant}-${seed}.json`);
+    await replaceFile(file, jsonOf(planOfFailedScenario(shrunk.text, setup.plan)));
+    process.stdout.write(`${shrunk.text}\n  ${labCommand} test --plan ${file}\n\n`);
+    plans += 1;
   }
-  process.stdout.write(
-    `${minedPlans.length} plans from ${seeds} seeds expose ${mutant} to a black-box test.\n`,
-  );
+  process.stdout.write(`${plans} plans from ${seeds} seeds expose ${mutant} to a black-box test.\n`);
   return 0;
-}
-
-function describeMinedPlan({ plan, finding, again }: MinedPlan): string {
-  const steps = plan.schedule.map(
-    ({ afterMs, forMs, fault }) =>
-      `  ${(afterMs / msPerSecond).toFixed(2)} s, for ${(forMs / msPerSecond).toFixed(2)} s: ${describeFault(fault, [])}`,
-  );
-  return [
-    `Seed ${plan.seed}, and ${again.shown} of ${again.seeds} other seeds: ${finding.property}. ${finding.message}`,
-    ...steps,
-  ].join('\n');
 }
 
 /**

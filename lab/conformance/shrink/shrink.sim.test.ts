@@ -2,6 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { simulatedSingleNode } from '../../sim/conformance.ts';
 import { simulate } from '../../sim/sim-run.ts';
+import { timedScheduleOf } from '../../sim/testdata/timed-schedule.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { TestRunner } from '../runner/test-runner.ts';
 import { candidatesOf, stepCandidatesOf, type Candidate } from './candidates.ts';
@@ -12,7 +13,9 @@ import { commonSupply, replayWith } from './replay-with.ts';
 const settings = { seed: 1, nodes: 5, durationMs: 20_000, rate: 100, blackBox: true, captured: true };
 
 async function failedRunOf(mutant: string, load = {}): Promise<FailedRun> {
-  const run = failedRun((await simulate({ ...settings, ...load }, mutantNamed(mutant))).judgement);
+  const options = { ...settings, ...load };
+  const schedule = timedScheduleOf(options.durationMs);
+  const run = failedRun((await simulate({ ...options, schedule }, mutantNamed(mutant))).judgement);
   if (typeof run === 'string') throw new Error(run);
   return run;
 }

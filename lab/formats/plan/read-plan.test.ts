@@ -127,10 +127,16 @@ describe('a valid plan file', () => {
     expect(readPlan(JSON.stringify({ schedule }), 'p.json', base).schedule).toEqual(schedule);
   });
 
-  test('may be a generated plan of six hours', () => {
+  test('may be a plan of six hours', () => {
     const durationMs = 6 * 3_600_000;
-    const long = generatePlan({ seed: 1, nodes: 5, durationMs, kinds: ['kill'], rate: 100 });
-    expect(long.schedule.length).toBeGreaterThan(10_000);
+    const fault = { kind: 'kill', target: 'leader' };
+    const schedule = Array.from({ length: durationMs / 1_000 }, (_, at) => ({
+      id: `s${at}`,
+      afterMs: at * 1_000,
+      forMs: 500,
+      fault,
+    }));
+    const long = { ...base, durationMs, schedule };
     expect(readPlan(JSON.stringify(long, null, 2), 'plan.json', base)).toEqual(long);
   });
 });

@@ -4,13 +4,12 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
-import { requestedPlan } from '../../formats/plan/generate/requested-plan.ts';
 import { faultTraits, restartsNodes } from '../../formats/plan/plan.ts';
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { combine } from '../../raftgo/go-test/skeleton.ts';
 import { coursePlanLimits } from '../../sim/simulator/go-simulator.ts';
-import { clusterPlan, defaultRun, planRequest } from '../../stages/random-runs.ts';
+import { clusterPlan } from '../../legacy/graded-plans/cluster-plan.ts';
 import { casesNamed } from '../../stages/selection/selection.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import { taskOf } from '../job-task.ts';
@@ -60,13 +59,6 @@ test('the last part searches with the plans of verify', async () => {
   const seed = 3;
   expect(searchPlan(coursePlanLimits, seed, await searchOf('3d'))).toEqual(
     searchPlan(coursePlanLimits, seed),
-  );
-  const { options } = await planRequest(
-    { program: { kind: 'reference' }, cluster: 'process', env: {} },
-    { ...defaultRun, seed },
-  );
-  expect(clusterPlan(await searchOf('membership'), seed)).toEqual(
-    requestedPlan({ ...options, data: undefined }, { hasNemesisOption: false, hasTimeOption: false }).plan,
   );
 });
 

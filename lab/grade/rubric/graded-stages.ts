@@ -1,5 +1,5 @@
 /** Adds what else decides a grade to the stages of `verify --part` and `verify --rubric`. */
-import { loadPlan } from '../../formats/plan/generate/load-plan.ts';
+import { loadPlan } from '../../legacy/graded-plans/load-plan.ts';
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { patternOfParts } from '../../raftgo/go-test/skeleton.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';

@@ -1,4 +1,5 @@
 /** Says which scenarios of a run reached their states. */
+import { isEpisode } from '../../formats/plan/scenario/planned-scenario.ts';
 import type { ScenarioOutcome } from '../../check/facts/scenarios.ts';
 import { wrapped } from './wrapped.ts';
 
@@ -19,6 +20,7 @@ export function scenarioLines(outcomes: readonly ScenarioOutcome[], columns = 10
   const run = outcomes.filter(({ outcome }) => outcome !== 'skipped');
   const isReached = ({ outcome }: ScenarioOutcome): boolean => outcome === 'reached';
   const reached = run.filter(isReached).length;
+  const episodes = run.filter(isEpisode).length;
   const mark = reached > 0 && reached === run.length ? '✓' : '?';
   const open = Map.groupBy(
     outcomes.filter((each) => !isReached(each)),
@@ -27,7 +29,7 @@ export function scenarioLines(outcomes: readonly ScenarioOutcome[], columns = 10
   return [
     ...wrapped(
       `  ${mark} `,
-      `${reached} of ${run.length} scenarios reached the situation that they test`,
+      `${reached} of ${run.length} scenarios reached the situation that they test${episodes === 0 ? '' : ` (random episodes: ${episodes})`}`,
       columns,
       4,
     ),

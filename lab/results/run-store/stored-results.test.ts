@@ -22,7 +22,14 @@ const judgement = judge({ plan, history });
 const plain = renderResults(judgement, smallRunInfo);
 
 test('the power estimate is marked among the notes, and is dropped whatever its wording', async () => {
-  const measured = generatePlan({ seed: 1, nodes: 5, durationMs: 60_000, kinds: faultKinds, rate: 400 });
+  const measured = generatePlan({
+    seed: 1,
+    nodes: 5,
+    durationMs: 60_000,
+    kinds: faultKinds,
+    rate: 400,
+    hasRounds: true,
+  });
   const facts = { ...judgement.facts, plan: measured, features: new Set(features) };
   const notes = ['other', powerEstimate(facts) ?? ''];
   const results = renderResults({ ...judgement, facts }, { ...smallRunInfo, notes });

@@ -18,6 +18,7 @@ import { playSteps } from './plan-round.ts';
 import { restoringChange } from './restore-voters.ts';
 import { Round, type RoundResult } from './round.ts';
 import { caughtUp, notCaptured, type RoundTools } from './waits.ts';
+import { TimeBudget } from './time-budget.ts';
 import { Watch } from './watch.ts';
 
 interface Injector {
@@ -31,12 +32,10 @@ interface Injector {
 const stallsMax = 3;
 /** For how many election timeouts a member may lag, before a quiet phase collects evidence of it. */
 const lagTimeouts = 3;
-/** After this multiple of a plan's duration, only the scenarios of the core begin. */
-const overtimeFactor = 1.7;
-
 export class Rounds {
   readonly #tools: RoundTools;
   readonly #injector: Injector;
+  readonly #budget: TimeBudget;
   /** Whether there has been no fault since the wait that ended the previous round. */
   #isRecovered = false;
   #extraSteps = 0;
@@ -54,6 +53,7 @@ export class Rounds {
       operations: new RoundOperations(context, clients, watch),
     };
     this.#injector = injector;
+    this.#budget = new TimeBudget(context);
     this.#writesBehind = writesToFallBehind(context);
     context.recorder.onEvent(({ process }) => (this.#isRecovered &&= process !== 'nemesis'));
   }
@@ -64,20 +64,21 @@ export class Rounds {
    * @param isLast whether no scenario or step follows it
    */
   async run(scenario: PlayableScenario, isReplayed: boolean, isLast: boolean): Promise<void> {
-    const { plan, recorder } = this.#tools.context;
-    const isChosenBySeed = scenario.isCore !== true && plan.scenarios?.some(({ isCore }) => isCore) === true;
-    if (isChosenBySeed && !isReplayed && recorder.timeNs() > overtimeFactor * plan.durationMs * 1e6) {
+    const { recorder } = this.#tools.context;
+    if (!isReplayed && !this.#budget.admits(scenario)) {
       recorder.observe({
         f: 'scenario',
         value: { name: scenario.name, stage: 'skipped', reason: 'the time was used up (see --time)' },
       });
       return;
     }
+    const beganNs = recorder.timeNs();
     await this.#whenRecovered(async () => {
       const { stage } = await this.play(scenario);
       if (stage !== 'skipped' && featuresOf(scenario).includes('membership') && !isLast)
         await this.#restoreVoters();
     });
+    this.#budget.charge(scenario, (recorder.timeNs() - beganNs) / 1e6);
   }
 
   /** Does the same for the steps of the schedule that form one round. */
@@ -102,7 +103,16 @@ export class Rounds {
     const { recorder } = this.#tools.context;
     await this.#tools.triggers.listen();
     const fallsBehind = faultsOf(scenario).some(({ kind }) => kind === 'fall-behind');
-    const reason = this.#whySkipped(featuresOf(scenario), fallsBehind);
+    // A generated plan does not know the nodes' features, so its episodes go without the lines that they cannot run.
+    const essential = {
+      ...scenario,
+      actions: scenario.actions.filter(({ isOptional }) => !isOptional),
+      changesJointly: false,
+    };
+    const reason = this.#whySkipped(
+      featuresOf(scenario.fillsTime === true ? essential : scenario),
+      fallsBehind,
+    );
     let value: ScenarioProgress = { name, stage: 'skipped', reason };
     if (reason === undefined) {
       const result = await (fallsBehind ? this.#untilInstalled(scenario) : this.#attempt(scenario));

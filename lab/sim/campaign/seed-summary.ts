@@ -23,15 +23,13 @@ export interface SeedTask extends SimRunOptions {
 
 export async function runSeed({ mutant, variant, ...options }: SeedTask) {
   assertions.areOn = options.blackBox !== true;
-  const violationsNs: number[] = [];
   const violatedRules = new Set<InvariantName>();
   const outcome = await simulate(
     options,
     changedNode({ mutant, variant }),
     options.keepGoing === true ? (cluster) => cluster.onEvent(recordViolation) : undefined,
   );
-  const { seed, verdict, exitCode, finding, counts, virtualSeconds, digest, history, judgement } = outcome;
-  const faultsNs = history.find((event) => event.f === 'phase' && event.value === 'faults')?.time ?? 0;
+  const { seed, verdict, exitCode, finding, counts, virtualSeconds, digest, judgement } = outcome;
   const { cause, properties } = judgement;
   return {
     seed,
@@ -41,11 +39,6 @@ export async function runSeed({ mutant, variant, ...options }: SeedTask) {
     counts,
     virtualSeconds,
     digest,
-    /**
-     * Times of the invariant violations, in milliseconds since the faults started. Empty unless `keepGoing`
-     * is set.
-     */
-    violationsAtMs: violationsNs.map((atNs) => (atNs - faultsNs) / 1e6).filter((atMs) => atMs > 0),
     failedProperties: properties.filter((property) => property.verdict === 'fail').map(({ name }) => name),
     /** The invariants that were violated. Empty unless `keepGoing` is set. */
     violatedRules: [...violatedRules],
@@ -57,9 +50,7 @@ export async function runSeed({ mutant, variant, ...options }: SeedTask) {
     hint: causeWithoutTraces(judgement.facts, properties),
   };
 
-  function recordViolation(event: WorldEvent, atNs: number): void {
-    if (event.kind !== 'violation') return;
-    violationsNs.push(atNs);
-    violatedRules.add(event.rule);
+  function recordViolation(event: WorldEvent): void {
+    if (event.kind === 'violation') violatedRules.add(event.rule);
   }
 }

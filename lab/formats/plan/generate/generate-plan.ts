@@ -1,23 +1,15 @@
 import { seededRandom } from '@raft-lab/workloads';
-import { changesOf } from '../needs-of-fault.ts';
 import {
+  faultTraits,
   numberedNodes,
-  type CoverageNeed,
-  type Fault,
+  votersMax,
   type FaultKind,
   type Plan,
-  type Step,
   type WorkloadName,
-  votersMax,
 } from '../plan.ts';
-import type { FaultTemplate, TemplateStep } from './fault-template.ts';
-import { faultTemplates, staggeredKills } from './fault-templates.ts';
 import type { ScenarioLimits } from './scenarios/chooser.ts';
 import { allAbilities, type Abilities } from './scenarios/source.ts';
-import { durationMsMin, withDefaultScenarios } from './scenarios/with-scenarios.ts';
-import { scheduleTemplates, type ScheduledTemplate } from './schedule-templates.ts';
-
-export { shiftedBy } from './schedule-templates.ts';
+import { durationMsMin, withDefaultScenarios, withEpisodes } from './scenarios/with-scenarios.ts';
 
 /** The options of a generated plan. Everything else is derived from the seed. */
 export interface PlanOptions {
@@ -44,17 +36,16 @@ export interface PlanOptions {
   readonly operationsPerSecondMin?: number;
   /** Whether the plan may kill the nodes one after another, which leaves logs of different lengths. Default true. */
   readonly staggersKills?: boolean;
-  /** Whether a long plan has the scenarios of a default run, instead of only random faults. Default false. */
+  /** Whether a long plan begins with the scenarios of a default run. Default false. */
   readonly hasRounds?: boolean;
   /**
-   * The fault kinds that must occur for the run to pass, even if the schedule has no time for them. The
-   * default depends on the election timeout. With the default timeout, the list is empty. With any other
-   * timeout, it has all of `kinds` that the cluster size allows.
+   * The fault kinds that must occur for the run to pass. It takes longer than its duration if they need that. By
+   * default, only the first of `kinds` that the cluster allows.
    */
   readonly requiredKinds?: readonly FaultKind[];
   /** Set for a store with an adapter. */
   readonly abilities?: Abilities;
-  /** The kinds of fault that a store gets only in scenarios, never at random times. They are not among `kinds`. */
+  /** The kinds of fault that take a store so long that it gets them only in a default run, or if they are required. */
   readonly storeRounds?: {
     readonly kinds: readonly FaultKind[];
     /** @deprecated Use `abilities`. */
@@ -86,21 +77,25 @@ export const defaultSnapshotEntries = 100;
 
 /** Generates a plan. The same options always produce an identical plan. */
 export function generatePlan(options: PlanOptions): Plan {
-  const { seed, durationMs, times = defaultTimes } = options;
-  const names = numberedNodes(options.nodes + 1);
-  const voters = names.slice(0, options.nodes);
-  const nodes = hasSpare(options) ? names : voters;
-  const { requiredKinds = slowdownOf(options) === 1 ? [] : possibleKinds(options) } = options;
+  const [plan, limits] = [planWithoutFaults(options), scenarioLimitsOf(options)];
+  if (hasCore(options)) return withDefaultScenarios(plan, limits);
+  const possible = possibleKinds(options);
+  const { requiredKinds: required = possible.slice(0, 1), staggersKills = true, storeRounds } = options;
+  const fromCore = storeRounds?.kinds.filter((kind) => required.includes(kind)) ?? [];
+  if (possible.length + required.length === 0) return plan;
+  return withEpisodes(
+    plan,
+    { ...limits, kinds: [...options.kinds, ...fromCore] },
+    { required, staggersKills, fromCore },
+  );
+}
+
+export function planWithoutFaults(options: PlanOptions): Plan {
+  const { seed, durationMs, times = defaultTimes, operationsPerSecondMin = 5 } = options;
+  const voters = numberedNodes(options.nodes);
+  const nodes = hasSpare(options) ? numberedNodes(options.nodes + 1) : voters;
   const [, longestMs] = times.electionMs;
-  const timing = {
-    seed,
-    durationMs,
-    isApplicable: applicableWith(options),
-    slowdown: slowdownOf(options),
-  };
-  const scheduled = hasScenarios(options) ? [] : scheduleTemplates(timing);
-  const schedule = scheduleOf(scheduled.map(({ steps }) => steps));
-  const plan: Plan = {
+  return {
     version: 1,
     seed,
     nodes,
@@ -118,14 +113,18 @@ export function generatePlan(options: PlanOptions): Plan {
       keys: options.keys ?? keysByDefault,
       ...(options.data && { keylessWrites: true, data: options.data }),
     },
-    schedule,
-    coverage: coverageNeeds(schedule, scheduled, options, hasScenarios(options) ? [] : requiredKinds),
+    schedule: [],
+    coverage: [
+      {
+        name: 'operations-ok',
+        atLeast: Math.max(1, Math.floor((operationsPerSecondMin * durationMs) / 1_000)),
+      },
+    ],
   };
-  return hasScenarios(options) ? withDefaultScenarios(plan, scenarioLimitsOf(options)) : plan;
 }
 
-/** Returns whether the plan consists of scenarios instead of random faults. */
-export function hasScenarios({ hasRounds, durationMs, nodes, kinds }: PlanOptions): boolean {
+/** Returns whether the plan is that of a default run, which begins with the core's scenarios. */
+export function hasCore({ hasRounds, durationMs, nodes, kinds }: PlanOptions): boolean {
   return hasRounds === true && durationMs >= durationMsMin && nodes >= 3 && kinds.includes('partition');
 }
 
@@ -147,100 +146,16 @@ export function scenarioLimitsOf(options: PlanOptions): ScenarioLimits {
   };
 }
 
-/** Returns the requested fault kinds that a sufficiently long plan for this cluster would contain. */
+/** Returns the requested fault kinds that an episode can inject into this cluster. */
 export function possibleKinds(options: PlanOptions): FaultKind[] {
-  const applicable = faultTemplates.filter(applicableWith(options));
-  return [...new Set(options.kinds)].filter((kind) => applicable.some(({ kinds }) => kinds.includes(kind)));
-}
-
-/** Returns the ratio of the election timeout to the default one. Fault durations are scaled by it. */
-export function slowdownOf({ times = defaultTimes }: Pick<PlanOptions, 'times'>): number {
-  return times.electionMs[1] / defaultTimes.electionMs[1];
+  return [...new Set(options.kinds)].filter((kind) => {
+    const { isGenerated, nodesMin } = faultTraits[kind];
+    return isGenerated && nodesMin <= options.nodes && (kind !== 'membership' || hasSpare(options));
+  });
 }
 
 function hasSpare({ kinds, nodes }: PlanOptions): boolean {
   return kinds.includes('membership') && nodes < votersMax;
-}
-
-function applicableWith(options: PlanOptions): (template: FaultTemplate) => boolean {
-  const { seed, nodes, kinds, changesJointly = true, staggersKills = true } = options;
-  return (template) =>
-    template.nodesMin <= nodes &&
-    (staggersKills || template !== staggeredKills) &&
-    template.kinds.every((kind) => kinds.includes(kind) && (kind !== 'membership' || hasSpare(options))) &&
-    (changesJointly || !template.generate(seededRandom(seed)).some(({ fault }) => isJointChange(fault)));
-}
-
-function isJointChange(fault: Fault): boolean {
-  return fault.kind === 'membership' && (fault.change === 'replace' || /:[2-9]/.test(fault.target));
-}
-
-/**
- * Merges the steps of several templates into one chronological schedule. References between the steps of a
- * template (`like:NAME`) are rewritten to step ids.
- */
-export function scheduleOf(scheduled: readonly (readonly TemplateStep[])[], idPrefix = 's'): Step[] {
-  return scheduled
-    .flatMap((steps, group) => steps.map((templateStep) => ({ ...templateStep, group })))
-    .sort((a, b) => a.afterMs - b.afterMs)
-    .map((templateStep, i) => ({ ...templateStep, id: `${idPrefix}${i + 1}` }))
-    .map(({ group, as: _name, ...step }, _, all): Step => {
-      const idOf = (name: string) =>
-        all.find((other) => other.group === group && other.as === name)?.id ?? name;
-      const inIds = (target: string) => target.replace(/(?<=^(?:un)?like:).+/, idOf);
-      const fault = { ...step.fault, target: inIds(step.fault.target) };
-      if ('others' in fault && fault.others !== undefined) fault.others = inIds(fault.others);
-      if (step.round === undefined) return { ...step, fault };
-      const isRepeated = all.some((other) => other.round === step.round && other.group < group);
-      const next = step.next?.map((action) => ('ends' in action ? { ends: action.ends.map(idOf) } : action));
-      return { ...step, fault, round: isRepeated ? `${step.round}-${group}` : step.round, next };
-    });
-}
-
-/**
- * The number of elections that must occur while clients are running. Fewer are required if the plan deposes
- * fewer leaders.
- */
-const electionsNeeded = 3;
-/**
- * The number of snapshot installations that a run must observe. Fewer are required if the plan makes fewer
- * nodes fall behind or join.
- */
-const installsNeeded = 2;
-
-function coverageNeeds(
-  schedule: readonly Step[],
-  scheduled: readonly ScheduledTemplate[],
-  { durationMs, operationsPerSecondMin = 5 }: PlanOptions,
-  requiredKinds: readonly FaultKind[],
-): CoverageNeed[] {
-  const deposed = scheduled.filter(({ template }) => template.deposes).length;
-  const kinds = new Set(
-    [...schedule.map(({ fault }) => fault.kind), ...requiredKinds].map((kind) => `fault:${kind}`),
-  );
-  // Require a membership change to succeed only if it runs alone. Other faults at the same time can prevent
-  // the change.
-  const alone = scheduled
-    .filter(({ template }) => template.combination === undefined)
-    .flatMap(({ steps }) => steps);
-  const changes = new Set(alone.flatMap(({ fault }) => changesOf(fault)));
-  const additions = schedule.filter(
-    ({ fault }) => fault.kind === 'membership' && fault.change === 'add',
-  ).length;
-  const installs = additions + schedule.filter(({ fault }) => fault.kind === 'fall-behind').length;
-  const partitions = new Set(
-    schedule.flatMap(({ fault }) => (fault.kind === 'partition' ? [`fault:partition:${fault.cut}`] : [])),
-  );
-  return [
-    {
-      name: 'operations-ok',
-      atLeast: Math.max(1, Math.floor((operationsPerSecondMin * durationMs) / 1_000)),
-    },
-    ...(deposed > 0 ? [{ name: 'elections', atLeast: Math.min(electionsNeeded, deposed) }] : []),
-    ...(installs > 0 ? [{ name: 'snapshot-installs', atLeast: Math.min(installsNeeded, installs) }] : []),
-    ...(additions > 0 ? [{ name: 'snapshot-installs:joiner', atLeast: 1 }] : []),
-    ...[...kinds, ...partitions, ...changes].sort().map((name) => ({ name, atLeast: 1 })),
-  ];
 }
 
 /**

@@ -1,61 +1,39 @@
 import { expect, test } from '@jest/globals';
-import { seededRandom } from '@raft-lab/workloads';
-import { parseScenario } from '../../../scenario/parse-scenario.ts';
 import { generatedKinds, type Plan } from '../plan.ts';
 import { requireValidPlan } from '../read-plan.ts';
-import { staggeredKills } from './fault-templates.ts';
-import { scheduleOf, type PlanOptions, type Times } from './generate-plan.ts';
+import { plannedFaults } from '../scenario/plan-scenarios.ts';
+import type { PlanOptions, Times } from './generate-plan.ts';
 import { requestedPlan } from './requested-plan.ts';
-import { furtherScenarios, shuffledPairs } from './scenarios/catalogue.ts';
+import { furtherScenarios } from './scenarios/catalogue.ts';
 import { allAbilities } from './scenarios/source.ts';
 
 const slow: Times = { heartbeatMs: 1_000, electionMs: [4_000, 9_000] };
 const base: PlanOptions = { seed: 77, nodes: 3, durationMs: 60_000, kinds: generatedKinds, rate: 100 };
 const all = { hasNemesisOption: false, hasTimeOption: true };
 const named = { hasNemesisOption: true, hasTimeOption: true };
-const kindsIn = ({ schedule }: Plan) => new Set(schedule.map(({ fault }) => fault.kind));
+const kindsIn = (plan: Plan) => new Set(plannedFaults(plan).map(({ kind }) => kind));
 const needsOf = ({ coverage }: Plan) => coverage.map(({ name }) => name);
 
-test.each([
-  ['the default times', undefined, 2_000],
-  ['a slow system', slow, 20_000],
-])(
-  'with %s, a named kind that does not fit is still required, and fits the suggested time',
-  (_, times, durationMs) => {
-    const wanted: PlanOptions = { ...base, kinds: ['pause', 'kill'], times, durationMs };
-    const { plan, notes } = requestedPlan(wanted, named);
-    expect(kindsIn(plan)).not.toContain('pause');
-    expect(needsOf(plan)).toContain('fault:pause');
-    const seconds = Number(/--time (\d+)/.exec(notes.join())?.[1]);
-    for (const seed of [77, 78, 79]) {
-      const longer = requestedPlan({ ...wanted, seed, durationMs: seconds * 1_000 }, named);
-      expect([kindsIn(longer.plan), longer.notes]).toEqual([
-        new Set([...wanted.kinds, ...(seconds >= 15 ? ['quiet'] : [])]),
-        [],
-      ]);
-    }
+test.each(generatedKinds)('even a short plan for %s has that kind, no other, and requires it', (kind) => {
+  const { plan, notes } = requestedPlan({ ...base, kinds: [kind], times: slow, durationMs: 1_000 }, named);
+  expect([kindsIn(plan), notes]).toEqual([new Set([kind]), []]);
+  expect(needsOf(plan)).toContain(`fault:${kind}`);
+});
+
+test('a short run of all kinds requires only a partition and an election, and says so', () => {
+  const { plan, notes } = requestedPlan({ ...base, durationMs: 5_000 }, all);
+  expect(needsOf(plan)).toEqual(['operations-ok', 'fault:partition', 'elections']);
+  expect(notes).toEqual([expect.stringContaining('--time')]);
+});
+
+test.each([14_000, 15_000, 60_000])(
+  'a plan of %i ms ends with a quiet phase unless it is short',
+  (durationMs) => {
+    const { schedule, scenarios } = requestedPlan({ ...base, durationMs }, all).plan;
+    expect(schedule.map(({ fault }) => fault.kind)).toEqual(durationMs < 15_000 ? [] : ['quiet']);
+    expect(scenarios?.at(-1)?.before).toBe(schedule[0]?.id);
   },
 );
-
-test('a short run of all kinds requires only its scheduled faults, unless it has none', () => {
-  const short = requestedPlan({ ...base, durationMs: 5_000 }, all);
-  expect(needsOf(short.plan)).not.toContain('fault:fall-behind');
-  expect(short.notes).toEqual([expect.stringContaining('--time')]);
-  const { plan } = requestedPlan({ ...base, durationMs: 3_000, times: slow }, all);
-  expect(plan.schedule).toEqual([]);
-  expect(needsOf(plan)).toContain('fault:partition');
-});
-
-test('the default duration is extended only for a slow system, and gives the same plan as that --time', () => {
-  expect(requestedPlan(base, { ...named, hasTimeOption: false })).toMatchObject({
-    plan: { durationMs: 60_000 },
-    notes: [],
-  });
-  const { plan, notes } = requestedPlan({ ...base, times: slow }, { ...named, hasTimeOption: false });
-  expect(kindsIn(plan)).toEqual(new Set([...generatedKinds, 'quiet']));
-  expect(notes).toEqual([expect.stringContaining(`${plan.durationMs / 1_000} s`)]);
-  expect(requestedPlan({ ...base, times: slow, durationMs: plan.durationMs }, named).plan).toEqual(plan);
-});
 
 const scenariosOf = (options: Partial<PlanOptions>, isCore?: true) =>
   (requestedPlan({ ...base, ...options }, all).plan.scenarios ?? []).flatMap((each) =>
@@ -75,12 +53,6 @@ test('the seed chooses the other scenarios, and five in a row have all the handw
       furtherScenarios(5, allAbilities).flatMap(({ name, nodesMax }) => (nodesMax === undefined ? name : [])),
     ),
   );
-});
-
-test('every state is valid with each of its faults', () => {
-  for (const abilities of [allAbilities, { ...allAbilities, contract: false, spares: false }])
-    for (const { name, text } of shuffledPairs(3, abilities, seededRandom(1)).flat())
-      expect(parseScenario(text, { file: name }).actions.at(-1)?.kind).toBe('read-back');
 });
 
 test('rejects a named kind that needs more nodes', () => {
@@ -111,9 +83,11 @@ test.each([3, 4, 5, 7])('a default plan for %i nodes is valid, and begins with a
 });
 
 test('a round can end only its own steps', () => {
-  const { plan } = requestedPlan(base, named);
-  const schedule = scheduleOf([staggeredKills.generate(seededRandom(1))]).map((step, i) =>
-    i === 0 ? { ...step, round: 'other' } : step,
-  );
-  expect(() => requireValidPlan({ ...plan, schedule })).toThrow('schedule.2.next');
+  const { plan } = requestedPlan({ ...base, kinds: [] }, named);
+  const step = { afterMs: 0, forMs: 1, fault: { kind: 'kill', target: 'leader' } } as const;
+  const schedule = [
+    { ...step, id: 'a', round: 'one' },
+    { ...step, id: 'b', round: 'other', next: [{ ends: ['a'] }] },
+  ];
+  expect(() => requireValidPlan({ ...plan, schedule })).toThrow('schedule.1.next');
 });

@@ -5,17 +5,12 @@
 import { dataKinds } from '@raft-lab/workloads';
 import { usage } from '../../../support/lab-error.ts';
 import { defaultWorkload, storageKinds, votersMax, type Plan } from '../plan.ts';
-import {
-  generatePlan,
-  hasScenarios,
-  possibleKinds,
-  scenarioLimitsOf,
-  type PlanOptions,
-} from './generate-plan.ts';
-import { withQuietSteps } from './quiet-steps.ts';
-import { durationMsMin, spreadScenarios, withScenariosFor } from './scenarios/with-scenarios.ts';
-import { defaultDurationMs, shortPlanRemark } from './short-plan.ts';
-import { withStorageSteps } from './storage-steps.ts';
+import { withFixedSteps } from './fixed-steps.ts';
+import { generatePlan, hasCore, possibleKinds, type PlanOptions } from './generate-plan.ts';
+import { durationMsMin } from './scenarios/with-scenarios.ts';
+
+/** Without captured messages, the scenarios are the only test of a store's Raft, so they get more time. */
+const uncapturedFactor = 1.5;
 
 interface Request {
   /** Whether the user listed fault kinds explicitly instead of using `all`. */
@@ -25,8 +20,7 @@ interface Request {
 
 /**
  * Returns the plan, and warnings for the user. If the user named fault kinds, each must occur for the run to
- * pass. If the user chose `all`, only the kinds that the run has time for are required. A run that is too
- * short for any fault cannot pass.
+ * pass.
  *
  * @throws LabError `usage` if a named kind is impossible with this number of nodes
  */
@@ -35,35 +29,18 @@ export function requestedPlan(
   { hasNemesisOption, hasTimeOption }: Request,
 ): { readonly plan: Plan; readonly notes: string[] } {
   if (hasNemesisOption) rejectImpossible(wanted);
-  const hasRounds = !hasNemesisOption;
-  const options = {
-    workload: defaultWorkload,
-    data: dataKinds,
-    hasRounds,
-    ...wanted,
-    durationMs: hasTimeOption ? wanted.durationMs : defaultDurationMs({ ...wanted, hasRounds }),
-  };
-  const bestEffort = generatePlan({ ...options, requiredKinds: [] });
-  const isRequired = hasNemesisOption || (bestEffort.schedule.length === 0 && !hasScenarios(options));
-  const plan = isRequired ? generatePlan({ ...options, requiredKinds: possibleKinds(options) }) : bestEffort;
-  const notes: string[] = [];
-  if (options.durationMs > wanted.durationMs && !hasScenarios(options))
-    notes.push(
-      `The run lasts ${options.durationMs / 1_000} s instead of ${wanted.durationMs / 1_000} s: elections take up to ${plan.electionMs[1]} ms, so every fault lasts longer. Use --time to set a different duration.`,
-    );
-  const remark = shortPlanRemark(options);
-  if (remark !== undefined)
-    notes.push(isRequired ? `${remark} This run can only fail or be inconclusive.` : remark);
-  const { kinds, storeRounds } = wanted;
-  const usual = withStorageSteps(withQuietSteps(plan), [...kinds, ...(storeRounds?.kinds ?? [])]);
-  if (hasScenarios(options)) return { plan: spreadScenarios(usual), notes };
-  if (storeRounds === undefined) return { plan: usual, notes };
-  if (hasNemesisOption)
-    return { plan: withScenariosFor(storeRounds.kinds, usual, scenarioLimitsOf(options)), notes };
-  notes.push(
-    `A run of less than ${durationMsMin / 1_000} s has no ${storeRounds.kinds.join(' and no ')}, unless you select that with --nemesis.`,
-  );
-  return { plan: usual, notes };
+  const options = { workload: defaultWorkload, data: dataKinds, hasRounds: !hasNemesisOption, ...wanted };
+  const storeKinds = wanted.storeRounds?.kinds ?? [];
+  const isLonger = !hasTimeOption && hasCore(options) && wanted.abilities?.capture === false;
+  const plan = generatePlan({
+    ...options,
+    ...(isLonger && { durationMs: uncapturedFactor * wanted.durationMs }),
+    ...(hasNemesisOption && { requiredKinds: [...possibleKinds(wanted), ...storeKinds] }),
+  });
+  const isShort = !hasNemesisOption && wanted.durationMs < durationMsMin;
+  const lack = storeKinds.length === 0 ? '' : `, and no ${storeKinds.join(' and no ')}`;
+  const note = `A run of less than ${durationMsMin / 1_000} s has only the faults that its episodes draw${lack}. Name those that it must have with --nemesis, or raise --time.`;
+  return { plan: withFixedSteps(plan, [...wanted.kinds, ...storeKinds]), notes: isShort ? [note] : [] };
 }
 
 function rejectImpossible(options: PlanOptions): void {

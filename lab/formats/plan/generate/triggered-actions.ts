@@ -1,8 +1,18 @@
 /** What a generated step can do at a protocol event. */
 import type { Random } from '@raft-lab/workloads';
 import type { EventName, Fault, Step, Target } from '../plan.ts';
-import { changeOf, isolate } from './fault-template.ts';
-import { faultTemplates } from './fault-templates.ts';
+
+export const isolate = (target: string, cut: 'close' | 'black-hole' | 'hold'): Fault => ({
+  kind: 'partition',
+  shape: 'isolate',
+  target,
+  cut,
+});
+const changeOf = (change: 'add' | 'remove' | 'demote' | 'replace', target: string): Fault => ({
+  kind: 'membership',
+  change,
+  target,
+});
 
 type MessageFault = Extract<Fault, { kind: 'message' }>;
 
@@ -148,17 +158,6 @@ const changeMembership: Action = (random) => {
   };
 };
 
-/** Borrows a single fault from the plans with fixed times, such as a pause, a slow link or a disk fault. */
-const anyFault: Action = (random) => {
-  const template = random.pick(singleFaults);
-  return { fault: random.pick(template.generate(random)).fault, timeouts: 2, deposes: template.deposes };
-};
-
-const singleFaults = faultTemplates.filter(
-  ({ combination, kinds }) =>
-    combination === undefined && !kinds.includes('membership') && !kinds.includes('kill'),
-);
-
 /** An action that is listed twice is chosen twice as often. */
 export const actions: readonly Action[] = [
   isolateCaller,
@@ -176,5 +175,4 @@ export const actions: readonly Action[] = [
   transfer,
   changeMembership,
   changeMembership,
-  anyFault,
 ];

@@ -1,7 +1,7 @@
 /** Generates a round of triggered steps, as a random walk over the protocol's events. */
 import type { Random } from '@raft-lab/workloads';
 import { faultTraits, type EventName, type Fault, type Step } from '../plan.ts';
-import { isolate } from './fault-template.ts';
+import { isolate } from './triggered-actions.ts';
 import { actions, rpcActions, type Action, type Exchange, type Move } from './triggered-actions.ts';
 
 type RoundStep = Omit<Step, 'id' | 'afterMs'>;

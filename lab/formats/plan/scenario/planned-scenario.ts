@@ -8,6 +8,11 @@ export const scenarioSchema = z.strictObject({
   text: z.string(),
   /** Set if every default run has this scenario, whatever its seed. */
   isCore: z.literal(true).optional(),
+  /**
+   * Set if it runs only until such scenarios have filled the time up to the following step, or else the plan's duration.
+   * A plan has more of them than fit.
+   */
+  fillsTime: z.literal(true).optional(),
   /** The start of its faults' ids, which also seed its random choices. Default: `r1.` for the first, and so on. */
   idPrefix: z.string().min(1).max(32).optional(),
   /** The id of the step that follows it. By default, it follows all steps. */
@@ -16,6 +21,17 @@ export const scenarioSchema = z.strictObject({
 });
 
 export type PlannedScenario = z.infer<typeof scenarioSchema>;
+
+/** When the time is filled, this many more scenarios may run for each required kind of fault that has not occurred. */
+export const attemptsPerKind = 3;
+
+export function episodeName(seed: number): string {
+  return `episode-${seed}`;
+}
+
+export function isEpisode({ name }: Pick<PlannedScenario, 'name'>): boolean {
+  return /^episode-\d/.test(name);
+}
 
 type Written = Pick<PlannedScenario, 'name' | 'text'>;
 

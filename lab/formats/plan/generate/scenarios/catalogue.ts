@@ -1,26 +1,24 @@
 /** Which scenarios every default run has, and from which its seed chooses the rest. */
-import type { Random } from '@raft-lab/workloads';
-import { combine, faultsFor, type FaultName } from './combine.ts';
-import { builtIn, type Abilities, type ScenarioSource } from './source.ts';
-import { statesFor, type StateName } from './states.ts';
-
-/** The first of these scenarios that the cluster can run is taken. */
-export type Alternatives = readonly ScenarioSource[];
+import type { Opening } from '../../../../scenario/generate/draw-episode.ts';
+import { Chooser, type ScenarioLimits } from './chooser.ts';
+import { builtIn, type Abilities, type Alternatives, type ScenarioSource } from './source.ts';
+import { adaptationsFor, stateScenarios, type StateName } from './states.ts';
 
 /**
  * Whatever finds the most bugs per second comes first. Changes of several voters come late, because the checks of the
  * messages must then accept the smaller majority for the rest of the run.
  */
 export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: number): Alternatives[] {
-  const pair = (state: StateName, ...faults: FaultName[]): Alternatives =>
-    [...faults, 'disconnect' as const].map((fault) => combine(state, fault, nodes, abilities));
+  const adaptations = adaptationsFor(nodes, abilities);
+  const after = (state: StateName, ...faults: string[]): Alternatives =>
+    faults.map((fault) => builtIn(`${state}/${fault}`, {}, adaptations[state]));
   // A node whose messages the lab can read gets conformance tests for these rules.
   const withoutCapture = abilities.capture
     ? []
     : [
         ...electionsBeforeRepair(nodes, abilities),
         // A restart would rebuild a state machine that has applied the wrong entries.
-        pair('overwritten'),
+        after('overwritten', 'disconnect'),
       ];
   return [
     builtIn('partitions/isolated-leader'),
@@ -29,35 +27,31 @@ export function coreScenarios(nodes: number, abilities: Abilities, timeoutMs: nu
     builtIn('elections/single-voter'),
     builtIn('elections/restarted-voter'),
     builtIn('crashes/leader-loses-power'),
-    pair('installed-snapshot', 'write-and-kill'),
+    after('installed-snapshot', 'write-and-kill', 'disconnect'),
     builtIn('elections/old-acknowledgements'),
     builtIn('elections/votes-of-several-terms'),
     ...withoutCapture,
     // No restart comes just before this, because a store may change its members through gossip.
-    pair('joined', 'write-and-kill'),
+    after('joined', 'write-and-kill', 'disconnect'),
     builtIn('crashes/followers-lose-power'),
     builtIn('clients/read-before-commit', {}, { 'by 0.2 timeouts': timeoutMs > 600 && 'by 120ms' }),
     builtIn('clients/slow-follower'),
-    pair('even-voters'),
+    after('even-voters', 'disconnect'),
     staggeredKills(nodes),
-    pair('reelected'),
-    pair('leaving', 'partition'),
+    after('reelected', 'disconnect'),
+    after('leaving', 'partition'),
     builtIn('elections/stalled-disks'),
     builtIn('elections/concurrent-candidates'),
     ...(abilities.capture
       ? []
-      : [
-          builtIn('elections/slow-start'),
-          combine('took-snapshot', 'kill', nodes, abilities),
-          combine('lagging', 'leader-loss', nodes, abilities),
-        ]),
-    pair('receiving-snapshot'),
+      : [builtIn('elections/slow-start'), after('took-snapshot', 'kill'), after('lagging', 'leader-loss')]),
+    after('receiving-snapshot', 'disconnect'),
     builtIn('clients/late-requests'),
     builtIn('clients/late-heartbeat-responses'),
     builtIn('partitions/asymmetric-partition'),
-    pair('missed-change'),
+    after('missed-change', 'disconnect'),
     [builtIn('crashes/full-disks'), builtIn('crashes/restart-all', { nodesMin: 1 })],
-    pair('overwritten', 'write-and-power-cut', 'write-and-kill'),
+    after('overwritten', 'write-and-power-cut', 'write-and-kill', 'disconnect'),
     builtIn('membership/change-before-commit'),
     builtIn('membership/partition-during-membership-change'),
     builtIn('membership/split-while-joint'),
@@ -78,7 +72,7 @@ function staggeredKills(nodes: number): ScenarioSource {
 
 function electionsBeforeRepair(nodes: number, abilities: Abilities): ScenarioSource[] {
   const states = ['missed-election', 'diverged', 'missed-promotion'] as const;
-  return states.map((state) => combine(state, 'leader-loss', nodes, abilities));
+  return states.map((state) => builtIn(`${state}/leader-loss`, {}, adaptationsFor(nodes, abilities)[state]));
 }
 
 /** These take a store long, or show little without its messages and sessions. It gets them if the core leaves time. */
@@ -117,11 +111,23 @@ export function furtherScenarios(nodes: number, abilities: Abilities): ScenarioS
   ];
 }
 
-/** Returns every state once, in random order, each with its faults in random order. */
-export function shuffledPairs(nodes: number, abilities: Abilities, random: Random): Alternatives[] {
-  const states = statesFor(nodes, abilities);
-  const shuffled = <Item>(items: readonly Item[]): Item[] => random.sample(items, items.length);
-  return shuffled(Object.keys(states) as StateName[]).map((state) =>
-    shuffled(faultsFor(states[state])).map((fault) => combine(state, fault, nodes, abilities)),
-  );
+/** A run without the core begins with these, so that even a short one deposes a leader and restarts every node. */
+export function firstScenarios(nodes: number, staggersKills: boolean): ScenarioSource[] {
+  return [
+    builtIn('partitions/replaced-leader'),
+    builtIn('crashes/restart-all', { nodesMin: 1 }),
+    builtIn('crashes/all-lose-power', { nodesMin: 1 }),
+    ...(staggersKills ? [staggeredKills(nodes)] : []),
+  ];
+}
+
+/** Returns the states and the other scenarios with which an episode can begin on this cluster. */
+export function openingsFor(limits: ScenarioLimits): Opening[] {
+  const { nodes, abilities, timeoutMs } = limits;
+  const chooser = new Chooser(limits);
+  return [
+    ...stateScenarios(nodes, abilities).map((state) => ({ ...state, focus: 'a' })),
+    ...coreScenarios(nodes, abilities, timeoutMs).flat(),
+    ...furtherScenarios(nodes, abilities),
+  ].filter((source) => chooser.canRun(source));
 }

@@ -4,8 +4,7 @@ import type { Scenario } from '../../../../scenario/scenario.ts';
 import { nodesMax, restartsNodes, type FaultKind } from '../../plan.ts';
 import { basicActions, faultsOf, featuresOf } from '../../scenario/plan-scenarios.ts';
 import type { PlannedScenario } from '../../scenario/planned-scenario.ts';
-import type { Alternatives } from './catalogue.ts';
-import type { Abilities, ScenarioSource } from './source.ts';
+import type { Abilities, Alternatives, ScenarioSource } from './source.ts';
 
 export interface ScenarioLimits {
   /** The number of voters. */
@@ -40,11 +39,12 @@ export class Chooser {
   lengthMs = 0;
   /** The spare nodes that they need. */
   spares = 0;
-  readonly #limits: ScenarioLimits;
+  readonly limits: ScenarioLimits;
+  readonly #parsed = new WeakMap<ScenarioSource, Scenario>();
   readonly #counts = new Map<string, number>();
 
   constructor(limits: ScenarioLimits) {
-    this.#limits = limits;
+    this.limits = limits;
   }
 
   has({ name }: ScenarioSource): boolean {
@@ -52,11 +52,18 @@ export class Chooser {
   }
 
   canRun(source: ScenarioSource): boolean {
-    return this.#whyImpossible(source, this.parse(source)) === undefined;
+    // The lines may not even parse for fewer nodes.
+    return (
+      this.limits.nodes >= (source.nodesMin ?? 3) &&
+      this.#whyImpossible(source, this.parse(source)) === undefined
+    );
   }
 
   /** Takes the first alternative that can run. If there is none, returns why the first cannot. */
-  take(alternatives: Alternatives, isCore = false): string | undefined {
+  take(
+    alternatives: Alternatives,
+    marks: Pick<PlannedScenario, 'isCore' | 'fillsTime'> = {},
+  ): string | undefined {
     let firstReason: string | undefined;
     for (const source of alternatives) {
       const scenario = this.parse(source);
@@ -66,7 +73,7 @@ export class Chooser {
       const { name, text } = source;
       const count = (this.#counts.get(name) ?? 0) + 1;
       this.#counts.set(name, count);
-      this.chosen.push({ name: count === 1 ? name : `${name}-${count}`, text, ...(isCore && { isCore }) });
+      this.chosen.push({ name: count === 1 ? name : `${name}-${count}`, text, ...marks });
       for (const { kind } of faultsOf(scenario)) this.kinds.add(kind);
       this.spares = this.#sparesWith(scenario);
       this.lengthMs += this.#estimateMs(scenario);
@@ -75,15 +82,18 @@ export class Chooser {
     return firstReason;
   }
 
-  parse({ name, text }: ScenarioSource): Scenario {
-    return parseScenario(text, { ...this.#limits, file: name });
+  parse(source: ScenarioSource): Scenario {
+    const scenario =
+      this.#parsed.get(source) ?? parseScenario(source.text, { ...this.limits, file: source.name });
+    this.#parsed.set(source, scenario);
+    return scenario;
   }
 
   #whyImpossible(
     { nodesMin = 3, nodesMax: votersMax = Infinity, needs = [] }: ScenarioSource,
     scenario: Scenario,
   ): string | undefined {
-    const { nodes, kinds, changesJointly, abilities } = this.#limits;
+    const { nodes, kinds, changesJointly, abilities } = this.limits;
     const faults = faultsOf(scenario);
     const absent = faults.find(({ kind }) => kind !== 'message' && !kinds.includes(kind));
     const changes = faults.filter((fault) => fault.kind === 'membership');
@@ -110,7 +120,7 @@ export class Chooser {
 
   /** If no node can rejoin, each that is added, or that replaces a removed one, must be new. */
   #sparesWith(scenario: Scenario): number {
-    if (this.#limits.abilities.rejoin) return Math.max(this.spares, scenario.spares);
+    if (this.limits.abilities.rejoin) return Math.max(this.spares, scenario.spares);
     const removals = faultsOf(scenario).filter(
       (fault) => fault.kind === 'membership' && fault.change === 'remove',
     );
@@ -118,7 +128,7 @@ export class Chooser {
   }
 
   #estimateMs(scenario: Scenario): number {
-    const { timeoutMs } = this.#limits;
+    const { timeoutMs } = this.limits;
     const ofActions = basicActions(scenario).map((action) =>
       action.kind === 'sleep'
         ? action.ms

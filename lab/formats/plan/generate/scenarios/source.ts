@@ -28,6 +28,9 @@ export interface ScenarioSource extends Requirements {
   readonly text: string;
 }
 
+/** The first of these scenarios that the cluster can run is taken. */
+export type Alternatives = readonly ScenarioSource[];
+
 /** New text for parts of a file. `false` keeps the part. */
 export type Replacements = Readonly<Record<string, string | false>>;
 

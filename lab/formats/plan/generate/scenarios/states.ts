@@ -1,20 +1,41 @@
 /** The states in which a fault can hit a node. The file of each, in `catalogue/states/`, brings the node `a` into it. */
-import type { Abilities, Replacements, Requirements } from './source.ts';
+import { builtIn, type Abilities, type Replacements, type ScenarioSource } from './source.ts';
 
-export interface State extends Requirements {
-  /** Adapts the file to the cluster. */
-  readonly replace?: Replacements;
-  /** Set if the state has sent a request that must still succeed after the fault. */
-  readonly hasRequest?: true;
-  /** Set if the state ends by itself, so that the fault must come at once. */
-  readonly isBrief?: true;
-  /** Set if `a` is still isolated from a working majority, so that no leader has brought it up to date. */
-  readonly isIsolated?: true;
-  /** Set if `a` is no voter afterwards. Another node is then made decisive. */
-  readonly isNoVoter?: true;
+const stateNames = [
+  'installed-snapshot',
+  'receiving-snapshot',
+  'took-snapshot',
+  'lagging',
+  'diverged',
+  'missed-election',
+  'overwritten',
+  'elected',
+  'reelected',
+  'taking-over',
+  'joined',
+  'promoted',
+  'missed-promotion',
+  'leaving',
+  'uncommitted-change',
+  'missed-change',
+  'learner',
+  'even-voters',
+] as const;
+
+export type StateName = (typeof stateNames)[number];
+
+export function stateScenarios(nodes: number, abilities: Abilities): ScenarioSource[] {
+  const adaptations = adaptationsFor(nodes, abilities);
+  return stateNames.map((name) =>
+    builtIn(`states/${name}`, { needs: name === 'uncommitted-change' ? ['list'] : [] }, adaptations[name]),
+  );
 }
 
-export function statesFor(nodes: number, { contract, spares }: Abilities) {
+/** Returns what fits a file that begins with the lines of a state to the cluster. */
+export function adaptationsFor(
+  nodes: number,
+  { contract, spares }: Abilities,
+): Partial<Record<StateName, Replacements>> {
   // The lab never removes the first node of a store, so another must lead.
   const removableLeader = { 'let a = leader': !contract && 'let a = follower\nelect a' };
   const newNode = {
@@ -28,25 +49,10 @@ export function statesFor(nodes: number, { contract, spares }: Abilities) {
       nodes % 2 === 0 ? '' : !spares && 'let extra = follower\nremove extra\n',
   };
   return {
-    'installed-snapshot': {},
-    'receiving-snapshot': { isBrief: true },
-    'took-snapshot': {},
-    lagging: { isBrief: true, isIsolated: true },
-    diverged: { isBrief: true, isIsolated: true },
-    'missed-election': { isBrief: true, isIsolated: true },
-    overwritten: {},
-    elected: {},
-    reelected: {},
-    'taking-over': { isBrief: true },
-    joined: { replace: { ...newNode, ...plainJoin } },
-    promoted: { replace: newNode },
-    'missed-promotion': { replace: newNode, isBrief: true, isIsolated: true },
-    leaving: { replace: removableLeader, hasRequest: true, isBrief: true, isNoVoter: true },
-    'uncommitted-change': { hasRequest: true, isBrief: true, needs: ['list'] },
-    'missed-change': {},
-    learner: { isBrief: true, isNoVoter: true },
-    'even-voters': { replace: evenSize, isBrief: true },
-  } as const satisfies Record<string, State>;
+    joined: { ...newNode, ...plainJoin },
+    promoted: newNode,
+    'missed-promotion': newNode,
+    leaving: removableLeader,
+    'even-voters': evenSize,
+  };
 }
-
-export type StateName = keyof ReturnType<typeof statesFor>;

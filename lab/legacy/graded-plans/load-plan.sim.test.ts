@@ -1,0 +1,25 @@
+import { writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { temporaryFolder } from '../../raftgo/temporary-folder.ts';
+import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
+import { buildGuest, edited, writeSolution } from '../../tutorial/testing/solution.ts';
+import { loadPlan } from './load-plan.ts';
+
+const campaignsWhileDeparting = 'this.config.index > this.commitIndex &&';
+
+test.each([
+  ['campaigns', campaignsWhileDeparting, 'pass'],
+  ['does not campaign', 'false &&', 'fail'],
+])('a starter that %s until its removal is committed', async (_, condition, verdict) => {
+  await using folder = await temporaryFolder(join(tmpdir(), 'raft-lab-load-'));
+  const { file, source } = await writeSolution('typescript', folder.path);
+  await writeFile(file, edited(source, `${campaignsWhileDeparting} votersOf`, `${condition} votersOf`));
+  const { program } = await buildGuest(folder.path);
+  const run = await guestSimulator(program).run({
+    plan: loadPlan({}, 1),
+    mode: { stalls: false, reliable: true },
+  });
+  expect(run.judgement.verdict).toBe(verdict);
+});
