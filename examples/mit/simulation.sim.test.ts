@@ -99,6 +99,7 @@ describeWithGo('a gap in applyCh after a restart', () => {
 
     const plan = {
       ...searchPlan(coursePlanLimits, 1, { durationMs: 6_000, rate: 10 }),
+      scenarios: undefined,
       snapshotEntries: 1_000,
     };
     const schedule = [
@@ -139,7 +140,11 @@ describeWithGo('a term that is lost in a restart', () => {
   async function judgeLoss(course: string, firstSeed = 1): Promise<Judgement | undefined> {
     const program = loadGoProgram(await buildCourseWasm(course));
     for (let seed = firstSeed; seed < firstSeed + seedsMax; seed += 1) {
-      const plan = { ...searchPlan(coursePlanLimits, seed, { durationMs: 8_000 }), schedule };
+      const plan = {
+        ...searchPlan(coursePlanLimits, seed, { durationMs: 8_000 }),
+        scenarios: undefined,
+        schedule,
+      };
       const { judgement } = await simulateProgram(program, { plan, stalls: 'none' });
       const terms = [...judgement.facts.pollsByNode.values()].map((polls) =>
         polls.map(({ status }) => status.term),

@@ -59,7 +59,7 @@ export class NemesisRunner {
     );
     this.rounds = new Rounds(context, actors.clients, this.#triggers, {
       inject: (...args) => this.runTriggered(...args),
-      quiet: (step) => this.quiet(step, context.signal),
+      quiet: (step, heal) => this.quiet(step, context.signal, heal),
       settle: () => actors.operator.settle(revertWithinMs),
     });
   }

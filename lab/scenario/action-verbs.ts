@@ -158,4 +158,9 @@ export const actionVerbs = {
   sleep: (line) => ({ kind: 'sleep', ms: line.durationMs() }),
   'read-back': () => ({ kind: 'read-back' }),
   converge: () => ({ kind: 'converge' }),
+  quiet: (line) => ({
+    kind: 'quiet',
+    target: line.oneOf(['majority', 'all']),
+    stableMs: line.has('for') ? line.durationMs() : 1,
+  }),
 } satisfies Record<string, (line: Line, isOptional: boolean) => Action>;

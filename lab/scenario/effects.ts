@@ -57,6 +57,9 @@ export class Effects {
         return this.#endOn(action);
       case 'end':
         return this.#endLabelled(action);
+      case 'quiet':
+        this.#active.clear();
+        return undefined;
       case 'send':
         this.#pending.add('operations');
         return undefined;

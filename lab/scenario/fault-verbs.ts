@@ -127,6 +127,7 @@ export function readFault(verb: FaultVerb, line: Line): Fault {
     const [issue] = read.error.issues;
     throw new LineError(`${[...(issue?.path ?? []), issue?.message].join(': ')} (docs/reference/plan.md)`);
   }
+  if (read.data.kind === 'quiet') throw new LineError('use "quiet majority" or "quiet all"');
   if (runsAlone(read.data) && verb === 'inject')
     throw new LineError(`${read.data.kind} must run alone, so only a plan can have it`);
   if (read.data.kind === 'membership' && verb === 'inject')

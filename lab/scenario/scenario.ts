@@ -83,6 +83,8 @@ interface ActionFields {
   send: Operation & { count: number; bytes?: number };
   'read-back': object;
   converge: object;
+  /** Ends all faults in a quiet phase. */
+  quiet: { target: 'majority' | 'all'; stableMs: number };
   'run-until': OnClock & { goal: (typeof goals)[number] };
   'run-for': OnClock & { ms: number };
   'run-round-trips': OnClock & { roundTrips: number; interference?: Interference };

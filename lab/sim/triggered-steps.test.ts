@@ -1,14 +1,16 @@
 /** Tests when and where triggered steps inject their faults, on the simulated reference node. */
 import { expect, test } from '@jest/globals';
-import { isolate } from '../formats/plan/generate/triggered-actions.ts';
-import { generateTriggeredPlan } from '../formats/plan/generate/triggered-plan.ts';
+import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import type { Step } from '../formats/plan/plan.ts';
 import { searchSetup } from './sim-plan.ts';
 import { simulateReference } from './sim-run.ts';
 
+const isolate = (target: string, cut: 'black-hole' | 'close') =>
+  ({ kind: 'partition', shape: 'isolate', target, cut }) as const;
+
 async function runWith(...steps: readonly Omit<Step, 'id' | 'afterMs'>[]) {
   const schedule = steps.map((step, i): Step => ({ id: `s${i + 1}`, afterMs: 0, ...step }));
-  const plan = { ...generateTriggeredPlan({ seed: 1, features: [], nodes: 3, durationMs: 3_000 }), schedule };
+  const plan = { ...generatePlan({ seed: 1, kinds: [], nodes: 3, rate: 2, durationMs: 3_000 }), schedule };
   const { history } = await simulateReference(undefined, searchSetup(plan));
   return (step: string, stage: string) =>
     history

@@ -1,15 +1,16 @@
 /** Checks that the variants are correct and live under faults, and that each of them changes the node. */
 import { createHash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
 import { expect, test } from '@jest/globals';
 import { withNeeded } from '@raft-lab/node/variants/variants.ts';
 import { variants, randomVariants } from '../support/variants.ts';
 import { withVariants } from './reference/changed-node.ts';
 import { checkCapture, type NodeEvent } from '../check/invariants/messages/check-capture.ts';
+import { planSchema } from '../formats/plan/plan.ts';
 import { readPlan } from '../formats/plan/read-plan.ts';
-import { generateSimRun } from './sim-plan.ts';
+import { generateSimRun, searchSetup } from './sim-plan.ts';
 import { simulate, simulateReference } from './sim-run.ts';
 import { combined, testCombinations } from './testdata/variants-tests.ts';
-import { checkCombination, searchCaseName } from './campaign/check-combination.ts';
 
 const short = { nodes: 3, durationMs: 6_000, rate: 30 };
 /** The number of seeds to try. It is generous, because some variants differ only in rare situations. */
@@ -157,12 +158,11 @@ test.each([
   ['a change that would leave no voter', 10_200_264],
   ['a follower that restarts after its last acknowledgement', 10_400_056],
   ["a removed node's late response", 10_400_103],
-])('the search does not fail %s', async (_, seed) => {
-  const { outcomes } = await checkCombination({
-    seed,
-    variants: randomVariants(seed),
-    cases: [searchCaseName],
-    known: [],
-  });
-  expect(outcomes).toEqual([[searchCaseName, expect.not.stringMatching(/failed/)]]);
+])('a stored plan does not fail %s', async (_, seed) => {
+  const lines = await readFile(new URL('testdata/triggered-plans.jsonl', import.meta.url), 'utf8');
+  const plan = planSchema.parse(
+    JSON.parse(lines.split('\n').find((line) => line.includes(`"seed":${seed}`)) ?? ''),
+  );
+  const node = withVariants(randomVariants(seed));
+  expect((await simulateReference(node, searchSetup(plan), { stopsAtExit: true })).verdict).not.toBe('fail');
 });

@@ -2,6 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
+import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { referencePlanLimits } from '../../sim/simulator/reference-simulator.ts';
 import { folder, latest, raftLab } from '../testdata/command-line.ts';
@@ -14,8 +15,9 @@ test('verify shrinks the plan of a failed seed, its replay repeats the run exact
   );
   expect(verified.exitCode).toBe(1);
   const { failure } = JSON.parse(verified.stdout) as { failure: FailureScreen };
-  const { seed, schedule } = JSON.parse(await latest(cwd, 'plan.json')) as Plan;
-  expect(schedule.length).toBeLessThan(searchPlan(referencePlanLimits(seed), seed).schedule.length / 2);
+  const plan = JSON.parse(await latest(cwd, 'plan.json')) as Plan;
+  const whole = searchPlan(referencePlanLimits(plan.seed), plan.seed);
+  expect(plannedFaults(plan).length).toBeLessThan(plannedFaults(whole).length / 2);
   expect(failure.faults?.length).toBeGreaterThan(0);
 
   const files = () => Promise.all(['history.jsonl', 'nodes/messages.jsonl'].map((file) => latest(cwd, file)));

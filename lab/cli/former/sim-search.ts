@@ -2,7 +2,7 @@
 import type { NodeSpec } from '../../cluster/node-spec.ts';
 import type { FaultKind } from '../../scenario/fault.ts';
 import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
-import { generatedKinds, storageKinds } from '../../formats/plan/plan.ts';
+import { generatedKinds, storageKinds, type Plan } from '../../formats/plan/plan.ts';
 import { readPlanFile } from '../../formats/plan/read-plan-file.ts';
 import { openStore } from '../../prepare/own-folders.ts';
 import { coursePlanLimits } from '../../sim/simulator/go-simulator.ts';
@@ -24,6 +24,7 @@ import { reportSimulatedRun } from '../simulated-run.ts';
 /** The flags that the user typed. */
 type GivenFlags = ReadonlySet<string | undefined>;
 
+const fileTimeouts = 250;
 const searchMsDefault = 60_000;
 
 export async function simSearch(
@@ -43,7 +44,7 @@ export async function simSearch(
     const chosen = seed ?? firstSeed;
     const generated = searchPlan(testbed.simulator.planLimits(chosen), chosen, shape);
     const mode = { stalls, shufflesInputs: file === undefined, ...(reliable === true && { reliable }) };
-    const plan = file === undefined ? generated : await readPlanFile(file, generated);
+    const plan = file === undefined ? generated : await readPlanFile(file, withRoom(generated, shape));
     return await reportSimulatedRun(testbed, context, plan, {
       mode,
       shrink,
@@ -64,6 +65,11 @@ export async function simSearch(
   );
   logLine(stopped.summary);
   return exitCodeOf(stopped);
+}
+
+/** A file's steps must fit into the plan's duration, which an episode leaves open. */
+function withRoom(plan: Plan, { durationMs = fileTimeouts * plan.electionMs[1] }: PlanShape): Plan {
+  return { ...plan, durationMs };
 }
 
 function rejectUnusedFlags(given: GivenFlags): void {

@@ -1,9 +1,13 @@
-/** Shrinks the plan of a failed run to the steps that its violation needs, in virtual or in real time. */
+/** Cuts a failed episode down to the kinds of faults that its violation needs, in a few runs. */
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
+import { scenarioAt } from '../../check/facts/scenarios.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { endedBy, stepNamed, targetsOf, type Plan, type Step } from '../../formats/plan/plan.ts';
-import { stepsBeforeFailure } from '../../results/report/failure-faults.ts';
+import { restartsNodes, type FaultKind, type Plan } from '../../formats/plan/plan.ts';
+import { episodeOf } from '../../formats/plan/scenario/plan-scenarios.ts';
+import { failureTimeNs } from '../../results/report/failure-faults.ts';
 import { failureToExplain } from '../../results/story/build-story.ts';
+import type { ScenarioLine } from '../../scenario/scenario.ts';
+import { withSettings } from '../../scenario/settings.ts';
 import { listShrinker } from '../../search/shrinker.ts';
 
 interface Judged {
@@ -28,7 +32,7 @@ export function violationOf(judgement: Judgement): string | undefined {
 }
 
 /**
- * Returns the run with the fewest steps that has the same violation as `first`, among those tried within the limits.
+ * Returns the run with the fewest lines that has the same violation as `first`, among those tried within the limits.
  * @param runPlan resolves with undefined to reject the plan
  */
 export async function shrinkPlan<Run extends Judged>(
@@ -38,44 +42,47 @@ export async function shrinkPlan<Run extends Judged>(
 ): Promise<Run> {
   const { plan } = first.judgement.facts;
   const violation = violationOf(first.judgement);
-  if (violation === undefined) return first;
+  const episode = episodeOf(plan);
+  if (violation === undefined || episode === undefined) return first;
   const { signal, runsMax = 100, shows = (run: Run) => violationOf(run.judgement) === violation } = options;
   let smallest = first;
-  const stillFails = async (steps: readonly Step[]): Promise<boolean> => {
-    const run = await runPlan({ ...plan, schedule: [...steps] });
+  const stillFails = async (lines: readonly ScenarioLine[]): Promise<boolean> => {
+    const text = withSettings(lines.map((line) => line.text).join('\n'), episode);
+    const run = await runPlan({ ...plan, scenarios: plan.scenarios?.map((only) => ({ ...only, text })) });
     // A run that was cut short would not replay in the same way.
     if (run === undefined || signal?.aborted === true || !shows(run)) return false;
     smallest = run;
     return true;
   };
-  const shrinker = listShrinker(plan.schedule, stillFails, { signal, isSpent: (tried) => tried >= runsMax });
-  const valid = (steps: readonly Step[]): readonly Step[] | undefined =>
-    isSelfContained(steps) ? steps : undefined;
-  const removeLaterSteps = async (): Promise<void> => {
-    const begun = new Set(stepsBeforeFailure(smallest.judgement).map(({ step }) => step));
-    const needed = shrinker.smallest.findLastIndex(({ id }) => begun.has(id)) + 1;
-    await shrinker.adoptFirst([valid(shrinker.smallest.slice(0, needed))]);
+  const shrinker = listShrinker(episode.actions, stillFails, {
+    signal,
+    isSpent: (tried) => tried >= runsMax,
+  });
+  const keep = (isKept: (line: ScenarioLine, at: number) => boolean): Promise<boolean> => {
+    const lines = shrinker.smallest.filter(isKept);
+    return shrinker.adoptFirst(lines.length === 0 ? [] : [lines]);
   };
-  await removeLaterSteps();
-  // A bug needs few kinds of faults, but their steps are spread over the plan.
-  const byKind = [...Map.groupBy(shrinker.smallest, ({ fault }) => fault.kind)];
+  const removeLaterLines = (): Promise<boolean> => {
+    const begun = linesBeforeFailure(smallest.judgement);
+    // With fewer nodes, the run would take another course.
+    return keep((line, at) => at < begun || (line.kind === 'let' && line.selector === 'spare'));
+  };
+  await removeLaterLines();
+  // A bug needs few kinds of faults, but their lines are spread over the episode.
+  const byKind = [...Map.groupBy(shrinker.smallest, faultKindOf)].filter(([kind]) => kind !== undefined);
   for (const [kind] of byKind.toSorted(([, a], [, b]) => b.length - a.length))
-    await shrinker.adoptFirst([valid(shrinker.smallest.filter(({ fault }) => fault.kind !== kind))]);
-  await removeLaterSteps();
-  await shrinker.removeChunks((steps) => steps, valid);
+    await keep((line) => faultKindOf(line) !== kind);
+  await removeLaterLines();
   return smallest;
 }
 
-/** Returns a note for the report, unless no step was removed. */
-export function shrinkNotes(first: Judged, smallest: Judged): string[] {
-  const [before, after] = [first, smallest].map(({ judgement }) => judgement.facts.plan.schedule.length);
-  const { seed } = first.judgement.facts.plan;
-  return before === after ? [] : [`The plan of seed ${seed} was shrunk from ${before} steps to ${after}.`];
+/** `restart` kills the nodes that run, so it goes together with all crashes. */
+function faultKindOf(line: ScenarioLine): FaultKind | undefined {
+  if (line.kind === 'inject') return restartsNodes(line.fault) ? 'kill' : line.fault.kind;
+  return line.kind === 'restart' ? 'kill' : undefined;
 }
 
-/** Returns whether the schedule contains every step that another one refers to. */
-export function isSelfContained(schedule: readonly Step[]): boolean {
-  const ids = new Set(schedule.map(({ id }) => id));
-  const named = schedule.flatMap(({ fault }) => targetsOf(fault)).map(([, target]) => stepNamed(target));
-  return [...named, ...schedule.flatMap(endedBy)].every((id) => id === undefined || ids.has(id));
+function linesBeforeFailure(judgement: Judgement): number {
+  const last = scenarioAt(judgement.facts, failureTimeNs(judgement))?.line ?? Infinity;
+  return episodeOf(judgement.facts.plan)?.actions.filter(({ line }) => line <= last).length ?? 0;
 }

@@ -5,6 +5,7 @@ import type { Judgement } from '../../check/verdict.ts';
 import { detailsOf } from '../../check/violation-formats.ts';
 import { describeEvent, describeFault } from '../../formats/plan/describe-fault.ts';
 import { isTriggered } from '../../formats/plan/plan.ts';
+import { episodeOf } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { failureToExplain } from '../story/build-story.ts';
 import { timeOf } from '../story/text.ts';
 
@@ -17,16 +18,17 @@ export function failureTimeNs(judgement: Judgement): number {
 }
 
 /** Returns the steps that had begun by then. */
-export function stepsBeforeFailure(judgement: Judgement): StepTimes[] {
+function stepsBeforeFailure(judgement: Judgement): StepTimes[] {
   const atNs = failureTimeNs(judgement);
   return judgement.facts.steps.filter(
     ({ times: [beginsNs], last }) => beginsNs <= atNs && last.value.stage !== 'skipped',
   );
 }
 
-/** Returns one line for each such step. Plans with fixed times are not shrunk, so they get no list. */
+/** Returns one line for each such step. Only the plans of a search are short enough for a list. */
 export function describeFailureFaults(judgement: Judgement): string[] {
-  if (!judgement.facts.plan.schedule.some(isTriggered)) return [];
+  const { plan } = judgement.facts;
+  if (!plan.schedule.some(isTriggered) && episodeOf(plan) === undefined) return [];
   return stepsBeforeFailure(judgement).map(({ fault, nodes, times: [beginsNs], last }) => {
     const { trigger } = last.value;
     const when = trigger === undefined ? '' : `, when ${describeEvent(trigger)}`;

@@ -9,13 +9,14 @@ import {
   type Nodes,
   type ScenarioLine,
 } from '../../scenario/scenario.ts';
-import { missed, noNodes, type Miss } from './miss.ts';
+import { missed, noNodes, stalled, type Miss } from './miss.ts';
 import { Names } from './names.ts';
 import { ScenarioFaults, type Attempt } from './scenario-faults.ts';
 import { noRoles, waitFor, type RoundTools } from './waits.ts';
 
 export interface RoundOptions extends Attempt {
   readonly converge: (names: Names) => Promise<Miss | undefined>;
+  readonly quiet: (phase: ActionOf<'quiet'>, heal: () => Promise<void>) => Promise<boolean>;
 }
 
 /** The line that ended a scenario early, or else the first that the lab could not confirm. */
@@ -109,12 +110,26 @@ export class Round {
         return operations.readBack(names);
       case 'converge':
         return this.#options.converge(names);
+      case 'quiet':
+        return this.#quiet(action);
       case 'run-until':
       case 'run-for':
       case 'run-round-trips':
       case 'release':
         throw new RangeError(`${action.kind} needs separate clocks`);
     }
+  }
+
+  async #quiet(action: ActionOf<'quiet'>): Promise<Miss | undefined> {
+    const { context, faults } = this.#tools;
+    const heal = async (): Promise<void> => {
+      await this.#faults.endLabelled(undefined);
+      await faults.endAll();
+    };
+    this.#names.event = undefined;
+    // The phase must know the voters. And a store's node may need its peers to start, before the phase cuts it off.
+    if (faults.hasOpenRequest || context.cluster.hasAdapter === true) await heal();
+    return (await this.#options.quiet(action, heal)) ? undefined : stalled('the nodes did not converge');
   }
 
   async #elect(node: Nodes): Promise<Miss | undefined> {

@@ -3,7 +3,12 @@ import { certainMembers } from '../../formats/history/configurations.ts';
 import type { ScenarioProgress, NodeId } from '../../formats/history/history.ts';
 import type { Feature } from '../../formats/plan/features.ts';
 import type { Step } from '../../formats/plan/plan.ts';
-import { faultsOf, featuresOf, type PlayableScenario } from '../../formats/plan/scenario/plan-scenarios.ts';
+import {
+  faultsOf,
+  featuresOf,
+  onlyTries,
+  type PlayableScenario,
+} from '../../formats/plan/scenario/plan-scenarios.ts';
 import type { Clients } from '../clients.ts';
 import { writesToFallBehind } from '../leave-behind.ts';
 import type { QuietStep } from '../quiet-phase.ts';
@@ -23,7 +28,7 @@ import { Watch } from './watch.ts';
 
 interface Injector {
   readonly inject: Inject;
-  readonly quiet: (step: QuietStep) => Promise<boolean>;
+  readonly quiet: (step: QuietStep, heal?: () => Promise<void>) => Promise<boolean>;
   /** Requests an unfinished membership change again. */
   readonly settle: () => Promise<void>;
 }
@@ -110,7 +115,7 @@ export class Rounds {
       changesJointly: false,
     };
     const reason = this.#whySkipped(
-      featuresOf(scenario.fillsTime === true ? essential : scenario),
+      featuresOf(scenario.fillsTime === true || onlyTries(scenario) ? essential : scenario),
       fallsBehind,
     );
     let value: ScenarioProgress = { name, stage: 'skipped', reason };
@@ -176,6 +181,8 @@ export class Rounds {
       idSuffix,
       writesBehind: this.#writesBehind[0] ?? 1,
       converge: (names) => this.#converge(names),
+      quiet: ({ kind, target, stableMs }, heal) =>
+        this.#injector.quiet({ id: this.#extraId(kind), fault: { kind, target, stableMs } }, heal),
     }).run();
     await this.#tools.faults.endAll();
     return result;
@@ -191,6 +198,7 @@ export class Rounds {
   async #converge(names: Names): Promise<Miss | undefined> {
     const { context, operations, watch, faults } = this.#tools;
     const { observer, keeper, plan, configurations } = context;
+    if (plan.workload.readOnly === true) return missed('the clients may not write');
     const unwritten = await operations.perform({ f: 'write', at: 'leader' }, names);
     if (unwritten?.kind === 'stalled') return unwritten;
     const members = certainMembers(configurations.possible).filter(

@@ -5,7 +5,8 @@ import { allows } from './episode-writer.ts';
 import { faultMoves } from './fault-moves.ts';
 import type { EpisodeLimits } from './limits.ts';
 import { membershipMove } from './membership-moves.ts';
-import type { Alphabet, Move } from './move.ts';
+import { eventTrigger, messageFaults } from './message-moves.ts';
+import { weighted, type Alphabet, type Move } from './move.ts';
 import { partialPartitionRound } from './partial-partition-round.ts';
 import type { Profile } from './profile.ts';
 import { requestMoves } from './request-moves.ts';
@@ -14,9 +15,9 @@ import { triggerMoves } from './trigger-moves.ts';
 import { faultTraits } from '../fault-traits.ts';
 
 export const alphabet: Alphabet = {
-  faults: [...faultMoves, heldConnectionMove],
+  faults: [...faultMoves, heldConnectionMove, ...messageFaults],
   requests: [...requestMoves, membershipMove],
-  triggers: [...triggerMoves, ...trafficTriggers],
+  triggers: [...triggerMoves, ...trafficTriggers, eventTrigger],
   rounds: [partialPartitionRound, lateBytesRound],
 };
 
@@ -33,12 +34,7 @@ export function drawAlphabet(
   random: Random,
 ): Alphabet {
   const subset = <Kind extends Move>(moves: readonly Kind[], size: number): Kind[] =>
-    random.sample(
-      moves
-        .filter((move) => allows(limits, nodes, move))
-        .flatMap((move) => Array.from({ length: move.weight ?? 1 }, () => move)),
-      size,
-    );
+    random.sample(weighted(moves.filter((move) => allows(limits, nodes, move))), size);
   const possible = alphabet.faults.filter((move) => allows(limits, nodes, move));
   const usesDisks = nodes === 1 || random.chance(diskChance);
   const fitting = possible.filter(

@@ -4,6 +4,7 @@ import { parseScenario } from '../parse-scenario.ts';
 import { withSettings } from '../settings.ts';
 import { drawAlphabet } from './alphabet.ts';
 import { EpisodeWriter } from './episode-writer.ts';
+import { eventRound } from './event-round.ts';
 import { demand, demandOfAll, faultRound, faultWithRequests } from './fault-round.ts';
 import type { EpisodeLimits } from './limits.ts';
 import { join, membershipMove } from './membership-moves.ts';
@@ -16,6 +17,9 @@ export interface Opening {
   /** The name of the node that it has brought into a rare state. Its faults then stay for the first random one. */
   readonly focus?: string | undefined;
 }
+
+/** How long the last leader of a simulated episode must stay. The nodes may use longer timeouts than the plan. */
+const stableTimeouts = 3;
 
 const openingChance = 0.3;
 
@@ -48,11 +52,17 @@ export function drawEpisode(
     rounds -= 1;
   }
   for (; rounds > 0; rounds -= 1) round(episode);
+  if (limits.isSimulated === true)
+    episode.lines.push(`quiet ${random.pick(['majority', 'all'])} for ${stableTimeouts} timeouts`);
   return withSettings(episode.lines.join('\n'), { ...profile, seed });
 }
 
 function round(episode: EpisodeWriter): void {
-  const { random, alphabet } = episode;
+  const { random, alphabet, profile } = episode;
+  if (profile.eventChance > 0 && episode.voters > 1 && random.chance(profile.eventChance)) {
+    eventRound(episode);
+    return;
+  }
   if (alphabet.rounds.length === 0 || random.chance(0.5)) {
     faultRound(episode);
     return;

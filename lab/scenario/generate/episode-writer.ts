@@ -13,10 +13,15 @@ export interface ActiveFault {
 }
 
 /** Whether a cluster that begins with this many voters can run the move. */
-export function allows(limits: EpisodeLimits, nodes: number, { kinds = [], needs = [] }: Move): boolean {
+export function allows(
+  limits: EpisodeLimits,
+  nodes: number,
+  { kinds = [], needs = [], duplicates }: Move,
+): boolean {
   return (
     kinds.every((kind) => limits.kinds.includes(kind) && faultTraits[kind].nodesMin <= nodes) &&
-    needs.every((ability) => limits.abilities[ability])
+    needs.every((ability) => limits.abilities[ability]) &&
+    (duplicates !== true || limits.duplicates !== false)
   );
 }
 

@@ -20,6 +20,14 @@ export interface EpisodeLimits {
   readonly abilities: Abilities;
   /** Whether the nodes can change several voters at once. */
   readonly changesJointly: boolean;
+  /** Whether the network may deliver a request twice. Default true. */
+  readonly duplicates?: boolean;
+  /** In virtual time, a fault hits its event exactly, and waiting costs less than data does. */
+  readonly isSimulated?: boolean;
+  /** The operations per second of the random clients. By default, the seed chooses. */
+  readonly rate?: number | undefined;
+  /** The entries between two snapshots. By default, the seed chooses. */
+  readonly compactEvery?: number;
   /** The initial numbers of voters from which the seed chooses. By default, one to five. */
   readonly sizes?: readonly number[] | undefined;
   /** Whether some episodes write large values. Default true. */

@@ -7,8 +7,14 @@ export interface Move {
   /** The kinds of fault that its lines inject. */
   readonly kinds?: readonly FaultKind[];
   readonly needs?: readonly (keyof Abilities)[];
+  /** Whether it delivers a request twice. */
+  readonly duplicates?: boolean;
   /** How many copies of it the alphabet has. Default 1. */
   readonly weight?: number;
+}
+
+export function weighted<Kind extends Move>(moves: readonly Kind[]): Kind[] {
+  return moves.flatMap((move) => Array.from({ length: move.weight ?? 1 }, () => move));
 }
 
 /** What a cluster is about to do after a move. */

@@ -14,16 +14,16 @@ export interface Profile {
   readonly repeatChance: number;
   /** The chance that a fault interrupts an election, a request or a repair. */
   readonly triggerChance: number;
+  /** The chance that a round follows protocol events. */
+  readonly eventChance: number;
 }
 
 /** Three voters cost least of the sizes that survive a fault. */
 const usualSizes = [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5];
 
-export function drawProfile(
-  { sizes = usualSizes, largeValues = true }: EpisodeLimits,
-  random: Random,
-): Profile {
-  return {
+export function drawProfile(limits: EpisodeLimits, random: Random): Profile {
+  const { sizes = usualSizes, largeValues = true, abilities, isSimulated, rate, compactEvery } = limits;
+  const profile = {
     nodes: random.pick(sizes),
     // Load costs CPU, and its writes repair what a bug has left behind.
     rate: random.pick([1, 1, 1, 2, 5, 30]),
@@ -32,5 +32,16 @@ export function drawProfile(
     leaderChance: random.pick([0, 0.3, 0.6, 0.9]),
     repeatChance: random.pick([0.2, 0.5, 0.8]),
     triggerChance: random.pick([0, 0.25, 0.5]),
+    eventChance: abilities.capture && limits.kinds.includes('message') ? random.pick([0, 0.5, 1]) : 0,
+    ...(isSimulated === true && {
+      rate: random.pick([2, 2, 5]),
+      compactEvery: random.pick([2, 3, 5, 10, 30, 1_000]),
+      eventChance: random.pick([0.6, 1, 1]),
+    }),
+  };
+  return {
+    ...profile,
+    rate: Math.ceil(rate ?? profile.rate),
+    compactEvery: compactEvery ?? profile.compactEvery,
   };
 }

@@ -5,6 +5,7 @@
 import { shrinkPlan } from '../../conformance/shrink/shrink-plan.ts';
 import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
 import { faultTraits, restartsNodes, type Plan } from '../../formats/plan/plan.ts';
+import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import type { Topic } from '../../scenario/topics.ts';
 import type { Ending } from '../clocked/clocked-cluster.ts';
 import { crashHarm, isSameHarm, SafetyMonitor, type Harm } from '../clocked/harm.ts';
@@ -69,11 +70,11 @@ export async function searchTrial(
   };
 }
 
-function topicOf({ plan: { snapshotEntries, schedule }, states }: TraceableRun): Topic {
-  const compacts = states.some(({ index }) => index >= snapshotEntries);
-  if (compacts || schedule.some(({ fault }) => faultTraits[fault.kind].feature === 'snapshot'))
-    return 'snapshots';
-  return schedule.some(({ fault }) => restartsNodes(fault)) ? 'persistence' : 'replication';
+function topicOf({ plan, states }: TraceableRun): Topic {
+  const faults = plannedFaults(plan);
+  const compacts = states.some(({ index }) => index >= plan.snapshotEntries);
+  if (compacts || faults.some(({ kind }) => faultTraits[kind].feature === 'snapshot')) return 'snapshots';
+  return faults.some(restartsNodes) ? 'persistence' : 'replication';
 }
 
 /** Whether a slow cluster is still making progress shows only in its messages, so here only a deadlock counts as none. */

@@ -54,7 +54,11 @@ describeWith('go')('course code in virtual time', () => {
     simulateProgram(built, { plan: searchPlan(coursePlanLimits, seed, { durationMs: 4_000 }), ...options });
 
   function misbehave(snapshotEntries: number, recordsStacks = false) {
-    const plan = { ...searchPlan(coursePlanLimits, 1, { durationMs: 2_000 }), schedule: [], snapshotEntries };
+    const plan = {
+      ...searchPlan(coursePlanLimits, 1, { durationMs: 2_000 }),
+      scenarios: undefined,
+      snapshotEntries,
+    };
     return simulateProgram(program, { plan, conditions, stalls: 'none', recordsStacks });
   }
 

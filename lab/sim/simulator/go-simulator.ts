@@ -1,7 +1,7 @@
 /** A student's raft.go in virtual time, as WebAssembly. */
 import { commandFor, type NodeSpec } from '../../cluster/node-spec.ts';
 import { kindsWhere } from '../../scenario/fault-traits.ts';
-import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
+import { simulatedLimits, type PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { CourseFolder } from '../../raftgo/course-folder.ts';
 import { withoutComments } from '../../raftgo/go-source.ts';
 import { describeMapping, mappingIn } from '../../raftgo/mapping.ts';
@@ -16,10 +16,9 @@ import type { Simulator } from './simulator.ts';
 import { traceableRun } from './traceable-run.ts';
 
 export const coursePlanLimits = {
+  ...simulatedLimits,
   // Every plan has quiet phases anyway.
   kinds: kindsWhere(({ simulation }) => simulation !== 'none').filter((kind) => kind !== 'quiet'),
-  // Faults that need a feature which the code lacks are skipped.
-  features: ['rpc', 'snapshot'],
   duplicates: false,
   // The course has no cluster of even size, so a wrong quorum of four is harmless there.
   sizes: [3, 3, 3, 5, 5],

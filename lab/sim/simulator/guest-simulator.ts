@@ -1,6 +1,6 @@
 /** A starter, or any other node that implements docs/reference/simulation-protocol.md, in virtual time. */
 import { simulatedStarterFaults } from '../../scenario/fault-traits.ts';
-import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
+import { simulatedLimits, type PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import { runClocked } from '../clocked/run-clocked.ts';
 import { findForbiddenCall } from '../guest/forbidden-calls.ts';
 import type { GuestProgram } from '../guest/guest.ts';
@@ -16,9 +16,9 @@ import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
 import type { Simulator } from './simulator.ts';
 import { runOptionsOf, traceableRun } from './traceable-run.ts';
 
-/** Faults that need a feature which the guest lacks are skipped. */
 export const guestPlanLimits: PlanLimits = {
-  features: ['rpc', 'snapshot', 'membership', 'joint'],
+  ...simulatedLimits,
+  kinds: simulatedLimits.kinds.filter((kind) => kind !== 'transfer'),
   duplicates: false,
 };
 

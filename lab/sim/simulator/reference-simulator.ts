@@ -1,9 +1,8 @@
 /** The reference node, a mutant or a variant in virtual time. */
-import { features } from '@raft-lab/node/runtime/node-status.ts';
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { withExpectedFailures } from '../../check/expected/compare-run.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
-import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
+import { simulatedLimits, type PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
 import { flag, labCommand } from '../../support/lab-command.ts';
 import { ReferenceProcess } from '../clocked/reference-process.ts';
@@ -52,7 +51,10 @@ export function referenceSimulator(program: Reference): Simulator {
 const busyRate = 40;
 
 export function referencePlanLimits(seed: number): PlanLimits {
-  return { features, rate: seededRandom(forkSeed(seed, 'load')).chance(1 / 4) ? busyRate : undefined };
+  return {
+    ...simulatedLimits,
+    rate: seededRandom(forkSeed(seed, 'load')).chance(1 / 4) ? busyRate : undefined,
+  };
 }
 
 async function runReference(

@@ -3,9 +3,8 @@ import { adapterFor, planOptionsForAdapter } from '../../adapters/load-adapter.t
 import type { Facts } from '../../check/facts/facts.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 import type { NodeSpec } from '../../cluster/node-spec.ts';
-import { episodePlan } from '../../formats/plan/generate/episode-plan.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
-import { shapedPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
+import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
 import { allAbilities } from '../../formats/plan/generate/scenarios/source.ts';
 import { faultKinds, faultTraits, storageKinds, type Plan } from '../../formats/plan/plan.ts';
 import { clusterKindOf } from '../../hosts/choose-cluster.ts';
@@ -77,7 +76,7 @@ export async function clusterPlans(
     (kind) => !skips.has(kind) && (!storageKinds.includes(kind) || options.kinds.includes(kind)),
   );
   return {
-    planOf: (seed) => shapedPlan(shape, possible, (kinds) => episodePlan({ ...limits, kinds }, seed)),
+    planOf: (seed) => searchPlan({ ...limits, kinds: possible }, seed, shape),
     skippedFaults: [...skips].map(([name, skip]) => ({ name, ...skip })),
   };
 }

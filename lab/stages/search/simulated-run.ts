@@ -1,5 +1,5 @@
 /** Runs one plan in virtual time, shrinks and explains its failure, and stores the run like that of a real cluster. */
-import { shrinkNotes, shrinkPlan } from '../../conformance/shrink/shrink-plan.ts';
+import { shrinkPlan, violationOf } from '../../conformance/shrink/shrink-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { RunInfo } from '../../results/report/run-info.ts';
 import type { SeedResult } from '../../sim/simulator/seed-result.ts';
@@ -12,6 +12,7 @@ import type {
 import { LabError } from '../../support/lab-error.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
+import { planOfFailedScenario } from '../shrink/failed-scenario-plan.ts';
 import { shrinkInSimulator, shrinkRunsMax } from '../shrink/shrink-in-simulator.ts';
 import { interrupted, type StageContext } from '../stage.ts';
 import type { SimulatedInfo, Store } from '../testbed/store.ts';
@@ -53,9 +54,28 @@ export async function simulatedRunStage(
       runsMax: shrinkRunsMax(simulator, whole),
     });
     shrunkScenario = await shrinkInSimulator(simulator, context, { ...run, mode });
+    if ('text' in shrunkScenario) {
+      const shortest = await simulator.run({
+        ...request,
+        plan: planOfFailedScenario(shrunkScenario.text, plan),
+      });
+      // The report explains the shortest run, unless another of its failures would come first.
+      if (
+        !signal.aborted &&
+        shortest.plan.seed === plan.seed &&
+        violationOf(shortest.judgement) === violationOf(run.judgement)
+      )
+        run = shortest;
+    }
   }
   const explained = await run.explain({ shrink, signal, onProgress });
-  const notes = [...(options.notes ?? []), ...(explained.notes ?? []), ...shrinkNotes(whole, run)];
+  const notes = [
+    ...(options.notes ?? []),
+    ...(explained.notes ?? []),
+    ...(run === whole
+      ? []
+      : [`This run has only the lines of episode ${plan.seed} that were left after shrinking.`]),
+  ];
   options.onDigest?.(`seed ${plan.seed}, digest ${run.digest}: ${run.judgement.verdict}`);
   return store.saveRun(context, run, {
     ...options,

@@ -1,5 +1,6 @@
 /** A scenario while it is being shrunk, and the edits that make it smaller. */
 import { rateByDefault } from '../../formats/plan/scenario/scenario-file.ts';
+import { Effects } from '../../scenario/effects.ts';
 import { parseScenario } from '../../scenario/parse-scenario.ts';
 import { nodesOf, type ScenarioLine, type Settings } from '../../scenario/scenario.ts';
 import { withSettings } from '../../scenario/settings.ts';
@@ -62,16 +63,28 @@ export function duration(ms: number): string {
 function uselessLines({ lines, nodes }: Draft): number[] {
   try {
     const { actions } = parseScenario(lines.join('\n'), { nodes });
+    const effects = new Effects();
     return actions
       .filter(
         (action, at) =>
-          action.kind === 'let' && !actions.slice(at + 1).some((later) => uses(later, action.name)),
+          effects.add(action) !== undefined ||
+          (action.kind === 'let' && isUselessName(action, actions.slice(0, at), actions.slice(at + 1))),
       )
       .map(({ line }) => line);
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     return error.problems.map(({ line = 1 }) => line);
   }
+}
+
+function isUselessName(
+  { name, selector, isOptional }: Extract<ScenarioLine, { kind: 'let' }>,
+  earlier: readonly ScenarioLine[],
+  later: readonly ScenarioLine[],
+): boolean {
+  const needsEvent = isOptional && (selector === 'sender' || selector === 'receiver');
+  if (needsEvent && earlier.findLast(({ kind }) => kind !== 'let')?.kind !== 'wait') return true;
+  return !later.some((action) => uses(action, name));
 }
 
 function uses(action: ScenarioLine, name: string): boolean {

@@ -1,5 +1,6 @@
 import { randomSeed } from '../../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
+import { episodeOf } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
 import { failedScenarioFile } from '../../results/report/failed-scenario.ts';
 
@@ -13,6 +14,8 @@ export function planOfFailedScenario(
   seed = randomSeed(),
 ): Plan {
   const plan = scenarioPlan(text, failedScenarioFile, { ...run, seed });
-  const { rate, concurrency } = plan.workload;
+  const { rate } = plan.workload;
+  // Other clients would change the course of a simulated episode.
+  const { concurrency } = (episodeOf(run) === undefined ? plan : run).workload;
   return { ...plan, workload: { ...run.workload, rate, concurrency } };
 }

@@ -1,5 +1,6 @@
 /** Turns a failed run into a short scenario that fails in the same way, on any host. */
 import type { Judgement } from '../../check/verdict.ts';
+import { episodeOf } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
 import { race } from '../../search/race.ts';
@@ -102,13 +103,18 @@ export async function shrinkScenario(
 
 function startingDrafts(failed: Judgement, isExact: boolean): Draft[] {
   const drafts = [...new Map(firstDrafts(failed).map((draft) => [textOf(draft), draft])).values()];
-  return Array.from({ length: seedsPerDraft }, (_, round) =>
+  const guesses = Array.from({ length: seedsPerDraft }, (_, round) =>
     drafts
       .filter(({ lines }) => round > 0 || lines.length <= shortLinesMax)
       .map((draft) =>
         isExact ? { ...draft, seed: (failed.facts.plan.seed + round) % (seedMax + 1) } : draft,
       ),
   ).flat();
+  const episode = isExact ? episodeOf(failed.facts.plan) : undefined;
+  if (episode === undefined) return guesses;
+  // Unchanged, it fails again for certain.
+  const { nodes, rate, seed, compactEvery, actions } = episode;
+  return [{ nodes, rate, seed, compactEvery, lines: actions.map(({ text }) => text) }, ...guesses];
 }
 
 async function reduce(shrinker: Shrinker<Draft>): Promise<void> {

@@ -25,8 +25,8 @@ const simulators = {
   'other node': undefined,
 };
 const crashPoint = caseNamed('crash-in-first-start');
-const plan = searchPlan(guestPlanLimits, 1);
-const exact = { ...plan, schedule: plan.schedule.filter(({ fault }) => fault.kind !== 'message') };
+const plan = searchPlan(guestPlanLimits, 1, { kinds: ['partition', 'message'] });
+const exact = searchPlan(guestPlanLimits, 1, { kinds: ['partition'] });
 
 test.each<[keyof typeof simulators, NodeSpec['cluster'], string | undefined, Test]>([
   ['reference', 'auto', 'virtual', { kind: 'case' }],

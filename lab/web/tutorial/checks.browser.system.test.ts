@@ -40,12 +40,19 @@ describeInBrowser("a check in the tutorial's page", () => {
   ): Promise<void> {
     const { cwd, source } = await starterWith(language, '1.4', from, to);
     const { program } = await buildGuest(cwd);
-    const plan = searchPlan(guestPlanLimits, 1, steps.find(({ id }) => id === '1.4')?.search?.shape);
-    const { verdict, digest } = seedResult(
-      await guestSimulator(program).run({ plan, mode: { stalls: true, shufflesInputs: true } }),
-    );
+    const { shape, seeds = 1 } = steps.find(({ id }) => id === '1.4')?.search ?? {};
+    const runSeed = async (number: number) =>
+      seedResult(
+        await guestSimulator(program).run({
+          plan: searchPlan(guestPlanLimits, number, shape),
+          mode: { stalls: true, shufflesInputs: true },
+        }),
+      );
+    let result = await runSeed(1);
+    while (result.verdict === 'pass' && result.seed < seeds) result = await runSeed(result.seed + 1);
+    const { seed, verdict, digest } = result;
     expect(await tab.check(source)).toMatchObject({ step: '1.4', verdict });
-    expect(await tab.page.textContent('[data-label=seed]')).toBe(`1, digest ${digest}`);
+    expect(await tab.page.textContent('[data-label=seed]')).toBe(`${seed}, digest ${digest}`);
     await tab.page.click('#open-viewer');
     await tab.page.frameLocator('#viewer iframe').locator('.story').waitFor();
     await tab.page.click('#close-viewer');

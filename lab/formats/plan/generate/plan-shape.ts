@@ -1,9 +1,11 @@
 /** What the plans of a search have in common. Callers pass a shape whole, so a new option changes only this file. */
 import * as z from 'zod';
-import { faultTraits } from '../../../scenario/fault-traits.ts';
+import { faultTraits, generatedKinds } from '../../../scenario/fault-traits.ts';
 import { faultKinds, type FaultKind } from '../../../scenario/fault.ts';
 import { planSchema, type Plan } from '../plan.ts';
-import { generateTriggeredPlan, type TriggeredPlanOptions } from './triggered-plan.ts';
+import { episodePlan, type EpisodePlanLimits } from './episode-plan.ts';
+import { defaultTimes } from './generate-plan.ts';
+import { allAbilities } from './scenarios/source.ts';
 
 /** The seed chooses whatever is omitted. Journals store a shape, so the order of the fields must stay. */
 export const planShapeSchema = z.strictObject({
@@ -25,20 +27,50 @@ export const planShapeSchema = z.strictObject({
 export type PlanShape = z.infer<typeof planShapeSchema>;
 
 /** What a host can run on a node, and the defaults that suit it. */
-export interface PlanLimits extends Omit<TriggeredPlanOptions, 'seed'> {
+export interface PlanLimits extends EpisodePlanLimits {
   readonly recoverWithinMs?: number;
 }
+
+/** A fault that needs a feature which the node lacks is skipped in the run. */
+export const simulatedLimits: PlanLimits = {
+  kinds: [...generatedKinds, 'message'],
+  abilities: allAbilities,
+  changesJointly: true,
+  isSimulated: true,
+  largeValues: false,
+  sizes: [3, 3, 3, 4, 5],
+  rounds: 4,
+};
+
+/** A round takes about this many election timeouts. */
+const roundTimeouts = 7;
+/** This keeps an episode's text within a few megabytes. */
+const roundsMax = 2_000;
 
 /** More entries than any run writes. A student may have written the compaction, but not yet the transfer. */
 export const neverCompacts = 1_000_000;
 
 /** The fields are in the order of a plan that was read from a file, so that a replay has the same digest. */
 export function searchPlan(limits: PlanLimits, seed: number, shape: PlanShape = {}): Plan {
-  const features = limits.features.filter((feature) => !leavesOut(shape, feature));
-  const plan = shapedPlan(shape, limits.kinds ?? faultKinds, (kinds) =>
-    generateTriggeredPlan({ ...limits, ...shape, seed, features, kinds }),
-  );
-  return planSchema.parse({ ...plan, recoverWithinMs: limits.recoverWithinMs ?? plan.recoverWithinMs });
+  const { nodes, durationMs, rate = limits.rate } = shape;
+  const [, timeoutMs] = (limits.times ?? defaultTimes).electionMs;
+  const shaped: PlanLimits = {
+    ...limits,
+    rate,
+    changesJointly: limits.changesJointly && !leavesOut(shape, 'joint'),
+    ...(leavesOut(shape, 'snapshot') && { compactEvery: neverCompacts }),
+    ...(nodes !== undefined && { sizes: [nodes] }),
+    ...(durationMs !== undefined && {
+      rounds: Math.min(roundsMax, Math.ceil(durationMs / (roundTimeouts * timeoutMs))),
+    }),
+  };
+  const plan = shapedPlan(shape, limits.kinds, (kinds) => episodePlan({ ...shaped, kinds }, seed));
+  return planSchema.parse({
+    ...plan,
+    durationMs: durationMs ?? plan.durationMs,
+    recoverWithinMs: limits.recoverWithinMs ?? plan.recoverWithinMs,
+    workload: { ...plan.workload, rate: rate ?? plan.workload.rate },
+  });
 }
 
 /** @param generate gets those of the `possible` kinds of faults that the shape allows */

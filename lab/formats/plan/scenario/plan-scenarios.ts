@@ -6,6 +6,7 @@ import type { Action, Scenario } from '../../../scenario/scenario.ts';
 import type { Feature } from '../features.ts';
 import { faultTraits, type Fault, type Plan } from '../plan.ts';
 import type { PlannedScenario } from './planned-scenario.ts';
+import { onlyScenario } from './copies.ts';
 import { upgradePlan } from './upgrade.ts';
 
 export type PlayableScenario = Scenario &
@@ -56,6 +57,17 @@ export function basicActions({ actions }: Scenario): Action[] {
 
 export function faultsOf(scenario: Scenario): Fault[] {
   return basicActions(scenario).flatMap((action) => (action.kind === 'inject' ? action.fault : []));
+}
+
+/** Such a scenario has no state to reach, so it runs even if the nodes lack the feature for some of its lines. */
+export function onlyTries({ actions }: Scenario): boolean {
+  return actions.every(({ kind, isOptional }) => isOptional || kind === 'sleep' || kind === 'quiet');
+}
+
+/** Returns the plan's only scenario, if that is an episode or what shrinking has left of one. */
+export function episodeOf(plan: Plan): Scenario | undefined {
+  const scenario = onlyScenario(plan);
+  return scenario !== undefined && onlyTries(scenario) ? scenario : undefined;
 }
 
 /** Returns the features without which the scenario is left out. An optional line can do without captured messages. */
