@@ -24,7 +24,7 @@ func (a *api) ServeHTTP(writer http.ResponseWriter, request *http.Request) {
 	key, isKey := strings.CutPrefix(request.URL.Path, "/kv/")
 	switch {
 	case request.URL.Path == "/raft":
-		_, leader := a.library.LeaderWithID()
+		leader := a.leader()
 		stats := a.library.Stats()
 		json.NewEncoder(writer).Encode(map[string]string{"state": stats["state"], "term": stats["term"], "leader": string(leader)})
 	case request.URL.Path == "/members":
@@ -62,7 +62,7 @@ func (a *api) respond(writer http.ResponseWriter, cmd command) {
 	switch err := applied.Error(); err {
 	case nil:
 	case raft.ErrNotLeader, raft.ErrLeadershipTransferInProgress, raft.ErrEnqueueTimeout:
-		_, leader := a.library.LeaderWithID()
+		leader := a.leader()
 		writer.Header().Set("Leader", string(leader))
 		http.Error(writer, "not the leader", http.StatusMisdirectedRequest)
 		return

@@ -13,7 +13,7 @@ const operateTimeout = time.Second
 // members serves GET /members, which lists the voters and the learners.
 func (a *api) members(writer http.ResponseWriter) {
 	named := map[string][]raft.ServerID{"voters": {}, "learners": {}}
-	for _, server := range a.library.GetConfiguration().Configuration().Servers {
+	for _, server := range a.servers() {
 		kind := "learners"
 		if server.Suffrage == raft.Voter {
 			kind = "voters"
@@ -27,7 +27,7 @@ func (a *api) members(writer http.ResponseWriter) {
 func (a *api) operate(writer http.ResponseWriter, request *http.Request) {
 	node := raft.ServerID(request.FormValue("node"))
 	address := raft.ServerAddress(request.FormValue("address"))
-	for _, server := range a.library.GetConfiguration().Configuration().Servers {
+	for _, server := range a.servers() {
 		if server.ID == node {
 			address = server.Address
 		}
@@ -64,7 +64,7 @@ func (a *api) operate(writer http.ResponseWriter, request *http.Request) {
 // because the library reports a leadership transfer as successful even if another node wins the election.
 func (a *api) waitForLeader(leader raft.ServerID) bool {
 	for until := time.Now().Add(operateTimeout); time.Now().Before(until); time.Sleep(operateTimeout / 100) {
-		if _, now := a.library.LeaderWithID(); now == leader {
+		if a.leader() == leader {
 			return true
 		}
 	}

@@ -17,7 +17,7 @@ export type Install = () => InstalledNode;
 
 /** These paths are relative to the repository root, which is the working directory of `run.ts`. */
 const here = 'examples/released';
-const cache = '.cache/released';
+export const cache = '.cache/released';
 
 /** Installs PySyncObj. `requirements` names the file in the node's folder that pins the library version. */
 export function pysyncobj(requirements: string): Install {
@@ -69,14 +69,19 @@ export function natsServer(version: string): Install {
 
 /** Installs a requirements file with pip unless it is cached, and returns the target folder. */
 export function installed(requirements: string): string {
-  const folder = join(cache, readFileSync(requirements, 'utf8').trim());
+  return pipPackage(readFileSync(requirements, 'utf8').trim());
+}
+
+/** Like `installed`, for one requirement such as `pysyncobj==0.3.15`. */
+export function pipPackage(requirement: string): string {
+  const folder = join(cache, requirement);
   if (existsSync(folder)) return folder;
   // Install into a temporary folder and rename it afterwards, so that an interrupted installation is not
   // mistaken for a cached one.
   const unfinished = `${folder}.unfinished`;
   rmSync(unfinished, { recursive: true, force: true });
   const quietly = ['--quiet', '--disable-pip-version-check', '--root-user-action', 'ignore'];
-  run('python3', ['-m', 'pip', 'install', ...quietly, '--requirement', requirements, '--target', unfinished]);
+  run('python3', ['-m', 'pip', 'install', ...quietly, requirement, '--target', unfinished]);
   renameSync(unfinished, folder);
   return folder;
 }

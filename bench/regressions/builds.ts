@@ -1,0 +1,49 @@
+/** Builds a store on a released version of its library. The working directory must be the repository's root. */
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { parse, stringify } from 'yaml';
+import { cache, pipPackage, type Install } from '../../examples/released/install.ts';
+import { shellWord } from '../../lab/support/shell-word.ts';
+import { run } from '../session.ts';
+
+/** Builds the store, and returns the lab's flags for it. It may write an adapter into the folder. */
+export type Build = (folder: string) => string[];
+
+const stores = join(import.meta.dirname, 'stores');
+
+export const etcdAdapter = join(stores, 'etcd.ts');
+
+export function server(adapter: string, install: Install): Build {
+  return () => ['--adapter', adapter, '--cmd', shellWord(resolve(install().command))];
+}
+
+/** @param fields further fields of the YAML adapter */
+export function hashicorp(version: string, fields: object = {}): Build {
+  return (folder) => {
+    const library = 'github.com/hashicorp/raft';
+    const source = resolve(cache, `own-api-${version}`);
+    for (const file of ['go.mod', 'go.sum', 'main.go', 'api.go', 'operate.go', 'store.go'])
+      cpSync(join('examples/own-api', file), join(source, file));
+    cpSync(join(stores, 'view.go'), join(source, 'view.go'));
+    // A requirement would not do, because the log store requires a later version.
+    run('go', ['mod', 'edit', '-C', source, `-replace=${library}=${library}@${version}`]);
+    run('go', ['build', '-C', source, '-mod=mod', '-o', 'service', '.']);
+    return [...adapterFlag('hashicorp.yaml', fields, folder), '--cmd', shellWord(join(source, 'service'))];
+  };
+}
+
+/** @param fields further fields of the YAML adapter */
+export function pysyncobj(version: string, fields: object = {}): Build {
+  return (folder) => [
+    ...adapterFlag('pysyncobj.yaml', fields, folder),
+    ...['--cmd', `python3 ${shellWord(resolve('examples/released/pysyncobj/node.py'))}`],
+    ...['--env', `PYTHONPATH=${resolve(pipPackage(`pysyncobj==${version}`))}`],
+  ];
+}
+
+function adapterFlag(name: string, fields: object, folder: string): string[] {
+  const common = parse(readFileSync(join(stores, name), 'utf8')) as object;
+  const file = join(folder, name);
+  writeFileSync(file, stringify({ ...common, ...fields }));
+  return ['--adapter', file];
+}
