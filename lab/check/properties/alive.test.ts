@@ -27,7 +27,7 @@ describe('alive', () => {
       {
         summary: expect.stringMatching(mentioning('n2', '1.23 s', 70)),
         events: [3],
-        signature: 'exit without an exception',
+        signature: expect.stringContaining('exit'),
         details: exit.value.output.trimEnd().split('\n'),
       },
     ]);

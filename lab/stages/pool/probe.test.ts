@@ -21,7 +21,7 @@ test.each<[string, (running: number, started: number) => boolean, object]>([
     running -= 1;
     return { hasFormed, outcome: { history: [] } } as unknown as PooledRun;
   };
-  const pool = { run, isSerial: false } as ClusterPool;
+  const pool = { run, isSerial: false, isInterrupted: false };
   const forms = await ensureProbed({ spec: {} } as BuiltNode, pool, plan, {});
   expect({ forms, isSerial: pool.isSerial }).toMatchObject(expected);
 });

@@ -4,6 +4,8 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { ClusterPool, PooledOptions, PooledRun } from './cluster-pool.ts';
 
+type Pool = Pick<ClusterPool, 'run' | 'isSerial' | 'isInterrupted'>;
+
 /** The nodes of which two clusters have run at once. */
 const parallel = new WeakSet<BuiltNode['spec']>();
 /** A cluster waits this long for the other one, whose adapter check may take minutes. */
@@ -16,7 +18,7 @@ const waitMsMax = 600_000;
  */
 export async function probe(
   { spec }: BuiltNode,
-  pool: ClusterPool,
+  pool: Pool,
   wanted: Plan,
   checking: PooledOptions,
 ): Promise<Facts | undefined> {
@@ -38,7 +40,7 @@ export async function ensureProbed(...args: Parameters<typeof probe>): Promise<b
 
 /** Returns the first run, if all clusters have formed. */
 async function formTogether(
-  pool: ClusterPool,
+  pool: Pool,
   plan: Plan,
   clusters: readonly PooledOptions[],
 ): Promise<PooledRun | undefined> {

@@ -6,7 +6,7 @@ import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { searchLoop, type Slot } from '../../search/search-loop.ts';
 import { clusterStage, type ClusterEvidence, type RunOptions } from '../cluster-stage.ts';
 import type { StageResult } from '../result.ts';
-import { interrupted, type StageContext } from '../stage.ts';
+import type { StageContext } from '../stage.ts';
 import { ClusterPool, crashedAfterStart, type PooledRun } from './cluster-pool.ts';
 import { deadline } from './deadline.ts';
 import { ensureProbed } from './probe.ts';
@@ -59,11 +59,11 @@ export async function runCopies(
     else await copy.run.discard();
     if (copy.outcome === 'fail') break;
   }
-  if (signal.aborted && decisive?.outcome !== 'fail') throw interrupted(`after ${ended} of ${total} copies`);
-  // An ordinary run explains why the cluster does not form.
-  if (decisive === undefined) return await clusterStage(node, context, { ...options, plan, name });
-  const note = `This run is one of ${total} copies of the scenario, of which ${ended} ended and ${passed} passed.`;
-  return await decisive.run.report({ name, notes: [note] });
+  const notes = [`Of ${total} copies of the scenario, ${ended} ended and ${passed} passed.`];
+  // An ordinary run explains why the cluster does not form. After Ctrl-C it ends at once, and is inconclusive.
+  if (decisive === undefined || (signal.aborted && decisive.outcome !== 'fail'))
+    return await clusterStage(node, context, { ...options, plan, name, notes });
+  return await decisive.run.report({ name, notes });
 }
 
 function outcomeOf({ hasFormed }: PooledRun, judgement: Judgement): Copy['outcome'] {

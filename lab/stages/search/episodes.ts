@@ -60,7 +60,7 @@ export class Episodes {
     return {
       ...result,
       report: () => this.#report(run, seed),
-      keep: async () => void (await run.store(folderOf(seed))),
+      keep: () => run.store(folderOf(seed)),
       discard: () => run.discard(),
     };
   }

@@ -49,7 +49,7 @@ export interface SeedRun extends SeedVerdict, Pick<SearchEvidence, 'examined' | 
   /** Stores and explains the run. */
   report(tally: SearchEvidence): Promise<StageResult<CheckedRun>>;
   /** Stores the run without reports. */
-  keep?(): Promise<void>;
+  keep?(): Promise<unknown>;
   /** Removes the run's temporary files. */
   discard?(): Promise<void>;
 }
