@@ -12,7 +12,7 @@ import { takesToxics, toxicsOf, type DirectedProxy, type ToxicPlacement } from '
 import { longPoll, streamJson } from './toxiproxy-client.ts';
 
 /** The maximum number of links that are updated concurrently through the proxy's API. */
-const linksMax = 16;
+const linksMax = { separately: 16, inBatches: 256 };
 
 /** The toxics of one fault, for one stream of all proxies between two ends. */
 interface Placement extends ToxicPlacement {
@@ -31,6 +31,8 @@ export interface ProxyServer {
   readonly proxies: readonly DirectedProxy[];
   /** Whether this server is the capture proxy, which parses the messages between nodes. */
   readonly isCapturing?: boolean;
+  /** Whether concurrent calls travel in one request. */
+  readonly hasBatches?: boolean;
   /** Replaces the server with a new one at the same addresses. */
   readonly restart?: () => Promise<void>;
 }
@@ -49,10 +51,12 @@ export class ToxiproxyLinks implements Links {
   readonly #selectiveFaults: SelectiveFaults;
   readonly #imposed = new Map<string, readonly Placement[]>();
   readonly #messageListeners: MessageListener[] = [];
+  readonly #linksMax: number;
   #impositions = 0;
 
   private constructor(servers: readonly ProxyServer[]) {
     const capture = servers.find(({ isCapturing }) => isCapturing)?.toxiproxy;
+    this.#linksMax = linksMax[servers.every(({ hasBatches }) => hasBatches) ? 'inBatches' : 'separately'];
     this.#capture = capture;
     this.#selectiveFaults = new SelectiveFaults(capture, (flow) => this.#streamsOf(flow));
     // Between two hops of Toxiproxy, a held message could be recorded as lost, and then arrive after all.
@@ -84,7 +88,7 @@ export class ToxiproxyLinks implements Links {
       const toxics = active.filter((placement) => isFor(ends, placement)).flatMap(({ toxics }) => toxics);
       return this.#register(server, ends).create(toxics);
     });
-    await inParallel(linksMax, calls);
+    await inParallel(this.#linksMax, calls);
   }
 
   async impose(name: string, rules: readonly LinkRule[]): Promise<void> {
@@ -159,7 +163,7 @@ export class ToxiproxyLinks implements Links {
     const calls = this.#links.flatMap(({ ends, link }) =>
       isSelected(ends) ? [() => link.enable(enabled)] : [],
     );
-    await inParallel(linksMax, calls);
+    await inParallel(this.#linksMax, calls);
   }
 
   async #nextTraffic(
@@ -199,7 +203,7 @@ export class ToxiproxyLinks implements Links {
     const calls = this.#links.flatMap(({ server, link }) =>
       server === restarted ? [() => link.recreate()] : [],
     );
-    await inParallel(linksMax, calls);
+    await inParallel(this.#linksMax, calls);
   }
 
   #activePlacements(name: string): readonly Placement[] {
@@ -225,7 +229,7 @@ export class ToxiproxyLinks implements Links {
 
   async #add(placements: readonly Placement[]): Promise<void> {
     const calls = this.#onLinks(placements).map((part) => () => part.link.add(part.toxics));
-    await inParallel(linksMax, calls);
+    await inParallel(this.#linksMax, calls);
   }
 
   /**
@@ -238,7 +242,7 @@ export class ToxiproxyLinks implements Links {
       const names = parts.flatMap(({ toxics }) => toxics.map(({ name }) => name));
       return () => link.remove(names);
     });
-    await inParallel(linksMax, calls);
+    await inParallel(this.#linksMax, calls);
   }
 
   /** Two ends have one link for each port. */

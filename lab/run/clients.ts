@@ -225,6 +225,7 @@ export class Clients implements ClientControl {
     const { rate, concurrency } = this.#settings;
     const { clock, plan, progress } = this.#context;
     const everyNs = (concurrency / rate) * 1e9;
+    const idleNs = Math.max(noNodeMs * 1e6, this.#context.pool === undefined ? 0 : everyNs);
     const { route } = role;
     const random = seededRandom(forkSeed(plan.seed, `route-${client}`));
     // The clients' first requests are spread evenly over one request interval. A delayed client does not send
@@ -239,7 +240,7 @@ export class Clients implements ClientControl {
       if (signal.aborted) return;
       const node = this.#isThere(lastNode) ? lastNode : this.#nodeFor(route, random);
       if (node === undefined || progress.current !== undefined || (isDispensable && this.#isStoreSlow)) {
-        dueNs = clock.nowNs() + noNodeMs * 1e6;
+        dueNs = clock.nowNs() + idleNs;
         continue;
       }
       dueNs = Math.max(dueNs + everyNs, clock.nowNs());

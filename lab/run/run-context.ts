@@ -28,7 +28,8 @@ interface Parts {
   /** Stops the run early. The reason is a `LabError` if the lab or its environment is the cause. */
   readonly stopWith: (reason: LabError | string) => void;
   readonly requests?: OpenRequests | undefined;
-  readonly isPooled?: boolean | undefined;
+  /** Set if the cluster is pooled. It is the same object for all clusters of one node. */
+  readonly pool?: object | undefined;
 }
 
 export class RunContext implements Parts {
@@ -46,9 +47,11 @@ export class RunContext implements Parts {
   /** Aborts when the run stops because the lab has failed. */
   readonly #failed = new AbortController();
   readonly requests: Parts['requests'];
+  readonly pool: Parts['pool'];
   #isUp = false;
 
-  constructor({ plan, cluster, recorder, signal, stopWith, requests, isPooled }: Parts) {
+  constructor({ plan, cluster, recorder, signal, stopWith, requests, pool }: Parts) {
+    this.pool = pool;
     this.requests = requests;
     this.plan = plan;
     this.cluster = cluster;
@@ -59,7 +62,7 @@ export class RunContext implements Parts {
     this.progress = new ProgressChecker(this);
     this.configurations = this.progress.tracker.cluster.configurations;
     this.keeper = new NodeController(cluster, recorder, plan.nodes, (node) => this.#onNodeLost(node), signal);
-    this.observer = new Observer(cluster, this.keeper, recorder, isPooled);
+    this.observer = new Observer(cluster, this.keeper, recorder, pool !== undefined);
     signal.addEventListener('abort', this.#onAbort, { once: true });
     recorder.onEvent((event) => {
       if (event.f === 'limit') stopWith(`${event.node} reached a limit of the lab`);

@@ -174,7 +174,7 @@ export async function run(settings: RunSettings): Promise<RunOutcome> {
         signal,
         stopWith,
         requests,
-        isPooled: settings.clusterOptions.isPooled,
+        pool: settings.clusterOptions.isPooled === true ? settings.clusterOptions.source : undefined,
       });
       const { cluster } = context;
       const updateSetup = trackSetup(recorder, cluster, settings);

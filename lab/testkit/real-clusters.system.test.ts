@@ -36,6 +36,18 @@ test('a script runs with processes, and its run can be checked again but not rep
   expect([lab('check'), lab('replay')]).toEqual([0, 64]);
 });
 
+test('clusters that start at once stay apart, in one output folder and in several', async () => {
+  const histories = await Promise.all(
+    [out, out, join(out, 'other')].map(async (folder) => {
+      await using cluster = await startCluster({ cluster: 'process', nodes: 1, out: folder });
+      await cluster.writeAtLeader('x');
+      return await cluster.history();
+    }),
+  );
+  for (const history of histories) assertLinearizable(history);
+  expect(new Set(histories.map(({ directory }) => directory)).size).toBe(3);
+});
+
 test.each(['flip', 'truncate', 'wipe'] as const)('the reference node tolerates a %s', async (how) => {
   await using cluster = await startCluster({ cluster: 'process', nodes: 3, out });
   await cluster.writeAtLeader('x');

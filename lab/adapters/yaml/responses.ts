@@ -15,9 +15,9 @@ export const isCompleted = (status: number): boolean => isSuccess(status) && sta
 export function exactJson(body: string): unknown {
   const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"?|[-\d][\d.eE+-]*/g;
   // Trimming also removes a byte-order mark.
-  return parseJson(
-    body.trim().replaceAll(tokens, (token) => (/^-?\d{16,}$/.test(token) ? `"${token}"` : token)),
-  );
+  const text = body.trim();
+  if (!/\d{16}/.test(text)) return parseJson(text);
+  return parseJson(text.replaceAll(tokens, (token) => (/^-?\d{16,}$/.test(token) ? `"${token}"` : token)));
 }
 
 /** Returns undefined unless the text has the form `/pattern/flags`. */
@@ -126,7 +126,9 @@ export function selectAll(response: HttpResponse, selector: string): Entry[] {
 
 /** Accepts `kvs.0.value`, and also `.kvs[0].value`, `$.kvs[0].value` and `."a.b".c`, as in jq and JSONPath. */
 function fieldAt(json: unknown, path: string): unknown {
-  const names: readonly string[] = path.replace(/^\$(?=[.[])/, '').match(/"[^"]*"|[^.[\]]+/g) ?? [];
+  const names: readonly string[] = /^\w+$/.test(path)
+    ? [path]
+    : (path.replace(/^\$(?=[.[])/, '').match(/"[^"]*"|[^.[\]]+/g) ?? []);
   return names.reduce(
     (value, name) => (value as Record<string, unknown> | undefined)?.[name.replaceAll('"', '')],
     json,

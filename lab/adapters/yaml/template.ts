@@ -17,6 +17,7 @@ const braces = /(\\)?(?<!\$)\{( *[a-z_][\w.|+* -]*)\}/gi;
 
 /** Replaces each placeholder. The replacements are never searched for further placeholders. */
 export function substitute(template: string, valueOf: (placeholder: Placeholder) => string): string {
+  if (!template.includes('{')) return template;
   return template.replaceAll(braces, (whole, backslash: string | undefined, inside: string, at: number) => {
     if (backslash !== undefined) return whole.slice(1);
     const [, node, name, offset, base64] =

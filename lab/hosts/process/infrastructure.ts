@@ -76,18 +76,14 @@ export class Infrastructure {
 
   /** @param address where the API listens, if the proxy is the cluster's own */
   proxy({ runId }: ClusterOptions, address: string, router?: Namespace): Promise<ProxyProcess> {
-    const start = async (): Promise<ProxyProcess> => {
-      if (this.#poolKey === undefined)
-        return this.#resources.use(
-          await ProxyProcess.start(address, { RAFT_LAB_RUN: runId }, router?.entry()),
-        );
-      const shared = this.#resources.use(await ProxyProcess.start(undefined, {}, router?.entry()));
-      shared.unref();
-      return shared;
-    };
+    const start = (): Promise<ProxyProcess> =>
+      this.#poolKey === undefined
+        ? ProxyProcess.start(address, { RAFT_LAB_RUN: runId }, router?.entry())
+        : ProxyProcess.startShared(router?.entry());
     let proxy = this.#proxies.get(router);
     if (proxy === undefined) {
-      this.#proxies.set(router, (proxy = start()));
+      proxy = start().then((started) => this.#resources.use(started));
+      this.#proxies.set(router, proxy);
       const retire = (): boolean => joinable.delete(this);
       proxy.then(({ ended }) => ended).then(retire, retire);
     }

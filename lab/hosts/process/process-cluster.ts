@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { chmod, chown, mkdir } from 'node:fs/promises';
+import { mkdirSync } from 'node:fs';
+import { chmod, chown } from 'node:fs/promises';
 import { join } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -61,7 +62,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   if (user !== undefined) building.use(runAs(user));
   const dataDirectoryOf = (node: NodeId) => dataDirectoryIn(runDirectory, node);
   for (const node of options.nodes) {
-    await mkdir(dataDirectoryOf(node), { recursive: true });
+    mkdirSync(dataDirectoryOf(node), { recursive: true });
     if (user === undefined) continue;
     await chown(dataDirectoryOf(node), user.uid, user.gid);
     await chmod(dataDirectoryOf(node), 0o700);

@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { chown, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
@@ -59,7 +60,7 @@ export function processHost(options: ProcessHostOptions): NodeHost {
       const recorded = disk instanceof RecordedDisk ? disk : undefined;
       if (isEmpty && (await recorded?.isEmpty()) !== false) await writeInitialData(options);
       isEmpty = false;
-      const command = await commandOf(options);
+      const command = commandOf(options);
       started = command;
       const problem = await whyNotEnterable(command.directory);
       if (problem !== undefined) throw cannotRun(command, problem);
@@ -224,7 +225,7 @@ class ProcessIncarnation implements Incarnation {
 }
 
 /** Builds the node's command. With an adapter, it gets a hosts file in which each node's name leads to that node. */
-async function commandOf(options: ProcessHostOptions): Promise<Command> {
+function commandOf(options: ProcessHostOptions): Command {
   const { id, command, launch, hosts, hostsFile, namespace, outputPipe, user, log } = options;
   const { arguments: more, environment, startsInData } = launch();
   if (hosts !== undefined) {
@@ -235,7 +236,7 @@ async function commandOf(options: ProcessHostOptions): Promise<Command> {
       ...hosts.map(([node, host]) => `${host} ${node}${alias(node)}`),
       '',
     ];
-    await writeFile(hostsFile, lines.join('\n'));
+    writeFileSync(hostsFile, lines.join('\n'));
   }
   return {
     argv: [...command, ...more],

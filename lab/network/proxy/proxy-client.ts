@@ -44,7 +44,7 @@ export class ProxyClient {
       voters,
       wire: captureSettingsOf(adapter?.wire),
     });
-    return { toxiproxy, proxies, isCapturing: true };
+    return { toxiproxy, proxies, isCapturing: true, hasBatches: true };
   }
 
   /** Returns the byte counters by proxy name. */

@@ -91,6 +91,16 @@ export class ProxyProcess extends ProxyClient implements AsyncDisposable {
     }
   }
 
+  /** Starts a proxy for many clusters. It does not keep the lab alive. */
+  static async startShared(entry?: readonly string[]): Promise<ProxyProcess> {
+    const socketServer = [process.execPath, siblingModule(import.meta.url, './socket-server/main')];
+    const proxy = await ProxyProcess.start(undefined, {}, entry && [...socketServer, ...entry]);
+    proxy.#child.unref();
+    proxy.#child.channel?.unref();
+    for (const pipe of proxy.#child.stdio) if (pipe instanceof Socket) pipe.unref();
+    return proxy;
+  }
+
   async forCluster(): Promise<ClusterProxy> {
     const url = `${this.url}/collections/${++this.#collections}`;
     const { api } = connectToxiproxy(url, endTimeoutMs);
@@ -110,13 +120,6 @@ export class ProxyProcess extends ProxyClient implements AsyncDisposable {
         await api.delete(url).catch(() => undefined);
       },
     });
-  }
-
-  /** Lets the lab exit while the proxy runs. */
-  unref(): void {
-    this.#child.unref();
-    this.#child.channel?.unref();
-    for (const pipe of this.#child.stdio) if (pipe instanceof Socket) pipe.unref();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -163,7 +163,7 @@ export class TransparentLinks implements Links, AsyncDisposable {
       for (const listener of fresh) seen.add(keyOf(listener));
       await network.shareLocalhost?.(node, fresh);
       const ports = new Set(fresh.flatMap(({ protocol, port }) => (protocol === 'tcp' ? [port] : [])));
-      for (const port of ports) await this.#addProxies(node, port, signal);
+      await this.#addProxies(node, ports, signal);
       await this.#open(node, ports, signal);
       pollMs = pollMsMin;
     }
@@ -173,16 +173,17 @@ export class TransparentLinks implements Links, AsyncDisposable {
     return host !== 'ipv6' && (!isLoopback(host) || this.#options.network.shareLocalhost !== undefined);
   }
 
-  async #addProxies(node: NodeId, port: number, signal: AbortSignal): Promise<void> {
+  async #addProxies(node: NodeId, ports: ReadonlySet<number>, signal: AbortSignal): Promise<void> {
     const { adapter, network, servers, alone } = this.#options;
     signal.throwIfAborted();
-    if (alone !== undefined || port === portsOf(adapter, node).peer || this.#proxied.has(`${node}:${port}`))
-      return;
-    this.#proxied.add(`${node}:${port}`);
-    const proxies = proxiesTo(network.ips, node, port, network.subnet).map((proxy) => ({
-      ...proxy,
-      extraPort: `${port}`,
-    }));
+    const further = [...ports].filter(
+      (port) => port !== portsOf(adapter, node).peer && !this.#proxied.has(`${node}:${port}`),
+    );
+    if (alone !== undefined || further.length === 0) return;
+    for (const port of further) this.#proxied.add(`${node}:${port}`);
+    const proxies = further.flatMap((port) =>
+      proxiesTo(network.ips, node, port, network.subnet).map((proxy) => ({ ...proxy, extraPort: `${port}` })),
+    );
     const added = Promise.all([this.#changes, this.#additions]).then(() =>
       this.#links.addProxies(servers[0], proxies),
     );

@@ -6,8 +6,8 @@ import { writeFileSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 import type { Child } from './spawn.ts';
 
-/** A third of the usual share. With much less, a busy loop elsewhere on the machine would delay heartbeats. */
-const niceIncrement = 5;
+/** A tenth of the usual share. With much less, a busy loop elsewhere on the machine would delay heartbeats. */
+const niceIncrement = 10;
 /** Far below any heartbeat interval, and far above the 20 µs for which Go's scheduler sleeps between its checks. */
 const timerSlackNs = 1_500_000;
 /** Linux accepts one change of an autogroup in 100 ms from all ordinary accounts together. */

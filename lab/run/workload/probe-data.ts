@@ -20,14 +20,25 @@ const valueLengths = [8, 32, 200, 800, 3_000, 16_384] as const;
 const kindsWithinMs = 1_500;
 const requestTimeoutMs = 500;
 
+/** What a store has accepted. A refusal is not kept, because a busy machine can cause one. */
+interface Accepted {
+  valueBytes: number;
+  readonly kinds: Set<DataKind>;
+}
+
+const acceptedInPool = new WeakMap<object, Accepted>();
+
 /** Limits the workload to what the store accepts. */
 export async function probeData(
   context: RunContext,
   clients: Clients,
   { name, data }: Plan['workload'],
 ): Promise<void> {
-  const { clock, recorder, signal } = context;
-  const valueBytesMax = await probeValueLength(context, clients);
+  const { clock, recorder, signal, pool = {} } = context;
+  const known = acceptedInPool.get(pool) ?? { valueBytes: valueLengths[0], kinds: new Set() };
+  acceptedInPool.set(pool, known);
+  const valueBytesMax = await probeValueLength(context, clients, known.valueBytes);
+  known.valueBytes = Math.max(known.valueBytes, valueBytesMax);
   clients.workload.valueBytesMax = valueBytesMax;
   if (name !== 'mixed' || data === undefined) return;
   const untilNs = clock.nowNs() + kindsWithinMs * 1e6;
@@ -37,7 +48,8 @@ export async function probeData(
     const entries = samplesOf(kind);
     const { leader } = context.observer;
     if (entries.length === 0 || leader === null || clock.nowNs() >= untilNs || signal.aborted) continue;
-    ((await returnsAll(leader, clients, entries)) ? accepted : refused).push(kind);
+    if (!known.kinds.has(kind) && (await returnsAll(leader, clients, entries))) known.kinds.add(kind);
+    (known.kinds.has(kind) ? accepted : refused).push(kind);
   }
   clients.workload.acceptedData = accepted;
   recorder.observe({ f: 'workload-data', value: { accepted, refused, valueBytesMax } });
@@ -63,10 +75,10 @@ async function returnsAll(leader: NodeId, clients: Clients, entries: readonly En
   return reads.every((read, at) => read.type === 'ok' && read.answer.value === entries[at]?.value);
 }
 
-async function probeValueLength(context: RunContext, clients: Clients): Promise<number> {
+async function probeValueLength(context: RunContext, clients: Clients, known: number): Promise<number> {
   const random = seededRandom(forkSeed(context.plan.seed, 'value-length'));
-  let accepted: number = valueLengths[0];
-  for (const length of valueLengths.slice(1)) {
+  let accepted = known;
+  for (const length of valueLengths.filter((each) => each > known)) {
     const entry = { key: `raft-lab-${length}`, value: randomText(random, length) };
     const hasTime = context.fairTime(context.plan.requestTimeoutMs, context.plan.recoverWithinMs);
     const node = await writeUnchecked(context, clients, entry, () => hasTime() && !context.signal.aborted);

@@ -2,7 +2,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runConformanceTests } from '../../../testkit/index.ts';
 import type { Adapter } from '../../../adapters/adapter.ts';
@@ -13,7 +13,8 @@ import { eventually } from '../../../support/testing/eventually.ts';
 import { leftoversOf } from '../../testdata/leftovers.ts';
 import { optionsOf } from '../../testdata/options.ts';
 import { describeWithNamespaces } from '../../testdata/with-namespaces.ts';
-import { livingProcesses } from '../../../os/proc.ts';
+import { livingProcesses, readStat } from '../../../os/proc.ts';
+import { ProcessSearch } from '../../../os/process-search.ts';
 import { createProcessCluster } from '../process-cluster.ts';
 import { requireNetworkTools } from './prerequisites.ts';
 
@@ -42,6 +43,17 @@ function create(fields: Partial<Adapter>, options: Partial<ClusterOptions> = {})
   });
 }
 
+const pooledId = (name: string) => `pooled-${process.pid}-${name}`;
+
+async function startPooled(name: string) {
+  const cluster = await create(
+    {},
+    { isPooled: true, runId: pooledId(name), env: { RAFT_LAB_RUN: pooledId(name) } },
+  );
+  await Promise.all(cluster.nodes.map((node) => cluster.start(node)));
+  return cluster;
+}
+
 async function ask(cluster: Cluster, node: string, route: string, via: AccessPath = 'observer') {
   const path = `/registers/${encodeURIComponent(route)}`;
   const { body } = await cluster.endpoint(node, via).send({ method: 'GET', path, timeoutMs: 30_000 });
@@ -60,20 +72,61 @@ test('missing tools are named, with their packages', () => {
 });
 
 describeWithNamespaces()('transparent links', () => {
-  test('two clusters use the same ports of localhost, and a partition affects only its own', async () => {
-    await using cut = await create({ ...onLocalhost, localhost: true });
-    await using whole = await create({ ...onLocalhost, localhost: true });
-    await Promise.all([cut, whole].flatMap((cluster) => cluster.nodes.map((node) => cluster.start(node))));
-    await cut.links.impose('cut', [{ flow: { from: 'n2', to: 'n1' }, effect: { kind: 'close' } }]);
-    expect(await ask(cut, 'n2', 'dial/localhost:9001')).toBe('closed');
-    expect(await ask(cut, 'n2', 'dial/localhost:9002')).toBe('n2 peer');
-    expect(await ask(whole, 'n2', 'dial/localhost:9001')).toBe('n1 peer');
-    await ask(cut, 'n2', 'send/localhost:9001:during');
-    await cut.links.reset();
-    await ask(cut, 'n2', 'send/localhost:9001:after');
-    await eventually(async () => expect(await ask(cut, 'n1', 'received')).toBe('after'));
-    await whole.kill('n1');
-    expect(await ask(whole, 'n2', 'dial/localhost:9001')).toBe('refused');
+  test.each([false, true])(
+    'two clusters use the same ports of localhost, and a partition affects only its own (pooled: %s)',
+    async (isPooled) => {
+      await using cut = await create({ ...onLocalhost, localhost: true }, { isPooled });
+      await using whole = await create({ ...onLocalhost, localhost: true }, { isPooled });
+      await Promise.all([cut, whole].flatMap((cluster) => cluster.nodes.map((node) => cluster.start(node))));
+      await cut.links.impose('cut', [{ flow: { from: 'n2', to: 'n1' }, effect: { kind: 'close' } }]);
+      expect(await ask(cut, 'n2', 'dial/localhost:9001')).toBe('closed');
+      expect(await ask(cut, 'n2', 'dial/localhost:9002')).toBe('n2 peer');
+      expect(await ask(whole, 'n2', 'dial/localhost:9001')).toBe('n1 peer');
+      await ask(cut, 'n2', 'send/localhost:9001:during');
+      await cut.links.reset();
+      await ask(cut, 'n2', 'send/localhost:9001:after');
+      await eventually(async () => expect(await ask(cut, 'n1', 'received')).toBe('after'));
+      await whole.kill('n1');
+      expect(await ask(whole, 'n2', 'dial/localhost:9001')).toBe('refused');
+    },
+  );
+
+  test('pooled clusters cannot reach each other, and the next one gets their namespaces without their faults', async () => {
+    await using first = await startPooled('first');
+    await using other = await startPooled('other');
+    await ask(other, 'n2', 'dial/n1:7001');
+    const address = `${String(await ask(other, 'n1', 'caller'))}:7001`;
+    expect(await ask(other, 'n1', `dial/${address}`)).toBe('n2 peer');
+    expect(await ask(first, 'n1', `dial/${address}`)).toBe('refused');
+    await ask(first, 'n1', `send/${address}:foreign`);
+    await ask(other, 'n1', `send/${address}:own`);
+    await eventually(async () => expect(await ask(other, 'n2', 'received')).toBe('own'));
+
+    const namespaces = new Set(pidsOf(pooledId('first')).map(networkOf));
+    expect(namespaces.size).toBe(2);
+    await first.links.impose('cut', [{ flow: { from: 'n2', to: 'n1' }, effect: { kind: 'close' } }]);
+    await first[Symbol.asyncDispose]();
+    await using next = await startPooled('next');
+    expect(new Set(pidsOf(pooledId('next')).map(networkOf))).toEqual(namespaces);
+    expect(await ask(next, 'n2', 'dial/n1:7001')).toBe('n1 peer');
+    await ask(next, 'n2', 'send/n1:7001:after');
+    await eventually(async () => expect(await ask(next, 'n1', 'received')).toBe('after'));
+  });
+
+  test("the death of a pool's spawner is a failure of the lab, and the next cluster gets a new one", async () => {
+    await using cluster = await startPooled('orphaned');
+    const exits: unknown[] = [];
+    cluster.onExit((exit) => exits.push(exit));
+    const [node = 0] = pidsOf(pooledId('orphaned'));
+    expect(getPriority(node)).toBe(Math.min(getPriority() + 10, 19));
+    const spawner = readStat(node)?.parent ?? 0;
+    expect(readStat(spawner)?.parent).toBe(process.pid);
+    process.kill(spawner, 'SIGKILL');
+    expect(await cluster.failure).toMatchObject({ code: 'environment' });
+    await cluster[Symbol.asyncDispose]();
+    expect([exits, leftoversOf(pooledId('orphaned'))]).toEqual([[], []]);
+    await using next = await startPooled('successor');
+    expect(await ask(next, 'n2', 'dial/n1:7001')).toBe('n1 peer');
   });
 
   test.each([
@@ -128,24 +181,38 @@ describeWithNamespaces()('transparent links', () => {
     },
   );
 
-  test('kill -9 of the lab leaves no process, and so no namespace', async () => {
-    const runId = `killed-namespaces-${process.pid}`;
-    const lab = spawn(process.execPath, [join(testdata, 'lab-to-kill.ts'), runId, scratch, 'transparent'], {
-      stdio: ['ignore', 'pipe', 'inherit'],
+  test.each([
+    ['kill -9 of the lab', 'transparent'],
+    ['kill -9 of a lab with a pool', 'pooled'],
+    ['the exit of a lab with a pool', 'pool-ends'],
+  ])('%s leaves no process, and so no namespace', async (_, mode) => {
+    const runId = `ended-${mode}-${process.pid}`;
+    const lab = spawn(process.execPath, [join(testdata, 'lab-to-kill.ts'), runId, scratch, mode], {
+      stdio: ['pipe', 'pipe', 'inherit'],
     });
     await Promise.race([once(lab.stdout, 'data'), once(lab, 'exit')]);
-    const pids = leftoversOf(runId).flatMap((leftover) => /^process (\d+)/.exec(leftover)?.[1] ?? []);
-    const namespaces = new Set(pids.flatMap((pid) => networkOf(Number(pid)) ?? []));
+    const family = new ProcessSearch(({ pid, parent }, found) => pid === lab.pid || found.has(parent));
+    const pids = family.find().map(({ pid }) => pid);
     const ofLab = networkOf(lab.pid ?? 0);
-    lab.kill('SIGKILL');
+    const namespaces = new Set(pids.flatMap((pid) => networkOf(pid) ?? []).filter((each) => each !== ofLab));
+    if (mode === 'pool-ends') lab.stdin.end();
+    else lab.kill('SIGKILL');
     expect(ofLab).toBe(networkOf(process.pid));
     expect(namespaces.size).toBe(3);
     await eventually(() => {
       expect(leftoversOf(runId)).toEqual([]);
-      expect(livingProcesses().filter(({ pid }) => namespaces.has(networkOf(pid) ?? ''))).toEqual([]);
+      expect(
+        livingProcesses().filter(({ pid }) => pids.includes(pid) || namespaces.has(networkOf(pid) ?? '')),
+      ).toEqual([]);
     });
   });
 });
+
+function pidsOf(runId: string): number[] {
+  return leftoversOf(runId)
+    .flatMap((leftover) => /^process (\d+)/.exec(leftover)?.[1] ?? [])
+    .map(Number);
+}
 
 function networkOf(pid: number) {
   try {
