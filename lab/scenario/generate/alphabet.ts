@@ -1,9 +1,8 @@
 /** Every move, and the random subset of one episode. */
 import type { Random } from '@raft-lab/workloads';
 import { heldConnectionMove, lateBytesRound } from './connection-moves.ts';
-import { allows } from './episode-writer.ts';
 import { faultMoves } from './fault-moves.ts';
-import type { EpisodeLimits } from './limits.ts';
+import { type EpisodeLimits, allows } from './limits.ts';
 import { membershipMove } from './membership-moves.ts';
 import { eventTrigger, messageFaults } from './message-moves.ts';
 import { weighted, type Alphabet, type Move } from './move.ts';

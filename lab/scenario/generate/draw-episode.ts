@@ -9,6 +9,7 @@ import { demand, demandOfAll, faultRound, faultWithRequests } from './fault-roun
 import type { EpisodeLimits } from './limits.ts';
 import { join, membershipMove } from './membership-moves.ts';
 import { drawProfile } from './profile.ts';
+import type { Episode } from './move.ts';
 
 /** A handwritten scenario, without settings, with which an episode can begin. */
 export interface Opening {
@@ -40,7 +41,9 @@ export function drawEpisode(
   const [opening] = random.chance(openingChance) ? random.sample(openingsFor(profile.nodes), 1) : [];
   if (opening?.text.includes('fall-behind') === true)
     profile = { ...profile, compactEvery: Math.min(profile.compactEvery, openingCompactEveryMax) };
-  const episode = new EpisodeWriter(limits, profile, drawAlphabet(limits, profile, random), random);
+  const episode = Object.assign(new EpisodeWriter(limits, profile, random), {
+    alphabet: drawAlphabet(limits, profile, random),
+  });
 
   let { rounds = random.int(2, 4) } = limits;
   episode.lines.push(
@@ -57,7 +60,7 @@ export function drawEpisode(
   return withSettings(episode.lines.join('\n'), { ...profile, seed });
 }
 
-function round(episode: EpisodeWriter): void {
+function round(episode: Episode): void {
   const { random, alphabet, profile } = episode;
   if (profile.eventChance > 0 && episode.voters > 1 && random.chance(profile.eventChance)) {
     eventRound(episode);
@@ -71,7 +74,7 @@ function round(episode: EpisodeWriter): void {
   random.pick(alphabet.rounds).write(episode);
 }
 
-function begin(episode: EpisodeWriter): void {
+function begin(episode: Episode): void {
   const { random, alphabet } = episode;
   episode.writeAndRead(4);
   const joinChance = alphabet.requests.includes(membershipMove) ? 0.5 : 0.15;
@@ -80,7 +83,7 @@ function begin(episode: EpisodeWriter): void {
   episode.add(join(episode, role), 'wait done within 6 timeouts');
 }
 
-function beginWith(episode: EpisodeWriter, { name, text, focus }: Opening): void {
+function beginWith(episode: Episode, { name, text, focus }: Opening): void {
   const { actions, spares } = parseScenario(text, { file: name, nodes: episode.voters });
   episode.spares = spares;
   for (const action of actions) {

@@ -1,8 +1,6 @@
 import type { Random } from '@raft-lab/workloads';
-import { faultTraits } from '../fault-traits.ts';
 import { largestMinority } from '../node-ids.ts';
-import type { EpisodeLimits } from './limits.ts';
-import type { Alphabet, Move } from './move.ts';
+import { type EpisodeLimits, type Prerequisites, allows } from './limits.ts';
 import type { Profile } from './profile.ts';
 
 export interface ActiveFault {
@@ -10,19 +8,6 @@ export interface ActiveFault {
   readonly endedBy: string;
   /** How many voters it takes from the majority. */
   readonly absent: number;
-}
-
-/** Whether a cluster that begins with this many voters can run the move. */
-export function allows(
-  limits: EpisodeLimits,
-  nodes: number,
-  { kinds = [], needs = [], duplicates }: Move,
-): boolean {
-  return (
-    kinds.every((kind) => limits.kinds.includes(kind) && faultTraits[kind].nodesMin <= nodes) &&
-    needs.every((ability) => limits.abilities[ability]) &&
-    (duplicates !== true || limits.duplicates !== false)
-  );
 }
 
 /**
@@ -33,7 +18,6 @@ export class EpisodeWriter {
   readonly lines: string[] = [];
   readonly limits: EpisodeLimits;
   readonly profile: Profile;
-  readonly alphabet: Alphabet;
   readonly random: Random;
   /** Oldest first. */
   active: readonly ActiveFault[] = [];
@@ -46,10 +30,9 @@ export class EpisodeWriter {
   #names = 0;
   #leader: string | undefined;
 
-  constructor(limits: EpisodeLimits, profile: Profile, alphabet: Alphabet, random: Random) {
+  constructor(limits: EpisodeLimits, profile: Profile, random: Random) {
     this.limits = limits;
     this.profile = profile;
-    this.alphabet = alphabet;
     this.random = random;
     this.voters = profile.nodes;
   }
@@ -60,7 +43,7 @@ export class EpisodeWriter {
     return absent <= largestMinority(this.voters);
   }
 
-  allows(move: Move): boolean {
+  allows(move: Prerequisites): boolean {
     return allows(this.limits, this.profile.nodes, move);
   }
 

@@ -2,7 +2,7 @@
 import { largestMinority } from '../node-ids.ts';
 import type { EpisodeWriter } from './episode-writer.ts';
 import { someCut } from './fault-moves.ts';
-import type { Activity } from './move.ts';
+import type { Activity, Episode } from './move.ts';
 import { sendWrites } from './request-moves.ts';
 
 /** Long enough for an election or two. */
@@ -11,7 +11,7 @@ const electionTimeouts = 4;
 /** Long enough for the runner to suspect a stall. Its progress check then takes as long as it needs. */
 export const demandTimeouts = 12;
 
-export function faultRound(episode: EpisodeWriter): void {
+export function faultRound(episode: Episode): void {
   const { random } = episode;
   for (let left = random.pick([1, 1, 2, 2, 3]); left > 0; left -= 1) {
     if (random.chance(0.4)) request(episode);
@@ -23,7 +23,7 @@ export function faultRound(episode: EpisodeWriter): void {
 }
 
 /** Injects a fault, and gives it something to spoil. */
-export function faultWithRequests(episode: EpisodeWriter, target: string): void {
+export function faultWithRequests(episode: Episode, target: string): void {
   const { random } = episode;
   const deposes = fault(episode, target);
   // A leader that has lost its majority still accepts these.
@@ -37,7 +37,7 @@ export function faultWithRequests(episode: EpisodeWriter, target: string): void 
 }
 
 /** Returns whether an election is likely to follow. */
-function fault(episode: EpisodeWriter, target: string): boolean {
+function fault(episode: Episode, target: string): boolean {
   const { random, alphabet } = episode;
   if (alphabet.faults.length === 0) return false;
   const move = random.pick(alphabet.faults);
@@ -46,11 +46,11 @@ function fault(episode: EpisodeWriter, target: string): boolean {
   return move.hitsLeader ?? (move.isMild !== true && episode.mayLead(target));
 }
 
-function randomRequest(episode: EpisodeWriter): Activity | undefined {
+function randomRequest(episode: Episode): Activity | undefined {
   return episode.random.pick(episode.alphabet.requests).write(episode);
 }
 
-function request(episode: EpisodeWriter): void {
+function request(episode: Episode): void {
   episode.restoreMajority();
   const activity = randomRequest(episode);
   if (activity === undefined || interrupt(episode, activity) || episode.random.chance(0.25)) return;
@@ -59,7 +59,7 @@ function request(episode: EpisodeWriter): void {
 }
 
 /** Sometimes injects a fault in the middle of the activity. Returns whether it did. */
-function interrupt(episode: EpisodeWriter, activity: Activity): boolean {
+function interrupt(episode: Episode, activity: Activity): boolean {
   const { random, alphabet, profile } = episode;
   const triggers = alphabet.triggers.filter(({ during }) => during.includes(activity));
   if (triggers.length === 0 || !random.chance(profile.triggerChance)) return false;
@@ -71,7 +71,7 @@ function interrupt(episode: EpisodeWriter, activity: Activity): boolean {
   return true;
 }
 
-function repair(episode: EpisodeWriter): void {
+function repair(episode: Episode): void {
   if (episode.active.length === 0) return;
   episode.endAll();
   episode.readAt('all');
@@ -79,13 +79,13 @@ function repair(episode: EpisodeWriter): void {
 }
 
 /** A read may come first, because a write brings a new leader up to date. */
-function serve(episode: EpisodeWriter, withinTimeouts: number): void {
+function serve(episode: Episode, withinTimeouts: number): void {
   const key = episode.keys.at(-1);
   if (key !== undefined && episode.random.chance(0.4)) episode.add(`read ${key} within 3 timeouts`);
   episode.writeAndRead(withinTimeouts);
 }
 
-export function demand(episode: EpisodeWriter): void {
+export function demand(episode: Episode): void {
   const { random } = episode;
   const hasMinority = largestMinority(episode.voters) > 0 && episode.allows({ kinds: ['partition'] });
   if (!hasMinority || random.chance(0.3)) {
@@ -97,7 +97,7 @@ export function demand(episode: EpisodeWriter): void {
 }
 
 /** Leaves a smallest majority that needs the node in focus. The others are cut off before they can repair it. */
-function demandOfMajority(episode: EpisodeWriter): void {
+function demandOfMajority(episode: Episode): void {
   const { random, profile, active, focus } = episode;
   const keepsLeader = profile.leaderChance === 0 || random.chance(0.25);
   const needed = [focus ?? [], keepsLeader ? 'leader' : []].flat().join(' ');

@@ -1,5 +1,6 @@
 /** What a cluster allows an episode to do. */
 import type { FaultKind } from '../fault.ts';
+import { faultTraits } from '../fault-traits.ts';
 
 /** What a cluster can do besides its kinds of fault. A node that implements the contract has all of these. */
 export interface Abilities {
@@ -34,4 +35,26 @@ export interface EpisodeLimits {
   readonly largeValues?: boolean | undefined;
   /** How often the episode injects faults and then demands service. By default, two to four times. */
   readonly rounds?: number | undefined;
+}
+
+/** What a move needs from the cluster. */
+export interface Prerequisites {
+  /** The kinds of fault that its lines inject. */
+  readonly kinds?: readonly FaultKind[];
+  readonly needs?: readonly (keyof Abilities)[];
+  /** Whether it delivers a request twice. */
+  readonly duplicates?: boolean;
+}
+
+/** Whether a cluster that begins with this many voters can run the move. */
+export function allows(
+  limits: EpisodeLimits,
+  nodes: number,
+  { kinds = [], needs = [], duplicates }: Prerequisites,
+): boolean {
+  return (
+    kinds.every((kind) => limits.kinds.includes(kind) && faultTraits[kind].nodesMin <= nodes) &&
+    needs.every((ability) => limits.abilities[ability]) &&
+    (duplicates !== true || limits.duplicates !== false)
+  );
 }

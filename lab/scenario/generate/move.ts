@@ -1,14 +1,8 @@
 /** The moves of which episodes consist. Each writes a few lines. */
-import type { FaultKind } from '../fault.ts';
 import type { EpisodeWriter } from './episode-writer.ts';
-import type { Abilities } from './limits.ts';
+import type { Prerequisites } from './limits.ts';
 
-export interface Move {
-  /** The kinds of fault that its lines inject. */
-  readonly kinds?: readonly FaultKind[];
-  readonly needs?: readonly (keyof Abilities)[];
-  /** Whether it delivers a request twice. */
-  readonly duplicates?: boolean;
+export interface Move extends Prerequisites {
   /** How many copies of it the alphabet has. Default 1. */
   readonly weight?: number;
 }
@@ -51,3 +45,6 @@ export interface Alphabet {
   readonly triggers: readonly TriggerMove[];
   readonly rounds: readonly RoundMove[];
 }
+
+/** An episode that is being written, and the moves that it may use. */
+export type Episode = EpisodeWriter & { readonly alphabet: Alphabet };

@@ -21,7 +21,7 @@ const halfConnectedLeader: Shape = (order, leader, random) => (a, b) =>
   (order[a] !== leader && order[b] !== leader) || random.chance(0.5);
 const shapes = [star, star, chain, anyGraph, bridge, halfConnectedLeader, halfConnectedLeader];
 
-/** A graph is drawn again if it cuts nothing, or if no voter reaches a majority. */
+/** A graph is generated again if it cuts nothing, or if no voter reaches a majority. */
 const drawsMax = 20;
 
 export const partialPartitionRound: RoundMove = {

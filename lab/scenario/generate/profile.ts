@@ -1,4 +1,4 @@
-/** What stays the same throughout one episode. A value that is listed twice is drawn twice as often. */
+/** What stays the same throughout one episode. A value that is listed twice is chosen twice as often. */
 import type { Random } from '@raft-lab/workloads';
 import type { EpisodeLimits } from './limits.ts';
 
