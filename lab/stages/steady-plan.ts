@@ -2,6 +2,8 @@
 import type { Plan } from '../formats/plan/plan.ts';
 
 const durationMs = 20_000;
+/** The load runs this long before the first fault. */
+const calmMs = 4_000;
 
 /** These replicate, transfer or reload all the data. Each is the start of a name. */
 const keptScenarios = [
@@ -27,7 +29,7 @@ export function steadyPlan(plan: Plan): Plan {
     durationMs,
     // The last of them takes seconds and needs no data, so it writes the data for the others.
     scenarios: [...kept.slice(-1), ...kept.slice(0, -1)].map(({ before: _step, ...scenario }) => scenario),
-    schedule: [...oneOfEachKind.values()].map((step) => ({ ...step, afterMs: 0 })),
+    schedule: [...oneOfEachKind.values()].map((step) => ({ ...step, afterMs: calmMs })),
     coverage: coverage.filter(({ name }) => name === 'operations-ok'),
   };
 }

@@ -16,12 +16,14 @@ import { clusterPlans, probePlan } from './cluster-plans.ts';
 import { Episodes, folderOf, verdictOf } from './episodes.ts';
 import { searchMs, type Search, type Searcher, type SeedRun } from './search.ts';
 
+/** What a default `verify` keeps for the last suspicions, and for the stage `cluster`, which mostly waits for elections. */
+const reserve = { ms: 25_000, timeouts: 75 };
+
 export async function clusterSearcher(
   node: BuiltNode,
   outer: StageContext,
   search: Search,
 ): Promise<Searcher> {
-  const endMs = performance.now() + searchMs('real', outer, search);
   const {
     firstSeed = randomSeed(),
     folder = join(outer.out, 'search'),
@@ -34,6 +36,8 @@ export async function clusterSearcher(
 
   context.onProgress?.('starting the first clusters');
   const plan = await probePlan(node.spec, firstSeed);
+  const spareMs = (outer.endMs ?? 0) - performance.now() - reserve.ms - reserve.timeouts * plan.electionMs[1];
+  const endMs = performance.now() + searchMs('real', outer, search, spareMs);
   let facts = await probe(node, pool, plan, { adapterCheck: 'changes' });
   if (context.signal.aborted) throw interrupted('before the first episode');
   if (facts === undefined) {

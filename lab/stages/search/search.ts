@@ -80,15 +80,13 @@ export interface Searcher
 
 export const defaultSearchMs = { virtual: 20_000, real: 60_000, thorough: 180_000 };
 
-/** What a default `verify` keeps for the search's last suspicions and for the stage `cluster`. */
-const laterStagesMs = 65_000;
-
+/** @param spareMs the time that the command has to spare, which can extend the default */
 export function searchMs(
   clock: 'virtual' | 'real',
-  { isThorough, endMs = 0 }: StageContext,
+  { isThorough }: StageContext,
   { ms, seeds }: Search,
+  spareMs = 0,
 ): number {
   if (ms !== undefined || seeds !== undefined) return ms ?? Infinity;
-  const leftMs = clock === 'real' ? endMs - laterStagesMs - performance.now() : 0;
-  return Math.max(leftMs, defaultSearchMs[isThorough === true ? 'thorough' : clock]);
+  return Math.max(spareMs, defaultSearchMs[isThorough === true ? 'thorough' : clock]);
 }
