@@ -65,12 +65,13 @@ export function evidenceOf({ phase, span, silent }: CheckView, explanation: Expl
   const who =
     cuts.length === 0
       ? 'a connected majority without faults or load'
-      : `which could elect a leader despite a partial partition (${listed(cuts)} cut) and had no load`;
+      : `which could elect a leader despite a partial partition and had no load`;
   return {
     summary: `Expected ${listed(phase.nodes)}, ${who} from ${seconds(span.fromNs)} to ${seconds(span.toNs)}, to ${expected}, but ${actual}.`,
     events: [start, statuses.get(node), end].flatMap((event) => event?.index ?? []),
     // The diagnoses assume that all these nodes reach each other.
-    details: cuts.length === 0 ? [...details, ...states] : states,
+    details:
+      cuts.length === 0 ? [...details, ...states] : [`Partial partition: ${listed(cuts)} cut.`, ...states],
     // A node that hangs seems to violate every rule.
     ...(rule !== undefined && silent.length === 0 && cuts.length === 0 && { rule }),
   };

@@ -1,12 +1,11 @@
 /** Checks that a connected majority serves requests while the faults go on elsewhere. */
 import { conclude } from '../../support/check-outcome.ts';
 import { servingIntervals, type ServingInterval } from '../facts/majorities.ts';
-import { stallsOf } from '../progress/stalls.ts';
+import { checksFor, stallsOf } from '../progress/stalls.ts';
 import { allOf, notApplicable, property, type Check } from '../property.ts';
 import { firstIndex } from '../../support/first-index.ts';
 import { voterSetUnknown } from './skips.ts';
 import type { Facts } from '../facts/facts.ts';
-import type { Span } from '../facts/periods.ts';
 import { nsPerMs, seconds } from '../format.ts';
 import { suspicionMsOf } from '../progress/limits.ts';
 
@@ -21,9 +20,12 @@ export const available = property('available', 'liveness', (facts) => {
     reason: `no healthy majority was seen to serve requests for longer than ${time}, the time allowed for an election`,
     remedy: 'Run longer, or leave enough time for an election between two faults of the plan.',
   };
-  const reads = intervals.filter((interval) => endsInService(facts, interval, true));
-  const writes = intervals.filter((interval) => endsInService(facts, interval, false));
-  const checkOf = (unit: string, { length }: readonly Span[]): Check => ({
+  const requested = checksFor(facts, 'available').filter(
+    ({ demand, outcome }) => demand.isRequested === true && outcome === 'met',
+  );
+  const reads = [...requested, ...intervals.filter((interval) => endsInService(facts, interval, true))];
+  const writes = [...requested, ...intervals.filter((interval) => endsInService(facts, interval, false))];
+  const checkOf = (unit: string, { length }: readonly unknown[]): Check => ({
     findings: [],
     ...conclude({ [unit]: length }, unserved),
   });
@@ -35,7 +37,7 @@ export const available = property('available', 'liveness', (facts) => {
     ),
     findings: stallsOf(facts, 'available'),
     skipKind: intervals.length === 0 ? 'not-applicable' : 'not-checked',
-    holds: `A healthy majority served requests in ${size === 1 ? 'one interval' : `${size} intervals`} longer than ${time}.`,
+    holds: `A healthy majority served requests in ${size === 1 ? 'one interval' : `${size} intervals`}${requested.length > 0 ? '' : ` longer than ${time}`}.`,
   };
 });
 
