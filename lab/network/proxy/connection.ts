@@ -24,7 +24,9 @@ export class Connection {
     whenGone: () => void,
   ) {
     this.#sockets = [client, upstream];
-    const reset = (): void => this.end((socket) => socket.resetAndDestroy());
+    // libuv refuses to reset a socket during its shutdown. Node.js would then leave it open, and discard all its bytes.
+    const reset = (): void =>
+      this.end((socket) => (socket.writable ? socket.resetAndDestroy() : socket.destroy()));
     const interceptorFor = (side: InterceptorOptions['side']) =>
       captured &&
       ((place: Omit<InterceptorOptions, 'connection' | 'side'>) => {
