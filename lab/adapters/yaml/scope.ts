@@ -61,10 +61,13 @@ export function nodeNamed(
   template: string | undefined,
   scope: Scope,
 ): NodeId | undefined {
-  const spellings = [text, text?.replace(/^\w+:\/\//, '').replace(/:\d+\/?$/, '')];
+  if (text === undefined) return undefined;
+  // Every status and every entry of a list needs this, and most stores use the lab's own names.
+  if (template === undefined && scope.settings.names.has(text)) return text;
+  const spellings: unknown[] = [text, text.replace(/^\w+:\/\//, '').replace(/:\d+\/?$/, '')];
   const templates = template === undefined ? ['{id}', '{ip}'] : [template];
   return nodesOf(scope).find((id) =>
-    templates.some((each) => text !== undefined && spellings.includes(fillIfKnown(each, { ...scope, id }))),
+    templates.some((each) => spellings.includes(fillIfKnown(each, { ...scope, id }))),
   );
 }
 

@@ -6,17 +6,15 @@
 import { fstatSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { addressOf } from '../../support/address.ts';
-import { ApiServer } from './api-server.ts';
+import { createApi } from './api-server.ts';
+import { ProxyCollection } from './collection.ts';
 import { ownSockets, socketsWithParent } from './sockets.ts';
 
 const [, , address = '127.0.0.1:0'] = process.argv;
 const sockets = process.send === undefined ? ownSockets : socketsWithParent();
-const api = new ApiServer(sockets);
+const collections = new Map([['', new ProxyCollection(sockets)]]);
 // No keep-alive timeout: closing an idle connection could race with a new API call on it.
-const server = createServer(
-  { keepAliveTimeout: 0 },
-  (request, response) => void api.serve(request, response),
-);
+const server = createServer({ keepAliveTimeout: 0 }, createApi(collections, sockets));
 sockets.listen(server, address).then(
   () => process.stdout.write(`${JSON.stringify({ listening: addressOf(server) })}\n`),
   (error: unknown) => {
@@ -24,7 +22,10 @@ sockets.listen(server, address).then(
     process.exit(1);
   },
 );
-process.on('exit', () => api[Symbol.dispose]());
+process.on('exit', () => {
+  using captures = new DisposableStack();
+  for (const { messageCapture } of collections.values()) captures.use(messageCapture);
+});
 if (!fstatSync(0).isCharacterDevice())
   process.stdin
     .on('end', () => process.exit(0))
