@@ -56,7 +56,8 @@ export class Admission {
     const seconds = Math.min(ms, smoothingMs) / 1_000;
     if (isCongested) {
       this.#limit = Math.max(limitMin, this.#limit - rates.decline * seconds);
-      this.#hasShrunk = true;
+      // The first clusters start at once and run cold code, which says little about the machine.
+      this.#hasShrunk ||= this.#limit > 2 * limitMin;
     } else if (isPrompt && running + 1 > this.#limit)
       this.#limit += (this.#hasShrunk ? rates.growth : rates.rampUp) * seconds;
     return (

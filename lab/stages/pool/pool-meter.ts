@@ -17,6 +17,8 @@ export class PoolMeter implements Disposable {
   #quickestNs = Infinity;
   #statuses = 0;
   #late = 0;
+  /** Of the latest interval that had a status. */
+  #lateShare: number | undefined;
 
   see({ f, time, value }: HistoryEvent): void {
     if (f !== 'status' && (f !== 'partial-status' || value.status.hasStatus === false)) return;
@@ -31,8 +33,8 @@ export class PoolMeter implements Disposable {
     const [last, now] = [this.#last, this.#totals()];
     const ms = Math.max(1, now.ms - last.ms);
     const shareOf = (total: keyof typeof now): number => Math.min(1, (now[total] - last[total]) / ms);
-    const ofNodes =
-      this.#statuses > 0 ? this.#late / this.#statuses : Number(shareOf('waitMs') > waitShareMax);
+    if (this.#statuses > 0) this.#lateShare = this.#late / this.#statuses;
+    const ofNodes = this.#lateShare ?? Number(shareOf('waitMs') > waitShareMax);
     [this.#last, this.#statuses, this.#late] = [now, 0, 0];
     return {
       ms,
