@@ -33,18 +33,20 @@ const skipsMax = 7;
 
 /**
  * Reads the listeners of one namespace repeatedly. For each table, the kernel walks a hash table of the whole machine,
- * which can take a millisecond. So a table is read only if the namespace's count of such sockets has changed.
+ * which can take a millisecond. So a pooled cluster reads a table only if its count of such sockets has changed.
  */
 export class ListenerReader {
   /** Whether the namespace had a UDP socket at any reading. */
   hasSeenUdp = false;
   readonly #pid: number;
+  readonly #isPooled: boolean;
   readonly #tables = new Map<
     string,
     { readonly sockets: number; readonly listeners: Listener[]; skips: number }
   >();
 
-  constructor(pid: number) {
+  constructor(pid: number, isPooled = false) {
+    this.#isPooled = isPooled;
     this.#pid = pid;
   }
 
@@ -59,7 +61,7 @@ export class ListenerReader {
   #listenersIn(table: string, protocol: Listener['protocol'], counts: string): Listener[] {
     const sockets = Number.parseInt(counts.split(`${table.toUpperCase()}: inuse `)[1] ?? '', 10);
     const last = this.#tables.get(table);
-    if (last?.sockets === sockets && last.skips++ < skipsMax) return last.listeners;
+    if (this.#isPooled && last?.sockets === sockets && last.skips++ < skipsMax) return last.listeners;
     const text = sockets === 0 ? '' : readTable(`/proc/${this.#pid}/net/${table}`, protocol);
     const listeners = listenersIn(text).filter((listener) => listener.protocol === protocol);
     this.#tables.set(table, { sockets, listeners, skips: 0 });

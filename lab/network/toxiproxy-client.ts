@@ -73,7 +73,9 @@ export function connectWithBatches(baseUrl: string): Toxiproxy {
   }
   Object.assign(toxiproxy.api, {
     post: (url, body) => change('POST', url, body),
-    delete: async (url) => void (await change('DELETE', url)),
+    delete: async (url) => {
+      await change('DELETE', url);
+    },
   } satisfies Partial<HttpClient>);
   return toxiproxy;
 }

@@ -37,6 +37,7 @@ interface StatusPoll {
 /**
  * Polls the status of every running node ten times a second, through an endpoint that injected faults do not
  * affect. Records every response, the nodes' network and disk usage, and how long processes waited for a CPU.
+ * A pooled cluster skips some polls (`poll-demand.ts`).
  */
 export class Observer {
   /** The clients report their writes here, if the nodes have an adapter. */

@@ -29,7 +29,8 @@ async function start(id: number, request: SpawnRequest): Promise<void> {
 relaxTimers();
 process.on('message', ([id, request]: SpawnerMessage) => {
   if (request === 'kill') children.get(id)?.kill();
-  else void start(id, request);
+  // Messages that arrived while this module loaded are delivered even after `disconnect`.
+  else if (process.connected) void start(id, request);
 });
 process.on('disconnect', () => {
   // The watchdog does not know a child whose start the lab has not seen.

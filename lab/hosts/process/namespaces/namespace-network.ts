@@ -29,7 +29,9 @@ export async function createNamespaceNetwork(
       .filter(([at]) => positions.includes(at))
       .map(([at, namespace]) => [nodes[at] ?? '', namespace]),
   );
-  const readers = new Map([...ofNode].map(([node, { pid }]) => [node, new ListenerReader(pid)]));
+  const readers = new Map(
+    [...ofNode].map(([node, { pid }]) => [node, new ListenerReader(pid, options.isPooled)]),
+  );
   return {
     ips,
     subnet: subnet.index,
