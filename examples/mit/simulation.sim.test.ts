@@ -141,7 +141,9 @@ describeWithGo('a term that is lost in a restart', () => {
     const program = loadGoProgram(await buildCourseWasm(course));
     for (let seed = firstSeed; seed < firstSeed + seedsMax; seed += 1) {
       const plan = {
-        ...searchPlan(coursePlanLimits, seed, { durationMs: 8_000 }),
+        ...searchPlan(coursePlanLimits, seed, { nodes: 3, durationMs: 8_000 }),
+        snapshotEntries: 1_000,
+        workload: { name: 'registers', rate: 5, concurrency: 6, keys: 2 } as const,
         scenarios: undefined,
         schedule,
       };

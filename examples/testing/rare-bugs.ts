@@ -14,12 +14,12 @@ export const describeWithGo = describeWithWasm();
 
 /** A seed that exposes each bug with the Go version of CI. */
 const knownSeeds: Readonly<Record<RareBugName, number>> = {
-  'goroutine-uses-current-term': 2,
-  'heartbeat-uses-current-term': 1,
-  'counts-stale-entries': 18,
-  'entries-overtake-snapshot': 6,
+  'goroutine-uses-current-term': 3,
+  'heartbeat-uses-current-term': 5,
+  'counts-stale-entries': 3,
+  'entries-overtake-snapshot': 3,
   'truncates-at-absolute-index': 1,
-  'forgets-vote-in-term': 7,
+  'forgets-vote-in-term': 5,
   'returns-with-lock': 2,
   'blocks-with-lock': 1,
   'shares-entries': 2,

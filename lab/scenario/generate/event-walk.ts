@@ -6,7 +6,7 @@ import type { Random } from '@raft-lab/workloads';
 import type { EventName } from '../event-names.ts';
 import type { EpisodeWriter } from './episode-writer.ts';
 
-export type Rpc = 'RequestVote' | 'AppendEntries' | 'InstallSnapshot';
+type Rpc = 'RequestVote' | 'AppendEntries' | 'InstallSnapshot';
 
 /** An event that is listed twice is chosen twice as often. */
 export const election: readonly EventName[] = ['campaigns', 'votes', 'votes', 'is-elected', 'is-elected'];
