@@ -29,6 +29,7 @@ const checkedRules = deciders()
  * the first violated rule, so these rules never appear there.
  */
 const later: Partial<Record<InvariantName, string>> = {
+  'one-leader-a-term': 'counts-refused-votes',
   'earlier-terms-ignored': 'obeys-old-leaders',
   'agrees-before-appending': 'appends-anything',
   'one-change-at-a-time': 'changes-twice-at-once',
@@ -36,7 +37,7 @@ const later: Partial<Record<InvariantName, string>> = {
 };
 
 /** For a rule that few runs violate, a seed that does. The search starts there. */
-const knownSeeds: Partial<Record<InvariantName, number>> = { 'one-change-at-a-time': 35 };
+const knownSeeds: Partial<Record<InvariantName, number>> = { 'one-change-at-a-time': 3 };
 
 /**
  * Returns whether the mutant violates `rule` with any of `seedsMax` seeds. The runs do not stop at
