@@ -159,7 +159,9 @@ test.each(['hold connection from leader\nheal', 'wait traffic to n1', 'wait all 
 
 test('a progress check overwrites no key of the workload', async () => {
   const { history, verdict } = await play('wait progress', () => false);
-  const probes = history.filter(({ f, value }) => f === 'write' && /^"progress-/.test(JSON.stringify(value)));
+  const probes = history.filter(
+    ({ f, value }) => f === 'write' && JSON.stringify(value).startsWith('"progress-'),
+  );
   expect(verdict).toBe('pass');
   expect(probes[0]).toMatchObject({ key: 'raft-lab-progress' });
 });

@@ -27,7 +27,13 @@ test('episodes have every size and kind of fault, but each has only some kinds',
   expect(new Set(plans.map(({ voters }) => voters.length))).toEqual(new Set([1, 2, 3, 4, 5]));
   expect(generatedKinds.filter((kind) => !kinds.some((some) => some.has(kind)))).toEqual([]);
   expect(Math.max(...kinds.map(({ size }) => size))).toBeLessThan(generatedKinds.length);
-  for (const part of [/add-learner/, /remove .* keep-running/, /add .* once/, /of 16kB/, /begins with states\//])
+  for (const part of [
+    /add-learner/,
+    /remove .* keep-running/,
+    /add .* once/,
+    /of 16kB/,
+    /begins with states\//,
+  ])
     expect(textsOf(plans)).toContainEqual(expect.stringMatching(part));
 });
 
@@ -46,5 +52,7 @@ test('a cluster of a fixed size gets no further node', () => {
 test('only a node that can change several voters at once gets such changes', () => {
   const joint = /(remove|demote) followers\d/;
   expect(textsOf(plansOf({ sizes: [5] }, 60)).join()).not.toMatch(joint);
-  expect(textsOf(plansOf({ sizes: [5], abilities: allAbilities, changesJointly: true }, 60)).join()).toMatch(joint);
+  expect(textsOf(plansOf({ sizes: [5], abilities: allAbilities, changesJointly: true }, 60)).join()).toMatch(
+    joint,
+  );
 });
