@@ -22,9 +22,6 @@ export const outOfReach: Readonly<Record<string, string>> = {
   'trims-logged-values': needsUnusualData,
   'freezes-cold-keys': needsMoreData,
   'evicts-old-keys': needsMoreData,
-  'proposes-again': 'every write of these runs has an idempotency key, so its second copy has no effect',
-  'shares-read-index':
-    'a write must commit between two reads at a follower, while the first read index is still on its way',
 };
 
 /**

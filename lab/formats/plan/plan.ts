@@ -148,7 +148,6 @@ const workloadSchema = z.strictObject({
  * `lab/check/properties/coverage.ts`.
  */
 const needSchema = z.strictObject({ name: z.string(), atLeast: z.int().min(1) });
-export type CoverageNeed = z.infer<typeof needSchema>;
 
 export const planSchema = z.strictObject({
   version: z.literal(1),

@@ -117,7 +117,7 @@ export function withEpisodes(
     chooser.take(episode, filling);
   }
   // These run only if their kind has not occurred when the time is up.
-  for (const kind of required)
+  for (const kind of required.filter((each) => !fromCore.includes(each)))
     for (let left = attemptsPerKind; left > 0; left -= 1)
       chooser.take(nextEpisode(chooser, random, { rounds: 1, kinds: [kind] }), filling);
   return withChosen(plan, chooser, needs);
