@@ -26,7 +26,7 @@ export function drawProfile(limits: EpisodeLimits, random: Random): Profile {
   const profile = {
     nodes: random.pick(sizes),
     // Load costs CPU, and its writes repair what a bug has left behind.
-    rate: random.pick([1, 1, 1, 2, 5, 30]),
+    rate: random.pick([1, 1, 1, 2, 2, 10]),
     compactEvery: random.pick([5, 5, 10, 20, 1_000, 1_000]),
     hasLargeValues: random.chance(0.2) && largeValues,
     leaderChance: random.pick([0, 0.3, 0.6, 0.9]),

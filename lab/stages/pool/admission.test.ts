@@ -44,6 +44,6 @@ test('the pool gives way to another program, and grows again', () => {
 });
 
 test('a suspected stall keeps new clusters out only while nodes are late', () => {
-  expect(sizes(() => ({ hasSuspect: true, lateShare: 0.1 })).at(-1)).toBe(0);
+  expect(sizes(() => ({ hasSuspect: true, lateShare: 0.2 })).at(-1)).toBe(0);
   expect(sizes(() => ({ hasSuspect: true })).at(-1)).toBeGreaterThan(60);
 });

@@ -20,7 +20,7 @@ export interface Reading {
 
 /** A cluster that starts or stops causes a short peak, so the shares are averaged over about this long. */
 const smoothingMs = 1_000;
-const lateShares = { grows: 0.08, shrinks: 0.16 };
+const lateShares = { grows: 0.15, shrinks: 0.3 };
 const busyShares = { grows: 0.8, shrinks: 0.92 };
 /** In clusters per second. The limit grows quickly until it first has to shrink. */
 const rates = { rampUp: 4, growth: 1.5, decline: 1 };

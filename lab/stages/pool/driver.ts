@@ -1,4 +1,5 @@
 /** A driver runs the clients, faults and observers of several clusters on one event loop. */
+import { availableParallelism } from 'node:os';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { RunOutcome } from '../../run/run.ts';
@@ -31,8 +32,11 @@ interface Member {
   checkedSinceMs: number | undefined;
 }
 
-/** Ports and open files limit processes, and an engine's address pools limit containers. */
-const clustersMax = { process: 64, docker: 8 };
+/**
+ * Ports and open files limit processes, and an engine's address pools limit containers. The pool cannot see that the
+ * engine is busy, so the cores limit those too.
+ */
+const clustersMax = { process: 64, docker: Math.min(8, availableParallelism() + 1) };
 /** A healthy cluster meets most progress checks sooner. */
 const suspectAfterMs = 2_000;
 

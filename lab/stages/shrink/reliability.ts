@@ -5,6 +5,8 @@ import type { DraftRecord, Trials } from './trials.ts';
 
 /** A scenario is known well enough when it has failed again this often. */
 const repeatsWanted = 3;
+/** Among many candidates, one that hardly ever fails may still do so twice. */
+const repeatsMin = 2;
 const roundsMax = 10;
 /** A shorter scenario runs sooner, so it may fail somewhat less often than the best. */
 const chanceShareMin = 0.6;
@@ -45,5 +47,7 @@ export async function mostReliable(
   await race(turns, rerun, options);
   const chance = (draft: Draft): number => chanceOf(trials.recordOf(draft));
   const best = Math.max(chance(largest), ...smaller.map(chance));
-  return smaller.find((draft) => chance(draft) > chanceShareMin * best) ?? largest;
+  const isReliable = (draft: Draft): boolean =>
+    trials.recordOf(draft).failures > repeatsMin && chance(draft) > chanceShareMin * best;
+  return smaller.find(isReliable) ?? largest;
 }
