@@ -24,7 +24,7 @@ import type { CampaignOptions } from '../../sim/campaign/workers.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { readResults } from './read-results.ts';
 import { logLine } from '../log-line.ts';
-import { msPerSecond, runOptions, type SimCommandOptions } from './sim-options.ts';
+import { runOptions, type SimCommandOptions } from './sim-options.ts';
 
 /** The default rate of `raft-lab test`, in operations per second. */
 const realRate = 400;
