@@ -1,5 +1,6 @@
 /** A round of partial partitions, each of which lasts until the cluster has served under it. */
 import type { Random } from '@raft-lab/workloads';
+import { largestMinority } from '../node-ids.ts';
 import type { EpisodeWriter } from './episode-writer.ts';
 import { someCut } from './fault-moves.ts';
 import { join } from './membership-moves.ts';
@@ -7,19 +8,34 @@ import type { RoundMove } from './move.ts';
 
 /** The peers that each node reaches. */
 type Graph = ReadonlyMap<string, readonly string[]>;
-/** Takes the nodes in random order, and returns whether those at the positions `a < b` are linked. */
-type Shape = (order: readonly string[], leader: string, random: Random) => (a: number, b: number) => boolean;
+
+interface Layout {
+  /** The voters and the learner, in random order. */
+  readonly order: readonly string[];
+  readonly leader: string;
+  readonly voters: readonly string[];
+}
+
+/** Returns whether the nodes at the positions `a < b` are linked. */
+type Shape = (layout: Layout, random: Random) => (a: number, b: number) => boolean;
 
 const star: Shape = () => (a) => a === 0;
 const chain: Shape = () => (a, b) => b === a + 1;
-const anyGraph: Shape = (_order, _leader, random) => () => random.chance(0.5);
-const bridge: Shape = (order, _leader, random) => {
+const anyGraph: Shape = (_, random) => () => random.chance(0.5);
+const bridge: Shape = ({ order }, random) => {
   const middle = random.int(1, order.length - 2);
   return (a, b) => a >= middle || b <= middle;
 };
-const halfConnectedLeader: Shape = (order, leader, random) => (a, b) =>
-  (order[a] !== leader && order[b] !== leader) || random.chance(0.5);
-const shapes = [star, star, chain, anyGraph, bridge, halfConnectedLeader, halfConnectedLeader];
+/** Only the leader loses links. It keeps a smallest majority and must stay, or one voter less and must step down. */
+const marginalLeader: Shape = ({ order, leader, voters }, random) => {
+  const followers = voters.filter((node) => node !== leader);
+  const lost = random.sample(followers, largestMinority(voters.length) + random.pick([0, 1, 1]));
+  return (a, b) => {
+    const ends = [order[a], order[b]];
+    return !(ends.includes(leader) && lost.some((node) => ends.includes(node)));
+  };
+};
+const shapes = [star, star, star, chain, anyGraph, bridge, marginalLeader, marginalLeader];
 
 /** A graph is generated again if it cuts nothing, or if no voter reaches a majority. */
 const drawsMax = 20;
@@ -31,7 +47,7 @@ export const partialPartitionRound: RoundMove = {
     const { random } = episode;
     const mayJoin =
       episode.spares === 0 && episode.allows({ kinds: ['membership'], needs: ['spares', 'learners'] });
-    if (mayJoin && episode.learner === undefined && random.chance(0.5))
+    if (mayJoin && episode.learner === undefined && random.chance(0.7))
       episode.add(join(episode, 'learner'), 'wait done within 6 timeouts');
     // More nodes have more graphs.
     const size = episode.voters + Number(episode.learner !== undefined);
@@ -54,12 +70,21 @@ function partialPartition(episode: EpisodeWriter): void {
   const hub = nodes.reduce((best, node) => (degreeOf(node) > degreeOf(best) ? node : best));
   const mayKill = episode.allows({ kinds: ['kill'] });
 
+  const lostBy = (node: string): string[] =>
+    nodes.filter((peer) => peer !== node && graph.get(node)?.includes(peer) !== true);
+  // A crash would depose such a leader before its links do.
+  const cutsOnlyLeader = nodes.every(
+    (node) => node === leader || lostBy(node).every((peer) => peer === leader),
+  );
   // A node that starts inside the partition knows no leader, and the others' timers have a head start.
-  const late = mayKill && random.chance(0.5) ? random.pick([hub, hub, random.pick(nodes)]) : undefined;
+  const late =
+    mayKill && !cutsOnlyLeader && random.chance(0.6)
+      ? random.pick([hub, hub, random.pick(nodes)])
+      : undefined;
   if (late !== undefined) episode.add(`kill ${late}`);
   const cut = someCut(episode);
   for (const [at, node] of nodes.entries()) {
-    const lost = nodes.slice(at + 1).filter((peer) => graph.get(node)?.includes(peer) !== true);
+    const lost = lostBy(node).filter((peer) => nodes.indexOf(peer) > at);
     if (lost.length > 0) episode.add(`isolate ${node} from ${lost.join(' ')} by ${cut}`);
   }
   if (random.chance(0.2)) episode.add(`write ${episode.newKey()} at ${leader}`);
@@ -67,7 +92,7 @@ function partialPartition(episode: EpisodeWriter): void {
   if (late !== undefined) episode.add(`restart ${late}`);
   serve(episode);
   if (random.chance(0.3)) {
-    if (mayKill) episode.add(`restart ${random.pick([hub, 'leader', random.pick(nodes)])}`);
+    if (mayKill) episode.add(`restart ${random.pick([hub, leader, random.pick(nodes)])}`);
     episode.sleep(random.pick([0, 1, 4]));
     serve(episode);
   }
@@ -83,7 +108,7 @@ function drawGraph({ random, learner }: EpisodeWriter, leader: string, voters: r
   const nodes = [voters, learner ?? []].flat();
   for (let draws = 1; ; draws += 1) {
     const order = random.sample(nodes, nodes.length);
-    const isLinked = random.pick(shapes)(order, leader, random);
+    const isLinked = random.pick(shapes)({ order, leader, voters }, random);
     const links = order.flatMap((one, a) =>
       order.filter((_, b) => a < b && isLinked(a, b)).map((other) => [one, other]),
     );
