@@ -4,7 +4,6 @@ import type Docker from 'dockerode';
 import type { MountSettings } from 'dockerode';
 import { LoopDisk } from '../../disks/loop-disk.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
-import type { HostedNode } from '../supervisor/supervised-cluster.ts';
 import { initPath, type NodeCommand } from './container-init.ts';
 import type { OutputSink } from './container-output.ts';
 import { LabContainer } from './lab-container.ts';
@@ -13,6 +12,7 @@ import type { MountedFolder } from './mounted-folder.ts';
 import { bindOf, dataDirectory, followingMountOf } from './node-volume.ts';
 import type { Topology } from './topology.ts';
 import { recorderInContainer } from './volume-disks.ts';
+import type { HostedNode } from '../supervisor/member.ts';
 
 export interface NodeContainerOptions extends HostedNode {
   readonly engine: Docker;

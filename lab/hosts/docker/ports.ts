@@ -8,8 +8,8 @@ import type { DirectedProxy } from '../../network/toxics-of.ts';
 import type { ClusterOptions } from '../../cluster/cluster.ts';
 import type { NodePorts } from '../../network/transparent/addresses.ts';
 import { runningNodes, usesRpc } from '../supervisor/launch.ts';
-import type { LabAccess } from '../supervisor/supervised-cluster.ts';
 import type { LabNetworks } from './networks.ts';
+import type { LabAccess } from '../supervisor/member.ts';
 
 /**
  * The port of Toxiproxy's API. The API listens only on the network between the lab and Toxiproxy (the front

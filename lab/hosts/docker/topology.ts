@@ -5,13 +5,14 @@ import type { Skip } from '../../support/check-outcome.ts';
 import type { LabError } from '../../support/lab-error.ts';
 import type { ClusterOptions } from '../../cluster/cluster.ts';
 import type { NodeLog } from '../supervisor/node-log.ts';
-import type { HostedNode, SupervisedClusterOptions } from '../supervisor/supervised-cluster.ts';
+import type { SupervisedClusterOptions } from '../supervisor/supervised-cluster.ts';
 import type { Watchdog } from '../../os/watchdog/watchdog.ts';
 import type { LabContainer } from './lab-container.ts';
 import type { EngineSystem } from './lab-machine.ts';
 import type { LabNetworks } from './networks.ts';
 import type { StartedToxiproxy } from './toxiproxy-container.ts';
 import type { NodeAddresses } from '../../adapters/addressing.ts';
+import type { HostedNode } from '../supervisor/member.ts';
 
 export interface TopologySetting {
   readonly engine: Docker;

@@ -9,7 +9,6 @@ import { whyNoLinux } from '../../support/linux-facilities.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import { IncompleteRecord } from '../../disks/recording.ts';
 import { stopLimitMs, type Incarnation, type NodeEnd, type NodeHost } from '../supervisor/node-host.ts';
-import type { HostedNode } from '../supervisor/supervised-cluster.ts';
 import type { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { diskUseOf } from '../../os/disk-bytes.ts';
 import { listenersOn } from './listeners.ts';
@@ -23,6 +22,7 @@ import { portOf, requireControl } from './require-control.ts';
 import { spawnCommand, type Command, type SpawnedCommand } from './spawn-command.ts';
 import { whyNotEnterable, whyNotRunnable } from './why-not-runnable.ts';
 import { storedFiles } from './stored-files.ts';
+import type { HostedNode } from '../supervisor/member.ts';
 
 /** How long to wait for stack traces after SIGQUIT. Go exits after printing them; Java keeps running. */
 const stacksTimeoutMs = 2_000;

@@ -11,12 +11,13 @@ import { proxiesTo } from '../../network/transparent/router.ts';
 import { TransparentLinks } from '../../network/transparent/transparent-links.ts';
 import type { ClusterProxy } from '../../network/proxy/proxy-process.ts';
 import { runningNodes } from '../supervisor/launch.ts';
-import type { LabAccess, SupervisedClusterOptions } from '../supervisor/supervised-cluster.ts';
+import type { SupervisedClusterOptions } from '../supervisor/supervised-cluster.ts';
 import { createNamespaceNetwork, type NamespaceNetwork } from './namespaces/namespace-network.ts';
 import { reservePorts } from './ports.ts';
 import type { Infrastructure } from './infrastructure.ts';
 import { addressFromLab, addressIn, createTopology, peersOf, portsNeeded } from './topology.ts';
 import { type NodeAddresses, needsTransparentLinks } from '../../adapters/addressing.ts';
+import type { LabAccess } from '../supervisor/member.ts';
 
 export interface ProcessNetwork extends Pick<
   SupervisedClusterOptions,

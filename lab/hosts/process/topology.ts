@@ -1,8 +1,8 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
 import type { DirectedProxy } from '../../network/toxics-of.ts';
-import type { LabAccess } from '../supervisor/supervised-cluster.ts';
 import type { PortRange } from './ports.ts';
+import type { LabAccess } from '../supervisor/member.ts';
 
 type Addresses = ReadonlyMap<NodeId, string>;
 

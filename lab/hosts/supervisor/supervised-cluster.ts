@@ -1,9 +1,3 @@
-import { AdapterEndpoint, createHandle } from '../../adapters/adapter-endpoint.ts';
-import type { Exec, Launch, LaunchSettings } from '../../adapters/adapter.ts';
-import type { NodeAddresses } from '../../adapters/addressing.ts';
-import { initialDataOf, type DataEntry } from '../../adapters/data-files.ts';
-import type { Endpoint, TlsOptions } from '../../adapters/endpoint.ts';
-import { HttpEndpoint } from '../../adapters/http-endpoint.ts';
 import { MembershipCoordinator, type CoordinatedCluster } from '../../adapters/membership/coordinator.ts';
 import { allowsAnyChange } from '../../adapters/membership/steps.ts';
 import { openPeers } from '../../adapters/peers/open-peers.ts';
@@ -19,7 +13,7 @@ import {
 } from '../../cluster/cluster.ts';
 import { validExcuse } from '../../cluster/exits.ts';
 import { watchDisks } from '../../disks/disk-limit.ts';
-import type { Disk, NodeDisks } from '../../disks/disk.ts';
+import type { NodeDisks } from '../../disks/disk.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import type { Recording } from '../../disks/recording.ts';
 import type { ExitExcuse, NodeId } from '../../formats/history/history.ts';
@@ -29,33 +23,24 @@ import { TransparentLinks } from '../../network/transparent/transparent-links.ts
 import { cpuMeter } from '../../os/cpu-meter.ts';
 import { loadPerCore, processorWaitMs } from '../../os/proc.ts';
 import type { LabError } from '../../support/lab-error.ts';
-import { beginAfterStart } from './after-start.ts';
-import { hostsOf, launchOf, namesIn, runningNodes, settingsOf } from './launch.ts';
-import { lineReader } from './line-reader.ts';
+import { namesIn, runningNodes } from './launch.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
-import type { NodeHost } from './node-host.ts';
-import { NodeLog } from './node-log.ts';
-import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
-import { OrderedStart, startsInOrder, type StartingNode } from './ordered-start.ts';
+import { NodeSupervisor } from './node-supervisor.ts';
+import { OrderedStart, startsInOrder } from './ordered-start.ts';
 import { RecorderControl } from './recorder-control.ts';
+import {
+  type AddressedEndpoint,
+  type Member,
+  type MemberParts,
+  type SharedByMembers,
+  createMember,
+} from './member.ts';
 
-/** `peers` and `client-peers` lead to a node's peer port. Only the second is subject to the clients' faults. */
-export type LabAccess = AccessPath | 'peers' | 'client-peers';
-
-export interface SupervisedClusterOptions extends Pick<Cluster, 'proxy' | 'captureSkipped' | 'failure'> {
+export interface SupervisedClusterOptions
+  extends MemberParts, Pick<Cluster, 'proxy' | 'captureSkipped' | 'failure'> {
   readonly kind: ClusterKind;
   /** Creates another cluster of this kind. */
   readonly create: CreateCluster;
-  readonly options: ClusterOptions;
-  readonly token: string;
-  readonly disks: NodeDisks;
-  readonly links: Links & LinkGate;
-  readonly addressesOf: (node: NodeId) => NodeAddresses;
-  /** The lab's environment variables that a node needs to run, such as `PATH`. */
-  readonly inherited: NodeJS.ProcessEnv;
-  readonly hostOf: (hosted: HostedNode) => NodeHost;
-  /** Returns the URL at which the lab reaches a node, such as `http://127.0.0.1:8080`. */
-  readonly originOf: (node: NodeId, via: LabAccess) => string;
   readonly peerBytesSent: Cluster['peerBytesSent'];
   /**
    * Returns the addresses on which a node's fake peers listen. Undefined if the cluster does not support fake
@@ -67,32 +52,6 @@ export interface SupervisedClusterOptions extends Pick<Cluster, 'proxy' | 'captu
    * Resources to dispose of after the nodes are removed. The cluster adds its own resources to this stack.
    */
   readonly resources: AsyncDisposableStack;
-}
-
-/** What a `NodeHost` needs to know about its node. */
-export interface HostedNode {
-  readonly id: NodeId;
-  /**
-   * Returns the node's arguments and environment. Called at each start, because the membership may have
-   * changed.
-   */
-  readonly launch: () => Required<Launch>;
-  /** Returns what to put into the data directory if the node starts with an empty disk. */
-  readonly initialData: () => Promise<readonly DataEntry[]>;
-  /** The entries for the node's hosts file, if it finds its peers by host name. */
-  readonly hosts: readonly (readonly [node: NodeId, host: string])[] | undefined;
-  /** The disk of the node's directory, if power cuts are supported. */
-  readonly disk: Disk | undefined;
-  readonly log: NodeLog;
-}
-
-type AddressedEndpoint = Endpoint & { readonly origin: string };
-
-interface Member extends Pick<StartingNode, 'settings' | 'handle'>, Pick<HostedNode, 'initialData'> {
-  readonly host: NodeHost;
-  readonly supervisor: NodeSupervisor;
-  readonly log: NodeLog;
-  readonly endpoints: Readonly<Record<AccessPath, AddressedEndpoint>>;
 }
 
 /** A cluster of processes or containers that runs in real time. */
@@ -134,7 +93,6 @@ export class SupervisedCluster implements Cluster {
   readonly #voters: readonly NodeId[];
   readonly #orderedStart: OrderedStart | undefined;
   readonly #hasFakePeers: boolean;
-  readonly #preparation = { isDone: false };
 
   readonly stop = async (node: NodeId): Promise<void> => this.#goingDown(node).stop();
   readonly kill = async (node: NodeId): Promise<void> => this.#goingDown(node).kill();
@@ -209,9 +167,19 @@ export class SupervisedCluster implements Cluster {
     this.onSnapshotInstall =
       adapter?.snapshotInstallLine && ((listener) => void this.#installListeners.push(listener));
     this.promotesLearners = this.#joins !== undefined;
-    this.#members = new Map(
-      runningNodes(options).map((node) => [node, this.#makeMember(node, parts, names)]),
-    );
+    const shared: SharedByMembers = {
+      names,
+      joins: this.#joins,
+      control: this.#control,
+      preparation: { isDone: false },
+      resources: this.#resources,
+      printListeners: this.printListeners,
+      installListeners: this.#installListeners,
+      handleOf: (node, timeoutMs) => this.#member(alone ?? node).handle(timeoutMs),
+      onExit: (exit, claimed) => this.#report(exit, claimed),
+      onFailure: this.#failure.resolve,
+    };
+    this.#members = new Map(runningNodes(options).map((node) => [node, createMember(node, parts, shared)]));
     const supervisors = [...this.#members.values()].map(({ supervisor }) => supervisor);
     // Loop disks are unmounted together with their directory or volume, even if the lab is killed.
     for (const disk of parts.disks.disks.values())
@@ -296,77 +264,6 @@ export class SupervisedCluster implements Cluster {
     await this.#resources.disposeAsync();
   }
 
-  #makeMember(id: NodeId, parts: SupervisedClusterOptions, names: LaunchSettings['names']): Member {
-    const { options, links, hostOf, originOf, token } = parts;
-    const { adapter, voters } = options;
-    const joins = this.#joins;
-    const httpAt = (via: LabAccess, tls?: TlsOptions): HttpEndpoint =>
-      this.#resources.use(new HttpEndpoint(originOf(id, via), tls));
-    const exec: Exec = (argv, timeoutMs) =>
-      host.exec?.(argv, timeoutMs) ?? Promise.reject(new Error(`${id} cannot run commands`));
-    const portsAt = (via: AccessPath) => ({
-      id,
-      token,
-      exec,
-      client: httpAt(via, adapter?.tls),
-      peer: httpAt(via === 'clients' ? 'client-peers' : 'peers'),
-    });
-    const endpointAt = (via: AccessPath, hidesOutsiders = true): AddressedEndpoint =>
-      adapter === undefined
-        ? httpAt(via)
-        : new AdapterEndpoint(adapter, {
-            ...portsAt(via),
-            joins: hidesOutsiders ? joins : undefined,
-            handleOf: (node, timeoutMs) => this.#member(options.alone ?? node).handle(timeoutMs),
-            hasFakePeers: this.#hasFakePeers,
-            preparation: this.#hasFakePeers ? undefined : this.#preparation,
-          });
-    const endpoints = { clients: endpointAt('clients'), observer: endpointAt('observer') };
-    const log = this.#resources.use(new NodeLog(options, id));
-    const addresses = parts.addressesOf(id);
-    const settings = (): LaunchSettings => {
-      const membership = joins?.launchMembershipOf(id) ?? initialMembership(id, voters);
-      return settingsOf(id, options, token, {
-        ...addresses,
-        names,
-        isFirstStart: supervisor.isEmpty,
-        ...membership,
-      });
-    };
-    const launch = (): Required<Launch> => launchOf(options, settings(), parts.inherited);
-    const initialData = (): Promise<readonly DataEntry[]> => initialDataOf(adapter, settings());
-    // Only systems with an adapter need host names. Their nodes send each other addresses, so an address must
-    // be valid on every node.
-    const hosts = adapter && hostsOf(addresses.peers);
-    const disk = parts.disks.disks.get(id);
-    const host: NodeHost = hostOf({ id, launch, initialData, hosts, disk, log });
-    const supervisor: NodeSupervisor = new NodeSupervisor({
-      id,
-      host,
-      disk,
-      control: disk instanceof RecordedDisk ? (start) => this.#control.start(id, disk, start) : undefined,
-      log,
-      gate: links,
-      endpoint: joins === undefined ? endpoints.observer : endpointAt('observer', false),
-      readyTimeoutMs: options.readyTimeoutMs,
-      hasAdapter: adapter !== undefined && !this.#hasFakePeers,
-      afterStart: adapter?.afterStart && ((ended) => beginAfterStart(adapter, settings(), handle, ended)),
-      onExit: (exit, hasFailedDisk) => this.#report(exit, hasFailedDisk ? 'failed-disk' : joins?.onExit(id)),
-      onFailure: this.#failure.resolve,
-    });
-    let ownPorts: ReturnType<typeof portsAt> | undefined;
-    const handle: Member['handle'] = (timeoutMs) =>
-      createHandle((ownPorts ??= portsAt('observer')), timeoutMs);
-    log.onOutput = lineReader((line) => {
-      for (const listener of this.printListeners) listener(id, line);
-      if (adapter?.snapshotInstallLine === undefined || line.search(adapter.snapshotInstallLine) < 0) return;
-      // Many stores print the same line when they load their own snapshot.
-      const isRestarting = supervisor.starting !== undefined && !supervisor.isEmpty;
-      if (!isRestarting) for (const listener of this.#installListeners) listener(id);
-    });
-    return { host, supervisor, log, endpoints, settings, handle, initialData };
-  }
-
   #report(exit: NodeExit, claimed: ExitExcuse | undefined): void {
     const excuse = validExcuse(exit, claimed);
     if (excuse !== undefined) {
@@ -419,12 +316,4 @@ export class SupervisedCluster implements Cluster {
     if (member === undefined) throw new Error(`there is no node ${id}; there are ${this.nodes.join(', ')}`);
     return member;
   }
-}
-
-/**
- * Returns a node's membership settings for its first start. A node outside the initial configuration waits to
- * be added.
- */
-function initialMembership(id: NodeId, voters: readonly NodeId[]): Pick<LaunchSettings, 'members' | 'joins'> {
-  return { members: voters.includes(id) ? voters : [], joins: false };
 }
