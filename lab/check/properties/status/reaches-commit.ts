@@ -8,8 +8,25 @@ import { inconclusive, type Check } from '../../property.ts';
 import { runToTheEnd, withoutStatusFields } from '../skips.ts';
 import { seconds } from '../../format.ts';
 import { stallsOf } from '../../progress/stalls.ts';
+import type { Poll } from '../../facts/polls.ts';
+
+/** A voter whose last status is behind the highest commit index. */
+export interface Lag {
+  readonly last: Poll;
+  readonly highest: Poll;
+  readonly description: string;
+  readonly events: number[];
+}
 
 export function behindCommit(facts: Facts): Check {
+  const stalls = facts.phases.has('recover') ? stallsOf(facts, 'status-promises') : [];
+  const check = laggingVoters(facts, ({ description, events }) =>
+    inconclusive('liveness', `${description}, but no stall was confirmed. Let the run finish.`, events),
+  );
+  return stalls.length > 0 ? { ...check, findings: stalls } : check;
+}
+
+export function laggingVoters(facts: Facts, findingOf: (lag: Lag) => Check['findings'][number]): Check {
   const { polls, pollsByNode, phases, finalVoters } = facts;
   const recover = phases.get('recover');
   if (recover === undefined)
@@ -17,13 +34,12 @@ export function behindCommit(facts: Facts): Check {
       findings: [],
       skipped: { reason: 'the run ended before the cluster was healed', remedy: runToTheEnd },
     };
-  const stalls = stallsOf(facts, 'status-promises');
-  const commitOf = ({ status }: (typeof polls)[number]): number => status.commitIndex ?? -1;
+  const commitOf = ({ status }: Poll): number => status.commitIndex ?? -1;
   const [highest] = polls
     .filter(({ answeredNs }) => answeredNs <= recover.toNs)
     .toSorted((a, b) => commitOf(b) - commitOf(a));
   const unreported = withoutStatusFields('commitIndex with appliedIndex', facts);
-  if (highest?.status.commitIndex === undefined) return { findings: stalls, skipped: unreported };
+  if (highest?.status.commitIndex === undefined) return { findings: [], skipped: unreported };
   const { commitIndex } = highest.status;
   const reached = new Set<string>();
   const findings = finalVoters.flatMap((voter) => {
@@ -35,8 +51,8 @@ export function behindCommit(facts: Facts): Check {
       return [];
     }
     const events = [highest.index, last.index].toSorted((a, b) => a - b);
-    const lag = `${voter} had applied only up to index ${last.status.appliedIndex} at ${seconds(last.answeredNs)}, while ${highest.node} had reported commitIndex ${commitIndex} at ${seconds(highest.answeredNs)}`;
-    return [inconclusive('liveness', `${lag}, but no stall was confirmed. Let the run finish.`, events)];
+    const description = `${voter} had applied only up to index ${last.status.appliedIndex} at ${seconds(last.answeredNs)}, while ${highest.node} had reported commitIndex ${commitIndex} at ${seconds(highest.answeredNs)}`;
+    return [findingOf({ last, highest, description, events })];
   });
   const uncompared = polls.some(({ status }) => status.appliedIndex !== undefined)
     ? {
@@ -45,7 +61,7 @@ export function behindCommit(facts: Facts): Check {
       }
     : unreported;
   return {
-    findings: stalls.length > 0 ? stalls : findings,
+    findings,
     ...conclude({ voters: commitIndex > 0 ? reached.size : 0 }, uncompared),
   };
 }
