@@ -185,3 +185,30 @@ test.each(['released', 'added again'])('a removed node keeps running until it is
   await (end === 'released' ? joins.keepRemoved('n3', false) : change(three));
   expect(done[1]).toBe('kill n3');
 });
+
+test.each([
+  ['is removed meanwhile', voting(1, 2), 'fulfilled'],
+  ['stays a member', voting(1, 2, 3), 'rejected'],
+])('a failed restart is judged by whether the node %s', async (_, to, status) => {
+  const { joins, change, cluster } = await fakeStore();
+  const start = Promise.withResolvers<undefined>();
+  cluster.start = () => start.promise;
+  joins.onNodeDown('n3');
+  const restart = Promise.allSettled([joins.start('n3')]);
+  await change(to);
+  start.reject(new Error('n3 exited'));
+  expect(await restart).toMatchObject([{ status }]);
+});
+
+test('a node that is removed before its process exists is killed afterwards', async () => {
+  const { joins, change, cluster, done } = await fakeStore();
+  const start = Promise.withResolvers<undefined>();
+  cluster.start = () => start.promise;
+  joins.onNodeDown('n3');
+  const restart = joins.start('n3');
+  await change(voting(1, 2));
+  done.length = 0;
+  start.resolve(undefined);
+  await restart;
+  expect(done).toEqual(['kill n3']);
+});

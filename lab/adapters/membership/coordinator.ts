@@ -88,7 +88,8 @@ export class MembershipCoordinator {
   /** Starts a member. Any other node starts when it is added. */
   async start(node: NodeId, lacksMajority?: () => boolean): Promise<void> {
     this.#processes.want(node);
-    if (this.standingOf(node) === 'member') await this.#processes.start(node, lacksMajority);
+    const isMember = (): boolean => this.standingOf(node) === 'member';
+    if (isMember()) await this.#processes.start(node, isMember, lacksMajority);
     else if (isIn(this.#certain, node) || this.#hasAdded(node)) this.#launch(node);
   }
 

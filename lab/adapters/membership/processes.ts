@@ -56,13 +56,22 @@ export class MemberProcesses {
     return this.#problems.get(node) ?? `${node} has not started yet`;
   }
 
-  /** Starts a member, whose failure to start is the store's. */
-  async start(node: NodeId, lacksMajority?: () => boolean): Promise<void> {
+  /**
+   * Starts a member, whose failure to start is the store's.
+   * @param isMember false once its removal has begun. It may then shut down, or be killed for that.
+   */
+  async start(node: NodeId, isMember: () => boolean, lacksMajority?: () => boolean): Promise<void> {
     await this.#launches.get(node);
     const process: Process = { beganMs: performance.now(), state: 'starting' };
     this.#processes.set(node, process);
-    await this.#control.start(node, lacksMajority);
+    try {
+      await this.#control.start(node, lacksMajority);
+    } catch (error) {
+      if (isMember()) throw error;
+      return this.#failed(node, process, error);
+    }
     process.state = 'ready';
+    if (!this.#processes.has(node)) await this.#control.kill(node);
   }
 
   /**
@@ -86,15 +95,10 @@ export class MemberProcesses {
       this.#problems.delete(node);
       onReady();
     };
-    const onError = (error: unknown): void => {
-      process.state = 'ended';
-      this.#problems.set(node, messageOf(error));
-      this.#control.onLaunchError?.(node, error);
-    };
     this.#launches.set(
       node,
       launch()
-        .catch(onError)
+        .catch((error: unknown) => this.#failed(node, process, error))
         .finally(() => this.#launches.delete(node)),
     );
     return true;
@@ -103,5 +107,11 @@ export class MemberProcesses {
   async kill(node: NodeId): Promise<void> {
     this.#processes.delete(node);
     await this.#control.kill(node);
+  }
+
+  #failed(node: NodeId, process: Process, error: unknown): void {
+    process.state = 'ended';
+    this.#problems.set(node, messageOf(error));
+    this.#control.onLaunchError?.(node, error);
   }
 }
