@@ -43,7 +43,7 @@ export function drawAlphabet(
   );
   const faults = fitting.length > 0 ? fitting : possible;
   return {
-    faults: subset(faults, random.int(1, 6)),
+    faults: subset(faults, random.int(nodes === 1 ? 4 : 1, 6)),
     requests: subset(alphabet.requests, random.int(2, 5)),
     triggers: subset(alphabet.triggers, random.int(2, 6)),
     // Larger clusters are rare, and only they have more than one shape of partial partition.

@@ -6,13 +6,12 @@ import { sendWrites } from './request-moves.ts';
 /** Holds the node's requests or responses, preferably those of a write or a read. Returns the line that ends it. */
 function hold(episode: EpisodeWriter, node: string, resetChance: number): string {
   const { random } = episode;
-  const label = episode.unique('held');
   if (random.chance(0.7)) sendWrites(episode, 'leader', random.int(1, 8));
   else episode.readAt('all');
   const which = `${random.pick(['connection', 'connections'])} ${random.pick(['from', 'to'])} ${node}`;
-  episode.add(`hold ${which}${random.chance(resetChance) ? ' by reset' : ''} as ${label}`);
+  const release = episode.begin(`hold ${which}${random.chance(resetChance) ? ' by reset' : ''}`);
   episode.add(`write ${episode.newKey()}`);
-  return `end ${label}`;
+  return release;
 }
 
 export const heldConnectionMove: FaultMove = {
@@ -20,7 +19,7 @@ export const heldConnectionMove: FaultMove = {
   weight: 3,
   isMild: true,
   write(episode, target) {
-    episode.active = [...episode.active, { target, endedBy: hold(episode, target, 0.5), absent: 0 }];
+    episode.track({ target, endedBy: hold(episode, target, 0.5), absent: 0 });
   },
 };
 
@@ -32,11 +31,11 @@ export const lateBytesRound: RoundMove = {
     const first = episode.name('leader');
     const release = hold(episode, random.chance(0.5) ? first : episode.someNode(), 0.8);
     for (let terms = random.int(1, 2); terms > 0; terms -= 1) {
-      const [leader, label] = [episode.name('leader'), episode.unique('away')];
+      const leader = episode.name('leader');
       // The other cuts would close the held connection.
-      episode.add(`isolate ${leader} by hold as ${label}`);
+      const heal = episode.begin(`isolate ${leader} by hold`);
       episode.writeAndRead(4);
-      episode.add(`end ${label}`, `wait ${leader} catches-up within 2 timeouts`);
+      episode.add(heal, `wait ${leader} catches-up within 2 timeouts`);
     }
     if (episode.allows({ kinds: ['transfer'] }) && random.chance(0.5))
       episode.add(`transfer ${first} once`, 'wait done within 2 timeouts');

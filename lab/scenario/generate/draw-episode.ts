@@ -5,11 +5,13 @@ import { withSettings } from '../settings.ts';
 import { drawAlphabet } from './alphabet.ts';
 import { EpisodeWriter } from './episode-writer.ts';
 import { eventRound } from './event-round.ts';
-import { demand, demandOfAll, faultRound, faultWithRequests } from './fault-round.ts';
+import { demand, faultRound, faultWithRequests } from './fault-round.ts';
 import type { EpisodeLimits } from './limits.ts';
 import { join, membershipMove } from './membership-moves.ts';
 import { drawProfile } from './profile.ts';
 import type { Episode } from './move.ts';
+import { absenceRound } from './absence-round.ts';
+import { demandOfAll } from './demands.ts';
 
 /** A handwritten scenario, without settings, with which an episode can begin. */
 export interface Opening {
@@ -66,12 +68,11 @@ function round(episode: Episode): void {
     eventRound(episode);
     return;
   }
-  if (alphabet.rounds.length === 0 || random.chance(0.5)) {
-    faultRound(episode);
-    return;
-  }
-  demandOfAll(episode);
-  random.pick(alphabet.rounds).write(episode);
+  if (alphabet.rounds.length > 0 && random.chance(episode.voters > 3 ? 0.6 : 0.25)) {
+    demandOfAll(episode);
+    random.pick(alphabet.rounds).write(episode);
+  } else if (episode.canSpareMinority && random.chance(0.5)) absenceRound(episode);
+  else faultRound(episode);
 }
 
 function begin(episode: Episode): void {
@@ -100,7 +101,7 @@ function beginWith(episode: Episode, { name, text, focus }: Opening): void {
     return;
   }
   episode.focus = focus;
-  episode.active = [{ target: focus, endedBy: `heal ${focus}`, absent: 1 }];
+  episode.track({ target: focus, endedBy: `heal ${focus}`, absent: 1 });
   if (episode.random.chance(0.7)) faultWithRequests(episode, focus);
   demand(episode);
   episode.add('start-clients');

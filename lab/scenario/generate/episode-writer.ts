@@ -19,14 +19,13 @@ export class EpisodeWriter {
   readonly limits: EpisodeLimits;
   readonly profile: Profile;
   readonly random: Random;
-  /** Oldest first. */
-  active: readonly ActiveFault[] = [];
   voters: number;
   spares = 0;
   learner: string | undefined;
   /** The node that was last hit or added. A bug would show there, so later moves return to it. */
   focus: string | undefined;
   readonly keys: string[] = [];
+  #active: readonly ActiveFault[] = [];
   #names = 0;
   #leader: string | undefined;
 
@@ -37,10 +36,20 @@ export class EpisodeWriter {
     this.voters = profile.nodes;
   }
 
+  /** Oldest first. */
+  get active(): readonly ActiveFault[] {
+    return this.#active;
+  }
+
   get hasMajority(): boolean {
     const byTarget = Map.groupBy(this.active, ({ target }) => target).values();
     const absent = byTarget.reduce((sum, faults) => sum + Math.max(...faults.map((each) => each.absent)), 0);
     return absent <= largestMinority(this.voters);
+  }
+
+  /** Whether a partition can cut off a voter and leave a majority. */
+  get canSpareMinority(): boolean {
+    return largestMinority(this.voters) > 0 && this.allows({ kinds: ['partition'] });
   }
 
   allows(move: Prerequisites): boolean {
@@ -55,15 +64,9 @@ export class EpisodeWriter {
     if (timeouts > 0) this.lines.push(`sleep ${timeouts} timeouts`);
   }
 
-  /** Returns a name or label that no line has used. */
-  unique(stem: string): string {
-    this.#names += 1;
-    return `${stem}${this.#names}`;
-  }
-
   /** Gives a new name, such as `leader3`, to the nodes of a `let`. */
   name(selector: string): string {
-    const name = this.unique(/[a-z]+/.exec(selector)?.[0] ?? 'nodes');
+    const name = this.#unique(/[a-z]+/.exec(selector)?.[0] ?? 'nodes');
     this.add(`let ${name} = ${selector}`);
     if (selector === 'leader') this.#leader = name;
     return name;
@@ -86,20 +89,37 @@ export class EpisodeWriter {
     return this.random.chance(this.profile.leaderChance) ? this.name('leader') : this.someNode();
   }
 
+  /** Begins a fault under a new label, and returns the line that ends it. */
+  begin(line: string): string {
+    const label = this.#unique('fault');
+    this.add(`${line} as ${label}`);
+    return `end ${label}`;
+  }
+
+  /** Counts a fault that has begun as active. */
+  track(fault: ActiveFault): void {
+    this.#active = [...this.#active, fault];
+  }
+
+  /** Leaves it to the caller to end these faults. */
+  untrack(faults: readonly ActiveFault[]): void {
+    this.#active = this.#active.filter((fault) => !faults.includes(fault));
+  }
+
   inject(line: string, fault: ActiveFault): void {
     this.add(line);
-    this.active = [...this.active, fault];
+    this.track(fault);
   }
 
   end(faults: readonly ActiveFault[]): void {
     const endings = new Set(faults.map(({ endedBy }) => endedBy));
     this.add(...endings);
-    this.active = this.active.filter(({ endedBy }) => !endings.has(endedBy));
+    this.untrack(this.active.filter(({ endedBy }) => endings.has(endedBy)));
   }
 
   endAll(): void {
     if (this.active.length > 0) this.add('end');
-    this.active = [];
+    this.untrack(this.active);
   }
 
   /** Ends the oldest faults, so that the nodes which have missed the most must help to form the next majority. */
@@ -124,5 +144,10 @@ export class EpisodeWriter {
   writeAndRead(withinTimeouts: number): void {
     this.add(`write ${this.newKey()} within ${withinTimeouts} timeouts`);
     this.readAt('all');
+  }
+
+  #unique(stem: string): string {
+    this.#names += 1;
+    return `${stem}${this.#names}`;
   }
 }

@@ -18,7 +18,7 @@ const crashes = (['kill', 'power-cut'] as const).map((kind): EventMove => ({
   write(walk) {
     const { random, episode } = walk;
     const target = random.chance(0.1) ? 'all' : random.pick(['caller', 'callee', 'callee', walk.sender]);
-    const restart = walk.begin(`${kind} ${target}`);
+    const restart = episode.begin(`${kind} ${target}`);
     if (target === 'all' || random.chance(0.75)) episode.add(restart);
     else walk.endAfter(restart, random.int(1, 3));
     if (target !== 'callee') walk.likely = election;
@@ -29,7 +29,7 @@ const crashes = (['kill', 'power-cut'] as const).map((kind): EventMove => ({
 function lateRequest(walk: EventWalk, how: 'hold' | 'repeat'): void {
   const { random, rpc } = walk;
   walk.endAfter(
-    walk.begin(`${how} ${random.pick([1, 1, 2, 4])} ${rpc} from caller to callee`),
+    walk.episode.begin(`${how} ${random.pick([1, 1, 2, 4])} ${rpc} from caller to callee`),
     random.pick<Lifetime>([1, 2, 4, 8, roleChanges, ['acknowledges'], ['votes'], ['installs-snapshot']]),
   );
 }
@@ -38,13 +38,13 @@ function lateRequest(walk: EventWalk, how: 'hold' | 'repeat'): void {
 function lateResponse(walk: EventWalk): void {
   const { random, rpc, episode } = walk;
   if (rpc === 'RequestVote') {
-    const release = walk.begin(`hold ${random.pick([1, 4, 4])} RequestVote responses to caller`);
+    const release = episode.begin(`hold ${random.pick([1, 4, 4])} RequestVote responses to caller`);
     episode.add(`wait caller ${random.pick([...roleChanges, 'campaigns'])} within 2 timeouts`, release);
     walk.likely = election;
     return;
   }
   walk.endAfter(
-    walk.begin(`hold ${random.pick([1, 1, 2])} ${rpc} responses from callee to caller`),
+    walk.episode.begin(`hold ${random.pick([1, 1, 2])} ${rpc} responses from callee to caller`),
     random.pick<Lifetime>([1, 2, 4, 8, roleChanges, ['is-elected']]),
   );
 }
@@ -53,14 +53,14 @@ function lateResponse(walk: EventWalk): void {
 function responseAfterReelection(walk: EventWalk): void {
   const { random, rpc, episode } = walk;
   const rivals = episode.name('voters except caller');
-  const release = walk.begin(`hold ${rpc} responses to caller`);
+  const release = episode.begin(`hold ${rpc} responses to caller`);
   episode.sleep(0.05);
   walk.partition('isolate caller', 1);
   walk.reach('is-elected');
   if (random.chance(0.7)) walk.write();
   walk.heal();
   episode.sleep(0.5);
-  const readmit = walk.begin(`drop RequestVote from ${rivals}`);
+  const readmit = episode.begin(`drop RequestVote from ${rivals}`);
   walk.partition('isolate caller');
   walk.reach('is-elected', 3);
   if (random.chance(0.5)) walk.write();
@@ -116,7 +116,7 @@ const otherMessages: readonly EventMove[] = [
         'AppendEntries entries from caller',
         'RequestVote from callee',
       ]);
-      walk.endAfter(walk.begin(`drop ${messages}`), random.int(1, 5));
+      walk.endAfter(walk.episode.begin(`drop ${messages}`), random.int(1, 5));
     },
   },
   // Snapshots and votes are rare, so this fault waits for the next ones while the walk goes on.
@@ -127,7 +127,10 @@ const otherMessages: readonly EventMove[] = [
       const { random } = walk;
       const how = `${random.pick(['hold', 'hold', 'drop'])} ${random.pick([1, 2, 4])}`;
       const rpc = random.pick(['InstallSnapshot', 'InstallSnapshot', 'RequestVote']);
-      walk.endAfter(walk.begin(`${how} ${rpc}${random.pick(['', ' responses'])}`), random.pick([3, 6, 12]));
+      walk.endAfter(
+        walk.episode.begin(`${how} ${rpc}${random.pick(['', ' responses'])}`),
+        random.pick([3, 6, 12]),
+      );
     },
   },
 ];
@@ -183,8 +186,9 @@ function anyFault(walk: EventWalk): void {
   if (possible.length === 0) return;
   const [move, target, { active }] = [random.pick(possible), random.pick(['caller', 'callee']), episode];
   move.write(episode, target);
-  for (const { endedBy } of episode.active.slice(active.length)) walk.endAfter(endedBy, random.int(1, 4));
-  episode.active = active;
+  const begun = episode.active.filter((fault) => !active.includes(fault));
+  for (const { endedBy } of begun) walk.endAfter(endedBy, random.int(1, 4));
+  episode.untrack(begun);
   if (move.hitsLeader ?? (move.isMild !== true && target === 'caller')) walk.likely = election;
 }
 

@@ -74,13 +74,6 @@ export class EventWalk {
     }
   }
 
-  /** Begins a fault, and returns the line that ends it. */
-  begin(line: string): string {
-    const label = this.episode.unique('fault');
-    this.episode.add(`${line} as ${label}`);
-    return `end ${label}`;
-  }
-
   endAfter(ending: string, lifetime: Lifetime): void {
     this.#lifetimes.set(ending, lifetime);
   }
@@ -89,8 +82,8 @@ export class EventWalk {
   partition(line: string, replaceChance = 0.85): void {
     const { episode, random } = this;
     if (random.chance(replaceChance)) this.heal();
-    const endedBy = this.begin(line);
-    episode.active = [...episode.active, { target: endedBy, endedBy, absent: 1 }];
+    const endedBy = episode.begin(line);
+    episode.track({ target: endedBy, endedBy, absent: 1 });
   }
 
   /** Ends the partitions. Held messages stay, so that they can outlive their term. */
@@ -104,7 +97,7 @@ export class EventWalk {
     this.episode.add(...this.#lifetimes.keys());
     // Without `try`, a cluster that does not converge ends the episode. It would only stall in every later round.
     this.episode.lines.push(`quiet ${this.random.pick(['majority', 'all'])}`);
-    this.episode.active = [];
+    this.episode.untrack(this.episode.active);
   }
 
   write(): void {

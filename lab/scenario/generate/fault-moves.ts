@@ -100,13 +100,10 @@ const badLinks: FaultMove[] = [
     kinds: [kind],
     isMild: true,
     write(episode, target) {
-      const label = episode.unique('loss');
-      episode.add(
-        `inject ${kind} ${target} cut=${someCut(episode)} as ${label}`,
-        `send 2 writes to ${target}`,
-      );
+      const heal = episode.begin(`inject ${kind} ${target} cut=${someCut(episode)}`);
+      episode.add(`send 2 writes to ${target}`);
       episode.sleep(episode.random.pick([0.1, 0.5]));
-      episode.add(`end ${label}`);
+      episode.add(heal);
     },
   })),
 ];
@@ -145,8 +142,7 @@ const disks: FaultMove[] = [
     kinds: ['stalled-disk'],
     isMild: true,
     write(episode, target) {
-      const label = episode.unique('stall');
-      episode.inject(`stall-disk ${target} as ${label}`, { target, endedBy: `end ${label}`, absent: 1 });
+      episode.track({ target, endedBy: episode.begin(`stall-disk ${target}`), absent: 1 });
     },
   },
   // Whatever is acknowledged while no flush ends is lost.
@@ -155,11 +151,12 @@ const disks: FaultMove[] = [
     weight: 2,
     hitsLeader: true,
     write(episode, target) {
-      const [label, others] = [episode.unique('stall'), episode.name(`voters except ${target}`)];
+      const others = episode.name(`voters except ${target}`);
       const stalled = episode.voters === 1 ? target : episode.random.pick([others, `${others} ${target}`]);
-      episode.add(`stall-disk ${stalled} as ${label}`, `write ${episode.newKey()} within 0.3 timeouts`);
+      const resume = episode.begin(`stall-disk ${stalled}`);
+      episode.add(`write ${episode.newKey()} within 0.3 timeouts`);
       episode.inject(`power-cut ${others} ${target}`, { target, endedBy: `restart ${target}`, absent: 1 });
-      episode.add(`end ${label}`, `restart ${others}`);
+      episode.add(resume, `restart ${others}`);
     },
   },
 ];

@@ -1,15 +1,7 @@
 /** The usual round: faults, with requests between them, and then a demand for service. */
-import { largestMinority } from '../node-ids.ts';
-import type { EpisodeWriter } from './episode-writer.ts';
-import { someCut } from './fault-moves.ts';
 import type { Activity, Episode } from './move.ts';
 import { sendWrites } from './request-moves.ts';
-
-/** Long enough for an election or two. */
-const electionTimeouts = 4;
-
-/** Long enough for the runner to suspect a stall. Its progress check then takes as long as it needs. */
-export const demandTimeouts = 12;
+import { demandOfAll, demandOfMajority, serve } from './demands.ts';
 
 export function faultRound(episode: Episode): void {
   const { random } = episode;
@@ -32,8 +24,24 @@ export function faultWithRequests(episode: Episode, target: string): void {
   if (!episode.hasMajority) episode.sleep(random.pick([0, 0.2, 1, 2]));
   episode.restoreMajority();
   if (deposes) interrupt(episode, 'election');
-  if (deposes || random.chance(0.5)) serve(episode, electionTimeouts);
+  if (deposes || random.chance(0.5)) serve(episode);
   for (let left = random.pick([0, 1, 1, 2, 3]); left > 0; left -= 1) request(episode);
+  // The next fault could end a stall before the runner suspects it.
+  if (random.chance(0.5)) episode.add('wait progress');
+}
+
+export function demand(episode: Episode): void {
+  const { random } = episode;
+  if (!episode.canSpareMinority || random.chance(0.3)) {
+    demandOfAll(episode);
+    return;
+  }
+  for (let left = random.pick([1, 1, 2]); left > 0; left -= 1)
+    demandOfMajority(
+      episode,
+      episode.profile.leaderChance === 0 || random.chance(0.25) ? 'stays' : undefined,
+    );
+  if (random.chance(0.6)) repair(episode);
 }
 
 /** Returns whether an election is likely to follow. */
@@ -76,42 +84,4 @@ function repair(episode: Episode): void {
   episode.endAll();
   episode.readAt('all');
   if (!interrupt(episode, 'repair')) episode.sleep(episode.random.pick([0, 0.05, 0.25, 1]));
-}
-
-/** A read may come first, because a write brings a new leader up to date. */
-function serve(episode: Episode, withinTimeouts: number): void {
-  const key = episode.keys.at(-1);
-  if (key !== undefined && episode.random.chance(0.4)) episode.add(`read ${key} within 3 timeouts`);
-  episode.writeAndRead(withinTimeouts);
-}
-
-export function demand(episode: Episode): void {
-  const { random } = episode;
-  const hasMinority = largestMinority(episode.voters) > 0 && episode.allows({ kinds: ['partition'] });
-  if (!hasMinority || random.chance(0.3)) {
-    demandOfAll(episode);
-    return;
-  }
-  for (let left = random.pick([1, 1, 2]); left > 0; left -= 1) demandOfMajority(episode);
-  if (random.chance(0.6)) repair(episode);
-}
-
-/** Leaves a smallest majority that needs the node in focus. The others are cut off before they can repair it. */
-function demandOfMajority(episode: Episode): void {
-  const { random, profile, active, focus } = episode;
-  const keepsLeader = profile.leaderChance === 0 || random.chance(0.25);
-  const needed = [focus ?? [], keepsLeader ? 'leader' : []].flat().join(' ');
-  const target = episode.name(needed === '' ? 'minority' : `minority except ${needed}`);
-  const absent = largestMinority(episode.voters);
-  episode.inject(`isolate ${target} by ${someCut(episode)}`, { target, endedBy: `heal ${target}`, absent });
-  episode.end(active);
-  serve(episode, demandTimeouts);
-  for (const key of random.sample(episode.keys.slice(0, -1), 3)) episode.add(`read ${key}`);
-  if (random.chance(0.5)) episode.focus = undefined;
-}
-
-export function demandOfAll(episode: EpisodeWriter): void {
-  episode.endAll();
-  episode.readAt('all');
-  episode.add('converge');
 }

@@ -17,7 +17,14 @@ export function join(episode: EpisodeWriter, role: 'voter' | 'learner'): string 
   return `${role === 'learner' ? 'add-learner' : 'add'} ${node}`;
 }
 
-function promote(episode: EpisodeWriter, learner: string): string {
+/** Does nothing if the cluster cannot have a learner, or if a node has joined before. */
+export function addFirstLearner(episode: EpisodeWriter): void {
+  const isFirst = episode.spares === 0 && episode.learner === undefined;
+  if (isFirst && episode.allows({ kinds: ['membership'], needs: ['spares', 'learners'] }))
+    episode.add(join(episode, 'learner'), 'wait done within 6 timeouts');
+}
+
+export function promote(episode: EpisodeWriter, learner: string): string {
   episode.learner = undefined;
   episode.focus = learner;
   episode.voters += 1;

@@ -12,12 +12,8 @@ export const messageFaults = (['drop', 'hold', 'repeat'] as const).map((how): Fa
     const { random } = episode;
     const rpc = random.pick(['RequestVote', 'AppendEntries entries', 'InstallSnapshot']);
     const messages = `${random.pick([1, 2, 4])} ${rpc}${how !== 'repeat' && random.chance(0.5) ? ' responses' : ''}`;
-    const label = episode.unique('fault');
-    episode.inject(`${how} ${messages} ${random.pick(['from', 'to'])} ${target} as ${label}`, {
-      target,
-      endedBy: `end ${label}`,
-      absent: 0,
-    });
+    const endedBy = episode.begin(`${how} ${messages} ${random.pick(['from', 'to'])} ${target}`);
+    episode.track({ target, endedBy, absent: 0 });
   },
 }));
 

@@ -3,7 +3,7 @@ import type { Random } from '@raft-lab/workloads';
 import { largestMinority } from '../node-ids.ts';
 import type { EpisodeWriter } from './episode-writer.ts';
 import { someCut } from './fault-moves.ts';
-import { join } from './membership-moves.ts';
+import { addFirstLearner } from './membership-moves.ts';
 import type { RoundMove } from './move.ts';
 
 /** The peers that each node reaches. */
@@ -44,11 +44,7 @@ export const partialPartitionRound: RoundMove = {
   kinds: ['partition'],
   weight: 3,
   write(episode) {
-    const { random } = episode;
-    const mayJoin =
-      episode.spares === 0 && episode.allows({ kinds: ['membership'], needs: ['spares', 'learners'] });
-    if (mayJoin && episode.learner === undefined && random.chance(0.7))
-      episode.add(join(episode, 'learner'), 'wait done within 6 timeouts');
+    if (episode.random.chance(0.7)) addFirstLearner(episode);
     // More nodes have more graphs.
     const size = episode.voters + Number(episode.learner !== undefined);
     for (let left = Math.min(size - 2, 4); left > 0; left -= 1) partialPartition(episode);

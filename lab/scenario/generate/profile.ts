@@ -18,8 +18,8 @@ export interface Profile {
   readonly eventChance: number;
 }
 
-/** Three voters cost least of the sizes that survive a fault. */
-const usualSizes = [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5];
+/** Three voters cost least of the sizes that survive a fault. A sole voter costs next to nothing. */
+const usualSizes = [1, 1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5];
 
 export function drawProfile(limits: EpisodeLimits, random: Random): Profile {
   const { sizes = usualSizes, largeValues = true, abilities, isSimulated, rate, compactEvery } = limits;
@@ -28,7 +28,7 @@ export function drawProfile(limits: EpisodeLimits, random: Random): Profile {
     // Load costs CPU, and its writes repair what a bug has left behind.
     rate: random.pick([1, 1, 1, 2, 2, 10]),
     compactEvery: random.pick([5, 5, 10, 20, 1_000, 1_000]),
-    hasLargeValues: random.chance(0.2) && largeValues,
+    hasLargeValues: random.chance(0.35) && largeValues,
     leaderChance: random.pick([0, 0.3, 0.6, 0.9]),
     repeatChance: random.pick([0.2, 0.5, 0.8]),
     triggerChance: random.pick([0, 0.25, 0.5]),

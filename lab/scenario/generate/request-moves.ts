@@ -8,8 +8,14 @@ const burstMax = 24;
 /** More writes than this are too dear a way to make a node compact its log. */
 const compactEveryMax = 100;
 
+/** This many large values fill a batch. More would cost as much CPU time as the rest of the episode. */
+const largeBurstMax = 6;
+
 export function sendWrites(episode: EpisodeWriter, to: string, count: number): void {
-  episode.add(`send ${count} writes${episode.profile.hasLargeValues ? ' of 16kB' : ''} to ${to}`);
+  const writes = episode.profile.hasLargeValues
+    ? `${Math.min(count, largeBurstMax)} writes of 16kB`
+    : `${count} writes`;
+  episode.add(`send ${writes} to ${to}`);
 }
 
 export const requestMoves: readonly RequestMove[] = [
@@ -54,7 +60,7 @@ export const requestMoves: readonly RequestMove[] = [
       if (episode.profile.compactEvery > compactEveryMax) return undefined;
       episode.endAll();
       episode.focus = episode.someNode();
-      episode.add(`fall-behind ${episode.focus}`, 'wait done');
+      episode.add(`fall-behind ${episode.focus}`, 'wait done within 12 timeouts');
       return 'repair';
     },
   },

@@ -3,7 +3,7 @@ import { adapterFor, planOptionsForAdapter } from '../../adapters/load-adapter.t
 import type { Facts } from '../../check/facts/facts.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 import type { NodeSpec } from '../../cluster/node-spec.ts';
-import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
+import { planWithoutFaults } from '../../formats/plan/generate/generate-plan.ts';
 import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
 import { allAbilities } from '../../formats/plan/generate/scenarios/source.ts';
 import { faultKinds, faultTraits, storageKinds, type Plan } from '../../formats/plan/plan.ts';
@@ -35,7 +35,14 @@ export interface ClusterPlans {
 export async function probePlan(spec: NodeSpec, seed: number): Promise<Plan> {
   const { times } = await planOptionsForAdapter(spec.adapter);
   const nodes = (await fixedSizeOf(spec)) ?? 3;
-  const plan = generatePlan({ seed, nodes, durationMs: 1_000, kinds: [], rate: 20, ...(times && { times }) });
+  const plan = planWithoutFaults({
+    seed,
+    nodes,
+    durationMs: 1_000,
+    kinds: [],
+    rate: 20,
+    ...(times && { times }),
+  });
   // The check of an adapter adds the spare.
   return { ...plan, nodes: numberedNodes(nodes + Number(await allowsSpares(spec))), coverage: [] };
 }

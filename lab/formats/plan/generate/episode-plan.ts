@@ -2,7 +2,7 @@
 import { drawEpisode } from '../../../scenario/generate/draw-episode.ts';
 import type { EpisodeLimits } from '../../../scenario/generate/limits.ts';
 import type { Plan } from '../plan.ts';
-import { type Times, generatePlan } from './generate-plan.ts';
+import { type Times, planWithoutFaults } from './generate-plan.ts';
 import { openingsFor } from './scenarios/catalogue.ts';
 import { scenarioPlan } from '../scenario/scenario-file.ts';
 
@@ -12,7 +12,7 @@ export interface EpisodePlanLimits extends EpisodeLimits {
 
 /** A single episode is not required to reach any particular state. */
 export function episodePlan(limits: EpisodePlanLimits, seed: number): Plan {
-  const base = generatePlan({ seed, nodes: 3, durationMs: 1, kinds: [], rate: 1, times: limits.times });
+  const base = planWithoutFaults({ seed, nodes: 3, durationMs: 1, kinds: [], rate: 1, times: limits.times });
   const text = drawEpisode(limits, seed, (nodes) =>
     limits.isSimulated === true ? [] : openingsFor({ ...limits, nodes, timeoutMs: base.electionMs[1] }),
   );
