@@ -162,7 +162,7 @@ export class Observer {
     }
   }
 
-  /** Polls the nodes together, so that the lab and the proxy wake up once for all of them. */
+  /** Polls the nodes of all clusters together, so that the lab and the proxy wake up once for all of them. */
   async #pollOnDemand(demand: PollDemand, signal: AbortSignal): Promise<void> {
     const pending = new Map<NodeId, Promise<unknown>>();
     const errors: unknown[] = [];
@@ -179,7 +179,9 @@ export class Observer {
           ),
         );
       }
-      await this.#cluster.clock.sleep(pollEveryMs, signal).catch(() => undefined);
+      // A timer may fire a moment early.
+      const sinceTickMs = ((performance.now() + 2) % pollEveryMs) - 2;
+      await this.#cluster.clock.sleep(pollEveryMs - sinceTickMs, signal).catch(() => undefined);
     }
     await Promise.all(pending.values());
     if (errors.length > 0) throw errors[0];

@@ -1,7 +1,7 @@
 /** The other end of `spawner-process.ts`. When the lab is gone, it kills its children and exits. */
 import { messageOf } from '../../support/lab-error.ts';
 import { signalTo } from '../proc.ts';
-import { lowerPriority, relaxTimers } from './priority.ts';
+import { lowerPriority, relaxScheduling } from './priority.ts';
 import { spawnDirectly, type Child, type SpawnRequest } from './spawn.ts';
 import type { SpawnerEvent, SpawnerMessage } from './spawner-process.ts';
 
@@ -26,7 +26,7 @@ async function start(id: number, request: SpawnRequest): Promise<void> {
   report({ kind: 'closed' });
 }
 
-relaxTimers();
+relaxScheduling();
 process.on('message', ([id, request]: SpawnerMessage) => {
   if (request === 'kill') children.get(id)?.kill();
   // Messages that arrived while this module loaded are delivered even after `disconnect`.

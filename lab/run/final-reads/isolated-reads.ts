@@ -66,17 +66,26 @@ async function readAll(
   // A store's new leader may append no no-op entry, and then serves reads only after a write.
   const requests: ProgressDemand['requests'] = cluster.hasAdapter === true ? ['write', 'read'] : ['read'];
   const unread = new Set(clients.keys);
+  const waiting = [...unread];
+  // During an election, a reader for each key would send more requests than the rest of an episode.
+  const readers = context.pool === undefined ? waiting.length : nodes.length;
   await Promise.all(
-    clients.keys.map((key, first) => {
+    waiting.splice(0, readers).map(async (first, position) => {
       const perform = clients.visitor();
-      let turn = first;
-      return retryUntilStall(context, { property: 'every-voter-counts', requests, key }, async () => {
-        const node = nodes[turn++ % nodes.length];
-        if (node === undefined) return true;
-        if ((await perform({ f: 'read', key }, node)).outcome.type === 'ok') return unread.delete(key);
-        await context.sleep(retryEveryMs);
-        return clock.nowNs() >= untilNs;
-      });
+      let turn = position;
+      const read = (key: string): Promise<boolean> =>
+        retryUntilStall(context, { property: 'every-voter-counts', requests, key }, async () => {
+          const node = nodes[turn % nodes.length];
+          if (node === undefined) return true;
+          if ((await perform({ f: 'read', key }, node)).outcome.type === 'ok') return unread.delete(key);
+          turn += 1;
+          await context.sleep(retryEveryMs);
+          return clock.nowNs() >= untilNs;
+        });
+      for (let key: string | undefined = first; key !== undefined; key = waiting.shift()) {
+        await read(key);
+        if (unread.has(key)) return;
+      }
     }),
   );
   return unread.size === 0;

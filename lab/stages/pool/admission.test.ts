@@ -24,8 +24,8 @@ function sizes(machine: (running: number, second: number) => Partial<Reading>): 
 }
 
 test.each([
-  ['late statuses', (running: number) => ({ lateShare: running > 20 ? 0.5 : 0 })],
-  ['a busy event loop', (running: number) => ({ busyShare: running / 25 })],
+  ['late statuses', (running: number) => ({ lateShare: running > 20 ? 0.9 : 0 })],
+  ['a busy event loop', (running: number) => ({ busyShare: running / 22 })],
   ['memory', (running: number) => ({ freeBytes: (32 - running) * gibibyte })],
 ])('the pool soon stays near the limit that is set by %s', (_, machine) => {
   expect(
@@ -44,6 +44,6 @@ test('the pool gives way to another program, and grows again', () => {
 });
 
 test('a suspected stall keeps new clusters out only while nodes are late', () => {
-  expect(sizes(() => ({ hasSuspect: true, lateShare: 0.2 })).at(-1)).toBe(0);
+  expect(sizes(() => ({ hasSuspect: true, lateShare: 0.4 })).at(-1)).toBe(0);
   expect(sizes(() => ({ hasSuspect: true })).at(-1)).toBeGreaterThan(60);
 });

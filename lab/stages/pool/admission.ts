@@ -20,18 +20,20 @@ export interface Reading {
 
 /** A cluster that starts or stops causes a short peak, so the shares are averaged over about this long. */
 const smoothingMs = 1_000;
-const lateShares = { grows: 0.15, shrinks: 0.3 };
-const busyShares = { grows: 0.8, shrinks: 0.92 };
+const lateShares = { grows: 0.3, shrinks: 0.5 };
+const busyShares = { grows: 0.88, shrinks: 0.96 };
 /** In clusters per second. The limit grows quickly until it first has to shrink. */
 const rates = { rampUp: 4, growth: 1.5, decline: 1 };
 /** On a machine that others keep busy, fewer clusters would only get less of it. */
 const limitMin = 4;
+/** A failure takes up to half a minute to show, so the first clusters do not wait for measurements. */
+const firstLimit = 12;
 const startingMax = 8;
 const reservedBytes = 512 * 2 ** 20;
 
 export class Admission {
   readonly #clustersMax: number;
-  #limit = limitMin;
+  #limit = firstLimit;
   #hasShrunk = false;
   #lateShare = 0;
   #busyShare = 0;
@@ -57,7 +59,7 @@ export class Admission {
     if (isCongested) {
       this.#limit = Math.max(limitMin, this.#limit - rates.decline * seconds);
       // The first clusters start at once and run cold code, which says little about the machine.
-      this.#hasShrunk ||= this.#limit > 2 * limitMin;
+      this.#hasShrunk ||= this.#limit > firstLimit;
     } else if (isPrompt && running + 1 > this.#limit)
       this.#limit += (this.#hasShrunk ? rates.growth : rates.rampUp) * seconds;
     return (
