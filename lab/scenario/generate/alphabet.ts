@@ -12,12 +12,13 @@ import { requestMoves } from './request-moves.ts';
 import { trafficTriggers } from './traffic-triggers.ts';
 import { triggerMoves } from './trigger-moves.ts';
 import { faultTraits } from '../fault-traits.ts';
+import { handoverRounds } from './handover-rounds.ts';
 
 export const alphabet: Alphabet = {
   faults: [...faultMoves, heldConnectionMove, ...messageFaults],
   requests: [...requestMoves, membershipMove],
   triggers: [...triggerMoves, ...trafficTriggers, eventTrigger],
-  rounds: [partialPartitionRound, lateBytesRound],
+  rounds: [partialPartitionRound, lateBytesRound, ...handoverRounds],
 };
 
 /** Disks that can fail make a real node dearer. A sole voter has little else to fear, so it always gets them. */
@@ -47,6 +48,6 @@ export function drawAlphabet(
     requests: subset(alphabet.requests, random.int(2, 5)),
     triggers: subset(alphabet.triggers, random.int(2, 6)),
     // Larger clusters are rare, and only they have more than one shape of partial partition.
-    rounds: subset(alphabet.rounds, random.pick(nodes > 3 ? [0, 1, 1, 2] : [0, 0, 1])),
+    rounds: subset(alphabet.rounds, random.pick(nodes > 3 ? [0, 1, 2, 2] : [0, 1, 1])),
   };
 }

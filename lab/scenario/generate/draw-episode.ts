@@ -68,7 +68,7 @@ function round(episode: Episode): void {
     eventRound(episode);
     return;
   }
-  if (alphabet.rounds.length > 0 && random.chance(episode.voters > 3 ? 0.6 : 0.25)) {
+  if (alphabet.rounds.length > 0 && random.chance(episode.voters > 3 ? 0.6 : 0.35)) {
     demandOfAll(episode);
     random.pick(alphabet.rounds).write(episode);
   } else if (episode.canSpareMinority && random.chance(0.5)) absenceRound(episode);

@@ -42,7 +42,7 @@ const drawsMax = 20;
 
 export const partialPartitionRound: RoundMove = {
   kinds: ['partition'],
-  weight: 3,
+  weight: 5,
   write(episode) {
     if (episode.random.chance(0.7)) addFirstLearner(episode);
     // More nodes have more graphs.
