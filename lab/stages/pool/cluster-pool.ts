@@ -18,7 +18,7 @@ import { beginsFaults, LocalDriver, type DrivenRun, type Driver } from './driver
 /** A run that has ended. Its files last until it is discarded, or until the pool is closed. */
 export interface PooledRun {
   readonly outcome: RunOutcome;
-  /** Whether the run was ended from outside, before it had a reason of its own. It then proves nothing. */
+  /** Whether the run was ended from outside, before it had a reason of its own. It then cannot pass. */
   readonly wasCancelled: boolean;
   /** Whether the cluster started and elected a leader. If not, the load or its size may be the cause. */
   readonly hasFormed: boolean;

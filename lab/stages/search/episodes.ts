@@ -47,8 +47,10 @@ export class Episodes {
     if (this.#isUnfit(size)) return undefined;
     const run = await this.#pool.run(plan, cancelled, { diskFaultsOptional: true });
     if (run.hasFormed) this.#formedSizes.add(size);
-    if (cancelled.aborted || run.wasCancelled) return undefined;
+    if (cancelled.aborted || (run.wasCancelled && !run.hasFormed)) return undefined;
     const judgement = await run.judge();
+    // Half an episode cannot pass, but it can violate safety.
+    if (run.wasCancelled && judgement.exitCode !== 1) return undefined;
     const result =
       run.hasFormed || (this.#formedSizes.has(size) && crashedAfterStart(judgement))
         ? verdictOf(judgement)

@@ -1,0 +1,19 @@
+import { expect, test } from '@jest/globals';
+import { RunBuilder } from '../../check/testdata/run-builder.ts';
+import { judge } from '../../check/verdict.ts';
+import type { ClusterPool } from '../pool/cluster-pool.ts';
+import { Episodes } from './episodes.ts';
+
+test.each([
+  ['a', 'fail'],
+  ['b', undefined],
+])('an episode that reads %s before the deadline cancels it has the verdict %s', async (value, verdict) => {
+  const at = (from: number) => ({ process: 0, node: 'n1', from, to: from + 5 });
+  const run = new RunBuilder().allUp(1).write('a', at(10)).write('b', at(20)).read(value, at(30)).build();
+  const ended = { wasCancelled: true, hasFormed: true, judge: () => Promise.resolve(judge(run)) };
+  const pool = { run: () => Promise.resolve(ended) } as unknown as ClusterPool;
+  const plans = { planOf: () => run.plan, skippedFaults: [] };
+  const episodes = new Episodes(pool, plans, 3, () => Promise.reject(new Error('no report is due')));
+  const result = await episodes.run(1, { lane: 0, leftMs: 0, cancelled: new AbortController().signal });
+  expect(result?.verdict).toBe(verdict);
+});
