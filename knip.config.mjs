@@ -48,6 +48,7 @@ export default {
       ignoreDependencies: ['pino', 'pure-rand'],
       ignoreBinaries: [
         'cc',
+        'chrt',
         'diff',
         'etcd',
         'go',

@@ -17,6 +17,8 @@ import { recordLoad } from './record-load.ts';
 import { RecentWrites } from './recent-writes.ts';
 
 const pollEveryMs = 100;
+/** A timer may fire this much early, which must not cause a second poll. */
+const earlyMs = 2;
 const pollTimeoutMs = 1_000;
 const bodyShownMax = 200;
 const usageEveryMs = 5_000;
@@ -179,8 +181,7 @@ export class Observer {
           ),
         );
       }
-      // A timer may fire a moment early.
-      const sinceTickMs = ((performance.now() + 2) % pollEveryMs) - 2;
+      const sinceTickMs = ((performance.now() + earlyMs) % pollEveryMs) - earlyMs;
       await this.#cluster.clock.sleep(pollEveryMs - sinceTickMs, signal).catch(() => undefined);
     }
     await Promise.all(pending.values());

@@ -68,7 +68,8 @@ export class MemberProcesses {
       await this.#control.start(node, lacksMajority);
     } catch (error) {
       if (isMember()) throw error;
-      return this.#failed(node, process, error);
+      this.#failed(node, process, error);
+      return;
     }
     process.state = 'ready';
     if (!this.#processes.has(node)) await this.#control.kill(node);

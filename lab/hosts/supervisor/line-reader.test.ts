@@ -13,3 +13,16 @@ test('reads each whole line once, across chunks and colours', () => {
   for (const chunk of chunks) take(Buffer.from(chunk));
   expect(lines).toEqual(['installed snapshot', 'installed snapshot', 'installed snapshot failed']);
 });
+
+test('a listener that comes in the middle of a line gets that whole line, and no earlier one', () => {
+  const lines: string[] = [];
+  let isWanted = false;
+  const read = lineReader(
+    (line) => lines.push(line),
+    () => isWanted,
+  );
+  for (const text of ['o', 'ne\nt', 'w']) read(Buffer.from(text));
+  isWanted = true;
+  read(Buffer.from('o\n'));
+  expect(lines).toEqual(['two']);
+});

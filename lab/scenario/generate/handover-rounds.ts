@@ -41,7 +41,7 @@ const lastRequests: RoundMove = {
       return release;
     });
     episode.writeAndRead(4);
-    // The other cuts would close the held connections.
+    // The other cuts would close the held connections. The oldest request can undo the most, so it comes last.
     episode.add(`isolate ${leader} by hold`, ...releases.toReversed());
     serve(episode);
     episode.add('end');

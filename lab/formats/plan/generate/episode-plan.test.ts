@@ -32,9 +32,17 @@ test('episodes have every size and kind of fault, but each has only some kinds',
     /remove .* keep-running/,
     /add .* once/,
     /of 16kB/,
+    /isolate (\w+) by \S+\ntry promote \1\n/,
+    /kill (\w+)\ntry transfer \1 /,
+    /delay all by 0\.3/,
     /begins with states\//,
   ])
     expect(textsOf(plans)).toContainEqual(expect.stringMatching(part));
+});
+
+test('held requests can arrive just as their leader is cut off', () => {
+  const texts = textsOf(plansOf({ kinds: ['partition', 'held-connection'] }, 60));
+  expect(texts.join()).toMatch(/isolate leader\d+ by hold\ntry end fault/);
 });
 
 test.each(generatedKinds)('the alphabet can be limited to %s', (kind) => {
