@@ -65,12 +65,7 @@ test.each([
 
 test('a wrong response that the search finds shows in its handler', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-slip-'));
-  const { source } = await writeSolution('typescript', folder.path, '2.6');
-  const votesForAnyLog = edited(
-    source,
-    'const lastTerm = this.termAt(this.lastIndex());',
-    'const lastTerm = -1;',
-  );
-  const unmet = await firstUnmet(threadGuest(votesForAnyLog), [], stepsNamed('2.6', steps)[0]);
+  const { source } = await writeSolution('typescript', folder.path, '2.3');
+  const unmet = await firstUnmet(threadGuest(source), [], stepsNamed('2.6', steps)[0]);
   expect(unmet).toMatchObject({ rule: 'votes-for-newer-logs', method: 'onRequestVote' });
 });

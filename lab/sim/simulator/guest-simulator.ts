@@ -46,7 +46,9 @@ export function guestSimulator(
     async requireValid(run, request, digest = run.digest) {
       const traced = { ...runOptionsOf(request), recordsStacks: true };
       const replay = async () => (await simulateProgram(program, traced)).events;
-      await requireWithinLimitsOrRecord(program, run.limit, replay);
+      // After a violation, even correct code may retry for ever. The violation is then the finding.
+      const isConsequence = run.limit?.kind === 'messages' && run.judgement.exitCode === 1;
+      if (!isConsequence) await requireWithinLimitsOrRecord(program, run.limit, replay);
       if (digest !== run.digest) throw await nondeterminism(program, replay);
     },
     requireWithinLimits: (limit) => requireWithinLimits(program, limit),
