@@ -1,4 +1,4 @@
-/** Rounds that disturb the time between one leader and the next. */
+/** Rounds whose faults fall between one leader and the next. */
 import type { RoundMove } from './move.ts';
 import { sendWrites } from './request-moves.ts';
 import { serve } from './demands.ts';
