@@ -58,7 +58,7 @@ const listFile = 'overlay.json';
 
 function howToGetModules({ folder, root }: CourseFolder, stderr: string): string {
   const raft = `./${relative(root, folder)}`;
-  return `Modules that ${folder} imports are not in Go's cache. Fetch them once, with internet access:\n  cd ${shellWord(root)} && go build -mod=mod ${shellWord(raft)}\n\n${stderr.trim()}\n`;
+  return `Modules that ${folder} or its go.mod requires are not in Go's cache. Fetch them once, with internet access:\n  cd ${shellWord(root)} && go build -mod=mod ${shellWord(raft)}\n\n${stderr.trim()}\n`;
 }
 
 /** Writes the overlay's files into `work`, and maps each written file to the path that it replaces. */

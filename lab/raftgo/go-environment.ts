@@ -63,7 +63,7 @@ const bridgeError = /^# \S+\/raft-lab(?:-node|\/raft)$(?![^]*\bundefined\b)/m;
  */
 export function whyGoFailed(output: string): string | undefined {
   if (missingModules.test(output))
-    return `Modules that the code imports are not in Go's cache. Fetch them once with "go mod download" in its module:\n\n${output.trim()}\n`;
+    return `Modules that the code or its go.mod requires are not in Go's cache. Fetch them once with "go mod download" in its module:\n\n${output.trim()}\n`;
   if (bridgeError.test(output))
     return `The code compiles, but the lab cannot call it, because it has changed a type of the course's skeleton. Restore that type:\n\n${output.trim()}\n`;
   // Ignore compiler errors when searching for machine errors. A compiler error quotes the student's code,

@@ -1,4 +1,4 @@
-/** Reads and merges the files `go.mod` and `go.work`. */
+/** Reads, merges and prunes the files `go.mod` and `go.work`. */
 import { readFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 
@@ -18,10 +18,13 @@ export const isWithin = (folder: string, path: string): boolean =>
 const textOf = (folder: string, name: string): Promise<string> =>
   readFile(join(folder, name), 'utf8').catch(() => '');
 
+const comments = /\/\/.*/g;
+const directivePattern = (keyword: string): RegExp =>
+  new RegExp(String.raw`^\s*${keyword}(?:\s*\(([^)]*)\)|[ \t]+(.*))`, 'gm');
+
 /** Returns the words of each directive with this keyword, whether it has a line of its own or is in a block. */
 function directives(text: string, keyword: string): string[][] {
-  const pattern = new RegExp(String.raw`^\s*${keyword}(?:\s*\(([^)]*)\)|[ \t]+(.*))`, 'gm');
-  return [...text.replaceAll(/\/\/.*/g, '').matchAll(pattern)]
+  return [...text.replaceAll(comments, '').matchAll(directivePattern(keyword))]
     .flatMap(([, block, line = '']) => (block ?? line).split('\n'))
     .map((line) => [...line.matchAll(/"([^"]*)"|\S+/g)].map(([word, quoted]) => quoted ?? word))
     .filter((words) => words.length > 0);
@@ -76,4 +79,27 @@ export function mergeModules(
     'go.mod': [base['go.mod'].replace(/^\s*go\s.*/m, ''), ...go, ...latest.values()].join('\n').trimStart(),
     'go.sum': all.map((files) => files['go.sum']).join('\n'),
   };
+}
+
+/** With an earlier version in `go.mod`, Go needs every required module, even if no package imports it. */
+const lazyLoadingSince = '1.17';
+
+/**
+ * Returns the `go.mod` without the requirements that cannot matter to a build with these imports. An imported module
+ * may depend on any other that has a checksum or a replacement, so those then stay.
+ */
+export function withoutUnusedModules(
+  { 'go.mod': goMod, 'go.sum': goSum }: ModuleFiles,
+  imports: readonly string[],
+): string {
+  if (byVersion(directives(goMod, 'go')[0]?.[0], lazyLoadingSince) >= 0) return goMod;
+  const required = directives(goMod, 'require');
+  const replaced = directives(goMod, 'replace').map(([module]) => module);
+  const imported = required.filter(([module]) => imports.some((path) => `${path}/`.startsWith(`${module}/`)));
+  const mayBeIndirect = ([module, version]: readonly string[]): boolean =>
+    imported.length > 0 && (replaced.includes(module) || goSum.includes(`${module} ${version}/go.mod `));
+  const kept = required.filter((each) => imported.includes(each) || mayBeIndirect(each));
+  if (kept.length === required.length) return goMod;
+  const rest = goMod.replaceAll(comments, '').replaceAll(directivePattern('require'), '');
+  return [rest, ...kept.map((words) => `require ${words.join(' ')}`), ''].join('\n');
 }

@@ -16,7 +16,7 @@ import {
   type SourceFile,
 } from './course-folder.ts';
 import { findDataFiles, goContents, withDataFiles, type DataFiles } from './data-files.ts';
-import { mergeModules, type ModuleFiles } from './go-mod.ts';
+import { mergeModules, readModule, withoutUnusedModules, type ModuleFiles } from './go-mod.ts';
 import {
   identifiersIn,
   importsOf,
@@ -90,15 +90,11 @@ export async function overlayFor(
 }
 
 /**
- * Adds what every build of the student's package needs: a module if the folder has none, and a file that turns
- * off the deadlock detector.
+ * Adds what every build of the student's package needs: a module without unused requirements, and a file that turns
+ * off the deadlock detector. The overlay must already import every package that is to be built.
  * @param tested the folder whose tests are built
  */
-export async function makeBuildable(
-  overlay: Overlay,
-  course: CourseFolder,
-  tested = course.folder,
-): Promise<void> {
+export async function makeBuildable(overlay: Overlay, course: CourseFolder, tested?: string): Promise<void> {
   const { folder, files, packageName } = course;
   const imports = files.flatMap(({ text }) => importsOf(text).map(({ path }) => path));
   if (imports.includes(deadlockDetector))
@@ -106,7 +102,35 @@ export async function makeBuildable(
       join(folder, 'raft-lab-deadlock.go'),
       `package ${packageName}\n\nimport detector "${deadlockDetector}"\n\nfunc init() { detector.Opts.Disable = true }\n`,
     );
-  if (!course.isGenerated) return;
+  if (course.isGenerated) await addGeneratedModule(overlay, course, tested ?? folder);
+  await dropUnusedModules(overlay, course, tested);
+}
+
+async function dropUnusedModules(overlay: Overlay, course: CourseFolder, tested?: string): Promise<void> {
+  const module = course.isGenerated ? generatedModule(course) : await readModule(course.root);
+  // Go compares the list of vendored modules with the requirements.
+  if (module === undefined || existsSync(join(course.root, 'vendor'))) return;
+  const added = [...overlay].flatMap(([path, text]) =>
+    path.endsWith('.go') ? { path, text: text ?? '' } : [],
+  );
+  const folders = new Set([
+    course.folder,
+    tested ?? course.folder,
+    ...added.map(({ path }) => dirname(path)),
+  ]);
+  const own = await Promise.all(
+    [...folders].map((folder) => sourcesIn(folder, { withTests: folder === tested })),
+  );
+  const roots = [...added, ...own.flat().filter(({ path }) => !overlay.has(path))];
+  const imports = [...roots, ...(await importedFiles(course, roots))].flatMap(({ text }) => importsOf(text));
+  const goMod = withoutUnusedModules(
+    module,
+    imports.map(({ path }) => path),
+  );
+  if (goMod !== module['go.mod']) overlay.set(join(course.root, 'go.mod'), goMod);
+}
+
+async function addGeneratedModule(overlay: Overlay, course: CourseFolder, tested: string): Promise<void> {
   for (const { root } of course.workspace) overlay.set(join(root, 'go.mod'), null);
   const generated = generatedModule(course);
   for (const name of ['go.mod', 'go.sum'] as const) overlay.set(join(course.root, name), generated[name]);
@@ -173,6 +197,7 @@ async function overlayForTinyKv(course: CourseFolder, hints: Hints): ReturnType<
     student: folder,
     eraftpb: join(root, 'proto/pkg/eraftpb'),
   });
+  await dropUnusedModules(overlay, course);
   return { overlay, program };
 }
 
