@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { parseArgsStringToArgv } from 'string-argv';
+import { checkSkeleton } from '../raftgo/go-test/check-skeleton.ts';
+import { gradedSoFar } from '../grade/class-rubric.ts';
 import { classSubmissions } from '../grade/class-submissions.ts';
 import { describeClocks } from '../grade/outputs/describe-clock.ts';
 import { isComplete, summaryLines } from '../grade/outputs/summary.ts';
@@ -201,6 +203,9 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
   using interrupt = interruptSignal();
   const { out, queue, cluster, clock, slurm, regrade } = options;
   const { signal } = interrupt;
+  // A class that was started with this skeleton can go on.
+  if (options.skeleton !== undefined && (await gradedSoFar(out)).rubrics.at(-1)?.skeleton !== rubric.skeleton)
+    await checkSkeleton(options.skeleton, signal);
   // Loaded lazily, because the grader is slow to load and `--list` does not need it.
   const { grade } = await import('../grade/grade.ts');
   const { gradeWithSlurm } = await import('../grade/slurm/grade-with-slurm.ts');

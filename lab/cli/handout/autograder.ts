@@ -4,6 +4,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { documentMebibytesMax } from '../../formats/plan/located-document.ts';
 import { chosenRubric, type RubricChoice } from '../../grade/rubric/chosen-rubric.ts';
+import { checkSkeleton } from '../../raftgo/go-test/check-skeleton.ts';
 import { publishedSkeleton } from '../../raftgo/go-test/skeleton.ts';
 import { readSelectedPlan } from '../../stages/selection/selected-plan.ts';
 import { flag } from '../../support/lab-command.ts';
@@ -48,6 +49,7 @@ export async function packAutograder(options: AutograderOptions): Promise<Buffer
   const toolchains = toolchainsFor(options);
   // Rejects now what `grade` would reject for every student.
   await chosenRubric(options);
+  if (skeleton !== undefined) await checkSkeleton(skeleton);
   const inputs = [
     ...(rubric === undefined ? [] : [await packRubric(rubric)]),
     ...(skeleton === undefined ? [] : [await packSkeleton(skeleton)]),

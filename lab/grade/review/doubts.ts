@@ -113,7 +113,7 @@ function skeletonDoubts(
   const kind = 'course-tests-unsure';
   const tried = items.filter(({ status }) => status.state !== 'unsupported');
   if (outcome?.verdict === 'skipped') {
-    const reason = `The skeleton's tests do not build with this code, so the lab's tests replaced them: ${outcome.skipped.reason}`;
+    const reason = `The skeleton's tests do not build with this code, so the lab's tests replaced them. The cause may be in either: ${outcome.skipped.reason}`;
     return [{ kind, reason, items: keysOf(tried.filter(({ status }) => status.state !== 'out-of-reach')) }];
   }
   if (outcome?.verdict !== 'examined') return [];

@@ -1,8 +1,9 @@
 /** Runs the tests of the instructor's skeleton on a submission's Raft. */
 import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { embeddedFiles } from '../../raftgo/data-files.ts';
+import { CompileError } from '../../raftgo/go-build.ts';
 import { combine, type Combination } from '../../raftgo/go-test/skeleton.ts';
 import { readTestSuite } from '../../raftgo/go-test/test-suite.ts';
 import { impactOfProblem, replayFlags } from '../../stages/course-tests/conclude-tests.ts';
@@ -38,8 +39,10 @@ export async function runSkeletonTests(
     return withNote(outcome, testsWith('fail', outcome), note);
   } catch (error) {
     if (!isObstacle(error) || error.code !== 'usage') throw error;
-    const reason = error.message
+    // The combined folder is about to be removed, so its files are named by their paths in the module.
+    const reason = (error instanceof CompileError ? error.output : error.message)
       .replaceAll(`${top}/`, '')
+      .replaceAll(`${relative('.', top)}/`, '')
       .replaceAll(/\s+/g, ' ')
       .slice(0, reasonLengthMax)
       .trim();
