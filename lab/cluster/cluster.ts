@@ -319,6 +319,8 @@ export class NodeStartError extends Error {
   readonly output: string;
   /** Set if the node exited on its own. */
   readonly exit?: NodeExit | undefined;
+  /** Set if the node slept for its whole time limit without listening, which no load explains. */
+  wasAsleep?: boolean;
 
   constructor(
     node: NodeId,

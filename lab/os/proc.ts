@@ -102,6 +102,11 @@ export function isBusy({ pid }: ProcessStat): boolean {
   return threadStates(pid).some((state) => 'RD'.includes(state));
 }
 
+/** Whether no thread of the process is busy, paused, or held by a tracer. */
+export function isSleeping({ pid }: ProcessStat): boolean {
+  return threadStates(pid).every((state) => state === 'S');
+}
+
 function threadStates(pid: number): string[] {
   return idsIn(`${pid}/task`).map((id) => statFields(`${pid}/task/${id}/stat`)?.[0] ?? 'X');
 }

@@ -32,6 +32,8 @@ export interface FailedCheck extends CheckInfo {
   readonly output?: string;
   /** Set if a node exited, which no timeout explains. */
   readonly hasExited?: true;
+  /** Set if a node slept instead of listening, which no load explains. */
+  readonly wasAsleep?: true;
   /** Where the failure shows in the source of a node in virtual time. */
   readonly location?: SourceLocation | undefined;
   /** What the node's code did in a replay. It is large, so only the viewer gets it, and no JSON output. */

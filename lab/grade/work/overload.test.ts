@@ -84,6 +84,31 @@ describe('the doctor', () => {
   });
 });
 
+test.each([
+  [true, 1],
+  [false, 2],
+])(
+  'on an overloaded machine, a failed start with wasAsleep %s gets %i attempts',
+  async (wasAsleep, expected) => {
+    const node = nodeWith({}, true);
+    let attempts = 0;
+    const create: BuiltNode['create'] = async (options) => {
+      attempts += 1;
+      const cluster = await node.create(options);
+      cluster.start = async (id) => {
+        await cluster.clock.sleep(10_000);
+        throw Object.assign(new NodeStartError(id, 'not-ready', 'It is not ready.', ''), { wasAsleep });
+      };
+      return cluster;
+    };
+    const { checks } = await apiStage(await testbedOf({ ...node, create }), context, {
+      checks: checksIn(['readiness']),
+    });
+    expect(checks[0]).toMatchObject({ name: 'starts', outcome: 'failed' });
+    expect(attempts).toBe(expected);
+  },
+);
+
 const idle: Load = { ms: 1_000, cpuWaitMs: 0, stalledMs: 0 };
 const busy = { ...idle, cpuWaitMs: 900 };
 const stalled = { ...idle, stalledMs: 300 };

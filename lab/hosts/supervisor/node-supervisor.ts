@@ -4,6 +4,7 @@ import type { DiskFailure } from '../../formats/plan/plan.ts';
 import { NodeStartError, type DamageData, type NodeExit } from '../../cluster/cluster.ts';
 import type { Endpoint } from '../../adapters/endpoint.ts';
 import type { Disk } from '../../disks/disk.ts';
+import { areAsleep } from '../../os/asleep.ts';
 import type { Incarnation, NodeEnd, NodeHost } from './node-host.ts';
 import type { NodeLog } from './node-log.ts';
 import type { NodeStart } from './recorder-control.ts';
@@ -265,6 +266,8 @@ export class NodeSupervisor {
         signal: giveUp.signal,
         output: () => log.tail(),
         lacksMajority,
+        // A store may wait for its peers, which the load delays too.
+        isAsleep: () => !hasAdapter && !this.#wasEverReady && areAsleep((stat) => host.owns?.(stat) === true),
         whyUnreachable: () => gate.whyUnreachable?.(id),
       });
       await incarnation.onReady?.();

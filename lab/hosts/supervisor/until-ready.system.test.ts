@@ -64,3 +64,19 @@ test('CPU waits extend the readiness timeout, up to a limit', async () => {
   await ready(1_500);
   await expect(ready(Infinity)).rejects.toMatchObject({ reason: 'not-ready' });
 });
+
+test.concurrent.each([true, false])(
+  'CPU waits excuse a node that does not listen, unless it sleeps: %s',
+  async (isAsleep) => {
+    const ready = untilReady({
+      node: 'n1',
+      endpoint: { send: () => Promise.reject(new EndpointError('not-sent', 'refused')) },
+      readyTimeoutMs: 1_000,
+      signal: new AbortController().signal,
+      output: () => '',
+      processorWaitMs: () => performance.now(),
+      isAsleep: () => isAsleep,
+    });
+    await expect(ready).rejects.toMatchObject({ reason: 'not-ready', wasAsleep: isAsleep });
+  },
+);

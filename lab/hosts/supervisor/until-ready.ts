@@ -9,6 +9,8 @@ import { processorWaitMs } from '../../os/proc.ts';
 
 const pollIntervalMs = 50;
 const pollTimeoutMs = 1000;
+/** Each sample of whether the node sleeps searches all processes. */
+const sleepSamplesPerTimeout = 20;
 
 export interface ReadinessOptions {
   readonly node: NodeId;
@@ -25,6 +27,8 @@ export interface ReadinessOptions {
   readonly whyUnreachable?: () => string | undefined;
   /** Returns the total time that processes on this machine have waited for a CPU. */
   readonly processorWaitMs?: () => number;
+  /** Whether the node needs neither a CPU nor a disk at this moment. */
+  readonly isAsleep?: () => boolean;
 }
 
 /**
@@ -32,7 +36,8 @@ export interface ReadinessOptions {
  * `NodeStartError`: `not-ready` on timeout, or `bad-status` as soon as a 200 response has any other body.
  *
  * The timeout allows for a busy machine. Time that processes spend waiting for a CPU extends the timeout, and
- * a stall of the lab's event loop restarts it.
+ * a stall of the lab's event loop restarts it. Neither helps a node that has slept for the whole timeout without
+ * listening.
  */
 export async function untilReady(options: ReadinessOptions): Promise<void> {
   const { node, endpoint, readyTimeoutMs, signal, output } = options;
@@ -40,7 +45,8 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
   let [beganMs, waitedBeforeMs] = [performance.now(), waitedMs()];
   let untilMs = beganMs + waitFactorMax * readyTimeoutMs;
   let lastProblem: string | undefined;
-  for (;;) {
+  const sleepMeter = new SleepMeter(options);
+  while (!sleepMeter.isOverLimit) {
     signal.throwIfAborted();
     const isExcused = options.hasAdapter === true && options.lacksMajority?.() === true;
     if (isExcused) {
@@ -55,6 +61,7 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
     try {
       response = await endpoint.send({ method: 'GET', path: '/status', timeoutMs });
     } catch (error) {
+      sleepMeter.onFailedPoll(error);
       // The last poll gets only the time left until the deadline, so its timeout says little about the node.
       // In that case, report the error of the previous poll.
       const cutShort =
@@ -77,17 +84,45 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
     if (performance.now() - asleepMs > pollIntervalMs + stallMsMin)
       [beganMs, waitedBeforeMs] = [performance.now(), waitedMs()];
   }
+  throw notReady(options, lastProblem, sleepMeter.isOverLimit);
+}
+
+/** Estimates for how long a node that refuses connections has slept. A late sample counts no more than another. */
+class SleepMeter {
+  readonly #options: ReadinessOptions;
+  #sampledMs = performance.now();
+  #samplesAsleep = 0;
+
+  constructor(options: ReadinessOptions) {
+    this.#options = options;
+  }
+
+  get isOverLimit(): boolean {
+    return this.#samplesAsleep >= sleepSamplesPerTimeout;
+  }
+
+  onFailedPoll(error: unknown): void {
+    const { readyTimeoutMs, isAsleep } = this.#options;
+    if (performance.now() - this.#sampledMs < readyTimeoutMs / sleepSamplesPerTimeout) return;
+    this.#sampledMs = performance.now();
+    if (error instanceof EndpointError && error.code === 'not-sent' && isAsleep?.() === true)
+      this.#samplesAsleep += 1;
+  }
+}
+
+function notReady(
+  options: ReadinessOptions,
+  lastProblem: string | undefined,
+  wasAsleep: boolean,
+): NodeStartError {
+  const { node, readyTimeoutMs, output } = options;
   const expected =
     options.hasAdapter === true
       ? 'it must respond on its client port'
       : 'GET /status at RAFT_LISTEN_CLIENT must return 200';
   const why = options.whyUnreachable?.() ?? `${expected}. Last seen: ${lastProblem ?? 'nothing'}.`;
-  throw new NodeStartError(
-    node,
-    'not-ready',
-    `${node} was not ready ${readyTimeoutMs} ms after its start: ${why}`,
-    output(),
-  );
+  const message = `${node} was not ready ${readyTimeoutMs} ms after its start: ${why}`;
+  return Object.assign(new NodeStartError(node, 'not-ready', message, output()), { wasAsleep });
 }
 
 function isJsonObject(text: string): boolean {

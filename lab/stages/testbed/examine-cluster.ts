@@ -155,6 +155,7 @@ const serverError = 500;
 function mayBeTimeout(finding: CheckFinding, ms: number, limitMs: number): boolean {
   if (finding.outcome === 'passed' || isExit(finding)) return false;
   if (finding.outcome === 'skipped') return ms >= limitMs;
+  if (finding.wasAsleep === true) return false;
   const last = finding.exchanges.at(-1)?.outcome;
   return ms >= limitMs || (last?.kind === 'answer' && last.answer.status > serverError);
 }

@@ -22,6 +22,7 @@ export const nodesStart: Check = {
         {
           output: start.output,
           summary: describeStartCrash(start),
+          ...(start.wasAsleep === true && { wasAsleep: true }),
         },
       );
     }
