@@ -3,13 +3,21 @@ import { startsWith, valueAt } from '../../../../formats/recording/fields.ts';
 import type { FieldPath, Fields, Value } from '../../../../formats/recording/recording.ts';
 import { joined, markup, type Content, type Markup } from '../../../../support/escape.ts';
 import { termColour } from '../../../diagram/colours.ts';
+import { alignLogs } from './align-logs.ts';
 import { commandOf, indexesOf, termOf } from './logs.ts';
 import type { NodeColumn } from './node-columns.ts';
 import { classes, runsOf, valueLink, type PaneContext } from './pane.ts';
 import { entriesOf, formatPath, formatValue, isEqual } from '../../values.ts';
 
-/** The entries by their index if that is known, and otherwise by their key in the field. */
-type Log = ReadonlyMap<number, { readonly key: string; readonly entry: Value }>;
+interface Cell {
+  readonly key: string;
+  readonly entry: Value;
+  /** Cells of different groups may have different indexes. */
+  readonly group: number;
+}
+
+/** The entries by their index if that is known, and otherwise as `alignLogs` has placed them. */
+type Log = ReadonlyMap<number, Cell>;
 
 interface LogRow {
   readonly label: Content;
@@ -29,15 +37,20 @@ export function logTable(context: PaneContext, columns: readonly NodeColumn[], p
       (fields) => indexesOf(column, fields, path) !== undefined,
     ),
   );
+  const versions = columns.flatMap(({ fields, before, beforeStop }) =>
+    [fields, before ?? [], beforeStop ?? []].flat(),
+  );
+  const placements = hasIndexes ? undefined : alignLogs(versions, path);
   const { event } = session.row;
   const rows = columns.flatMap((column): LogRow[] => {
     const { id, state, fields, before, beforeStop } = column;
     const logOf = (version: Fields): Log => {
       const indexes = hasIndexes ? indexesOf(column, version, path) : undefined;
+      const { shift = 0, group = 0 } = placements?.get(version) ?? {};
       return new Map(
         entriesOf(valueAt(version, path)).map(([key, entry], at) => [
-          indexes?.[at] ?? Number(key),
-          { key, entry },
+          indexes?.[at] ?? Number(key) + shift,
+          { key, entry, group },
         ]),
       );
     };
@@ -56,13 +69,8 @@ export function logTable(context: PaneContext, columns: readonly NodeColumn[], p
     return valueAt(fields, path) === undefined ? stopped : [...stopped, now];
   });
   const differs = (slot: number): boolean => {
-    const found = rows.flatMap(({ log }) => log.get(slot) ?? []);
-    // A first element without a command may only stand for the snapshot.
-    const full = found.filter(({ key, entry }) => key !== '0' || commandOf(entry) !== '');
-    return (
-      new Set(found.map(({ entry }) => termOf(entry))).size > 1 ||
-      full.some(({ entry }) => !isSameEntry(entry, full[0]?.entry))
-    );
+    const cells = rows.flatMap(({ log }) => log.get(slot) ?? []);
+    return cells.some((a) => cells.some((b) => a.group === b.group && areInConflict(a, b)));
   };
   const runs = foldedSlots(rows, [
     differs,
@@ -104,6 +112,13 @@ function foldedSlots(
   ];
   const shown = new Set([...new Set(wanted)].filter((slot) => slots.includes(slot)).slice(0, entriesShown));
   return runsOf(slots, (slot) => shown.has(slot));
+}
+
+/** A first element without a command may only stand for the snapshot, and need not have its term. */
+function areInConflict(a: Cell, b: Cell): boolean {
+  const placeholders = [a, b].filter(({ key, entry }) => key === '0' && commandOf(entry) === '');
+  if (placeholders.length === 0) return !isSameEntry(a.entry, b.entry);
+  return placeholders.every(({ entry }) => (termOf(entry) ?? 0) > 0) && termOf(a.entry) !== termOf(b.entry);
 }
 
 /** An entry without a command may lack the key, or have null. */

@@ -1,0 +1,32 @@
+import { expect, test } from '@jest/globals';
+import type { Fields } from '../../../../formats/recording/recording.ts';
+import { nothing } from '../../../../support/escape.ts';
+import { logTable } from './log-table.ts';
+import { Session } from './session.ts';
+import { allTexts } from './texts.ts';
+
+/** Each word is a term and a command, such as `1a`. */
+function node(entries: string, lastIncludedIndex?: number): Fields {
+  const log = entries.split(' ').map((word) => ({ Term: Number(word[0]), Command: word[1] ?? null }));
+  return { log, ...(lastIncludedIndex !== undefined && { lastIncludedIndex }) };
+}
+
+test.each([
+  ['a placeholder for the snapshot', node('0 1a 1b 2c', 0), node('1 2c', 2), []],
+  ['a placeholder without a term', node('0 1a 1b 2c', 0), node('0 2c', 2), []],
+  ['no placeholder after a snapshot', node('0 1a 1b 2c', 0), node('2c', 2), []],
+  ['no field for the snapshot', node('1 2c'), node('0 1a 1b 2c'), []],
+  ['no entry in common', node('0 1a 1b', 0), node('2c 2d', 2), []],
+  ['a conflict behind a snapshot', node('0 1a 1b 2c 2d', 0), node('1 2c 3e', 2), ['4']],
+  ['a conflict from the start', node('0 1a'), node('0 2b'), ['1']],
+  ['an entry at the wrong index', node('0 1a 1b', 0), node('0 1b', 0), ['1']],
+  ['an entry at the wrong index, and no snapshots', node('0 1a 1b'), node('0 1b'), ['1']],
+])('marks only real differences between logs with %s', (_, first, second, expected) => {
+  const session = new Session({ landmarks: [] });
+  const table = logTable(
+    { session, id: 'view', language: 'en', texts: allTexts.en, on: () => nothing },
+    [first, second].map((fields, at) => ({ id: `n${at + 1}`, state: 'up', fields })),
+    ['log'],
+  );
+  expect(table.text.match(/(?<=≠ )-?\d+/g) ?? []).toEqual(expected);
+});
