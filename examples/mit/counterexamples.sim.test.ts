@@ -143,7 +143,7 @@ describeWithWasm()('a solution', () => {
   }
 
   test('is recorded up to the vote that elects a second leader, with the line of each field', async () => {
-    const { node, input, lines, writesOf, codeAt } = await markedEvent(
+    const { node, input, lines, mark, writesOf, codeAt } = await markedEvent(
       'heartbeat-clears-vote',
       'election/second-vote',
     );
@@ -154,6 +154,7 @@ describeWithWasm()('a solution', () => {
     const at = lastWrite(writesOf(node), ['role'])?.at;
     expect(codeAt(at)).toMatch(/rf\.role.* = leader/);
     expect(lines).toContainEqual({ ...at, depth: 0 });
+    expect(mark.at).toEqual(at);
   });
 
   test('is marked where it applies another command', async () => {
@@ -162,7 +163,8 @@ describeWithWasm()('a solution', () => {
   });
 
   test('is marked at a rejection that its leader ignores', async () => {
-    const { input } = await markedEvent('never-repairs', 'replication/lagging-follower');
+    const { input, mark } = await markedEvent('never-repairs', 'replication/lagging-follower');
+    expect(mark.at).toBeDefined();
     expect(input).toMatchObject({ kind: 'response', message: { success: false } });
   });
 

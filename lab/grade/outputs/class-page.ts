@@ -15,7 +15,7 @@ import {
 } from '../review/reviewed-grade.ts';
 import type { WorkerStatus } from '../work/worker-pool.ts';
 import { describeTimeLimits, describeSkips, openStatusOf } from './describe-grade.ts';
-import { describeClocks } from './describe-clock.ts';
+import { describeClocks, describeHosts } from './describe-clock.ts';
 import { titleOf } from './feedback.ts';
 import { isComplete } from './summary.ts';
 import { progressSection } from './progress.ts';
@@ -39,7 +39,7 @@ export function renderClassPage(grades: readonly ReviewedGrade[], info: ClassInf
       ? [grades.every(isComplete) ? 'all graded' : 'finished, with items not graded']
       : []),
     ...(grades.some(needsReview) ? [`${grades.filter(needsReview).length} provisional`] : []),
-    info.cluster === 'docker' ? 'in containers' : 'in processes',
+    describeHosts(grades, info.cluster),
   ];
   const body = [
     markup`<main>`,

@@ -42,6 +42,21 @@ export function describeClocks(grades: readonly Grade[]): string[] {
   ];
 }
 
+/** Says where the graded tests ran, for a heading. Some tests of a starter always need real nodes. */
+export function describeHosts(grades: readonly Grade[], cluster: 'docker' | 'process'): string {
+  const real = cluster === 'docker' ? 'in containers' : 'in processes';
+  const isSimulated = ({ clock, starterClock }: Grade): boolean =>
+    starterClock?.isSimulated === true || (clock?.simulatedWith.length ?? 0) > 0;
+  if (!grades.some(isSimulated)) return real;
+  const tested = grades.filter(
+    ({ clock, blocker, finished }) => clock !== undefined || (finished && blocker === undefined),
+  );
+  const isAllVirtual =
+    grades.every(({ starterClock }) => starterClock === undefined) &&
+    tested.every((grade) => isSimulated(grade) && grade.clock?.fallbacks.length === 0);
+  return isAllVirtual ? 'in virtual time' : `in virtual time and ${real}`;
+}
+
 function modeOf({ simulatedWith, fallbacks }: GradeClock): string {
   if (simulatedWith.length === 0) return 'in real time';
   const partly = fallbacks.length === 0 ? '' : ', and partly in real time';

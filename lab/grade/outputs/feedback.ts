@@ -134,7 +134,9 @@ export function factsOf(finding: ItemFinding, { says }: ReviewedItem): Fact[] {
     replay,
     severity: severity && severityLabels[severity],
     consequence,
-    'shows at': source,
+    ...(finding.isSourceSuggested === true
+      ? { 'start at': `${source} (a suggestion: this line ran as the harm showed, and may be correct)` }
+      : { 'shows at': source }),
     code: finding.excerpt?.join('\n'),
     view: finding.view,
   });

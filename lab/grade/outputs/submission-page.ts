@@ -15,7 +15,7 @@ import {
 import { calculationSection } from './calculation-table.ts';
 import type { ClassInfo } from './class-page.ts';
 import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';
-import { describeClock } from './describe-clock.ts';
+import { describeClock, describeHosts } from './describe-clock.ts';
 import {
   describeTimeLimits,
   evidenceOf,
@@ -65,7 +65,7 @@ function pageHeading(grade: ReviewedGrade, { cluster }: ClassInfo): Heading {
   const notGraded = ungradedPoints(grade);
   const facts = [
     ...(grade.name === grade.id ? [] : [grade.name]),
-    cluster === 'docker' ? 'in containers' : 'in processes',
+    describeHosts([grade], cluster),
     `${Math.round(grade.ms / 1_000)} s of tests`,
     ...(grade.finished ? [] : ['grading is not finished']),
     ...(notGraded > 0 ? [`${notGraded} points not graded`] : []),

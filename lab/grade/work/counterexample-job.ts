@@ -44,7 +44,12 @@ function storedCheck({ check, finding }: TestResult, { out }: StageContext): Che
     ...about,
     outcome: 'fail',
     seen: screen.headline,
-    diagnosis: { severity, consequence, ...storedLocation(location), events: [...events] },
+    diagnosis: {
+      severity,
+      consequence,
+      ...storedLocation(location, finding.suggestedLine),
+      events: [...events],
+    },
     counterexample: { harm, needs, isRepeat },
     view: screen.report && relative(out, screen.report),
     replayFlags: `--only ${check.name}`,

@@ -60,6 +60,8 @@ const diagnosisSchema = z.strictObject({
   symptom: z.enum(['crash', 'timeout']).optional(),
   /** Where the bug shows in the student's code, such as `raft.go:120, in RequestVote`. */
   source: z.string().optional(),
+  /** Set if no evidence names that line: it is only where the viewer opens. */
+  isSourceSuggested: z.literal(true).optional(),
   /** That line and its neighbours, from `excerptLines`. */
   excerpt: z.array(z.string()).optional(),
   /** What led to the failure, as sentences. */

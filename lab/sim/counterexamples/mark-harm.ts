@@ -1,7 +1,10 @@
-/** Finds the event of a recording at which its harm shows. */
-import type { Mark, RecordedEvent } from '../../formats/recording/recording.ts';
+/** Finds the event of a recording at which its harm shows, and a line at which to start reading. */
+import type { Caused, Mark, RecordedEvent, Recording } from '../../formats/recording/recording.ts';
+import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Harm } from '../clocked/harm.ts';
 import type { Deadlock } from '../incarnation/program-run.ts';
+import { sourcesOf } from '../incarnation/source-lines.ts';
+import { locationOf } from '../locate/action.ts';
 
 type Found = { readonly event: RecordedEvent | undefined } & Pick<Mark, 'at' | 'position'>;
 
@@ -19,7 +22,32 @@ export function markHarm(
     : finders[harm.kind](life, harm.witness ?? {});
   // A poll has shown the harm, so it was there after the node's last change.
   const marked = event ?? life.findLast(({ writes }) => writes.length > 0) ?? life.at(-1);
-  return marked && { event: events.indexOf(marked), at, position, values: [] };
+  if (marked === undefined) return undefined;
+  // A crash and a deadlock are located by their stacks.
+  const isLocated = at !== undefined || deadlock !== undefined || harm.kind === 'crash';
+  const line = isLocated ? { at, position } : likeliestLine(marked, harm);
+  return { event: events.indexOf(marked), at: line?.at, position: line?.position, values: [] };
+}
+
+const fieldsOfHarm: Readonly<Partial<Record<Harm['kind'], RegExp>>> = {
+  'two-leaders': /role|state|status|is_?leader/i,
+  'different-commands': /applied|commit/i,
+};
+
+/** Prefers the write that completes the harm, then what the event sent or changed, and then its last line. */
+function likeliestLine({ writes, outputs, lines }: RecordedEvent, { kind }: Harm): Caused | undefined {
+  const related = writes.filter(({ path }) => fieldsOfHarm[kind]?.test(path.at(-1) ?? '') === true);
+  const last = lines.slice(-1).map(({ file, line }) => ({ at: { file, line } }));
+  return [...related, ...outputs, ...writes, ...last].find(({ at }) => at !== undefined);
+}
+
+/** Quotes the line at which the viewer opens. It is only a suggestion, so it must not group or decide findings. */
+export function markedLine(recording: Recording | undefined): SourceLocation | undefined {
+  const { mark, events = [], sources = [] } = recording ?? {};
+  const event = mark && events[mark.event];
+  if (mark?.at === undefined || event === undefined) return undefined;
+  const files = sourcesOf(sources.map(({ file, text }) => ({ path: file, text })));
+  return locationOf({ at: mark.at, atNs: event.atNs, did: 'ran this line' }, event.node, files);
 }
 
 type Finder = (life: readonly RecordedEvent[], witness: NonNullable<Harm['witness']>) => Found;

@@ -2,12 +2,14 @@
 import { join } from 'node:path';
 import { writeLogs } from '../../conformance/api/node-logs.ts';
 import { severityRow } from '../../conformance/report/describe-failure.ts';
+import type { Recording } from '../../formats/recording/recording.ts';
 import { eventsOn, numberedSteps, type FailureScreen } from '../../results/report/failure-screen.ts';
 import { screenViewerPage } from '../../results/report/screen-viewer.ts';
 import { nodeFile, nodeRecord } from '../../results/run-store/node-record.ts';
 import type { Topic } from '../../scenario/topics.ts';
 import { impactOfHarm, type Harm } from '../../sim/clocked/harm.ts';
 import type { Counterexample } from '../../sim/counterexamples/counterexample.ts';
+import { markedLine } from '../../sim/counterexamples/mark-harm.ts';
 import { searchMode } from '../../sim/counterexamples/search-trial.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import type { Finding } from '../result.ts';
@@ -24,6 +26,8 @@ export interface CounterexampleFinding extends Finding, Pick<Counterexample, 'ne
   readonly harm: Harm['kind'];
   readonly expected: string;
   readonly events: readonly string[];
+  /** Where to start reading if there is no `location`. */
+  readonly suggestedLine?: Finding['location'];
 }
 
 const guarantees: Readonly<Record<Harm['kind'], string>> = {
@@ -56,7 +60,7 @@ export async function reportCounterexample(
   const { name, replay } = test;
   const { harm, needs, isRepeat } = counterexample;
   const [impact, expected] = [impactOfHarm[harm.kind], guarantees[harm.kind]];
-  const stored = await store(testbed, context, test, counterexample);
+  const { recording, ...stored } = await store(testbed, context, test, counterexample);
   const described = withNode(
     {
       links: [],
@@ -70,7 +74,7 @@ export async function reportCounterexample(
   );
   const report =
     'run' in counterexample
-      ? stored?.report
+      ? stored.report
       : await writeFailurePage(
           join(context.out, folderOf(name)),
           screenViewerPage(described, counterexample),
@@ -82,6 +86,7 @@ export async function reportCounterexample(
     harm: harm.kind,
     events: eventsOn(screen),
     location: screen.location,
+    suggestedLine: markedLine(recording),
     symptom: harm.kind === 'crash' ? 'crash' : undefined,
     isCounterexample: true,
   };
@@ -94,7 +99,7 @@ async function store(
   context: StageContext,
   { name, replay }: Reported,
   counterexample: Counterexample,
-): Promise<Partial<FailureScreen> | undefined> {
+): Promise<Partial<FailureScreen> & { readonly recording: Recording | undefined }> {
   const runId = folderOf(name);
   if ('run' in counterexample) {
     const { run } = counterexample;
@@ -104,14 +109,19 @@ async function store(
       fixed: { runId, replay },
       details,
     });
-    return { ...screen, location: findings?.[0]?.location, steps: [stallsStep, ...(screen?.steps ?? [])] };
+    return {
+      ...screen,
+      recording: details.source?.recording,
+      location: findings?.[0]?.location,
+      steps: [stallsStep, ...(screen?.steps ?? [])],
+    };
   }
-  const { scenario, harm, events, location, logs } = counterexample;
+  const { scenario, harm, events, location, logs, recording } = counterexample;
   const folder = join(context.out, runId);
   const [file, outputPath] = [join(folder, 'failed.scenario'), join(folder, 'nodes')];
   await writeLogs(outputPath, logs);
   await replaceFile(join(folder, nodeFile), `${JSON.stringify(nodeRecord(node), undefined, 2)}\n`);
   await replaceFile(file, `# ${harm.seen}\n${scenario.text}`);
   const steps = numberedSteps(events).map((step) => ({ ...step, isKey: true }));
-  return { steps, location, outputPath, links: [['scenario', file]] };
+  return { steps, location, recording, outputPath, links: [['scenario', file]] };
 }
