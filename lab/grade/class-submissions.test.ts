@@ -57,3 +57,15 @@ testGrading('the journal keeps the students, and the doubt that makes a grade pr
     gradedClass?.submissions.map((submission) => reviewedGrade(setting, submission, progress({}))),
   ).toMatchObject([{ name: 'A', review: { state: 'needed', doubts: [{ kind: 'doubtful-choice' }] } }]);
 });
+
+testGrading(
+  'a class in which the oldest version was graded keeps that choice until it is regraded',
+  async () => {
+    const files = { 'a/1/raft.go': raftGo('1'), 'a/2/raft.go': raftGo('2'), 'b/raft.go': raftGo() };
+    const before = await folder.read(files, { ignoresVersions: true });
+    const options = { out: await record(before), logLine: () => undefined };
+    expect(selectedIn(await classSubmissions(folder.path(), options)).a).toBe('a/1/raft.go');
+    await record(await classSubmissions(folder.path(), { ...options, regrade: true }));
+    expect(selectedIn(await classSubmissions(folder.path(), options)).a).toBe('a/2/raft.go');
+  },
+);

@@ -126,3 +126,19 @@ describe.each(starters.filter(({ language }) => language === 'python'))(
     });
   },
 );
+
+test.each([
+  ['', '{"active_version": 10}', '10', false],
+  ['', '{"active_version": 2}', '2', false],
+  ['', '{"active_version": 0}', '10', true],
+  ['', '{', '10', true],
+  ['raft-v', '', 'raft-v10', true],
+  ['Attempt ', '', 'Attempt 10', true],
+])('of the versions "%sN" with the settings %j, %s is graded', async (prefix, settings, chosen, isMarked) => {
+  const files = ['a', 'b'].flatMap((student): [string, string][] => [
+    [`${student}/user_assignment_settings.json`, settings],
+    ...['1', '2', '10'].map((nth): [string, string] => [`${student}/${prefix}${nth}/raft.go`, raftGo(nth)]),
+  ]);
+  const [first] = (await folder.read(Object.fromEntries(files))).submissions;
+  expect([first?.selectedFile, first?.doubt !== undefined]).toEqual([`a/${chosen}/raft.go`, isMarked]);
+});

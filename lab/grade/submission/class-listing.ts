@@ -10,7 +10,7 @@ import type { Student } from './submission.ts';
  * @param namesMax how many ignored files or folders to list for each reason
  */
 export function classListing(
-  { submissions, ignored, lookalikes, layoutNote }: FoundClass,
+  { submissions, absent, ignored, lookalikes, layoutNote }: FoundClass,
   namesMax = Infinity,
 ): string[] {
   const readable = submissions.filter(({ manifest }) => !('problem' in manifest));
@@ -36,6 +36,10 @@ export function classListing(
     ...section(
       'Graded separately, although the names suggest one student',
       lookalikes.map((names) => [names.join(', ')]),
+    ),
+    ...section(
+      'Students without a submission, who get no row in the gradebook',
+      absent.map(({ name, id, email }) => [[name, id, email].filter(Boolean).join(', ')]),
     ),
     ...section(
       'Ignored',

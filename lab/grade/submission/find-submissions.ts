@@ -8,7 +8,7 @@ import { looseKey } from '../../prepare/file-names.ts';
 import { idOf, readSubmission, type ReadSubmission } from './read-submission.ts';
 import { readRoster, studentsOf } from './roster.ts';
 import { shareOf, type Share } from './share.ts';
-import type { Submission } from './submission.ts';
+import type { Student, Submission } from './submission.ts';
 
 export interface ClassOptions {
   /** The output folder. It may be inside the folder of submissions, but not inside any one submission. */
@@ -21,6 +21,7 @@ export interface ClassOptions {
   readonly single?: boolean | undefined;
   /** See `Reading`. */
   readonly byName?: boolean;
+  readonly ignoresVersions?: boolean;
 }
 
 export interface FoundClass {
@@ -28,6 +29,8 @@ export interface FoundClass {
   readonly submissions: readonly ReadSubmission[];
   /** The files and folders of all students, including those of other shares. */
   readonly uploads: readonly { readonly id: string; readonly path: string; readonly isInShare: boolean }[];
+  /** The students whom the export lists, but for whom it has no submission. */
+  readonly absent: readonly Student[];
   /** Every file or folder that does not belong to any submission. */
   readonly ignored: readonly IgnoredEntry[];
   /**
@@ -70,7 +73,11 @@ export async function readClass(directory: string, options: ClassOptions): Promi
   const submissions = await inParallel(
     readAtOnceMax,
     shareOf(students, share).map((studentEntries) => async (): Promise<ReadSubmission> => {
-      const submission = await readSubmission(studentEntries, { staging, byName });
+      const submission = await readSubmission(studentEntries, {
+        staging,
+        byName,
+        ignoresVersions: options.ignoresVersions,
+      });
       const owners = byName ? [] : await studentsOf(studentEntries, roster);
       return owners.length === 0 ? submission : { ...submission, students: owners };
     }),
@@ -102,6 +109,7 @@ export async function readClass(directory: string, options: ClassOptions): Promi
     uploads: students
       .flat()
       .map((entry) => ({ id: idOf(entry), path: entry.path.toString(), isInShare: own.has(entry) })),
+    absent: roster.absent,
     layoutNote,
     lookalikes: [...lookalikesAmong(students), ...withSameStudent(submissions)],
     ignored: [

@@ -4,6 +4,7 @@ import { renderGradebook } from '../outputs/gradebook.ts';
 import { reviewedGrade } from '../review/reviewed-grade.ts';
 import { progress, smallRubric } from '../testdata/small-class.ts';
 import { sortableTime } from './brightspace-time.ts';
+import { classListing } from './class-listing.ts';
 import { classFolder, raftGo, type Files } from './testdata/class-folder.ts';
 
 const folder = classFolder();
@@ -73,6 +74,18 @@ test('Classroom 50: groups, several pushes, and usernames that end alike', async
     'ds-raft-group-1|C Three|c|',
     'ds-raft-group-1|D Three|d|',
   ]);
+});
+
+test.each([
+  'username;first_name;submission_tag\r\na;A, Jr.;\r\n;;\r\nlee;Lee;\r\n',
+  '\uFEFF"username","first_name","submission_tag"\n"a","A, Jr.",""\n"lee","Lee",""\n',
+  'first_name\tusername\tsubmission_tag\nA, Jr.\ta\nLee\tlee\n',
+  'sep=;\nusername;first_name;submission_tag\na;A, Jr.;\nlee;Lee;\n',
+])("Classroom 50: reads a spreadsheet's %j, and lists who has no repository", async (scores) => {
+  const found = await folder.read({ ...nodes('ds-a', 'ds-b'), 'scores.csv': scores });
+  expect(found.submissions[0]?.students).toMatchObject([{ name: 'A, Jr.', id: 'a' }]);
+  expect(found.absent).toMatchObject([{ id: 'lee' }]);
+  expect(classListing(found).join()).toContain('Lee');
 });
 
 test.each([

@@ -18,6 +18,8 @@ export interface Roster {
   /** The file in the class's folder that names the students, if there is one. */
   readonly file: string | undefined;
   readonly owners: Owners;
+  /** The listed students whose folder is missing. */
+  readonly absent: readonly Student[];
 }
 
 const formats = { 'submission_metadata.yml': gradescopeOwners, 'scores.csv': classroom50Owners };
@@ -35,7 +37,10 @@ export async function readRoster(
     if ((await lstat(path).catch(() => undefined))?.isFile() !== true) continue;
     try {
       const owners = ownersIn(await readText(path, 'the file', mebibytesMax), names);
-      if (names.some((name) => owners.has(name))) return { file, owners };
+      const absent = [...owners].flatMap(([name, listed]) =>
+        names.includes(name) ? [] : listed.map(printable),
+      );
+      if (names.some((name) => owners.has(name))) return { file, owners, absent };
     } catch (error) {
       const why = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error);
       throw usage(
@@ -43,18 +48,18 @@ export async function readRoster(
       );
     }
   }
-  return { file: undefined, owners: new Map() };
+  return { file: undefined, owners: new Map(), absent: [] };
 }
 
 export async function studentsOf(entries: StudentEntries, { owners }: Roster): Promise<readonly Student[]> {
   const [{ name, upload }] = entries;
   const named = (await blackboardStudent(entries)) ?? upload?.owner;
-  const printable = (text: string): string => text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]/gu, ' ').trim();
-  return (owners.get(stemOf(name)) ?? (named === undefined ? [] : [named])).map((student) => ({
-    name: printable(student.name),
-    id: printable(student.id),
-    email: printable(student.email),
-  }));
+  return (owners.get(stemOf(name)) ?? (named === undefined ? [] : [named])).map(printable);
+}
+
+function printable({ name, id, email }: Student): Student {
+  const clean = (text: string): string => text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]/gu, ' ').trim();
+  return { name: clean(name), id: clean(id), email: clean(email) };
 }
 
 const field = z.string().default('');
@@ -99,8 +104,7 @@ const classroom50Row = z.object({
  * also that of a group. Without a graded push, the repository is `CLASSROOM-ASSIGNMENT-USERNAME`.
  */
 function classroom50Owners(text: string, folders: readonly string[]): Owners {
-  if (!/^username,.*\bsubmission_tag\b/.test(text)) return new Map();
-  const rows = z.array(classroom50Row).parse(parseCsv(text, { columns: true, skip_empty_lines: true }));
+  const rows = z.array(classroom50Row).parse(tableWith(['username', 'submission_tag'], text));
   const latest = new Map(rows.toReversed().map((row) => [row.username.toLowerCase(), row]));
   const prefixes = [...latest.keys()].flatMap((user) =>
     folders.filter((folder) => folder.endsWith(`-${user}`)).map((folder) => folder.slice(0, -user.length)),
@@ -116,6 +120,23 @@ function classroom50Owners(text: string, folders: readonly string[]): Owners {
     owners.set(folder, [student, ...(owners.get(folder) ?? [])]);
   }
   return owners;
+}
+
+/** Reads a CSV file in any dialect that a spreadsheet saves. Returns no rows unless it has these columns. */
+function tableWith(columns: readonly string[], text: string): unknown[] {
+  const table = text.replace(/^sep=.\r?\n/, '');
+  const [header = ''] = table.split(/[\r\n]/, 1);
+  const delimiter = [',', ';', '\t'].find((each) =>
+    columns.every((column) => header.replaceAll('"', '').split(each).includes(column)),
+  );
+  if (delimiter === undefined) return [];
+  return parseCsv(table, {
+    delimiter,
+    columns: true,
+    skip_empty_lines: true,
+    skip_records_with_empty_values: true,
+    relax_column_count_less: true,
+  });
 }
 
 /** Blackboard adds a receipt to each attempt, which begins with `Name: NAME (USER)` in the course's language. */

@@ -18,6 +18,7 @@ import { findStarterFiles, starterNode, type StarterFile } from './starter-node.
 import { workIn } from './student-work.ts';
 import { submissionLimits, type ManifestProblem } from './submission.ts';
 import { unpack } from './unpack.ts';
+import { readVersions, withoutVersions } from './versions.ts';
 
 export const missingManifest: ManifestProblem = { problem: `there is no ${manifestName} in the folder` };
 
@@ -93,9 +94,11 @@ async function inFolder(directory: string, search: Search): Promise<Selection> {
     archives.push(inner);
     return inner;
   };
+  const versionOf =
+    search.ignoresVersions === true ? withoutVersions : await readVersions(directory, entries);
   const chosen = await (search.byName
     ? chooseByName(groups, open)
-    : chooseByContent([...groups.flat(), ...lone], open));
+    : chooseByContent([...groups.flat(), ...lone], open, versionOf));
   if (chosen !== undefined) return 'problem' in chosen ? without(chosen) : chosen;
   const [only, ...more] = archives;
   if (only !== undefined && more.length === 0) return only;

@@ -7,6 +7,8 @@ export interface Reading {
   readonly staging: string;
   /** Set for a class that a release up to 0.7.0 has graded. Those chose files by their names alone. */
   readonly byName: boolean;
+  /** Set for a class in which release 0.8.0 has chosen among numbered versions. It took the first. */
+  readonly ignoresVersions?: boolean | undefined;
 }
 
 export interface Work {
