@@ -187,7 +187,10 @@ if (!isRoot()) process.stderr.write('SKIPPED: run_autograder needs root.\n');
     });
   });
 
-  test('reports no score for a grade that awaits a review', () => {
-    expect(grade('two', { 'a/raft-lab.json': '{', 'b/raft-lab.json': '[' })).toContain('b/raft-lab.json');
+  test('publishes the feedback of a grade that awaits a review, and withholds its points', () => {
+    expect(grade('two', { 'a/raft-lab.json': '{', 'b/raft-lab.json': '[' })).toMatchObject({
+      tests: [{ 'test-name': expect.stringContaining('not graded'), passed: false, 'max-score': 0 }],
+    });
+    expect(read('two/release-body.md')).toContain('b/raft-lab.json');
   });
 });

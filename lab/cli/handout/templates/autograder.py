@@ -17,6 +17,7 @@ from typing import Any
 
 # GitHub limits the text of a release to 125,000 characters.
 FEEDBACK_CHARACTERS_MAX = 100_000
+INCOMPLETE = "This score is not final. It and its maximum leave out points that were not graded or await a review."
 VARIABLES = {
     "classroom": "CLASSROOM",
     "assignment": "ASSIGNMENT",
@@ -52,16 +53,17 @@ def main() -> None:
     if len(archives) != 1:
         sys.exit(f"Expected one archive of 'raft-lab new gradescope' beside this script, but found {len(archives)}.")
     graded = grade(archives[0])
-    # A rejected upload has no tests, which Classroom 50 would show as a pass.
-    parts = graded.get("tests", [{"name": "submission", "status": "failed", "score": 0, "max_score": 0, "output": ""}])
-    feedback = "\n\n".join([graded["output"], *(f"{part['name']}: {part['output']}" for part in parts)])
-    if "score" not in graded or any("status" not in part for part in parts):
-        sys.exit(f"{feedback}\n\nNo score is reported, because some points were not graded or await a review.")
+    # A rejected or ungraded upload has no tests, which Classroom 50 would show as a pass.
+    whole = {"name": "submission", "score": 0, "max_score": 0, "output": ""}
+    parts = graded.get("tests", [{**whole, "status": "failed"} if "score" in graded else whole])
+    # Classroom 50 has no result without a score: it would record an error as 0 of 0, and drop the feedback.
+    notice = [] if all("status" in part for part in parts) else [INCOMPLETE]
+    feedback = "\n\n".join([*notice, graded["output"], *(f"{part['name']}: {part['output']}" for part in parts)])
     # Classroom 50 accepts only whole points.
     tests = [
         {
-            "test-name": part["name"],
-            "passed": part["status"] == "passed",
+            "test-name": part["name"] if "status" in part else f"{part['name']} (not graded yet)",
+            "passed": part.get("status") == "passed",
             "score": math.ceil(part["score"]),
             "max-score": math.ceil(part["max_score"]),
         }
