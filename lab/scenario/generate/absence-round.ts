@@ -1,21 +1,12 @@
 /** A round in which one node misses something, and is then needed before any other node can repair it. */
 import type { EpisodeWriter } from './episode-writer.ts';
-import { type Move, weighted } from './move.ts';
+import { type FaultMove, weighted } from './move.ts';
 import { addFirstLearner, membershipMove, promote } from './membership-moves.ts';
 import { demandOfAll, demandOfMajority, serve } from './demands.ts';
-import { sendWrites } from './request-moves.ts';
-import { someCut } from './fault-moves.ts';
+import { sendWrites, writeBurst } from './request-moves.ts';
+import { isolation, lastingCrash } from './fault-moves.ts';
 
-interface MissedMove extends Move {
-  write(episode: EpisodeWriter, absent: string): void;
-}
-
-function writeBurst(episode: EpisodeWriter, count: number): void {
-  sendWrites(episode, 'leader', count);
-  episode.add('wait responses within 1 timeout');
-}
-
-const missedMoves: readonly MissedMove[] = [
+const missedMoves: readonly FaultMove[] = [
   {
     weight: 4,
     write(episode) {
@@ -71,14 +62,9 @@ export function absenceRound(episode: EpisodeWriter): void {
 /** A leader leaves with uncommitted entries, and its successor writes others at the same indexes. */
 function takeAway(episode: EpisodeWriter, target: string): void {
   const { random } = episode;
-  if (episode.allows({ kinds: ['kill'] }) && random.chance(0.25))
-    episode.inject(`kill ${target}`, { target, endedBy: `restart ${target}`, absent: 1 });
-  else
-    episode.inject(`isolate ${target} by ${someCut(episode)}`, {
-      target,
-      endedBy: `heal ${target}`,
-      absent: 1,
-    });
+  const kill = lastingCrash('kill');
+  const move = episode.allows(kill) && random.chance(0.25) ? kill : isolation;
+  move.write(episode, target);
   if (!episode.mayLead(target)) return;
   const uncommitted = random.pick([1, 4, 20, 20]);
   sendWrites(episode, target, uncommitted);

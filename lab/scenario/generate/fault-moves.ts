@@ -20,12 +20,18 @@ function lasting(
   };
 }
 
+export const isolation = lasting(
+  'heal',
+  { kinds: ['partition'], weight: 6 },
+  (target, episode) => `isolate ${target} by ${someCut(episode)}`,
+);
+
+export function lastingCrash(kind: 'kill' | 'power-cut'): FaultMove {
+  return lasting('restart', { kinds: [kind], weight: 2 }, (target) => `${kind} ${target}`);
+}
+
 const partitions: FaultMove[] = [
-  lasting(
-    'heal',
-    { kinds: ['partition'], weight: 6 },
-    (target, episode) => `isolate ${target} by ${someCut(episode)}`,
-  ),
+  isolation,
   lasting(
     'heal',
     { kinds: ['partition'], weight: 2 },
@@ -109,7 +115,7 @@ const badLinks: FaultMove[] = [
 ];
 
 const crashes = (['kill', 'power-cut'] as const).flatMap((kind): FaultMove[] => [
-  lasting('restart', { kinds: [kind], weight: 2 }, (target) => `${kind} ${target}`),
+  lastingCrash(kind),
   {
     kinds: [kind],
     weight: 2,

@@ -18,6 +18,11 @@ export function sendWrites(episode: EpisodeWriter, to: string, count: number): v
   episode.add(`send ${writes} to ${to}`);
 }
 
+export function writeBurst(episode: EpisodeWriter, count: number): void {
+  sendWrites(episode, 'leader', count);
+  episode.add('wait responses within 1 timeout');
+}
+
 export const requestMoves: readonly RequestMove[] = [
   {
     weight: 3,
@@ -30,10 +35,7 @@ export const requestMoves: readonly RequestMove[] = [
   {
     weight: 4,
     write(episode) {
-      for (let left = episode.random.int(0, 3); left > 0; left -= 1) {
-        sendWrites(episode, 'leader', burstMax);
-        episode.add('wait responses within 1 timeout');
-      }
+      for (let left = episode.random.int(0, 3); left > 0; left -= 1) writeBurst(episode, burstMax);
       sendWrites(episode, 'leader', episode.random.int(4, burstMax));
       return 'replication';
     },
