@@ -11,6 +11,7 @@ import { retry } from '../../support/retry.ts';
 import type { LaunchSettings, Members, NodeHandle } from '../adapter.ts';
 import { Refusal } from '../refusal.ts';
 import { withinLimit } from '../within-limit.ts';
+import { Joiners } from './joiners.ts';
 import { ChangeProbes, type HandleOf, type ProbedAdapter } from './probes.ts';
 import { MemberProcesses, type ProcessControl } from './processes.ts';
 import {
@@ -51,6 +52,7 @@ export class MembershipCoordinator {
   readonly #members: Members;
   readonly #cluster: CoordinatedCluster;
   readonly #processes: MemberProcesses;
+  readonly #joiners: Joiners;
   readonly #probes: ChangeProbes;
   #certain: Membership;
   #pending: PendingStep | undefined;
@@ -58,12 +60,6 @@ export class MembershipCoordinator {
   #index = 0;
   #leader: NodeId | undefined;
   #isChanging = false;
-  readonly #joinCounts = new Map<NodeId, number>();
-  /** The new nodes that are not yet known to have the cluster's state. */
-  readonly #joining = new Set<NodeId>();
-  readonly #unwiped = new Set<NodeId>();
-  /** How often each node has been wiped for its latest addition. */
-  readonly #wipeCounts = new Map<NodeId, number>();
   readonly #removed = new Set<NodeId>();
   /** The nodes that keep running after their removal. */
   readonly #kept = new Set<NodeId>();
@@ -74,6 +70,7 @@ export class MembershipCoordinator {
     this.#members = members;
     this.#cluster = cluster;
     this.#processes = new MemberProcesses(cluster);
+    this.#joiners = new Joiners(members, this.#processes);
     this.#probes = new ChangeProbes(adapter, cluster.handleOf);
     this.#certain = { voters: cluster.voters.toSorted(), learners: [] };
   }
@@ -82,7 +79,8 @@ export class MembershipCoordinator {
   reset(): void {
     this.#certain = { voters: this.#cluster.voters.toSorted(), learners: [] };
     this.#pending = undefined;
-    for (const record of [this.#joinCounts, this.#joining, this.#unwiped, this.#removed]) record.clear();
+    this.#joiners.reset();
+    this.#removed.clear();
   }
 
   /** Starts a member. Any other node starts when it is added. */
@@ -112,22 +110,22 @@ export class MembershipCoordinator {
   excuseOf(node: NodeId): ExitExcuse | undefined {
     if (this.standingOf(node) === 'member') return undefined;
     // The leader may remember entries that a learner acknowledged before it had to begin again.
-    return this.#joining.has(node) && (this.#wipeCounts.get(node) ?? 0) > 1 ? 'wiped' : 'no-member';
+    return this.#joiners.wasWipedAgain(node) ? 'wiped' : 'no-member';
   }
 
   /** What a node that is `outside` or `joining` reports says nothing about the cluster. */
   standingOf(node: NodeId): 'outside' | 'joining' | 'member' | 'leaving' {
     const step = this.#pending;
-    if (this.#joining.has(node)) return 'joining';
+    if (this.#joiners.has(node)) return 'joining';
     if (step?.subject === node && step.kind === 'remove' && step.state !== 'unsent') return 'leaving';
     return isIn(this.#latest, node) || isIn(this.#certain, node) ? 'member' : 'outside';
   }
 
   /** Whether clients may use the node. A joiner may even be elected before the lab knows that it was added. */
   async serves(node: NodeId): Promise<boolean> {
-    const isUnknown = this.#joining.has(node) && this.#processes.ageMs(node) !== undefined;
+    const isUnknown = this.#joiners.has(node) && this.#processes.ageMs(node) !== undefined;
     if (isUnknown && this.#hasAdded(node) && (await this.#probes.hasMarker(node)) === true)
-      this.#joining.delete(node);
+      this.#joiners.delete(node);
     return this.#cluster.hasFakePeers || ['member', 'leaving'].includes(this.standingOf(node));
   }
 
@@ -136,7 +134,7 @@ export class MembershipCoordinator {
   }
 
   timesJoined(node: NodeId): number {
-    return this.#joinCounts.get(node) ?? 0;
+    return this.#joiners.timesJoined(node);
   }
 
   get hasChanged(): boolean {
@@ -151,7 +149,7 @@ export class MembershipCoordinator {
       members: [...voters, ...learners],
       joins: true,
       leader: others.find((id) => id === this.#leader) ?? others[0] ?? node,
-      ...(this.#joining.has(node) && { isFirstStart: true }),
+      ...(this.#joiners.has(node) && { isFirstStart: true }),
     };
   }
 
@@ -184,7 +182,7 @@ export class MembershipCoordinator {
       }
       // A node stays hidden from clients and status polls until a leader has contacted it.
       for (const learner of goal.learners.filter(
-        (id) => this.#joining.has(id) && startsFirst(this.#members),
+        (id) => this.#joiners.has(id) && startsFirst(this.#members),
       )) {
         hasProgressed = true;
         await this.#untilReached(node, learner);
@@ -212,12 +210,11 @@ export class MembershipCoordinator {
     const step = nextStep(this.#members, this.#certain, goal);
     if (step === undefined) return undefined;
     const { kind, subject } = step;
-    if (kind === 'add' && !this.#joining.has(subject)) {
+    if (kind === 'add' && !this.#joiners.has(subject)) {
       if (!this.mayJoin(subject)) throw new Error(`${subject} was removed, and may not rejoin.`);
-      if (!this.#cluster.hasFakePeers) this.#joining.add(subject);
-      this.#joinCounts.set(subject, this.timesJoined(subject) + 1);
-      if (this.rejoin === 'empty') this.#unwiped.add(subject);
-      this.#wipeCounts.delete(subject);
+      this.#joiners.add(subject, { needsWipe: this.rejoin === 'empty' });
+      // Nothing waits for a fake peer to catch up.
+      if (this.#cluster.hasFakePeers) this.#joiners.delete(subject);
       this.#probes.renewMarker();
     }
     this.#index += 1;
@@ -283,7 +280,7 @@ export class MembershipCoordinator {
     if (kind === 'add') this.#launch(subject);
     if (kind !== 'remove') return;
     this.#removed.add(subject);
-    this.#joining.delete(subject);
+    this.#joiners.delete(subject);
     if (!this.#kept.has(subject)) await this.#processes.kill(subject);
   }
 
@@ -293,41 +290,27 @@ export class MembershipCoordinator {
     if (step.state === 'unsent') step.state = 'unknown';
     if (addsItself(this.#members) && (this.#processes.ageMs(subject) ?? 0) > selfJoinMs) {
       const listed = (await this.#list(node)) ?? this.#certain;
-      if (!isIn(listed, subject) && this.#joining.has(subject)) await this.#processes.kill(subject);
+      if (!isIn(listed, subject) && this.#joiners.has(subject)) await this.#processes.kill(subject);
     }
     const isWaiting = (): boolean => (this.#processes.ageMs(subject, 'starting') ?? 0) > readyMs;
-    await until(node, () => Promise.resolve(isWaiting() ? undefined : this.#whyDown(subject)));
-  }
-
-  #whyDown(joiner: NodeId): string | undefined {
-    if (this.#joining.has(joiner)) this.#launch(joiner);
-    return this.#processes.ageMs(joiner) === undefined ? this.#processes.whyNotReady(joiner) : undefined;
+    await until(node, () => Promise.resolve(isWaiting() ? undefined : this.#joiners.whyDown(subject)));
   }
 
   #launch(node: NodeId): void {
-    if (this.standingOf(node) === 'member' && !this.#cluster.hasFakePeers) return;
-    const isLearner = hasLearners(this.#members) && !startsFirst(this.#members);
-    const hasBegun = this.#processes.launch(node, this.#unwiped.has(node) ? 'empty' : 'with-data', () => {
-      this.#unwiped.delete(node);
-      if (isLearner) this.#joining.delete(node);
-    });
-    if (hasBegun && this.#unwiped.has(node))
-      this.#wipeCounts.set(node, (this.#wipeCounts.get(node) ?? 0) + 1);
-    // A node that may be a voter must keep its promises. A learner begins again if its first start fails.
-    if (hasBegun && !isLearner) this.#unwiped.delete(node);
+    if (this.standingOf(node) !== 'member' || this.#cluster.hasFakePeers) this.#joiners.launch(node);
   }
 
   async #untilReached(node: NodeHandle, joiner: NodeId): Promise<void> {
     await until(node, async () => {
-      const why = this.#whyDown(joiner);
+      const why = this.#joiners.whyDown(joiner);
       if (why !== undefined) return why;
       await this.#probes.barrier(node);
       const hasHadTime = (this.#processes.ageMs(joiner) ?? 0) >= 2 * this.#cluster.electionMs[1];
       const isLearner = this.#certain.learners.includes(joiner);
       const isReached = (await this.#probes.isReached(joiner, node.id, isLearner)) ?? hasHadTime;
-      return isReached ? this.#whyDown(joiner) : `no leader has contacted ${joiner} yet`;
+      return isReached ? this.#joiners.whyDown(joiner) : `no leader has contacted ${joiner} yet`;
     });
-    this.#joining.delete(joiner);
+    this.#joiners.delete(joiner);
   }
 
   async #list(node: NodeHandle): Promise<Membership | undefined> {
