@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { Refusal } from '../refusal.ts';
-import { fakeStore, voting } from './testdata/fake-store.ts';
+import { exited, fakeStore, voting } from './testdata/fake-store.ts';
 
 const three = voting(1, 2, 3);
 const four = voting(1, 2, 3, 4);
@@ -187,16 +187,17 @@ test.each(['released', 'added again'])('a removed node keeps running until it is
 });
 
 test.each([
-  ['is removed meanwhile', voting(1, 2), 'fulfilled'],
-  ['stays a member', voting(1, 2, 3), 'rejected'],
-])('a failed restart is judged by whether the node %s', async (_, to, status) => {
+  ['the node is removed meanwhile', voting(1, 2), exited, 'fulfilled'],
+  ['the node stays a member', voting(1, 2, 3), exited, 'rejected'],
+  ['the lab is at fault', voting(1, 2), new Error('no space left'), 'rejected'],
+])('a failed restart is judged by whether %s', async (_, to, error, status) => {
   const { joins, change, cluster } = await fakeStore();
   const start = Promise.withResolvers<undefined>();
   cluster.start = () => start.promise;
   joins.onNodeDown('n3');
   const restart = Promise.allSettled([joins.start('n3')]);
   await change(to);
-  start.reject(new Error('n3 exited'));
+  start.reject(error);
   expect(await restart).toMatchObject([{ status }]);
 });
 

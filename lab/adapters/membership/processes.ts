@@ -7,6 +7,8 @@ export interface ProcessControl {
   /** Tells the checks that the node, which is down, is about to join. */
   prepare(node: NodeId, disk: 'empty' | 'with-data'): Promise<void>;
   kill(node: NodeId): Promise<void>;
+  /** Whether an error of `start` is the node's own, and not the lab's. */
+  isNodeFailure(error: unknown): boolean;
   /** Receives the error of a start in the background, which nobody awaits. */
   onLaunchError?(node: NodeId, error: unknown): void;
 }
@@ -67,7 +69,7 @@ export class MemberProcesses {
     try {
       await this.#control.start(node, lacksMajority);
     } catch (error) {
-      if (isMember()) throw error;
+      if (isMember() || !this.#control.isNodeFailure(error)) throw error;
       this.#failed(node, process, error);
       return;
     }

@@ -1,4 +1,5 @@
 import { MembershipCoordinator, type CoordinatedCluster } from '../../adapters/membership/coordinator.ts';
+import type { HandleOf } from '../../adapters/membership/probes.ts';
 import { allowsAnyChange } from '../../adapters/membership/steps.ts';
 import { openPeers } from '../../adapters/peers/open-peers.ts';
 import {
@@ -118,6 +119,7 @@ export class SupervisedCluster implements Cluster {
     const { kind, options, token, links, remove, resources } = parts;
     const { adapter, voters, alone } = options;
     const names = namesIn(options.nodes, (node) => parts.addressesOf(node).peers);
+    const handleOf: HandleOf = (node, timeoutMs) => this.#member(alone ?? node).handle(timeoutMs);
     this.kind = kind;
     this.hasAdapter = adapter !== undefined;
     this.inMemory = adapter?.inMemory === true;
@@ -154,7 +156,7 @@ export class SupervisedCluster implements Cluster {
         new OrderedStart(adapter, options.readyTimeoutMs + 5 * options.electionMs[1], options.electionMs[1]),
       );
     if (adapter?.members !== undefined && (alone === undefined || allowsAnyChange(adapter.members))) {
-      const joins = new MembershipCoordinator(adapter, adapter.members, this.#coordinated(options));
+      const joins = new MembershipCoordinator(adapter, adapter.members, this.#coordinated(options, handleOf));
       this.#joins = joins;
       if (!allowsAnyChange(adapter.members))
         this.memberLimits = {
@@ -175,7 +177,7 @@ export class SupervisedCluster implements Cluster {
       resources: this.#resources,
       printListeners: this.printListeners,
       installListeners: this.#installListeners,
-      handleOf: (node, timeoutMs) => this.#member(alone ?? node).handle(timeoutMs),
+      handleOf,
       onExit: (exit, claimed) => this.#report(exit, claimed),
       onFailure: this.#failure.resolve,
     };
@@ -276,15 +278,16 @@ export class SupervisedCluster implements Cluster {
   }
 
   /** Operations on fake peers do nothing. */
-  #coordinated({ nodes, voters, electionMs, alone }: ClusterOptions): CoordinatedCluster {
+  #coordinated({ nodes, voters, electionMs, alone }: ClusterOptions, handleOf: HandleOf): CoordinatedCluster {
     return {
       nodes,
       voters,
       electionMs,
       hasFakePeers: alone !== undefined,
-      handleOf: (node, timeoutMs) => this.#member(alone ?? node).handle(timeoutMs),
+      handleOf,
       settingsOf: (id) => ({ ...this.#member(alone ?? id).settings(), id }),
       start: (node, lacksMajority) => this.#startable(node).start(lacksMajority),
+      isNodeFailure: (error) => error instanceof NodeStartError,
       onLaunchError: (node, error) => {
         if (error instanceof NodeStartError && error.exit !== undefined)
           this.#report(error.exit, this.#joins?.excuseOf(node) ?? 'no-member');

@@ -8,6 +8,9 @@ export const voting = (...numbers: number[]): Membership => ({
   learners: [],
 });
 
+/** The error of a start that is the node's own fault. */
+export const exited = new Error('the node exited');
+
 const handleOf = (id: NodeId, leftMs: number): NodeHandle => ({ id, leftMs }) as NodeHandle;
 
 /** Returns a running store of three voters. `done` records the requests, and what the lab does to the nodes. */
@@ -53,6 +56,7 @@ export async function fakeStore(
       return note(`start ${id}`);
     },
     prepare: (id, disk) => note(`${disk} ${id}`),
+    isNodeFailure: (error) => error === exited,
     kill: (id) => note(`kill ${id}`),
   } satisfies CoordinatedCluster;
   const joins = new MembershipCoordinator(adapter, members, cluster);
