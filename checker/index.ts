@@ -59,6 +59,7 @@ export { priorityQueue, type PriorityQueueInput, type PriorityQueueOutput } from
 export { queue, type QueueInput, type QueueOutput } from './models/queue.ts';
 export { set, type SetInput, type SetOutput } from './models/set.ts';
 export { stack, type StackInput, type StackOutput } from './models/stack.ts';
+export { versionedKv, type VersionedKvInput, type VersionedKvOutput } from './models/versioned-kv.ts';
 export { Monitor, type MonitorVerdict } from './monitor/monitor.ts';
 export { RecordingMonitor } from './monitor/recording-monitor.ts';
 export { determinize, type NondeterministicModel } from './nondeterministic.ts';

@@ -1,6 +1,7 @@
 /** Further switches like those of `samples.ts`: bugs that a scenario must turn into harm, and designs that are correct. */
 import type { Patch } from './quirks.ts';
 import { before, samples } from './samples.ts';
+import { raceSamples } from './race-samples.ts';
 
 /** Makes a condition false. */
 const unless = (condition: string, sample: string): Patch['changes'][number] => [
@@ -100,4 +101,4 @@ const changes: readonly Patch[] = [
   },
 ];
 
-export const harmfulSamples: readonly Patch[] = [...changes, ...samples];
+export const harmfulSamples: readonly Patch[] = [...raceSamples, ...changes, ...samples];

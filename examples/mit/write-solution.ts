@@ -1,8 +1,9 @@
 /** Writes the sample solution into a folder in the layout of a given course year, optionally with a bug or quirk. */
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { bugs, rareBugs, type RareBugName } from './bugs.ts';
 import { quirks, type Patch } from './quirks.ts';
+import { inLayout, readLabRaft } from '../../lab/raftgo/lab-raft.ts';
 
 /**
  * The years in which the course's skeleton code changed its layout. The 2018 skeleton uses GOPATH packages.
@@ -18,41 +19,26 @@ interface SolutionOptions {
   readonly patches?: readonly Patch[];
 }
 
-const parts = ['raft.go', 'election.go', 'replication.go', 'snapshot.go'];
-
-const applyMsg = `
-type ApplyMsg struct {
-	CommandValid bool
-	Command      interface{}
-	CommandIndex int
-
-	SnapshotValid bool
-	Snapshot      []byte
-	SnapshotTerm  int
-	SnapshotIndex int
-}
-`;
-/**
- * The `CondInstallSnapshot` method that the 2021 skeleton requires. It can accept every snapshot, because the
- * solution delivers snapshots and entries to the service in order.
- */
-const condInstallSnapshot = `
-func (rf *Raft) CondInstallSnapshot(term int, index int, snapshot []byte) bool { return true }
-`;
+const layouts = {
+  2018: { prefix: '..', isOnePackage: true, hasCondInstall: false },
+  2021: { prefix: '6.824', isOnePackage: true, hasCondInstall: true },
+  2025: { prefix: '6.5840', isOnePackage: false, hasCondInstall: false },
+};
 
 /** Writes the solution's files under `folder`, and returns the directory that contains `raft.go`. */
 export async function writeSolution(
   folder: string,
   { year = 2025, bug, quirk, patches = [] }: SolutionOptions = {},
 ): Promise<string> {
-  const files = new Map<string, string>();
-  for (const name of parts) files.set(name, await readFile(join(import.meta.dirname, name), 'utf8'));
+  const files = await readLabRaft();
   if (bug !== undefined) applyPatch({ ...bugs, ...rareBugs }[bug], files);
   for (const patch of quirk === undefined ? [] : quirks[quirk]) applyPatch(patch, files);
   for (const patch of patches) applyPatch(patch, files);
 
   const raft = year === 2025 ? 'src/raft1' : 'src/raft';
-  const output = new Map([...files].map(([name, text]) => [`${raft}/${name}`, forYear(year, name, text)]));
+  const output = new Map(
+    [...files].map(([name, text]) => [`${raft}/${name}`, inLayout(layouts[year], name, text)]),
+  );
   if (year === 2021) output.set('src/go.mod', 'module 6.824\n\ngo 1.15\n');
   if (year === 2025) output.set('src/go.mod', 'module 6.5840\n\ngo 1.22\n');
   for (const [path, text] of output) {
@@ -62,7 +48,7 @@ export async function writeSolution(
   return join(folder, raft);
 }
 
-function applyPatch({ file, changes }: Patch, files: Map<string, string>): void {
+export function applyPatch({ file, changes }: Patch, files: Map<string, string>): void {
   for (const [from, to] of changes) {
     const text = files.get(file) ?? '';
     if (!text.includes(from)) throw new Error(`${file} no longer has: ${from}`);
@@ -71,16 +57,4 @@ function applyPatch({ file, changes }: Patch, files: Map<string, string>): void 
       text.replace(from, () => to),
     );
   }
-}
-
-function forYear(year: SolutionOptions['year'], name: string, text: string): string {
-  if (year === 2025) return text;
-  const older = text
-    .replaceAll(/\t"6\.5840\/(?:raftapi|tester1)"\n/g, '')
-    .replaceAll('6.5840/', year === 2018 ? '../' : '6.824/')
-    .replace(') raftapi.Raft {', ') *Raft {')
-    .replaceAll(/\b(?:raftapi|tester)\.(?=[A-Z])/g, '')
-    .replace('persister.Save(', 'persister.SaveStateAndSnapshot(');
-  if (name === 'raft.go') return older + applyMsg;
-  return name === 'snapshot.go' && year === 2021 ? older + condInstallSnapshot : older;
 }

@@ -14,6 +14,7 @@ import { shellWord } from '../support/shell-word.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import type { RunOptions } from './run-options.ts';
+import { serviceAt } from '../raftgo/service-folder.ts';
 
 export interface ClockedFile {
   readonly file: string;
@@ -32,6 +33,11 @@ export async function clockedTestbed(spec: NodeSpec, file: string): Promise<Test
   const { buildVirtualTestbed } = await import('../stages/testbed/build-testbed.ts');
   const { reason, remedy } = noSeparateClocks;
   using interrupt = interruptSignal('stopping');
+  const course = spec.program.kind === 'course' ? await serviceAt(spec.program.folder) : undefined;
+  if (course !== undefined)
+    return await (
+      await import('../stages/testbed/service-testbed.ts')
+    ).buildServiceTestbed(spec, course, interrupt.signal);
   return await buildVirtualTestbed(
     spec,
     { signal: interrupt.signal, logLine },

@@ -9,7 +9,7 @@ import {
   type NodeSpec,
   type SpellOption,
 } from '../cluster/node-spec.ts';
-import { laterLabAt } from '../raftgo/later-labs.ts';
+import { isLaterLab } from '../raftgo/later-labs.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { labRoot } from '../support/lab-root.ts';
@@ -48,10 +48,10 @@ export async function findNode(
   if (isOptional && process.cwd() === labRoot) return nodeSpec(options, spell);
   const directory = folder ?? '.';
   const [only, ...others] = await bestCandidates(directory);
-  if (only === undefined && (await laterLabAt(directory)) !== undefined) {
+  if (only === undefined && (await isLaterLab(directory))) {
     if (acceptsLaterLab) return nodeSpec({ ...options, folder: undefined, course: directory }, spell);
     throw usage(
-      `${resolve(directory)} is a later lab of the course, which only the course's own tests can drive. Name the folder of your raft.go, or run those tests:\n  ${labCommand} verify ${shellWord(directory)}`,
+      `${resolve(directory)} is a later lab of the course, and no Raft node. Name the folder of your raft.go, or test that lab:\n  ${labCommand} verify ${shellWord(directory)}`,
     );
   }
   if (only === undefined && isOptional) return nodeSpec(options, spell);

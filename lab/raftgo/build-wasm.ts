@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LabError } from '../support/lab-error.ts';
 import { buildCourse, type BuildCourseOptions } from './build-course.ts';
-import { readCourseFolder } from './course-folder.ts';
+import { readCourseFolder, type CourseFolder } from './course-folder.ts';
 import { CompileError, goWithOverlay } from './go-build.ts';
 import { goCaches } from './go-environment.ts';
-import { goVersion } from './go-tool.ts';
+import { goVersion, type GoOptions } from './go-tool.ts';
 import { CannotSimulate, notInstrumented, notPortable, oldGo, wasmExportSince } from './not-simulated.ts';
 import { runtimeOverlay } from './runtime-edits.ts';
 import { temporaryFolder } from './temporary-folder.ts';
@@ -19,6 +19,7 @@ import {
   wasmSettings,
   type Instrumentation,
 } from './wasm-overlay.ts';
+import { ownFilesOf } from './overlay.ts';
 
 /** @param goMinor Go's minor version, such as 22 */
 export function canSimulate(goMinor: number): boolean {
@@ -35,7 +36,35 @@ export async function buildCourseWasm(
   { hints = {}, signal }: BuildCourseOptions = {},
 ): Promise<Uint8Array> {
   const course = await readCourseFolder(folder);
-  const go = { cwd: course.root, env: { ...(await goCaches()), ...wasmSettings }, signal };
+  const built = await compileWasm(course, { hints, signal });
+  if (typeof built !== 'string') return built;
+  await using work = await temporaryFolder(join(tmpdir(), 'raft-lab-wasm-'));
+  // The code is at fault only if the native build fails too. That build then throws its own error.
+  await buildCourse(folder, join(work.path, 'node'), { hints, signal });
+  const plain = await compileWasm(course, { hints, signal }, []);
+  throw new CannotSimulate(
+    course.folder,
+    typeof plain === 'string'
+      ? notPortable(plain, await unportableImport(course, plain, await goFor(course, signal)))
+      : notInstrumented(built),
+  );
+}
+
+async function goFor({ root }: CourseFolder, signal: AbortSignal | undefined): Promise<GoOptions> {
+  return { cwd: root, env: { ...(await goCaches()), ...wasmSettings }, signal };
+}
+
+/**
+ * Returns the module, or Go's errors.
+ * @param files those to instrument
+ * @throws CannotSimulate if Go is too old
+ */
+export async function compileWasm(
+  course: CourseFolder,
+  { hints = {}, signal }: BuildCourseOptions,
+  files = ownFilesOf(course),
+): Promise<Uint8Array | string> {
+  const go = await goFor(course, signal);
   const minor = await goVersion(go);
   if (!canSimulate(minor)) throw new CannotSimulate(course.folder, oldGo(minor));
   await using work = await temporaryFolder(join(tmpdir(), 'raft-lab-wasm-'));
@@ -65,15 +94,6 @@ export async function buildCourseWasm(
   }
 
   // The lab's locks are types of their own, so code that passes a lock to another package needs the standard ones.
-  const errors = (await build({ tracksLocks: true })) && (await build({ tracksLocks: false }));
-  if (errors === undefined) return await readFile(out);
-  // The code is at fault only if the native build fails too. That build then throws its own error.
-  await buildCourse(folder, join(work.path, 'node'), { hints, signal });
-  const plainErrors = await build({ tracksLocks: false, files: [] });
-  throw new CannotSimulate(
-    course.folder,
-    plainErrors === undefined
-      ? notInstrumented(errors)
-      : notPortable(plainErrors, await unportableImport(course, plainErrors, go)),
-  );
+  const errors = (await build({ tracksLocks: true, files })) && (await build({ tracksLocks: false, files }));
+  return errors ?? (await readFile(out));
 }

@@ -6,6 +6,7 @@ import { usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { isWithin, readModule, readWorkspace, type GoModule } from './go-mod.ts';
 import { importsOf, hasEmptyBody, packageOf } from './go-source.ts';
+import type { ServiceApi } from './source-map.ts';
 
 export interface CourseFolder {
   readonly skeleton: 'mit' | 'tinykv';
@@ -30,10 +31,21 @@ export interface CourseFolder {
   readonly files: readonly SourceFile[];
   /** Whether the student has implemented `Snapshot` (`handleSnapshot` in TinyKV). */
   readonly hasSnapshots: boolean;
+  /** Set if the student's key-value service is built on this Raft, and not the lab's. */
+  readonly service?: Service;
+}
+
+export interface Service {
+  readonly folder: string;
+  readonly api: ServiceApi;
+  /** The files of its package, and of the student's other packages that it imports, except the Raft. */
+  readonly files: readonly SourceFile[];
 }
 
 export interface SourceFile {
   readonly path: string;
+  /** What reports call the file. By default, the last part of its path. */
+  readonly name?: string | undefined;
   readonly text: string;
 }
 
@@ -189,9 +201,11 @@ async function moduleOf(
     if (root === top || root === dirname(root)) break;
   }
   // There is no go.mod, so a module is generated. Its root is the parent folder if that contains the course's
-  // `labrpc` or `tester1`, and otherwise the student's folder itself.
+  // `labrpc`, `tester1` or key-value lab, and otherwise the student's folder itself.
   const above = folder === top ? folder : dirname(folder);
-  const source = ['labrpc', 'tester1'].some((name) => existsSync(join(above, name))) ? above : folder;
+  const source = ['labrpc', 'tester1', 'kvraft', 'kvraft1'].some((name) => existsSync(join(above, name)))
+    ? above
+    : folder;
   return { ...at(source), module: prefix.startsWith('.') ? 'course' : prefix, isGenerated: true, source };
 }
 

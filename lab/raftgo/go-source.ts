@@ -93,6 +93,13 @@ export function identifiersIn(text: string): string[] {
   return tokens.filter((name, at) => /^[\p{L}_]/u.test(name) && tokens[at - 1] !== '.');
 }
 
+/** Returns the names that the files use from the package with this name. */
+export function namesTakenFrom(name: string, files: readonly string[]): string[] {
+  return files.flatMap(
+    (text) => withoutComments(text).match(new RegExp(String.raw`(?<=\b${name}\.)\w+`, 'g')) ?? [],
+  );
+}
+
 /** Matches code that needs the parts of the course's tester that the lab does not provide. */
 export const testerCode = /\blabrpc\.(?:Make)?Network\b|\btesting\.T\b/;
 

@@ -27,8 +27,8 @@ export function instrument(
 ): Instrumented {
   const map: Pick<SourceMap, 'sites' | 'blocks'> = { sites: [], blocks: [] };
   const started = new Set(files.flatMap(({ text }) => startedFunctions(text)));
-  const changed = files.map(({ path, text }) => {
-    const insertions = new Insertions(basename(path), map, countsIterations);
+  const changed = files.map(({ path, name: file = basename(path), text }) => {
+    const insertions = new Insertions(file, map, countsIterations);
     const { packageEnd, functions, lists } = parseGo(text);
     for (const { name = '', followsGo, body } of functions)
       if (followsGo || started.has(name)) insertions.atStartOfGoroutine(body);

@@ -1,9 +1,10 @@
-/** Finds the labs of MIT's course that build a service on the student's Raft. Only the course's tests can drive them. */
+/** Finds the labs of MIT's course that build a service on the student's Raft. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { describeNode, nodeSpec } from '../cluster/node-spec.ts';
 import { sourcesIn } from './course-folder.ts';
 import { importsOf } from './go-source.ts';
+import { raftFolders, serviceAt } from './service-folder.ts';
 
 /** The labs' folders in all years, relative to `src`, in the order of the course. */
 const labFolders = [
@@ -17,7 +18,6 @@ const labFolders = [
   'shardkv1',
   'shardkv',
 ];
-const raftFolders = ['raft1', 'raft'];
 /** The depth of `src/shardkv1/shardgrp/shardrpc`. */
 const depthMax = 3;
 
@@ -55,8 +55,13 @@ export async function laterLabAt(folder: string): Promise<LaterLab | undefined> 
   return undefined;
 }
 
+/** The key-value lab counts even without the course's tests. */
+export async function isLaterLab(folder: string): Promise<boolean> {
+  return ((await laterLabAt(folder)) ?? (await serviceAt(folder))) !== undefined;
+}
+
 /** Names the code in the folder of a raft.go or of a later lab, for a verdict. */
 export async function describeCourseCode(course: string): Promise<string> {
-  if ((await laterLabAt(course)) === undefined) return describeNode(nodeSpec({ course }));
+  if (!(await isLaterLab(course))) return describeNode(nodeSpec({ course }));
   return `the service in ${course === '.' ? 'this folder' : course}`;
 }

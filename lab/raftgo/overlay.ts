@@ -27,6 +27,8 @@ import {
   withImports,
   withoutComments,
   withoutUnusedCode,
+  namesTakenFrom,
+  packageOf,
 } from './go-source.ts';
 import { ownPersister, withoutMethods, withoutPersister } from './own-persister.ts';
 
@@ -56,6 +58,11 @@ export function generatedModule({ module, files, workspace }: CourseFolder): Mod
 export const isTester = ({ path, text }: SourceFile): boolean =>
   /^(?:config|server|test|proxy)\.go$/.test(basename(path)) || testerCode.test(text);
 
+/** The `server.go` of `rsm` belongs to the tester, like that of Raft. */
+export function isServiceServer({ path }: SourceFile): boolean {
+  return basename(path) === 'server.go' && basename(dirname(path)) !== 'rsm';
+}
+
 /**
  * Some students debug with this replacement for `sync.Mutex`. Its older versions report false deadlocks under
  * a newer Go, and every version ends the process after a long pause, so the lab turns it off.
@@ -68,25 +75,44 @@ export async function overlayFor(
   hints: Hints,
 ): Promise<{ readonly overlay: Overlay; readonly program: string }> {
   if (course.skeleton === 'tinykv') return overlayForTinyKv(course, hints);
-  const { folder, source, files } = course;
+  const { folder, source } = course;
   const overlay: Overlay = new Map();
-  // A debugging function that takes the tester's `config` compiles only with the tester.
-  const testers = files.filter((file) => isTester(file) || /^func \w+\(.*\*config\b/m.test(file.text));
-  const used = files.flatMap((file) => (testers.includes(file) ? [] : identifiersIn(file.text)));
-  const pruned = withoutUnusedCode(textsOf(testers), ['Make', 'Raft', 'init', ...used]);
-  for (const [at, { path, text }] of testers.entries()) overlay.set(path, pruned[at] ?? text);
+  await replaceTester(overlay, course, hints);
+  const program = await addNode(overlay, course, { labrpc: join(source, 'labrpc'), raft: folder });
+  overlay.set(join(programFolder(course), 'only_printed.go'), goOnlyPrinted(course));
+  await makeBuildable(overlay, course);
+  return { overlay, program };
+}
 
+/** Returns the files of the Raft and of its service. */
+export function ownFilesOf({ files, service }: CourseFolder): SourceFile[] {
+  return [...files, ...(service?.files ?? [])];
+}
+
+/** Replaces the tester, the network and the persister of MIT's course. */
+export async function replaceTester(overlay: Overlay, course: CourseFolder, hints: Hints): Promise<void> {
+  const [{ source }, files] = [course, ownFilesOf(course)];
+  for (const [folder, own] of Map.groupBy(files, ({ path }) => dirname(path))) {
+    // A debugging function that takes the tester's `config` compiles only with the tester.
+    const { testers = [], code = [] } = Object.groupBy(own, (file) =>
+      (isTester(file) && (folder === course.folder || !isServiceServer(file))) ||
+      /^func \w+\(.*\*config\b/m.test(file.text)
+        ? 'testers'
+        : 'code',
+    );
+    const used = [
+      ...textsOf(code).flatMap(identifiersIn),
+      ...namesTakenFrom(packageOf(own[0]?.text ?? ''), textsOf(course.service?.files ?? [])),
+    ];
+    const pruned = withoutUnusedCode(textsOf(testers), ['Make', 'Raft', 'init', ...used]);
+    for (const [at, { path, text }] of testers.entries()) overlay.set(path, pruned[at] ?? text);
+  }
   await replacePackage(overlay, join(source, 'labrpc'), 'labrpc');
   await keepAdditions(overlay, join(source, 'labrpc'), 'labrpc', files);
   overlay.set(join(source, 'labrpc', 'hints.go'), goHints(hints));
   await replacePersister(overlay, course);
   for (const name of ['labgob', 'raftapi'])
     if (!existsSync(join(source, name))) await replacePackage(overlay, join(source, name), name);
-
-  const program = await addNode(overlay, course, { labrpc: join(source, 'labrpc'), raft: folder });
-  overlay.set(join(programFolder(course), 'only_printed.go'), goOnlyPrinted(course));
-  await makeBuildable(overlay, course);
-  return { overlay, program };
 }
 
 /**
@@ -94,9 +120,12 @@ export async function overlayFor(
  * off the deadlock detector. The overlay must already import every package that is to be built.
  * @param tested the folder whose tests are built
  */
-export async function makeBuildable(overlay: Overlay, course: CourseFolder, tested?: string): Promise<void> {
-  const { folder, files, packageName } = course;
-  const imports = files.flatMap(({ text }) => importsOf(text).map(({ path }) => path));
+export async function makeBuildable(
+  overlay: Overlay,
+  course: CourseFolder,
+tested?: string): Promise<void> {
+  const { folder, packageName } = course;
+  const imports = ownFilesOf(course).flatMap(({ text }) => importsOf(text).map(({ path }) => path));
   if (imports.includes(deadlockDetector))
     overlay.set(
       join(folder, 'raft-lab-deadlock.go'),
@@ -267,11 +296,12 @@ export const programFolder = ({ source }: CourseFolder): string => join(source, 
 export async function replacePackage(overlay: Overlay, folder: string, name: string): Promise<void> {
   for (const { path } of await sourcesIn(folder)) overlay.set(path, null);
   for (const file of await readdir(join(bridge, name)))
-    if (!file.endsWith('_test.go'))
-      overlay.set(join(folder, file), await readFile(join(bridge, name, file), 'utf8'));
+    if (!file.endsWith('_test.go')) overlay.set(join(folder, file), await bridgeFile(join(name, file)));
 }
 
-const textsOf = (files: readonly SourceFile[]): string[] => files.map(({ text }) => text);
+export const bridgeFile = (path: string): Promise<string> => readFile(join(bridge, path), 'utf8');
+
+export const textsOf = (files: readonly SourceFile[]): string[] => files.map(({ text }) => text);
 
 /**
  * Restores the declarations that a student has added to a package that the lab replaces, if the Raft uses
@@ -279,7 +309,7 @@ const textsOf = (files: readonly SourceFile[]): string[] => files.map(({ text })
  * @param name the package's name in the student's code
  * @param alsoUsed further names whose declarations are needed
  */
-async function keepAdditions(
+export async function keepAdditions(
   overlay: Overlay,
   folder: string,
   name: string,
@@ -289,12 +319,8 @@ async function keepAdditions(
   const own = [...overlay].flatMap(([path, text]) =>
     dirname(path) === folder ? namesDeclaredIn(text ?? '') : [],
   );
-  const selectors = raft.flatMap(({ path, text }) => [
-    ...withoutComments(overlay.get(path) ?? text).matchAll(new RegExp(String.raw`\b${name}\.(\w+)`, 'g')),
-  ]);
-  const missing = [...selectors.map(([, used = '']) => used), ...alsoUsed].filter(
-    (used) => !own.includes(used),
-  );
+  const texts = raft.map(({ path, text }) => overlay.get(path) ?? text);
+  const missing = [...namesTakenFrom(name, texts), ...alsoUsed].filter((used) => !own.includes(used));
   if (missing.length === 0) return;
   const files = await sourcesIn(folder);
   const additions = withoutUnusedCode(textsOf(files), missing, own);
@@ -304,7 +330,7 @@ async function keepAdditions(
 
 /** `Persister` was in the Raft's package until 2025. Since then it is in the tester's, which is replaced with it. */
 async function replacePersister(overlay: Overlay, course: CourseFolder): Promise<void> {
-  const { files, packageName } = course;
+  const [{ packageName }, files] = [course, ownFilesOf(course)];
   const imported = files.flatMap(({ text }) => importsOf(text).map(({ path }) => basename(path)));
   const tester = imported.find((name) => /^tester\d*$/.test(name));
   const folder = tester === undefined ? course.folder : join(course.source, tester);
@@ -315,16 +341,18 @@ async function replacePersister(overlay: Overlay, course: CourseFolder): Promise
     raft,
   );
   if (tester === undefined) {
-    for (const { path, text } of files) {
+    for (const { path, text } of course.files) {
       const rest = withoutPersister(overlay.get(path) ?? text);
       if (rest !== undefined) overlay.set(path, rest);
     }
   } else {
     await replacePackage(overlay, folder, 'tester1');
+    if (course.service !== undefined)
+      overlay.set(join(folder, 'clnt.go'), await bridgeFile('_service/tester1/clnt.go'));
     await keepAdditions(overlay, folder, 'tester', files, own.files.flatMap(identifiersIn));
   }
   for (const name of ['persister.go', 'own_methods.go']) {
-    const text = withoutMethods(await readFile(join(bridge, 'tester1', name), 'utf8'), own.names);
+    const text = withoutMethods(await bridgeFile(join('tester1', name)), own.names);
     if (tester !== undefined) overlay.set(join(folder, name), text);
     else
       overlay.set(join(folder, `raft-lab-${name}`), text.replace('package tester', `package ${packageName}`));
@@ -351,7 +379,7 @@ async function rewriteWorkspaceImports(
   tested: string,
 ): Promise<void> {
   const roots = [
-    ...course.files,
+    ...ownFilesOf(course),
     ...(await sourcesIn(tested, { withTests: true })),
     ...(await sourcesIn(join(course.source, 'main'))),
   ];

@@ -1,5 +1,5 @@
 /** Computes the overlay and the flags that build a student's Raft as a WebAssembly module for the simulator. */
-import { basename, join } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { importPath, type CourseFolder } from './course-folder.ts';
 import { instrument } from './instrument.ts';
 import {
@@ -9,9 +9,11 @@ import {
   resolveBridgeImports,
   type Hints,
   type Overlay,
+  ownFilesOf,
 } from './overlay.ts';
 import type { RuntimeEdit } from './runtime-edits.ts';
 import type { SourceMap } from './source-map.ts';
+import { serviceOverlayFor } from './service-overlay.ts';
 
 export const wasmSettings = { GOOS: 'wasip1', GOARCH: 'wasm' };
 
@@ -41,7 +43,7 @@ export interface Instrumentation {
    * and does not change a run.
    */
   readonly tracksLocks: boolean;
-  /** The files to instrument. The default is the whole package. */
+  /** The files to instrument. The default is all of the student's. */
   readonly files?: CourseFolder['files'];
   /** As for `instrument`. */
   readonly countsIterations?: boolean;
@@ -52,11 +54,13 @@ export async function wasmOverlayFor(
   hints: Hints,
   instrumentation: Instrumentation,
 ): ReturnType<typeof overlayFor> {
-  const { overlay, program } = await overlayFor(course, hints);
+  const { overlay, program } = await (course.service === undefined
+    ? overlayFor(course, hints)
+    : serviceOverlayFor(course, course.service));
   const folder = programFolder(course);
   const map = await addInstrumentation(overlay, course, folder, instrumentation);
   // The simulator has no files with time zones. Go's own copy of them would slow down every other node's start.
-  if (course.files.some(({ text }) => text.includes('LoadLocation')))
+  if (ownFilesOf(course).some(({ text }) => text.includes('LoadLocation')))
     overlay.set(
       join(course.folder, 'raft-lab-zones.go'),
       `package ${course.packageName}\n\nimport _ "time/tzdata"\n`,
@@ -77,12 +81,16 @@ export async function addInstrumentation(
   overlay: Overlay,
   course: CourseFolder,
   folder: string,
-  { tracksLocks, files: chosen = course.files, countsIterations }: Instrumentation,
+  { tracksLocks, files: chosen = ownFilesOf(course), countsIterations }: Instrumentation,
 ): Promise<SourceMap> {
   const [schedule, sync] = [join(folder, 'schedule'), join(folder, 'sync')];
+  const { service } = course;
+  // A service has several packages, whose files may have the same names.
+  const top = service === undefined ? course.folder : course.source;
+  const nameOf = (path: string): string => (service === undefined ? basename(path) : relative(top, path));
   const sources = chosen.flatMap(({ path, text }) => {
     const current = overlay.get(path);
-    return current === null ? [] : [{ path, text: current ?? text }];
+    return current === null ? [] : [{ path, name: nameOf(path), text: current ?? text }];
   });
   const { files, sites, blocks } = instrument(
     sources,
@@ -101,11 +109,16 @@ export async function addInstrumentation(
   );
   resolveBridgeImports(overlay, course, { schedule });
   return {
-    packagePath: importPath(course, course.folder),
-    files: files.map(({ path }) => basename(path)),
+    packagePath: importPath(course, top),
+    service: service && { api: service.api, raft: nameOf(course.folder) },
+    files: files.map(({ path }) => nameOf(path)),
     sources: chosen
       .filter(({ path }) => overlay.get(path) !== null)
-      .map(({ path, text }) => ({ path: basename(path), text: text.replaceAll('\uFEFF', '') })),
+      .map(({ path, text }) => ({
+        path: nameOf(path),
+        name: nameOf(path),
+        text: text.replaceAll('\uFEFF', ''),
+      })),
     sites,
     blocks,
   };

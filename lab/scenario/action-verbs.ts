@@ -11,6 +11,9 @@ import {
   type Action,
   type ActionOf,
   type Nodes,
+  type Interference,
+  clerkMethods,
+  stallPoints,
 } from './scenario.ts';
 
 const roundTripsMax = 100;
@@ -59,13 +62,18 @@ function patternOf(line: Line): string {
   }
 }
 
+function keyOf(line: Line): string {
+  const [key] = line.match(
+    /^(?!\.\.?$|raft-lab-)[\w.-]{1,256}$/,
+    'a key of 1 to 256 characters from A-Z a-z 0-9 . _ -',
+  );
+  return key;
+}
+
 const operation =
   (f: 'read' | 'write') =>
   (line: Line, isOptional: boolean): Action => {
-    const [key] = line.match(
-      /^(?!\.\.?$|raft-lab-)[\w.-]{1,256}$/,
-      'a key of 1 to 256 characters from A-Z a-z 0-9 . _ -',
-    );
+    const key = keyOf(line);
     const value = f === 'write' && line.has('=') && { value: line.text('a value') };
     const fields = { f, key, ...value, at: line.has('at') ? line.nodes() : 'leader' };
     if (line.has('within')) return { kind: 'perform', ...fields, withinMs: line.durationMs() };
@@ -126,9 +134,32 @@ function run(line: Line): Action {
     throw new LineError('a round trip needs peers; name them after "with"');
   const roundTrips = line.count(roundTripsMax);
   line.oneOf(['round-trips', 'round-trip'], 'round-trips');
+  return { kind: 'run-round-trips', ...nodes, roundTrips, ...interferenceOf(line) };
+}
+
+function interferenceOf(line: Line): { interference: Interference } | undefined {
   const how = line.accept('hold', 'drop');
-  const interference = how && { interference: { how, what: line.oneOf(['requests', 'responses']) } };
-  return { kind: 'run-round-trips', ...nodes, roundTrips, ...interference };
+  return how && { interference: { how, what: line.oneOf(['requests', 'responses']) } };
+}
+
+function stall(line: Line): Action {
+  const nodes = line.nodes();
+  line.oneOf(['at']);
+  const point = line.oneOf([...stallPoints, 'applyCh']);
+  return {
+    kind: 'stall',
+    nodes,
+    point,
+    ...(point !== 'applyCh' && line.startsWithNumber && { ordinal: line.count(100) }),
+  };
+}
+
+function call(line: Line): Action {
+  const clerk = Number(line.match(/^c([1-9])$/, 'a clerk, such as c1')[1]);
+  const f = line.oneOf([...clerkMethods, 'again']);
+  const begins = f !== 'again' && { operation: { f, key: keyOf(line) } };
+  line.oneOf(['at']);
+  return { kind: 'call', clerk, ...begins, node: line.nodes(['hold', 'drop']), ...interferenceOf(line) };
 }
 
 const ending =
@@ -150,6 +181,8 @@ export const actionVerbs = {
   elect: (line) => ({ kind: 'elect', ...nodeAndPeers(line) }),
   run,
   release: () => ({ kind: 'release' }),
+  stall,
+  call,
   let: bind,
   write: operation('write'),
   read: operation('read'),

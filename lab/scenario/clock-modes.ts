@@ -5,13 +5,28 @@ const writesMax = 100;
 const runMsMax = 60_000;
 
 /** Returns why the action cannot run with these clocks and what to do about it, or undefined if it can. */
-export function whyUnavailable(action: Action, clocks: Settings['clocks']): string | undefined {
+export function whyUnavailable(action: Action, { clocks, clerks }: Settings): string | undefined {
   const needed = clocksFor(action);
   if (needed === 'either' || needed === clocks)
-    return clocks === 'separate' ? whyOutOfBounds(action) : undefined;
+    return clocks === 'separate' ? (whyOutOfBounds(action) ?? whyWrongClients(action, clerks)) : undefined;
   return needed === 'separate'
     ? 'this line controls the clocks and messages of single nodes; begin the file with "clocks separate"'
     : 'this line needs all nodes on one clock; remove it, or the line "clocks separate"';
+}
+
+function whyWrongClients(action: Action, clerks = 0): string | undefined {
+  if (action.kind === 'call')
+    return action.clerk <= clerks
+      ? undefined
+      : `there is no such clerk; set "clerks ${action.clerk}" before the first action`;
+  const needsLabService =
+    ['send', 'perform', 'read-back'].includes(action.kind) ||
+    (action.kind === 'inject' && action.fault.kind === 'snapshot') ||
+    (action.kind === 'stall' && action.point === 'applyCh') ||
+    (action.kind === 'wait' && !['leader', 'no-leader', 'leads'].includes(action.until));
+  return clerks > 0 && needsLabService
+    ? 'the lab reaches a key-value service only through its clerks; use "call", "converge" or "compact every"'
+    : undefined;
 }
 
 function whyOutOfBounds(action: Action): string | undefined {
@@ -31,10 +46,14 @@ function clocksFor(action: Action): Settings['clocks'] | 'either' {
     case 'run-for':
     case 'run-round-trips':
     case 'release':
+    case 'stall':
+    case 'call':
       return 'separate';
     case 'elect':
       return action.peers === undefined || action.peers === 'all' ? 'either' : 'separate';
     case 'restart':
+    case 'resume':
+    case 'heal':
     case 'converge':
     case 'send':
     case 'read-back':
@@ -45,6 +64,8 @@ function clocksFor(action: Action): Settings['clocks'] | 'either' {
     case 'let':
       return ['spare', 'sender', 'receiver'].includes(action.selector) ? 'shared' : 'either';
     case 'inject':
+      if (action.fault.kind === 'partition')
+        return action.fault.shape === 'isolate' && action.fault.others === undefined ? 'either' : 'shared';
       return ['kill', 'power-cut', 'snapshot'].includes(action.fault.kind) ? 'either' : 'shared';
     case 'wait':
       return [...nodeStates, 'leader', 'no-leader', 'responses'].includes(action.until) ? 'either' : 'shared';

@@ -43,16 +43,20 @@ export class Effects {
   readonly #active = new Map<Ending | undefined, Active>();
   readonly #labelled = new Map<string, ActionOf<'inject'>[]>();
   /** What earlier lines have left to wait for, or to release. */
-  readonly #pending = new Set<'request' | 'operations' | 'messages'>();
+  readonly #pending = new Set<'request' | 'operations' | 'messages' | 'goroutines'>();
 
   /** Takes the next action. Returns why it has no effect, or undefined if it may have one. */
   add(action: Action): string | undefined {
     switch (action.kind) {
       case 'inject':
         return this.#begin(action);
+      case 'stall':
+        this.#pending.add('goroutines');
+        return undefined;
+      case 'resume':
+        return this.#pending.has('goroutines') ? undefined : this.#endOn(action);
       case 'heal':
       case 'restart':
-      case 'resume':
       case 'start-clients':
         return this.#endOn(action);
       case 'end':
@@ -63,6 +67,7 @@ export class Effects {
       case 'send':
         this.#pending.add('operations');
         return undefined;
+      case 'call':
       case 'run-round-trips':
         if (action.interference?.how === 'hold') this.#pending.add('messages');
         return undefined;

@@ -86,7 +86,7 @@ class Parser {
       : { kind: 'inject', fault: readFault(verb, line), ...(line.has('as') && { label: newName(line) }) };
     this.#declare(action);
     line.requireEnd();
-    const invalid = whyUnavailable(action, clocks) ?? this.#whyInvalid(action);
+    const invalid = whyUnavailable(action, this.settings) ?? this.#whyInvalid(action);
     if (invalid !== undefined) throw new LineError(invalid);
     this.actions.push({ ...action, line: number, text: line.written, isOptional });
     const reason = this.effects.add(action);
@@ -101,6 +101,8 @@ class Parser {
       throw new LineError('separate clocks have no random clients; remove the line "rate"');
     if (settings.clocks === 'separate' && settings.copies !== undefined)
       throw new LineError('a run with separate clocks repeats exactly; remove the line "copies"');
+    if (settings.clocks === 'shared' && settings.clerks !== undefined)
+      throw new LineError('clerks need separate clocks; begin the file with "clocks separate"');
     this.settings = settings;
     const earlier = this.#stated.get(verb);
     this.#stated.set(verb, number);

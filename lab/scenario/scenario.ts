@@ -23,6 +23,15 @@ export const clusterStates = ['leader', 'no-leader', 'changing', 'done', 'respon
 /** Until when `run` can run a node's clock. */
 export const goals = ['campaigns', 'commits', 'catches-up'] as const;
 
+/** Where a goroutine can stall: before `Lock`, after `Unlock`, before `Call`, before a send, and at its start. */
+export const stallPoints = ['lock', 'unlock', 'call', 'send', 'go'] as const;
+
+export const clerkMethods = ['get', 'put', 'append'] as const;
+export interface ClerkOperation {
+  readonly f: (typeof clerkMethods)[number];
+  readonly key: string;
+}
+
 /** The settings of nodes with separate clocks, if they take their timeouts from the lab. */
 export const clockedTimes = { heartbeatMs: 50, electionMs: [300, 600] as [number, number] };
 
@@ -89,6 +98,10 @@ interface ActionFields {
   'run-for': OnClock & { ms: number };
   'run-round-trips': OnClock & { roundTrips: number; interference?: Interference };
   release: object;
+  /** `ordinal` selects one of the places of this kind, in the order in which the next line reaches them. */
+  stall: { nodes: Nodes; point: (typeof stallPoints)[number] | 'applyCh'; ordinal?: number };
+  /** A clerk reaches a node. Without an operation, or if its last one has not returned, it retries that one. */
+  call: { clerk: number; node: Nodes; operation?: ClerkOperation; interference?: Interference };
 }
 
 export type ActionOf<Kind extends keyof ActionFields> = {
@@ -116,6 +129,8 @@ export interface Settings {
   readonly seed?: number | undefined;
   /** Each node takes a snapshot whenever it has applied this many entries. */
   readonly compactEvery?: number | undefined;
+  /** Set if the nodes are a key-value service: how many of its clerks the lines can name. */
+  readonly clerks?: number | undefined;
   /** On how many real clusters the scenario runs. */
   readonly copies?: number | undefined;
 }
@@ -135,6 +150,7 @@ export interface Scenario extends Settings {
 export function nodesOf(action: Action): Nodes[] {
   if (action.kind === 'inject') return targetsOf(action.fault).map(([, target]) => target);
   if (action.kind === 'wait') return [action.nodes ?? [], action.to ?? []].flat();
+  if (action.kind === 'call') return [action.node];
   if ('at' in action) return [action.at];
   if ('node' in action) return [action.node, action.peers ?? []].flat();
   return 'nodes' in action ? [action.nodes] : [];

@@ -6,6 +6,7 @@ import type { Settings } from './scenario.ts';
 export const settingVerbs = {
   clocks: (line) => ({ clocks: line.oneOf(['separate']) }),
   nodes: (line) => ({ nodes: line.count(votersMax) }),
+  clerks: (line) => ({ clerks: line.count(9) }),
   rate: (line) => ({ rate: line.count(100_000) }),
   seed: (line) => ({ seed: line.has('0') ? 0 : line.count(2 ** 32 - 1) }),
   copies: (line) => ({ copies: line.count(1_000) }),
@@ -24,11 +25,12 @@ export function isSetting(line: string): boolean {
 /** Replaces all settings of a text. The new ones follow its leading comments. */
 export function withSettings(
   text: string,
-  { clocks, nodes, rate, seed, compactEvery, copies }: Partial<Settings>,
+  { clocks, nodes, clerks, rate, seed, compactEvery, copies }: Partial<Settings>,
 ): string {
   const values = {
     clocks: clocks === 'shared' ? undefined : clocks,
     nodes,
+    clerks,
     rate,
     seed,
     'compact every': compactEvery,

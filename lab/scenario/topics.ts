@@ -3,15 +3,27 @@ import { scenarioFrom } from './parse-scenario.ts';
 import type { Action, Scenario } from './scenario.ts';
 
 /** What a run can need, in the order of an assignment's parts: no writes, writes, a restart, a snapshot. */
-export const topics = ['election', 'replication', 'persistence', 'snapshots'] as const;
+export const raftTopics = ['election', 'replication', 'persistence', 'snapshots'] as const;
+/** A key-value service without and with snapshots. */
+export const serviceTopics = ['kv', 'kv-snapshots'] as const;
+export const topics = [...raftTopics, ...serviceTopics] as const;
 export type Topic = (typeof topics)[number];
 
 export function isAfter(topic: Topic, other: Topic): boolean {
   return topics.indexOf(topic) > topics.indexOf(other);
 }
 
+export function isServiceTopic(topic: Topic): boolean {
+  return isAfter(topic, 'snapshots');
+}
+
+export function hasSnapshots(topic: Topic): boolean {
+  return topic === 'snapshots' || topic === 'kv-snapshots';
+}
+
 /** Returns the last topic that the scenario needs. */
-export function topicOf({ compactEvery, actions }: Scenario): Topic {
+export function topicOf({ clerks, compactEvery, actions }: Scenario): Topic {
+  if (clerks !== undefined) return compactEvery === undefined ? 'kv' : 'kv-snapshots';
   if (compactEvery !== undefined) return 'snapshots';
   return topics.findLast((topic) => actions.some((action) => topicOfAction(action) === topic)) ?? 'election';
 }
@@ -22,7 +34,7 @@ export function upToTopic(scenario: Scenario, topic: Topic): Scenario {
     if (!isAfter(topicOfAction(action), topic)) return action.text;
     return action.kind === 'converge' ? 'wait leader' : [];
   });
-  return scenarioFrom(topic === 'snapshots' ? scenario : { ...scenario, compactEvery: undefined }, lines);
+  return scenarioFrom(hasSnapshots(topic) ? scenario : { ...scenario, compactEvery: undefined }, lines);
 }
 
 function topicOfAction(action: Action): Topic {

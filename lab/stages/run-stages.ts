@@ -57,12 +57,9 @@ export async function runStages(
   const stopped: Row[] = [];
   for await (const group of groups) {
     if (stages.some(endsAll) && !group.every(({ isVirtual }) => isVirtual)) continue;
-    const ended = await runGroup(
-      group,
-      { ...context, findings: distinctFindings(stages) },
-      observer,
-      stopped,
-    );
+    const informed = { ...context, findings: distinctFindings(stages) };
+    if (group.some(({ isNeeded }) => isNeeded?.(informed) === false)) continue;
+    const ended = await runGroup(group, informed, observer, stopped);
     stages.push(...ended);
     isComplete = ended.length === group.length;
     if (!isComplete || ended.some(({ blocks }) => blocks)) break;

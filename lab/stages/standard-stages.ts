@@ -8,7 +8,13 @@ import { resultWithoutRun } from '../conformance/runner/test-result.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { usage } from '../support/lab-error.ts';
 import { applicableChecks } from './api-stage.ts';
-import { testsNamed, usualTests } from './counterexamples/select-tests.ts';
+import {
+  testsNamed,
+  usualTests,
+  aimOf,
+  aimedStageName,
+  withoutStalls,
+} from './counterexamples/select-tests.ts';
 import type { CaseRun } from './evidence.ts';
 import { withReruns } from './last-failure.ts';
 import { randomRunsStage } from './random-runs.ts';
@@ -19,7 +25,7 @@ import { savedReproducerFile } from './saved-failures.ts';
 import { selectionStage } from './selection/selection-stage.ts';
 import { selectionNamed, selectionOf, type Selection } from './selection/selection.ts';
 import type { Stage, StageContext } from './stage.ts';
-import { clockFor, isHost, ownCodeSimulator, type Testbed } from './testbed/testbed.ts';
+import { clockFor, isHost, ownCodeSimulator, type Testbed, simulatorIn } from './testbed/testbed.ts';
 
 export const stageNames = [
   'scenarios',
@@ -147,7 +153,19 @@ export async function standardStages(
         },
       }));
     });
-  return isExact(request) ? groups : withReruns(testbed.node, out, groups);
+  if (isExact(request)) return groups;
+  const aims = request.stalls !== false && simulatesOwnCode && names.includes('scenarios');
+  return [...(await withReruns(testbed.node, out, groups)), ...(aims ? [[followUp(testbed)]] : [])];
+}
+
+function followUp(testbed: Testbed): Stage {
+  return {
+    name: aimedStageName,
+    isVirtual: true,
+    isNeeded: (context) => context.expected === undefined && aimOf(context).rules.length > 0,
+    run: async (context) =>
+      (await import('./counterexamples/aimed-stage.ts')).aimedStage(testbed, context, aimOf(context)),
+  };
 }
 
 /** Whether the user has named a test or a seed. An earlier failure is then neither tried first nor forgotten. */
@@ -222,9 +240,12 @@ function seededRuns(
       const { isThorough = false, expected } = context;
       if (expected !== undefined && (stages ?? only) === undefined)
         return skippedStage('scenarios', 'feature', notListable);
-      const tests = only === undefined ? usualTests({ isThorough, stalls }) : testsNamed(splitNames(only)[0]);
+      const tests =
+        only === undefined
+          ? usualTests({ isThorough, hasRaces: simulatorIn(testbed)?.stallable !== undefined })
+          : testsNamed(splitNames(only)[0]);
       const { counterexampleStage } = await import('./counterexamples/counterexample-stage.ts');
-      return counterexampleStage(testbed, context, tests);
+      return counterexampleStage(testbed, context, stalls ? tests : withoutStalls(tests));
     },
     search(context, firstSeed) {
       const isOptional =

@@ -28,6 +28,7 @@ export const staleLeader = data('A leader that lacks committed entries can overw
 export const lostWrite = data('An acknowledged write can be lost when the leader changes.');
 export const divergence = data('Nodes can apply different commands, and end up with different data.');
 export const repeatedWrite = data('A write that a client retries can take effect twice.');
+export const wrongResult = data('Clients can see writes that are lost, repeated or out of order.');
 export const staleRead = data('A read can miss a write that was already acknowledged.');
 export const splitBrain = data('A membership change can leave two majorities that commit different entries.');
 export const noLeader = progress('The cluster can be left without a stable leader.');

@@ -3,7 +3,7 @@ import { loadPlan } from '../../legacy/graded-plans/load-plan.ts';
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { patternOfParts } from '../../raftgo/go-test/skeleton.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';
-import { counterexampleStage, featuresOf } from '../../stages/counterexamples/counterexample-stage.ts';
+import { counterexampleStage } from '../../stages/counterexamples/counterexample-stage.ts';
 import { stageName, testsNamed } from '../../stages/counterexamples/select-tests.ts';
 import { courseTestsStage } from '../../stages/course-tests-stage.ts';
 import { gradedRuns } from '../../stages/course-tests/decide-tests.ts';
@@ -15,6 +15,7 @@ import { ownCodeSimulator, type Testbed } from '../../stages/testbed/testbed.ts'
 import { letterOf } from './chosen-rubric.ts';
 import { counterexampleNames } from './counterexample-names.ts';
 import { fittedSearch, type Part, type Rubric } from './rubric.ts';
+import { featuresOf } from '../../sim/counterexamples/features.ts';
 
 /** @param only the names of the parts. By default, all. */
 export async function gradedStages(

@@ -42,7 +42,7 @@ export async function readRubric(file: string): Promise<Rubric> {
     for (const item of part.items) items.push(await readItem(item, part, parsed.data, rest, dirname(file)));
     const { name, description = '', says = description, needs, judgedBy, points, search } = part;
     const scenarios = topics.flatMap((topic) =>
-      part.scenarios?.includes(topic) === true ? scenarioNames(topic) : [],
+      part.scenarios?.includes(topic) === true ? scenarioNames(topic, part.episodes) : [],
     );
     read.push({
       name,

@@ -1,6 +1,6 @@
 /** Finds the course's tests in a folder, and separates the student's code from the tester's. */
 import { existsSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
 import {
   importedFolder,
@@ -13,7 +13,7 @@ import {
 import type { DataFiles } from '../data-files.ts';
 import { importsOf } from '../go-source.ts';
 import { laterLabAt } from '../later-labs.ts';
-import { dataFilesOf, isTester } from '../overlay.ts';
+import { dataFilesOf, isTester, isServiceServer } from '../overlay.ts';
 
 export interface TestSuite {
   /** The student's Raft. */
@@ -53,11 +53,6 @@ export async function readTestSuite(named: string, top?: string): Promise<TestSu
   ]);
   const data = await dataFilesOf(course, ownServices, folder);
   return { course, folder, isLaterLab: lab !== undefined, ownFiles, data, servers };
-}
-
-/** The `server.go` of `rsm` belongs to the tester, like that of Raft. */
-function isServiceServer({ path }: SourceFile): boolean {
-  return basename(path) === 'server.go' && basename(dirname(path)) !== 'rsm';
 }
 
 /** Returns the files of a lab, and of the other labs' packages that it imports, directly or not. */

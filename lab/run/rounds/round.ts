@@ -115,6 +115,8 @@ export class Round {
       case 'run-until':
       case 'run-for':
       case 'run-round-trips':
+      case 'stall':
+      case 'call':
       case 'release':
         throw new RangeError(`${action.kind} needs separate clocks`);
     }

@@ -5,7 +5,7 @@ import { faultMoves } from './fault-moves.ts';
 import { type EpisodeLimits, allows } from './limits.ts';
 import { membershipMove } from './membership-moves.ts';
 import { eventTrigger, messageFaults } from './message-moves.ts';
-import { weighted, type Alphabet, type Move } from './move.ts';
+import { type Alphabet, type Move, someMoves } from './move.ts';
 import { partialPartitionRound } from './partial-partition-round.ts';
 import type { Profile } from './profile.ts';
 import { requestMoves } from './request-moves.ts';
@@ -24,17 +24,17 @@ export const alphabet: Alphabet = {
 /** Disks that can fail make a real node dearer. A sole voter has little else to fear, so it always gets them. */
 const diskChance = 0.5;
 
-/**
- * One move can undo the work of another, as a restart clears a leak. So an episode has only a few, and repeats them
- * (Groce et al., "Swarm Testing", 2012).
- */
 export function drawAlphabet(
   limits: EpisodeLimits,
   { nodes, leaderChance }: Profile,
   random: Random,
 ): Alphabet {
   const subset = <Kind extends Move>(moves: readonly Kind[], size: number): Kind[] =>
-    random.sample(weighted(moves.filter((move) => allows(limits, nodes, move))), size);
+    someMoves(
+      moves.filter((move) => allows(limits, nodes, move)),
+      size,
+      random,
+    );
   const possible = alphabet.faults.filter((move) => allows(limits, nodes, move));
   const usesDisks = nodes === 1 || random.chance(diskChance);
   const fitting = possible.filter(

@@ -1,4 +1,5 @@
 /** The moves of which episodes consist. Each writes a few lines. */
+import type { Random } from '@raft-lab/workloads';
 import type { EpisodeWriter } from './episode-writer.ts';
 import type { Prerequisites } from './limits.ts';
 
@@ -9,6 +10,14 @@ export interface Move extends Prerequisites {
 
 export function weighted<Kind extends Move>(moves: readonly Kind[]): Kind[] {
   return moves.flatMap((move) => Array.from({ length: move.weight ?? 1 }, () => move));
+}
+
+/**
+ * One move can undo the work of another, as a restart clears a leak. So an episode has only a few, and repeats them
+ * (Groce et al., "Swarm Testing", 2012).
+ */
+export function someMoves<Kind extends Move>(moves: readonly Kind[], size: number, random: Random): Kind[] {
+  return random.sample(weighted(moves), size);
 }
 
 /** What a cluster is about to do after a move. */

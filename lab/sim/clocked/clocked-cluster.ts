@@ -5,31 +5,23 @@ import type { NodeId, Status } from '../../formats/history/history.ts';
 import { neverCompacts } from '../../formats/plan/generate/plan-shape.ts';
 import { numberedNodes } from '../../formats/plan/plan.ts';
 import { clockedTimes, type Scenario } from '../../scenario/scenario.ts';
-import type { Skip } from '../../support/check-outcome.ts';
 import { Usage } from '../incarnation/limits.ts';
 import { noObservations } from '../incarnation/program-context.ts';
-import type { ExceededLimit } from '../incarnation/program-run.ts';
 import { nameOf } from '../incarnation/source-lines.ts';
 import { reliableConditions } from '../world/reliable-conditions.ts';
 import { ClockedNetwork } from './clocked-network.ts';
 import { ClockedNode, type Write } from './clocked-node.ts';
 import type { ClockedProgram, ProcessEvents } from './clocked-process.ts';
-import { crashHarm, SafetyMonitor, type Harm } from './harm.ts';
+import { crashHarm, SafetyMonitor, type Ending } from './harm.ts';
 import { NodeClock } from './node-clock.ts';
+import { Clerks } from './clerks/clerks.ts';
+import { clerksId } from './clerks/clerk-call.ts';
 
 /** The clocks advance in steps of this length, and a round trip takes one step. */
 export const tickMs = 10;
 const startMsMax = 10_000;
 /** The clocks start up to this far apart, because many solutions seed their random numbers with the time. */
 const offsetNsMax = 5e6;
-
-/** Why a run ended early. At most one field is set. */
-export interface Ending {
-  readonly harm?: Harm;
-  readonly limit?: ExceededLimit;
-  /** The lab's own service cannot run this design. */
-  readonly unsupported?: Skip;
-}
 
 export interface ClockedOptions {
   readonly recordsStacks?: boolean;
@@ -44,24 +36,36 @@ export class ClockedCluster {
   readonly timeoutFactor: number;
   /** See `ClockedProgram.reportsCommands`. */
   readonly seesCommands: boolean;
+  readonly canStall: boolean;
   readonly nodes: readonly ClockedNode[];
-  readonly network = new ClockedNetwork();
+  /** Set if the nodes are a key-value service. */
+  readonly clerks: Clerks | undefined;
+  /** The nodes that reach no other node. Clerks still reach them. */
+  readonly isolated = new Set<ClockedNode>();
+  readonly network = new ClockedNetwork({
+    isCut: ({ caller, callee }) => this.isolated.has(caller) || this.isolated.has(callee),
+    timesOut: () => true,
+  });
   readonly observed = noObservations(0);
   readonly usage = new Usage(() => Math.max(...this.nodes.map(({ clock }) => clock.nowNs())));
   readonly writes: Write[] = [];
   /** Whether any node has reported a snapshot. */
   hasCompacted = false;
   features: readonly string[] = [];
+  /** The highest term in which a node was seen to lead. */
+  ledTerm = 0;
   readonly #monitor = new SafetyMonitor();
   #ending: Ending | undefined;
 
   constructor(
     program: ClockedProgram,
-    { nodes, seed = 1, compactEvery }: Scenario,
+    scenario: Scenario,
     { recordsStacks = false, timeoutFactor = 1 }: ClockedOptions,
   ) {
+    const { nodes, seed = 1, compactEvery } = scenario;
     this.seed = seed;
     this.seesCommands = program.reportsCommands === true;
+    this.canStall = program.hasGoroutines === true;
     this.timeoutFactor = timeoutFactor;
     const ids = numberedNodes(nodes);
     const random = seededRandom(forkSeed(seed, 'clocks'));
@@ -81,27 +85,48 @@ export class ClockedCluster {
     const events: ProcessEvents = {
       send: (from, peer, line) => {
         const to = this.nodes.find(({ id }) => id === peer && id !== from.id);
-        if (to !== undefined) this.network.call(this.node(from.id), to, line);
+        const { network } = (from.id === clerksId ? this.clerks : undefined) ?? this;
+        if (to !== undefined) network.call(this.node(from.id), to, line);
       },
       exceeded: (limit) => {
         this.end({ limit });
         this[Symbol.dispose]();
       },
     };
-    this.nodes = ids.map((id) => {
+    const create = (id: NodeId): ClockedNode => {
       const time = new NodeClock(random.int(0, offsetNsMax));
-      const process = program.createProcess(id, { ...shared, time }, events);
-      return new ClockedNode(process, time, (status) => this.#seeStatus(id, status));
-    });
+      const process = program.createProcess(
+        id,
+        { ...shared, time, holds: (place) => node.stalls.holds(place) },
+        events,
+      );
+      const node: ClockedNode = new ClockedNode(process, time, (status) => this.#seeStatus(id, status));
+      return node;
+    };
+    this.nodes = ids.map(create);
+    this.clerks = program.api && new Clerks(create(clerksId), program.api, scenario, this.isolated);
+  }
+
+  /** The nodes, and the process of the clerks. */
+  get processes(): ClockedNode[] {
+    return [this.nodes, this.clerks?.host ?? []].flat();
   }
 
   get running(): ClockedNode[] {
     return this.nodes.filter(({ process }) => process.isUp);
   }
 
-  /** Of the nodes that led when they were last polled, the one with the highest term. */
+  get connected(): ClockedNode[] {
+    return this.running.filter((node) => !this.isolated.has(node));
+  }
+
+  get hasMajority(): boolean {
+    return 2 * this.connected.length > this.nodes.length;
+  }
+
+  /** Of the connected nodes that led when they were last polled, the one with the highest term. */
   get leader(): ClockedNode | undefined {
-    return this.running.filter(({ leads }) => leads).toSorted((a, b) => b.term - a.term)[0];
+    return this.connected.filter(({ leads }) => leads).toSorted((a, b) => b.term - a.term)[0];
   }
 
   /** Returns why the run must end, after all that the nodes have done so far. */
@@ -111,6 +136,7 @@ export class ClockedCluster {
       const harm = this.#monitor.seeState(state);
       this.#ending ??= harm && { harm };
     }
+    this.#ending ??= this.clerks?.history.judge();
     const [crash] = crashes;
     if (crash !== undefined && this.#ending === undefined) {
       const design = unsupportedDesignIn(this.node(crash.node).process.output.tail);
@@ -131,16 +157,19 @@ export class ClockedCluster {
   }
 
   node(id: NodeId): ClockedNode {
-    const node = this.nodes.find((each) => each.id === id);
+    const node = this.processes.find((each) => each.id === id);
     if (node === undefined) throw new RangeError(`there is no node ${id}`);
     return node;
   }
 
-  async start({ id, process, clock }: ClockedNode): Promise<void> {
+  async start(node: ClockedNode): Promise<void> {
+    const { id, process, clock } = node;
     if (this.ending() !== undefined) return;
     process.start(() => undefined);
     for (const _ of this.ticks(startMsMax)) {
       if (process.state !== 'starting') return;
+      // The start may be waiting for a goroutine that is held.
+      if (node.resume()) node.stalls.disarm();
       await clock.advance(tickMs);
     }
     const at = process.waitingLine?.();
@@ -168,15 +197,17 @@ export class ClockedCluster {
   }
 
   [Symbol.dispose](): void {
-    for (const { process } of this.nodes) process.end();
+    for (const { process } of this.processes) process.end();
   }
 
   #seeStatus(node: NodeId, status: Status): void {
     const { role, term, appliedIndex: index = 0, appliedHash: hash, snapshotIndex = 0 } = status;
     this.features = status.features;
-    this.hasCompacted ||= snapshotIndex > 0;
+    this.hasCompacted ||=
+      this.clerks === undefined ? snapshotIndex > 0 : status.features.includes('snapshot');
     if (index > 0 && hash !== undefined)
       this.observed.states.push({ node, atNs: this.node(node).clock.nowNs(), index, hash, key: '' });
+    if (role === 'leader') this.ledTerm = Math.max(this.ledTerm, term);
     const harm = role === 'leader' ? this.#monitor.seeLeader(node, term) : undefined;
     if (harm !== undefined) this.end({ harm });
   }

@@ -1,11 +1,12 @@
 /**
- * A network in which each message waits until a scenario decides its delivery. It reads only a request's ID. As in MIT's
+ * A network in which each message waits until a scenario decides its delivery. It reads only a request's ID and clerk. As in MIT's
  * network, nothing is duplicated, and a call never fails while its request can still arrive.
  */
 import { parseJson } from '../../support/parse-json.ts';
 import { responseTimeoutMs } from '../program/program-network.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { ClockedNode } from './clocked-node.ts';
+import type { ScheduledEvent } from '../world/event-queue.ts';
 
 /** A call whose request or response is lost fails after this time on the caller's clock. */
 const failsAfterMs = 30;
@@ -14,6 +15,8 @@ export interface Message {
   readonly what: 'requests' | 'responses';
   readonly caller: ClockedNode;
   readonly callee: ClockedNode;
+  /** The number of the clerk that made the call, or 0. */
+  readonly clerk: number;
   readonly line: Buffer;
   /** Ends the call, with a response or without. Only the first time counts. */
   readonly complete: (response?: Buffer) => void;
@@ -22,6 +25,13 @@ export interface Message {
 /** A message that waits stays open. */
 export type Delivery = 'deliver' | 'hold' | 'drop' | 'wait';
 
+interface Rules {
+  /** Whether the message is lost, whatever a line says. */
+  readonly isCut: (message: Message) => boolean;
+  /** Whether the call fails if its handler takes long. */
+  readonly timesOut: (request: Message) => boolean;
+}
+
 export class ClockedNetwork {
   /** The number of responses that have arrived. */
   responses = 0;
@@ -29,6 +39,12 @@ export class ClockedNetwork {
   readonly #held: Message[] = [];
   /** The requests whose handlers have not returned. */
   readonly #handled = new Set<Message>();
+
+  readonly #rules: Rules;
+
+  constructor(rules: Rules) {
+    this.#rules = rules;
+  }
 
   /** The messages whose delivery is open. */
   get sent(): readonly Message[] {
@@ -41,14 +57,21 @@ export class ClockedNetwork {
 
   call(caller: ClockedNode, callee: ClockedNode, line: Buffer): void {
     const { starts } = caller.process;
-    const { id }: { id?: unknown } = parseJson(line.toString()) ?? {};
+    const { id, clerk = 0 }: { id?: unknown; clerk?: unknown } = parseJson(line.toString()) ?? {};
     let isComplete = false;
     const complete = (response?: Buffer): void => {
       if (isComplete) return;
       isComplete = true;
       caller.process.complete(starts, Number(id), callee.process.id, response);
     };
-    this.#sent.push({ what: 'requests', caller, callee, line: Buffer.from(line), complete });
+    this.#sent.push({
+      what: 'requests',
+      caller,
+      callee,
+      clerk: Number(clerk),
+      line: Buffer.from(line),
+      complete,
+    });
   }
 
   /** Decides the delivery of all requests, and then of all responses. What the nodes send in turn stays open. */
@@ -60,6 +83,14 @@ export class ClockedNetwork {
 
   drop(isLost: (message: Message) => boolean): void {
     for (const message of this.#take(isLost)) fail(message);
+  }
+
+  /** Fails calls whose handlers are still running, as a partition does. */
+  disconnect(matches: (request: Message) => boolean): void {
+    for (const request of this.#handled.values().filter(matches)) {
+      this.#handled.delete(request);
+      request.complete();
+    }
   }
 
   /** Delivers the held messages, and returns them. */
@@ -79,7 +110,12 @@ export class ClockedNetwork {
     const { what, caller, callee, line, complete } = message;
     if (delivery === 'wait') this.#sent.push(message);
     else if (delivery === 'hold') this.#held.push(message);
-    else if (delivery === 'drop' || (what === 'requests' && !callee.process.isUp)) fail(message);
+    else if (
+      delivery === 'drop' ||
+      this.#rules.isCut(message) ||
+      (what === 'requests' && !callee.process.isUp)
+    )
+      fail(message);
     else if (what === 'requests') this.#handle(message);
     else {
       this.responses += 1;
@@ -89,12 +125,14 @@ export class ClockedNetwork {
   }
 
   #handle(request: Message): void {
-    const { caller, callee, line, complete } = request;
+    const { caller, callee, line } = request;
     this.#handled.add(request);
-    const timeout = caller.clock.after(responseTimeoutMs * nsPerMs, () => {
-      this.#handled.delete(request);
-      complete();
-    });
+    const startTimer = (): ScheduledEvent =>
+      caller.clock.after(responseTimeoutMs * nsPerMs, () => {
+        if (this.#rules.timesOut(request)) this.disconnect((each) => each === request);
+        else timeout = startTimer();
+      });
+    let timeout = startTimer();
     callee.process.handle(line, (response) => {
       this.#handled.delete(request);
       timeout.run = null;

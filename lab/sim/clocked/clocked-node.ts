@@ -7,6 +7,7 @@ import { nsPerMs } from '../world/virtual-time.ts';
 import type { ClockedProcess } from './clocked-process.ts';
 import type { RecordedWrite } from './harm.ts';
 import type { NodeClock } from './node-clock.ts';
+import { Stalls } from './stalls.ts';
 
 const refreshMsMax = 30;
 const headers = { 'content-type': 'application/json', authorization: `Bearer ${clusterToken}` };
@@ -21,6 +22,7 @@ export class ClockedNode {
   readonly id: NodeId;
   readonly process: ClockedProcess;
   readonly clock: NodeClock;
+  readonly stalls = new Stalls();
   readonly #onStatus: (status: Status) => void;
   /** The latest response to `poll`. */
   #status: Status | undefined;
@@ -59,6 +61,7 @@ export class ClockedNode {
     if (this.#polledNs !== undefined) return;
     this.#polledNs = this.clock.nowNs();
     const acknowledged = this.#acknowledged.splice(0);
+    this.stalls.isSuspended = true;
     await this.#request({ method: 'GET', path: '/status' }, (response) => {
       this.#polledNs = undefined;
       this.#status = statusSchema.safeParse(parseJson(response?.body ?? '')).data;
@@ -66,6 +69,7 @@ export class ClockedNode {
       for (const write of acknowledged) write.appliedBy = this.applied;
       this.#onStatus(this.#status);
     });
+    this.stalls.isSuspended = false;
   }
 
   /** Polls a node whose clock is stopped. Some designs respond only on their next timer. */
@@ -97,7 +101,22 @@ export class ClockedNode {
     await this.#request({ method: 'POST', path: '/snapshot', headers }, () => undefined);
   }
 
+  /** The lab's service stops reading `applyCh`. */
+  async stallService(): Promise<void> {
+    this.stalls.isHolding = true;
+    await this.#request({ method: 'POST', path: '/stall', headers }, () => undefined);
+  }
+
+  /** Returns whether a goroutine may have been held. */
+  resume(): boolean {
+    if (!this.stalls.isHolding) return false;
+    this.stalls.isHolding = false;
+    this.process.endStalls?.();
+    return true;
+  }
+
   kill(): void {
+    this.stalls.isHolding = false;
     this.process.end();
     this.#status = undefined;
   }

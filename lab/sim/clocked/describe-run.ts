@@ -1,17 +1,44 @@
 /** Tells a run with separate clocks in plain sentences. */
 import { listed } from '../../check/format.ts';
-import type { ActionOf } from '../../scenario/scenario.ts';
+import type { ActionOf, Interference } from '../../scenario/scenario.ts';
 import type { ClockedRun, PerformedAction } from './run-clocked.ts';
+import { backgroundKey, describeCall, describeResult } from './clerks/clerk-call.ts';
+import { nameOf } from '../incarnation/source-lines.ts';
 
-export function describeRun({ scenario: { nodes, compactEvery }, performed }: ClockedRun): string[] {
+export function describeRun({ scenario: { nodes, clerks, compactEvery }, performed }: ClockedRun): string[] {
   const compaction =
     compactEvery === undefined
       ? ''
-      : ` Each takes a snapshot after every ${compactEvery === 1 ? 'entry' : `${compactEvery} entries`}.`;
+      : ` Each takes a snapshot after ${clerks === undefined ? '' : 'about '}every ${compactEvery === 1 ? 'entry' : `${compactEvery} entries`}.`;
   return [
     `${nodes} nodes start. Messages are lost unless a sentence mentions them.${compaction}`,
-    ...performed.map((each) => `${clauseOf(each)}${acknowledgements(each)}.`),
+    ...toldActions(performed).map(
+      (each) => `${clauseOf(each)}${acknowledgements(each)}${stalls(each)}${results(each)}.`,
+    ),
   ];
+}
+
+/** Returns the actions that get a sentence. A stalled goroutine is told with the line in which it stalls. */
+export function toldActions(performed: readonly PerformedAction[]): PerformedAction[] {
+  return performed.filter(
+    ({ action, hasSucceeded }) => action.kind !== 'stall' || (hasSucceeded && action.point === 'applyCh'),
+  );
+}
+
+function stalls({ stalled }: PerformedAction): string {
+  return stalled
+    .map(
+      (place) =>
+        `; a goroutine of ${place.node} stalls ${place.kind === 'unlock' ? 'after the Unlock of' : 'at'} ${nameOf(place)}`,
+    )
+    .join('');
+}
+
+function results({ returned }: PerformedAction): string {
+  return returned
+    .filter(({ input }) => input.key !== backgroundKey)
+    .map((call) => `; ${describeResult(call)}`)
+    .join('');
 }
 
 function acknowledgements({ action, acknowledged }: PerformedAction): string {
@@ -23,7 +50,7 @@ function keyList(keys: readonly string[]): string {
   return keys.length > 3 ? `${keys[0]} to ${keys.at(-1)}` : listed(keys);
 }
 
-function clauseOf({ action, hasSucceeded, term, keys, ...targets }: PerformedAction): string {
+function clauseOf({ action, hasSucceeded, term, keys, called, ...targets }: PerformedAction): string {
   const node =
     targets.nodes.length > 1 ? `Each of ${listed(targets.nodes)}` : (targets.nodes[0] ?? 'No node');
   const peers = targets.peers.length > 0 ? listed(targets.peers) : 'no other node';
@@ -41,12 +68,24 @@ function clauseOf({ action, hasSucceeded, term, keys, ...targets }: PerformedAct
     case 'send':
       return `${node} ${hasSucceeded ? 'gets' : 'rejects'} ${keys.length === 1 ? 'a command' : 'commands'} for ${keyList(keys)}`;
     case 'inject':
+      if (action.fault.kind === 'partition')
+        return `${node} is cut off from the other nodes, even when the network heals`;
       if (action.fault.kind === 'snapshot') return `${node} takes a snapshot of what it has applied`;
       return `${node} ${action.fault.kind === 'power-cut' ? 'loses power' : 'is killed'}`;
     case 'restart':
       return `${node} restarts`;
     case 'release':
       return 'The delayed messages arrive';
+    case 'stall':
+      return `${node} stops reading applyCh`;
+    case 'resume':
+      return `The stalled goroutines${action.nodes === undefined ? '' : ` of ${listed(targets.nodes)}`} go on`;
+    case 'heal':
+      return `${node} is connected again`;
+    case 'call':
+      return called !== undefined && hasSucceeded
+        ? `${describeCall(called)} is sent to ${node}${describeLoss(action.interference)}`
+        : `c${action.clerk} sends nothing to ${node}`;
     case 'let':
       return `The scenario chooses ${action.name}`;
     case 'perform':
@@ -58,6 +97,12 @@ function clauseOf({ action, hasSucceeded, term, keys, ...targets }: PerformedAct
     default:
       return 'The network heals';
   }
+}
+
+function describeLoss(interference: Interference | undefined): string {
+  if (interference === undefined) return '';
+  const { what, how } = interference;
+  return `, but the ${what === 'requests' ? 'request is' : 'response will be'} ${how === 'hold' ? 'delayed' : 'lost'}`;
 }
 
 function describeExchange(

@@ -1,12 +1,22 @@
 /** Harm is what a user of the nodes can see go wrong. Judging it needs no knowledge of their messages or fields. */
-import { crashed, divergence, lostWrite, stuck, twoLeaders, type Impact } from '../../check/rules/impacts.ts';
+import {
+  crashed,
+  divergence,
+  lostWrite,
+  stuck,
+  twoLeaders,
+  type Impact,
+  wrongResult,
+} from '../../check/rules/impacts.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { AppliedState, Crash, SourceLine } from '../incarnation/program-run.ts';
+import type { AppliedState, Crash, SourceLine, ExceededLimit } from '../incarnation/program-run.ts';
+import type { Skip } from '../../support/check-outcome.ts';
 
 export const impactOfHarm = {
   'two-leaders': twoLeaders,
   'different-commands': divergence,
   'lost-write': lostWrite,
+  'not-linearizable': wrongResult,
   crash: crashed,
   'no-progress': stuck,
 } satisfies Record<string, Impact>;
@@ -19,6 +29,14 @@ export interface Harm {
   readonly at?: SourceLine | undefined;
   /** Where it was seen: the term that a node leads, the index that it has applied, or the key that it has read. */
   readonly witness?: Partial<AppliedState & { readonly term: number }>;
+}
+
+/** Why a run ended early. At most one field is set. */
+export interface Ending {
+  readonly harm?: Harm;
+  readonly limit?: ExceededLimit;
+  /** The lab cannot run or judge this design. */
+  readonly unsupported?: Skip;
 }
 
 export function isSameHarm(one: Harm, other: Harm | undefined): boolean {

@@ -2,6 +2,7 @@
 import { StallTimer } from '../../check/progress/stall-timer.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import { tickMs, type ClockedCluster } from './clocked-cluster.ts';
+import { tickClerks } from './clerks/call-node.ts';
 
 const pollEveryMs = 100;
 const deadlockMs = 5_000;
@@ -20,7 +21,12 @@ export async function runUntil(
   isDone: (ms: number) => Promise<boolean> | boolean,
   limitMs = limitsMs.usual,
 ): Promise<boolean> {
+  for (const node of cluster.nodes) {
+    node.stalls.disarm();
+    node.resume();
+  }
   await cluster.network.release();
+  await cluster.clerks?.heal();
   for (const ms of cluster.ticks(limitMs)) {
     await tick(cluster);
     if (ms % pollEveryMs !== 0 && ms + tickMs < limitMs) continue;
@@ -32,7 +38,7 @@ export async function runUntil(
 
 /** Waits for what a majority must do, as long as the nodes advance. A stall ends the run with harm. */
 export async function demand(cluster: ClockedCluster, goal: Goal): Promise<boolean> {
-  if (2 * cluster.running.length <= cluster.nodes.length) return false;
+  if (!cluster.hasMajority) return false;
   const watch = new StallWatch(cluster);
   const isDone = async (ms: number): Promise<boolean> => {
     const lack = await goal(ms);
@@ -48,16 +54,19 @@ export async function demand(cluster: ClockedCluster, goal: Goal): Promise<boole
 }
 
 /** The nodes take turns, so that equal timeouts do not split the vote for ever, as they would not in real time. */
-export async function tick({ running, network }: ClockedCluster): Promise<void> {
+export async function tick(cluster: ClockedCluster): Promise<void> {
+  const { running, network, clerks } = cluster;
+  if (clerks !== undefined) await tickClerks(cluster, clerks, () => 'deliver');
   for (const node of running) {
     await node.clock.advance(tickMs);
     await network.roundTrip(({ caller }) => (caller === node || !caller.process.isUp ? 'deliver' : 'wait'));
   }
+  await clerks?.receive();
 }
 
-function reportStall(cluster: ClockedCluster, seen: string): void {
-  const { running } = cluster;
-  const [slowest] = running.toSorted((a, b) => a.applied - b.applied || Number(b.leads) - Number(a.leads));
+export function reportStall(cluster: ClockedCluster, seen: string): void {
+  const { running, connected } = cluster;
+  const [slowest] = connected.toSorted((a, b) => a.applied - b.applied || Number(b.leads) - Number(a.leads));
   cluster.end({ harm: { kind: 'no-progress', seen, ...(slowest && { witness: { node: slowest.id } }) } });
   for (const { process, clock } of running) process.findDeadlocks?.(clock.nowNs() - deadlockMs * nsPerMs);
 }
@@ -94,16 +103,16 @@ class StallWatch {
   }
 
   seePoll(): void {
-    const [timer, { running, leader, network }] = [this.#timer, this.#cluster];
+    const [timer, { connected, leader, network }] = [this.#timer, this.#cluster];
     timer.pass(pollEveryMs);
-    for (const { id, status } of running)
+    for (const { id, status } of connected)
       for (const field of ['lastLogIndex', 'appliedIndex'] as const)
         timer.seeIndex(`${id} ${field}`, Math.min(status?.[field] ?? 0, this.#logEnd));
     if (leader !== undefined && !this.#ledTerms.has(leader.term)) {
       this.#ledTerms.add(leader.term);
       timer.seeNewLeader();
     }
-    const term = Math.max(...running.map((node) => node.term));
+    const term = Math.max(...connected.map((node) => node.term));
     if (term !== this.#since.term) timer.seeNewTerm();
     if (term !== this.#since.term || timer.advances !== this.#since.advances)
       this.#since = { term, advances: timer.advances, responses: network.responses };

@@ -8,6 +8,9 @@ import { runUntil } from './healed.ts';
 import { converge, performOperation, readBack } from './operations.ts';
 import { Turn } from './turn.ts';
 import { waitFor, waitForLeader } from './waits.ts';
+import { callNode } from './clerks/call-node.ts';
+import { restartsNodes } from '../../scenario/fault-traits.ts';
+import { serveClerks } from './clerks/serve-clerks.ts';
 
 /** The time that a node gets to act on a late message, or on a request for a snapshot. */
 const reactionMs = 50;
@@ -38,11 +41,14 @@ export class LineRunner {
     if (this.#needsLeader(action) && cluster.leader === undefined && !(await waitForLeader(cluster)))
       return { nodes: [], peers: [], hasSucceeded: false };
     const targets = this.#targetsOf(action);
-    return { ...targets, hasSucceeded: await this.#perform(action, targets) };
+    const hasSucceeded = await this.#perform(action, targets);
+    await cluster.clerks?.receive();
+    return { ...targets, hasSucceeded };
   }
 
   async #perform(action: Action, { nodes, peers }: Targets): Promise<boolean> {
     const cluster = this.#cluster;
+    const { clerks } = cluster;
     const inTurn = (run: (turn: Turn) => Promise<boolean>): Promise<boolean> =>
       this.#onEach({ nodes, peers }, (node) => node.process.isUp && run(new Turn(cluster, node, peers)));
     switch (action.kind) {
@@ -62,10 +68,23 @@ export class LineRunner {
         return inTurn((turn) => turn.passTime(action.ms));
       case 'release':
         return this.#release();
+      case 'stall':
+        return cluster.canStall && this.#stall(nodes, action);
+      case 'resume':
+        for (const node of nodes) if (node.resume()) await node.refresh();
+        return true;
+      case 'heal':
+        for (const node of nodes) cluster.isolated.delete(node);
+        return true;
+      case 'call':
+        return this.#onEach(
+          { nodes, peers },
+          (node) => clerks !== undefined && callNode(cluster, clerks, node, action),
+        );
       case 'send':
         return this.#onEach({ nodes, peers }, (node) => node.process.isUp && this.#send(node, action));
       case 'inject':
-        if (action.fault.kind !== 'snapshot')
+        if (restartsNodes(action.fault))
           for (const word of action.fault.target.split('+'))
             this.#killed.set(word, [...this.#killedAs(word), ...this.#resolve(word)]);
         return this.#onEach({ nodes, peers }, (node) => node.process.isUp && this.#inject(node, action));
@@ -81,6 +100,7 @@ export class LineRunner {
       case 'read-back':
         return (await converge(cluster)) && readBack(cluster);
       case 'converge':
+        if (clerks !== undefined) return serveClerks(cluster, clerks);
         if (!(await converge(cluster))) return false;
         if (!cluster.seesCommands) await readBack(cluster);
         return true;
@@ -111,8 +131,16 @@ export class LineRunner {
     if (fault.kind === 'snapshot') {
       await node.requestSnapshot();
       await node.clock.advance(reactionMs);
-    } else this.#cluster.kill(node);
+    } else if (fault.kind === 'partition') this.#cluster.isolated.add(node);
+    else this.#cluster.kill(node);
     if (fault.kind === 'power-cut') node.process.disk.cutPower();
+    return true;
+  }
+
+  async #stall(nodes: readonly ClockedNode[], action: ActionOf<'stall'>): Promise<boolean> {
+    for (const node of nodes)
+      if (action.point === 'applyCh') await node.stallService();
+      else node.stalls.arm(action);
     return true;
   }
 
@@ -128,14 +156,15 @@ export class LineRunner {
   }
 
   async #release(): Promise<boolean> {
-    const { network } = this.#cluster;
+    const { network, clerks } = this.#cluster;
     const released = await network.release();
+    if (clerks !== undefined) released.push(...(await clerks.network.release()));
     const involved = new Set(released.flatMap(({ caller, callee }) => [callee, caller]));
     for (const _ of this.#cluster.ticks(reactionMs)) {
       await network.roundTrip(({ what }) => (what === 'responses' ? 'deliver' : 'wait'));
       for (const { clock } of involved) await clock.advance(tickMs);
     }
-    for (const node of involved) await node.refresh();
+    for (const node of involved) if (node !== clerks?.host) await node.refresh();
     return released.length > 0;
   }
 
@@ -149,7 +178,10 @@ export class LineRunner {
 
   #targetsOf(action: Action): Targets {
     if (action.kind === 'restart') return { nodes: this.#toRestart(action), peers: [] };
-    const [own = '', others = action.kind === 'elect' ? 'all' : ''] = nodesOf(action);
+    const [
+      own = ['resume', 'heal'].includes(action.kind) ? 'all' : '',
+      others = action.kind === 'elect' ? 'all' : '',
+    ] = nodesOf(action);
     const nodes = this.#resolve(own);
     return { nodes, peers: this.#resolve(others).filter((peer) => !nodes.includes(peer)) };
   }

@@ -9,15 +9,15 @@ import { demand, runUntil, tick } from './healed.ts';
 const retryMs = 500;
 const readBackMs = 1_000;
 
-/** Sends writes until one is acknowledged, and all running nodes have applied it. */
+/** Sends writes until one is acknowledged, and all connected nodes have applied it. */
 export function converge(cluster: ClockedCluster): Promise<boolean> {
   const writes: Write[] = [];
   let dueMs = 0;
   let goal: number | undefined;
   return demand(cluster, async (ms) => {
-    const { leader, running } = cluster;
+    const { leader, connected } = cluster;
     goal ??= writes.find(({ appliedBy }) => appliedBy !== undefined)?.appliedBy;
-    const behind = running.filter(({ applied }) => applied < (goal ?? Infinity));
+    const behind = connected.filter(({ applied }) => applied < (goal ?? Infinity));
     if (behind.length === 0) return undefined;
     if (leader !== undefined && ms >= dueMs) {
       writes.push(await cluster.write(leader));

@@ -1,12 +1,16 @@
 /** Runs a scenario with separate clocks. The result depends only on the program and the scenario. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { ScenarioLine, Scenario } from '../../scenario/scenario.ts';
-import { topicOf } from '../../scenario/topics.ts';
+import { topicOf, hasSnapshots } from '../../scenario/topics.ts';
 import type { SourceTrace } from '../incarnation/program-run.ts';
 import { nextTurn } from '../world/virtual-time.ts';
-import { ClockedCluster, type ClockedOptions, type Ending } from './clocked-cluster.ts';
+import { ClockedCluster, type ClockedOptions } from './clocked-cluster.ts';
 import type { ClockedProgram } from './clocked-process.ts';
 import { LineRunner } from './line-runner.ts';
+import type { Ending } from './harm.ts';
+import type { ClerkCall } from './clerks/clerk-call.ts';
+import type { Place } from './stalls.ts';
+import { usage } from '../../support/lab-error.ts';
 
 export interface PerformedAction {
   readonly action: ScenarioLine;
@@ -20,6 +24,11 @@ export interface PerformedAction {
   readonly keys: readonly string[];
   /** The keys whose writes were acknowledged meanwhile. */
   readonly acknowledged: readonly string[];
+  /** Where goroutines were held. */
+  readonly stalled: readonly (Place & { readonly node: NodeId })[];
+  /** The operation for which the line's clerk has called, and the operations that have returned. */
+  readonly called: ClerkCall | undefined;
+  readonly returned: readonly ClerkCall[];
   /** How many events had been recorded before it. */
   readonly eventsBefore: number;
 }
@@ -32,6 +41,7 @@ export interface ClockedRun extends Ending {
   readonly miss: string | undefined;
   /** What the nodes list in their status. */
   readonly features: readonly string[];
+  readonly hasCompacted: boolean;
   readonly work: number;
   readonly trace: SourceTrace;
   readonly logs: () => ReadonlyMap<NodeId, string>;
@@ -43,9 +53,15 @@ export async function runClocked(
   scenario: Scenario,
   options: ClockedOptions = {},
 ): Promise<ClockedRun> {
+  if ((scenario.clerks === undefined) !== (program.api === undefined))
+    throw usage(
+      program.api === undefined
+        ? 'This scenario has clerks, so it needs a key-value service. Name its folder, such as --course src/kvraft.'
+        : 'This scenario has no line "clerks", so it tests Raft alone. Name the folder of your raft.go.',
+    );
   using cluster = new ClockedCluster(program, scenario, options);
-  const { nodes, writes } = cluster;
-  for (const node of nodes) await cluster.start(node);
+  const { nodes, processes, writes, clerks } = cluster;
+  for (const node of processes) await cluster.start(node);
   const runner = new LineRunner(cluster);
   const performed: PerformedAction[] = [];
   for (const action of scenario.actions) {
@@ -58,6 +74,12 @@ export async function runClocked(
       action,
       hasSucceeded,
       eventsBefore,
+      stalled:
+        action.kind === 'stall'
+          ? []
+          : nodes.flatMap(({ id, stalls }) => stalls.disarm().map((place) => ({ ...place, node: id }))),
+      called: action.kind === 'call' ? clerks?.history.latestOf(action.clerk) : undefined,
+      returned: clerks?.history.takeReturned() ?? [],
       nodes: targets.nodes.map(({ id }) => id),
       peers: targets.peers.map(({ id }) => id),
       term: targets.nodes[0]?.term ?? 0,
@@ -71,11 +93,12 @@ export async function runClocked(
     ...cluster.ending(),
     scenario,
     performed,
-    miss: missOf(performed, topicOf(scenario) === 'snapshots' && !cluster.hasCompacted),
+    miss: missOf(performed, hasSnapshots(topicOf(scenario)) && !cluster.hasCompacted),
     features: cluster.features,
+    hasCompacted: cluster.hasCompacted,
     work: cluster.usage.work,
     trace: cluster.observed,
-    logs: () => new Map(nodes.map(({ id, process }) => [id, process.output.log])),
+    logs: () => new Map(processes.map(({ id, process }) => [id, process.output.log])),
   };
 }
 

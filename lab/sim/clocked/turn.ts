@@ -5,8 +5,10 @@ import type { Delivery, Message } from './clocked-network.ts';
 import type { ClockedNode } from './clocked-node.ts';
 
 /** MIT's course allows this long for an election, so every timeout is shorter. */
-const timeoutMsMax = 5_000;
+export const timeoutMsMax = 5_000;
 const replicationMsMax = 3_000;
+/** A key-value service reports no applied index, so its peers get this long to catch up: two of the course's heartbeats. */
+const catchUpMs = 250;
 const pollEveryMs = 50;
 /** How long a peer's clock runs for a handler that waits for a timer. It is less than any election timeout. */
 const handlerMsMax = 100;
@@ -52,6 +54,8 @@ export class Turn {
 
   /** Ends when the node acknowledges its last write. The peers may not know yet that it is committed. */
   async commit(): Promise<boolean> {
+    const { clerks } = this.#cluster;
+    if (clerks !== undefined) return this.#until(() => !clerks.awaits(this.#node), replicationMsMax);
     const write = this.#cluster.writes.findLast(({ node }) => node === this.#node);
     await this.#until(() => write?.outcome !== 'open', replicationMsMax);
     return write === undefined || write.outcome === 'acknowledged';
@@ -61,21 +65,23 @@ export class Turn {
     const [node, peers] = [this.#node, this.#peers];
     const hasCommitted = await this.commit();
     await node.refresh();
-    const hasCaughtUp = (): boolean => peers.every(({ applied }) => applied >= node.applied);
-    for (const ms of this.#cluster.ticks(replicationMsMax)) {
-      if (hasCaughtUp() || !node.leads) break;
+    let passedMs = 0;
+    const isBehind = ({ applied }: ClockedNode): boolean =>
+      this.#cluster.clerks === undefined ? applied < node.applied : passedMs < catchUpMs;
+    for (passedMs of this.#cluster.ticks(replicationMsMax)) {
+      if (!peers.some(isBehind) || !node.leads) break;
       await this.#tick();
       // Many solutions apply entries on a timer.
       for (const peer of peers)
         if (
-          peer.applied < node.applied &&
+          isBehind(peer) &&
           this.#waitedMs.has(peer) &&
           (await this.#runPeer(peer)) &&
-          ms % pollEveryMs === 0
+          passedMs % pollEveryMs === 0
         )
           await peer.poll();
     }
-    return hasCommitted && hasCaughtUp();
+    return hasCommitted && !peers.some(isBehind);
   }
 
   /** Each peer gets only the requests of this many ticks. */

@@ -10,8 +10,8 @@ const stableMs = 1_000;
 export function waitForLeader(cluster: ClockedCluster): Promise<boolean> {
   let stable = { term: -1, sinceMs: 0 };
   return demand(cluster, (ms) => {
-    const { leader, running } = cluster;
-    const isFollowed = running.every(
+    const { leader, connected } = cluster;
+    const isFollowed = connected.every(
       ({ term, blockedMs }) => term === leader?.term && blockedMs < stableMs / 2,
     );
     if (leader?.term !== stable.term) stable = { term: leader?.term ?? -1, sinceMs: ms };

@@ -3,14 +3,16 @@ import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { Topic } from '../../scenario/topics.ts';
-import type { Ending } from '../clocked/clocked-cluster.ts';
-import type { Harm } from '../clocked/harm.ts';
+import type { Harm, Ending } from '../clocked/harm.ts';
 import type { SimulatedRun } from '../simulator/simulator.ts';
+import type { Layer } from './layer.ts';
 
 export interface HarmOfTopic {
   readonly harm: Harm;
   /** The last topic that the run needs. */
   readonly needs: Topic;
+  /** Set for a key-value service. */
+  readonly layer?: Layer | undefined;
 }
 
 /** A run of only the program's own nodes that shows harm, and repeats exactly. */

@@ -1,14 +1,15 @@
 /** Runs tests on a program, and shrinks the first run with each kind of harm in each topic. Nothing here is timed. */
-import { isAfter, type Topic } from '../../scenario/topics.ts';
+import { isAfter, isServiceTopic } from '../../scenario/topics.ts';
 import { searchLoop } from '../../search/search-loop.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { isSameHarm } from '../clocked/harm.ts';
-import type { Simulator } from '../simulator/simulator.ts';
+import type { ClockedSimulator } from '../simulator/simulator.ts';
 import { nextTurn } from '../world/virtual-time.ts';
 import type { Counterexample, HarmOfTopic, Trial } from './counterexample.ts';
 import { scenarioTrial } from './scenario-trial.ts';
 import { searchTrial } from './search-trial.ts';
 import { scenarioOf, type CounterexampleTest } from './tests.ts';
+import { layerOf } from './layer.ts';
 
 /** `known`: a generated test has only shown harm that an earlier test has shown. */
 export type TestOutcome =
@@ -20,7 +21,7 @@ export type TestOutcome =
  * The tests of one kind in one topic share a budget, to which each adds this much work. An ordinary solution needs
  * 5 million for a handwritten scenario.
  */
-const workPerTest = { handwritten: 1.5e8, random: 5e7, search: 1.5e8 };
+const workPerTest = { handwritten: 1.5e8, episode: 1.5e7, random: 5e7, search: 1.5e8 };
 
 const lessWork = 'Look for a loop that polls or retries without a pause.';
 const overBudget: TestOutcome = {
@@ -35,17 +36,11 @@ const overBudget: TestOutcome = {
  * @throws GuestError if a guest exceeds a limit
  */
 export async function* findCounterexamples(
-  simulator: Simulator,
+  simulator: ClockedSimulator,
   tests: readonly CounterexampleTest[],
   signal: AbortSignal,
 ): AsyncGenerator<readonly [CounterexampleTest, TestOutcome]> {
   const found: HarmOfTopic[] = [];
-  const isKnown = ({ harm, needs }: HarmOfTopic): boolean =>
-    found.some((each) => each.needs === needs && isSameHarm(each.harm, harm));
-  // A generated run can need a restart or a snapshot by chance, so a known bug could otherwise cap every later part.
-  const isKnownUpTo = (topic: Topic, { harm }: Trial): boolean =>
-    found.some((each) => !isAfter(each.needs, topic) && isSameHarm(each.harm, harm));
-
   for (const group of Map.groupBy(tests, ({ topic, kind }) => `${topic} ${kind}`).values()) {
     const trials = searchLoop(
       group,
@@ -60,20 +55,47 @@ export async function* findCounterexamples(
       if (signal.aborted) return;
       simulator.requireWithinLimits?.(trial.limit);
       tried += 1;
-      if (trial.harm === undefined) yield [test, outcomeWithoutHarm(trial)];
-      else if (test.kind !== 'handwritten' && isKnownUpTo(test.topic, trial))
-        yield [test, { outcome: 'known' }];
-      else {
-        const counterexample = await trial.shrink(trial.harm, isKnown);
-        found.push(counterexample);
-        yield [test, { outcome: 'failed', counterexample }];
-      }
+      yield [test, await outcomeOf(simulator, test, trial, found)];
     }
-    for (const test of group.slice(tried)) yield [test, overBudget];
+    // The budget is what ends a search, so the episodes after it are no gap.
+    for (const test of group.slice(tried)) if (test.kind !== 'episode') yield [test, overBudget];
   }
 }
 
-async function trialOf(simulator: Simulator, test: CounterexampleTest, signal: AbortSignal): Promise<Trial> {
+/** @param found the harm that earlier tests have shown. A new counterexample is added. */
+async function outcomeOf(
+  simulator: ClockedSimulator,
+  test: CounterexampleTest,
+  trial: Trial,
+  found: HarmOfTopic[],
+): Promise<TestOutcome> {
+  const { harm } = trial;
+  // An episode has no state that it must reach.
+  if (harm === undefined)
+    return outcomeWithoutHarm(test.kind === 'episode' ? { ...trial, miss: undefined } : trial);
+  // A generated run can need a restart or a snapshot by chance, so a known bug could otherwise cap every later part.
+  const same =
+    test.kind === 'handwritten'
+      ? []
+      : found.filter((each) => !isAfter(each.needs, test.topic) && isSameHarm(each.harm, harm));
+  if (same.some((each) => each.layer !== 'raft')) return { outcome: 'known' };
+  const layer = isServiceTopic(test.topic) ? await layerOf(simulator, scenarioOf(test)) : undefined;
+  if (same.some((each) => each.layer === layer)) return { outcome: 'known' };
+  const shrunk = await trial.shrink(harm, (other) =>
+    found.some(
+      (each) => each.layer === layer && each.needs === other.needs && isSameHarm(each.harm, other.harm),
+    ),
+  );
+  const counterexample = { ...shrunk, layer };
+  found.push(counterexample);
+  return { outcome: 'failed', counterexample };
+}
+
+export async function trialOf(
+  simulator: ClockedSimulator,
+  test: CounterexampleTest,
+  signal: AbortSignal,
+): Promise<Trial> {
   await nextTurn();
   if (test.kind !== 'search') return scenarioTrial(simulator, scenarioOf(test), signal);
   if (simulator.stallable === undefined) throw new TypeError('this node has no goroutines to stall');

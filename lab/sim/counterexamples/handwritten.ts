@@ -76,11 +76,64 @@ const rulesByName: Readonly<Record<Topic, Record<string, readonly RaftRuleName[]
     'overwrite-after-snapshot': ['truncates-conflicts-only', 'snapshot-remembered'],
     'stale-sender': ['earlier-terms-ignored', 'steps-down'],
   },
+  kv: {
+    'one-clerk': [],
+    'concurrent-clerks': [],
+    'lost-response': [],
+    'retry-before-commit': [],
+    'retry-at-new-leader': [],
+    'overwritten-write': [],
+    'overwritten-read': [],
+    'reused-index': [],
+    'deposed-leader': [],
+    'new-leader': [],
+    'leader-in-minority': [],
+    'isolated-leader': [],
+    'dead-leader': [],
+    'restart-all': [],
+    'stalled-handler': [],
+  },
+  'kv-snapshots': {
+    'many-writes': [],
+    'restart-all': [],
+    'retry-after-restart': [],
+    'leader-after-install': [],
+    'restart-after-install': [],
+    'skipped-waiter': [],
+    'late-snapshot': [],
+    'stalled-snapshot': [],
+  },
 };
 
-export const handwrittenScenarios: readonly HandwrittenScenario[] = topics.flatMap((topic) =>
-  Object.entries(rulesByName[topic]).map(([name, rules]) => ({ name: `${topic}/${name}`, topic, rules })),
-);
+/** These are no tests of their own: whether they reach their state depends too much on the design. */
+const rulesOfRaces: Partial<typeof rulesByName> = {
+  election: {
+    'stalled-winner': ['elected-by-quorum', 'one-leader-a-term'],
+    'stalled-candidate': ['one-vote-a-term'],
+  },
+  replication: {
+    'stalled-sender': ['log-matching', 'entries-keep-term'],
+    'stalled-leader': ['one-leader-a-term', 'steps-down'],
+  },
+  persistence: { 'stalled-restart': ['votes-remembered'] },
+  snapshots: {
+    'stalled-restart': ['applied-in-order'],
+    'slow-service': ['applied-in-order', 'installs-news'],
+    'lost-install': ['snapshot-sent'],
+    'deposed-by-snapshot': ['steps-down', 'one-leader-a-term'],
+  },
+};
+
+function scenariosIn(table: Partial<typeof rulesByName>): HandwrittenScenario[] {
+  return topics.flatMap((topic) =>
+    Object.entries(table[topic] ?? {}).map(([name, rules]) => ({ name: `${topic}/${name}`, topic, rules })),
+  );
+}
+
+export const handwrittenScenarios: readonly HandwrittenScenario[] = scenariosIn(rulesByName);
+export const raceScenarios: readonly HandwrittenScenario[] = scenariosIn(rulesOfRaces);
+/** What episodes vary. */
+export const openings: readonly HandwrittenScenario[] = [...handwrittenScenarios, ...raceScenarios];
 
 /** Returns what every correct Raft does in the scenario, which is the first comment of its file. */
 export function expectedIn(name: string): string {

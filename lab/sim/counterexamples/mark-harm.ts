@@ -94,5 +94,6 @@ const finders: Readonly<Record<Harm['kind'], Finder>> = {
     return event === undefined ? lastOutput(life, ({ kind }) => kind === 'apply') : { event };
   },
   'lost-write': replyToRead,
+  'not-linearizable': (life) => lastOutput(life, ({ kind }) => kind === 'reply'),
   'no-progress': (life) => ({ event: life.findLast(({ input }) => 'peer' in input) }),
 };

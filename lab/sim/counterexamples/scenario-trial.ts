@@ -4,16 +4,16 @@ import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import { scenarioFrom } from '../../scenario/parse-scenario.ts';
 import type { Action, Scenario } from '../../scenario/scenario.ts';
-import { isAfter, topicOf, topics, upToTopic } from '../../scenario/topics.ts';
+import { isAfter, topicOf, upToTopic, raftTopics, serviceTopics } from '../../scenario/topics.ts';
 import { listShrinker } from '../../search/shrinker.ts';
-import { describeRun } from '../clocked/describe-run.ts';
+import { describeRun, toldActions } from '../clocked/describe-run.ts';
 import { impactOfHarm, isSameHarm, type Harm } from '../clocked/harm.ts';
 import type { ClockedRun } from '../clocked/run-clocked.ts';
 import { buildRecording, withMark } from '../incarnation/build-recording.ts';
 import { sourcesOf } from '../incarnation/source-lines.ts';
 import { locationOf } from '../locate/action.ts';
 import { crashActions, deadlockActions } from '../locate/locate-failure.ts';
-import type { Simulator } from '../simulator/simulator.ts';
+import type { ClockedSimulator } from '../simulator/simulator.ts';
 import { nextTurn } from '../world/virtual-time.ts';
 import { shrinkWorkMax, type Counterexample, type Trial } from './counterexample.ts';
 import { markHarm } from './mark-harm.ts';
@@ -23,7 +23,7 @@ type HarmfulRun = ClockedRun & { readonly harm: Harm };
 const shortTimeouts = 0.12;
 
 export async function scenarioTrial(
-  simulator: Simulator,
+  simulator: ClockedSimulator,
   scenario: Scenario,
   signal: AbortSignal,
 ): Promise<Trial> {
@@ -45,7 +45,7 @@ export async function scenarioTrial(
 }
 
 export async function counterexampleOf(
-  simulator: Simulator,
+  simulator: ClockedSimulator,
   run: HarmfulRun,
   isRepeat = false,
 ): Promise<Counterexample> {
@@ -67,7 +67,8 @@ export async function counterexampleOf(
 
 /** A line may succeed only because of the bug, so none is required of a node that is fixed. */
 function upToHarm({ scenario, performed }: ClockedRun): Scenario {
-  const canFail = (action: Action): boolean => 'node' in action || ['send', 'release'].includes(action.kind);
+  const canFail = (action: Action): boolean =>
+    'node' in action || ['send', 'release', 'stall', 'resume', 'heal'].includes(action.kind);
   const actions = scenario.actions.slice(0, Math.max(1, performed.length));
   return scenarioFrom(
     scenario,
@@ -78,7 +79,7 @@ function upToHarm({ scenario, performed }: ClockedRun): Scenario {
 const linesOf = ({ actions }: Scenario): string[] => actions.map(({ text }) => text);
 
 /** Returns undefined if the recording changes the outcome, as when it makes a guest too slow. */
-async function recordedReplay(simulator: Simulator, run: HarmfulRun): Promise<HarmfulRun | undefined> {
+async function recordedReplay(simulator: ClockedSimulator, run: HarmfulRun): Promise<HarmfulRun | undefined> {
   // A cluster without progress repeats itself, so the start of the wait shows as much as all of it.
   const isWaiting = run.harm.kind === 'no-progress' && run.trace.deadlocks.length === 0;
   for (const timeoutFactor of isWaiting ? [shortTimeouts, 1] : [1]) {
@@ -90,7 +91,7 @@ async function recordedReplay(simulator: Simulator, run: HarmfulRun): Promise<Ha
 }
 
 function recordingOf(
-  simulator: Simulator,
+  simulator: ClockedSimulator,
   { trace, harm, performed }: HarmfulRun,
   location: SourceLocation | undefined,
 ): { readonly recording: Recording; readonly positions: number[] } {
@@ -99,7 +100,7 @@ function recordingOf(
   const at = mark?.at ?? (location && { file: location.file, line: location.line });
   const recording = withMark(whole, mark && { ...mark, at });
   const kept = new Set(recording.events.map(({ input }) => input));
-  const positions = performed.map(
+  const positions = toldActions(performed).map(
     ({ eventsBefore }) => trace.events.slice(0, eventsBefore).filter(({ input }) => kept.has(input)).length,
   );
   return { recording, positions: [0, ...positions] };
@@ -107,7 +108,7 @@ function recordingOf(
 
 /** A crash and a deadlock have a line. Other harm shows long after its cause. */
 async function locate(
-  simulator: Simulator,
+  simulator: ClockedSimulator,
   run: HarmfulRun,
   replay: ClockedRun | undefined,
 ): Promise<SourceLocation | undefined> {
@@ -132,7 +133,7 @@ type Rerun = (scenario: Scenario, timeoutFactor: number) => Promise<ClockedRun |
 /** A run needs a topic only if nothing as bad happens without it. The bug may show in another way then, or later. */
 async function removeTopics(first: HarmfulRun, rerun: Rerun): Promise<HarmfulRun> {
   let smallest = first;
-  for (const topic of topics.toReversed()) {
+  for (const topic of (first.scenario.clerks === undefined ? raftTopics : serviceTopics).toReversed()) {
     const scenario = upToHarm(smallest);
     if (!isAfter(topicOf(scenario), topic)) continue;
     const run = await rerun(upToTopic(scenarioFrom(scenario, [...linesOf(scenario), 'converge']), topic), 1);

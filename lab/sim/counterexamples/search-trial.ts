@@ -7,8 +7,7 @@ import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-sha
 import { faultTraits, restartsNodes, type Plan } from '../../formats/plan/plan.ts';
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import type { Topic } from '../../scenario/topics.ts';
-import type { Ending } from '../clocked/clocked-cluster.ts';
-import { crashHarm, isSameHarm, SafetyMonitor, type Harm } from '../clocked/harm.ts';
+import { crashHarm, isSameHarm, SafetyMonitor, type Harm, type Ending } from '../clocked/harm.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { coursePlanLimits } from '../simulator/go-simulator.ts';
 import { traceableRun, type TraceableRun } from '../simulator/traceable-run.ts';

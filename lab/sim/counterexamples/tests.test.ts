@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { raftRules } from '../../check/rules/rules.ts';
 import { isAfter, topicOf, topics } from '../../scenario/topics.ts';
-import { randomScenario } from './random-scenario.ts';
 import { handwrittenScenarios } from './handwritten.ts';
-import { scenarioOf, testNamed } from './tests.ts';
+import { scenarioOf, testNamed, generatedNames } from './tests.ts';
+import { stallPoints } from '../../scenario/scenario.ts';
 
 test('each rule of the four topics that can lose data has a scenario', () => {
   const covered: string[] = handwrittenScenarios.flatMap(({ rules }) => rules);
@@ -21,16 +21,29 @@ test('a handwritten scenario needs its own topic, and no later one', () => {
   ).toEqual([]);
 });
 
-test.each(topics)('a random scenario of %s needs no later topic', (topic) => {
-  for (let seed = 1; seed <= 20; seed += 1) {
-    const scenario = randomScenario(topic, seed);
-    expect(isAfter(topicOf(scenario), topic)).toBe(false);
-  }
-});
-
-test.each(['election/search-1', 'reads/random-1', 'election/random-0', 'election/'])(
-  '%s names no test',
-  (name) => {
-    expect(testNamed(name)).toBeUndefined();
+test.each(topics)(
+  'the episodes of %s differ, need no later topic, and have all sizes and stalls',
+  (topic) => {
+    const episodes = generatedNames(topic, 'episode', 200)
+      .flatMap((name) => testNamed(name) ?? [])
+      .map(scenarioOf);
+    expect(new Set(episodes.map(({ text }) => text)).size).toBe(200);
+    expect(episodes.filter((each) => isAfter(topicOf(each), topic))).toEqual([]);
+    expect(new Set(episodes.map(({ nodes }) => nodes))).toEqual(new Set([2, 3, 4, 5]));
+    const points = episodes.flatMap(({ actions }) =>
+      actions.flatMap((each) => (each.kind === 'stall' ? each.point : [])),
+    );
+    expect(points).toEqual(expect.arrayContaining([...stallPoints]));
   },
 );
+
+test.each([
+  'election/search-1',
+  'reads/random-1',
+  'election/random-0',
+  'election/',
+  'kv/search-1',
+  'election/failover/0',
+])('%s names no test', (name) => {
+  expect(testNamed(name)).toBeUndefined();
+});

@@ -1,44 +1,50 @@
 /** The tests that look for counterexamples. The name of a test determines its run. */
+import { type HandwrittenScenario, handwrittenScenarios, openings, raceScenarios } from './handwritten.ts';
+import { type Topic, isServiceTopic, topics } from '../../scenario/topics.ts';
 import { builtInText } from '../../scenario/catalogue.ts';
+import { drawClockedEpisode } from '../../scenario/generate/separate-clocks/draw-clocked-episode.ts';
 import { parseScenario } from '../../scenario/parse-scenario.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
-import { topics, type Topic } from '../../scenario/topics.ts';
-import { randomScenario } from './random-scenario.ts';
-import { handwrittenScenarios, type HandwrittenScenario } from './handwritten.ts';
 
 export type CounterexampleTest =
   | ({ readonly kind: 'handwritten' } & HandwrittenScenario)
   | {
-      readonly kind: 'random' | 'search';
+      readonly kind: 'episode' | 'random' | 'search';
       readonly name: string;
       readonly topic: Topic;
       readonly seed: number;
+      /** The name of the scenario that an episode varies. */
+      readonly opening?: string | undefined;
     };
 
-const randomScenarios: Readonly<Record<Topic, number>> = {
+/** The episodes of `verify` on course code. The built-in rubrics for courses have the same. */
+export const usualEpisodes: Readonly<Record<Topic, number>> = {
+  election: 48,
+  replication: 64,
+  persistence: 32,
+  snapshots: 80,
+  kv: 60,
+  'kv-snapshots': 48,
+};
+
+/** The files of `catalogue/released/`, which a rubric without `episodes` has in their place. */
+const releasedScenarios: Readonly<Partial<Record<Topic, number>>> = {
   election: 2,
   replication: 6,
   persistence: 4,
   snapshots: 8,
 };
 
-/** The seeds of the search in `verify`. The built-in rubric for courses has the same. */
-export const usualSearchSeeds: Readonly<Record<Topic, number>> = {
-  election: 0,
-  replication: 1,
-  persistence: 1,
-  snapshots: 2,
-};
-
-export function generatedNames(topic: Topic, kind: 'random' | 'search', count: number): string[] {
+export function generatedNames(topic: Topic, kind: 'episode' | 'random' | 'search', count = 0): string[] {
   return Array.from({ length: count }, (_, at) => `${topic}/${kind}-${at + 1}`);
 }
 
-/** @param effort multiplies the number of random scenarios */
-export function scenarioNames(topic: Topic, effort = 1): string[] {
+export function scenarioNames(topic: Topic, episodes: number | undefined): string[] {
   return [
     ...handwrittenScenarios.filter((each) => each.topic === topic).map(({ name }) => name),
-    ...generatedNames(topic, 'random', effort * randomScenarios[topic]),
+    ...(episodes === undefined
+      ? generatedNames(topic, 'random', releasedScenarios[topic])
+      : generatedNames(topic, 'episode', episodes)),
   ];
 }
 
@@ -46,19 +52,47 @@ export function topicIn(name: string): Topic | undefined {
   return topics.find((topic) => name.startsWith(`${topic}/`));
 }
 
+export function variationOf({ name, topic }: HandwrittenScenario, seed: number): CounterexampleTest {
+  return { kind: 'episode', name: `${name}/${seed}`, topic, seed, opening: name };
+}
+
 export function testNamed(name: string): CounterexampleTest | undefined {
   const handwritten = handwrittenScenarios.find((each) => each.name === name);
   if (handwritten !== undefined) return { kind: 'handwritten', ...handwritten };
-  const topic = topicIn(name);
-  const [, kind, seed] = /^\w+\/(random|search)-([1-9]\d{0,8})$/.exec(name) ?? [];
-  // Every plan of the search has writes.
-  const exists = kind === 'random' || (kind === 'search' && topic !== 'election');
-  return topic !== undefined && exists ? { kind, name, topic, seed: Number(seed) } : undefined;
+  const [, stem, digits] = /^(.+[-/])([1-9]\d{0,8})$/.exec(name) ?? [];
+  const [topic, seed] = [topicIn(name), Number(digits)];
+  if (topic === undefined) return undefined;
+  const opening = openings.find((each) => stem === `${each.name}/`);
+  if (opening !== undefined) return variationOf(opening, seed);
+  // Every plan of the search has writes, and the lab's own clients.
+  if (stem === `${topic}/search-` && topic !== 'election' && !isServiceTopic(topic))
+    return { kind: 'search', name, topic, seed };
+  if (stem === `${topic}/random-` && seed <= (releasedScenarios[topic] ?? 0))
+    return { kind: 'random', name, topic, seed };
+  return stem === `${topic}/random-` || stem === `${topic}/episode-`
+    ? { ...episodeOf(topic, seed), name }
+    : undefined;
 }
 
-/** Returns the scenario of a handwritten or a random test. */
+/** One episode in four is all random. In the others, the openings take turns, and a race gets three. */
+function episodeOf(topic: Topic, number: number): CounterexampleTest {
+  const turns = [...raceScenarios, ...openings, ...raceScenarios].filter((each) => each.topic === topic);
+  const turn = number - Math.ceil(number / 4);
+  const opening = number % 4 === 0 ? undefined : turns[turn % turns.length];
+  if (opening === undefined) return { kind: 'episode', name: '', topic, seed: number };
+  const countIn = (some: typeof turns): number => some.filter((each) => each === opening).length;
+  return variationOf(
+    opening,
+    Math.floor(turn / turns.length) * countIn(turns) + countIn(turns.slice(0, (turn % turns.length) + 1)),
+  );
+}
+
+/** Returns the scenario of any test but a seed of the search on one clock. */
 export function scenarioOf(test: CounterexampleTest): Scenario {
-  return test.kind === 'handwritten'
-    ? parseScenario(builtInText(test.name), { file: test.name })
-    : randomScenario(test.topic, test.seed);
+  if (test.kind !== 'episode')
+    return parseScenario(builtInText(test.kind === 'random' ? `released/${test.name}` : test.name), {
+      file: test.name,
+    });
+  const { topic, seed, opening: name } = test;
+  return drawClockedEpisode(topic, seed, name === undefined ? undefined : { name, text: builtInText(name) });
 }

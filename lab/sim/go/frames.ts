@@ -38,4 +38,6 @@ export const Frame = {
   writes: 16,
   /** From the node: a message from `applyCh` as JSON, whose length is the number, and then the sender's stack. */
   applied: 17,
+  /** To the node: the goroutines that a scenario holds go on. */
+  resume: 18,
 } as const;

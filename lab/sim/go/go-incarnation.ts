@@ -48,6 +48,7 @@ export class GoIncarnation implements Incarnation {
       disk,
       usage,
       isRecorded: host.recorder !== undefined,
+      hasDistinctTimes: program.service !== undefined,
       env: {
         ...program.env,
         RAFT_ID: id,
@@ -181,7 +182,7 @@ export class GoIncarnation implements Incarnation {
 function frameOf(input: NodeInput): [kind: number, id?: number, data?: Uint8Array | undefined] {
   switch (input.kind) {
     case 'timer':
-      return [Frame.none];
+      return [input.endsStalls === true ? Frame.resume : Frame.none];
     case 'request':
       return [Frame.peerRequest, input.id, input.line];
     case 'response':

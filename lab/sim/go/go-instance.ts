@@ -25,6 +25,8 @@ interface InstanceHost extends FileHost {
   readonly seed: number;
   readonly usage: Usage;
   readonly isRecorded?: boolean;
+  /** Whether each reading of the time of day differs, as on a real machine. Some services make IDs from it. */
+  readonly hasDistinctTimes?: boolean;
   /** Receives a frame. `data` is valid only during the call. */
   receive(kind: number, id: number, data: Buffer): void;
   /** Returns the nanoseconds for which the goroutine at a site must wait. */
@@ -75,6 +77,7 @@ export class GoInstance {
   readonly #host: InstanceHost;
   readonly #exports: Exports;
   #nowNs = 0;
+  #timeOfDayNs = 0;
   #frameData: Uint8Array = noData;
   #isIdle = false;
   #isInitialized = false;
@@ -150,7 +153,7 @@ export class GoInstance {
 
   #processFunctions(fillRandomly: (bytes: Buffer) => void) {
     const { memory } = this;
-    const { env, seed } = this.#host;
+    const { env, seed, hasDistinctTimes } = this.#host;
     const variables = Object.entries({ ...accountEnv, ...env, ...goEnv, RAFT_LAB_SEED: seed });
     const [args_sizes_get, args_get] = listFunctions(memory, ['node']);
     const [environ_sizes_get, environ_get] = listFunctions(
@@ -175,7 +178,8 @@ export class GoInstance {
         const ns = this.#nowNs + 1;
         if (clock !== 0)
           return memory.result(at, ns % 2 ** 32) + memory.result(at + 4, Math.floor(ns / 2 ** 32));
-        memory.bytes.writeBigUInt64LE(epochNs + BigInt(ns), at);
+        this.#timeOfDayNs = hasDistinctTimes === true ? Math.max(ns, this.#timeOfDayNs + 1) : ns;
+        memory.bytes.writeBigUInt64LE(epochNs + BigInt(this.#timeOfDayNs), at);
         return 0;
       },
       poll_oneoff: (list: number, events: number, count: number, result: number) =>

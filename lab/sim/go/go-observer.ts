@@ -52,10 +52,11 @@ export class GoObserver {
     this.#schedule = new StallSchedule(seed);
   }
 
-  /** Returns the nanoseconds for which the goroutine that has reached a site must wait. */
+  /** Returns the nanoseconds for which the goroutine that has reached a site must wait, or -1 if it is held. */
   stall(site: number, isStarting: boolean): number {
-    const { isFaulty, allowsStall, observed } = this.#context;
+    const { isFaulty, allowsStall, holds, observed } = this.#context;
     const place = this.#program.sites[site - 1];
+    if (place !== undefined && holds?.(place) === true) return -1;
     if (!isFaulty || place === undefined || place.kind === 'loop') return 0;
     const durationNs = Math.min(
       this.#schedule.draw(site, place.kind),

@@ -57,7 +57,8 @@ export function loadGoProgram(bytes: Uint8Array, env: GoProgram['env'] = {}): Go
     .values()
     .map((member) => runTrial(compiled, { ...env, ...member }))
     .find(({ ending }) => !(ending instanceof ProgramExit && ending.code === 0));
-  const failed = alone ?? (learned.traits === '' ? learned : undefined);
+  const failed =
+    alone ?? (learned.traits === '' && learned.built?.service === undefined ? learned : undefined);
   return {
     ...(learned.built ?? noSourceMap),
     ...compiled,

@@ -16,7 +16,7 @@ const writesSchema = z.array(
 );
 
 /** What the bridge adds to a message for its own use. */
-const bridgeFields = new Set(['gob', 'gobFrom', 'method', 'describeLog', 'ledTerm']);
+const bridgeFields = new Set(['gob', 'gobFrom', 'method', 'describeLog', 'ledTerm', 'clerk']);
 
 function messageIn(line: Uint8Array): Fields {
   const all = Object.entries((parseJson(Buffer.from(line).toString()) ?? {}) as Fields);

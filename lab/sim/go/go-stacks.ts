@@ -1,12 +1,12 @@
-/** Reads Go's stack traces, and keeps the frames that are in the student's package. */
+/** Reads Go's stack traces, and keeps the frames that are in the student's packages. */
 import type { SourceMap } from '../../raftgo/source-map.ts';
 import type { SourceStack, SourceLine } from '../incarnation/program-run.ts';
 
 /** Returns the stacks of all goroutines in the text. */
 export function readStacks(text: string, { packagePath, files }: SourceMap): SourceStack[] {
   const linesIn = (frames = ''): SourceLine[] =>
-    [...frames.matchAll(/^\t(\S+)\/([^/\n]+\.go):(\d+)/gm)].flatMap(([, folder, file = '', line]) =>
-      folder === packagePath && files.includes(file) ? [{ file, line: Number(line) }] : [],
+    [...frames.matchAll(/^\t(.+\.go):(\d+)/gm)].flatMap(([, path, line]) =>
+      files.flatMap((file) => (path === `${packagePath}/${file}` ? { file, line: Number(line) } : [])),
     );
   return text.split(/^(?=goroutine \d)/m).flatMap((stack) => {
     const [, id, state] = /^goroutine (\d+) [^[\n]*\[([^\],\n]+)/.exec(stack) ?? [];

@@ -10,7 +10,7 @@ import type { Recorder } from './recorder.ts';
 
 /** The `id` of a request identifies it in the host's `respond` or `reply`. That of a response is the node's own. */
 export type NodeInput =
-  | { readonly kind: 'timer' }
+  | { readonly kind: 'timer'; readonly endsStalls?: true }
   | { readonly kind: 'request'; readonly id: number; readonly line: Uint8Array }
   | {
       readonly kind: 'response';

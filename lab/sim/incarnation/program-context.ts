@@ -19,6 +19,7 @@ import type {
   Stall,
 } from './program-run.ts';
 import type { Usage, WorkBudget } from './limits.ts';
+import type { SourceMap } from '../../raftgo/source-map.ts';
 
 /** What the playground needs to draw a cluster. */
 export type ProgramEvent =
@@ -88,6 +89,8 @@ export interface ProgramContext extends Omit<ProgramClusterOptions, 'stalls'> {
   readonly observed: Observations;
   /** Whether goroutines stall, and messages are lost and reordered. */
   isFaulty: boolean;
+  /** With separate clocks: whether the goroutine that has reached this place stops until the scenario resumes it. */
+  readonly holds?: (place: SourceMap['sites'][number]) => boolean;
   /** Whether the stall with this ID may happen. */
   readonly allowsStall: (id: string) => boolean;
 }

@@ -12,7 +12,10 @@ const charactersMax = 200;
 
 export function sourcesOf(files: readonly SourceFile[]): Sources {
   return new Map(
-    files.map(({ path, text }) => [path.slice(path.lastIndexOf('/') + 1), text.trimEnd().split(/\r?\n/)]),
+    files.map(({ path, name, text }) => [
+      name ?? path.slice(path.lastIndexOf('/') + 1),
+      text.trimEnd().split(/\r?\n/),
+    ]),
   );
 }
 

@@ -130,6 +130,11 @@ export class ProgramNode {
     for (const step of this.#deferred.splice(0)) this.#context.time.after(0, step);
   }
 
+  /** Lets the goroutines go on that `ProgramContext.holds` has stopped. */
+  endStalls(): void {
+    this.#step(this.#starts, { kind: 'timer', endsStalls: true });
+  }
+
   /** Handles a peer's request line. The response is valid only during the call of `respond`. */
   handle(line: Uint8Array, respond: (response: Buffer | undefined) => void): void {
     this.#open.set(++this.#lastId, { respond });

@@ -36,7 +36,7 @@ interface Origin {
 
 /** @param origin where the code comes from, for the advice in a report */
 export function goSimulator(program: GoProgram, origin?: Origin): Simulator {
-  const { goVersion, isPrintSafe, blocks } = program;
+  const { isPrintSafe, blocks } = program;
   const notesOn = (run: JudgedRun): string[] => [
     ...(origin === undefined ? [] : unsavedStateNotes(origin, run)),
     ...(isPrintSafe
@@ -51,18 +51,26 @@ export function goSimulator(program: GoProgram, origin?: Origin): Simulator {
     sources: program.sources ?? [],
     stallable: program,
     replacesCluster: true,
-    // The edits of Go's runtime change the runs, as another version of Go does.
-    toolchain: `${goVersion}${isPrintSafe ? '' : ' (unedited runtime)'}`,
+    toolchain: toolchainOf(program),
     shrinkRunsMax: 50,
     planLimits: () => coursePlanLimits,
     run: (request) => traceableRun(program, request, notesOn),
     runClocked: (...run) =>
       runClocked(
-        { createProcess: (id, ...rest) => new ProgramNode(id, program, ...rest), reportsCommands: true },
+        {
+          createProcess: (id, ...rest) => new ProgramNode(id, program, ...rest),
+          reportsCommands: true,
+          hasGoroutines: true,
+        },
         ...run,
       ),
     testCases: (cases, { signal }) => testProgram(program, cases, signal, locateCaseFailure),
   };
+}
+
+/** The edits of Go's runtime change the runs, as another version of Go does. */
+export function toolchainOf({ goVersion, isPrintSafe }: GoProgram): string {
+  return `${goVersion}${isPrintSafe ? '' : ' (unedited runtime)'}`;
 }
 
 /** The faults that never restart a node. */

@@ -97,3 +97,12 @@ export interface Simulator {
   /** Returns a remark on the source that may explain an unfinished step. */
   sourceHint?(): string | undefined;
 }
+
+/** What a search for counterexamples needs. A key-value service offers nothing else. */
+export interface ClockedSimulator extends Pick<
+  Simulator,
+  'runClocked' | 'sources' | 'stallable' | 'toolchain' | 'requireWithinLimits'
+> {
+  /** Set for a key-value service. Returns it on the lab's Raft, or undefined if it does not build there. */
+  readonly onLabRaft?: () => Promise<ClockedSimulator | undefined>;
+}

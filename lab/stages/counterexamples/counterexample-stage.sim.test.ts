@@ -14,7 +14,7 @@ import { testsNamed, usualTests } from './select-tests.ts';
 const root = await mkdtemp(join(tmpdir(), 'raft-lab-scenarios-'));
 afterAll(() => rm(root, { recursive: true, force: true }));
 
-async function stageOn(folder: string, tests = usualTests({ stalls: false })) {
+async function stageOn(folder: string, tests = usualTests({ hasRaces: false })) {
   const context = { out: join(root, 'store'), signal: new AbortController().signal };
   return counterexampleStage(await buildVirtualTestbed(await findNode({ folder }), context), context, tests);
 }

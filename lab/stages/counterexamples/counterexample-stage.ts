@@ -3,7 +3,6 @@ import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { worstFirst } from '../../check/rules/impacts.ts';
 import { withoutFeatures } from '../../conformance/harness/outcome.ts';
-import { scenarioFrom } from '../../scenario/parse-scenario.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import {
   findCounterexamples,
@@ -12,13 +11,15 @@ import {
 } from '../../sim/counterexamples/find-counterexamples.ts';
 import { counterexampleOf } from '../../sim/counterexamples/scenario-trial.ts';
 import type { CounterexampleTest } from '../../sim/counterexamples/tests.ts';
-import type { Simulator } from '../../sim/simulator/simulator.ts';
 import { screenOfAll } from '../findings.ts';
 import { countOf, inconclusiveStage, skippedStage, type CheckResult, type StageResult } from '../result.ts';
 import { featureSkip, interrupted, type StageContext } from '../stage.ts';
 import { clockedSimulator, type Testbed } from '../testbed/testbed.ts';
 import { reportCounterexample, type CounterexampleFinding, type Reported } from './report-counterexample.ts';
 import { stageName } from './select-tests.ts';
+import { featuresOf } from '../../sim/counterexamples/features.ts';
+import { hasSnapshots } from '../../scenario/topics.ts';
+import { layerOf } from '../../sim/counterexamples/layer.ts';
 
 export interface TestResult {
   readonly check: CheckResult;
@@ -29,6 +30,11 @@ export interface CounterexampleEvidence {
   readonly features: readonly string[];
   readonly results: readonly TestResult[];
 }
+
+const neverCompacts = {
+  reason: 'the service took no snapshot, although its log grew far beyond maxraftstate',
+  remedy: 'They are the last part of the lab.',
+};
 
 export async function counterexampleStage(
   testbed: Testbed,
@@ -41,7 +47,7 @@ export async function counterexampleStage(
   await rm(context.out, { recursive: true, force: true });
   const features = await featuresOf(simulator);
   const lacksFeature = ({ topic }: CounterexampleTest): boolean =>
-    topic === 'snapshots' && !features.includes('snapshot');
+    hasSnapshots(topic) && !features.includes('snapshot');
   const tests = selected.filter(
     (test) => !lacksFeature(test) && (test.kind !== 'search' || simulator.stallable !== undefined),
   );
@@ -55,14 +61,15 @@ export async function counterexampleStage(
   if (context.signal.aborted && stage.findings === undefined)
     throw interrupted('while looking for counterexamples');
   const skipped = selected.some(lacksFeature)
-    ? skippedStage('snapshots', 'feature', featureSkip(testbed.node, withoutFeatures(['snapshot']))).checks
+    ? skippedStage(
+        'snapshots',
+        'feature',
+        testbed.service === undefined
+          ? featureSkip(testbed.node, withoutFeatures(['snapshot']))
+          : neverCompacts,
+      ).checks
     : [];
   return { ...stage, checks: [...stage.checks, ...skipped], evidence: { features, results } };
-}
-
-/** Returns what the nodes list in their status. */
-export async function featuresOf(simulator: Simulator): Promise<readonly string[]> {
-  return (await simulator.runClocked(scenarioFrom({ clocks: 'separate' }, ['wait leader']))).features;
 }
 
 /** Runs a scenario file as it is. */
@@ -78,13 +85,19 @@ export async function scenarioFileStage(
   const outcome: TestOutcome =
     run.harm === undefined
       ? outcomeWithoutHarm(run)
-      : { outcome: 'failed', counterexample: await counterexampleOf(simulator, { ...run, harm: run.harm }) };
+      : {
+          outcome: 'failed',
+          counterexample: {
+            ...(await counterexampleOf(simulator, { ...run, harm: run.harm })),
+            layer: await layerOf(simulator, scenario),
+          },
+        };
   return conclude(
     await resultsOf(testbed, context, { name: `replay-${basename(file, '.scenario')}`, replay }, outcome),
   );
 }
 
-async function resultsOf(
+export async function resultsOf(
   testbed: Testbed,
   context: StageContext,
   test: Reported,

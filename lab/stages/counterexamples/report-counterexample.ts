@@ -6,7 +6,7 @@ import type { Recording } from '../../formats/recording/recording.ts';
 import { eventsOn, numberedSteps, type FailureScreen } from '../../results/report/failure-screen.ts';
 import { screenViewerPage } from '../../results/report/screen-viewer.ts';
 import { nodeFile, nodeRecord } from '../../results/run-store/node-record.ts';
-import type { Topic } from '../../scenario/topics.ts';
+import { type Topic, isServiceTopic } from '../../scenario/topics.ts';
 import { impactOfHarm, type Harm } from '../../sim/clocked/harm.ts';
 import type { Counterexample } from '../../sim/counterexamples/counterexample.ts';
 import { markedLine } from '../../sim/counterexamples/mark-harm.ts';
@@ -16,13 +16,14 @@ import type { Finding } from '../result.ts';
 import { writeFailurePage } from '../stage-reports.ts';
 import { withNode, type StageContext } from '../stage.ts';
 import type { Testbed } from '../testbed/testbed.ts';
+import { type Layer, controlRuns } from '../../sim/counterexamples/layer.ts';
 
 export interface Reported {
   readonly name: string;
   readonly replay: string;
 }
 
-export interface CounterexampleFinding extends Finding, Pick<Counterexample, 'needs' | 'isRepeat'> {
+export interface CounterexampleFinding extends Finding, Pick<Counterexample, 'needs' | 'isRepeat' | 'layer'> {
   readonly harm: Harm['kind'];
   readonly expected: string;
   readonly events: readonly string[];
@@ -34,6 +35,7 @@ const guarantees: Readonly<Record<Harm['kind'], string>> = {
   'two-leaders': 'A term has at most one leader.',
   'different-commands': 'All nodes apply the same commands in the same order.',
   'lost-write': 'An acknowledged write is never lost.',
+  'not-linearizable': 'Each operation takes effect once, at one moment between its call and its return.',
   crash: 'A node keeps running.',
   'no-progress': 'Once the faults end, a majority elects a leader, and all its nodes apply new commands.',
 };
@@ -43,6 +45,16 @@ const needed: Readonly<Record<Topic, string>> = {
   replication: 'commands, but no restart or snapshot',
   persistence: 'a restart, but no snapshot',
   snapshots: 'a snapshot',
+  kv: 'no snapshot',
+  'kv-snapshots': 'a snapshot',
+};
+
+const served = 'A clerk that can reach a connected majority gets its result.';
+
+export const faultOfLayer: Readonly<Record<Layer, string>> = {
+  service: "the service or its clerk: the scenario also fails on the lab's Raft",
+  raft: `probably your Raft: on the lab's, the scenario passed ${controlRuns} times`,
+  unknown: "the service or your Raft: the service does not build or run on the lab's Raft",
 };
 
 const stallsStep = {
@@ -58,8 +70,9 @@ export async function reportCounterexample(
   counterexample: Counterexample,
 ): Promise<CounterexampleFinding> {
   const { name, replay } = test;
-  const { harm, needs, isRepeat } = counterexample;
-  const [impact, expected] = [impactOfHarm[harm.kind], guarantees[harm.kind]];
+  const { harm, needs, isRepeat, layer } = counterexample;
+const impact = impactOfHarm[harm.kind];
+const expected = harm.kind === 'no-progress' && isServiceTopic(needs) ? served : guarantees[harm.kind];
   const { recording, ...stored } = await store(testbed, context, test, counterexample);
   const described = withNode(
     {
@@ -67,7 +80,12 @@ export async function reportCounterexample(
       ...stored,
       verdict: 'fail',
       headline: harm.seen,
-      facts: [['expected', expected], ['needs', needed[needs]], severityRow(impact)],
+      facts: [
+        ['expected', expected],
+        ...(layer === undefined ? [] : [['at fault', faultOfLayer[layer]] as const]),
+        ['needs', needed[needs]],
+        severityRow(impact),
+      ],
       replay,
     },
     testbed.node,
@@ -82,7 +100,7 @@ export async function reportCounterexample(
   const screen = { ...described, report };
   return {
     ...impact,
-    ...{ name, needs, isRepeat, expected, screen },
+    ...{ name, needs, isRepeat, layer, expected, screen },
     harm: harm.kind,
     events: eventsOn(screen),
     location: screen.location,
@@ -92,7 +110,7 @@ export async function reportCounterexample(
   };
 }
 
-const folderOf = (name: string): string => name.replace('/', '-');
+const folderOf = (name: string): string => name.replaceAll('/', '-');
 
 async function store(
   { store: files, node }: Testbed,

@@ -1,26 +1,51 @@
 /** Says what the stage `scenarios` runs. This file loads no simulator. */
-import { topics } from '../../scenario/topics.ts';
+import { topics, type Topic, raftTopics } from '../../scenario/topics.ts';
 import {
-  generatedNames,
   scenarioNames,
   testNamed,
-  usualSearchSeeds,
   type CounterexampleTest,
+  scenarioOf,
+  usualEpisodes,
 } from '../../sim/counterexamples/tests.ts';
 import { usage } from '../../support/lab-error.ts';
 import { intendedName } from '../../support/similar-names.ts';
+import type { Aim } from '../../sim/counterexamples/aimed-search.ts';
+import type { CounterexampleFinding } from './report-counterexample.ts';
+import type { StageContext } from '../stage.ts';
+import { raftRuleNames } from '../../check/rules/rules.ts';
 
 export const stageName = 'scenarios';
 
-const thoroughEffort = 10;
+export const aimedStageName = 'aimed';
 
-export function usualTests({ isThorough = false, stalls = true } = {}): CounterexampleTest[] {
-  return testsNamed(
-    topics.flatMap((topic) => [
-      ...scenarioNames(topic, isThorough ? thoroughEffort : 1),
-      ...generatedNames(topic, 'search', stalls ? usualSearchSeeds[topic] : 0),
-    ]),
+const thoroughEffort = 10;
+/** A node without goroutines has no races, and the stage `search` is cheap for it. */
+const withoutRacesEffort = 1 / 8;
+
+export function usualTests({
+  isThorough = false,
+  hasRaces = true,
+  of = raftTopics as readonly Topic[],
+} = {}): CounterexampleTest[] {
+  const effort = (isThorough ? thoroughEffort : 1) * (hasRaces ? 1 : withoutRacesEffort);
+  return testsNamed(of.flatMap((topic) => scenarioNames(topic, effort * usualEpisodes[topic])));
+}
+
+export function withoutStalls(tests: readonly CounterexampleTest[]): CounterexampleTest[] {
+  return tests.filter(
+    (test) => test.kind !== 'search' && scenarioOf(test).actions.every(({ kind }) => kind !== 'stall'),
   );
+}
+
+/** Returns the rules that can lose data and whose violation the findings prove, and the harm that they have shown. */
+export function aimOf({ findings = [] }: StageContext): Aim {
+  const all = findings.flatMap((finding) => [finding, ...(finding.related ?? [])]);
+  const proven = all.filter(({ severity, isInferred }) => severity === 'data' && isInferred !== true);
+  return {
+    rules: raftRuleNames.filter((rule) => proven.some(({ symptom }) => symptom === rule)),
+    topics: raftTopics,
+    earlier: all.filter((finding): finding is CounterexampleFinding => finding.isCounterexample === true),
+  };
 }
 
 /**
@@ -33,7 +58,7 @@ export function testsNamed(names: readonly string[]): CounterexampleTest[] {
     if (test !== undefined) return test;
     const intended = intendedName(
       name,
-      topics.flatMap((topic) => scenarioNames(topic)),
+      topics.flatMap((topic) => scenarioNames(topic, 1)),
     );
     throw usage(
       `There is no scenario "${name}". ${intended === undefined ? '"verify --stage scenarios --list" lists them.' : `Did you mean ${intended}?`}`,

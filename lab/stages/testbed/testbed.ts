@@ -1,6 +1,6 @@
 /** A node with the hosts that can run it, and the choice between them. */
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import type { Simulator } from '../../sim/simulator/simulator.ts';
+import type { Simulator, ClockedSimulator } from '../../sim/simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { NoFakePeers } from '../evidence.ts';
@@ -14,6 +14,8 @@ export interface Testbed {
   readonly node: TestedNode;
   readonly real: Host | Skip;
   readonly virtual: VirtualHost | Skip;
+  /** Set for a key-value service, which has no host, and runs only with separate clocks. */
+  readonly service?: ClockedSimulator | Skip;
   readonly store: Store;
   /** Whether the node follows the steps of the tutorial. */
   readonly isStarter: boolean;
@@ -70,7 +72,8 @@ export function simulatorIn({ virtual }: Pick<Testbed, 'virtual'>): Simulator | 
 }
 
 /** Returns what runs the node with separate clocks, or why nothing can. */
-export function clockedSimulator(testbed: Testbed): Simulator | Skip {
+export function clockedSimulator(testbed: Testbed): ClockedSimulator | Skip {
+  if (testbed.service !== undefined) return testbed.service;
   const host = hostFor(testbed, { kind: 'separate-clocks' });
   if (isHost(host)) return simulatorIn(testbed) ?? noSeparateClocks;
   return isHost(testbed.virtual) ? host : { ...noSeparateClocks, reason: host.reason };

@@ -33,6 +33,7 @@ const (
 	RecordingFlag
 	Writes
 	Applied
+	Resume
 )
 
 // RecordsStacks tells whether the simulator wants the stack of each request, stall and message on applyCh.

@@ -20,8 +20,9 @@ type ClientEnd struct {
 	peer   string
 	number int // the student's number for the peer
 	local  *Server
-	link   *link       // defined by the transport
-	fake   FakeHandler // if set, handles the calls in place of a real peer
+	link   *link                                           // defined by the transport
+	fake   FakeHandler                                     // if set, handles the calls in place of a real peer
+	direct func(name string, args, reply interface{}) bool // set by DialService
 }
 
 // Dial creates the ClientEnd for a peer, and keeps it connected.
@@ -43,6 +44,9 @@ func NewFakeEnd(to int, handler FakeHandler) *ClientEnd { return &ClientEnd{numb
 // the request may or may not have arrived. Extra arguments are accepted and ignored, because some students
 // added parameters to their labrpc for logging.
 func (e *ClientEnd) Call(name string, args interface{}, reply interface{}, _ ...interface{}) bool {
+	if e.direct != nil {
+		return e.direct(name, args, reply)
+	}
 	name = name[strings.LastIndex(name, ".")+1:] // "Raft.RequestVote"
 	if e.local == nil {
 		ok := e.fake != nil && e.fake(e.number, name, reflect.Indirect(reflect.ValueOf(args)), reflect.Indirect(reflect.ValueOf(reply)))

@@ -128,7 +128,12 @@ func (s *Server) respond(text []byte) line {
 
 // handle calls the student's method with gob-encoded arguments from another student node.
 func (s *Server) handle(name string, packed []byte) reflect.Value {
-	method := MethodOf(s.raft, name)
+	return callPacked(s.raft, name, packed)
+}
+
+// callPacked returns the reply, which is not valid if the receiver has no such handler.
+func callPacked(receiver reflect.Value, name string, packed []byte) reflect.Value {
+	method := MethodOf(receiver, name)
 	if !method.IsValid() || method.Type().NumIn() != 2 || method.Type().In(1).Kind() != reflect.Ptr {
 		return reflect.Value{}
 	}

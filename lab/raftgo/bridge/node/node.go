@@ -47,7 +47,7 @@ func startNode(data string, persister, applyCh reflect.Value) (*service, *labrpc
 	}
 	close(service.made)
 	handler := contract.Handler{
-		Node: service, Token: os.Getenv("RAFT_CLUSTER_TOKEN"), AdminRoutes: map[string]contract.AdminHandler{"snapshot": service.requestSnapshot},
+		Node: service, Token: os.Getenv("RAFT_CLUSTER_TOKEN"), AdminRoutes: map[string]contract.AdminHandler{"snapshot": service.routeFor(service.compact)},
 	}
 	return service, server, handler
 }

@@ -6,12 +6,15 @@ package main
 import (
 	"os"
 	"reflect"
+	"strconv"
+	"strings"
 	"time"
 	"unsafe"
 
 	"bridge/fields"
 	"bridge/host"
 	"bridge/schedule"
+	"bridge/sync"
 )
 
 // Comparisons around assignments may visit this many values per step, and save up the rest. Beyond that, the fields
@@ -27,6 +30,10 @@ var recording struct {
 }
 
 func beginRecording() {
+	sync.CurrentGoroutine = func() int {
+		id, _ := strconv.Atoi(strings.SplitN(string(host.OwnStack()), " ", 3)[1]) // "goroutine 7 [running]:"
+		return id
+	}
 	host.Emit(host.RecordingFlag, int(uintptr(unsafe.Pointer(&recording.isBusy))), nil)
 	recording.watcher.Options = fields.Options{
 		PackagePath: os.Getenv("RAFT_LAB_PACKAGE"),
@@ -65,12 +72,5 @@ func reportWrites(line string, isQuick bool) {
 	if writes := recording.watcher.Compare(recording.raft, isQuick); len(writes) > 0 {
 		host.Emit(host.Writes, len(writes), append(writes, line...))
 	}
-	recording.isBusy = false
-}
-
-func recordApplied(m message, stack string) {
-	recording.isBusy = true
-	text := recording.watcher.JSON(m.value)
-	host.Emit(host.Applied, len(text), append(text, stack...))
 	recording.isBusy = false
 }

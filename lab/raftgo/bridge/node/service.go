@@ -16,7 +16,7 @@ import (
 type service struct {
 	me            string
 	snapshotEvery int
-	snapshotNow   chan bool
+	tasks         chan func() // for the goroutine that reads applyCh
 	features      []string
 	idPrefix      string
 	lastID        int64
@@ -51,7 +51,7 @@ type waiter struct {
 
 func newService(me string, snapshotEvery int) *service {
 	return &service{
-		me: me, snapshotEvery: snapshotEvery, snapshotNow: make(chan bool, 1), made: make(chan bool), registers: contract.NewRegisters(),
+		me: me, snapshotEvery: snapshotEvery, tasks: make(chan func(), 1), made: make(chan bool), registers: contract.NewRegisters(),
 		order:   applyOrder{warn: printWarning, fail: exitOutOfOrder},
 		waiters: map[string]waiter{}, idPrefix: me + "-" + strconv.FormatInt(time.Now().UnixNano()/1e6%1e9, 36) + "-",
 	}
@@ -143,13 +143,15 @@ func (s *service) ledTerm() int {
 	return 0
 }
 
-// requestSnapshot serves POST /snapshot.
-func (s *service) requestSnapshot(*contract.Request) (int, error) {
-	select {
-	case s.snapshotNow <- true:
-	default: // a snapshot is already pending
+// routeFor returns a handler that has the reader of applyCh run the task.
+func (s *service) routeFor(task func()) contract.AdminHandler {
+	return func(*contract.Request) (int, error) {
+		select {
+		case s.tasks <- task:
+		default: // a task is already pending
+		}
+		return 202, nil
 	}
-	return 202, nil
 }
 
 // pollState calls GetState and records the result. If this node has lost its leadership, it also ends the
@@ -179,10 +181,10 @@ func (s *service) pollState() (int, bool) {
 func (s *service) apply(applyCh reflect.Value) {
 	for {
 		which, received, _ := reflect.Select([]reflect.SelectCase{
-			{Dir: reflect.SelectRecv, Chan: applyCh}, {Dir: reflect.SelectRecv, Chan: reflect.ValueOf(s.snapshotNow)},
+			{Dir: reflect.SelectRecv, Chan: applyCh}, {Dir: reflect.SelectRecv, Chan: reflect.ValueOf(s.tasks)},
 		})
 		if which == 1 {
-			s.compact()
+			received.Interface().(func())()
 			continue
 		}
 		message := message{received}

@@ -8,6 +8,7 @@ import "time"
 
 var (
 	// Draw returns how long the goroutine that has reached a site must wait. If it is nil, none waits.
+	// A negative time stands for Hold.
 	Draw func(site int) time.Duration
 	// OnSend is called just before the student's code sends on a channel, unless it is nil.
 	OnSend func(channel interface{})
@@ -32,6 +33,8 @@ func Point(site int) {
 	if Draw != nil {
 		if stall := Draw(site); stall > 0 {
 			time.Sleep(stall)
+		} else if stall < 0 {
+			Hold()
 		}
 	}
 	Counters.LastSite = uint32(site)

@@ -1,0 +1,71 @@
+/** Bugs and correct quirks of the sample services. `services.sim.test.ts` says which is which. */
+import type { Patch } from '../quirks.ts';
+import { before } from '../samples.ts';
+
+export const serviceSamples = {
+  kvraft: [
+    {
+      file: 'client.go',
+      changes: [
+        before('ck.leader = (', 'stays-with-leader', 'if reply.IsAccepted { continue }'),
+        before('ck.leader = (', 'random-server', 'ck.leader = rand.Intn(len(ck.servers))'),
+        before('ck.leader = (', 'renumbers-retries', 'ck.sequence++'),
+        before(
+          'ck.sequence++\n\tfor',
+          'appends-in-two-entries',
+          'if kind == "append" { kind, value = "put", ck.Get(key)+value }',
+        ),
+      ],
+    },
+    {
+      file: 'server.go',
+      changes: [
+        before('reply.Value = found', 'matches-index', 'reply.IsDone = true'),
+        before('reply.Value = found', 'matches-sequence', 'reply.IsDone = found.op.Sequence == op.Sequence'),
+        before(
+          'reply.Value = found',
+          'compares-wrong-term',
+          'term, _ := kv.rf.GetState(); reply.IsDone = reply.IsDone && term == index',
+        ),
+        before(
+          'applied := make',
+          'reads-locally',
+          'if _, leads := kv.rf.GetState(); leads && op.Kind == "get" { reply.IsDone, reply.Value = true, kv.state.Values[op.Key]; return }',
+        ),
+        before(
+          'applied := make',
+          'holds-lease',
+          'if _, leads := kv.rf.GetState(); leads && op.Kind == "get" && time.Now().Before(leaseEnd) { kv.mu.Lock(); reply.IsDone, reply.Value = true, kv.state.Values[op.Key]; kv.mu.Unlock(); return }; term, _ := kv.rf.GetState(); defer func(end time.Time) { if now, _ := kv.rf.GetState(); reply.IsDone && now == term { leaseEnd = end } }(time.Now().Add(290 * time.Millisecond))',
+        ),
+        before(
+          'select {',
+          'waits-without-timeout',
+          'found := <-applied; reply.IsDone, reply.Value = found.op == *op, found.value; return',
+        ),
+        before('if kv.bytesMax >= 0', 'never-compacts', 'return'),
+        before('kv.restore(message', 'locks-twice', 'kv.mu.Lock()'),
+        before('applyCh := make', 'forgets-retries', 'kv.state.Latest = map[int64]int{}'),
+      ],
+    },
+  ],
+  kvraft1: [
+    {
+      file: 'client.go',
+      changes: [
+        before('ck.leader = (', 'stays-with-leader', 'if reply.Err == "" { continue }'),
+        before('if isRetry &&', 'never-maybe', 'return reply.Err'),
+      ],
+    },
+    {
+      file: 'rsm/rsm.go',
+      changes: [
+        before('rsm.addWaiter(op.ID', 'counts-ids', 'counter++; op.ID = counter'),
+        before('rsm.addWaiter(op.ID', 'time-as-id', 'op.ID = time.Now().UnixNano()'),
+        ['rsm.addWaiter(op.ID, applied)', 'if !has("registers-late") { rsm.addWaiter(op.ID, applied) }'],
+        before('for current :=', 'registers-late', 'rsm.addWaiter(op.ID, applied)'),
+        before('op := message', 'slow-applier', 'time.Sleep(15 * time.Millisecond)'),
+        before('machine.Restore(message', 'ignores-installs', 'continue'),
+      ],
+    },
+  ],
+} satisfies Record<string, readonly Patch[]>;

@@ -1,0 +1,43 @@
+/** Writes a sample service beside the sample Raft. Its bugs and quirks are switches, as in `../samples.ts`. */
+import { glob, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { harmfulSamples } from '../harmful-samples.ts';
+import { applyPatch, writeSolution } from '../write-solution.ts';
+import { serviceSamples } from './samples.ts';
+import { packageOf } from '../../../lab/raftgo/go-source.ts';
+
+/**
+ * Returns the folder of the service.
+ * @param samples the service's switches that are on without the environment variable `SAMPLES`
+ */
+export async function writeService(
+  folder: string,
+  lab: keyof typeof serviceSamples,
+  samples = '',
+): Promise<string> {
+  const raft = await writeSolution(folder, {
+    year: lab === 'kvraft' ? 2021 : 2025,
+    patches: lab === 'kvraft' ? [] : harmfulSamples,
+  });
+  const [from, to] = [join(import.meta.dirname, lab), join(dirname(raft), lab)];
+  const files = new Map<string, string>();
+  for await (const name of glob('**/*.go', { cwd: from })) {
+    const text = await readFile(join(from, name), 'utf8');
+    files.set(name, text).set(join(dirname(name), 'switches.go'), switches(packageOf(text), samples));
+  }
+  for (const patch of serviceSamples[lab]) applyPatch(patch, files);
+  for (const [name, text] of files) {
+    await mkdir(dirname(join(to, name)), { recursive: true });
+    await writeFile(join(to, name), text);
+  }
+  return to;
+}
+
+const switches = (name: string, samples: string): string => `package ${name}
+
+import ("os"; "strings"; "time")
+
+var (counter int64; leaseEnd time.Time)
+
+func has(sample string) bool { return strings.Contains("${samples} "+os.Getenv("SAMPLES"), sample) }
+`;

@@ -1,0 +1,80 @@
+/** The lab's own solution of the Raft lab. A service that fails on it too cannot blame its Raft. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { ServiceCourse } from './service-folder.ts';
+import { importPath } from './course-folder.ts';
+import { labRoot } from '../support/lab-root.ts';
+import { namesDeclaredIn, namesTakenFrom, withoutUnusedCode } from './go-source.ts';
+import { textsOf } from './overlay.ts';
+
+interface Layout {
+  /** The import prefix of the course's packages. */
+  readonly prefix: string;
+  /** Until 2024, `Persister` and `ApplyMsg` were in the Raft's package. */
+  readonly isOnePackage: boolean;
+  readonly hasCondInstall: boolean;
+}
+
+const applyMsg = `
+type ApplyMsg struct {
+	CommandValid bool
+	Command      interface{}
+	CommandIndex int
+
+	SnapshotValid bool
+	Snapshot      []byte
+	SnapshotTerm  int
+	SnapshotIndex int
+}
+`;
+/**
+ * The `CondInstallSnapshot` method that the 2021 skeleton requires. It can accept every snapshot, because the
+ * solution delivers snapshots and entries to the service in order.
+ */
+const condInstallSnapshot = `
+func (rf *Raft) CondInstallSnapshot(term int, index int, snapshot []byte) bool { return true }
+`;
+
+/** Returns the texts by their file names, in the layout of 2025. */
+export async function readLabRaft(): Promise<Map<string, string>> {
+  const files = new Map<string, string>();
+  for (const name of ['raft.go', 'election.go', 'replication.go', 'snapshot.go'])
+    files.set(name, await readFile(join(labRoot, 'examples/mit', name), 'utf8'));
+  return files;
+}
+
+export function inLayout(
+  { prefix, isOnePackage, hasCondInstall }: Layout,
+  name: string,
+  text: string,
+): string {
+  const moved = text.replaceAll('"6.5840/', `"${prefix}/`);
+  if (!isOnePackage) return moved;
+  const older = moved
+    .replaceAll(/\t".*\/(?:raftapi|tester1)"\n/g, '')
+    .replace(') raftapi.Raft {', ') *Raft {')
+    .replaceAll(/\b(?:raftapi|tester)\.(?=[A-Z])/g, '')
+    .replace('persister.Save(', 'persister.SaveStateAndSnapshot(');
+  if (name === 'raft.go') return older + applyMsg;
+  return name === 'snapshot.go' && hasCondInstall ? older + condInstallSnapshot : older;
+}
+
+/** Replaces the student's Raft. What else the service uses from that package, such as a function for logging, remains. */
+export async function onLabRaft(course: ServiceCourse): Promise<ServiceCourse> {
+  const { folder, files, packageName, service } = course;
+  const layout = {
+    prefix: importPath(course, course.source),
+    isOnePackage: service.api === 'append',
+    hasCondInstall: true,
+  };
+  const added = [...(await readLabRaft())].map(([name, text]) => ({
+    path: join(folder, `raft-lab-${name}`),
+    text: inLayout(layout, name, text).replace(/(?<=^package )raft/m, packageName),
+  }));
+  const kept = withoutUnusedCode(
+    textsOf(files),
+    namesTakenFrom(packageName, textsOf(service.files)),
+    textsOf(added).flatMap(namesDeclaredIn),
+  );
+  return { ...course, files: [...files.map(({ path }, at) => ({ path, text: kept[at] ?? '' })), ...added] };
+}

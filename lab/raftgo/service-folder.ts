@@ -1,0 +1,49 @@
+/** Finds the key-value lab of MIT's course: a service with its own clerks, on the student's Raft. */
+import { existsSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import {
+  type CourseFolder,
+  type Service,
+  readCourseFolder,
+  sourcesIn,
+  withOwnPackages,
+} from './course-folder.ts';
+import { importsOf, namesDeclaredIn } from './go-source.ts';
+
+export type ServiceCourse = CourseFolder & { readonly service: Service };
+
+export const serviceRemedy =
+  "Keep the course's signatures of StartKVServer, MakeClerk and the clerk's methods.";
+
+export const raftFolders = ['raft1', 'raft'];
+const serviceFolders = ['kvraft1', 'kvraft'];
+
+/** Returns undefined unless the folder has a service, and its Raft is beside it. */
+export async function serviceAt(folder: string): Promise<ServiceCourse | undefined> {
+  const name = basename(resolve(folder));
+  if (!serviceFolders.includes(name)) return undefined;
+  for (const raft of raftFolders.map((each) => resolve(folder, '..', each))) {
+    const found = existsSync(join(raft, 'raft.go'))
+      ? await serviceOn(await readCourseFolder(raft), [name])
+      : undefined;
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** Returns the Raft with the service that imports it, if there is one. */
+export async function serviceOn(
+  course: CourseFolder,
+  names = serviceFolders,
+): Promise<ServiceCourse | undefined> {
+  for (const folder of names.map((name) => join(dirname(course.folder), name))) {
+    const own = await sourcesIn(folder);
+    const declared = own.flatMap(({ text }) => namesDeclaredIn(text));
+    if (!declared.includes('StartKVServer') || !declared.includes('MakeClerk')) continue;
+    const files = await withOwnPackages(course, own);
+    const imported = files.flatMap(({ text }) => importsOf(text).map(({ path }) => basename(path)));
+    const api = imported.includes('tester1') ? 'versioned' : 'append';
+    if (imported.includes(basename(course.folder))) return { ...course, service: { folder, api, files } };
+  }
+  return undefined;
+}

@@ -1,0 +1,75 @@
+/** Episodes with separate clocks (docs/reference/scenario-files.md#counterexamples). */
+import { forkSeed, seededRandom } from '@raft-lab/workloads';
+import { type Draft, draftClerks, nodesIn } from './draft.ts';
+import type { Opening } from '../draw-episode.ts';
+import type { Scenario } from '../../scenario.ts';
+import { type Topic, isServiceTopic, upToTopic } from '../../topics.ts';
+import { type Variation, adjustments, variations } from './variations.ts';
+import { numberedNodes } from '../../node-ids.ts';
+import { parseScenario, scenarioFrom } from '../../parse-scenario.ts';
+import { resize } from './resize.ts';
+import { someMoves } from '../move.ts';
+import { termRounds } from './term-rounds.ts';
+
+const sizes = [2, 3, 3, 3, 3, 4, 4, 5];
+/** Races need the stalled goroutine or the late message to be overtaken by little else. */
+const endingDistances = [0, 1, 1, 2, 3, 5, 8];
+
+/** Varies a handwritten scenario, or random terms if there is none. The same arguments give the same episode. */
+export function drawClockedEpisode(topic: Topic, seed: number, opening?: Opening): Scenario {
+  const random = seededRandom(forkSeed(seed, opening?.name ?? topic));
+  const draft: Draft = {
+    random,
+    topic,
+    nodes: numberedNodes(random.pick(sizes)),
+    compactEvery: undefined,
+    lines: [],
+  };
+  if (opening === undefined) termRounds(draft, random.int(3, 5));
+  else beginWith(draft, opening, seed);
+  if (topic === 'kv-snapshots' || random.chance(opening === undefined ? 0.6 : 0.15))
+    draft.compactEvery ??= random.int(2, 4);
+
+  const fitting = variations.filter(
+    ({ topics, matches }) =>
+      topics?.includes(topic) !== false && draft.lines.some((line) => matches.test(line)),
+  );
+  const alphabet = someMoves(fitting, random.int(2, 5), random);
+  // Each move can spoil the state that an opening prepares.
+  const moves = opening === undefined ? random.int(5, 12) : random.pick([0, 1, 1, 2, 3]);
+  for (let made = 0; made < moves && alphabet.length > 0; made += 1) apply(draft, random.pick(alphabet));
+
+  const { nodes, compactEvery, lines } = draft;
+  const clerks = isServiceTopic(topic) ? draftClerks.length : undefined;
+  const optional = lines.map((line) => (line === 'converge' ? line : `try ${line}`));
+  return upToTopic(
+    scenarioFrom({ clocks: 'separate', nodes: nodes.length, clerks, seed, compactEvery }, optional),
+    topic,
+  );
+}
+
+function beginWith(draft: Draft, { name, text }: Opening, seed: number): void {
+  const { nodes, compactEvery, actions } = parseScenario(text, { file: name });
+  const ids = numberedNodes(nodes);
+  const lines = actions.map((action) => {
+    const line = action.text.replace(/^try /, '');
+    return line.replace('with all', `with ${ids.filter((id) => id !== nodesIn(line)[0]).join(' ')}`);
+  });
+  Object.assign(draft, { nodes: ids, compactEvery, lines });
+  // The sizes take turns, so that a few seeds cover them. Every other seed keeps the size.
+  if (seed % 2 === 0) resize(draft, [nodes === 5 ? 3 : 5, 4, 2][(seed / 2) % 3] ?? nodes);
+  for (const move of adjustments)
+    draft.lines = draft.lines.flatMap((line) =>
+      move.matches.test(line) && draft.random.chance(0.5) ? move.rewrite(line, draft) : line,
+    );
+}
+
+function apply(draft: Draft, move: Variation): void {
+  const { random, lines } = draft;
+  const matching = [...lines.entries()].filter(([, line]) => move.matches.test(line));
+  for (const [at, line] of random.sample(matching, 1)) {
+    if (move.ending !== undefined)
+      lines.splice(Math.min(at + 1 + random.pick(endingDistances), lines.length - 1), 0, move.ending);
+    lines.splice(at, 1, ...move.rewrite(line, draft));
+  }
+}

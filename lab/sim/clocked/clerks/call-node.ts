@@ -1,0 +1,70 @@
+/** Runs the clerks' clock, and delivers their requests. */
+import type { ActionOf, Interference } from '../../../scenario/scenario.ts';
+import { Clerks } from './clerks.ts';
+import { ClockedCluster, tickMs } from '../clocked-cluster.ts';
+import { ClockedNode } from '../clocked-node.ts';
+import type { Delivery, Message } from '../clocked-network.ts';
+import { Turn, timeoutMsMax } from '../turn.ts';
+
+/** A clerk may pause between two servers, or choose them at random. */
+const reachMsMax = 10_000;
+
+/** Executes a line `call`. The clerk's calls of all other nodes fail. Returns whether it has called this one. */
+export async function callNode(
+  cluster: ClockedCluster,
+  clerks: Clerks,
+  node: ClockedNode,
+  { clerk, operation, interference }: ActionOf<'call'>,
+): Promise<boolean> {
+  const call = clerks.pendingOf(clerk) ?? (operation && clerks.begin(clerk, operation));
+  if (call === undefined) return false;
+  clerks.network.disconnect((request) => request.clerk === clerk);
+  const how = (what: Interference['what']): Delivery =>
+    interference?.what === what ? interference.how : 'deliver';
+  clerks.interference.set(clerk, how('responses'));
+  const reached = new Set<ClockedNode>();
+  for (const _ of cluster.ticks(reachMsMax)) {
+    await tickClerks(cluster, clerks, (request) => {
+      if (request.clerk !== clerk) return 'wait';
+      reached.add(request.callee);
+      return request.callee === node ? how('requests') : 'drop';
+    });
+    if (reached.has(node) || call.result !== undefined) break;
+  }
+  return reached.has(node);
+}
+
+export async function tickClerks(
+  cluster: ClockedCluster,
+  clerks: Clerks,
+  deliveryOf: (request: Message) => Delivery,
+): Promise<void> {
+  await clerks.host.clock.advance(tickMs);
+  const reads = clerks.network.sent.filter(
+    (message) =>
+      message.what === 'requests' &&
+      clerks.pendingOf(message.clerk)?.input.f === 'get' &&
+      ['deliver', 'hold'].includes(deliveryOf(message)),
+  );
+  if (reads.length > 0) await expireLeases(cluster, clerks, reads);
+  await clerks.exchange(deliveryOf);
+}
+
+/**
+ * A correct leader may serve reads from a lease, which would outlast its term on a stopped clock. So before a read goes to
+ * any node but the latest leader, each deposed leader runs alone for longer than any election timeout.
+ */
+async function expireLeases(
+  cluster: ClockedCluster,
+  { expiredTerms }: Clerks,
+  reads: readonly Message[],
+): Promise<void> {
+  const holders = cluster.running.filter(({ leads, term }) => leads && !expiredTerms.has(term));
+  if (holders.length === 0) return;
+  for (const node of cluster.running) await node.poll();
+  if (reads.every(({ callee }) => callee.leads && callee.term === cluster.ledTerm)) return;
+  for (const node of holders.filter(({ leads, term }) => leads && term < cluster.ledTerm)) {
+    expiredTerms.add(node.term);
+    await new Turn(cluster, node, []).passTime(timeoutMsMax);
+  }
+}

@@ -1,0 +1,108 @@
+/** Records what the clerks of a key-value service call and return, and checks that it is linearizable. */
+import {
+  checkOperations,
+  kv,
+  versionedKv,
+  type CheckResult,
+  type Operation,
+  type VersionedKvOutput,
+} from 'porcupine-ts';
+import { type ClerkCall, type ClerkResult, clerksId, describeResult } from './clerk-call.ts';
+import type { ClerkOperation } from '../../../scenario/scenario.ts';
+import type { Ending, Harm } from '../harm.ts';
+import type { ServiceApi } from '../../../raftgo/source-map.ts';
+
+/** What `Clerk.Put` may return. */
+const putResults = new Map<string | undefined, NonNullable<VersionedKvOutput['result']>>([
+  ['OK', 'ok'],
+  ['ErrVersion', 'rejected'],
+  ['ErrNoKey', 'rejected'],
+  ['ErrMaybe', 'maybe'],
+]);
+
+export class ClerkHistory {
+  readonly #api: ServiceApi;
+  readonly #calls: ClerkCall[] = [];
+  /** For each key, the highest version that a result has shown. A put that names it is likely to succeed. */
+  readonly #versions = new Map<string, number>();
+  readonly #unjudged: ClerkCall[] = [];
+  readonly #untold: ClerkCall[] = [];
+  #now = 0;
+
+  constructor(api: ServiceApi) {
+    this.#api = api;
+  }
+
+  get calls(): readonly ClerkCall[] {
+    return this.#calls;
+  }
+
+  latestOf(clerk: number): ClerkCall | undefined {
+    return this.#calls.findLast((call) => call.clerk === clerk);
+  }
+
+  /** Each write has a value of its own. The API with versions has no Append, and gets a Put instead. */
+  begin(clerk: number, { f, key }: ClerkOperation): ClerkCall {
+    const value = `[${this.#calls.filter(({ input }) => input.f !== 'get').length + 1}]`;
+    const version = this.#api === 'versioned' ? (this.#versions.get(key) ?? 0) : undefined;
+    const input = { f: version !== undefined && f === 'append' ? 'put' : f, key, value, version } as const;
+    const call = { clerk, input, call: ++this.#now, return: Infinity };
+    this.#calls.push(call);
+    return call;
+  }
+
+  end(call: ClerkCall, result: ClerkResult): void {
+    Object.assign(call, { result, return: ++this.#now });
+    const { key, version = 0 } = call.input;
+    this.#versions.set(key, Math.max(this.#versions.get(key) ?? 0, result.version ?? version + 1));
+    this.#unjudged.push(call);
+    this.#untold.push(call);
+  }
+
+  /** Returns the calls that have returned since the last time. */
+  takeReturned(): ClerkCall[] {
+    return this.#untold.splice(0);
+  }
+
+  /** Checks the history up to each new return, so that the first wrong result is the one that is reported. */
+  judge(): Ending | undefined {
+    for (const last of this.#unjudged.splice(0)) {
+      const calls = this.#calls.filter(
+        ({ input, call }) => input.key === last.input.key && call < last.return,
+      );
+      if (this.#api === 'versioned' && last.input.f === 'put' && !putResults.has(last.result?.err))
+        return { harm: harmOf(last, 'which is no result of a Put') };
+      const { verdict, reason = '' } = this.#check(calls, last.return);
+      if (verdict === 'illegal') return { harm: harmOf(last, 'which no order of the operations explains') };
+      if (verdict === 'undecided') return { unsupported: { reason, remedy: 'Use fewer clerks at a time.' } };
+    }
+    return undefined;
+  }
+
+  #check(calls: readonly ClerkCall[], now: number): CheckResult {
+    const operations = calls.map(({ clerk, input, result, ...times }, id) => {
+      const { value = '', version = 0, err } = result ?? {};
+      const end: Pick<Operation<never, VersionedKvOutput>, 'outcome' | 'output' | 'return'> = times.return >
+      now
+        ? { outcome: 'info', output: undefined, return: Infinity }
+        : {
+            outcome: 'ok',
+            output: { value, version, result: putResults.get(err) ?? 'ok' },
+            return: times.return,
+          };
+      return { id, process: clerk, input, call: times.call, ...end };
+    });
+    if (this.#api === 'append') return checkOperations(kv({ absent: '' }), operations);
+    return checkOperations(
+      versionedKv(),
+      operations.map(({ input: { f, version = 0, ...input }, ...rest }) => ({
+        ...rest,
+        input: { ...input, f: f === 'get' ? f : ('put' as const), version },
+      })),
+    );
+  }
+}
+
+function harmOf(call: ClerkCall, why: string): Harm {
+  return { kind: 'not-linearizable', seen: `${describeResult(call)}, ${why}.`, witness: { node: clerksId } };
+}

@@ -1,0 +1,83 @@
+/** The student's clerks. They share one process that never restarts, and have a network of their own. */
+import { type ClerkCall, clerkResultSchema, describeCall } from './clerk-call.ts';
+import { ClerkHistory } from './clerk-history.ts';
+import type { ClerkOperation, Settings } from '../../../scenario/scenario.ts';
+import { ClockedNetwork, type Delivery, type Message } from '../clocked-network.ts';
+import { ClockedNode } from '../clocked-node.ts';
+import type { ServiceApi } from '../../../raftgo/source-map.ts';
+import { parseJson } from '../../../support/parse-json.ts';
+
+/** The `maxraftstate` of the course's tests. A correct service may never get below a smaller one. */
+export const raftStateBytesMax = 1_000;
+/** What gob typically needs for a Raft's state, and for each entry besides its key. */
+const overheadBytes = { state: 300, entry: 60 };
+
+export class Clerks {
+  readonly host: ClockedNode;
+  /** How many the scenario can name. */
+  readonly count: number;
+  readonly history: ClerkHistory;
+  readonly network: ClockedNetwork;
+  /** What happens to each clerk's responses, if they are not delivered. */
+  readonly interference = new Map<number, Delivery>();
+  /** The terms whose leaders have outlasted any lease. */
+  readonly expiredTerms = new Set<number>();
+  /** Long keys fill the log, so that a few writes cause a snapshot. */
+  readonly #padding: string;
+
+  constructor(
+    host: ClockedNode,
+    api: ServiceApi,
+    { clerks = 1, compactEvery = Infinity }: Settings,
+    isolated: ReadonlySet<ClockedNode>,
+  ) {
+    this.host = host;
+    this.count = clerks;
+    this.history = new ClerkHistory(api);
+    // As in the course, a call waits for its handler. But the course lets an isolated leader's handler block for ever.
+    this.network = new ClockedNetwork({ isCut: () => false, timesOut: ({ callee }) => isolated.has(callee) });
+    this.#padding = ' '.repeat(
+      Math.max(0, (raftStateBytesMax - overheadBytes.state) / compactEvery - overheadBytes.entry),
+    );
+  }
+
+  /** Returns the clerk's call that has not returned. */
+  pendingOf(clerk: number): ClerkCall | undefined {
+    const call = this.history.latestOf(clerk);
+    return call?.result === undefined ? call : undefined;
+  }
+
+  /** Whether the node is handling a request of a clerk. */
+  awaits(node: ClockedNode): boolean {
+    return this.network.isHandling(node, this.host);
+  }
+
+  /** The clerk must have no pending call. */
+  begin(clerk: number, operation: ClerkOperation): ClerkCall {
+    const call = this.history.begin(clerk, operation);
+    const body = JSON.stringify({ clerk, ...call.input, key: operation.key + this.#padding });
+    this.host.process.serve(
+      { method: 'POST', path: describeCall(call), body, timeoutMs: Infinity },
+      (reply) => {
+        if (reply !== 'closed') this.history.end(call, clerkResultSchema.parse(parseJson(reply.body)));
+      },
+    );
+    return call;
+  }
+
+  /** Decides the delivery of the open requests, and passes on the responses. */
+  exchange(deliveryOf: (request: Message) => Delivery): Promise<void> {
+    return this.network.roundTrip((message) =>
+      message.what === 'requests' ? deliveryOf(message) : (this.interference.get(message.clerk) ?? 'deliver'),
+    );
+  }
+
+  receive(): Promise<void> {
+    return this.exchange(() => 'wait');
+  }
+
+  async heal(): Promise<void> {
+    this.interference.clear();
+    await this.network.release();
+  }
+}

@@ -1,0 +1,47 @@
+/** The line `converge` for a key-value service: every clerk must be served, and then the keys are read. */
+import { type ClerkCall, backgroundKey, describeCall } from './clerk-call.ts';
+import { Clerks } from './clerks.ts';
+import { ClockedCluster } from '../clocked-cluster.ts';
+import { reportStall, runUntil } from '../healed.ts';
+
+/** A service's log is hidden, and its own timeouts may be seconds. So it gets twice the time that Raft has in one term. */
+const limitsMs = { inOneTerm: 30_000, inAll: 60_000 };
+
+/**
+ * The course lets a server notice a lost entry only when another is applied at its index. So further clerks write
+ * meanwhile. There are several, because one may be waiting in the same way.
+ */
+const background = { clerks: 3, fromMs: 500, everyMs: 500 };
+
+export async function serveClerks(cluster: ClockedCluster, clerks: Clerks): Promise<boolean> {
+  const calls = clerks.history.calls.filter(({ input }) => input.key !== backgroundKey);
+  if (!cluster.hasMajority || !(await demandResults(cluster, clerks, calls))) return false;
+  for (const key of new Set(calls.map(({ input }) => input.key)))
+    if (!(await demandResults(cluster, clerks, [clerks.begin(1, { f: 'get', key })]))) return false;
+  return true;
+}
+
+function demandResults(
+  cluster: ClockedCluster,
+  clerks: Clerks,
+  calls: readonly ClerkCall[],
+): Promise<boolean> {
+  const others = Array.from({ length: background.clerks }, (_, at) => clerks.count + at + 1);
+  let since = { term: -1, ms: 0 };
+  const isDone = (ms: number): boolean => {
+    const unserved = calls.find(({ result }) => result === undefined);
+    if (unserved === undefined) return true;
+    const idle = others.find((clerk) => clerks.pendingOf(clerk) === undefined);
+    if (idle !== undefined && ms >= background.fromMs && ms % background.everyMs === 0)
+      clerks.begin(idle, { f: 'put', key: backgroundKey });
+    const term = Math.max(...cluster.connected.map((node) => node.term));
+    if (term !== since.term) since = { term, ms };
+    if (Math.max((ms - since.ms) / limitsMs.inOneTerm, ms / limitsMs.inAll) >= cluster.timeoutFactor)
+      reportStall(
+        cluster,
+        `${describeCall(unserved)} does not return within ${Math.round(ms / 1_000)} s, although the clerk can reach a connected majority.`,
+      );
+    return false;
+  };
+  return runUntil(cluster, isDone, Infinity);
+}

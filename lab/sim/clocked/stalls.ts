@@ -1,0 +1,38 @@
+/** Decides which goroutines of one node the lines `stall` hold. */
+import type { SourceMap } from '../../raftgo/source-map.ts';
+import type { ActionOf } from '../../scenario/scenario.ts';
+
+export type Place = SourceMap['sites'][number];
+
+export class Stalls {
+  /** Set while the lab itself asks for the node's state. */
+  isSuspended = false;
+  /** Whether a goroutine may be waiting for `resume`. */
+  isHolding = false;
+  #armed: { readonly line: ActionOf<'stall'>; readonly reached: Set<Place> }[] = [];
+  readonly #held = new Set<Place>();
+
+  arm(line: ActionOf<'stall'>): void {
+    this.#armed.push({ line, reached: new Set() });
+  }
+
+  /** Holds no further goroutines. Returns where it has held some since the last call. */
+  disarm(): Place[] {
+    const held = [...this.#held];
+    this.#armed = [];
+    this.#held.clear();
+    return held;
+  }
+
+  holds(place: Place): boolean {
+    for (const { line, reached } of this.#armed) {
+      if (this.isSuspended || line.point !== place.kind) continue;
+      reached.add(place);
+      if (line.ordinal !== undefined && [...reached][line.ordinal - 1] !== place) continue;
+      this.#held.add(place);
+      this.isHolding = true;
+      return true;
+    }
+    return false;
+  }
+}

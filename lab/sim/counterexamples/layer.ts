@@ -1,0 +1,29 @@
+/** Tells the bugs of a key-value service from those of the Raft below it. */
+import type { ClockedSimulator } from '../simulator/simulator.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+
+/** `unknown`: the service does not build or run on the lab's Raft. */
+export const layers = ['service', 'raft', 'unknown'] as const;
+export type Layer = (typeof layers)[number];
+
+/** Another Raft has other timing, so one run without harm says little. */
+export const controlRuns = 3;
+
+/** Reruns a harmful scenario on the lab's Raft. Returns undefined if the node is no service. */
+export async function layerOf(
+  { onLabRaft }: ClockedSimulator,
+  scenario: Scenario,
+): Promise<Layer | undefined> {
+  if (onLabRaft === undefined) return undefined;
+  const control = await onLabRaft();
+  if (control === undefined) return 'unknown';
+  for (let run = 0; run < controlRuns; run += 1) {
+    const { harm, limit, unsupported } = await control.runClocked({
+      ...scenario,
+      seed: (scenario.seed ?? 1) + run,
+    });
+    if (harm !== undefined) return 'service';
+    if ((limit ?? unsupported) !== undefined) return 'unknown';
+  }
+  return 'raft';
+}

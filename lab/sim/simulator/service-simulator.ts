@@ -1,0 +1,40 @@
+/** A student's key-value service in virtual time, as WebAssembly. */
+import type { ClockedProgram } from '../clocked/clocked-process.ts';
+import type { ClockedSimulator } from './simulator.ts';
+import type { GoProgram } from '../go/go-program.ts';
+import type { Place } from '../clocked/stalls.ts';
+import { ProgramNode } from '../program/program-node.ts';
+import { raftStateBytesMax } from '../clocked/clerks/clerks.ts';
+import { runClocked } from '../clocked/run-clocked.ts';
+import { toolchainOf } from './go-simulator.ts';
+
+/** @param loadOnLabRaft is called at most once, after the first harm */
+export function serviceSimulator(
+  program: GoProgram,
+  loadOnLabRaft?: () => Promise<GoProgram | undefined>,
+): ClockedSimulator {
+  const { service, sources = [] } = program;
+  if (service === undefined) throw new TypeError('this module has no service');
+  let control: Promise<ClockedSimulator | undefined> | undefined;
+  return {
+    sources,
+    toolchain: toolchainOf(program),
+    onLabRaft: async () =>
+      (control ??= loadOnLabRaft?.().then((other) =>
+        other?.startsAlone === true ? serviceSimulator(other) : undefined,
+      )),
+    runClocked(scenario, options) {
+      const env = {
+        ...program.env,
+        RAFT_LAB_STATE_BYTES: String(scenario.compactEvery === undefined ? -1 : raftStateBytesMax),
+      };
+      const createProcess: ClockedProgram['createProcess'] = (id, context, events) => {
+        // Only the service stalls, so that a line means the same on another Raft.
+        const holds = (place: Place): boolean =>
+          !place.file.startsWith(`${service.raft}/`) && context.holds?.(place) === true;
+        return new ProgramNode(id, { ...program, env }, { ...context, holds }, events);
+      };
+      return runClocked({ createProcess, api: service.api, hasGoroutines: true }, scenario, options);
+    },
+  };
+}
