@@ -42,7 +42,7 @@ export const raceSamples: readonly Patch[] = [
       ['import "sort"', 'import "sort"\nimport clock "time"'],
       before(
         'go rf.replicate(peer, term)',
-        'unlocks-twice',
+        'returns-unlocked',
         'if reply.ConflictIndex <= rf.snapshotIndex { args := InstallSnapshotArgs{term, rf.me, rf.snapshotIndex, rf.log[0].Term, rf.snapshot}; rf.mu.Unlock(); if !rf.peers[peer].Call("Raft.InstallSnapshot", &args, new(InstallSnapshotReply)) { return }; rf.mu.Lock() }',
       ),
     ],

@@ -41,6 +41,8 @@ export async function classRubric(
     throw usage(
       `${out} was graded with the tests of a skeleton. Pass --skeleton again, or choose a new --out.`,
     );
+  if (rubrics.some(({ service }) => service !== requested.service))
+    throw usage(`${out} has the grades of another lab. Choose a new --out.`);
   const outline = ({ title, parts }: Rubric): string => [title, ...parts.map(({ name }) => name)].join();
   const last = rubrics.findLast((earlier) => outline(earlier) === outline(requested));
   if (

@@ -37,6 +37,7 @@ import {
   type PlanTask,
   type Task,
 } from './work/task.ts';
+import { aimFor } from './score/aimed-results.ts';
 
 export interface TaskSettings {
   readonly skeleton?: Skeleton | undefined;
@@ -61,6 +62,7 @@ export function taskOf(
     submission: { id, digest, manifest },
     cluster,
     buildSeconds: rubric.buildSeconds,
+    ...(rubric.service && { service: rubric.service }),
     ...(clock === 'virtual' && simulationOf(submission, progress, copy)),
   };
   const parts = implementedParts(rubric, { submission, progress });
@@ -94,6 +96,8 @@ export function taskOf(
       const attempted = rubric.parts.filter((part) => isAttempted(submission, part));
       return { ...job, tests: attempted.flatMap((part) => counterexampleNames(rubric, part)), ...about };
     }
+    case 'aimed':
+      return { ...job, aim: aimFor(parts, progress), ...about };
     case 'rules': {
       const names = job.only ?? caseNamesOf(rubric.caps ? { parts } : rubric);
       const listed = features.filter((feature) => featuresOf(progress).includes(feature));

@@ -46,9 +46,9 @@ export function nextRetry(
     return checks.filter((check) => isOpen(check) && shouldRetry(key, check.skipped));
   };
 
-  const basic = ([{ kind: 'prepare' }, { kind: 'contract' }, { kind: 'counterexamples' }] as const).find(
-    isRepeated,
-  );
+  const basic = (
+    [{ kind: 'prepare' }, { kind: 'contract' }, { kind: 'counterexamples' }, { kind: 'aimed' }] as const
+  ).find(isRepeated);
   if (basic !== undefined) return basic;
 
   const tests = ungradedTests(rubric, submission, progress);

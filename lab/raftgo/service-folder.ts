@@ -9,6 +9,7 @@ import {
   withOwnPackages,
 } from './course-folder.ts';
 import { importsOf, namesDeclaredIn } from './go-source.ts';
+import type { ServiceApi } from './source-map.ts';
 
 export type ServiceCourse = CourseFolder & { readonly service: Service };
 
@@ -16,12 +17,15 @@ export const serviceRemedy =
   "Keep the course's signatures of StartKVServer, MakeClerk and the clerk's methods.";
 
 export const raftFolders = ['raft1', 'raft'];
-const serviceFolders = ['kvraft1', 'kvraft'];
+export const serviceFolders: Readonly<Record<ServiceApi, string>> = {
+  versioned: 'kvraft1',
+  append: 'kvraft',
+};
 
 /** Returns undefined unless the folder has a service, and its Raft is beside it. */
 export async function serviceAt(folder: string): Promise<ServiceCourse | undefined> {
   const name = basename(resolve(folder));
-  if (!serviceFolders.includes(name)) return undefined;
+  if (!Object.values(serviceFolders).includes(name)) return undefined;
   for (const raft of raftFolders.map((each) => resolve(folder, '..', each))) {
     const found = existsSync(join(raft, 'raft.go'))
       ? await serviceOn(await readCourseFolder(raft), [name])
@@ -34,7 +38,7 @@ export async function serviceAt(folder: string): Promise<ServiceCourse | undefin
 /** Returns the Raft with the service that imports it, if there is one. */
 export async function serviceOn(
   course: CourseFolder,
-  names = serviceFolders,
+  names = Object.values(serviceFolders),
 ): Promise<ServiceCourse | undefined> {
   for (const folder of names.map((name) => join(dirname(course.folder), name))) {
     const own = await sourcesIn(folder);

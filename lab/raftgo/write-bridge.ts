@@ -6,7 +6,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { makeFolder } from '../support/make-folder.ts';
 import { shellWord } from '../support/shell-word.ts';
-import { readCourseFolder } from './course-folder.ts';
+import { readCourseFolder, type CourseFolder } from './course-folder.ts';
 import { goCaches } from './go-environment.ts';
 import { needsC, goSettings, staticWithC } from './go-tool.ts';
 import { overlayFor } from './overlay.ts';
@@ -16,6 +16,12 @@ import { wasmBuildFlags, wasmOverlayFor, wasmRuntimeEdits, wasmSettings } from '
 /** The path of the built program, relative to the copy. */
 export const courseProgram = 'raft-lab-course';
 
+export interface BridgeOptions {
+  readonly buildsHere?: boolean;
+  readonly target?: 'linux' | 'wasm';
+  readonly select?: ((raft: CourseFolder) => Promise<CourseFolder | undefined>) | undefined;
+}
+
 /**
  * Writes the lab's Go files into the copy, and resolves with the shell command that builds the node program.
  * The command needs Go 1.18 or newer.
@@ -24,15 +30,17 @@ export const courseProgram = 'raft-lab-course';
  * @param folder the folder of `raft.go`, relative to the copy
  * @param buildsHere whether the current user runs the command on this machine, rather than in a container
  * @param target `wasm` builds the module for the simulator instead, which needs Go 1.24
+ * @param select returns what to build in place of the student's Raft alone
  * @throws LabError `usage` if the folder has no raft.go for a supported course; `environment` if Go does not
  * work here
  */
 export async function writeBridgeInto(
   copy: string,
   folder: string,
-  { buildsHere = false, target = 'linux' }: { buildsHere?: boolean; target?: 'linux' | 'wasm' } = {},
+  { buildsHere = false, target = 'linux', select }: BridgeOptions = {},
 ): Promise<string> {
-  const course = await readCourseFolder(join(copy, folder), copy);
+  const raft = await readCourseFolder(join(copy, folder), copy);
+  const course = (await select?.(raft)) ?? raft;
   // Grading does not report the holders of locks, and the standard package `sync` suits all code.
   const { overlay, program } = await (target === 'wasm'
     ? wasmOverlayFor(course, {}, { tracksLocks: false })

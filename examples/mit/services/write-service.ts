@@ -1,14 +1,19 @@
 /** Writes a sample service beside the sample Raft. Its bugs and quirks are switches, as in `../samples.ts`. */
 import { glob, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { harmfulSamples } from '../harmful-samples.ts';
 import { applyPatch, writeSolution } from '../write-solution.ts';
 import { serviceSamples } from './samples.ts';
 import { packageOf } from '../../../lab/raftgo/go-source.ts';
+import { before } from '../samples.ts';
+
+const raftBug = {
+  file: 'raft.go',
+  changes: [before('go rf.ticker()', 'raft-forgets-log', 'rf.log = rf.log[:1]')],
+};
 
 /**
  * Returns the folder of the service.
- * @param samples the service's switches that are on without the environment variable `SAMPLES`
+ * @param samples the switches that are on without the environment variable `SAMPLES`
  */
 export async function writeService(
   folder: string,
@@ -17,9 +22,10 @@ export async function writeService(
 ): Promise<string> {
   const raft = await writeSolution(folder, {
     year: lab === 'kvraft' ? 2021 : 2025,
-    patches: lab === 'kvraft' ? [] : harmfulSamples,
+    patches: [raftBug],
   });
   const [from, to] = [join(import.meta.dirname, lab), join(dirname(raft), lab)];
+  await writeFile(join(raft, 'switches.go'), switches('raft', samples));
   const files = new Map<string, string>();
   for await (const name of glob('**/*.go', { cwd: from })) {
     const text = await readFile(join(from, name), 'utf8');

@@ -107,6 +107,7 @@ const reportFolders = new Map([
   ['contract', 'api'],
   ['rules', 'rules'],
   ['counterexamples', 'scenarios'],
+  ['aimed', 'aimed'],
 ]);
 
 /** Copies the build log, the reports or the stored run of a job from one output folder into another. */

@@ -16,7 +16,7 @@ import {
 import type { WorkerStatus } from '../work/worker-pool.ts';
 import { describeTimeLimits, describeSkips, openStatusOf } from './describe-grade.ts';
 import { describeClocks, describeHosts } from './describe-clock.ts';
-import { titleOf } from './feedback.ts';
+import { titleOf, feedbackOf } from './feedback.ts';
 import { isComplete } from './summary.ts';
 import { progressSection } from './progress.ts';
 import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';
@@ -52,6 +52,7 @@ export function renderClassPage(grades: readonly ReviewedGrade[], info: ClassInf
     ...skippedSection(grades),
     ...notGradedSection(grades),
     ...classTable(grades),
+    ...unchargedSection(grades),
     ...decisionsSection(grades),
     markup`<footer><p>${describeTimeLimits(Math.max(1, ...grades.map(({ widening }) => widening)))}</p><p>Machine-readable results: <a href="grades.csv">grades.csv</a>, <a href="junit.xml">junit.xml</a>, and results for Gradescope, PrairieLearn and Autolab next to each submission’s page.</p></footer>`,
     markup`</main>`,
@@ -77,6 +78,26 @@ function decisionsSection(grades: readonly ReviewedGrade[]): Markup[] {
   if (decided.length === 0) return [];
   return [
     markup`<section class="begin void" id="decisions"><h2>Your decisions</h2>${notesOn(decided, describeReview)}</section>`,
+  ];
+}
+
+function unchargedSection(grades: readonly ReviewedGrade[]): Markup[] {
+  const describe = ({ parts }: ReviewedGrade): string[] =>
+    parts.flatMap(({ name, items }) =>
+      items
+        .flatMap(feedbackOf)
+        .filter(({ isUncharged }) => isUncharged)
+        .map(({ property, rule }) =>
+          rule === undefined
+            ? `${name}: ${property} fails only on the student’s own Raft.`
+            : `${name}: ${property} violates ${rule}, which can lose data, but no run showed harm.`,
+        ),
+    );
+  const affected = grades.filter((grade) => describe(grade).length > 0);
+  if (affected.length === 0) return [];
+  return [
+    markup`<section class="begin void" id="uncharged"><h2>Bugs that cost no points</h2>${notesOn(affected, describe)}`,
+    markup`<p>To deduct points for one, use <code>--overrides</code>.</p></section>`,
   ];
 }
 

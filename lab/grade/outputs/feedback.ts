@@ -92,13 +92,13 @@ function describeLead({ property, rule, symptom, source }: ItemFinding): string 
 
 const leadsMax = 3;
 
-export const feedbackHeading = 'Feedback from test cases with fake peers. It costs no points.';
+export const feedbackHeading = 'Further findings. They cost no points themselves.';
 
 /** Returns the first failed test case with each rule and line, worst first. */
 export function feedbackOf(item: ReviewedItem): ItemFinding[] {
   const { status } = item.override?.lab ?? item;
   const all = 'shown' in status ? status.shown.flatMap(({ feedback = [] }) => feedback) : [];
-  return [...Map.groupBy(all, ({ rule, source }) => `${rule} ${source}`).values()]
+  return [...Map.groupBy(all, ({ rule, harm, source }) => `${rule ?? harm} ${source}`).values()]
     .flatMap((same) => same.slice(0, 1))
     .toSorted(({ severity: a = 'progress' }, { severity: b = 'progress' }) =>
       worstFirst({ severity: a }, { severity: b }),
@@ -134,6 +134,8 @@ export function factsOf(finding: ItemFinding, { says }: ReviewedItem): Fact[] {
     replay,
     severity: severity && severityLabels[severity],
     consequence,
+    'at fault': finding.atFault,
+    cost: finding.cost,
     ...(finding.isSourceSuggested === true
       ? { 'start at': `${source} (a suggestion: this line ran as the harm showed, and may be correct)` }
       : { 'shows at': source }),

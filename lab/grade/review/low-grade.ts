@@ -18,7 +18,12 @@ export function courseTestsJob(
   submission: SubmissionRecord,
   progress: SubmissionProgress,
 ): Job | undefined {
-  if (!isCourse(submission) || finalOutcome(progress, 'course-tests') !== undefined) return undefined;
+  if (
+    !isCourse(submission) ||
+    rubric.service !== undefined ||
+    finalOutcome(progress, 'course-tests') !== undefined
+  )
+    return undefined;
   const grade = gradeOf(rubric, submission, progress);
   if (rubric.skeleton !== undefined)
     return grade.blocker?.cause === 'node' && !progress.has('skeleton-tests')

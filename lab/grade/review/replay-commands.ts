@@ -7,6 +7,8 @@ import type { ItemGrade } from '../score/grade.ts';
 import type { ItemEvidence, ItemFinding } from '../score/item-status.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import type { GradingCluster } from '../work/task.ts';
+import type { ServiceApi } from '../../raftgo/source-map.ts';
+import { serviceFolders } from '../../raftgo/service-folder.ts';
 
 interface ReplayCommands {
   /** Reads, builds and starts the submission, and checks the contract. */
@@ -17,8 +19,13 @@ interface ReplayCommands {
 export function replayCommands(
   { manifest, directory = '.' }: SubmissionRecord,
   cluster: GradingCluster,
+  service?: ServiceApi,
 ): ReplayCommands {
   const course = 'problem' in manifest ? undefined : manifest.course;
+  if (service !== undefined && course !== undefined) {
+    const verify = `${labCommand} verify ${shellWord(join(directory, course, '..', serviceFolders[service]))}`;
+    return { start: verify, verify };
+  }
   const folder = shellWord(course === undefined ? directory : join(directory, course));
   // A build changes its folder, and the submission would then count as a new version.
   const [copy, place] =

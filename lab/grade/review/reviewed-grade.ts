@@ -50,7 +50,7 @@ export function reviewedGrade(
   progress: SubmissionProgress,
 ): ReviewedGrade {
   const grade = gradeOf(rubric, submission, progress);
-  const commands = replayCommands(submission, cluster);
+  const commands = replayCommands(submission, cluster, rubric.service);
   const recorded = decisions.find((record) => record.submission === submission.id)?.decision;
   const outdated = recorded === undefined ? [] : outdatedOverrides(recorded, grade);
   const decision = recorded?.digest === grade.digest && outdated.length === 0 ? recorded : undefined;

@@ -1,12 +1,13 @@
 /** Derives the rubric of a class from the options of `grade`. */
 import { readSkeleton, type Skeleton } from '../../raftgo/go-test/skeleton.ts';
 import { usage } from '../../support/lab-error.ts';
-import { courseRubric, defaultRubric, readRubric } from './read-rubric.ts';
+import { courseRubric, defaultRubric, readRubric, serviceRubrics } from './read-rubric.ts';
 import { partsNamed, withDigest, type Rubric } from './rubric.ts';
 import { stepsRubric } from './steps-rubric.ts';
+import { serviceFolders } from '../../raftgo/service-folder.ts';
 
 export type RubricChoice = Readonly<
-  Partial<Record<'rubric' | 'step' | 'part' | 'skeleton', string | undefined>>
+  Partial<Record<'rubric' | 'step' | 'part' | 'skeleton' | 'clock', string | undefined>>
 >;
 
 /** Returns the letter of a part of MIT's lab, which had the number 2 before 2024. */
@@ -21,7 +22,12 @@ export async function chosenRubric(
   if (choice.step !== undefined) return { rubric: await stepsRubric(choice.step) };
   const skeleton = choice.skeleton === undefined ? undefined : await readSkeleton(choice.skeleton);
   const isForCourse = (skeleton ?? letterOf(choice.part?.split(',')[0] ?? '')) !== undefined;
-  const read = await readRubric(choice.rubric ?? (isForCourse ? courseRubric : defaultRubric));
+  const file = choice.rubric ?? serviceRubricFor(choice.part) ?? (isForCourse ? courseRubric : defaultRubric);
+  const read = await readRubric(serviceRubrics.get(file) ?? file);
+  if (read.service !== undefined && (skeleton !== undefined || choice.clock === 'real'))
+    throw usage(
+      "The key-value lab is graded by the lab's scenarios, in virtual time. Omit --skeleton and --clock.",
+    );
   const rubric = skeleton === undefined ? read : withCourseTests(read, skeleton);
   const names = partsNamed(choice.part, rubric);
   return {
@@ -31,6 +37,12 @@ export async function chosenRubric(
     }),
     skeleton,
   };
+}
+
+/** Only the lab with versions has a part 4c. */
+function serviceRubricFor(parts = ''): string | undefined {
+  if (!/^\s*4[a-c]/i.test(parts)) return undefined;
+  return serviceFolders[/4c/i.test(parts) ? 'versioned' : 'append'];
 }
 
 /** A part for which the skeleton has no tests is left out, because that year's course did not have it. */

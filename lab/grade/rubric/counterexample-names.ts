@@ -11,9 +11,15 @@ export function lastTopicOf({ scenarios = [] }: Part): Topic | undefined {
   return topicIn(scenarios.at(-1) ?? '');
 }
 
+/** Whether the part has episodes. Released rubrics have none, and no aimed search either. */
+export function hasEpisodes({ scenarios = [] }: Part): boolean {
+  return scenarios.some((name) => name.includes('/episode-'));
+}
+
 /** Returns the tests of the stage `scenarios` for a part. In other rubrics, the search is a job of its own. */
 export function counterexampleNames(rubric: Pick<Rubric, 'parts'>, part: Part): string[] {
   const [topic = 'election', { scenarios = [], search }] = [lastTopicOf(part), part];
-  const seeds = hasScenariosThroughout(rubric) && topic !== 'election' ? search?.seeds : undefined;
+  const seeds =
+    hasScenariosThroughout(rubric) && topic !== 'election' && !hasEpisodes(part) ? search?.seeds : undefined;
   return [...scenarios, ...generatedNames(topic, 'search', seeds ?? 0)];
 }

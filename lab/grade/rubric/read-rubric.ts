@@ -13,11 +13,17 @@ import { withDigest, type Item, type Part, type PlanItem, type Rubric } from './
 import { rubricFileSchema, type RubricFile } from './rubric-file.ts';
 import { withRules } from './rules-of-parts.ts';
 import { usage } from '../../support/lab-error.ts';
+import { serviceFolders } from '../../raftgo/service-folder.ts';
 
 /** The rubric that comes with the lab. */
 export const defaultRubric = join(import.meta.dirname, 'default/rubric.yaml');
 /** The rubric for the Raft lab of MIT's 6.5840. */
 export const courseRubric = join(import.meta.dirname, 'course/rubric.yaml');
+
+/** The rubrics for the key-value lab. Each is named after the folder of its year. */
+export const serviceRubrics = new Map(
+  Object.values(serviceFolders).map((name) => [name, join(import.meta.dirname, `course/${name}.yaml`)]),
+);
 
 /** Returns the file with an earlier version of a built-in rubric. */
 export function predecessorOf(builtIn: string, scoring: 'all-or-nothing' | 'deductions'): string {
@@ -31,7 +37,7 @@ export async function readRubric(file: string): Promise<Rubric> {
   const text = await readText(file, 'the rubric', documentMebibytesMax);
   const parsed = new LocatedDocument(text, 'rubric').parse(rubricFileSchema);
   if ('problems' in parsed) throw new FileError(file, parsed.problems, advice);
-  const { parts, title, buildSeconds, deductions, caps } = parsed.data;
+  const { parts, title, buildSeconds, deductions, caps, service } = parsed.data;
   const namedSections = parts.flatMap(({ items }) =>
     items.flatMap(({ contract }) => (Array.isArray(contract) ? contract : [])),
   );
@@ -57,7 +63,13 @@ export async function readRubric(file: string): Promise<Rubric> {
   }
   if (caps !== undefined) {
     const covering = (rule: Rule): number => parts.findIndex(({ covers }) => covers?.includes(rule.part));
-    return withDigest({ title, buildSeconds, caps, parts: withRules(read, covering) });
+    return withDigest({
+      title,
+      buildSeconds,
+      caps,
+      ...(service && { service }),
+      parts: withRules(read, covering),
+    });
   }
   return withDigest({ title, buildSeconds, ...(deductions && { deductions }), parts: read });
 }

@@ -1,7 +1,7 @@
 /** The schema of a rubric's YAML file (docs/reference/grading.md). */
 import * as z from 'zod';
 import { contractSections, features } from '../../conformance/api/doctor.ts';
-import { topics } from '../../scenario/topics.ts';
+import { topics, isServiceTopic, serviceTopics } from '../../scenario/topics.ts';
 import { formerSections } from '../../support/former-names.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
@@ -9,6 +9,7 @@ import { courseParts } from '../../conformance/harness/test-case.ts';
 import { severities } from '../../check/rules/impacts.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { propertySchema } from '../../stages/selection/selected-plan.ts';
+import { serviceApis } from '../../raftgo/source-map.ts';
 
 const name = z
   .string()
@@ -166,7 +167,7 @@ const filePartSchema = z
     covers: z.array(z.enum(courseParts)).min(1).optional(),
     /** Test cases that need one of these are not covered. */
     without: z.array(z.enum(['writes', 'disk-faults', ...features])).optional(),
-    items: z.array(fileItemSchema).min(1).superRefine(requireDifferentNames),
+    items: z.array(fileItemSchema).min(1).superRefine(requireDifferentNames).default([]),
   })
   .superRefine((part, context) => {
     requireOneDescription(part, context);
@@ -184,22 +185,42 @@ const filePartSchema = z
       });
   });
 
+/** A key-value service has only its own scenarios, and a Raft has all other tests. */
+function* misfitsOf(
+  { items, search, scenarios, episodes }: z.infer<typeof filePartSchema>,
+  isService: boolean,
+): Generator<[field: string, problem: string]> {
+  if (scenarios === undefined && (isService || episodes !== undefined)) yield ['scenarios', 'is missing'];
+  if (scenarios?.some((topic) => isServiceTopic(topic) !== isService) === true)
+    yield [
+      'scenarios',
+      `takes ${serviceTopics.join(' and ')} in a rubric with the field service, and the other topics without it`,
+    ];
+  if (!isService && items.length === 0) yield ['items', 'is missing'];
+  if (isService && (items.length > 0 || search !== undefined))
+    yield [search === undefined ? 'items' : 'search', 'cannot test a key-value service; remove it'];
+}
+
 export const rubricFileSchema = z
   .strictObject({
     version: z.literal(1),
     title: z.string().min(1).max(200),
     /** The time limit for building a submission. Building a container image is allowed twice this time. */
     buildSeconds: z.int().min(1).max(3_600).default(300),
+    /** Set in a rubric for the key-value lab: the API of its year. */
+    service: z.enum(serviceApis).optional(),
     caps: capsSchema.optional(),
     /** Without caps and deductions, a failed item loses all its points. */
     deductions: deductionsSchema.optional(),
     parts: z.array(filePartSchema).min(1).superRefine(requireDifferentNames),
   })
-  .superRefine(({ caps, deductions, parts }, context) => {
+  .superRefine(({ service, caps, deductions, parts }, context) => {
     const reject = (message: string, ...path: (string | number)[]): void =>
       context.addIssue({ code: 'custom', path, message });
     if (caps && deductions) reject('cannot be combined with caps; remove it', 'deductions');
     for (const [at, part] of parts.entries()) {
+      for (const [field, problem] of misfitsOf(part, service !== undefined))
+        reject(problem, 'parts', at, field);
       if (caps && part.points === undefined) reject('is missing', 'parts', at, 'points');
       for (const field of ['points', 'search', 'scenarios'] as const)
         if (!caps && part[field] !== undefined) reject('needs a rubric with caps', 'parts', at, field);

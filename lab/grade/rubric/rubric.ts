@@ -5,6 +5,7 @@ import { planSchema } from '../../formats/plan/plan.ts';
 import { usage } from '../../support/lab-error.ts';
 import { capsSchema, deductionsSchema, searchSchema } from './rubric-file.ts';
 import * as z from 'zod';
+import { serviceApis } from '../../raftgo/source-map.ts';
 
 export type Caps = z.infer<typeof capsSchema>;
 export type Deductions = z.infer<typeof deductionsSchema>;
@@ -91,6 +92,7 @@ export const rubricSchema = z.strictObject({
   buildSeconds: z.number(),
   deductions: deductionsSchema.exactOptional(),
   caps: capsSchema.exactOptional(),
+  service: z.enum(serviceApis).exactOptional(),
   /** The digest of the instructor's skeleton. */
   skeleton: z.string().exactOptional(),
   /** A digest of the rubric and its plans. It is stored in the journal. */
@@ -111,6 +113,7 @@ export function withDigest({
   buildSeconds,
   deductions,
   caps,
+  service,
   skeleton,
   parts,
 }: Omit<Rubric, 'digest'>): Rubric {
@@ -119,6 +122,7 @@ export function withDigest({
     buildSeconds,
     ...(deductions && { deductions }),
     ...(caps && { caps }),
+    ...(service && { service }),
     ...(skeleton !== undefined && { skeleton }),
     parts,
   };

@@ -19,6 +19,12 @@ export interface ItemFinding extends JobFinding, Replayable {
   readonly seen?: string | undefined;
   /** Set for a counterexample: the kind of its harm. */
   readonly harm?: string;
+  /** For a key-value service: which layer is at fault. */
+  readonly atFault?: string | undefined;
+  /** For feedback: why it costs nothing. */
+  readonly cost?: string;
+  /** Set if no score reflects this bug, so that the instructor should know of it. */
+  readonly isUncharged?: true;
   /** Whether it sets its part's cap, or is the first functional test that failed. Set only if the rubric has `caps`. */
   readonly isDecisive?: boolean;
   /** What its bug cost. Set only if the rubric has `deductions`. */

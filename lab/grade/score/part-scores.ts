@@ -13,6 +13,7 @@ import { flagsNeeding, skippedStatus, unsupported, type ItemEvidence } from './i
 import { testsOfParts, type PartTests } from './part-tests.ts';
 import { firstJob, requiredJobs, type Graded } from './required-jobs.ts';
 import { failuresIn, isDecided, type ScoredFailure, type TestResult } from './test-results.ts';
+import { takesNoSnapshots } from '../../sim/counterexamples/features.ts';
 
 type Scored = Pick<ItemGrade, 'status' | 'calculation'>;
 
@@ -72,6 +73,12 @@ function failuresByPart(tested: readonly PartTests[]): ReadonlyMap<Part, readonl
 function notImplemented(part: Part, { submission, progress }: Graded): GradedStatus {
   const missing = missingFeatures(part, progress);
   if (!isCourse(submission) || missing.join() !== 'snapshot') return unsupported(missing);
+  if (lastTopicOf(part) === 'kv-snapshots')
+    return {
+      state: 'unsupported',
+      why: `Not tried: ${takesNoSnapshots.reason}.`,
+      first: { replayFlags: `--only ${part.scenarios?.[0]}` },
+    };
   const build = finalOutcome(progress, 'prepare');
   if (part.courseTests === undefined && build?.verdict === 'pass' && build.predatesSnapshots === true)
     return skippedStatus({

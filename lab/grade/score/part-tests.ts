@@ -3,10 +3,10 @@ import type { Item, Part, Rubric } from '../rubric/rubric.ts';
 import { isCourse } from '../submission/submission.ts';
 import type { Calculation } from './calculation.ts';
 import { checksOfItem } from './case-tally.ts';
-import { counterexampleResults, isHandwritten } from './counterexample-results.ts';
+import { counterexampleResults, isHandwritten, aimedResults } from './counterexample-results.ts';
 import { testFor } from './item-jobs.ts';
 import { unmapped } from './item-score.ts';
-import { findingOf, type ItemFinding } from './item-status.ts';
+import type { ItemFinding } from './item-status.ts';
 import { gradedItems, implementedParts, isGradedByHarm, searchJobsOf, type Graded } from './required-jobs.ts';
 import {
   combined,
@@ -18,6 +18,7 @@ import {
   resultsOfItem,
   type TestResult,
 } from './test-results.ts';
+import { withAimedSearch } from './aimed-results.ts';
 
 export interface PartTests extends Pick<Calculation, 'source'> {
   readonly part: Part;
@@ -39,22 +40,23 @@ export function testsOfParts(rubric: Rubric, graded: Graded): PartTests[] {
 }
 
 function testsByHarm(rubric: Rubric, part: Part, { progress }: Graded): PartTests {
-  const own = counterexampleResults(rubric, part, progress);
+  const own = [...counterexampleResults(rubric, part, progress), ...aimedResults(part, progress)];
   const course = resultsOfCourseTests(part, progress);
   const feedback = part.items
     .flatMap((item) => (item.kind === 'rules' ? checksOfItem(item, progress) : []))
     .filter(({ outcome }) => outcome === 'fail')
-    .map(findingOf);
+    .map((check) => withAimedSearch(check, progress))
+    .concat(own.flatMap((result) => result.feedback ?? []));
   const common = { part, feedback, all: [...own, ...(course ?? [])], capping: failuresIn(own) };
-  if (course !== undefined)
-    return {
-      ...common,
-      source: 'course tests',
-      functional: course,
-      gap: course.find(({ outcome }) => outcome === 'spoiled'),
-    };
+  const spoiled = common.all.find(({ outcome }) => outcome === 'spoiled');
+  if (course !== undefined) return { ...common, source: 'course tests', functional: course, gap: spoiled };
   const scenarios = own.filter(isHandwritten);
-  return { ...common, source: 'scenarios', functional: scenarios.filter(isDecided), gap: gapIn(scenarios) };
+  return {
+    ...common,
+    source: 'scenarios',
+    functional: scenarios.filter(isDecided),
+    gap: spoiled ?? gapIn(scenarios),
+  };
 }
 
 function testsByItems(rubric: Rubric, graded: Graded): PartTests[] {

@@ -5,6 +5,7 @@ import { isAttempted, isCourse, isLabNode, type SubmissionRecord } from '../subm
 import { searchJobs, type Job, type SubmissionProgress } from '../work/job.ts';
 import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
 import { runsPlans } from './test-results.ts';
+import { aimFor } from './aimed-results.ts';
 
 export interface Graded {
   readonly submission: SubmissionRecord;
@@ -48,7 +49,8 @@ export function requiredJobs(rubric: Rubric, graded: Graded): Job[] {
   const jobs: Job[] = hasCases && featuresOf(progress).includes('rpc') ? [{ kind: 'rules' }] : [];
   if (isCourse(submission) && parts.some(({ courseTests }) => courseTests))
     jobs.push({ kind: 'skeleton-tests' });
-  if (isGradedByHarm(rubric, graded)) return jobs;
+  if (isGradedByHarm(rubric, graded))
+    return aimFor(parts, progress).rules.length > 0 ? [...jobs, { kind: 'aimed' }] : jobs;
   if (isSimulated(graded) && parts.some(({ scenarios }) => scenarios)) jobs.push({ kind: 'counterexamples' });
   for (const part of parts.filter((each) => runsPlans(each, progress)))
     for (const test of part.items.map((item) => testFor(item, progress)))

@@ -15,7 +15,13 @@ import {
 } from '../work/job.ts';
 import { checksOfItem } from './case-tally.ts';
 import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
-import { findingOf, flagsNeeding, type ItemEvidence, type Replayable } from './item-status.ts';
+import {
+  findingOf,
+  flagsNeeding,
+  type ItemEvidence,
+  type Replayable,
+  type ItemFinding,
+} from './item-status.ts';
 
 export interface ScoredFailure extends Pick<CheckResult, 'counterexample'> {
   readonly test: string;
@@ -41,6 +47,8 @@ export interface TestResult extends Replayable {
   /** Why the test did not pass, if no failure shows that. */
   readonly why?: string;
   readonly skipped?: JobSkip | undefined;
+  /** What failed without costing points. */
+  readonly feedback?: ItemFinding;
   /** The runs without a failure. */
   readonly runs?: readonly ItemEvidence[];
 }

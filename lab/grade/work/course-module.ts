@@ -3,7 +3,7 @@ import { lstat, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BuildEnd, BuildLimits } from '../../hosts/build-watch.ts';
 import { notCompiled } from '../../raftgo/not-simulated.ts';
-import { courseProgram, writeBridgeInto } from '../../raftgo/write-bridge.ts';
+import { courseProgram, writeBridgeInto, type BridgeOptions } from '../../raftgo/write-bridge.ts';
 import { loadGoProgram, type GoProgram } from '../../sim/go/go-program.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
@@ -16,7 +16,7 @@ import type { GradingCluster, TaskFolders } from './task.ts';
 const moduleFile = `${courseProgram}.wasm`;
 const moduleBytesMax = 256 * 2 ** 20;
 
-interface CourseBuild extends Omit<TaskFolders, 'outputs'> {
+export interface CourseBuild extends Omit<TaskFolders, 'outputs'>, Pick<BridgeOptions, 'select'> {
   /** The folder of `raft.go`, relative to the submission. */
   readonly course: string;
   readonly cluster: GradingCluster;
@@ -26,31 +26,46 @@ interface CourseBuild extends Omit<TaskFolders, 'outputs'> {
 }
 
 /**
- * Adds the module to the built copy of a submission. The build runs where the native build does, with the same
- * limits, but in a second copy, because it changes the student's files in other ways.
+ * Adds the module to the built copy of a submission.
  * @returns why the submission cannot be simulated, or undefined if it can
  */
 export async function buildModule(build: CourseBuild): Promise<string | undefined> {
-  const { source, copy, course, cluster, image, limits, signal } = build;
-  const directory = `${copy}.wasm`;
   // The submission may contain a file of this name.
-  await rm(join(copy, moduleFile), { recursive: true, force: true });
+  await rm(join(build.copy, moduleFile), { recursive: true, force: true });
+  const built = await compileModule(build);
+  return typeof built === 'string' ? notCompiled(built).reason : addModule(build.copy, built);
+}
+
+/** Returns why the module does not start, or undefined if it does. */
+export async function addModule(copy: string, bytes: Uint8Array): Promise<string | undefined> {
+  const problem = whyNoStart(bytes);
+  if (problem === undefined) await writeFile(join(copy, moduleFile), bytes, { flag: 'wx' });
+  return problem;
+}
+
+/**
+ * Returns the module, or the errors. The build runs where the native build does, with the same limits, but in a second
+ * copy, because it changes the student's files in other ways.
+ */
+export async function compileModule(build: CourseBuild): Promise<Uint8Array | string> {
+  const { source, copy, course, cluster, image, limits, signal, select } = build;
+  const directory = `${copy}.wasm`;
   try {
     let line = '';
     let end: BuildEnd | undefined;
     await copySubmission(source, directory, async (temporary) => {
       await removeLinks(temporary);
-      line = await writeBridgeInto(temporary, course, { buildsHere: cluster === 'process', target: 'wasm' });
+      line = await writeBridgeInto(temporary, course, {
+        buildsHere: cluster === 'process',
+        target: 'wasm',
+        select,
+      });
       if (cluster === 'process') end = await limitedCommand(line, temporary, limits, signal);
     });
     end ??= await runBuild({ line, directory, cluster, image, limits, signal });
-    if (end.problem !== undefined) return notCompiled(end.output || end.problem).reason;
+    if (end.problem !== undefined) return end.output || end.problem;
     const bytes = await readModuleFile(join(directory, courseProgram));
-    if (bytes === undefined) return `its WebAssembly build is larger than ${moduleBytesMax / 2 ** 20} MiB`;
-    const problem = whyNoStart(bytes);
-    if (problem !== undefined) return problem;
-    await writeFile(join(copy, moduleFile), bytes, { flag: 'wx' });
-    return undefined;
+    return bytes ?? `the module is larger than ${moduleBytesMax / 2 ** 20} MiB`;
   } finally {
     await makeFoldersWritable(directory);
     await rm(directory, { recursive: true, force: true });
@@ -70,8 +85,8 @@ function whyNoStart(bytes: Uint8Array): string | undefined {
 }
 
 /** Resolves with undefined if the built copy of the submission has no module. */
-export async function loadModule(copy: string): Promise<GoProgram | undefined> {
-  const bytes = await readModuleFile(join(copy, moduleFile));
+export async function loadModule(copy: string, file = moduleFile): Promise<GoProgram | undefined> {
+  const bytes = await readModuleFile(join(copy, file));
   return bytes && programOf(bytes);
 }
 

@@ -12,6 +12,7 @@ import { reproducerInfo } from '../../results/report/run-info.ts';
 import { topics } from '../../scenario/topics.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';
 import type { Part, PartSearch } from '../rubric/rubric.ts';
+import { layers } from '../../sim/counterexamples/layer.ts';
 
 export type Job =
   /** Copies the submission and builds it. */
@@ -26,6 +27,8 @@ export type Job =
   | { readonly kind: 'skeleton-tests'; readonly only?: readonly string[] }
   /** Runs the stage `scenarios` for all attempted parts. */
   | { readonly kind: 'counterexamples' }
+  /** Looks for the harm of the rules whose violation the job `rules` has proven. */
+  | { readonly kind: 'aimed' }
   /** Runs the stage `search` in virtual time. */
   | { readonly kind: 'search'; readonly part: string; readonly search: PartSearch }
   /** Runs the stage `cluster` with one seed. */
@@ -118,7 +121,12 @@ const checkSchema = z.strictObject({
   diagnosis: diagnosisSchema.optional(),
   /** Set if a test of the stage `scenarios` showed harm. */
   counterexample: z
-    .strictObject({ harm: z.string(), needs: z.enum(topics), isRepeat: z.boolean() })
+    .strictObject({
+      harm: z.string(),
+      needs: z.enum(topics),
+      isRepeat: z.boolean(),
+      layer: z.enum(layers).optional(),
+    })
     .optional(),
   /** The human-readable report. */
   text: z.string(),
@@ -149,7 +157,7 @@ const clock = {
 
 /** Only a raft.go is expected to run everything in virtual time, so only its jobs record their clock. */
 export function clockFields(
-  simulator: Simulator | undefined,
+  simulator: Pick<Simulator, 'toolchain'> | undefined,
   isSimulated: boolean,
   whyRealTime?: string,
 ): Pick<JobEvidence, keyof typeof clock> {
@@ -262,4 +270,12 @@ export function plumbingIn(progress: SubmissionProgress): JobEvidence['plumbing'
 export function checksOf(progress: SubmissionProgress, job: string): readonly CheckResult[] {
   const outcome = finalOutcome(progress, job);
   return outcome?.verdict === 'examined' ? outcome.checks : [];
+}
+
+/** The submission loses no points, and is marked for review. */
+export function beyondBridge({ reason, remedy }: JobSkip): JobOutcome {
+  const findings = [
+    { property: 'build', summary: `The lab cannot test this code: ${reason}. ${remedy}`, details: [] },
+  ];
+  return { verdict: 'undecided', cause: 'lab', findings, remarks: [], bridgeFailure: reason };
 }

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { contractSections } from '../../conformance/api/catalogue.ts';
 import { LabError, writeError } from '../../support/lab-error.ts';
 import { lockName } from '../../support/lock-name.ts';
-import { counterexampleNames } from '../rubric/counterexample-names.ts';
+import { counterexampleNames, hasEpisodes } from '../rubric/counterexample-names.ts';
 import { requireGradingSystem } from './require-grading-system.ts';
 import { openOutput } from '../../support/make-folder.ts';
 import { keyForJournal } from './journal-key.ts';
@@ -73,6 +73,7 @@ export function jobContents({
   // Deductions need the diagnosis of each failure, which earlier releases did not store.
   const cases = deductions ? { diagnosed: caseNames } : caseNames;
   if (caseNames.length > 0) add({ kind: 'rules' }, caps ? { capped: cases } : cases);
+  if (parts.some(hasEpisodes)) add({ kind: 'aimed' }, [counterexamples, caseNames]);
   for (const { name, judgedBy, items } of parts)
     for (const item of items) {
       const planned = item.kind === 'rules' ? item.otherwise : item;

@@ -15,6 +15,7 @@ import { runSkeletonTests } from './skeleton-tests-job.ts';
 import { runTask } from './run-task.ts';
 import type { WorkerRequest, WorkerResponse } from './task.ts';
 import { runCourseTests } from './course-tests-job.ts';
+import { testService } from './service-jobs.ts';
 
 /** Aborts the current task. */
 let stop = new AbortController();
@@ -61,6 +62,8 @@ async function outcomeOf(
   { task, folders, widening }: Extract<WorkerRequest, { kind: 'task' }>,
   signal: AbortSignal,
 ): Promise<JobOutcome> {
+  if (task.service !== undefined && task.kind === 'counterexamples')
+    return testService(task, folders, { signal, onProgress });
   if (task.kind === 'prepare') return prepare(task, folders, signal);
   if (task.kind === 'course-tests') return runCourseTests(task, folders, signal);
   if (task.kind === 'skeleton-tests') return runSkeletonTests(task, folders, { signal, onProgress });

@@ -22,10 +22,11 @@ import { programOnPath } from '../submission/work-folder.ts';
 import { whyEngineFailed, whyNoSpace, whyNotInstalled, whyToolIsMissing } from './build-environment.ts';
 import { buildModule } from './course-module.ts';
 import { whyStarterIsReal } from './graded-testbed.ts';
-import { failedOutcome, inconclusiveOutcome, noEvidence, type JobOutcome } from './job.ts';
+import { failedOutcome, inconclusiveOutcome, noEvidence, type JobOutcome, beyondBridge } from './job.ts';
 import { clusterOf, goImage, nodeUnderTest } from './node-under-test.ts';
 import { withPythonVersion } from './python-version.ts';
 import type { Task, TaskFolders } from './task.ts';
+import { prepareService } from './service-jobs.ts';
 
 /** `spawn` errors that indicate a shortage of resources, not a problem with the command. */
 const shortages = /\b(EAGAIN|ENOMEM|EMFILE|ENFILE)$/;
@@ -63,6 +64,7 @@ async function prepareOnce(
 ): Promise<JobOutcome> {
   const { manifest } = task.submission;
   if ('problem' in manifest) return failedOutcome('raft-lab.json', manifest.problem);
+  if (task.service !== undefined) return prepareService(task, manifest, folders, signal);
   const asSubmitted = (): Promise<JobOutcome> => buildCopy(task, manifest, folders, signal);
   if (task.simulation === undefined || !isSimulatedStarter(task.submission)) return asSubmitted();
   const inRealTime = async (why: string): Promise<JobOutcome> => {
@@ -178,14 +180,6 @@ async function buildCopy(
 
 function withClock(outcome: JobOutcome, whyRealTime: string | undefined): JobOutcome {
   return whyRealTime === undefined ? { ...outcome, isSimulated: true } : { ...outcome, whyRealTime };
-}
-
-/** The submission loses no points, and is marked for review. */
-function beyondBridge({ reason, remedy }: BridgeLimit): JobOutcome {
-  const findings = [
-    { property: 'build', summary: `The lab cannot test this code: ${reason}. ${remedy}`, details: [] },
-  ];
-  return { verdict: 'undecided', cause: 'lab', findings, remarks: [], bridgeFailure: reason };
 }
 
 /**

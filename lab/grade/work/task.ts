@@ -8,6 +8,8 @@ import type { PartSearch } from '../rubric/rubric.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import type { Calibration, Widening } from './calibration.ts';
 import type { Job, JobOutcome } from './job.ts';
+import type { Aim } from '../../sim/counterexamples/aimed-search.ts';
+import type { ServiceApi } from '../../raftgo/source-map.ts';
 
 export type GradingCluster = Exclude<ClusterKind, 'sim'>;
 
@@ -23,6 +25,8 @@ interface TaskBase {
    * machine may have to rebuild the submission's image.
    */
   readonly buildSeconds: number;
+  /** Set if the key-value service beside the submission's Raft is graded. */
+  readonly service?: ServiceApi;
   /** Set if the submission is graded in virtual time. */
   readonly simulation?: {
     /** Where a replay finds the node on the grader's machine: the submitted `raft.go`, or else the built copy. */
@@ -72,6 +76,7 @@ export type Task =
   | ({ readonly kind: 'prepare'; readonly log: string } & TaskBase)
   | ({ readonly kind: 'contract'; readonly checks: readonly string[] } & ChecksTask)
   | RulesTask
+  | ({ readonly kind: 'aimed'; readonly aim: Aim } & TaskBase)
   | ({ readonly kind: 'counterexamples'; readonly tests: readonly string[] } & TaskBase)
   | ({ readonly kind: 'course-tests'; readonly pattern: string | undefined } & TaskBase)
   | ({

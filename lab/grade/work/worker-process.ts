@@ -109,6 +109,7 @@ function limitOf(request: WorkerRequest): number {
     return withRepeat * widening.factor * backstopMs;
   if (task.kind === 'skeleton-tests' || task.kind === 'counterexamples')
     return (1 + task.tests.length) * backstopMs;
+  if (task.kind === 'aimed') return (1 + task.aim.rules.length) * backstopMs;
   if (task.kind === 'search') return (1 + task.search.seeds) * backstopMs;
   if (task.kind === 'rules') return widening.factor * (backstopMs + task.questions.length * caseBackstopMs);
   return task.plan.durationMs + widening.factor * backstopMs;

@@ -5,6 +5,11 @@ import { scenarioFrom } from '../../scenario/parse-scenario.ts';
 /** Rounds of five entries. The larger number gives a longer log than the course's tests allow. */
 const probeRounds = [3, 40];
 
+export const takesNoSnapshots = {
+  reason: 'the service took no snapshot, although its log grew far beyond maxraftstate',
+  remedy: 'They are the last part of the lab.',
+};
+
 /** A node lists them in its status. A key-value service has snapshots, unless a long log causes none. */
 export async function featuresOf(simulator: ClockedSimulator): Promise<readonly string[]> {
   if (simulator.onLabRaft === undefined)

@@ -7,7 +7,7 @@ export const layers = ['service', 'raft', 'unknown'] as const;
 export type Layer = (typeof layers)[number];
 
 /** Another Raft has other timing, so one run without harm says little. */
-export const controlRuns = 3;
+const controlRuns = 3;
 
 /** Reruns a harmful scenario on the lab's Raft. Returns undefined if the node is no service. */
 export async function layerOf(
@@ -27,3 +27,9 @@ export async function layerOf(
   }
   return 'raft';
 }
+
+export const faultOfLayer: Readonly<Record<Layer, string>> = {
+  service: "the service or its clerk: the scenario also fails on the lab's Raft",
+  raft: `probably your Raft: on the lab's, the scenario passed ${controlRuns} times`,
+  unknown: "the service or your Raft: the service does not build or run on the lab's Raft",
+};

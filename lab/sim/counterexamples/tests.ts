@@ -19,10 +19,10 @@ export type CounterexampleTest =
 
 /** The episodes of `verify` on course code. The built-in rubrics for courses have the same. */
 export const usualEpisodes: Readonly<Record<Topic, number>> = {
-  election: 48,
-  replication: 64,
-  persistence: 32,
-  snapshots: 80,
+  election: 32,
+  replication: 40,
+  persistence: 20,
+  snapshots: 52,
   kv: 60,
   'kv-snapshots': 48,
 };

@@ -17,7 +17,7 @@ import { featureSkip, interrupted, type StageContext } from '../stage.ts';
 import { clockedSimulator, type Testbed } from '../testbed/testbed.ts';
 import { reportCounterexample, type CounterexampleFinding, type Reported } from './report-counterexample.ts';
 import { stageName } from './select-tests.ts';
-import { featuresOf } from '../../sim/counterexamples/features.ts';
+import { featuresOf, takesNoSnapshots } from '../../sim/counterexamples/features.ts';
 import { hasSnapshots } from '../../scenario/topics.ts';
 import { layerOf } from '../../sim/counterexamples/layer.ts';
 
@@ -30,11 +30,6 @@ export interface CounterexampleEvidence {
   readonly features: readonly string[];
   readonly results: readonly TestResult[];
 }
-
-const neverCompacts = {
-  reason: 'the service took no snapshot, although its log grew far beyond maxraftstate',
-  remedy: 'They are the last part of the lab.',
-};
 
 export async function counterexampleStage(
   testbed: Testbed,
@@ -66,7 +61,7 @@ export async function counterexampleStage(
         'feature',
         testbed.service === undefined
           ? featureSkip(testbed.node, withoutFeatures(['snapshot']))
-          : neverCompacts,
+          : takesNoSnapshots,
       ).checks
     : [];
   return { ...stage, checks: [...stage.checks, ...skipped], evidence: { features, results } };

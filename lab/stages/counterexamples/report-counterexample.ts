@@ -16,7 +16,7 @@ import type { Finding } from '../result.ts';
 import { writeFailurePage } from '../stage-reports.ts';
 import { withNode, type StageContext } from '../stage.ts';
 import type { Testbed } from '../testbed/testbed.ts';
-import { type Layer, controlRuns } from '../../sim/counterexamples/layer.ts';
+import { faultOfLayer } from '../../sim/counterexamples/layer.ts';
 
 export interface Reported {
   readonly name: string;
@@ -51,12 +51,6 @@ const needed: Readonly<Record<Topic, string>> = {
 
 const served = 'A clerk that can reach a connected majority gets its result.';
 
-export const faultOfLayer: Readonly<Record<Layer, string>> = {
-  service: "the service or its clerk: the scenario also fails on the lab's Raft",
-  raft: `probably your Raft: on the lab's, the scenario passed ${controlRuns} times`,
-  unknown: "the service or your Raft: the service does not build or run on the lab's Raft",
-};
-
 const stallsStep = {
   label: '',
   text: 'In this run, the lab delays goroutines and reorders messages at random.',
@@ -71,8 +65,8 @@ export async function reportCounterexample(
 ): Promise<CounterexampleFinding> {
   const { name, replay } = test;
   const { harm, needs, isRepeat, layer } = counterexample;
-const impact = impactOfHarm[harm.kind];
-const expected = harm.kind === 'no-progress' && isServiceTopic(needs) ? served : guarantees[harm.kind];
+  const impact = impactOfHarm[harm.kind];
+  const expected = harm.kind === 'no-progress' && isServiceTopic(needs) ? served : guarantees[harm.kind];
   const { recording, ...stored } = await store(testbed, context, test, counterexample);
   const described = withNode(
     {

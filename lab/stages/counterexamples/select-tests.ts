@@ -20,7 +20,7 @@ export const aimedStageName = 'aimed';
 
 const thoroughEffort = 10;
 /** A node without goroutines has no races, and the stage `search` is cheap for it. */
-const withoutRacesEffort = 1 / 8;
+const withoutRacesEffort = 1 / 4;
 
 export function usualTests({
   isThorough = false,

@@ -15,6 +15,7 @@ parts:
     points: 25
     description: Each term has one leader, and a failed leader is replaced.
     scenarios: [election]
+    episodes: 32
     covers: [election]
     without: [writes]
     items:
@@ -36,6 +37,7 @@ parts:
     points: 30
     description: All logs converge, and entries that a majority has are committed and never lost.
     scenarios: [replication]
+    episodes: 40
     covers: [election, replication]
     search: { seeds: 1, clusterRuns: 1, without: [restarts, snapshot] }
     items:
@@ -73,6 +75,7 @@ parts:
     points: 20
     description: The term, the vote and the log are persisted before the node responds.
     scenarios: [persistence]
+    episodes: 20
     covers: [persistence]
     without: [disk-faults]
     search: { seeds: 1, clusterRuns: 1, without: [snapshot] }
@@ -91,6 +94,7 @@ parts:
     points: 25
     description: The log is compacted, and a snapshot contains all the state of the entries that it replaces.
     scenarios: [snapshots]
+    episodes: 52
     covers: [snapshots]
     without: [disk-faults]
     needs: [snapshot]

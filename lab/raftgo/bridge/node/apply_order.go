@@ -9,17 +9,18 @@ import (
 // course also passes this check, except that a restarted Raft must deliver the entries after its snapshot again
 // (see resumesAfterRestart).
 type applyOrder struct {
-	previous   int  // the index of the last entry or snapshot that was delivered
-	covered    int  // the highest index of any snapshot that was delivered, or restored at the start
-	hasEntry   bool // whether an entry was delivered since the start
-	hasWarned  bool
-	warn, fail func(problem string)
+	previous     int  // the index of the last entry or snapshot that was delivered
+	covered      int  // the highest index of any snapshot that was delivered, or restored at the start
+	hasEntry     bool // whether an entry was delivered since the start
+	isAtSnapshot bool // whether the last delivery was a snapshot
+	hasWarned    bool
+	warn, fail   func(problem string)
 }
 
 // snapshot records that applyCh delivered a snapshot. If the snapshot is older than entries that were already
 // delivered, the course's tests expect those entries to be delivered again.
 func (o *applyOrder) snapshot(index int) {
-	o.previous = index
+	o.previous, o.isAtSnapshot = index, true
 	if index > o.covered {
 		o.covered = index
 	}
@@ -30,12 +31,14 @@ func (o *applyOrder) snapshot(index int) {
 // snapshot covers the entry: then it is a fatal error.
 func (o *applyOrder) admits(index, applied int, isStrict bool) bool {
 	previous := o.previous
-	o.previous, o.hasEntry = index, true
+	// A service that installs every snapshot, as the course's tester does, has lost the entries in between.
+	skips := o.isAtSnapshot && index > previous+1
+	o.previous, o.hasEntry, o.isAtSnapshot = index, true, false
 	if index == previous+1 {
 		return index == applied+1
 	}
 	problem := fmt.Sprintf("applyCh delivered entry %d after index %d", index, previous)
-	if index > applied+1 || isStrict && index <= applied && index > o.covered {
+	if index > applied+1 || isStrict && (skips || index <= applied && index > o.covered) {
 		o.fail(problem)
 	} else if !o.hasWarned {
 		o.hasWarned = true

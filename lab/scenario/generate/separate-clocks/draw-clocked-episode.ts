@@ -4,7 +4,7 @@ import { type Draft, draftClerks, nodesIn } from './draft.ts';
 import type { Opening } from '../draw-episode.ts';
 import type { Scenario } from '../../scenario.ts';
 import { type Topic, isServiceTopic, upToTopic } from '../../topics.ts';
-import { type Variation, adjustments, variations } from './variations.ts';
+import { type Variation, adjustments, variations, ordinalMax } from './variations.ts';
 import { numberedNodes } from '../../node-ids.ts';
 import { parseScenario, scenarioFrom } from '../../parse-scenario.ts';
 import { resize } from './resize.ts';
@@ -35,8 +35,9 @@ export function drawClockedEpisode(topic: Topic, seed: number, opening?: Opening
       topics?.includes(topic) !== false && draft.lines.some((line) => matches.test(line)),
   );
   const alphabet = someMoves(fitting, random.int(2, 5), random);
-  // Each move can spoil the state that an opening prepares.
-  const moves = opening === undefined ? random.int(5, 12) : random.pick([0, 1, 1, 2, 3]);
+  // Each move can spoil the state that an opening prepares. So its first seeds get few, above all if it has a stall already.
+  const movesMax = draft.lines.some((line) => line.startsWith('stall')) ? seed - ordinalMax : seed;
+  const moves = opening === undefined ? random.int(5, 12) : Math.min(movesMax, random.pick([0, 1, 1, 2, 3]));
   for (let made = 0; made < moves && alphabet.length > 0; made += 1) apply(draft, random.pick(alphabet));
 
   const { nodes, compactEvery, lines } = draft;
@@ -52,7 +53,10 @@ function beginWith(draft: Draft, { name, text }: Opening, seed: number): void {
   const { nodes, compactEvery, actions } = parseScenario(text, { file: name });
   const ids = numberedNodes(nodes);
   const lines = actions.map((action) => {
-    const line = action.text.replace(/^try /, '');
+    // The places of a stall take turns.
+    const line = action.text
+      .replace(/^try /, '')
+      .replace(/(?<=^stall.* )\d$/, (first) => String(1 + ((Number(first) + seed - 2) % ordinalMax)));
     return line.replace('with all', `with ${ids.filter((id) => id !== nodesIn(line)[0]).join(' ')}`);
   });
   Object.assign(draft, { nodes: ids, compactEvery, lines });

@@ -24,10 +24,13 @@ const someNode = (line: string, random: Random): string =>
 /** Long enough for a lost call to fail, for a heartbeat, or for a timeout. */
 const someTime = (random: Random): string => `${random.pick([10, 50, 120, 200, 200, 400, 700])}ms`;
 
+/** One line seldom reaches more places of one kind. */
+export const ordinalMax = 4;
+
 /** To hold every `Lock` would only pause the node. */
 function somePoint(random: Random): string {
   const point = random.pick(['lock', 'lock', 'unlock', ...stallPoints]);
-  return point.endsWith('lock') || random.chance(0.3) ? `${point} ${random.int(1, 4)}` : point;
+  return point.endsWith('lock') || random.chance(0.3) ? `${point} ${random.int(1, ordinalMax)}` : point;
 }
 
 /** These keep the idea of a scenario, and fit it to another design. Each applies to a share of all its lines. */
@@ -42,13 +45,6 @@ export const adjustments: readonly Variation[] = [
   {
     matches: /^send/,
     rewrite: (line, { random }) => [line.replace(/\d+/, (count) => String(random.int(1, Number(count) + 1)))],
-  },
-  { matches: /^stall.* \d$/, rewrite: (line, { random }) => [line.replace(/\d$/, String(random.int(1, 4)))] },
-  {
-    matches: /^call c\d (?!again)/,
-    rewrite: (line, { random }) => [
-      random.chance(0.4) ? line.replace(/\w+ \w+(?= at)/, someOperation(random)) : line,
-    ],
   },
 ];
 

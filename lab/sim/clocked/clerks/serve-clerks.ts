@@ -5,7 +5,9 @@ import { ClockedCluster } from '../clocked-cluster.ts';
 import { reportStall, runUntil } from '../healed.ts';
 
 /** A service's log is hidden, and its own timeouts may be seconds. So it gets twice the time that Raft has in one term. */
-const limitsMs = { inOneTerm: 30_000, inAll: 60_000 };
+const limitsMs = { inOneTerm: 30_000, inAll: 60_000, busy: 10_000 };
+/** Clerks that have got this many responses are not waiting for a timeout, and their retries would use up the budget. */
+const busyResponses = 300;
 
 /**
  * The course lets a server notice a lost entry only when another is applied at its index. So further clerks write
@@ -27,7 +29,7 @@ function demandResults(
   calls: readonly ClerkCall[],
 ): Promise<boolean> {
   const others = Array.from({ length: background.clerks }, (_, at) => clerks.count + at + 1);
-  let since = { term: -1, ms: 0 };
+  let since = { term: -1, ms: 0, responses: 0 };
   const isDone = (ms: number): boolean => {
     const unserved = calls.find(({ result }) => result === undefined);
     if (unserved === undefined) return true;
@@ -35,8 +37,13 @@ function demandResults(
     if (idle !== undefined && ms >= background.fromMs && ms % background.everyMs === 0)
       clerks.begin(idle, { f: 'put', key: backgroundKey });
     const term = Math.max(...cluster.connected.map((node) => node.term));
-    if (term !== since.term) since = { term, ms };
-    if (Math.max((ms - since.ms) / limitsMs.inOneTerm, ms / limitsMs.inAll) >= cluster.timeoutFactor)
+    const { responses } = clerks.network;
+    if (term !== since.term) since = { term, ms, responses };
+    const isBusy = responses - since.responses >= cluster.timeoutFactor * busyResponses;
+    if (
+      Math.max((ms - since.ms) / limitsMs[isBusy ? 'busy' : 'inOneTerm'], ms / limitsMs.inAll) >=
+      cluster.timeoutFactor
+    )
       reportStall(
         cluster,
         `${describeCall(unserved)} does not return within ${Math.round(ms / 1_000)} s, although the clerk can reach a connected majority.`,

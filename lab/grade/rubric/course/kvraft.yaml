@@ -1,0 +1,20 @@
+# The rubric for the key-value lab of MIT's 6.5840 until 2024. Before 2024, these parts were named 3A and 3B.
+version: 1
+title: Key-value service with Append for 6.5840
+service: append
+buildSeconds: 900
+caps: { data: 80, progress: 90, harmless: 100 }
+
+parts:
+  - name: 4a
+    points: 60
+    description: Every clerk is served, and its results are linearizable, despite retries, new leaders and restarts.
+    scenarios: [kv]
+    episodes: 60
+
+  - name: 4b
+    points: 40
+    description: The service compacts its log, and a snapshot contains all its state.
+    scenarios: [kv-snapshots]
+    episodes: 48
+    needs: [snapshot]
