@@ -9,13 +9,14 @@ import { temporaryFolder } from '../../lab/raftgo/temporary-folder.ts';
 import { describeWithWasm } from '../../lab/raftgo/testing/test-with-wasm.ts';
 import { parseScenario } from '../../lab/scenario/parse-scenario.ts';
 import { findCounterexamples } from '../../lab/sim/counterexamples/find-counterexamples.ts';
-import { handwrittenScenarios } from '../../lab/sim/counterexamples/handwritten.ts';
 import { scenarioOf } from '../../lab/sim/counterexamples/tests.ts';
 import { loadGoProgram, type GoProgram } from '../../lab/sim/go/go-program.ts';
 import { goSimulator } from '../../lab/sim/simulator/go-simulator.ts';
 import { testsNamed, usualTests } from '../../lab/stages/counterexamples/select-tests.ts';
 import { harmfulSamples } from './harmful-samples.ts';
 import { writeSolution } from './write-solution.ts';
+import { aimedSearch } from '../../lab/sim/counterexamples/aimed-search.ts';
+import { raftTopics } from '../../lab/scenario/topics.ts';
 
 describeWithWasm()('a solution', () => {
   let built: GoProgram;
@@ -44,13 +45,18 @@ describeWithWasm()('a solution', () => {
   }
 
   test('that is correct reaches the state of every scenario, and shows no harm', async () => {
-    expect((await outcomesOf('')).filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
+    expect(
+      (await outcomesOf('', usualTests({ hasRaces: false }))).filter(({ outcome }) => outcome !== 'passed'),
+    ).toEqual([]);
   });
 
   test('with an unusual design shows no harm, and reaches most states', async () => {
     const design =
       'slow-get-state slow-handler polls-commits defends-leader one-entry-at-a-time backs-up-slowly resets-timer';
-    const outcomes = await outcomesOf(design, testsNamed(handwrittenScenarios.map(({ name }) => name)));
+    const outcomes = await outcomesOf(
+      design,
+      usualTests().filter(({ kind }) => kind === 'handwritten'),
+    );
     const { failed, passed = [] } = Object.groupBy(outcomes, ({ outcome }) => outcome);
     expect(failed).toBeUndefined();
     expect(passed.length).toBeGreaterThan(0.8 * outcomes.length);
@@ -61,6 +67,13 @@ describeWithWasm()('a solution', () => {
     ['leader-clears-vote', 'election/own-vote', 'two-leaders'],
     ['small-election', 'election/two-minorities', 'two-leaders'],
     ['counts-old-votes', 'election/late-vote', 'two-leaders'],
+    ['half-elects', 'election/episode-29', 'two-leaders'],
+    ['leads-unchecked', 'election/episode-1', 'two-leaders'],
+    ['shares-log', 'replication/episode-1', 'different-commands'],
+    ['restores-vote-late', 'persistence/episode-1', 'two-leaders'],
+    ['redelivers-snapshot', 'snapshots/episode-1', 'crash'],
+    ['skips-second-snapshot', 'snapshots/episode-2', 'crash'],
+    ['returns-unlocked', 'snapshots/episode-38', 'crash'],
     ['never-repairs', 'replication/lagging-follower', 'no-progress'],
     ['compares-terms', 'replication/shorter-log', 'different-commands'],
     ['claims-current-term', 'replication/shorter-log', 'different-commands'],
@@ -112,6 +125,27 @@ describeWithWasm()('a solution', () => {
     expect((await simulatorWith('unsaved-entries').runClocked(read)).harm).toEqual(harm);
     const fixed = await simulatorWith('').runClocked(read);
     expect([fixed.harm, fixed.miss]).toEqual([undefined, undefined]);
+  });
+
+  test('with a race gets the line of the stall, without which there is no harm', async () => {
+    const { scenario, events } = await counterexampleOf('leads-unchecked', 'election/episode-1');
+    expect(events.join()).toMatch(/election\.go:\d+/);
+    const unstalled = parseScenario(scenario.text.replaceAll(/^try stall.*/gm, ''));
+    expect((await simulatorWith('leads-unchecked').runClocked(unstalled)).harm).toBeUndefined();
+  });
+
+  test.each([
+    ['beats-when-busy counts-old-replies', 'committed-on-quorum'],
+    ['install-clears-log', 'truncates-conflicts-only'],
+  ] as const)('with the bug %s loses data in the search aimed at %s, once', async (sample, rule) => {
+    const aim = { rules: [rule, rule], topics: raftTopics, earlier: [] };
+    const outcomes = [];
+    for await (const each of aimedSearch(simulatorWith(sample), aim, new AbortController().signal))
+      outcomes.push(each);
+    expect(outcomes).toMatchObject([
+      [rule, { outcome: 'failed', counterexample: { harm: { kind: 'different-commands' } } }],
+      [rule, { outcome: 'known' }],
+    ]);
   });
 
   test('is charged in the first topic that its harm needs', async () => {

@@ -33,6 +33,7 @@ export const raceSamples: readonly Patch[] = [
   {
     file: 'replication.go',
     changes: [
+      before('if next <= rf', 'beats-when-busy', 'next = min(next, rf.lastIndex()+1)'),
       before('args := AppendEntriesArgs', 'shares-log', 'entries = rf.log[next-rf.snapshotIndex:]'),
       before(
         'reply := AppendEntriesReply{}',
@@ -46,5 +47,9 @@ export const raceSamples: readonly Patch[] = [
         'if reply.ConflictIndex <= rf.snapshotIndex { args := InstallSnapshotArgs{term, rf.me, rf.snapshotIndex, rf.log[0].Term, rf.snapshot}; rf.mu.Unlock(); if !rf.peers[peer].Call("Raft.InstallSnapshot", &args, new(InstallSnapshotReply)) { return }; rf.mu.Lock() }',
       ),
     ],
+  },
+  {
+    file: 'snapshot.go',
+    changes: [before('rf.commitUpTo(args', 'install-clears-log', 'rf.log = rf.log[:1]')],
   },
 ];

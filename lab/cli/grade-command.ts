@@ -97,7 +97,10 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
       '--skeleton <directory>',
       "your copy of the course's repository, whose tests then earn the points",
     )
-    .option('--rubric <file>', 'the rubric file (default: a built-in rubric)')
+    .option(
+      '--rubric <file>',
+      'the rubric file, or kvraft or kvraft1 for the key-value lab (default: a built-in rubric)',
+    )
     .option('--out <directory>', 'output folder; reuse it to resume grading', 'grades')
     .addOption(overridesOption())
     .option('--regrade', 'adopt the test cases and the choice of files that are newer than this class', false)

@@ -1,6 +1,6 @@
 /** The lab's own solution of the Raft lab. A service that fails on it too cannot blame its Raft. */
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { ServiceCourse } from './service-folder.ts';
 import { importPath } from './course-folder.ts';
 import { labRoot } from '../support/lab-root.ts';
@@ -35,11 +35,14 @@ const condInstallSnapshot = `
 func (rf *Raft) CondInstallSnapshot(term int, index int, snapshot []byte) bool { return true }
 `;
 
+export const labRaftFiles = ['raft', 'election', 'replication', 'snapshot'].map(
+  (name) => `examples/mit/${name}.go`,
+);
+
 /** Returns the texts by their file names, in the layout of 2025. */
 export async function readLabRaft(): Promise<Map<string, string>> {
   const files = new Map<string, string>();
-  for (const name of ['raft.go', 'election.go', 'replication.go', 'snapshot.go'])
-    files.set(name, await readFile(join(labRoot, 'examples/mit', name), 'utf8'));
+  for (const path of labRaftFiles) files.set(basename(path), await readFile(join(labRoot, path), 'utf8'));
   return files;
 }
 

@@ -64,6 +64,7 @@ export const serviceSamples = {
         ['rsm.addWaiter(op.ID, applied)', 'if !has("registers-late") { rsm.addWaiter(op.ID, applied) }'],
         before('for current :=', 'registers-late', 'rsm.addWaiter(op.ID, applied)'),
         before('op := message', 'slow-applier', 'time.Sleep(15 * time.Millisecond)'),
+        before('if bytesMax >= 0', 'never-compacts', 'continue'),
         before('machine.Restore(message', 'ignores-installs', 'continue'),
       ],
     },

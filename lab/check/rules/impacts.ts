@@ -54,7 +54,7 @@ export const strayEntries = harmless(
   'A deposed leader sends wrong entries. Here no follower accepted them; if one does, logs can diverge.',
 );
 export const evenQuorum = harmless(
-  'The quorum is too small only with an even number of nodes, which the course does not use.',
+  'The quorum is too small only with an even number of nodes, which the course’s own tests do not use.',
 );
 export const lateRepair = harmless('A follower stays behind until the next write.');
 

@@ -17,6 +17,8 @@ import { siblingModule } from '../../support/sibling-module.ts';
 import { languages, requireLanguage } from './starter.ts';
 import { fillTemplate } from './template.ts';
 import { zipArchive, type ZipEntry } from './zip.ts';
+import { labRaftFiles } from '../../raftgo/lab-raft.ts';
+import { serviceRubrics } from '../../grade/rubric/read-rubric.ts';
 
 export interface AutograderOptions extends RubricChoice {
   /** The toolchains to install, separated by commas. */
@@ -46,12 +48,12 @@ const labParts = isCheckout
 
 export async function packAutograder(options: AutograderOptions): Promise<Buffer> {
   const { rubric, skeleton, step, part } = options;
-  const toolchains = toolchainsFor(options);
   // Rejects now what `grade` would reject for every student.
-  await chosenRubric(options);
+  const { service } = (await chosenRubric(options)).rubric;
   if (skeleton !== undefined) await checkSkeleton(skeleton);
+  const toolchains = toolchainsFor(options, (skeleton ?? service) !== undefined);
   const inputs = [
-    ...(rubric === undefined ? [] : [await packRubric(rubric)]),
+    ...(rubric === undefined ? [] : [await packRubric(serviceRubrics.get(rubric) ?? rubric)]),
     ...(skeleton === undefined ? [] : [await packSkeleton(skeleton)]),
   ];
   const flags = [...inputs.flatMap((input) => input.flags), ...flag('--step', step), ...flag('--part', part)];
@@ -60,17 +62,17 @@ export async function packAutograder(options: AutograderOptions): Promise<Buffer
     path: 'autograder.py',
     content: await readFile(new URL('templates/autograder.py', import.meta.url)),
   });
-  return zipArchive([...entries, ...(await packLab())]);
+  return zipArchive([...entries, ...(await packLab(service === undefined ? [] : labRaftFiles))]);
 }
 
-async function packLab(): Promise<ZipEntry[]> {
+async function packLab(extra: readonly string[]): Promise<ZipEntry[]> {
   const inFolders = labParts.folders.flatMap((folder) =>
     ownFiles(join(labRoot, folder))
       .filter((path) => !labParts.ignored.test(path))
       .map((path) => join(folder, path)),
   );
   const entries: ZipEntry[] = [];
-  for (const path of ['LICENSE', 'package.json', ...labParts.files, ...inFolders]) {
+  for (const path of ['LICENSE', 'package.json', ...labParts.files, ...extra, ...inFolders]) {
     const source = join(labRoot, path);
     const isExecutable = ((await stat(source)).mode & 0o100) !== 0;
     entries.push({ path: join('raft-lab', path), content: await readFile(source), isExecutable });
@@ -78,10 +80,10 @@ async function packLab(): Promise<ZipEntry[]> {
   return entries;
 }
 
-function toolchainsFor({ languages: list, skeleton }: AutograderOptions): readonly string[] {
+function toolchainsFor({ languages: list }: AutograderOptions, isForCourse: boolean): readonly string[] {
   const named = list?.split(',').map((name) => name.trim());
   for (const name of named ?? []) requireLanguage(name);
-  return skeleton === undefined ? (named ?? languages) : [...new Set(['go', ...(named ?? [])])];
+  return isForCourse ? [...new Set(['go', ...(named ?? [])])] : (named ?? languages);
 }
 
 async function scripts(toolchains: readonly string[], flags: readonly string[]): Promise<ZipEntry[]> {

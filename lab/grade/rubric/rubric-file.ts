@@ -151,7 +151,7 @@ const filePartSchema = z
     /** The topics whose scenarios look for counterexamples. */
     scenarios: z.array(z.enum(topics)).min(1).optional(),
     /** How many episodes each of those topics gets. With any, a proven violation also aims a further search. */
-    episodes: z.int().min(0).max(10_000).optional(),
+    episodes: z.int().min(0).max(500).optional(),
     ...descriptionFields,
     /** Features that a node must list in its status to be graded on this part of the rubric. */
     needs,

@@ -1,18 +1,22 @@
 import { beforeAll, expect, test } from '@jest/globals';
-import type { Topic } from '../../scenario/topics.ts';
+import { type Topic, raftTopics, serviceTopics } from '../../scenario/topics.ts';
 import { usualTests } from '../../stages/counterexamples/select-tests.ts';
 import { nextJob } from '../grade-submission.ts';
 import { feedbackOf, lossesOf } from '../outputs/feedback.ts';
 import { renderSubmissionPage } from '../outputs/submission-page.ts';
-import { reviewedGrade } from '../review/reviewed-grade.ts';
+import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';
 import { counterexampleNames } from '../rubric/counterexample-names.ts';
 import { pinRubric } from '../rubric/pin-rubric.ts';
-import { courseRubric, readRubric } from '../rubric/read-rubric.ts';
+import { courseRubric, readRubric, serviceRubrics } from '../rubric/read-rubric.ts';
 import { caseNamesOf, withDigest, type Rubric } from '../rubric/rubric.ts';
 import { passed, progressWith } from '../testdata/built-in-grade.ts';
 import { student } from '../testdata/course-class.ts';
 import { pass, progress } from '../testdata/small-class.ts';
-import { type CheckResult, type JobOutcome } from '../work/job.ts';
+import type { CheckResult, JobOutcome } from '../work/job.ts';
+import { aimFor } from './aimed-results.ts';
+import { chosenRubric } from '../rubric/chosen-rubric.ts';
+import { renderClassPage } from '../outputs/class-page.ts';
+import { scenarioNames } from '../../sim/counterexamples/tests.ts';
 
 let plain: Rubric;
 let withSkeleton: Rubric;
@@ -38,7 +42,7 @@ const harm = (check: string, needs: Topic, severity: 'data' | 'progress' = 'data
 });
 const open = (check: string): CheckResult => ({ ...passed(check), outcome: 'not-tried' });
 
-function gradeWith(rubric: Rubric, changes: readonly CheckResult[]) {
+function gradeWith(rubric: Rubric, changes: readonly CheckResult[], aimed: CheckResult[] = []) {
   const examined = (all: readonly string[]): JobOutcome => ({
     verdict: 'examined',
     features: ['rpc', 'snapshot'],
@@ -46,7 +50,8 @@ function gradeWith(rubric: Rubric, changes: readonly CheckResult[]) {
   });
   const done = progress({
     prepare: { ...pass, isSimulated: true },
-    counterexamples: examined(names),
+    counterexamples: examined(rubric.parts.flatMap((part) => counterexampleNames(rubric, part))),
+    aimed: { verdict: 'examined', features: [], checks: aimed },
     rules: examined(caseNamesOf(rubric)),
     'skeleton-tests': examined(rubric.parts.flatMap(({ courseTests = [] }) => courseTests)),
   });
@@ -57,6 +62,49 @@ function gradeWith(rubric: Rubric, changes: readonly CheckResult[]) {
 
 test('verify runs the tests of the built-in rubric', () => {
   expect(plain.parts.flatMap((part) => counterexampleNames(plain, part))).toEqual(names);
+});
+
+const listsUncharged = (grade: ReviewedGrade) =>
+  renderClassPage([grade], { title: '', cluster: 'process', workers: [] }).includes('id="uncharged"');
+
+test('a proven violation costs points only if the aimed search shows harm, and is listed otherwise', () => {
+  const after = (check: CheckResult) =>
+    gradeWith(plain, [failed('one-vote')], [{ ...check, section: 'one-vote-a-term' }]);
+  const [harmful, harmless] = [
+    after(harm('election/own-vote/7', 'election')),
+    after(open('one-vote-a-term')),
+  ];
+  expect([harmful.scores, listsUncharged(harmful)]).toEqual([[20, 30, 20, 25], false]);
+  expect([harmless.earned, listsUncharged(harmless)]).toEqual([100, true]);
+});
+
+test.each([
+  ['service', [48, 40]],
+  ['unknown', [48, 40]],
+  ['raft', [60, 40]],
+] as const)('in the key-value lab, a bug in the layer %s gives %j', async (layer, scores) => {
+  const { rubric } = await chosenRubric({ part: '4a,4b' });
+  const counterexample = { harm: 'crash', needs: 'kv', isRepeat: false, layer } as const;
+  const grade = gradeWith(rubric, [{ ...harm('kv/restart-all', 'kv'), counterexample }]);
+  expect([grade.scores, listsUncharged(grade)]).toEqual([scores, layer === 'raft']);
+});
+
+test.each([...serviceRubrics.keys()])('verify runs the tests of the rubric %s', async (name) => {
+  const { rubric } = await chosenRubric({ rubric: name });
+  expect(rubric.parts.flatMap((part) => counterexampleNames(rubric, part))).toEqual(
+    usualTests({ of: serviceTopics }).map((each) => each.name),
+  );
+});
+
+test('a class that was graded without episodes keeps its tests, and gets no aimed search', () => {
+  const parts = plain.parts.map((part, at) => ({
+    ...part,
+    scenarios: scenarioNames(raftTopics[at] ?? 'election', undefined),
+  }));
+  const pinned = pinRubric(plain, [withDigest({ ...plain, parts })]);
+  expect(pinned.parts.flatMap((part) => counterexampleNames(pinned, part))).toHaveLength(79);
+  const proven = progress({ rules: { verdict: 'examined', features: [], checks: [failed('one-vote')] } });
+  expect([pinned, plain].map((each) => aimFor(each.parts, proven).rules)).toEqual([[], ['one-vote-a-term']]);
 });
 
 test('test cases are feedback, whether they fail or cannot run', () => {
@@ -80,7 +128,7 @@ test('a counterexample caps only the part that it needs, by the harm that was se
   const grade = gradeWith(withSkeleton, [
     failed('Test03a'),
     harm('snapshots/restart-all', 'persistence'),
-    harm('snapshots/random-1', 'replication', 'progress'),
+    harm('snapshots/episode-1', 'replication', 'progress'),
   ]);
   expect(grade.scores).toEqual([23.75, 27, 16, 25]);
   expect(lossesOf(grade)[0]?.bugs[0]?.[0]).toEqual(['counterexample', 'n1 restarts.']);

@@ -40,7 +40,7 @@ export async function prepareService(
   const build: CourseBuild = { source, copy, course, cluster: task.cluster, image, limits, signal };
   const select = (raft: CourseFolder): Promise<ServiceCourse> => gradedService(raft, task.service);
   try {
-    await replaceCopy(copy, () => Promise.resolve());
+    await replaceCopy(copy, makeFolder);
     const own = await compileModule({ ...build, select });
     await makeFolder(dirname(join(outputs, task.log)));
     await writeFile(join(outputs, task.log), typeof own === 'string' ? own : '');

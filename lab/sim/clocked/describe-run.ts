@@ -26,12 +26,12 @@ export function toldActions(performed: readonly PerformedAction[]): PerformedAct
 }
 
 function stalls({ stalled }: PerformedAction): string {
-  return stalled
-    .map(
-      (place) =>
-        `; a goroutine of ${place.node} stalls ${place.kind === 'unlock' ? 'after the Unlock of' : 'at'} ${nameOf(place)}`,
-    )
-    .join('');
+  const places = stalled.map(
+    (place) => `${place.kind === 'unlock' ? 'after the Unlock of' : 'at'} ${nameOf(place)} on ${place.node}`,
+  );
+  return places.length === 0
+    ? ''
+    : `; ${places.length === 1 ? 'a goroutine stalls' : 'goroutines stall'} ${listed(places)}`;
 }
 
 function results({ returned }: PerformedAction): string {

@@ -29,7 +29,7 @@ export type AimedOutcome =
   | { readonly outcome: 'passed'; readonly runs: number };
 
 /** For each rule. An ordinary solution reaches both limits at about the same time. */
-const [runsMax, workMax] = [96, 6e8];
+const [runsMax, workMax] = [64, 4e8];
 
 export async function* aimedSearch(
   simulator: ClockedSimulator,

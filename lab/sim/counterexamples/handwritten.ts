@@ -36,20 +36,20 @@ const rulesByName: Readonly<Record<Topic, Record<string, readonly RaftRuleName[]
     'old-acknowledgement': ['earlier-terms-ignored', 'committed-on-quorum'],
     'slow-acknowledgement': ['committed-on-quorum'],
     'stale-acknowledgement': ['acknowledges-the-leaders'],
-    'late-append': ['truncates-conflicts-only'],
+    'late-append': ['truncates-conflicts-only', 'log-matching'],
     'late-heartbeat': ['truncates-conflicts-only'],
     'late-rejection': ['goes-back-to-agreement'],
-    'stale-leader': ['earlier-terms-ignored', 'leader-appends-only', 'no-means-never'],
+    'stale-leader': ['earlier-terms-ignored', 'leader-appends-only', 'no-means-never', 'log-matching'],
     'conflicting-entry': ['agrees-before-appending', 'log-matching', 'follower-commit'],
-    'stale-commit': ['follower-commit'],
-    'first-contact': ['takes-entries', 'acknowledges-the-leaders'],
+    'stale-commit': ['follower-commit', 'agrees-before-appending'],
+    'first-contact': ['takes-entries', 'acknowledges-the-leaders', 'agrees-before-appending'],
   },
   persistence: {
     'restart-all': ['log-remembered', 'term-remembered'],
     'power-cut': ['durable-before-said', 'crash-consistency'],
     'granted-vote': ['votes-remembered'],
     'vote-in-known-term': ['votes-remembered'],
-    'own-vote': ['votes-remembered', 'term-remembered'],
+    'own-vote': ['votes-remembered', 'term-remembered', 'elected-by-quorum'],
     'current-term': ['term-remembered'],
     'follower-entry': ['log-remembered'],
     'leader-entry': ['log-remembered'],
@@ -58,22 +58,33 @@ const rulesByName: Readonly<Record<Topic, Record<string, readonly RaftRuleName[]
   },
   snapshots: {
     'while-applying': ['snapshots-are-whole', 'snapshot-sent'],
-    'entries-after-install': ['snapshot-sent', 'snapshots-are-whole'],
+    'entries-after-install': ['snapshot-sent', 'snapshots-are-whole', 'applied-in-order'],
     'one-entry-behind': ['snapshot-sent'],
     'leader-after-install': ['no-campaign-while-installing', 'snapshot-sent'],
     'restart-all': ['snapshot-remembered'],
     'restart-after-install': ['snapshot-remembered'],
     'voter-without-entries': ['votes-for-newer-logs', 'tells-its-log'],
-    'restarted-sender': ['snapshot-sent', 'snapshot-remembered', 'votes-for-newer-logs'],
+    'restarted-sender': [
+      'snapshot-sent',
+      'snapshot-remembered',
+      'votes-for-newer-logs',
+      'snapshots-are-whole',
+    ],
     'entries-after-snapshot': ['snapshot-remembered'],
-    'conflicting-log': ['installs-news'],
-    'late-snapshot': ['installs-news'],
-    'older-snapshot': ['installs-news'],
+    'conflicting-log': ['installs-news', 'log-matching'],
+    'late-snapshot': ['installs-news', 'truncates-conflicts-only'],
+    'older-snapshot': ['installs-news', 'truncates-conflicts-only'],
     'slow-install-response': ['committed-on-quorum'],
     'late-append': ['truncates-conflicts-only'],
     'follower-compacts-first': ['goes-back-to-agreement'],
     'append-below-snapshot': ['acknowledges-the-leaders'],
-    'overwrite-after-snapshot': ['truncates-conflicts-only', 'snapshot-remembered'],
+    'overwrite-after-snapshot': [
+      'truncates-conflicts-only',
+      'snapshot-remembered',
+      'log-matching',
+      'agrees-before-appending',
+      'snapshots-are-whole',
+    ],
     'stale-sender': ['earlier-terms-ignored', 'steps-down'],
   },
   kv: {
@@ -92,6 +103,9 @@ const rulesByName: Readonly<Record<Topic, Record<string, readonly RaftRuleName[]
     'dead-leader': [],
     'restart-all': [],
     'stalled-handler': [],
+    'stalled-applier': [],
+    'late-commit': [],
+    'late-duplicate': [],
   },
   'kv-snapshots': {
     'many-writes': [],
@@ -124,6 +138,16 @@ const rulesOfRaces: Partial<typeof rulesByName> = {
   },
 };
 
+/** Each follows up a test case that no other scenario resembles, so only the aimed search varies them. */
+const rulesOfFollowUps: Partial<typeof rulesByName> = {
+  replication: { 'commit-beyond-request': ['follower-commit'] },
+  snapshots: {
+    'entries-behind-install': ['truncates-conflicts-only', 'installs-news'],
+    'later-term': ['snapshots-are-whole', 'tells-its-log'],
+    'saved-vote': ['votes-remembered'],
+  },
+};
+
 function scenariosIn(table: Partial<typeof rulesByName>): HandwrittenScenario[] {
   return topics.flatMap((topic) =>
     Object.entries(table[topic] ?? {}).map(([name, rules]) => ({ name: `${topic}/${name}`, topic, rules })),
@@ -133,7 +157,11 @@ function scenariosIn(table: Partial<typeof rulesByName>): HandwrittenScenario[] 
 export const handwrittenScenarios: readonly HandwrittenScenario[] = scenariosIn(rulesByName);
 export const raceScenarios: readonly HandwrittenScenario[] = scenariosIn(rulesOfRaces);
 /** What episodes vary. */
-export const openings: readonly HandwrittenScenario[] = [...handwrittenScenarios, ...raceScenarios];
+export const openings: readonly HandwrittenScenario[] = [
+  ...handwrittenScenarios,
+  ...raceScenarios,
+  ...scenariosIn(rulesOfFollowUps),
+];
 
 /** Returns what every correct Raft does in the scenario, which is the first comment of its file. */
 export function expectedIn(name: string): string {

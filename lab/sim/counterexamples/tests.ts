@@ -76,7 +76,9 @@ export function testNamed(name: string): CounterexampleTest | undefined {
 
 /** One episode in four is all random. In the others, the openings take turns, and a race gets three. */
 function episodeOf(topic: Topic, number: number): CounterexampleTest {
-  const turns = [...raceScenarios, ...openings, ...raceScenarios].filter((each) => each.topic === topic);
+  const turns = [...raceScenarios, ...handwrittenScenarios, ...raceScenarios, ...raceScenarios].filter(
+    (each) => each.topic === topic,
+  );
   const turn = number - Math.ceil(number / 4);
   const opening = number % 4 === 0 ? undefined : turns[turn % turns.length];
   if (opening === undefined) return { kind: 'episode', name: '', topic, seed: number };

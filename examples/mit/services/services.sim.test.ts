@@ -1,0 +1,113 @@
+/** Tests the sample services, with one bug or quirk at a time. */
+import { beforeAll, expect, test } from '@jest/globals';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { featuresOf } from '../../../lab/sim/counterexamples/features.ts';
+import {
+  scenarioOf,
+  type CounterexampleTest,
+  scenarioNames,
+} from '../../../lab/sim/counterexamples/tests.ts';
+import { writeService } from './write-service.ts';
+import { type GoProgram, loadGoProgram } from '../../../lab/sim/go/go-program.ts';
+import { type ServiceCourse, serviceAt } from '../../../lab/raftgo/service-folder.ts';
+import { compileWasm } from '../../../lab/raftgo/build-wasm.ts';
+import { describeWithWasm } from '../../../lab/raftgo/testing/test-with-wasm.ts';
+import { findCounterexamples } from '../../../lab/sim/counterexamples/find-counterexamples.ts';
+import { onLabRaft } from '../../../lab/raftgo/lab-raft.ts';
+import { serviceSimulator } from '../../../lab/sim/simulator/service-simulator.ts';
+import { serviceTopics } from '../../../lab/scenario/topics.ts';
+import { temporaryFolder } from '../../../lab/raftgo/temporary-folder.ts';
+import { testsNamed } from '../../../lab/stages/counterexamples/select-tests.ts';
+
+const wrong = 'not-linearizable';
+const stuck = 'no-progress';
+
+const labs = {
+  kvraft: {
+    quirks: 'holds-lease random-server',
+    bugs: [
+      ['matches-index', 'kv/overwritten-write', wrong],
+      ['matches-sequence', 'kv/overwritten-write', wrong],
+      ['renumbers-retries', 'kv/lost-response', wrong],
+      ['appends-in-two-entries', 'kv/concurrent-clerks', wrong],
+      ['reads-locally', 'kv/deposed-leader', wrong],
+      ['forgets-retries', 'kv-snapshots/retry-after-restart', wrong],
+      ['stays-with-leader', 'kv/isolated-leader', stuck],
+      ['compares-wrong-term', 'kv/one-clerk', stuck],
+      ['waits-without-timeout', 'kv/reused-index', stuck],
+      ['locks-twice', 'kv-snapshots/leader-after-install', stuck],
+    ],
+  },
+  kvraft1: {
+    quirks: 'time-as-id slow-applier',
+    bugs: [
+      ['counts-ids', 'kv/overwritten-write', wrong],
+      ['never-maybe', 'kv/lost-response', wrong],
+      ['ignores-installs', 'kv-snapshots/leader-after-install', wrong],
+      ['stays-with-leader', 'kv/dead-leader', stuck],
+      ['registers-late', 'kv/stalled-handler', stuck],
+    ],
+  },
+};
+
+for (const lab of ['kvraft', 'kvraft1'] as const)
+  describeWithWasm()(`the service ${lab}`, () => {
+    const { quirks, bugs } = labs[lab];
+    let own: GoProgram;
+    let control: GoProgram;
+
+    beforeAll(async () => {
+      await using folder = await temporaryFolder(join(tmpdir(), 'raft-lab-service-'));
+      const course = await serviceAt(await writeService(folder.path, lab));
+      if (course === undefined) throw new Error('there is no service');
+      own = await build(course);
+      control = await build(await onLabRaft(course));
+    });
+
+    const simulatorWith = (SAMPLES: string) =>
+      serviceSimulator({ ...own, env: { SAMPLES } }, () => Promise.resolve({ ...control, env: { SAMPLES } }));
+
+    async function outcomesOf(samples: string, tests: CounterexampleTest[]) {
+      const outcomes = [];
+      for await (const each of findCounterexamples(
+        simulatorWith(samples),
+        tests,
+        new AbortController().signal,
+      ))
+        outcomes.push(each);
+      return outcomes;
+    }
+
+    test('passes with quirks', async () => {
+      const tests = testsNamed(serviceTopics.flatMap((topic) => scenarioNames(topic, 4)));
+      expect(await outcomesOf(quirks, tests)).toEqual(tests.map((each) => [each, { outcome: 'passed' }]));
+    });
+
+    test.each(bugs)('with the bug %s fails %s: %s', async (sample, name, kind) => {
+      const runs = testsNamed([name]).map((each) => simulatorWith(sample).runClocked(scenarioOf(each)));
+      expect(await Promise.all(runs)).toMatchObject([{ harm: { kind } }]);
+    });
+
+    test('is told from its Raft, and a bug of one hides none of the other', async () => {
+      const tests = testsNamed(['kv/restart-all', 'kv/overwritten-write']);
+      const layersOf = async (samples: string) =>
+        (await outcomesOf(samples, tests)).map(
+          ([, ended]) =>
+            ended.outcome === 'failed' && !ended.counterexample.isRepeat && ended.counterexample.layer,
+        );
+      expect(await layersOf('raft-forgets-log')).toEqual(['raft', false]);
+      expect(await layersOf('raft-forgets-log matches-index counts-ids')).toContain('service');
+    });
+
+    test('has snapshots only if it takes them', async () => {
+      expect(await featuresOf(simulatorWith(''))).toEqual(['snapshot']);
+      expect(await featuresOf(simulatorWith('never-compacts'))).toEqual([]);
+    });
+  });
+
+async function build(course: ServiceCourse) {
+  const built = await compileWasm(course, {});
+  if (typeof built === 'string') throw new Error(built);
+  return loadGoProgram(built);
+}
