@@ -7,20 +7,37 @@ import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readCourseFolder } from '../lab/raftgo/course-folder.ts';
+import { writeService } from '../examples/mit/services/write-service.ts';
+import { serviceOn } from '../lab/raftgo/service-folder.ts';
+import { wasmSettings } from '../lab/raftgo/wasm-overlay.ts';
 import { writeBridgeInto } from '../lab/raftgo/write-bridge.ts';
 
+const copyOf = (sample) => (copy) =>
+  cp(join(import.meta.dirname, '..', sample), copy, {
+    recursive: true,
+    filter: (path) => !path.endsWith('/services'),
+  });
+const service = (lab) => ({
+  sample: lab,
+  write: (copy) => writeService(copy, lab),
+  options: { target: 'wasm', select: serviceOn },
+});
+
 const samples = [
-  { sample: 'examples/mit', raftFolder: '.' },
-  { sample: 'examples/tinykv', raftFolder: 'raft' },
+  { sample: 'examples/mit', write: copyOf('examples/mit'), raftFolder: '.' },
+  { sample: 'examples/tinykv', write: copyOf('examples/tinykv'), raftFolder: 'raft' },
+  { ...service('kvraft'), raftFolder: 'src/raft' },
+  { ...service('kvraft1'), raftFolder: 'src/raft1' },
 ];
 
-for (const { sample, raftFolder } of samples) {
+for (const { sample, write, raftFolder, options } of samples) {
   const copy = await mkdtemp(join(tmpdir(), 'raft-lab-vet-'));
   try {
-    await cp(join(import.meta.dirname, '..', sample), copy, { recursive: true });
+    await write(copy);
     const { root } = await readCourseFolder(join(copy, raftFolder), copy);
-    await writeBridgeInto(copy, raftFolder);
-    const { status } = spawnSync('go', ['vet', '-trimpath', './...'], { cwd: root, stdio: 'inherit' });
+    await writeBridgeInto(copy, raftFolder, options);
+    const env = { ...process.env, ...(options && wasmSettings) };
+    const { status } = spawnSync('go', ['vet', '-trimpath', './...'], { cwd: root, env, stdio: 'inherit' });
     if (status !== 0) {
       process.stderr.write(`go vet failed on ${sample} with the files of lab/raftgo/bridge.\n`);
       process.exitCode = 1;

@@ -73,7 +73,7 @@ describeWithWasm()('a solution', () => {
     ['restores-vote-late', 'persistence/episode-1', 'two-leaders'],
     ['redelivers-snapshot', 'snapshots/episode-1', 'crash'],
     ['skips-second-snapshot', 'snapshots/episode-2', 'crash'],
-    ['returns-unlocked', 'snapshots/episode-38', 'crash'],
+    ['returns-unlocked', 'snapshots/episode-42', 'crash'],
     ['never-repairs', 'replication/lagging-follower', 'no-progress'],
     ['compares-terms', 'replication/shorter-log', 'different-commands'],
     ['claims-current-term', 'replication/shorter-log', 'different-commands'],

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import type { ServiceCourse } from './service-folder.ts';
 import { importPath } from './course-folder.ts';
 import { labRoot } from '../support/lab-root.ts';
-import { namesDeclaredIn, namesTakenFrom, withoutUnusedCode } from './go-source.ts';
+import { namesDeclaredIn, namesTakenFrom, withoutUnusedCode, declarationsOf } from './go-source.ts';
 import { textsOf } from './overlay.ts';
 
 interface Layout {
@@ -79,5 +79,26 @@ export async function onLabRaft(course: ServiceCourse): Promise<ServiceCourse> {
     namesTakenFrom(packageName, textsOf(service.files)),
     textsOf(added).flatMap(namesDeclaredIn),
   );
+  const methods = persisterMethods(course, textsOf(added).join());
+  added.push({
+    path: join(folder, 'raft-lab-methods.go'),
+    text: [`package ${packageName}`, ...methods].join('\n'),
+  });
   return { ...course, files: [...files.map(({ path }, at) => ({ path, text: kept[at] ?? '' })), ...added] };
+}
+
+/** Returns the added methods, such as `RaftStateSize`, that the service calls and that need only the lock and the Persister. */
+function persisterMethods({ files, service }: ServiceCourse, labCode: string): string[] {
+  return textsOf(files)
+    .flatMap(declarationsOf)
+    .map(({ code }) => code.replaceAll(/(?<=\.mu\.)R(?=Lock|Unlock)/g, ''))
+    .filter((code) => {
+      const [, receiver, name] = /^func\s*\((\w+) \*Raft\)\s*(\w+)/.exec(code) ?? [];
+      return (
+        receiver !== undefined &&
+        !labCode.includes(`*Raft) ${name}(`) &&
+        textsOf(service.files).some((text) => text.includes(`.${name}(`)) &&
+        namesTakenFrom(receiver, [code]).every((field) => field === 'mu' || field === 'persister')
+      );
+    });
 }

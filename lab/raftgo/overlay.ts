@@ -120,10 +120,7 @@ export async function replaceTester(overlay: Overlay, course: CourseFolder, hint
  * off the deadlock detector. The overlay must already import every package that is to be built.
  * @param tested the folder whose tests are built
  */
-export async function makeBuildable(
-  overlay: Overlay,
-  course: CourseFolder,
-tested?: string): Promise<void> {
+export async function makeBuildable(overlay: Overlay, course: CourseFolder, tested?: string): Promise<void> {
   const { folder, packageName } = course;
   const imports = ownFilesOf(course).flatMap(({ text }) => importsOf(text).map(({ path }) => path));
   if (imports.includes(deadlockDetector))

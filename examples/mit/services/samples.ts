@@ -42,6 +42,7 @@ export const serviceSamples = {
           'waits-without-timeout',
           'found := <-applied; reply.IsDone, reply.Value = found.op == *op, found.value; return',
         ),
+        ['kv.persister.RaftStateSize()', 'kv.rf.Size()'],
         before('if kv.bytesMax >= 0', 'never-compacts', 'return'),
         before('kv.restore(message', 'locks-twice', 'kv.mu.Lock()'),
         before('applyCh := make', 'forgets-retries', 'kv.state.Latest = map[int64]int{}'),

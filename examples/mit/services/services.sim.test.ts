@@ -89,14 +89,14 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
       expect(await Promise.all(runs)).toMatchObject([{ harm: { kind } }]);
     });
 
-    test('is told from its Raft, and a bug of one hides none of the other', async () => {
+    test('is distinguished from its Raft, and a bug of one hides none of the other', async () => {
       const tests = testsNamed(['kv/restart-all', 'kv/overwritten-write']);
       const layersOf = async (samples: string) =>
         (await outcomesOf(samples, tests)).map(
           ([, ended]) =>
             ended.outcome === 'failed' && !ended.counterexample.isRepeat && ended.counterexample.layer,
         );
-      expect(await layersOf('raft-forgets-log')).toEqual(['raft', false]);
+      expect(await layersOf('raft-forgets-log')).toEqual(['probably-raft', false]);
       expect(await layersOf('raft-forgets-log matches-index counts-ids')).toContain('service');
     });
 

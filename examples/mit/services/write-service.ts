@@ -5,10 +5,18 @@ import { applyPatch, writeSolution } from '../write-solution.ts';
 import { serviceSamples } from './samples.ts';
 import { packageOf } from '../../../lab/raftgo/go-source.ts';
 import { before } from '../samples.ts';
+import type { Patch } from '../quirks.ts';
 
-const raftBug = {
+/** Adds a bug, and a method that the lab's Raft lacks. */
+const raftChanges: Patch = {
   file: 'raft.go',
-  changes: [before('go rf.ticker()', 'raft-forgets-log', 'rf.log = rf.log[:1]')],
+  changes: [
+    before('go rf.ticker()', 'raft-forgets-log', 'rf.log = rf.log[:1]'),
+    [
+      'func (rf *Raft) Kill',
+      'func (rf *Raft) Size() int { return rf.persister.RaftStateSize() }\n\nfunc (rf *Raft) Kill',
+    ],
+  ],
 };
 
 /**
@@ -22,7 +30,7 @@ export async function writeService(
 ): Promise<string> {
   const raft = await writeSolution(folder, {
     year: lab === 'kvraft' ? 2021 : 2025,
-    patches: [raftBug],
+    patches: [raftChanges],
   });
   const [from, to] = [join(import.meta.dirname, lab), join(dirname(raft), lab)];
   await writeFile(join(raft, 'switches.go'), switches('raft', samples));

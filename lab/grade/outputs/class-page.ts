@@ -89,7 +89,7 @@ function unchargedSection(grades: readonly ReviewedGrade[]): Markup[] {
         .filter(({ isUncharged }) => isUncharged)
         .map(({ property, rule }) =>
           rule === undefined
-            ? `${name}: ${property} fails only on the student’s own Raft.`
+            ? `${name}: ${property} fails, but that is attributed to the student’s Raft.`
             : `${name}: ${property} violates ${rule}, which can lose data, but no run showed harm.`,
         ),
     );

@@ -5,7 +5,7 @@ import type { Part, Rubric } from '../rubric/rubric.ts';
 import { checksOf, finalOutcome, type CheckResult, type SubmissionProgress } from '../work/job.ts';
 import { findingOf } from './item-status.ts';
 import { withoutResult, type TestResult } from './test-results.ts';
-import { faultOfLayer } from '../../sim/counterexamples/layer.ts';
+import { faultOfLayer, isOfRaft } from '../../sim/counterexamples/layer.ts';
 import { isServiceTopic } from '../../scenario/topics.ts';
 
 export function counterexampleResults(
@@ -52,8 +52,8 @@ function resultOf(check: CheckResult): TestResult {
   }
   const { harm, layer, isRepeat } = counterexample;
   const finding = { ...findingOf(check), details: [], harm, atFault: layer && faultOfLayer[layer] };
-  if (layer === 'raft') {
-    const cost = `No points, because the service passes ${name} on the lab's Raft. Your Raft is graded in its own lab.`;
+  if (isOfRaft(layer)) {
+    const cost = 'No points, because your Raft is graded in its own lab.';
     return {
       name,
       outcome: 'passed',

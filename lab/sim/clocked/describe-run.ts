@@ -12,14 +12,14 @@ export function describeRun({ scenario: { nodes, clerks, compactEvery }, perform
       : ` Each takes a snapshot after ${clerks === undefined ? '' : 'about '}every ${compactEvery === 1 ? 'entry' : `${compactEvery} entries`}.`;
   return [
     `${nodes} nodes start. Messages are lost unless a sentence mentions them.${compaction}`,
-    ...toldActions(performed).map(
+    ...describedActions(performed).map(
       (each) => `${clauseOf(each)}${acknowledgements(each)}${stalls(each)}${results(each)}.`,
     ),
   ];
 }
 
-/** Returns the actions that get a sentence. A stalled goroutine is told with the line in which it stalls. */
-export function toldActions(performed: readonly PerformedAction[]): PerformedAction[] {
+/** Returns the actions that get a sentence. A stalled goroutine is described with the line in which it stalls. */
+export function describedActions(performed: readonly PerformedAction[]): PerformedAction[] {
   return performed.filter(
     ({ action, hasSucceeded }) => action.kind !== 'stall' || (hasSucceeded && action.point === 'applyCh'),
   );

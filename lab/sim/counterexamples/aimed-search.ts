@@ -29,7 +29,7 @@ export type AimedOutcome =
   | { readonly outcome: 'passed'; readonly runs: number };
 
 /** For each rule. An ordinary solution reaches both limits at about the same time. */
-const [runsMax, workMax] = [64, 4e8];
+const [runsMax, workMax] = [40, 2.5e8];
 
 export async function* aimedSearch(
   simulator: ClockedSimulator,

@@ -9,7 +9,7 @@ import type { Counterexample, HarmOfTopic, Trial } from './counterexample.ts';
 import { scenarioTrial } from './scenario-trial.ts';
 import { searchTrial } from './search-trial.ts';
 import { scenarioOf, type CounterexampleTest } from './tests.ts';
-import { layerOf } from './layer.ts';
+import { layerOf, isOfRaft } from './layer.ts';
 
 /** `known`: a generated test has only shown harm that an earlier test has shown. */
 export type TestOutcome =
@@ -78,8 +78,8 @@ async function outcomeOf(
     test.kind === 'handwritten'
       ? []
       : found.filter((each) => !isAfter(each.needs, test.topic) && isSameHarm(each.harm, harm));
-  if (same.some((each) => each.layer !== 'raft')) return { outcome: 'known' };
-  const layer = isServiceTopic(test.topic) ? await layerOf(simulator, scenarioOf(test)) : undefined;
+  if (same.some((each) => !isOfRaft(each.layer))) return { outcome: 'known' };
+  const layer = isServiceTopic(test.topic) ? await layerOf(simulator, scenarioOf(test), harm) : undefined;
   if (same.some((each) => each.layer === layer)) return { outcome: 'known' };
   const shrunk = await trial.shrink(harm, (other) =>
     found.some(

@@ -77,7 +77,7 @@ const rulesByName: Readonly<Record<Topic, Record<string, readonly RaftRuleName[]
     'slow-install-response': ['committed-on-quorum'],
     'late-append': ['truncates-conflicts-only'],
     'follower-compacts-first': ['goes-back-to-agreement'],
-    'append-below-snapshot': ['acknowledges-the-leaders'],
+    'append-below-snapshot': ['acknowledges-the-leaders', 'truncates-conflicts-only', 'snapshots-are-whole'],
     'overwrite-after-snapshot': [
       'truncates-conflicts-only',
       'snapshot-remembered',
@@ -133,6 +133,7 @@ const rulesOfRaces: Partial<typeof rulesByName> = {
   snapshots: {
     'stalled-restart': ['applied-in-order'],
     'slow-service': ['applied-in-order', 'installs-news'],
+    'stalled-install': ['applied-in-order'],
     'lost-install': ['snapshot-sent'],
     'deposed-by-snapshot': ['steps-down', 'one-leader-a-term'],
   },

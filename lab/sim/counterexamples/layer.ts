@@ -1,10 +1,15 @@
 /** Tells the bugs of a key-value service from those of the Raft below it. */
 import type { ClockedSimulator } from '../simulator/simulator.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
+import type { Harm } from '../clocked/harm.ts';
 
 /** `unknown`: the service does not build or run on the lab's Raft. */
-export const layers = ['service', 'raft', 'unknown'] as const;
+export const layers = ['service', 'raft', 'probably-raft', 'unknown'] as const;
 export type Layer = (typeof layers)[number];
+
+export function isOfRaft(layer: Layer | undefined): boolean {
+  return layer === 'raft' || layer === 'probably-raft';
+}
 
 /** Another Raft has other timing, so one run without harm says little. */
 const controlRuns = 3;
@@ -13,8 +18,10 @@ const controlRuns = 3;
 export async function layerOf(
   { onLabRaft }: ClockedSimulator,
   scenario: Scenario,
+  { kind }: Harm,
 ): Promise<Layer | undefined> {
   if (onLabRaft === undefined) return undefined;
+  if (kind === 'two-leaders') return 'raft';
   const control = await onLabRaft();
   if (control === undefined) return 'unknown';
   for (let run = 0; run < controlRuns; run += 1) {
@@ -25,11 +32,12 @@ export async function layerOf(
     if (harm !== undefined) return 'service';
     if ((limit ?? unsupported) !== undefined) return 'unknown';
   }
-  return 'raft';
+  return 'probably-raft';
 }
 
 export const faultOfLayer: Readonly<Record<Layer, string>> = {
   service: "the service or its clerk: the scenario also fails on the lab's Raft",
-  raft: `probably your Raft: on the lab's, the scenario passed ${controlRuns} times`,
+  raft: 'your Raft: a service takes no part in elections',
+  'probably-raft': `probably your Raft: on the lab's, the scenario passed ${controlRuns} times`,
   unknown: "the service or your Raft: the service does not build or run on the lab's Raft",
 };

@@ -6,7 +6,7 @@ import { scenarioFrom } from '../../scenario/parse-scenario.ts';
 import type { Action, Scenario } from '../../scenario/scenario.ts';
 import { isAfter, topicOf, upToTopic, raftTopics, serviceTopics } from '../../scenario/topics.ts';
 import { listShrinker } from '../../search/shrinker.ts';
-import { describeRun, toldActions } from '../clocked/describe-run.ts';
+import { describeRun, describedActions } from '../clocked/describe-run.ts';
 import { impactOfHarm, isSameHarm, type Harm } from '../clocked/harm.ts';
 import type { ClockedRun } from '../clocked/run-clocked.ts';
 import { buildRecording, withMark } from '../incarnation/build-recording.ts';
@@ -100,7 +100,7 @@ function recordingOf(
   const at = mark?.at ?? (location && { file: location.file, line: location.line });
   const recording = withMark(whole, mark && { ...mark, at });
   const kept = new Set(recording.events.map(({ input }) => input));
-  const positions = toldActions(performed).map(
+  const positions = describedActions(performed).map(
     ({ eventsBefore }) => trace.events.slice(0, eventsBefore).filter(({ input }) => kept.has(input)).length,
   );
   return { recording, positions: [0, ...positions] };

@@ -84,7 +84,7 @@ export async function scenarioFileStage(
           outcome: 'failed',
           counterexample: {
             ...(await counterexampleOf(simulator, { ...run, harm: run.harm })),
-            layer: await layerOf(simulator, scenario),
+            layer: await layerOf(simulator, scenario, run.harm),
           },
         };
   return conclude(

@@ -25,8 +25,8 @@ const withoutRacesEffort = 1 / 4;
 export function usualTests({
   isThorough = false,
   hasRaces = true,
-  of = raftTopics as readonly Topic[],
-} = {}): CounterexampleTest[] {
+  of = raftTopics,
+}: { isThorough?: boolean; hasRaces?: boolean; of?: readonly Topic[] } = {}): CounterexampleTest[] {
   const effort = (isThorough ? thoroughEffort : 1) * (hasRaces ? 1 : withoutRacesEffort);
   return testsNamed(of.flatMap((topic) => scenarioNames(topic, effort * usualEpisodes[topic])));
 }

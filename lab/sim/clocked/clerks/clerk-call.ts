@@ -1,4 +1,4 @@
-/** One call of a clerk's method, and how it is told. */
+/** One call of a clerk's method, and its description. */
 import { z } from 'zod';
 import type { ClerkOperation } from '../../../scenario/scenario.ts';
 

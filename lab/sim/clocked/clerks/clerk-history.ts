@@ -26,7 +26,7 @@ export class ClerkHistory {
   /** For each key, the highest version that a result has shown. A put that names it is likely to succeed. */
   readonly #versions = new Map<string, number>();
   readonly #unjudged: ClerkCall[] = [];
-  readonly #untold: ClerkCall[] = [];
+  readonly #unreported: ClerkCall[] = [];
   #now = 0;
 
   constructor(api: ServiceApi) {
@@ -56,12 +56,12 @@ export class ClerkHistory {
     const { key, version = 0 } = call.input;
     this.#versions.set(key, Math.max(this.#versions.get(key) ?? 0, result.version ?? version + 1));
     this.#unjudged.push(call);
-    this.#untold.push(call);
+    this.#unreported.push(call);
   }
 
   /** Returns the calls that have returned since the last time. */
   takeReturned(): ClerkCall[] {
-    return this.#untold.splice(0);
+    return this.#unreported.splice(0);
   }
 
   /** Checks the history up to each new return, so that the first wrong result is the one that is reported. */
