@@ -22,7 +22,6 @@ function whyWrongClients(action: Action, clerks = 0): string | undefined {
   const needsLabService =
     ['send', 'perform', 'read-back'].includes(action.kind) ||
     (action.kind === 'inject' && action.fault.kind === 'snapshot') ||
-    (action.kind === 'stall' && action.point === 'applyCh') ||
     (action.kind === 'wait' && !['leader', 'no-leader', 'leads'].includes(action.until));
   return clerks > 0 && needsLabService
     ? 'the lab reaches a key-value service only through its clerks; use "call", "converge" or "compact every"'

@@ -26,7 +26,8 @@ export const goals = ['campaigns', 'commits', 'catches-up'] as const;
 /** Where a goroutine can stall: before `Lock`, after `Unlock`, before `Call`, before a send, and at its start. */
 export const stallPoints = ['lock', 'unlock', 'call', 'send', 'go'] as const;
 
-export const clerkMethods = ['get', 'put', 'append'] as const;
+/** A `bad-put` names a version that its key never has. */
+export const clerkMethods = ['get', 'put', 'append', 'bad-put'] as const;
 export interface ClerkOperation {
   readonly f: (typeof clerkMethods)[number];
   readonly key: string;

@@ -44,6 +44,11 @@ export const serviceSamples = {
         ),
         ['kv.persister.RaftStateSize()', 'kv.rf.Size()'],
         before('if kv.bytesMax >= 0', 'never-compacts', 'return'),
+        before(
+          'if op.Sequence >',
+          'remembers-one-request',
+          'if op.Sequence != kv.state.Latest[op.Clerk] { kv.state.Latest[op.Clerk] = 0 }',
+        ),
         before('kv.restore(message', 'locks-twice', 'kv.mu.Lock()'),
         before('applyCh := make', 'forgets-retries', 'kv.state.Latest = map[int64]int{}'),
       ],
@@ -56,6 +61,10 @@ export const serviceSamples = {
         before('ck.leader = (', 'stays-with-leader', 'if reply.Err == "" { continue }'),
         before('if isRetry &&', 'never-maybe', 'return reply.Err'),
       ],
+    },
+    {
+      file: 'server.go',
+      changes: [before('switch {', 'creates-any-version', 'if !exists { request.Version = 0 }')],
     },
     {
       file: 'rsm/rsm.go',

@@ -31,6 +31,7 @@ const labs = {
       ['matches-sequence', 'kv/overwritten-write', wrong],
       ['renumbers-retries', 'kv/lost-response', wrong],
       ['appends-in-two-entries', 'kv/concurrent-clerks', wrong],
+      ['remembers-one-request', 'kv/late-duplicate', wrong],
       ['reads-locally', 'kv/deposed-leader', wrong],
       ['forgets-retries', 'kv-snapshots/retry-after-restart', wrong],
       ['stays-with-leader', 'kv/isolated-leader', stuck],
@@ -43,6 +44,7 @@ const labs = {
     quirks: 'time-as-id slow-applier',
     bugs: [
       ['counts-ids', 'kv/overwritten-write', wrong],
+      ['creates-any-version', 'kv/wrong-version', wrong],
       ['never-maybe', 'kv/lost-response', wrong],
       ['ignores-installs', 'kv-snapshots/leader-after-install', wrong],
       ['stays-with-leader', 'kv/dead-leader', stuck],

@@ -1,6 +1,6 @@
 /**
  * A network in which each message waits until a scenario decides its delivery. It reads only a request's ID and clerk. As in MIT's
- * network, nothing is duplicated, and a call never fails while its request can still arrive.
+ * network, nothing is duplicated, and a call between nodes never fails while its request can still arrive.
  */
 import { parseJson } from '../../support/parse-json.ts';
 import { responseTimeoutMs } from '../program/program-network.ts';
@@ -85,9 +85,9 @@ export class ClockedNetwork {
     for (const message of this.#take(isLost)) fail(message);
   }
 
-  /** Fails calls whose handlers are still running, as a partition does. */
+  /** Fails open calls, as a partition does. A held request still arrives, like one whose handler starts late. */
   disconnect(matches: (request: Message) => boolean): void {
-    for (const request of this.#handled.values().filter(matches)) {
+    for (const request of [...this.#handled, ...this.#held].filter(matches)) {
       this.#handled.delete(request);
       request.complete();
     }

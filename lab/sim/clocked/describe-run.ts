@@ -5,23 +5,26 @@ import type { ClockedRun, PerformedAction } from './run-clocked.ts';
 import { backgroundKey, describeCall, describeResult } from './clerks/clerk-call.ts';
 import { nameOf } from '../incarnation/source-lines.ts';
 
-export function describeRun({ scenario: { nodes, clerks, compactEvery }, performed }: ClockedRun): string[] {
+export function describeRun(run: ClockedRun): string[] {
+  const { nodes, clerks, compactEvery } = run.scenario;
   const compaction =
     compactEvery === undefined
       ? ''
       : ` Each takes a snapshot after ${clerks === undefined ? '' : 'about '}every ${compactEvery === 1 ? 'entry' : `${compactEvery} entries`}.`;
   return [
     `${nodes} nodes start. Messages are lost unless a sentence mentions them.${compaction}`,
-    ...describedActions(performed).map(
+    ...describedActions(run).map(
       (each) => `${clauseOf(each)}${acknowledgements(each)}${stalls(each)}${results(each)}.`,
     ),
   ];
 }
 
 /** Returns the actions that get a sentence. A stalled goroutine is described with the line in which it stalls. */
-export function describedActions(performed: readonly PerformedAction[]): PerformedAction[] {
+export function describedActions({ scenario, performed }: ClockedRun): PerformedAction[] {
   return performed.filter(
-    ({ action, hasSucceeded }) => action.kind !== 'stall' || (hasSucceeded && action.point === 'applyCh'),
+    ({ action, hasSucceeded }) =>
+      action.kind !== 'stall' ||
+      (hasSucceeded && action.point === 'applyCh' && scenario.clerks === undefined),
   );
 }
 

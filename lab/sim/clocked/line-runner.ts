@@ -139,7 +139,7 @@ export class LineRunner {
 
   async #stall(nodes: readonly ClockedNode[], action: ActionOf<'stall'>): Promise<boolean> {
     for (const node of nodes)
-      if (action.point === 'applyCh') await node.stallService();
+      if (action.point === 'applyCh' && this.#cluster.clerks === undefined) await node.stallService();
       else node.stalls.arm(action);
     return true;
   }

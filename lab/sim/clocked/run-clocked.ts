@@ -9,8 +9,8 @@ import type { ClockedProgram } from './clocked-process.ts';
 import { LineRunner } from './line-runner.ts';
 import type { Ending } from './harm.ts';
 import type { ClerkCall } from './clerks/clerk-call.ts';
-import type { Place } from './stalls.ts';
 import { usage } from '../../support/lab-error.ts';
+import type { Place } from '../incarnation/program-context.ts';
 
 export interface PerformedAction {
   readonly action: ScenarioLine;

@@ -1,8 +1,6 @@
 /** Decides which goroutines of one node the lines `stall` hold. */
-import type { SourceMap } from '../../raftgo/source-map.ts';
 import type { ActionOf } from '../../scenario/scenario.ts';
-
-export type Place = SourceMap['sites'][number];
+import type { Place } from '../incarnation/program-context.ts';
 
 export class Stalls {
   /** Set while the lab itself asks for the node's state. */

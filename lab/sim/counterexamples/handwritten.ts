@@ -106,6 +106,9 @@ const rulesByName: Readonly<Record<Topic, Record<string, readonly RaftRuleName[]
     'stalled-applier': [],
     'late-commit': [],
     'late-duplicate': [],
+    'deposed-waiter': [],
+    'wrong-version': [],
+    'long-outage': [],
   },
   'kv-snapshots': {
     'many-writes': [],
@@ -116,6 +119,9 @@ const rulesByName: Readonly<Record<Topic, Record<string, readonly RaftRuleName[]
     'skipped-waiter': [],
     'late-snapshot': [],
     'stalled-snapshot': [],
+    'stalled-install': [],
+    'stalled-restart': [],
+    'older-snapshot': [],
   },
 };
 

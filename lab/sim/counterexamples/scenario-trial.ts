@@ -92,15 +92,16 @@ async function recordedReplay(simulator: ClockedSimulator, run: HarmfulRun): Pro
 
 function recordingOf(
   simulator: ClockedSimulator,
-  { trace, harm, performed }: HarmfulRun,
+  run: HarmfulRun,
   location: SourceLocation | undefined,
 ): { readonly recording: Recording; readonly positions: number[] } {
+  const { trace, harm } = run;
   const whole = buildRecording(simulator.sources ?? [], trace.events);
   const mark = markHarm(whole.events, harm, trace.deadlocks[0]);
   const at = mark?.at ?? (location && { file: location.file, line: location.line });
   const recording = withMark(whole, mark && { ...mark, at });
   const kept = new Set(recording.events.map(({ input }) => input));
-  const positions = describedActions(performed).map(
+  const positions = describedActions(run).map(
     ({ eventsBefore }) => trace.events.slice(0, eventsBefore).filter(({ input }) => kept.has(input)).length,
   );
   return { recording, positions: [0, ...positions] };

@@ -2,7 +2,7 @@ import type { ClusterOptions } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import type { Call } from '../../formats/history/rpc.ts';
-import type { RecordedEvent } from '../../formats/recording/recording.ts';
+import type { RecordedEvent, SourceLine } from '../../formats/recording/recording.ts';
 import { RunDigest } from '../world/run-digest.ts';
 import type { Conditions } from '../world/conditions.ts';
 import type { VirtualTime } from '../world/virtual-time.ts';
@@ -19,7 +19,7 @@ import type {
   Stall,
 } from './program-run.ts';
 import type { Usage, WorkBudget } from './limits.ts';
-import type { SourceMap } from '../../raftgo/source-map.ts';
+import type { ActionOf } from '../../scenario/scenario.ts';
 
 /** What the playground needs to draw a cluster. */
 export type ProgramEvent =
@@ -82,6 +82,9 @@ export function noObservations(blocks: number): Observations {
   };
 }
 
+/** Where a goroutine can be held. Each place is always the same object. */
+export type Place = SourceLine & { readonly kind: ActionOf<'stall'>['point'] | 'loop' };
+
 /** The context that the nodes and the network of a cluster share. */
 export interface ProgramContext extends Omit<ProgramClusterOptions, 'stalls'> {
   readonly time: Pick<VirtualTime, 'nowNs' | 'after'>;
@@ -90,7 +93,7 @@ export interface ProgramContext extends Omit<ProgramClusterOptions, 'stalls'> {
   /** Whether goroutines stall, and messages are lost and reordered. */
   isFaulty: boolean;
   /** With separate clocks: whether the goroutine that has reached this place stops until the scenario resumes it. */
-  readonly holds?: (place: SourceMap['sites'][number]) => boolean;
+  readonly holds?: (place: Place) => boolean;
   /** Whether the stall with this ID may happen. */
   readonly allowsStall: (id: string) => boolean;
 }

@@ -2,11 +2,11 @@
 import type { ClockedProgram } from '../clocked/clocked-process.ts';
 import type { ClockedSimulator } from './simulator.ts';
 import type { GoProgram } from '../go/go-program.ts';
-import type { Place } from '../clocked/stalls.ts';
 import { ProgramNode } from '../program/program-node.ts';
 import { raftStateBytesMax } from '../clocked/clerks/clerks.ts';
 import { runClocked } from '../clocked/run-clocked.ts';
 import { toolchainOf } from './go-simulator.ts';
+import type { Place } from '../incarnation/program-context.ts';
 
 /** @param loadOnLabRaft is called at most once, after the first harm */
 export function serviceSimulator(
@@ -15,6 +15,11 @@ export function serviceSimulator(
 ): ClockedSimulator {
   const { service, sources = [] } = program;
   if (service === undefined) throw new TypeError('this module has no service');
+  // Of the Raft's places, only its sends stall, and they stand for applyCh. So a line means the same on another Raft.
+  const places = new Map<Place, Place>();
+  for (const site of program.sites)
+    if (!site.file.startsWith(`${service.raft}/`)) places.set(site, site);
+    else if (site.kind === 'send') places.set(site, { ...site, kind: 'applyCh' });
   let control: Promise<ClockedSimulator | undefined> | undefined;
   return {
     sources,
@@ -29,9 +34,10 @@ export function serviceSimulator(
         RAFT_LAB_STATE_BYTES: String(scenario.compactEvery === undefined ? -1 : raftStateBytesMax),
       };
       const createProcess: ClockedProgram['createProcess'] = (id, context, events) => {
-        // Only the service stalls, so that a line means the same on another Raft.
-        const holds = (place: Place): boolean =>
-          !place.file.startsWith(`${service.raft}/`) && context.holds?.(place) === true;
+        const holds = (site: Place): boolean => {
+          const place = places.get(site);
+          return place !== undefined && context.holds?.(place) === true;
+        };
         return new ProgramNode(id, { ...program, env }, { ...context, holds }, events);
       };
       return runClocked({ createProcess, api: service.api, hasGoroutines: true }, scenario, options);

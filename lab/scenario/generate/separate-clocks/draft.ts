@@ -19,5 +19,5 @@ export function nodesIn(line: string): string[] {
 
 /** Two keys are enough to mix up results, and most bugs need several operations on one. */
 export function someOperation(random: Random): string {
-  return `${random.pick(['append', 'append', 'append', 'put', 'get', 'get'])} ${random.pick(['x', 'x', 'x', 'y'])}`;
+  return `${random.pick(['append', 'append', 'append', 'append', 'put', 'bad-put', 'get', 'get', 'get'])} ${random.pick(['x', 'x', 'x', 'y'])}`;
 }

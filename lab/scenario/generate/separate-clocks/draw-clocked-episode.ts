@@ -27,8 +27,8 @@ export function drawClockedEpisode(topic: Topic, seed: number, opening?: Opening
   };
   if (opening === undefined) termRounds(draft, random.int(3, 5));
   else beginWith(draft, opening, seed);
-  if (topic === 'kv-snapshots' || random.chance(opening === undefined ? 0.6 : 0.15))
-    draft.compactEvery ??= random.int(2, 4);
+  if (topic === 'kv-snapshots') draft.compactEvery = random.int(2, 5);
+  else if (random.chance(opening === undefined ? 0.6 : 0.15)) draft.compactEvery ??= random.int(2, 4);
 
   const fitting = variations.filter(
     ({ topics, matches }) =>
@@ -39,6 +39,8 @@ export function drawClockedEpisode(topic: Topic, seed: number, opening?: Opening
   const movesMax = draft.lines.some((line) => line.startsWith('stall')) ? seed - ordinalMax : seed;
   const moves = opening === undefined ? random.int(5, 12) : Math.min(movesMax, random.pick([0, 1, 1, 2, 3]));
   for (let made = 0; made < moves && alphabet.length > 0; made += 1) apply(draft, random.pick(alphabet));
+
+  if (isServiceTopic(topic)) readAtEachNode(draft);
 
   const { nodes, compactEvery, lines } = draft;
   const clerks = isServiceTopic(topic) ? draftClerks.length : undefined;
@@ -66,6 +68,12 @@ function beginWith(draft: Draft, { name, text }: Opening, seed: number): void {
     draft.lines = draft.lines.flatMap((line) =>
       move.matches.test(line) && draft.random.chance(0.5) ? move.rewrite(line, draft) : line,
     );
+}
+
+/** A server's state is hidden until it leads. */
+function readAtEachNode({ random, nodes, lines }: Draft): void {
+  for (const node of random.sample(nodes, 3))
+    lines.push(`elect ${node} with all`, `call c1 get x at ${node}`, 'converge');
 }
 
 function apply(draft: Draft, move: Variation): void {

@@ -15,7 +15,7 @@ export interface Variation extends Move {
   readonly ending?: string;
 }
 
-const withWrites: readonly Topic[] = ['replication', 'persistence', 'snapshots'];
+const withLateDelivery: readonly Topic[] = ['replication', 'persistence', 'snapshots', 'kv-snapshots'];
 const withRestarts: readonly Topic[] = ['persistence', 'snapshots', ...serviceTopics];
 
 const ownNode = (line: string): string => nodesIn(line)[0] ?? 'n1';
@@ -46,6 +46,12 @@ export const adjustments: readonly Variation[] = [
     matches: /^send/,
     rewrite: (line, { random }) => [line.replace(/\d+/, (count) => String(random.int(1, Number(count) + 1)))],
   },
+  {
+    matches: /^call c\d (?!again)/,
+    rewrite: (line, { random }) => [
+      random.chance(0.4) ? line.replace(/\S+ \w+(?= at)/, someOperation(random)) : line,
+    ],
+  },
 ];
 
 export const variations: readonly Variation[] = [
@@ -66,7 +72,7 @@ export const variations: readonly Variation[] = [
     ],
   },
   {
-    topics: withWrites,
+    topics: withLateDelivery,
     weight: 2,
     matches: /^run.* with/,
     ending: 'resume',

@@ -1,6 +1,5 @@
 /** One call of a clerk's method, and its description. */
 import { z } from 'zod';
-import type { ClerkOperation } from '../../../scenario/scenario.ts';
 
 /** `version` and `err` are set only in the API with versions. */
 export const clerkResultSchema = z.object({
@@ -13,7 +12,12 @@ export type ClerkResult = z.infer<typeof clerkResultSchema>;
 export interface ClerkCall {
   readonly clerk: number;
   /** A get has no use for `value`. */
-  readonly input: ClerkOperation & { readonly value: string; readonly version: number | undefined };
+  readonly input: {
+    readonly f: keyof typeof methods;
+    readonly key: string;
+    readonly value: string;
+    readonly version: number | undefined;
+  };
   /** There is no common clock, so these count the calls and returns of the run. */
   readonly call: number;
   return: number;

@@ -20,6 +20,9 @@ const putResults = new Map<string | undefined, NonNullable<VersionedKvOutput['re
   ['ErrMaybe', 'maybe'],
 ]);
 
+/** A late copy of a Put with a version that the key reaches later could take effect after the Put has returned. */
+const unreachedVersion = 1_000_000;
+
 export class ClerkHistory {
   readonly #api: ServiceApi;
   readonly #calls: ClerkCall[] = [];
@@ -44,8 +47,14 @@ export class ClerkHistory {
   /** Each write has a value of its own. The API with versions has no Append, and gets a Put instead. */
   begin(clerk: number, { f, key }: ClerkOperation): ClerkCall {
     const value = `[${this.#calls.filter(({ input }) => input.f !== 'get').length + 1}]`;
-    const version = this.#api === 'versioned' ? (this.#versions.get(key) ?? 0) : undefined;
-    const input = { f: version !== undefined && f === 'append' ? 'put' : f, key, value, version } as const;
+    const named = f === 'bad-put' ? unreachedVersion : (this.#versions.get(key) ?? 0);
+    const version = this.#api === 'versioned' ? named : undefined;
+    const input = {
+      f: f === 'get' || (f === 'append' && version === undefined) ? f : 'put',
+      key,
+      value,
+      version,
+    } as const;
     const call = { clerk, input, call: ++this.#now, return: Infinity };
     this.#calls.push(call);
     return call;
@@ -54,7 +63,8 @@ export class ClerkHistory {
   end(call: ClerkCall, result: ClerkResult): void {
     Object.assign(call, { result, return: ++this.#now });
     const { key, version = 0 } = call.input;
-    this.#versions.set(key, Math.max(this.#versions.get(key) ?? 0, result.version ?? version + 1));
+    if (version !== unreachedVersion)
+      this.#versions.set(key, Math.max(this.#versions.get(key) ?? 0, result.version ?? version + 1));
     this.#unjudged.push(call);
     this.#unreported.push(call);
   }
