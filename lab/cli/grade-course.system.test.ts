@@ -24,7 +24,7 @@ describeWith('go')('with Go', () => {
     expect(output).toMatch(/counterexample: [^]*restarts[^]*also check: [^]*election\.go:\d+/);
     const [, headline, command = ''] = /seen: (.*)\n +replay: raft-lab (.*)/.exec(output) ?? [];
 
-    const file = 'store/scenarios/persistence-granted-vote/failed.scenario';
+    const file = 'by-harm/submissions/forgets/scenarios/persistence-granted-vote/failed.scenario';
     for (const args of [command.split(' '), ['verify', 'forgets', '--part', '3c'], ['replay', file]]) {
       const { exitCode, stdout } = await raftLab([...args, '--json']);
       expect([exitCode, JSON.parse(stdout)]).toMatchObject([1, { failure: { headline } }]);

@@ -1,7 +1,7 @@
 /** Computes the overlay that builds a student's key-value service, which runs only in the simulator. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { type CourseFolder, type Service, importPath } from './course-folder.ts';
+import { dirname, join } from 'node:path';
+import { type CourseFolder, type Service, importPath, type SourceFile } from './course-folder.ts';
 import {
   type Overlay,
   addDataFiles,
@@ -14,8 +14,10 @@ import {
   replacePackage,
   replaceTester,
   resolveBridgeImports,
+  ownFilesOf,
+  textsOf,
 } from './overlay.ts';
-import { packageOf, testerCode } from './go-source.ts';
+import { packageOf, testerCode, namesDeclaredIn, withoutComments } from './go-source.ts';
 
 export async function serviceOverlayFor(
   course: CourseFolder,
@@ -25,6 +27,7 @@ export async function serviceOverlayFor(
   // The Raft may be the lab's, which is not on the disk.
   const overlay: Overlay = new Map(course.files.map(({ path, text }) => [path, text]));
   await replaceTester(overlay, course, {});
+  registerTypesAtStart(overlay, ownFilesOf(course));
   const [program, rpc, kvtest] = [programFolder(course), join(source, 'kvsrv1/rpc'), join(source, 'kvtest1')];
   if (service.api === 'versioned') {
     if (!existsSync(rpc)) await replacePackage(overlay, rpc, '_service/rpc');
@@ -50,4 +53,21 @@ export async function serviceOverlayFor(
   });
   await makeBuildable(overlay, course);
   return { overlay, program: importPath(course, program) };
+}
+
+/**
+ * In the course's one process, a type stays registered with gob for restarted servers and for the clerks. Here each has
+ * a new process, so it registers them all when it starts.
+ */
+function registerTypesAtStart(overlay: Overlay, files: readonly SourceFile[]): void {
+  const current = files.map(({ path, text }) => ({ path, text: overlay.get(path) ?? text }));
+  for (const ofPackage of Map.groupBy(current, ({ path }) => dirname(path)).values()) {
+    const declared = textsOf(ofPackage).flatMap(namesDeclaredIn);
+    for (const { path, text } of ofPackage) {
+      const calls = [...withoutComments(text).matchAll(/\b(?:lab)?gob\.Register\(&?([\w.]+)\{\}\)/g)].flatMap(
+        ([call, type = '']) => (type.includes('.') || declared.includes(type) ? call : []),
+      );
+      if (calls.length > 0) overlay.set(path, `${text}\nfunc init() { ${calls.join('; ')} }\n`);
+    }
+  }
 }

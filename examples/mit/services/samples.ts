@@ -42,6 +42,8 @@ export const serviceSamples = {
           'waits-without-timeout',
           'found := <-applied; reply.IsDone, reply.Value = found.op == *op, found.value; return',
         ),
+        ['labgob.Register(Op{})', 'if !has("registers-on-use") { labgob.Register(Op{}) }'],
+        before('applied := make', 'registers-on-use', 'labgob.Register(Op{})'),
         ['kv.persister.RaftStateSize()', 'kv.rf.Size()'],
         before('if kv.bytesMax >= 0', 'never-compacts', 'return'),
         before(

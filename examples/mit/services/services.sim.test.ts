@@ -25,7 +25,7 @@ const stuck = 'no-progress';
 
 const labs = {
   kvraft: {
-    quirks: 'holds-lease random-server',
+    quirks: 'holds-lease random-server registers-on-use',
     bugs: [
       ['matches-index', 'kv/overwritten-write', wrong],
       ['matches-sequence', 'kv/overwritten-write', wrong],
@@ -98,6 +98,7 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
           ([, ended]) =>
             ended.outcome === 'failed' && !ended.counterexample.isRepeat && ended.counterexample.layer,
         );
+      expect(await layersOf('raft-panics')).toEqual(['raft', false]);
       expect(await layersOf('raft-forgets-log')).toEqual(['probably-raft', false]);
       expect(await layersOf('raft-forgets-log matches-index counts-ids')).toContain('service');
     });

@@ -7,10 +7,11 @@ import { packageOf } from '../../../lab/raftgo/go-source.ts';
 import { before } from '../samples.ts';
 import type { Patch } from '../quirks.ts';
 
-/** Adds a bug, and a method that the lab's Raft lacks. */
+/** Adds two bugs, and a method that the lab's Raft lacks. */
 const raftChanges: Patch = {
   file: 'raft.go',
   changes: [
+    before('go rf.ticker()', 'raft-panics', 'if rf.currentTerm > 0 { go func() { panic("restarted") }() }'),
     before('go rf.ticker()', 'raft-forgets-log', 'rf.log = rf.log[:1]'),
     [
       'func (rf *Raft) Kill',

@@ -144,7 +144,7 @@ test("the page quotes a failure's source line, and links to its view", () => {
 });
 
 test('without a skeleton, the handwritten scenarios that have a result are the functional tests', () => {
-  const own = names.filter((name) => name.startsWith('election/') && !name.includes('random'));
+  const own = names.filter((name) => name.startsWith('election/') && !name.includes('episode'));
   const { parts } = gradeWith(plain, [
     ...own.slice(0, 3).map((name) => harm(name, 'election')),
     ...own.slice(-2).map(open),

@@ -25,6 +25,8 @@ export interface Harm {
   readonly kind: keyof typeof impactOfHarm;
   /** What was seen, as a sentence. */
   readonly seen: string;
+  /** For a key-value service: whether the harm shows in its Raft, and in no code of the service. */
+  readonly isInRaft?: boolean;
   /** The line of a panic. */
   readonly at?: SourceLine | undefined;
   /** Where it was seen: the term that a node leads, the index that it has applied, or the key that it has read. */

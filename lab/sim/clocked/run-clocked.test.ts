@@ -58,7 +58,7 @@ test('a run repeats exactly, also beside another', async () => {
 });
 
 test.each([
-  'isolate n1',
+  'isolate n1 from n2',
   'let a = spare',
   'wait votes',
   'try read x',

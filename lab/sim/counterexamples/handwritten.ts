@@ -147,7 +147,7 @@ const rulesOfRaces: Partial<typeof rulesByName> = {
 
 /** Each follows up a test case that no other scenario resembles, so only the aimed search varies them. */
 const rulesOfFollowUps: Partial<typeof rulesByName> = {
-  replication: { 'commit-beyond-request': ['follower-commit'] },
+  replication: { 'commit-beyond-request': ['follower-commit'], 'figure-8-with-five': ['commits-own-term'] },
   snapshots: {
     'entries-behind-install': ['truncates-conflicts-only', 'installs-news'],
     'later-term': ['snapshots-are-whole', 'tells-its-log'],

@@ -3,7 +3,7 @@ import type { ClockedSimulator } from '../simulator/simulator.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { Harm } from '../clocked/harm.ts';
 
-/** `unknown`: the service does not build or run on the lab's Raft. */
+/** `unknown`: the service does not build on the lab's Raft, or fails there in another way. */
 export const layers = ['service', 'raft', 'probably-raft', 'unknown'] as const;
 export type Layer = (typeof layers)[number];
 
@@ -18,10 +18,10 @@ const controlRuns = 3;
 export async function layerOf(
   { onLabRaft }: ClockedSimulator,
   scenario: Scenario,
-  { kind }: Harm,
+  { kind, isInRaft }: Harm,
 ): Promise<Layer | undefined> {
   if (onLabRaft === undefined) return undefined;
-  if (kind === 'two-leaders') return 'raft';
+  if (isInRaft === true) return 'raft';
   const control = await onLabRaft();
   if (control === undefined) return 'unknown';
   for (let run = 0; run < controlRuns; run += 1) {
@@ -29,15 +29,15 @@ export async function layerOf(
       ...scenario,
       seed: (scenario.seed ?? 1) + run,
     });
-    if (harm !== undefined) return 'service';
-    if ((limit ?? unsupported) !== undefined) return 'unknown';
+    if (harm?.kind === kind) return 'service';
+    if ((harm ?? limit ?? unsupported) !== undefined) return 'unknown';
   }
   return 'probably-raft';
 }
 
 export const faultOfLayer: Readonly<Record<Layer, string>> = {
   service: "the service or its clerk: the scenario also fails on the lab's Raft",
-  raft: 'your Raft: a service takes no part in elections',
+  raft: 'your Raft: the harm shows there, and in no code of the service',
   'probably-raft': `probably your Raft: on the lab's, the scenario passed ${controlRuns} times`,
-  unknown: "the service or your Raft: the service does not build or run on the lab's Raft",
+  unknown: "the service or your Raft: on the lab's Raft, the service does not build, or fails in another way",
 };

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { raftRules } from '../../check/rules/rules.ts';
-import { isAfter, topicOf, topics } from '../../scenario/topics.ts';
+import { isAfter, topicOf, topics, isServiceTopic } from '../../scenario/topics.ts';
 import { handwrittenScenarios } from './handwritten.ts';
 import { scenarioOf, testNamed, generatedNames } from './tests.ts';
 import { stallPoints } from '../../scenario/scenario.ts';
@@ -22,14 +22,15 @@ test('a handwritten scenario needs its own topic, and no later one', () => {
 });
 
 test.each(topics)(
-  'the episodes of %s differ, need no later topic, and have all sizes and stalls',
+  'the episodes of %s repeat no seed of an opening, need no later topic, and have all sizes and stalls',
   (topic) => {
-    const episodes = generatedNames(topic, 'episode', 200)
-      .flatMap((name) => testNamed(name) ?? [])
-      .map(scenarioOf);
-    expect(new Set(episodes.map(({ text }) => text)).size).toBe(200);
+    const tests = generatedNames(topic, 'episode', 200).flatMap((name) => testNamed(name) ?? []);
+    const episodes = tests.map(scenarioOf);
+    expect(new Set(tests.map((each) => JSON.stringify({ ...each, name: '' }))).size).toBe(200);
     expect(episodes.filter((each) => isAfter(topicOf(each), topic))).toEqual([]);
-    expect(new Set(episodes.map(({ nodes }) => nodes))).toEqual(new Set([2, 3, 4, 5]));
+    expect(new Set(episodes.map(({ nodes }) => nodes))).toEqual(
+      new Set(isServiceTopic(topic) ? [3, 5] : [2, 3, 4, 5]),
+    );
     const points = episodes.flatMap(({ actions }) =>
       actions.flatMap((each) => (each.kind === 'stall' ? each.point : [])),
     );

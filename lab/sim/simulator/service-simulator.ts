@@ -7,6 +7,7 @@ import { raftStateBytesMax } from '../clocked/clerks/clerks.ts';
 import { runClocked } from '../clocked/run-clocked.ts';
 import { toolchainOf } from './go-simulator.ts';
 import type { Place } from '../incarnation/program-context.ts';
+import type { SourceLine } from '../../formats/recording/recording.ts';
 
 /** @param loadOnLabRaft is called at most once, after the first harm */
 export function serviceSimulator(
@@ -15,10 +16,11 @@ export function serviceSimulator(
 ): ClockedSimulator {
   const { service, sources = [] } = program;
   if (service === undefined) throw new TypeError('this module has no service');
+  const isRaftCode = ({ file }: SourceLine): boolean => file.startsWith(`${service.raft}/`);
   // Of the Raft's places, only its sends stall, and they stand for applyCh. So a line means the same on another Raft.
   const places = new Map<Place, Place>();
   for (const site of program.sites)
-    if (!site.file.startsWith(`${service.raft}/`)) places.set(site, site);
+    if (!isRaftCode(site)) places.set(site, site);
     else if (site.kind === 'send') places.set(site, { ...site, kind: 'applyCh' });
   let control: Promise<ClockedSimulator | undefined> | undefined;
   return {
@@ -28,7 +30,7 @@ export function serviceSimulator(
       (control ??= loadOnLabRaft?.().then((other) =>
         other?.startsAlone === true ? serviceSimulator(other) : undefined,
       )),
-    runClocked(scenario, options) {
+    async runClocked(scenario, options) {
       const env = {
         ...program.env,
         RAFT_LAB_STATE_BYTES: String(scenario.compactEvery === undefined ? -1 : raftStateBytesMax),
@@ -40,7 +42,15 @@ export function serviceSimulator(
         };
         return new ProgramNode(id, { ...program, env }, { ...context, holds }, events);
       };
-      return runClocked({ createProcess, api: service.api, hasGoroutines: true }, scenario, options);
+      const run = await runClocked(
+        { createProcess, api: service.api, hasGoroutines: true },
+        scenario,
+        options,
+      );
+      const { harm, trace } = run;
+      const frames = harm?.kind === 'crash' ? (trace.crashes[0]?.stack?.frames ?? []) : [];
+      const isInRaft = harm?.kind === 'two-leaders' || (frames.length > 0 && frames.every(isRaftCode));
+      return harm === undefined ? run : { ...run, harm: { ...harm, isInRaft } };
     },
   };
 }

@@ -132,7 +132,12 @@ async function store(
   const folder = join(context.out, runId);
   const [file, outputPath] = [join(folder, 'failed.scenario'), join(folder, 'nodes')];
   await writeLogs(outputPath, logs);
-  await replaceFile(join(folder, nodeFile), `${JSON.stringify(nodeRecord(node), undefined, 2)}\n`);
+  // In a grade, the node's program is the native build, which cannot be simulated.
+  const program = node.spec.program.kind === 'course' ? node.spec.program : node.program;
+  await replaceFile(
+    join(folder, nodeFile),
+    `${JSON.stringify(nodeRecord({ ...node, program }), undefined, 2)}\n`,
+  );
   await replaceFile(file, `# ${harm.seen}\n${scenario.text}`);
   const steps = numberedSteps(events).map((step) => ({ ...step, isKey: true }));
   return { steps, location, recording, outputPath, links: [['scenario', file]] };

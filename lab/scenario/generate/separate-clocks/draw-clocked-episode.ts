@@ -12,6 +12,8 @@ import { someMoves } from '../move.ts';
 import { termRounds } from './term-rounds.ts';
 
 const sizes = [2, 3, 3, 3, 3, 4, 4, 5];
+/** An even size tests only the quorums of Raft. */
+const fits = (topic: Topic, size: number): boolean => size % 2 === 1 || !isServiceTopic(topic);
 /** Races need the stalled goroutine or the late message to be overtaken by little else. */
 const endingDistances = [0, 1, 1, 2, 3, 5, 8];
 
@@ -21,7 +23,7 @@ export function drawClockedEpisode(topic: Topic, seed: number, opening?: Opening
   const draft: Draft = {
     random,
     topic,
-    nodes: numberedNodes(random.pick(sizes)),
+    nodes: numberedNodes(random.pick(sizes.filter((size) => fits(topic, size)))),
     compactEvery: undefined,
     lines: [],
   };
@@ -63,7 +65,8 @@ function beginWith(draft: Draft, { name, text }: Opening, seed: number): void {
   });
   Object.assign(draft, { nodes: ids, compactEvery, lines });
   // The sizes take turns, so that a few seeds cover them. Every other seed keeps the size.
-  if (seed % 2 === 0) resize(draft, [nodes === 5 ? 3 : 5, 4, 2][(seed / 2) % 3] ?? nodes);
+  const size = seed % 2 === 0 ? [nodes === 5 ? 3 : 5, 4, 2][(seed / 2) % 3] : undefined;
+  if (size !== undefined && fits(draft.topic, size)) resize(draft, size);
   for (const move of adjustments)
     draft.lines = draft.lines.flatMap((line) =>
       move.matches.test(line) && draft.random.chance(0.5) ? move.rewrite(line, draft) : line,
