@@ -122,6 +122,10 @@ bench: ## run the benchmark NAME=, or list the benchmarks
 # Some systems export NAME as the host's name.
 ifneq ($(and $(NAME),$(origin NAME)),command line)
 	@awk -v groups=Benchmarks -v prefix=bench- -f tools/make-help.awk $(MAKEFILE_LIST)
+	@echo '  explanations   score the rules, lessons and marks of failures; OPTIONS='
+else ifeq ($(NAME),explanations)
+	@$(MAKE) --silent $(TOOLS)
+	node --conditions=raft-lab:source bench/explanations/run.ts $(OPTIONS)
 else
 	$(if $(filter-out $(BENCHMARKS),$(NAME)),$(error There is no benchmark "$(NAME)". "make bench" lists them))
 	@$(MAKE) --no-print-directory $(addprefix bench-,$(NAME))

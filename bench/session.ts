@@ -31,6 +31,12 @@ export function temporaryDirectory(name: string): string {
   return directory;
 }
 
+/** Ends the benchmark with a usage error. */
+export function refuse(message: string): never {
+  process.stderr.write(`${message}\n`);
+  return process.exit(64);
+}
+
 export function writeResults(file: string, results: object): void {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, `${JSON.stringify(results, null, 1)}\n`);

@@ -21,9 +21,10 @@ test('make help fits 24 rows of 80 columns, with the command and the next prompt
 test('make bench lists every benchmark, and NAME= runs its target with the same variables', () => {
   const names = listedBy('bench');
   expect(names).toContain('checker');
-  expect(names.map((name) => `bench-${name}`)).toEqual(
-    listedBy('help', 'ALL=1').filter((target) => target.startsWith('bench-')),
-  );
+  expect(names.map((name) => `bench-${name}`)).toEqual([
+    ...listedBy('help', 'ALL=1').filter((target) => target.startsWith('bench-')),
+    'bench-explanations',
+  ]);
   expect(make('--dry-run', 'bench', 'NAME=node', 'QUICK=1').stdout).toContain('bench/node/run.ts --quick');
 });
 

@@ -4,7 +4,7 @@ import { appendFileSync, mkdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { cloneCommit, countOf, print } from '../commits.ts';
-import { home, machine, run, temporaryDirectory, writeResults } from '../session.ts';
+import { home, machine, refuse, run, temporaryDirectory, writeResults } from '../session.ts';
 import { labelledMutants, type LabelledMutant } from './labels.ts';
 import { halves, subjects, type Half, type Subject } from './mutants.ts';
 import { describeTrial, summarize } from './summary.ts';
@@ -34,8 +34,7 @@ function choose<Name extends string>(
   const names = text.split(',');
   const unknown = names.find((name) => !known.includes(name as Name));
   if (unknown === undefined) return known.filter((name) => names.includes(name));
-  process.stderr.write(`${flag} takes ${expected}, but has "${unknown}".\n`);
-  return process.exit(64);
+  return refuse(`${flag} takes ${expected}, but has "${unknown}".`);
 }
 
 const chosenStages = choose('STAGES', values.stages, stages);

@@ -37,22 +37,25 @@ export class TrialRunner {
     return virtual === undefined ? this.#inRealTime(stage, mutant) : this.#inVirtualTime(virtual, mutant);
   }
 
+  /** Runs a script of the measured lab, because each commit has scripts for its own modules. */
+  runScript(
+    mutant: Mutant | undefined,
+    [script, ...args]: readonly [string, ...string[]],
+    seconds = extraSecondsMax,
+  ): Promise<SpawnSyncReturns<string>> {
+    const argv = [...this.#nodeCommand(mutant), join(this.#lab, script), ...args];
+    return this.#spawn('bash', ['-c', `ulimit -c 0 -t ${seconds}; exec "$@"`, '-', ...argv]);
+  }
+
   async #inVirtualTime(stage: VirtualTask['stage'], mutant: Mutant | undefined): Promise<Measured> {
     const wasm = this.#subject === 'course' ? await this.#writeWasm(mutant) : undefined;
     const task: VirtualTask = { lab: this.#lab, stage, wasm, searchSeconds: this.#searchSeconds };
     const seconds = extraSecondsMax + (stage === 'simulation' ? this.#searchSeconds : 0);
-    const argv = [
-      ...this.#nodeCommand(mutant),
-      // Each commit has a script for its own modules.
-      join(this.#lab, 'bench/mutation/virtual-trial.ts'),
-      JSON.stringify(task),
-    ];
-    const { status, signal, stdout, stderr } = await this.#spawn('bash', [
-      '-c',
-      `ulimit -c 0 -t ${seconds}; exec "$@"`,
-      '-',
-      ...argv,
-    ]);
+    const { status, signal, stdout, stderr } = await this.runScript(
+      mutant,
+      ['bench/mutation/virtual-trial.ts', JSON.stringify(task)],
+      seconds,
+    );
     if (status === 0) return JSON.parse(stdout) as Measured;
     const cause = /^.*error:.*$/im.exec(stderr)?.[0] ?? signal ?? `exit code ${status}`;
     return { outcome: 'inconclusive', detail: `no verdict: ${cause}`, seconds };

@@ -1,16 +1,15 @@
 /** `make bench-tutorial-mutation`: counts the mutants that the checkpoints kill. See README.md in this folder. */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { functionAt, sourcesOf } from '../../lab/sim/incarnation/source-lines.ts';
 import { readSteps } from '../../lab/tutorial/steps.ts';
-import { firstUnmet, type Unmet } from '../../lab/tutorial/testing/first-unmet.ts';
-import { threadGuest } from '../../lab/web/runtime/testing/thread-guest.ts';
+import type { Unmet } from '../../lab/tutorial/testing/first-unmet.ts';
 import { print } from '../commits.ts';
 import { applyEdit } from '../mutation/edit.ts';
 import { withLabels } from '../mutation/labels.ts';
 import { halves } from '../mutation/mutants.ts';
-import { home, machine, run, writeResults } from '../session.ts';
-import { mutatedLabs, type Lab, type StepMutant } from './mutants.ts';
+import { home, machine, refuse, run, writeResults } from '../session.ts';
+import { mutatedLabs, type StepMutant } from './mutants.ts';
+import { checkLab, describeInLab, methodAt } from './trial.ts';
 
 const { values } = parseArgs({
   options: {
@@ -24,11 +23,7 @@ const { values } = parseArgs({
   },
 });
 
-function refuse(message: string): never {
-  process.stderr.write(`${message}\n`);
-  return process.exit(64);
-}
-
+const searches = !values['no-search'];
 const half =
   halves.find((name) => name === values.half) ??
   refuse(`HALF takes ${halves.join(' or ')}, but has "${values.half}".`);
@@ -54,27 +49,10 @@ function chosenMutants(): StepMutant[] {
   return mutants.filter(({ isHarmful }) => isHarmful);
 }
 
-/** Shows the mutated line, with the change in brackets. */
-function describe({ source }: Lab, mutant: StepMutant): string {
-  const { id, step, scope, operator, original, replacement, line } = mutant;
-  const sign = replacement.endsWith('false') ? 'false' : 'true';
-  const marked = `[${original} → ${operator === 'drop-guard' ? sign : replacement}]`;
-  const text = applyEdit(source, { ...mutant, replacement: marked }).split('\n')[line - 1] ?? '';
-  return `${id} ${step.id} ${scope || 'constructor'}: ${text.trim()}`;
-}
-
-function check({ end }: Lab, source: string, first = end): Promise<Unmet | undefined> {
-  const soFar = steps.slice(0, steps.indexOf(end) + 1);
-  const labEnd = values['no-search'] ? undefined : end;
-  return firstUnmet(threadGuest(source), [...new Set([first, ...soFar])], labEnd, { findsLines: true });
-}
-
 /** Returns 0 if the mutated method has the marked line, n if it last wrote the nth marked value, and otherwise -1. */
 function distanceTo(mutant: StepMutant, text: string, { line, valueLines = [] }: Unmet): number {
-  const sources = sourcesOf([{ path: 'raft.ts', text }]);
-  const methodAt = (at: number): string =>
-    functionAt(sources, { file: 'raft.ts', line: at })?.name ?? 'constructor';
-  return [line, ...valueLines].findIndex((at) => at !== undefined && methodAt(at) === methodAt(mutant.line));
+  const faulty = methodAt(text, mutant.line);
+  return [line, ...valueLines].findIndex((at) => at !== undefined && methodAt(text, at) === faulty);
 }
 
 const chosen = new Set(chosenMutants().map(({ id }) => id));
@@ -87,22 +65,22 @@ const trials: {
 }[] = [];
 for (const lab of labs) {
   const mutants = lab.mutants.filter(({ id }) => chosen.has(id)).toSorted((a, b) => a.start - b.start);
-  if (values.list) for (const mutant of mutants) print(describe(lab, mutant));
+  if (values.list) for (const mutant of mutants) print(describeInLab(lab, mutant));
   if (values.list || mutants.length === 0) continue;
-  const control = await check(lab, lab.source);
+  const control = await checkLab(steps, lab, lab.source, { searches });
   if (control !== undefined)
     throw new Error(`the solution of step ${lab.end.id} fails ${control.check}: ${control.seen}`);
   for (const mutant of mutants) {
     const source = applyEdit(lab.source, mutant);
-    const killedBy = await check(lab, source, mutant.step);
+    const killedBy = await checkLab(steps, lab, source, { first: mutant.step, searches });
     trials.push({
-      mutant: describe(lab, mutant),
+      mutant: describeInLab(lab, mutant),
       line: mutant.line,
       isAtOwnStep: killedBy?.step === mutant.step.id,
       distance: killedBy === undefined ? -1 : distanceTo(mutant, source, killedBy),
-      killedBy,
+      killedBy: killedBy && { ...killedBy, screen: undefined },
     });
-    print(`${describe(lab, mutant)}\t${killedBy ? `${killedBy.step} ${killedBy.check}` : 'SURVIVED'}`);
+    print(`${describeInLab(lab, mutant)}\t${killedBy ? `${killedBy.step} ${killedBy.check}` : 'SURVIVED'}`);
   }
 }
 if (!values.list) {

@@ -127,7 +127,8 @@ test('one table names every former command, and only flags that exist', () => {
 test('every make target exists', () => {
   const makefile = readPage('../Makefile');
   const targets = [...fenced, ...inline].flatMap(
-    ({ code }) => /^(?:\$ )?make ([a-z-]+)/.exec(code.replace('bench NAME=', 'bench-'))?.[1] ?? [],
+    ({ code }) =>
+      /^(?:\$ )?make ([a-z-]+)/.exec(code.replace(/bench NAME=(?!explanations\b)/, 'bench-'))?.[1] ?? [],
   );
   expect(targets).toContain('jepsen');
   expect(

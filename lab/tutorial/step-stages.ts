@@ -1,5 +1,5 @@
 /** Decides which checkpoints `verify` runs, and which step the student works on next. */
-import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
+import type { FailureScreen } from '../results/report/failure-screen.ts';
 import type { Progress } from '../stages/progress.ts';
 import { asRequired, countOf, exitCodeOf, isUnmet, outcomeOf, skippedStage } from '../stages/result.ts';
 import { selectionOf, type Selection } from '../stages/selection/selection.ts';
@@ -8,13 +8,8 @@ import type { CheckpointResult, Checkpoints } from './checkpoint.ts';
 import { labEndSelection, simulatedPart } from './lab-end.ts';
 import { partsOf, type Part } from './parts.ts';
 import { stepSelection, type Step } from './steps.ts';
-import { failureOf, stepCheckedBy, stepListing, stepsTeaching } from './teaching-step.ts';
-
-interface Stop {
-  readonly step: Step;
-  readonly part?: Part | undefined;
-  readonly result: CheckpointResult;
-}
+import { stopScreen, type Stop } from './stop-screen.ts';
+import { failureOf, stepListing } from './teaching-step.ts';
 
 /** The stages of one call. Each is chosen when the one before it has ended. */
 export class StepStages {
@@ -103,23 +98,9 @@ export class StepStages {
 
   /** Returns the screen of the step to work on, with links to the tutorial. Undefined if none has stopped the call. */
   explain(): FailureScreen | undefined {
-    if (this.#stop?.result.screen === undefined) return undefined;
-    const { step, part, result } = this.#stop;
-    const at = this.#steps.indexOf(step);
     // After a regression, the student has also read steps beyond the one that fails.
-    const read = this.#steps.slice(0, this.#steps.findLastIndex((each) => this.#results.has(each)) + 1);
-    const teaching = stepsTeaching(read, failureOf(result).rule);
-    const other =
-      stepCheckedBy(this.#steps, failureOf(result)) ?? (teaching.includes(step) ? undefined : teaching[0]);
-    const links: Row[] = [
-      ...this.#stop.result.screen.links,
-      ['next step', `${step.id}: ${step.title} (${at + 1} of ${this.#steps.length})`],
-      ['read', (part ?? step).link],
-      ...(other === undefined || part !== undefined || result.hasCrashed === true
-        ? []
-        : [['taught in', other.link] as const]),
-    ];
-    return { ...this.#stop.result.screen, links };
+    const reached = this.#steps.findLast((each) => this.#results.has(each));
+    return this.#stop && stopScreen(this.#steps, this.#stop, reached);
   }
 
   #stageOf(step: Step): Stage {

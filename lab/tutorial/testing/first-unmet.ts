@@ -1,6 +1,7 @@
 /** Runs checkpoints in virtual time, and writes no reports. */
 import { isUnmetCase } from '../../conformance/runner/test-result.ts';
 import { lastWrite, writesUntil } from '../../formats/recording/fields.ts';
+import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import type { GuestProgram } from '../../sim/guest/guest.ts';
 import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
 import { isUnmet } from '../../stages/result.ts';
@@ -8,7 +9,8 @@ import { selectionOf } from '../../stages/selection/selection.ts';
 import { memoryTestbed } from '../../stages/testbed/memory-testbed.ts';
 import { checkpointsOf, type CheckpointResult } from '../checkpoint.ts';
 import { simulatedPart } from '../lab-end.ts';
-import type { Step } from '../steps.ts';
+import { readSteps, type Step } from '../steps.ts';
+import { stopScreen } from '../stop-screen.ts';
 import { failureOf } from '../teaching-step.ts';
 
 export interface Unmet {
@@ -17,6 +19,9 @@ export interface Unmet {
   readonly check: string | undefined;
   readonly rule: string | undefined;
   readonly seen: string | undefined;
+  readonly screen: FailureScreen | undefined;
+  /** The CPU time of this process for the step. */
+  readonly seconds: number;
   /** The source line that the failure names. */
   readonly line: number | undefined;
   readonly method: string | undefined;
@@ -35,16 +40,25 @@ export async function firstUnmet(
     shrink: false,
   });
   const context = { out: '', signal: new AbortController().signal };
-  for (const step of steps) {
-    const result = await checkpoints.run(context, simulatedPart(step));
-    if (isUnmet(result)) return unmetAt(step, result);
+  const runs = steps.map((step) => ({ step, selection: simulatedPart(step) }));
+  if (labEnd?.search !== undefined)
+    runs.push({ step: labEnd, selection: selectionOf({ search: labEnd.search }) });
+  for (const { step, selection } of runs) {
+    const before = process.cpuUsage();
+    const result = await checkpoints.run(context, selection);
+    if (!isUnmet(result)) continue;
+    const { user, system } = process.cpuUsage(before);
+    return {
+      ...unmetAt(step, result),
+      ...(selection.search && { check: 'search' }),
+      screen: stopScreen(await readSteps(), { step, result }),
+      seconds: (user + system) / 1e6,
+    };
   }
-  if (labEnd?.search === undefined) return undefined;
-  const result = await checkpoints.run(context, selectionOf({ search: labEnd.search }));
-  return isUnmet(result) ? { ...unmetAt(labEnd, result), check: 'search' } : undefined;
+  return undefined;
 }
 
-function unmetAt({ id }: Step, result: CheckpointResult): Unmet {
+function unmetAt({ id }: Step, result: CheckpointResult): Omit<Unmet, 'screen' | 'seconds'> {
   const { name, rule } = failureOf(result);
   const { headline, location = result.findings?.[0]?.location } = result.screen ?? {};
   return {

@@ -1,0 +1,16 @@
+/** Prints the `Explanation` of the reference node's first failure, or null. The parent process mutates the core. */
+import { casesWithoutCrashPoints } from '../../lab/conformance/cases/all-cases.ts';
+import { referenceSimulator } from '../../lab/sim/simulator/reference-simulator.ts';
+import { conformanceStage } from '../../lab/stages/conformance-stage.ts';
+import { memoryTestbed } from '../../lab/stages/testbed/memory-testbed.ts';
+import { cpuSeconds } from '../cpu-search.ts';
+import { readScreen, type Explanation } from './explanation.ts';
+
+const { screen, failed } = await conformanceStage(
+  { ...memoryTestbed(referenceSimulator({ kind: 'reference' }), 'en'), isStarter: false },
+  { out: '', signal: new AbortController().signal },
+  { folder: '', cases: casesWithoutCrashPoints },
+);
+const explanation: Explanation | null =
+  screen === undefined ? null : { check: failed, ...readScreen(screen), seconds: cpuSeconds() };
+process.stdout.write(JSON.stringify(explanation), () => process.exit());

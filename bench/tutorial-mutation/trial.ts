@@ -1,0 +1,31 @@
+/** Runs the checkpoints on one mutant of a lab's solution. */
+import { functionAt, sourcesOf } from '../../lab/sim/incarnation/source-lines.ts';
+import type { Step } from '../../lab/tutorial/steps.ts';
+import { firstUnmet, type Unmet } from '../../lab/tutorial/testing/first-unmet.ts';
+import { threadGuest } from '../../lab/web/runtime/testing/thread-guest.ts';
+import { applyEdit } from '../mutation/edit.ts';
+import type { Lab, StepMutant } from './mutants.ts';
+
+/** Shows the mutated line, with the change in brackets. */
+export function describeInLab({ source }: Lab, mutant: StepMutant): string {
+  const { id, step, scope, operator, original, replacement, line } = mutant;
+  const sign = replacement.endsWith('false') ? 'false' : 'true';
+  const marked = `[${original} → ${operator === 'drop-guard' ? sign : replacement}]`;
+  const text = applyEdit(source, { ...mutant, replacement: marked }).split('\n')[line - 1] ?? '';
+  return `${id} ${step.id} ${scope || 'constructor'}: ${text.trim()}`;
+}
+
+/** Runs the step `first`, then the other steps up to the lab's end, and then its search. */
+export function checkLab(
+  steps: readonly Step[],
+  { end }: Lab,
+  source: string,
+  { first = end, searches = true } = {},
+): Promise<Unmet | undefined> {
+  const order = new Set([first, ...steps.slice(0, steps.indexOf(end) + 1)]);
+  return firstUnmet(threadGuest(source), [...order], searches ? end : undefined, { findsLines: true });
+}
+
+export function methodAt(text: string, line: number): string {
+  return functionAt(sourcesOf([{ path: 'raft.ts', text }]), { file: 'raft.ts', line })?.name ?? 'constructor';
+}
