@@ -21,6 +21,8 @@ export interface ViolationDetails {
   readonly operation?: Operation | undefined;
   /** The trace line that shows the node violating the rule. */
   readonly line?: TraceLine;
+  /** The log entries that the proof is about. */
+  readonly indexes?: readonly number[];
   /** If `line` is a vote, the other vote that it conflicts with. */
   readonly vote?: { readonly node: NodeId; readonly atNs: number; readonly line: TraceLine };
 }
@@ -72,11 +74,13 @@ export function simViolationOf({
 
 /** If the proof consists of trace lines, `atNs` and `line` come from the violating node's last line in it. */
 export function formatDetails({ node, message, atNs, operation, proof }: Violation): ViolationDetails {
+  const indexes = proof?.flatMap(({ event: { line } }) => ('index' in line ? line.index : [])) ?? [];
   const details = {
     node,
     ...(atNs !== undefined && { atNs }),
     says: `${message}.`,
     ...(operation && { operation }),
+    ...(indexes.length > 0 && { indexes }),
   };
   const last = proof?.findLast((shown) => shown.node === node)?.event;
   if (last === undefined) return details;

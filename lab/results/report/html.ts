@@ -38,7 +38,7 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
     ...(story === undefined || view === undefined
       ? [markup`<div class="column">${compared}${cards.first}</div>`]
       : [storySection(story, view, info), ...faultsSection(judgement)]),
-    timelineSection(timeline),
+    timelineSection(timeline, story?.evidence.events),
     markup`<div class="column">`,
     ...(story === undefined ? [] : [cards.first, compared]),
     cards.rest,

@@ -134,6 +134,14 @@ describeInBrowser('the layout of report.html', () => {
     }
   });
 
+  test.each([768, 640])('the message diagram fits its pane in a window of 1366 × %i', async (height) => {
+    const page = await opened('failing, with traces', 1_366, height);
+    const [diagram = 0, pane = 0] = await page.evaluate<number[]>(
+      "['figure svg', '[data-pane=code]'].map((each) => document.querySelector(each).getBoundingClientRect().bottom)",
+    );
+    expect(diagram).toBeLessThan(Math.min(pane, height));
+  });
+
   test('labels in the story stay inside their diagrams', async () => {
     const page = await opened('failing', 1_280, 800);
     const outside = await page.evaluate(`(() => {

@@ -27,29 +27,40 @@ const texts = {
     zh: '只显示各节点最近一次报告的内容。',
   },
   traffic: {
-    en: 'The last messages. Gold arrows are votes, and end when the candidate is elected. Green arrows are log entries. Blue arrows are acknowledgements, and end when the leader commits.',
-    zh: '最后几条消息。金色：选票，直到候选人当选。绿色：条目。蓝色：确认，直到领导者提交。',
+    en: 'Below are the last messages. Gold arrows are votes, and end when the candidate is elected. Green arrows are log entries. Blue arrows are acknowledgements, and end when the leader commits.',
+    zh: '下方是最后几条消息。金色：选票，直到候选人当选。绿色：条目。蓝色：确认，直到领导者提交。',
   },
 } as const;
 
 export function runView(story: Story, facts: Facts, source: SourceStory | undefined): View {
   const { recording, location, steps = [] } = source ?? {};
+  const marked = [...new Set([...sharedAppliedIndex(story, facts), ...story.marked])];
   const landmarks = [
     ...steps.map((step) => sourceLandmark(step, recording)),
-    ...storyLandmarks(story, facts, recording !== undefined),
+    ...storyLandmarks({ ...story, marked }, facts, recording !== undefined),
   ];
   return {
     headline: storyHeadline(story, source),
     landmarks: landmarks.toSorted((a, b) => (a.atNs ?? 0) - (b.atNs ?? 0)),
     recording,
     location,
-    ...(recording === undefined && { stateNote: texts.states, marked: story.marked }),
+    ...(recording === undefined && { stateNote: texts.states, marked }),
     sides: sidesOf(story).map(([heading, sentence]) => ({
       style: sentence === story.correctBehaviour ? 'pass' : 'fail',
       heading,
       sentence,
     })),
   };
+}
+
+/** Returns the index at which the evidence compares the states of two nodes, if it does. */
+function sharedAppliedIndex({ evidence }: Story, { history }: Facts): number[] {
+  const [one = 0, other] = evidence.events.map((line) => {
+    const event = history[line];
+    if (event?.f === 'digest') return event.value.appliedIndex;
+    return event?.f === 'status' ? event.value.status.appliedIndex : undefined;
+  });
+  return one > 0 && one === other ? [one] : [];
 }
 
 function storyLandmarks({ steps, marked }: Story, facts: Facts, isRecorded: boolean): Landmark[] {
@@ -75,8 +86,8 @@ function diagramOf(moment: Moment, traffic: TimeWindow | undefined): string {
   const messages =
     traffic === undefined
       ? nothing
-      : markup`<figure>${renderSpaceTime(traffic, moment.atNs)}${bilingual('small', texts.traffic)}</figure>`;
-  return markup`<div class="cluster">${renderRing(moment)}</div>${messages}`.text;
+      : markup`${bilingual('small', texts.traffic)}<figure>${renderSpaceTime(traffic, moment.atNs)}</figure>`;
+  return markup`<div class="diagrams"><div class="cluster">${renderRing(moment)}</div>${messages}</div>`.text;
 }
 
 function sourceLandmark(step: SourceStep, recording: Recording | undefined): Landmark {

@@ -1,5 +1,5 @@
 /** The markup around the timeline's canvas: its controls and its legend. */
-import { markup, stacked, type Markup } from '../../support/escape.ts';
+import { markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import type { ColourName } from '../diagram/palette.ts';
 import { notationHelp } from './html-page.ts';
 import type { TimelineData } from './timeline-data.ts';
@@ -28,11 +28,11 @@ function legend({ faults, lags, scenarios }: TimelineData): Markup[] {
     ...(scenarios.length === 0
       ? []
       : [
-          legendPart('names', 'Scenarios', [
+          legendPart('ruler', 'Scenarios', [
             ['reached its state', 'accent', 'faint'],
             ...(scenarios.every(({ isReached }) => isReached)
               ? []
-              : [['? not seen to reach it', 'undecided', 'faint'] as const]),
+              : [['not seen to reach it', 'undecided', 'faint'] as const]),
           ]),
         ]),
     ...(faults.length === 0
@@ -61,12 +61,23 @@ function legend({ faults, lags, scenarios }: TimelineData): Markup[] {
   ];
 }
 
-export function timelineSection(data: TimelineData): Markup {
+function scenarioMenu({ scenarios }: TimelineData): Markup {
+  if (scenarios.length === 0) return nothing;
+  const options = scenarios.map(
+    ({ name, isReached, outcome }, at) =>
+      markup`<option value="${name}">${at + 1}. ${name}${isReached ? '' : ` (${outcome})`}</option>`,
+  );
+  return markup`<select id="scenario" aria-label="zoom to a scenario"><option value="">zoom to a scenario</option>${options}</select>`;
+}
+
+/** @param evidence the lines of the history on which the timeline opens */
+export function timelineSection(data: TimelineData, evidence: readonly number[] = []): Markup {
   return stacked([
-    markup`<section id="timeline-section">`,
+    markup`<section id="timeline-section" data-evidence="${JSON.stringify(evidence)}">`,
     markup`<div class="row buttons">`,
     markup`<h2>Timeline</h2><span id="span" class="small"></span>`,
     markup`<button id="forget" hidden>clear highlight</button>`,
+    scenarioMenu(data),
     markup`<button id="clients" aria-pressed="false" title="show each client's operations">client rows</button>`,
     markup`<select id="key" aria-label="highlight one key"><option value="">all keys</option></select>`,
     markup`<button id="zoom-in" title="zoom in (+)">+</button><button id="zoom-out" title="zoom out (−)">−</button><button id="zoom-all" title="the whole run (0)">whole run</button>`,

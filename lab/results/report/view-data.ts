@@ -31,7 +31,7 @@ export interface ViewData {
   readonly location?: SourceLocation | undefined;
   /** Says where the `nodes` of the landmarks come from. */
   readonly stateNote?: Text | undefined;
-  /** The indexes in their logs that the evidence names. */
+  /** The indexes in their logs that the evidence names, the most important first. */
   readonly marked?: readonly number[] | undefined;
 }
 

@@ -284,6 +284,5 @@ function entriesOf(
       line.raft === 'append' && values.has(lastWord(line.command)) ? [line.index] : [],
     ),
   );
-  const { line } = violation?.details ?? {};
-  return [...new Set([...found, ...(line !== undefined && 'index' in line ? [line.index] : [])])];
+  return [...new Set([...(violation?.details?.indexes ?? []), ...found.toSorted((a, b) => b - a)])];
 }

@@ -41,8 +41,8 @@ export function clusterTracks({ painter, data, layout, view, state }: Timeline):
     context.textAlign = 'center';
     for (const us of at) {
       const position = Math.round(painter.x(us)) + 0.5;
-      painter.line(position, layout.phases.bottom, position, layout.ruler.top + 4);
-      context.fillText(timeText(us, step), position, layout.ruler.top + 13);
+      painter.line(position, layout.ruler.bottom - 4, position, layout.height);
+      context.fillText(timeText(us, step), position, layout.ruler.top + 7);
     }
     context.textAlign = 'left';
   }
@@ -53,13 +53,23 @@ export function clusterTracks({ painter, data, layout, view, state }: Timeline):
     for (const { times, row } of visible.length > shadedMax ? [] : visible) {
       const [left, right] = painter.extent(times[1], times[2]);
       context.fillStyle = colours.ofHue(hues.get(row) ?? 0, 0.06);
-      context.fillRect(left, layout.faults.bottom, right - left, layout.ruler.top - layout.faults.bottom);
+      context.fillRect(
+        left,
+        layout.faults.bottom,
+        right - left,
+        layout.latency.bottom - layout.faults.bottom,
+      );
     }
     context.fillStyle = colours['lag-veil'];
     for (const [from, to] of data.lags) {
       if (!painter.isVisible(from, to)) continue;
       const [left, right] = painter.extent(from, to);
-      context.fillRect(left, layout.rate.top, Math.max(1, right - left), layout.ruler.top - layout.rate.top);
+      context.fillRect(
+        left,
+        layout.rate.top,
+        Math.max(1, right - left),
+        layout.latency.bottom - layout.rate.top,
+      );
     }
   }
 
@@ -89,7 +99,7 @@ export function clusterTracks({ painter, data, layout, view, state }: Timeline):
           times[1],
           Math.min(times[2], own[place + 1]?.times[1] ?? Infinity),
         );
-        painter.label(label, left, right, top + tall / 2 + 0.5, name);
+        painter.label([label, name], left, right, top + tall / 2 + 0.5);
       });
     });
   }
@@ -117,14 +127,14 @@ export function clusterTracks({ painter, data, layout, view, state }: Timeline):
         if (role === 'leader') {
           painter.roundRect(left, top, wide, bandPx, 2);
           context.fillStyle = colours['leader-text'];
-          if (term === 0) painter.label('leader', left, right, top + 7.5);
-          else painter.label(`leader, term ${term}`, left, right, top + 7.5, `t${term}`);
+          if (term === 0) painter.label(['leader'], left, right, top + 7.5);
+          else painter.label([`leader, term ${term}`, `t${term}`], left, right, top + 7.5);
         } else {
           context.fillRect(left, top + inset, wide, bandPx - 2 * inset);
           context.fillStyle = colours.soft;
           if (role === 'down')
             for (let x = left; x < right; x += hatchPx) context.fillRect(x, top, 1, bandPx);
-          painter.label(bandLabels[role], left, right, top + 7.5);
+          painter.label([bandLabels[role]], left, right, top + 7.5);
         }
       }
     });
@@ -133,7 +143,8 @@ export function clusterTracks({ painter, data, layout, view, state }: Timeline):
   function drawLabels(colours: Colours): void {
     const label = (text: string, y: number): void => context.fillText(text, 10, y, gutter - 16);
     context.fillStyle = colours.text;
-    label(data.scenarios.length === 0 ? 'phase' : 'scenario', layout.phases.top + 7);
+    label('time', layout.ruler.top + 7);
+    label(data.scenarios.length === 0 ? 'phase' : 'scenario', layout.phases.top + layout.phases.height / 2);
     data.faultRows.forEach(([name], at) => label(name, layout.faults.top + at * faultHeight + 6));
     data.nodes.forEach((node, at) => label(node, layout.nodes.top + at * nodeHeight + 7.5));
     label('throughput', layout.rate.top + layout.rate.height / 2);

@@ -28,14 +28,13 @@ export function createLayout(data: TimelineData, shownLanes: readonly number[]) 
     return { top, height, bottom: top + height };
   };
   const tracks = {
-    names: add(data.scenarios.length === 0 ? 0 : 92, 0),
-    phases: add(14, 8),
+    ruler: add(20, 0),
+    phases: add(18, 8),
     // The least heights are those of the legend's parts.
     faults: add(data.faults.length === 0 ? 0 : Math.max(3, data.faultRows.length) * faultHeight, 10),
     nodes: add(Math.max(3.5, data.nodes.length) * nodeHeight, 16),
-    rate: add(62, 14),
-    latency: add(108, 0),
-    ruler: add(24, 0),
+    rate: add(54, 14),
+    latency: add(92, 6),
     lanes: add(shownLanes.length * laneHeight, 0),
   };
   return { ...tracks, shownLanes, laneHeight, height: y };

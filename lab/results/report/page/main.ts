@@ -145,11 +145,11 @@ function describeOperation(at: number): string[] {
 }
 
 /**
- * Highlights the events on the history lines that a button cites, and zooms to their time range. All other
+ * Highlights the events on some lines of the history, given as JSON, and zooms to their time range. All other
  * operations are dimmed.
  */
-function showEvidence(button: HTMLElement): void {
-  state.lines = new Set(JSON.parse(button.dataset.lines ?? '[]') as number[]);
+function showEvidence(lines = '[]'): void {
+  state.lines = new Set(JSON.parse(lines) as number[]);
   state.highlighted = new Set(index.withLines(state.lines));
   const marks = data.marks.filter(([line]) => state.lines.has(line));
   const highlighted = [...state.highlighted].flatMap((at) => [
@@ -203,6 +203,11 @@ function zoomTo(from: number, to: number): void {
   scrollToTimeline();
 }
 
+function showScenario(name: string | undefined): void {
+  const scenario = data.scenarios.find((each) => each.name === name);
+  if (scenario !== undefined) zoomTo(scenario.from, scenario.to);
+}
+
 const onPoint = (x: number): void => moveCursorTo(painter.us(x));
 watchPointer({ canvas, tip: byId('tip'), painter, view, describe, onPoint });
 const moveCursor = (byUs: number): void => moveCursorTo(view.nearest(view.nearest(state.cursor) + byUs));
@@ -222,7 +227,7 @@ byId('forget').addEventListener('click', () => {
 for (const [at, key] of data.keys.entries()) keyChoice.append(new Option(`key ${key}`, String(at)));
 for (const button of document.querySelectorAll<HTMLElement>('[data-lines]'))
   button.addEventListener('click', () => {
-    showEvidence(button);
+    showEvidence(button.dataset.lines);
     scrollToTimeline();
   });
 for (const button of document.querySelectorAll<HTMLElement>('[data-step]'))
@@ -234,18 +239,17 @@ for (const button of document.querySelectorAll<HTMLElement>('[data-step]'))
     zoomTo(fault.times[0], fault.times[3]);
   });
 for (const button of document.querySelectorAll<HTMLElement>('[data-scenario]'))
-  button.addEventListener('click', () => {
-    const scenario = data.scenarios.find(({ name }) => name === button.dataset.scenario);
-    if (scenario !== undefined) zoomTo(scenario.from, scenario.to);
-  });
+  button.addEventListener('click', () => showScenario(button.dataset.scenario));
+const scenarioChoice = document.querySelector<HTMLSelectElement>('select#scenario');
+scenarioChoice?.addEventListener('change', () => showScenario(scenarioChoice.value));
+// The reader may zoom elsewhere, and then choose the same scenario again.
+scenarioChoice?.addEventListener('blur', () => (scenarioChoice.value = ''));
 addEventListener('themechange', redraw);
 
-for (const track of ['names', 'faults', 'nodes', 'rate', 'latency'] as const)
+for (const track of ['ruler', 'faults', 'nodes', 'rate', 'latency'] as const)
   document
     .querySelector<HTMLElement>(`.legend [data-track=${track}]`)
     ?.style.setProperty('top', `${layout[track].top}px`);
 addEventListener('resize', fit);
 fit();
-// For a failed run, the timeline initially shows the first piece of evidence.
-const evidence = document.querySelector<HTMLElement>('.property.fail [data-lines]');
-if (evidence !== null) showEvidence(evidence);
+showEvidence(byId('timeline-section').dataset.evidence);

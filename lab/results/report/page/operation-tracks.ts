@@ -79,7 +79,7 @@ export function operationTracks({
     else context.fillRect(left, top, wide, tall);
     if (right - left > 46 && tall > 9) {
       context.fillStyle = isRefused ? colours.text : colours['on-bar'];
-      painter.label(operations.call[at], left, right, top + tall / 2 + 0.5);
+      painter.label([operations.call[at]], left, right, top + tall / 2 + 0.5);
     }
     context.globalAlpha = 1;
   }

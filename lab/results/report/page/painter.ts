@@ -33,13 +33,11 @@ export function createPainter(
     extent(from: number, to: number): [left: number, right: number] {
       return [Math.max(gutter, this.x(from)), Math.min(this.right, this.x(to))];
     },
-    /** Draws `text` if it fits between `left` and `right`, otherwise `shorter` if that fits. */
-    label(text: string | undefined, left: number, right: number, y: number, shorter?: string): void {
-      for (const candidate of [text, shorter])
-        if (candidate !== undefined && context.measureText(candidate).width <= right - left - 7) {
-          context.fillText(candidate, left + 4, y);
-          return;
-        }
+    /** Draws the first of the texts that fits between `left` and `right`. */
+    label(texts: readonly (string | undefined)[], left: number, right: number, y: number): void {
+      const spare = (text: string): number => right - left - context.measureText(text).width;
+      const text = texts.find((each) => each !== undefined && spare(each) >= 3);
+      if (text !== undefined) context.fillText(text, left + Math.min(4, spare(text) / 2), y);
     },
     line(left: number, top: number, right: number, bottom: number): void {
       context.beginPath();

@@ -30,3 +30,19 @@ test.each([
   );
   expect(table.text.match(/(?<=≠ )-?\d+/g) ?? []).toEqual(expected);
 });
+
+test('shows every entry that the evidence names, even one that no log has', () => {
+  const session = new Session({ landmarks: [], marked: [70, 40, 20, 5] });
+  const table = logTable(
+    { session, id: 'view', language: 'en', texts: allTexts.en, on: () => nothing },
+    [{ id: 'n1', state: 'up', fields: node(`0${' 1a'.repeat(60)}`) }],
+    ['log'],
+  );
+  expect(table.text.match(/(?<="col">)\d+/g)).toEqual(expect.arrayContaining(['5', '20', '40', '60', '70']));
+});
+
+test('the view opens on the symptom, even if the violation is observed later', () => {
+  const marks = [undefined, 'symptom', 'violation'] as const;
+  const landmarks = marks.map((mark) => ({ mark, sentence: { en: '', zh: '' } }));
+  expect(new Session({ landmarks }).start.row).toBe(1);
+});

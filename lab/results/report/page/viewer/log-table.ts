@@ -28,6 +28,7 @@ interface LogRow {
 }
 
 const entriesShown = 8;
+const markedShown = 5;
 const tooltipLengthMax = 600;
 
 export function logTable(context: PaneContext, columns: readonly NodeColumn[], path: FieldPath): Markup {
@@ -72,7 +73,7 @@ export function logTable(context: PaneContext, columns: readonly NodeColumn[], p
     const cells = rows.flatMap(({ log }) => log.get(slot) ?? []);
     return cells.some((a) => cells.some((b) => a.group === b.group && areInConflict(a, b)));
   };
-  const runs = foldedSlots(rows, [
+  const runs = foldedSlots(rows, session.data.marked?.slice(0, markedShown) ?? [], [
     differs,
     (slot) => rows.some((row) => isHighlighted(context, row, path, slot)),
     (slot) => rows.some((row) => isChanged(row, slot)),
@@ -94,16 +95,21 @@ export function logTable(context: PaneContext, columns: readonly NodeColumn[], p
   ]);
 }
 
-/** Keeps the first slot that matches each test, with its neighbours, and the end of each log. */
+/**
+ * Keeps the first slot that matches each test, with its neighbours, and the end of each log. A marked slot is shown
+ * even if no log has it, because its entry may be the one that was lost.
+ */
 function foldedSlots(
   rows: readonly LogRow[],
+  marked: readonly number[],
   tests: readonly ((slot: number) => boolean)[],
 ): { isShown: boolean; items: number[] }[] {
   const slots = [
-    ...new Set(rows.flatMap(({ log, before = log }) => [...log.keys(), ...before.keys()])),
+    ...new Set([...marked, ...rows.flatMap(({ log, before = log }) => [...log.keys(), ...before.keys()])]),
   ].toSorted((a, b) => a - b);
   const firsts = tests.flatMap((test) => slots.find(test) ?? []);
   const wanted = [
+    ...marked,
     ...firsts,
     ...slots.slice(-1),
     ...firsts.flatMap((slot) => [slot - 1, slot + 1]),

@@ -164,8 +164,11 @@ export class Session {
       return { ...this.placeOf(mark.event, mark), values: { node, paths: mark.values } };
     const thrown = recording === undefined ? -1 : thrownAt(recording);
     if (thrown >= 0) return this.placeOf(thrown, events[thrown]?.exception);
-    const row = this.rows.findLastIndex(({ landmarks }) => landmarks.some((each) => each.mark !== undefined));
-    return { row: row < 0 ? this.rows.length - 1 : row, at: location };
+    // The headline names the symptom, if there is one.
+    const row = ['symptom', 'violation']
+      .map((kind) => this.rows.findLastIndex(({ landmarks }) => landmarks.some((each) => each.mark === kind)))
+      .find((at) => at >= 0);
+    return { row: row ?? this.rows.length - 1, at: location };
   }
 }
 
