@@ -7,8 +7,9 @@ import { labRoot } from '../../support/lab-root.ts';
 import { partsOf } from '../../tutorial/parts.ts';
 import type { Step } from '../../tutorial/steps.ts';
 import type { Section, StarterFile } from './content.ts';
+import { listing } from './listing.ts';
 import type { Locale } from './protocol.ts';
-import { listing, renderMarkdown } from './render-markdown.ts';
+import { renderMarkdown } from './render-markdown.ts';
 
 /** The URLs of the pages around this one, relative to it. */
 export interface Neighbours {
@@ -40,9 +41,11 @@ export async function readChapters(
     return pictures.includes(path) ? posix.relative('docs', path) : docsUrl(docs, path, anchor);
   };
   const sections: Section[] = [];
-  for (const [at, path] of pages.entries())
+  for (const [at, path] of pages.entries()) {
+    const render = (text: string): string => renderMarkdown(text, { path, locale, urlOf, playground });
     for (const { text, ...section } of split(await readFile(join(labRoot, path), 'utf8'), at + 1))
-      sections.push({ ...section, html: renderMarkdown(text, { path, locale, urlOf, playground }) });
+      sections.push({ ...section, html: render(text), outcome: render(outcomeIn(text)) });
+  }
   const missing = [...steps, ...steps.flatMap(partsOf)].find(
     (step) => !sections.some(({ id }) => id === step.id),
   );
@@ -55,8 +58,14 @@ export function docsUrl(docs: string, path: string, anchor = ''): string | undef
   return page && docs.replace('*', page).replace(/README\.html$/, 'index.html') + (anchor && `#${anchor}`);
 }
 
+/** Returns what follows a step's example of output, or else a part's "You will see". */
+function outcomeIn(text: string): string {
+  const [, afterOutput] = text.split(/^```console lab\n[^]*?^```$/m);
+  return afterOutput ?? /^\*\*(?:You will see|你会看到).*/m.exec(text)?.[0] ?? '';
+}
+
 /** Another heading belongs to the section before it, unless it follows the lab's last step. */
-function split(page: string, lab: number): (Omit<Section, 'html'> & { text: string })[] {
+function split(page: string, lab: number): (Omit<Section, 'html' | 'outcome'> & { text: string })[] {
   const pieces = page.split(/^(?=###? )/m);
   const lastStep = pieces.findLastIndex((piece) => stepHeading.test(piece));
   const ending = pieces.slice(lastStep + 1).find((piece) => piece.startsWith('## '));
@@ -98,7 +107,7 @@ export async function readGuide(
   });
   const sources = [...linked].map(
     (file) =>
-      markup`<details id="file:${file.path}"><summary>${file.path}</summary>${listing(file.text, false)}</details>`,
+      markup`<details id="file:${file.path}"><summary>${file.path}</summary>${listing(file.text)}</details>`,
   );
   return html + markup`${sources}`.text;
 }

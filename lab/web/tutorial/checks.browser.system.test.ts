@@ -111,6 +111,9 @@ describeInBrowser("a check in the tutorial's page", () => {
       line,
     });
     expect(await tab.page.textContent('#printed')).toMatch(/é\n[^]*KeyError/);
+    await tab.check(edited(starter, tick, '{}.term'));
+    expect(await tab.page.textContent('#hint')).toContain('["term"]');
+    expect(await tab.page.textContent('#printed')).not.toContain('simulation/');
     const [first, rest] = [steps.slice(2, 3), steps.slice(3, 4)];
     await expectSolutionsPass(tab, 'python', first);
     const term = '"term": self.current_term, "leader"';
@@ -122,7 +125,7 @@ describeInBrowser("a check in the tutorial's page", () => {
     );
     await expectSolutionsPass(tab, 'python', rest);
     await tab.page.selectOption('#sections', '1.4');
-    await Promise.all([tab.page.waitForEvent('download'), tab.page.click('.download-offer button')]);
+    await Promise.all([tab.page.waitForEvent('download'), tab.page.click('#result .download-offer button')]);
   });
 
   test('a seed has the same verdict and digest as on the command line', async () => {
@@ -151,19 +154,26 @@ describeInBrowser("a check in the tutorial's page", () => {
     }
   });
 
-  test('the two lines on the first screen pass the first part, and hints open one by one', async () => {
+  test('the two lines on the first screen pass the first part, the text follows, and hints open one by one', async () => {
     const tab = await site.open();
     const { page } = tab;
     expect(await page.innerText('#result')).not.toMatch(/[✗{]/);
     expect(await page.locator('#result .fail, .marked-line, #passed').count()).toBe(0);
     await tab.paste(inTick(await tab.source(), await page.innerText('#welcome pre')));
-    await page.waitForSelector('#passed');
+    await page.waitForSelector('#arrival');
     expect(await page.locator('.parts .passed').count()).toBe(1);
-    await page.click('[data-part="1.1b"] a');
+    expect(await page.innerText('#chapter-text h2')).toContain('1.1b');
     for (const count of [1, 2]) {
       await page.click('#show-hint');
       expect(await page.locator('.step-hint p:visible').count()).toBe(count);
     }
+    // A student who goes back to read is left there, until the next part passes.
+    await page.goBack();
+    await page.waitForSelector('#welcome');
+    await tab.check(await solutionOf('typescript', '1.1a'));
+    expect(await page.locator('#welcome:not(:has(pre))').count()).toBe(1);
+    await tab.check(await solutionOf('typescript', '1.1c'));
+    expect(await page.innerText('#chapter-text h2')).toContain('1.1d');
   });
 
   test('a failure shows before the earlier steps have run, and a recommendation can be waived', async () => {

@@ -9,6 +9,8 @@ export interface Section {
   readonly kind: 'introduction' | 'step' | 'part' | 'ending';
   readonly title: string;
   readonly html: string;
+  /** The piece of `html` that says what happens once its code is written. */
+  readonly outcome: string;
 }
 
 export interface StepInfo {

@@ -2,6 +2,8 @@
 import { posix } from 'node:path';
 import { Marked, type Token, type Tokens } from 'marked';
 import { markup, trusted, type Markup } from '../../support/escape.ts';
+import { isLanguage, languages } from '../runtime/languages.ts';
+import { listing, snippet } from './listing.ts';
 import type { Locale } from './protocol.ts';
 
 export interface MarkdownOptions {
@@ -15,6 +17,7 @@ export interface MarkdownOptions {
 
 const texts = {
   check: { en: 'What the check then reports (here for Python)', zh: '此时检查会报告（以 Python 为例）' },
+  pseudocode: { en: 'Pseudocode: write it in your language', zh: '伪代码：请用你的语言写出来' },
   terminal: { en: 'In a terminal', zh: '在终端里' },
   byHand: {
     en: 'Here you need no terminal for this. In the playground, click the leader and write a value. Then kill it, and read the value from the next leader.',
@@ -88,10 +91,14 @@ function link(url: string, content: Markup): Markup {
 
 function codeBlock({ text, lang = '' }: Pick<Tokens.Code, 'text' | 'lang'>, locale: Locale): Markup {
   const [kind = ''] = lang.split(' ');
-  const language = { ts: 'typescript', python: 'python' }[kind];
+  const language = kind === 'ts' ? 'typescript' : kind;
   // The page shows only the block in the student's language.
-  if (language !== undefined) return markup`<div class="in-${language}">${listing(text, false)}</div>`;
-  if (!shellLanguages.includes(kind)) return listing(text, kind === 'diff');
+  if (isLanguage(language))
+    return markup`<div class="in-${language}">${snippet(languages[language].name, listing(text), locale)}</div>`;
+  if (!shellLanguages.includes(kind)) {
+    const code = listing(text, (line) => ({ '+': 'added', '-': 'removed' })[line.charAt(0)] ?? '');
+    return markup`<figure class="code"><figcaption>${texts.pseudocode[locale]}</figcaption>${code}</figure>`;
+  }
   const isCheck = verifyLine.test(text);
   // The durations, and the line breaks of a wide terminal, mean nothing here.
   const shown = isCheck
@@ -100,17 +107,5 @@ function codeBlock({ text, lang = '' }: Pick<Tokens.Code, 'text' | 'lang'>, loca
         .replaceAll(/^(\S (?:step|part|lab) [\w.]+|\S earlier steps) +\d+ s +/gm, '$1  ')
         .replaceAll(/\n {5,}(?=[^\s\d>])/g, ' ')
     : text;
-  return markup`<figure><figcaption>${texts[isCheck ? 'check' : 'terminal'][locale]}</figcaption>${listing(shown, false)}</figure>`;
-}
-
-/** Each line is an element, so that a long one wraps below its own indentation. */
-export function listing(text: string, isDiff: boolean): Markup {
-  const lines = text.split('\n').map((line) => {
-    const style = isDiff ? ({ '+': 'added', '-': 'removed' }[line.charAt(0)] ?? '') : '';
-    const indent = (isDiff ? /^.? */ : /^ */).exec(line)?.[0].length ?? 0;
-    const [, code = line, comment = ''] = /^(.*?\s)(# .*)$/.exec(line) ?? [];
-    const remark = comment === '' ? '' : markup`<i>${comment}</i>`;
-    return markup`<span class="${style}" style="--indent:${indent + 4}ch">${code}${remark}\n</span>`;
-  });
-  return markup`<pre>${lines}</pre>`;
+  return markup`<figure><figcaption>${texts[isCheck ? 'check' : 'terminal'][locale]}</figcaption>${listing(shown)}</figure>`;
 }

@@ -66,8 +66,12 @@ def exchange(number: int, line: str) -> str:
     try:
         event = json.loads(line)
         return start(event) if event["event"] == "start" else process.node.handle(event)
-    except BaseException:
-        return traceback.format_exc()
+    except BaseException as error:
+        # The frames that only call raft.py would push the student's own out of view.
+        own = error.__traceback__
+        while own and own.tb_frame.f_code.co_filename != RAFT:
+            own = own.tb_next
+        return "".join(traceback.format_exception(type(error), error, own or error.__traceback__))
     finally:
         sys.stdout.flush()
         sys.stderr.flush()

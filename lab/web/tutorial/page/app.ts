@@ -3,6 +3,7 @@ import { waivedIn, waiverKey } from '../../../tutorial/waivers.ts';
 import { isLanguage, languages, type Language } from '../../runtime/languages.ts';
 import { openPlayground } from '../../playground/page/open-playground.ts';
 import type { Content, Section, Solution, StepInfo } from '../content.ts';
+import { hasCode, lessonOf } from '../lesson.ts';
 import type { Code, Explanation, PageFailure, Locale, Outcomes, StageLine } from '../protocol.ts';
 import { solvedSources } from '../solved-sources.ts';
 import { Checker, type CheckerEvent } from './checker.ts';
@@ -33,12 +34,16 @@ export class App {
   notice: Notice | undefined;
   /** The steps that have passed, and fail now. They run first, but stay in the progress: an edit may be half done. */
   regressed: readonly string[] = [];
+  /** Set while the section is one that the page has turned to by itself. */
+  arrival: { readonly from: string; readonly to: string } | undefined;
   showsGuide = false;
   checksWhileTyping: boolean;
   readonly #draw: () => void;
   readonly #checker: Checker;
   readonly #works = new Map<Language, Work>();
   #sectionId = '';
+  /** The task that the page has last followed, and the code with which the student reached it. */
+  #reached: { readonly task: string | undefined; readonly source?: string };
   /** The stages of the latest check that have ended. */
   #ended: readonly StageLine[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -54,6 +59,7 @@ export class App {
     this.checksWhileTyping = this.store.get('checks', isString) !== 'on-request';
     this.work = this.#workIn(this.store.get('language', isLanguage) ?? 'typescript');
     this.editor.open(this.work.language, this.work.source);
+    this.#reached = { task: this.task };
   }
 
   get texts(): Texts {
@@ -89,6 +95,16 @@ export class App {
     return this.content.steps.find(({ id }) => this.work.outcomes[id] !== 'passed');
   }
 
+  /** The first part of that step that has not passed, or else the step. */
+  get task(): string | undefined {
+    const step = this.currentStep;
+    return step?.parts.find((id) => !this.hasPassed(id)) ?? step?.id;
+  }
+
+  get #lesson(): Section | undefined {
+    return this.task === undefined ? this.sections.at(-1) : lessonOf(this.sections, this.task);
+  }
+
   get waived(): readonly string[] {
     return waivedIn(Object.keys(this.work.outcomes));
   }
@@ -107,13 +123,14 @@ export class App {
     return [id, this.stepOf(id)?.id ?? id].some((key) => this.work.outcomes[key] === 'passed');
   }
 
-  /** Whether the failure is of a task that the student has not got to in the chapters, and so is no bad news. */
+  /** Whether the failure is of a task that the student has not begun, and so is no bad news. */
   isAhead({ step, part, hasCrashed }: PageFailure): boolean {
     const task = part ?? step;
     if (task === undefined || hasCrashed === true || this.hasPassed(task)) return false;
     const at = this.sections.findIndex(({ id }) => id === task);
     const isUnread = at > this.sections.indexOf(this.section) && this.section.id !== step;
-    return isUnread || this.work.source === this.work.starter;
+    const isUntouched = this.work.source === this.#reached.source && hasCode(this.sections, at);
+    return isUnread || isUntouched || this.work.source === this.work.starter;
   }
 
   get hasUnstoredWork(): boolean {
@@ -125,10 +142,9 @@ export class App {
   /** Shows a section of the chapters. Without a known id, that is where the student has got to. */
   read(id: string): void {
     const isNew = this.work.source === this.work.starter;
-    const step = this.currentStep ?? this.passed.at(-1);
-    const next = step?.parts.findIndex((part) => !this.hasPassed(part)) ?? 0;
-    const fallback = isNew ? '' : next > 0 ? step?.parts[next] : step?.id;
-    this.#sectionId = this.sections.some((section) => section.id === id) ? id : (fallback ?? '');
+    const known = this.sections.find((section) => section.id === id);
+    this.#sectionId = (known ?? (isNew ? undefined : this.#lesson))?.id ?? '';
+    if (this.#sectionId !== this.arrival?.to) this.arrival = undefined;
     this.update({ showsGuide: false, viewer: undefined });
   }
 
@@ -253,7 +269,7 @@ export class App {
 
   #startOver(notice: Notice | undefined): void {
     [this.result, this.viewer, this.notice] = [undefined, undefined, notice];
-    this.regressed = [];
+    [this.regressed, this.arrival, this.#reached] = [[], undefined, { task: this.task }];
     this.check();
   }
 
@@ -318,9 +334,26 @@ export class App {
     if (line.outcome === 'skipped') [this.status, this.result] = ['running', undefined];
   }
 
+  /** Turns to the text of a new task, once. A student who is reading further ahead stays there. */
+  #followTask(failure: PageFailure | undefined): void {
+    const { task, section, sections } = this;
+    const lesson = this.#lesson;
+    const isBroken =
+      failure !== undefined && (failure.hasCrashed === true || (failure.part ?? failure.step) !== task);
+    if (task === this.#reached.task || lesson === undefined || isBroken) return;
+    const isBehind = sections.indexOf(section) < sections.indexOf(lesson) || this.hasPassed(section.id);
+    this.#reached = { task, ...(isBehind && { source: this.work.source }) };
+    if (!isBehind) return;
+    this.arrival = { from: section.id, to: lesson.id };
+    history.replaceState(null, '', `#${section.id}`);
+    history.pushState(null, '', `#${lesson.id}`);
+    this.read(lesson.id);
+  }
+
   #show(status: 'stopped' | 'done', { failure, printed }: Explanation): void {
     this.stages = this.#ended;
     [this.status, this.result] = [status, { failure, printed }];
+    this.#followTask(failure);
     // Code that is still to be written has no faulty line.
     this.editor.mark(failure?.part !== undefined && this.isAhead(failure) ? undefined : failure?.line);
     // After a step has passed, the student needs the next section, and not the viewer in its place.

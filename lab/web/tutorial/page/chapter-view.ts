@@ -4,8 +4,10 @@ import { keyed } from 'lit-html/directives/keyed.js';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
 import { languages } from '../../runtime/languages.ts';
 import type { Section } from '../content.ts';
+import { hasCode } from '../lesson.ts';
+import { listing, snippet } from '../listing.ts';
 import type { App } from './app.ts';
-import { downloadOffer, solutionView, startButtons } from './task-help.ts';
+import { copySnippet, downloadOffer, solutionView, startButtons } from './task-help.ts';
 
 /** A link to a section. It also works if that is the current one, and hidden behind the guide or the viewer. */
 export function sectionLink(app: App, id: string, text: string, style = ''): TemplateResult {
@@ -29,17 +31,24 @@ export function chapterView(app: App): TemplateResult {
   const runNode = ({ target }: MouseEvent): void => {
     if ((target as Element).matches('button.run')) app.openPlayground();
   };
-  return html`<section id="chapter" class="pane" data-language=${work.language} aria-label=${texts.chapter}>
+  return html`<section
+    id="chapter"
+    class="pane"
+    data-language=${work.language}
+    aria-label=${texts.chapter}
+    @click=${copySnippet}
+  >
     <div class="bar">
       ${tab(false, texts.chapter)}${tab(true, texts.guide(languages[work.language].name))}
     </div>
     ${keyed(
       section.id,
       html`<article id="chapter-text" class="text" tabindex="0" ?hidden=${showsGuide} @click=${runNode}>
+        ${arrivalNote(app)}
         <h2>${section.title}</h2>
         ${section === app.sections[0] ? welcome(app) : nothing}
-        ${section.kind === 'ending' ? downloadOffer(app, section.lab) : startButtons(app)}
-        ${unsafeHTML(section.html)} ${solutionView(app)} ${neighbours(app)}
+        ${section.kind === 'ending' ? downloadOffer(app, section.lab) : nothing} ${unsafeHTML(section.html)}
+        ${solutionView(app)} ${startButtons(app)} ${neighbours(app)}
       </article>`,
     )}
     <article id="guide" class="text" lang="en" tabindex="0" ?hidden=${!showsGuide} @click=${openFile}>
@@ -52,15 +61,49 @@ export function chapterView(app: App): TemplateResult {
 
 /** The code of the first part. */
 const firstLines = {
-  typescript: "this.currentTerm += 1;\nthis.role = 'candidate';",
-  python: 'self.current_term += 1\nself.role = "candidate"',
+  typescript: "    this.currentTerm += 1;\n    this.role = 'candidate';",
+  python: '        self.current_term += 1\n        self.role = "candidate"',
 };
 
-function welcome({ texts, work }: App): TemplateResult {
+/** Says why the page has turned to this section, and links to the explanations that it has passed over. */
+function arrivalNote(app: App): TemplateResult | typeof nothing {
+  const { sections, section, arrival, texts } = app;
+  const at = sections.indexOf(section);
+  const previous = sections[at - 1];
+  if (arrival === undefined || previous === undefined) return nothing;
+  if (section.kind === 'step' && !hasCode(sections, at))
+    return html`<p class="hint">${texts.stepRemains}</p>`;
+  const id = section.kind === 'part' ? previous.id : (app.stepOf(previous.id)?.id ?? '');
+  const from = sections.findIndex((each) => each.id === arrival.from);
+  const unread = sections.filter(
+    ({ lab }, each) => each >= from && each < at && lab === section.lab && !hasCode(sections, each),
+  );
+  return html`<div id="arrival">
+    ${passedCard(app, id, sectionLink(app, previous.id, texts.backToText))} ${unsafeHTML(previous.outcome)}
+    ${unread.length === 0 ? nothing : html`<p>${texts.background}${unread.map((each) => html`<br />${sectionLink(app, each.id, each.title)}`)}</p>`}
+  </div>`;
+}
+
+/** Says that a step or a part has passed. */
+export function passedCard(app: App, id: string, link: TemplateResult): TemplateResult {
+  const { texts } = app;
+  const step = app.stepOf(id);
+  const waived = app.waived.filter((name) => step?.cases.includes(name) === true);
+  return html`<div class="card ${waived.length === 0 ? 'pass' : 'undecided'}">
+    <b
+      >${waived.length === 0 ? `✓ ${texts.passes(id, id !== step?.id)}` : texts.passesExcept(id, waived.join(', '))}</b
+    >
+    ${link}
+  </div>`;
+}
+
+function welcome(app: App): TemplateResult {
+  const { texts, work, locale, content } = app;
+  const code = snippet(languages[work.language].name, listing(firstLines[work.language]), locale);
+  const firstTask = html`<b>${texts.firstTask}</b> ${unsafeHTML(code.text)}
+    <p>${texts.afterFirstTask}</p>`;
   return html`<div class="hint" id="welcome">
-    <b>${texts.firstTask}</b>
-    <pre>${firstLines[work.language]}</pre>
-    <p>${texts.afterFirstTask}</p>
+    ${app.task === content.steps[0]?.parts[0] ? firstTask : nothing}
     <ul>
       ${texts.welcome.map((item) => html`<li>${item}</li>`)}
     </ul>

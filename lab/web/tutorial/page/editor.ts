@@ -24,6 +24,7 @@ import { Annotation, EditorState, StateEffect, StateField, type Extension } from
 import { Decoration, EditorView, highlightActiveLineGutter, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { languages, type Language } from '../../runtime/languages.ts';
+import { pasteLines } from '../paste-lines.ts';
 import type { PageFailure } from '../protocol.ts';
 import { typeCompletion, typeDiagnostics, typeHover } from './type-support.ts';
 import { TypeClient } from './type-client.ts';
@@ -81,6 +82,14 @@ const scrollWithin = EditorView.scrollHandler.of((view, { head }, { y }) => {
   return true;
 });
 
+const pasting = EditorView.domEventHandlers({
+  paste({ clipboardData }, view) {
+    const change = pasteLines(view.state, clipboardData?.getData('text/plain') ?? '');
+    if (change !== undefined) view.dispatch(change);
+    return change !== undefined;
+  },
+});
+
 /** Takes the selected suggestion, or else the first. */
 function acceptSuggestion(view: EditorView): boolean {
   if (selectedCompletion(view.state) === null) moveCompletionSelection(true)(view);
@@ -111,7 +120,7 @@ export class Editor {
       modes[language],
       [lineNumbers(), lintGutter(), highlightActiveLineGutter(), markedLine, EditorView.lineWrapping],
       [history(), indentOnInput(), bracketMatching(), closeBrackets(), highlightSelectionMatches()],
-      [syntaxHighlighting(colours), hangingIndent, scrollWithin],
+      [syntaxHighlighting(colours), hangingIndent, scrollWithin, pasting],
       // Without a selected suggestion, Enter still starts a new line.
       autocompletion({
         override: [hasTypes ? typeCompletion(this.#types) : completeAnyWord],

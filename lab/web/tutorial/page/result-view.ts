@@ -2,7 +2,8 @@
 import { html, nothing, type TemplateResult } from 'lit-html';
 import type { PageFailure, StageLine } from '../protocol.ts';
 import type { App } from './app.ts';
-import { sectionLink } from './chapter-view.ts';
+import { passedCard, sectionLink } from './chapter-view.ts';
+import { languageHint } from './language-hint.ts';
 import { downloadOffer, revealHint } from './task-help.ts';
 
 type Optional = TemplateResult | typeof nothing;
@@ -60,11 +61,7 @@ function titleOf({ sections }: App, id: string): string {
 
 /** Leads on from the step or part that the student is reading, once that has passed. */
 function passedBanner(app: App): Optional {
-  const { section, sections, texts, result } = app;
-  const [first = '', second] = app.content.steps[0]?.parts ?? [];
-  // The first section has the code of the first part, and the student should read on there.
-  if (section === sections[0] && result?.failure?.part === second)
-    return html`<div class="card pass" id="passed"><b>✓ ${texts.passes(first, true)}</b></div>`;
+  const { section, sections, result } = app;
   const step = app.stepOf(section.id);
   if (step === undefined || result === undefined || !app.hasPassed(section.id)) return nothing;
   const indexOf = (id: string | undefined): number => sections.findIndex((each) => each.id === id);
@@ -78,12 +75,8 @@ function passedBanner(app: App): Optional {
     failure === undefined ||
     (failure.hasCrashed !== true && indexOf(failure.part ?? failure.step) > indexOf(last));
   if (next === undefined || !stillPasses) return nothing;
-  const waived = app.waived.filter((name) => step.cases.includes(name));
-  return html`<div class="card ${waived.length === 0 ? 'pass' : 'undecided'}" id="passed">
-      <b
-        >${waived.length === 0 ? `✓ ${texts.passes(id, id !== step.id)}` : texts.passesExcept(id, waived.join(', '))}</b
-      >
-      ${sectionLink(app, next.id, `${next.title} →`, 'button primary')}
+  return html`<div id="passed">
+      ${passedCard(app, id, sectionLink(app, next.id, `${next.title} →`, 'button primary'))}
     </div>
     ${step.endsLab ? downloadOffer(app, step.lab) : nothing}`;
 }
@@ -91,13 +84,12 @@ function passedBanner(app: App): Optional {
 function partsView(app: App): Optional {
   const { parts = [] } = app.currentStep ?? {};
   if (parts.length === 0) return nothing;
-  const current = parts.find((id) => !app.hasPassed(id));
   const item = (id: string): TemplateResult =>
     html`<li
       data-part=${id}
       class=${app.hasPassed(id) ? 'passed' : ''}
       title=${titleOf(app, id)}
-      aria-current=${id === current ? 'step' : nothing}
+      aria-current=${id === app.task ? 'step' : nothing}
     >
       ${sectionLink(app, id, app.hasPassed(id) ? `✓ ${id}` : id)}
     </li>`;
@@ -162,12 +154,12 @@ function failureView(app: App, failure: PageFailure): TemplateResult {
   const isAhead = verdict !== 'error' && app.isAhead(failure);
   const { line, rows = [] }: Partial<PageFailure> =
     app.work.source === app.work.starter && isAhead ? {} : failure;
-  const [, unknown] = /(\w+)'? is not defined/.exec(`${headline} ${line?.action ?? ''}`) ?? [];
+  const hint = languageHint(app, failure);
   const printed = app.result?.printed ?? '';
   const isSilent = printed === '' && !['invalid', 'error'].includes(verdict);
-  // A bug in a part's new lines can show in an earlier part.
-  const newPart = app.stepOf(part)?.parts.find((id) => !app.hasPassed(id));
-  const task = isAhead || failure.hasCrashed === true ? undefined : (newPart ?? part ?? step);
+  const isUnread = isAhead && app.section.id !== (part ?? step);
+  // A bug in the new lines can show in an earlier part or step, so the hints are those of the current task.
+  const task = isUnread || step === undefined || failure.hasCrashed === true ? undefined : (app.task ?? step);
   return html`<div
       id="failure"
       class="card ${isAhead ? 'task' : styles[verdict]}"
@@ -177,14 +169,13 @@ function failureView(app: App, failure: PageFailure): TemplateResult {
     >
       <small>${labelOf(app, failure)}</small>
       <b class="headline">${headline}</b>
-      ${line === undefined ? nothing : html`<p><button class="link" id="line" @click=${() => app.editor.goTo(line.number)}>${texts.line(line.number)}</button>${headline.includes(line.action) ? '' : `: ${line.action}`}</p>`}
+      ${line === undefined ? nothing : html`<p><button class="link" id="line" @click=${() => app.editor.goTo(line.number)}>${texts.line(line.number)}</button>${headline.includes(line.action.replace(/^\S+ exited: /, '')) ? '' : `: ${line.action}`}</p>`}
       <div class="actions">
         ${viewer === undefined ? nothing : html`<button id="open-viewer" @click=${() => app.openViewer(failure)}>${texts.openViewer}</button>`}
         ${task === undefined ? nothing : html`<button id="show-hint" @click=${() => revealHint(app, task)}>${texts.showHint}</button>`}
       </div>
     </div>
-    ${unknown === undefined ? nothing : html`<p id="hint">${texts.unknownName(unknown, app.work.language === 'python' ? 'self' : 'this')}</p>`}
-    ${readingView(app, failure)}
+    ${hint === undefined ? nothing : html`<p id="hint">${hint}</p>`} ${readingView(app, failure)}
     ${recommendation === undefined ? nothing : html`<p>${texts.isRecommendation} <button id="waive" class="link" @click=${() => app.setWaived(recommendation, true)}>${texts.waive}</button></p>`}
     ${printedView(app)} ${eventsView(app, failure)}
     <dl>

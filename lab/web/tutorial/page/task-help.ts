@@ -1,5 +1,10 @@
 /** What helps a student who is stuck, or who could lose work: hints, solutions, and a download after each lab. */
 import { html, nothing, type TemplateResult } from 'lit-html';
+import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
+import { joined, markup } from '../../../support/escape.ts';
+import { languages } from '../../runtime/languages.ts';
+import { codeChanges } from '../code-changes.ts';
+import { listing, snippet } from '../listing.ts';
 import type { App } from './app.ts';
 import { download } from './files.ts';
 
@@ -30,23 +35,28 @@ export function startButtons(app: App): Optional {
   </p>`;
 }
 
-export function solutionView({ texts, section, solutions }: App): Optional {
-  const solution = solutions.find(({ id }) => id === section.id);
-  if (solution === undefined) return nothing;
-  const lines = solution.patch
-    .split('\n')
-    .slice(3, -1)
-    .map((line) => {
-      const style = { '+': 'added', '-': 'removed' }[line.charAt(0)] ?? '';
-      return html`<span class=${style}
-        ><span class="sign">${line.startsWith('@@') ? '…' : line.charAt(0)}</span
-        >${line.startsWith('@@') ? '' : line.slice(1)}</span
-      >`;
-    });
+export function solutionView({ texts, section, solutions, work, locale }: App): Optional {
+  const at = solutions.findIndex(({ id }) => id === section.id);
+  if (at < 0) return nothing;
+  const changes = codeChanges(work.given[at] ?? '', work.given[at + 1] ?? '');
+  const pieces = changes.map(({ isInClass, before, after }) => {
+    if (after === '') return markup`<p>${texts.remove}</p>${listing(before.trimEnd(), () => 'removed')}`;
+    const kept = before.split('\n');
+    const code = listing(after.trimEnd(), (line) => (kept.includes(line) ? '' : 'added'));
+    return snippet(before === '' ? texts.add(isInClass) : texts.replace, code, locale);
+  });
   return html`<details id="solution">
-    <summary>${texts.solution}</summary>
-    <pre>${lines}</pre>
+    <summary>${texts.solution(languages[work.language].name)}</summary>
+    ${unsafeHTML(joined(pieces).text)}
   </details>`;
+}
+
+/** Handles a click on a snippet's button. The code is also selected, because only a secure origin has a clipboard. */
+export async function copySnippet({ target }: MouseEvent): Promise<void> {
+  const code = (target as Element).closest('button.copy')?.closest('figure')?.querySelector('pre');
+  if (code === null || code === undefined) return;
+  getSelection()?.selectAllChildren(code);
+  if (isSecureContext) await navigator.clipboard.writeText(code.textContent);
 }
 
 /** Safari deletes the storage of a site after a week without a visit. */

@@ -22,7 +22,8 @@ const en = {
   guide: (language: string) => `${language} guide`,
   guideHint: 'This is the README of your starter. What your node prints appears under the result.',
   firstTask: 'Start here: type these two lines into tick().',
-  afterFirstTask: 'Your nodes then start elections, and your first check passes. Read on to see why.',
+  afterFirstTask:
+    'Your nodes then start elections. Whenever a check passes, this text turns to your next task.',
   welcome: [
     'Your node is already created: its one file is in the editor, and is saved in this browser as you type.',
     'The guide above shows how the pseudocode looks in your language. The tutorial calls it the README.',
@@ -32,7 +33,13 @@ const en = {
   startFromPart: 'Start from this part',
   startHint: 'Loads the solution of everything before it. Your own version is kept.',
   backToOwn: 'Back to my version',
-  solution: 'Solution',
+  solution: (language: string) => `Solution in ${language}`,
+  add: (isInClass: boolean): string => (isInClass ? 'Add this to the class' : 'Add this above the class'),
+  remove: 'Remove this:',
+  replace: 'Replace your version with this',
+  backToText: 'Lines left to write? Go back',
+  stepRemains: 'All parts pass, but the step’s own checkpoint does not. See the result, and the hints below.',
+  background: 'If you have not read them yet, these explain the ideas:',
   keepCopy: (lab: number) =>
     `Lab ${lab} is done. Keep a copy of your work: a browser may delete it, Safari after a week without a visit.`,
 
@@ -85,6 +92,9 @@ const en = {
   line: (number: number) => `Line ${number}`,
   unknownName: (name: string, self: string) =>
     `If ${name} is from the plumbing, add it to the import at the top; the guide lists those names. If it is your own field or method, write ${self}.${name}.`,
+  dictKey: (key: string) => `In Python, a message is a dict: write ["${key}"] instead of .${key}.`,
+  emptyBlock: 'Indent the lines of a block. If it has none yet, write pass: a comment is not enough.',
+  pastedPseudocode: 'If this line is pseudocode, the guide shows how to write it in your language.',
   read: 'Read',
   taughtIn: 'Taught in',
   labels: {} as Readonly<Partial<Record<string, string>>>,
@@ -157,7 +167,7 @@ const zh: Texts = {
   guide: (language) => `${language} 指南`,
   guideHint: '这是起始代码的 README（英文）。节点打印的内容显示在结果下方。',
   firstTask: '从这里开始：在 tick 方法里输入这两行。',
-  afterFirstTask: '你的节点随即开始选举，第一项检查也就通过了。接着往下读，看看这是为什么。',
+  afterFirstTask: '你的节点随即开始选举。每通过一项检查，课文就会翻到下一个任务。',
   welcome: [
     '你的节点已经建好：要写的那个文件就在编辑器里，输入时自动保存在这个浏览器中。',
     '上方的指南说明伪代码在你的语言里怎么写。课文称它为 README。',
@@ -167,7 +177,13 @@ const zh: Texts = {
   startFromPart: '从这一小节开始',
   startHint: '载入此前所有内容的解答。你自己的版本会保留。',
   backToOwn: '回到我的版本',
-  solution: '解答',
+  solution: (language) => `${language} 解答`,
+  add: (isInClass) => (isInClass ? '添加到类中' : '添加到类的上方'),
+  remove: '删除这段：',
+  replace: '用它替换你的版本',
+  backToText: '还有没写完的行？返回',
+  stepRemains: '所有小节都已通过，但这一步的检查点还没有。请看结果和下面的提示。',
+  background: '如果还没读过，这些内容解释了其中的思路：',
   keepCopy: (lab) =>
     `实验 ${lab} 已完成。请保存一份代码：浏览器可能会删除它，Safari 在一周未访问后就会删除。`,
 
@@ -213,6 +229,9 @@ const zh: Texts = {
   line: (number) => `第 ${number} 行`,
   unknownName: (name, self) =>
     `如果 ${name} 来自起始代码的 plumbing，请把它加到文件开头的 import 里；指南列出了这些名字。如果它是你自己的字段或方法，请写成 ${self}.${name}。`,
+  dictKey: (key) => `在 Python 中，消息是字典：请写 ["${key}"]，而不是 .${key}。`,
+  emptyBlock: '代码块中的行要缩进。如果还没有内容，请写 pass，只有注释是不够的。',
+  pastedPseudocode: '如果这一行是伪代码，指南说明了它在你的语言里怎么写。',
   read: '请阅读',
   taughtIn: '讲解见',
   labels: {
