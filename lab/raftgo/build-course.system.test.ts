@@ -27,7 +27,7 @@ describeWith('go')('with Go', () => {
     home = await mkdtemp(join(tmpdir(), 'raft-lab-course-test-'));
     folder = join(home, 'my raft');
     program = join(home, 'node');
-    await cp(sample, folder, { recursive: true });
+    await cp(sample, folder, { recursive: true, filter: (path) => path !== join(sample, 'services') });
   });
   afterAll(() => rm(home, { recursive: true, force: true }));
 
