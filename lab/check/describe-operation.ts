@@ -51,7 +51,7 @@ export function describeOperation(operation: Operation, timeText: TimeText): str
   const until = endNs === Infinity ? 'the end of the run' : timeText(endNs);
   const notes = [completion?.error, attemptsOf(operation)].filter((note) => note !== undefined);
   const ended = [outcome, ...notes.map((note) => `(${note})`)].join(' ');
-  return `process ${process} at ${nodeOf(operation)}, ${timeText(startNs)} to ${until}: ${callOf(operation)}, ${ended}`;
+  return `client ${process} at ${nodeOf(operation)}, ${timeText(startNs)} to ${until}: ${callOf(operation)}, ${ended}`;
 }
 
 /** Formats the request and its response, if there is one, for example `read x0 → "c3-7"`. */

@@ -18,6 +18,8 @@ import { replaceFile } from '../support/replace-file.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine, printLine } from './log-line.ts';
 import { storedInfo } from './report.ts';
+import type { CheckedRun } from '../stages/run-result.ts';
+import { withShrunkRun } from '../stages/shrink/shrunk-run.ts';
 
 interface Request extends Pick<StageContext, 'expected'>, Pick<NodeOptions, 'env'> {
   readonly ms: number;
@@ -40,8 +42,9 @@ export async function shrinkToScenario(
   logLine(describeWait(ms), 'progress');
   const failed = withExpectedFailures(judgement, expected);
   let shrunk: ShrunkScenario;
+  let example: CheckedRun | undefined;
   if (record?.simulated === undefined)
-    shrunk = await shrinkOnClusters(await buildNode(spec, context), context, failed, ms);
+    ({ shrunk, example } = await shrinkOnClusters(await buildNode(spec, context), context, failed, ms));
   else {
     const { simulator } = await buildVirtualTestbed({ ...spec, cluster: 'auto' }, context);
     shrunk = await shrinkInSimulator(simulator, context, { judgement: failed, mode: record.simulated }, ms);
@@ -52,7 +55,8 @@ export async function shrinkToScenario(
     return false;
   }
   const { facts } = judgement;
-  await checkRun(facts, { ...(await storedInfo(folder, facts.history)), shrunkScenario }, context, judgement);
+  const checked = await checkRun(facts, await storedInfo(folder, facts.history), context, judgement);
+  await withShrunkRun(checked, shrunkScenario, example, context);
   if (copy !== undefined) await replaceFile(copy, shrunkScenario.text);
   printLine(
     `${shrunkScenario.text}\nThe run was ${describeShrunk(shrunk)}. To run them: ${shrunkScenario.replay}`,

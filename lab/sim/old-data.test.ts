@@ -82,7 +82,7 @@ test('a failure counts the lost writes, and names their node and fault', async (
     ['w20', 'w21', 'w22', 'w23'].map((key) => ({ node: 'n2', key, isCorrupt: key === 'w23' })),
   );
   expectGolden(
-    `${describeDataLoss(judgement.facts, 'w23').join('\n')}\n`,
+    `${describeDataLoss(judgement.facts).join('\n')}\n`,
     new URL('testdata/old-data.golden.txt', import.meta.url),
   );
 });

@@ -1,4 +1,4 @@
-/** Real failures of mutants, found in virtual time, fit a terminal of 40 lines and 100 columns. */
+/** Real failures of mutants, found in virtual time, fit a terminal of 24 lines and 100 columns. */
 import { expect, test } from '@jest/globals';
 import { selectCases } from '../conformance/cases/all-cases.ts';
 import { suiteFailure } from '../conformance/report/suite-failure.ts';
@@ -11,16 +11,18 @@ import { mutantNamed } from '../support/mutants.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { simDefaults } from './sim-plan.ts';
 import { simulate } from './sim-run.ts';
+import { briefScreen, failureLinesMax } from '../results/report/brief-screen.ts';
 
 function expectOneScreen(failure: FailureScreen | undefined): void {
   if (failure === undefined) throw new Error('the mutant did not fail');
-  const text = renderFailure(failure);
+  const text = renderFailure(briefScreen(failure), { lines: failureLinesMax });
   const lines = text.split('\n');
-  // The user's command and the next prompt take one line each.
-  expect(lines.length + 2).toBeLessThanOrEqual(40);
+  expect(lines.length).toBeLessThanOrEqual(21);
   expect(lines.filter((line) => line.length > 100 || line.includes('{"raft"'))).toEqual([]);
   expect(lines.flatMap((line, at) => (/^\S|\bFAIL\b/.test(line) ? at : []))).toEqual([0]);
-  expect(text).toMatch(/^ +\d+\.\d+ s {2}\S[^]*^ {2}(?:rule|test) {2}[^]*^ {2}replay {2}[^]*\.html$/m);
+  expect(text).toMatch(
+    /^ [ ⋮]+\d+\.\d+ s {2}\S[^]*^ {2}(?:rule|test|expected) {2}[^]*^ {2}replay {2}[^]*\.html$/m,
+  );
 }
 
 test.each([

@@ -70,3 +70,11 @@ export function harmlessRules({ findings = [] }: Pick<StageResult, 'findings'>):
   // A second vote is reported under the other rule if the node has restarted since the first.
   return rules.includes('one-vote-a-term') ? [...rules, 'votes-remembered'] : rules;
 }
+
+/** Explains the failure of a run with another screen. */
+export function withScreen<Evidence>(
+  result: StageResult<Evidence>,
+  screen: FailureScreen,
+): StageResult<Evidence> {
+  return { ...result, screen, findings: (result.findings ?? []).map((finding) => ({ ...finding, screen })) };
+}

@@ -40,7 +40,9 @@ export function findingOfRun(
   const common = { name: `seed ${facts.plan.seed}`, location, run, scenario };
   const impacts = properties
     .filter(({ verdict, concern }) => verdict === 'fail' && (concern === 'safety' || concern === 'liveness'))
-    .flatMap((property) => impactsOf(property, cause && raftRules[cause.rule].impact));
+    .flatMap((property) =>
+      impactsOf(property, cause && isObserved(cause) ? raftRules[cause.rule].impact : undefined),
+    );
   const [worst = stuck] = impacts.toSorted(worstFirst);
   return {
     ...common,

@@ -200,7 +200,9 @@ export function activeFaultsOf({ faults }: Conditions): readonly NemesisEvent['v
 }
 
 /** Returns the directed links between nodes that these faults block completely. */
-export function cutsBy(faults: readonly NemesisEvent['value'][]): readonly LinkRule['flow'][] {
+export function cutsBy(
+  faults: readonly { readonly rules: readonly LinkRule[] }[],
+): readonly LinkRule['flow'][] {
   return faults
     .flatMap(({ rules }) => rules)
     .filter((rule) => isCut(rule) && rule.flow.from !== 'clients' && rule.flow.to !== 'clients')

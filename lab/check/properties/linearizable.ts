@@ -89,7 +89,7 @@ function earliestFirst(
       violationEvidence(partition, operations, at < evidenceMax || facts.accepts ? facts : undefined),
     );
   if (first === undefined) return [];
-  const loss = describeDataLoss(facts, operations.get(first.events[0] ?? -1)?.key);
+  const loss = describeDataLoss(facts);
   return [{ ...first, details: [...(first.details ?? []), ...loss] }, ...others];
 }
 
@@ -170,19 +170,17 @@ function violationEvidence(
 
 function describeRetries(operation: Operation): string[] {
   const attempts = attemptsOf(operation);
-  return attempts === undefined
-    ? []
-    : [`The ${operation.f} of process ${operation.process} was ${attempts}.`];
+  return attempts === undefined ? [] : [`The ${operation.f} of client ${operation.process} was ${attempts}.`];
 }
 
-/** Returns how the checker's explanations refer to operations: by process, node and time. */
+/** Returns how the checker's explanations refer to operations: by client, node and time. */
 function wordingOf(operations: Operations, timeText: TimeText): Wording {
   return {
     who: (id) => {
       const operation = operations.get(id);
       return operation === undefined
         ? `operation ${id}`
-        : `process ${operation.process} at ${nodeOf(operation)}`;
+        : `client ${operation.process} at ${nodeOf(operation)}`;
     },
     began: (id) => timeText(operations.get(id)?.startNs ?? 0),
     ended: (id) => timeText(operations.get(id)?.endNs ?? 0),

@@ -45,9 +45,8 @@ export async function reproducerOfRun(
   if (signal.aborted) return undefined;
   const run = failedRun(judgement);
   if (typeof run === 'string') return undefined;
-  const seen = judgement.properties.find(({ verdict }) => verdict === 'fail')?.evidence[0]?.summary ?? '';
   logLine(
-    `The run failed. ${seen}\nSearching for a reproducer for up to ${timeLimitMs / 1_000} s. Ctrl-C ends the search early; --no-shrink turns it off.`,
+    `Searching for a reproducer for up to ${timeLimitMs / 1_000} s. Ctrl-C ends the search early; --no-shrink turns it off.`,
     'progress',
   );
   try {

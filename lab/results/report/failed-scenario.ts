@@ -2,8 +2,9 @@ import { scenarioAt } from '../../check/facts/scenarios.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { lineText } from '../../formats/plan/scenario/planned-scenario.ts';
 import { buildStory } from '../story/build-story.ts';
-import type { Row } from './failure-screen.ts';
 import type { RunInfo, ShrunkScenario } from './run-info.ts';
+import type { Story } from '../story/story.ts';
+import type { Text } from '../story/text.ts';
 
 /** The name of the shrunk scenario's file in the folder of its run. */
 export const failedScenarioFile = 'failed.scenario';
@@ -21,16 +22,27 @@ export function failedScenario(judgement: Judgement): ReturnType<typeof scenario
     : scenarioAt(facts, atNs);
 }
 
-/** Says where the failure showed, what it was shrunk to, and how to run that. */
-export function scenarioRows(judgement: Judgement, { shrunkScenario: shrunk }: RunInfo): Row[] {
-  const rows: Row[] = [
-    [
-      'scenario',
-      [describePlace(judgement) ?? [], shrunk === undefined ? [] : describeShrunk(shrunk)].flat().join('; '),
-    ],
-    ['shrunk', shrunk !== undefined && 'text' in shrunk ? (shrunk.replay ?? '') : ''],
-  ];
-  return rows.filter(([, text]) => text !== '');
+/** The folder, within that of a failed run, with a run of its shrunk scenario. */
+export const shrunkRunFolder = 'shrunk';
+
+export const unshrunkCaveat: Text = {
+  en: 'These faults were active, but may not be the cause.',
+  zh: '这些故障当时处于生效状态，但未必是原因。',
+};
+
+/** Says what the story's faults are: a shrunk scenario, or merely those that were active. */
+export function describeScenario(
+  story: Story,
+  judgement: Judgement,
+  { shrunkScenario: shrunk }: RunInfo,
+): string {
+  if (story.isShrunk) return shrunk === undefined ? '' : describeShrunk(shrunk);
+  const origin = [describePlace(judgement), shrunk && describeShrunk(shrunk)]
+    .filter((text) => text !== undefined)
+    .join('; ');
+  return story.steps.some(({ isFault }) => isFault)
+    ? `${origin || 'not shrunk'}. ${unshrunkCaveat.en}`
+    : origin;
 }
 
 function describePlace(judgement: Judgement): string | undefined {
@@ -42,13 +54,13 @@ function describePlace(judgement: Judgement): string | undefined {
 
 export function describeShrunk(shrunk: ShrunkScenario): string {
   if ('reason' in shrunk) return `no shrunk scenario: ${shrunk.reason}`;
-  const { text, runs, failures } = shrunk;
+  const { text, runs, failures, isMinimal } = shrunk;
   if (runs === 0) return `saved as ${lengthOf(text)} lines, without shrinking`;
   const often =
     runs === 1 && !/^copies /m.test(text)
       ? 'again'
       : `in ${failures < runs ? 'only ' : ''}${failures} of ${runs} runs`;
-  return `shrunk to ${lengthOf(text)} lines, which failed ${often}`;
+  return `shrunk to ${lengthOf(text)} lines${isMinimal === false ? ' (some may be needless)' : ''}, which failed ${often}`;
 }
 
 /** Counts the settings and the actions of a shrunk scenario. */

@@ -9,7 +9,7 @@ export interface Layout extends TerminalStyle {
 }
 
 const stepLinesMax = 3;
-const setupStepsMax = 5;
+const setupStepsMax = 8;
 const inputStepsMax = 6;
 const gapMark = '⋮';
 

@@ -4,8 +4,8 @@ import type { Facts } from '../../check/facts/facts.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import type { PrintedException } from '../../formats/history/find-exception.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { diskFaultsIn } from '../story/story-events.ts';
 import type { Story } from '../story/story.ts';
+import { injectedSteps } from '../../check/facts/steps.ts';
 
 export type IsRelated = (node: NodeId, exception: PrintedException) => boolean;
 
@@ -37,9 +37,10 @@ export function relatedTo(story: Story, { concern }: PropertyResult, facts: Fact
 
 /** Rejects the exceptions that a node printed while the lab made its disk fail. */
 export function notInjected(facts: Facts): IsRelated {
-  const failures = diskFaultsIn(facts).filter(({ change }) => change === 'disk-failed');
+  const failures = injectedSteps(facts.steps).filter(({ fault }) => fault.kind === 'failing-disk');
   return (node, { seconds = -1 }) =>
     !failures.some(
-      ({ nodes, atNs, untilNs }) => nodes.includes(node) && atNs <= seconds * 1e9 && seconds * 1e9 <= untilNs,
+      ({ nodes, times: [, atNs, , untilNs] }) =>
+        nodes.includes(node) && atNs <= seconds * 1e9 && seconds * 1e9 <= untilNs,
     );
 }

@@ -63,9 +63,6 @@ const claims: readonly Partial<Record<Part, number>>[] = [
   { steps: 20, faults: 10, bugs: 24, facts: 14, others: 6, notes: 8, counts: 10 },
 ];
 
-const tightLinesMax = 24;
-const tightStepsMax = 5;
-
 const labelWidth = 12;
 const rowIndent = labelWidth + 4;
 
@@ -80,11 +77,7 @@ export function renderFailure(
   };
   const fit = fitters(screen, layout);
   const node = screen.node === undefined ? [] : [truncated(screen.node, layout.columns - rowIndent)];
-  // On a small screen, one more step says more than the path of the output, which is next to the report.
-  const isTight =
-    lines <= tightLinesMax && screen.report !== undefined && (screen.steps?.length ?? 0) > tightStepsMax;
-  const paths = linkRows(isTight ? { ...screen, outputPath: undefined } : screen);
-  const links = [...node.map((text): Row => ['node', text]), ...paths].map(
+  const links = [...node.map((text): Row => ['node', text]), ...linkRows(screen)].map(
     ([label, text]) => rowHead(label, layout) + text,
   );
   const used = paragraphs.filter((parts) => parts.some((part) => fit[part](1).length > 0));

@@ -1,4 +1,4 @@
-/** The screen of a run has one finding, with the fault that caused it. */
+/** The screen of a run has one finding, with the faults that were active. */
 import { expect, test } from '@jest/globals';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge } from '../../legacy/library.ts';
@@ -6,6 +6,7 @@ import { nodeChange } from '../story/step-text.ts';
 import { exceptionRows, runOutput } from './node-output.ts';
 import { runFailure } from './run-failure.ts';
 import { smallRunInfo } from './testdata/small-run.ts';
+import { crashText } from '../story/fault-text.ts';
 
 const started = (): RunBuilder => new RunBuilder().allUp(1).phase(2, 'faults');
 const panic = (ms: number): string =>
@@ -34,8 +35,8 @@ function lostWrite(from = 9_990): RunBuilder {
 }
 
 test.each([9_990, 10_010])('shows a power cut during which a write from %d ms was acknowledged', (from) => {
-  expect(screenOf(lostWrite(from))?.steps?.map(({ text }) => text)).toContain(
-    nodeChange('lost-power', nodes).sentence.en,
+  expect(screenOf(lostWrite(from))?.steps?.map(({ text }) => text)).toContainEqual(
+    expect.stringContaining(crashText('power-cut', nodes).en),
   );
 });
 
@@ -45,7 +46,7 @@ test('shows the crash during which a node missed the write', () => {
     .write('one', { process: 0, from: 200, to: 210 })
     .life(300, 'n3', 'up', 2)
     .read(null, { process: 1, from: 400, to: 410, node: 'n3' });
-  expect(screenOf(run)?.steps?.[0]?.text).toBe(nodeChange('killed', ['n3']).sentence.en);
+  expect(screenOf(run)?.steps?.[0]?.text).toEqual(killed('n3'));
 });
 
 test.each([
@@ -101,7 +102,7 @@ test.each([
 });
 
 const textsOf = (run: RunBuilder): string[] => screenOf(run)?.steps?.map(({ text }) => text) ?? [];
-const killed = (...which: string[]): string => nodeChange('killed', which).sentence.en;
+const killed = (...which: string[]) => expect.stringContaining(crashText('kill', which).en);
 const miss = { process: 1, from: 3_000, to: 3_010, node: 'n3' };
 
 test.each([
@@ -110,12 +111,16 @@ test.each([
     'a status without a term',
     {
       f: 'partial-status',
-      value: { life: 1, asked: 4e8, status: { id: 'n3', leader: null, features: [], snapshotsInstalled: 1 } },
+      value: {
+        life: 2,
+        asked: 24e8,
+        status: { id: 'n3', leader: null, features: [], snapshotsInstalled: 1 },
+      },
     },
   ],
 ])('shows the kills on each side of a lost write, and an install that is known from %s', (_, install) => {
   const run = started()
-    .observe(500, { ...install, node: 'n3' })
+    .observe(2_500, { ...install, node: 'n3' })
     .life(1_000, 'n2', 'down', 1)
     .write('one', { process: 0, from: 1_050, to: 1_060 })
     .life(1_100, 'n1', 'down', 1)
@@ -123,10 +128,11 @@ test.each([
     .life(2_000, 'n2', 'up', 2)
     .life(2_000, 'n3', 'up', 2);
   expect(textsOf(run.read(null, miss))).toEqual([
-    expect.stringMatching(/n3.*snapshot/),
     killed('n2'),
     expect.stringContaining('one'),
-    killed('n1', 'n3'),
+    killed('n1'),
+    killed('n3'),
+    expect.stringMatching(/n3.*snapshot/),
     expect.stringContaining('∅'),
   ]);
 });
@@ -137,7 +143,7 @@ test('shows the kill of the node that acknowledged a lost write, and the pause o
     .life(200, 'n1', 'down', 1)
     .step(1_000, 2_000, 'p', { kind: 'pause', target: 'n3' }, { nodes: ['n3'] });
   expect(textsOf(run.read(null, miss))).toEqual(
-    expect.arrayContaining([killed('n1'), nodeChange('paused', ['n3']).sentence.en]),
+    expect.arrayContaining([killed('n1'), expect.stringMatching(/pauses n3/)]),
   );
 });
 
@@ -148,7 +154,7 @@ test('shows the kill of a single node after which the cluster served nothing', (
     .life(300, 'n1', 'up', 2)
     .phase(1_000, 'recover')
     .write('two', { process: 0, from: 1_100, to: 9_000, outcome: 'info' });
-  expect(textsOf(run)).toContain(killed('n1'));
+  expect(textsOf(run)).toContainEqual(killed('n1'));
 });
 
 /** n3 misses a write that its snapshot covers. That suggests an incomplete snapshot, but does not prove it. */
@@ -159,21 +165,20 @@ const missAfterSnapshot = (): RunBuilder =>
     .status(2_000, 'n3', { appliedIndex: 9, snapshotIndex: 9, snapshotsInstalled: 1 })
     .read(null, miss);
 
-test('an inferred rule is the probable cause, but not the headline', () => {
-  const { headline, facts = [] } = screenOf(missAfterSnapshot()) ?? {};
-  expect(headline).not.toContain('snapshot');
-  expect(facts).toContainEqual(['cause', expect.stringMatching(/^Probable.*snapshot/)]);
+test('an inferred rule stays in the results, but the screen does not name it', () => {
+  const { headline, facts } = screenOf(missAfterSnapshot()) ?? {};
+  expect(JSON.stringify({ headline, facts })).not.toContain('snapshot');
   expect(judge(missAfterSnapshot().build()).cause?.rule).toBe('snapshots-are-whole');
 });
 
-test('a screen follows the first key that failed, without the rule or the times of another', () => {
+test('a screen follows the first key that failed, without the rule of another', () => {
   const run = missAfterSnapshot()
     .write('two', { process: 2, from: 50, to: 60, key: 'first' })
     .read(null, { process: 2, from: 70, to: 80, key: 'first' })
     .observe(4_000, { f: 'read-back', node: 'n3', value: { since: 0, unread: 0, keys: 2, asLeader: true } });
   const { headline, steps, facts } = screenOf(run) ?? {};
-  expect(headline).toContain('first');
-  expect(facts).toContainEqual(['when', expect.stringMatching(/^first /)]);
+  expect(headline).toMatch(/^2 acknowledged/);
+  expect(steps?.[0]?.text).toContain('first');
   expect(JSON.stringify({ steps, facts })).not.toMatch(/\bx\b|§/);
 });
 
@@ -183,14 +188,14 @@ test('different hashes are the headline, with the install that came before them'
     .status(200, 'n3', { appliedIndex: 7, appliedHash: 'bb', snapshotsInstalled: 1 });
   const { headline, steps } = screenOf(run) ?? {};
   expect(headline).toMatch(/n2 and n3.* 7/);
-  expect(steps?.[0]?.text).toBe(nodeChange('installed', ['n3']).sentence.en);
+  expect(steps?.[0]?.text).toBe(nodeChange('installed', 'n3').sentence.en);
 });
 
 test('a rule that was inferred from an earlier finding is not quoted', () => {
   const run = lostWrite()
     .status(100, 'n2', { appliedIndex: 1, appliedHash: 'aa' })
     .status(100, 'n3', { appliedIndex: 1, appliedHash: 'bb' });
-  expect(screenOf(run)?.facts).toContainEqual(['rule', '']);
+  expect(screenOf(run)?.facts?.map(([label]) => label)).not.toContain('rule');
 });
 
 test.each([

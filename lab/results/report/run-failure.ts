@@ -1,5 +1,4 @@
 /** Describes a failed run for the terminal. */
-import { describeDataLoss } from '../../check/diagnosis/data-loss.ts';
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
 import { isSubCheck, type PropertyResult } from '../../check/property.ts';
@@ -10,18 +9,18 @@ import type { Story, StoryStep } from '../story/story.ts';
 import { timeOf, type Language } from '../story/text.ts';
 import { comparisonRows } from './comparison.ts';
 import { exitIn, linesWithoutException } from './crash-lines.ts';
-import { scenarioRows } from './failed-scenario.ts';
 import { describeFailureFaults } from './failure-faults.ts';
 import type { FailureScreen, Row, ScreenStep } from './failure-screen.ts';
 import { storyHeadline } from './headline.ts';
 import { runOutput, withNodeOutput } from './node-output.ts';
 import { relatedTo } from './related-exceptions.ts';
 import { checkCommand, testedOf, type RunInfo } from './run-info.ts';
+import { describeScenario } from './failed-scenario.ts';
 
 const labels = {
   observed: { en: 'observed', zh: '现象' },
-  cause: { en: 'cause', zh: '原因' },
-  likelyCause: { en: 'likely cause', zh: '可能的原因' },
+  expected: { en: 'expected', zh: '预期' },
+  violation: { en: 'violation', zh: '违规' },
   rule: { en: 'rule', zh: '规则' },
 } as const;
 
@@ -41,15 +40,11 @@ export function runFailure(
   if (story === undefined || explained === undefined) return undefined;
   const { source, reproducer, notes = [] } = info;
   const { evidence } = story;
-  const cause = (story.faultyBehaviour ?? story.probableCause)?.[language] ?? '';
-  const observed = (language === 'en' ? evidence.summary : undefined) ?? story.symptom[language];
   const steps = source === undefined ? storySteps(story, language) : sourceSteps(story, source, language);
   const atExit = exitIn(evidence, facts.history);
   // The details of a linearizability violation are client operations, which the steps already show.
   const details = isLinearizability(explained.name) ? [] : (evidence.details ?? []);
-  const [extent = '', timing = ''] = isLinearizability(explained.name)
-    ? describeDataLoss(facts, story.key)
-    : [];
+  const replay = replayOf(info);
   const screen: FailureScreen = {
     headline: storyHeadline(story, source)[language],
     steps,
@@ -57,14 +52,8 @@ export function runFailure(
     output: atExit === undefined ? details : linesWithoutException(atExit.output),
     facts: [
       ['shows at', source?.location === undefined ? '' : describeLocation(source.location)],
-      ['lost', extent],
-      ['when', timing],
-      [labels.observed[language], cause !== '' && observed.includes(cause) ? '' : observed],
-      [
-        labels[story.certainty === 'observed' ? 'likelyCause' : 'cause'][language],
-        steps.some(({ isKey, text }) => isKey === true && text === cause) ? '' : cause,
-      ],
-      [labels.rule[language], story.correctBehaviour?.[language] ?? ''],
+      ...explanation(story, steps, language),
+      ['scenario', describeScenario(story, judgement, info)],
     ],
     others: properties
       .filter((property) => property.verdict === 'fail' && property !== explained)
@@ -78,9 +67,9 @@ export function runFailure(
       ['similar', story.isDiagnosisObserved ? (info.known ?? '') : ''],
     ],
     node: testedOf(info),
-    replay: reproducer?.again ?? info.replay,
+    replay,
     report: `${info.directory}/report.html`,
-    links: [...scenarioRows(judgement, info), ...links(info)],
+    links: otherCommands(info).filter(([, text]) => text !== '' && text !== replay),
   };
   return withNodeOutput(screen, {
     ...runOutput(judgement, info),
@@ -89,12 +78,27 @@ export function runFailure(
   });
 }
 
+/** Says each fact once: what the headline or a step has said is left out. */
+function explanation(story: Story, steps: readonly ScreenStep[], language: Language): Row[] {
+  const { headline, evidence, expected, correctBehaviour: rule } = story;
+  const said = [headline[language], ...steps.map(({ text }) => text)];
+  const violation = story.faultyBehaviour?.[language];
+  const isViolation = violation !== undefined && evidence.summary.includes(violation.slice(0, -1));
+  const observed = expected === undefined && language === 'en' && !isViolation ? evidence.summary : '';
+  const rows: Row[] = [
+    [labels.observed[language], observed],
+    [labels.violation[language], violation ?? ''],
+    [labels[rule === undefined ? 'expected' : 'rule'][language], (rule ?? expected)?.[language] ?? ''],
+  ];
+  return rows.filter(([, text]) => text !== '' && !said.includes(text));
+}
+
 function storySteps({ steps }: Story, language: Language): ScreenStep[] {
   return steps.map((step) => screenStep(step, timeOf(step.atNs), language));
 }
 
 function screenStep(
-  { sentence, mark, printed, isDecisive }: StoryStep,
+  { sentence, isEvidence, printed, isFault }: StoryStep,
   label: string,
   language: Language,
 ): ScreenStep {
@@ -102,8 +106,8 @@ function screenStep(
   return {
     label,
     text: sentence[language],
-    isKey: mark !== undefined || waits.length > 0,
-    ...(isDecisive === true && { isSetup: true }),
+    isKey: isEvidence,
+    ...(isFault === true && { isSetup: true }),
     quote: () => waits,
   };
 }
@@ -144,13 +148,24 @@ function countRows({ properties, skipped, notJudged }: Judgement): Row[] {
     .map(([label, names]) => [label, `${names.length}: ${names.join(', ')}`]);
 }
 
-/** `replay` is the quickest way to see the failure again. If that is a reproducer, `rerun` repeats the whole run. */
-function links(info: RunInfo): Row[] {
+function scenarioCommand({ shrunkScenario: shrunk }: RunInfo): string | undefined {
+  return shrunk !== undefined && 'text' in shrunk ? shrunk.replay : undefined;
+}
+
+/** A simulated run repeats exactly. A real one does not, so its scenario is better, which runs in many copies. */
+function replayOf(info: RunInfo): string | undefined {
+  return (
+    (info.cluster === 'sim' ? undefined : scenarioCommand(info)) ?? info.reproducer?.again ?? info.replay
+  );
+}
+
+function otherCommands(info: RunInfo): Row[] {
   const { reproducer, replay, playground } = info;
-  const rows: Row[] = [
-    ['rerun', reproducer === undefined ? '' : (replay ?? '')],
+  return [
+    ['shrunk', scenarioCommand(info) ?? ''],
+    ['single node', reproducer?.again ?? ''],
+    ['rerun', replay ?? ''],
     ['recheck', replay === undefined ? checkCommand(info) : ''],
     ['playground', playground ?? ''],
   ];
-  return rows.filter(([, text]) => text !== '');
 }

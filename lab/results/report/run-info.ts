@@ -46,8 +46,12 @@ export const shrunkScenario = z.union([
     /** How often these lines have run, and how often they had the run's failure. */
     runs: z.int(),
     failures: z.int(),
+    /** Whether each line was left out in some run, which then did not fail. */
+    isMinimal: z.boolean().optional(),
     /** The command that runs the saved file. */
     replay: z.string().optional(),
+    /** The report of a run of these lines, relative to the folder of the run that was shrunk. */
+    report: z.string().optional(),
   }),
   z.object({ reason: z.string() }),
 ]);

@@ -46,7 +46,7 @@ export function runView(story: Story, facts: Facts, source: SourceStory | undefi
     location,
     ...(recording === undefined && { stateNote: texts.states, marked }),
     sides: sidesOf(story).map(([heading, sentence]) => ({
-      style: sentence === story.correctBehaviour ? 'pass' : 'fail',
+      style: sentence === story.correctBehaviour || sentence === story.expected ? 'pass' : 'fail',
       heading,
       sentence,
     })),

@@ -2,7 +2,7 @@
 import { markup, type Markup } from '../../support/escape.ts';
 import { raftRules } from '../../check/rules/rules.ts';
 import type { Story } from '../story/story.ts';
-import { describeShrunk } from './failed-scenario.ts';
+import { describeShrunk, unshrunkCaveat } from './failed-scenario.ts';
 import { bilingual } from './html-page.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { describeFailureFaults } from './failure-faults.ts';
@@ -14,6 +14,7 @@ const texts = {
   correct: { en: 'See the correct behaviour in the playground:', zh: '在演示页中观看正确的做法：' },
   reproducer: { en: 'Minimal reproducer (single node)', zh: '最小复现用例（单节点）' },
   scenario: { en: 'Shrunk scenario', zh: '缩减后的场景' },
+  shrunkRun: { en: 'See this scenario fail, step by step', zh: '逐步查看这个场景如何失败' },
   faults: { en: 'Faults before the failure', zh: '失败之前的故障' },
   replay: { en: 'To replay it:', zh: '重放：' },
   known: { en: 'The same bug in other projects:', zh: '其他项目中的同类缺陷：' },
@@ -24,6 +25,9 @@ export function storySection(story: Story, view: View, info: RunInfo): Markup {
   const { playground, known, source: { stalls = '' } = {} } = info;
   return renderViewer('story', view, {
     below: [
+      ...(story.isShrunk || !story.steps.some(({ isFault }) => isFault)
+        ? []
+        : [bilingual('p', unshrunkCaveat)]),
       ...(stalls === '' ? [] : [markup`<p class="small">${stalls}</p>`]),
       ...reproducerSection(info),
       ...scenarioSection(info),
@@ -63,6 +67,9 @@ function scenarioSection({ shrunkScenario: shrunk }: RunInfo): Markup[] {
     bilingual('h2', texts.scenario),
     markup`<pre>${shrunk.text}</pre>`,
     markup`<p>The run was ${describeShrunk(shrunk)}.</p>`,
+    ...(shrunk.report === undefined
+      ? []
+      : [markup`<p><a href="${shrunk.report}">${bilingual('span', texts.shrunkRun)}</a></p>`]),
     markup`<p>${bilingual('span', texts.replay)} <code>${shrunk.replay ?? ''}</code></p>`,
     markup`</div>`,
   ];

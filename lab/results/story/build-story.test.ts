@@ -1,18 +1,21 @@
 import { expect, test } from '@jest/globals';
 import { join } from 'node:path';
 import { randomText, seededRandom } from '@raft-lab/workloads';
-import type { Status } from '../../formats/history/history.ts';
+import type { LinkRule } from '../../formats/history/history.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
-import { crashes, headline, linkChange, nodeChange, response, stall, type StepText } from './step-text.ts';
+import { response, stall, type StepText } from './step-text.ts';
 import { stacksMark } from '../../formats/history/stacks.ts';
 import type { Evidence } from '../../check/property.ts';
 import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge, type Judgement } from '../../check/verdict.ts';
-import { disruptionsIn } from './story-events.ts';
-import type { Moment } from '../diagram/moment.ts';
 import { storyText } from './story-lines.ts';
 import { buildStory } from './build-story.ts';
+import { crashText } from './fault-text.ts';
+import { faultsIn } from './faults.ts';
+import { propertyHeadline } from './harm.ts';
+import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
+import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
 
 const cut = { kind: 'partition', shape: 'isolate', target: 'leader', cut: 'black-hole' } as const;
 
@@ -59,14 +62,17 @@ test("a partition does not list a store's removed nodes", () => {
     .change(10, 20, { from: ['n1', 'n2', 'n3'], to: ['n1', 'n2'] })
     .step(300, 900, 'cut-1', cut, { nodes: ['n1'], rules: cutBetween(['n1'], ['n2', 'n3']) })
     .build();
-  const textOf = (each: typeof facts) => disruptionsIn(each, [])[0]?.describe({} as Moment).sentence.en;
+  const textOf = (each: typeof facts) => faultsIn(each, []).at(-1)?.begins.en;
   expect(textOf(facts)).toContain('n3');
   expect(textOf({ ...facts, hasAdapter: true })).not.toContain('n3');
 });
 
 test('evidence without history lines still produces a step', () => {
   const story = buildStory(failedWith('membership', { summary: 'Two changes at once.', events: [] }));
-  expect(story?.steps.at(-1)).toMatchObject({ mark: 'symptom', sentence: headline('membership', undefined) });
+  expect(story?.steps.at(-1)).toMatchObject({
+    mark: 'symptom',
+    sentence: propertyHeadline('membership', undefined),
+  });
 });
 
 test('a step includes the output of its node, which only the report shows', () => {
@@ -98,36 +104,6 @@ test('a stalled node gets a step with the source lines at which it is blocked', 
 });
 
 const target = 'n1';
-test.each([
-  ['a kill', { kind: 'kill', target }, undefined, ['killed']],
-  ['a power cut', { kind: 'power-cut', target }, undefined, ['lost-power']],
-  [
-    'a power cut during a stall',
-    { kind: 'power-cut', target },
-    { kind: 'stalled-disk', target },
-    ['disk-stalled', 'lost-power'],
-  ],
-  [
-    'a failed disk',
-    undefined,
-    { kind: 'failing-disk', target, how: 'full' },
-    ['disk-failed', 'killed-with-failed-disk'],
-  ],
-] as const)('the story of a lost write names %s', (_, crash, diskFault, changes) => {
-  const nodes = [target];
-  const run = new RunBuilder().allUp(1).phase(2, 'faults').status(10, 'n1', { role: 'leader', term: 1 });
-  if (diskFault !== undefined) run.step(50, 400, 'disk', diskFault, { nodes });
-  run.write('one', { process: 0, from: 100, to: 110 });
-  if (crash !== undefined) run.stage(200, 'crash', 'begins', crash, { nodes });
-  run.life(201, target, 'down', 1).status(600, 'n2', { role: 'leader', term: 2 });
-  run.read(null, { process: 1, from: 700, to: 710 });
-  const sentences = buildStory(judge(run.phase(800, 'stop').build()))?.steps.map(({ sentence }) => sentence);
-  const all = ['disk-stalled', 'disk-failed', ...crashes] as const;
-  const shown = all.filter((change) =>
-    sentences?.some(({ zh }) => zh === nodeChange(change, nodes).sentence.zh),
-  );
-  expect(shown).toEqual(changes);
-});
 
 test('a failed compare-and-set shows a value only if the node reported one', () => {
   const { operations } = new RunBuilder()
@@ -146,7 +122,7 @@ test.each([
   const failed = failedWith('recovers', { summary: 'No write was accepted.', events: [] });
   const statuses = failed.properties.map((property) => ({ ...property, name: 'status-promises', concern }));
   const story = buildStory({ ...failed, properties: [...statuses, ...failed.properties] });
-  expect(story?.headline).toEqual(headline(expected, undefined));
+  expect(story?.headline).toEqual(propertyHeadline(expected, undefined));
 });
 
 const started = (): RunBuilder => new RunBuilder().allUp(1).phase(2, 'faults');
@@ -171,96 +147,83 @@ function afterHarmlessKill(): RunBuilder {
 
 const exit = { f: 'exit', node: 'n3', value: { code: 1, signal: null, output: '' } };
 
-test.each([
-  [{ kind: 'kill', target }, ['killed']],
-  [{ kind: 'power-cut', target }, ['lost-power']],
-  [{ kind: 'failing-disk', target, how: 'full' }, ['disk-failed', 'killed-with-failed-disk']],
-] as const)('a node that cannot restart after %j is explained by that fault', (fault, changes) => {
-  const run = () => crashed(afterHarmlessKill(), 5_000, fault, ['n3']);
-  const ofN3 = (last: 'start-failed' | 'ended') =>
-    sentencesOf([...changes, last].map((change) => nodeChange(change, ['n3'])));
-  const value = { reason: 'exited', message: 'n3 exited.', output: '' };
-  const neverReady = run().observe(5_100, { f: 'start-failed', node: 'n3', value });
-  expect(sentencesOf(storyOf(neverReady)?.steps)).toEqual(ofN3('start-failed'));
-  const exitsSoon = run().life(5_100, 'n3', 'up', 2).observe(5_500, exit);
-  expect(sentencesOf(storyOf(exitsSoon)?.steps)).toEqual(expect.arrayContaining(ofN3('ended')));
-});
-
-test.each([
-  ['kill', 'killed', false],
-  ['power-cut', 'lost-power', true],
-] as const)('an exit long after a %s shows "%s": %s', (kind, change, isShown) => {
-  const run = crashed(started(), 100, { kind, target }, ['n3']).life(200, 'n3', 'up', 2);
-  const sentences = sentencesOf(storyOf(run.observe(20_000, exit))?.steps);
-  expect(sentences.includes(nodeChange(change, ['n3']).sentence.en)).toBe(isShown);
-});
-
-test('a lost write is explained by the kill of all nodes, even if no election is known', () => {
-  const nodes = ['n1', 'n2', 'n3'];
-  const run = started().write('one', { process: 0, from: 10, to: 20 });
-  crashed(run, 100, { kind: 'kill', target: 'all' }, nodes);
-  for (const node of nodes) run.life(200, node, 'up', 2);
-  const story = storyOf(run.read(null, { process: 1, from: 700, to: 710 }));
-  expect(sentencesOf(story?.steps)).toContain(nodeChange('killed', nodes).sentence.en);
-});
-
-test('a cluster that does not recover is explained by the power cut after which it served nothing', () => {
+test('a cluster that does not recover shows the power cut after which it served nothing', () => {
   const nodes = ['n2', 'n3'];
   const run = afterHarmlessKill().write('one', { process: 0, from: 500, to: 510 });
   crashed(run, 1_000, { kind: 'power-cut', target }, nodes);
   const failed = failedWith('recovers', { summary: 'No write was accepted.', events: [] });
   const properties = failed.properties.map((property) => ({ ...property, concern: 'liveness' as const }));
   const story = buildStory({ ...failed, properties, facts: run.phase(9_000, 'stop').build() });
-  expect(sentencesOf(story?.steps)).toContain(nodeChange('lost-power', nodes).sentence.en);
+  expect(sentencesOf(story?.steps.filter(({ isFault }) => isFault))).toEqual([
+    `${crashText('power-cut', nodes).en}.`,
+  ]);
 });
 
-/** The isolated n3 serves a stale read. It reports the first role before the read, and the second after it. */
-function staleRead(...roles: Status['role'][]): RunBuilder {
-  const run = started()
-    .write('old', { process: 0, from: 10, to: 20 })
-    .step(100, 900, 'cut', cut, { nodes: ['n3'], rules: cutBetween(['n3'], ['n1', 'n2']) })
-    .write('new', { process: 0, from: 500, to: 510 })
-    .read('old', { process: 1, from: 600, to: 610, node: 'n3' });
-  roles.forEach((role, at) => run.status(550 + 100 * at, 'n3', { role }));
-  return run;
-}
+/** n3 serves a stale read. Its evidence lasts from 2 s to 3 s. */
+const staleRead = (): RunBuilder =>
+  started()
+    .write('old', { process: 0, from: 2_000, to: 2_010 })
+    .write('new', { process: 0, from: 2_500, to: 2_510 })
+    .read('old', { process: 1, from: 2_990, to: 3_000, node: 'n3' });
 
-test('a stale read is explained by the partition of its node, even if that caused no election', () => {
-  const partition = linkChange([['n3'], ['n1', 'n2']], [{ from: 'n3', to: 'n1' }]);
-  expect(sentencesOf(storyOf(staleRead())?.steps)).toContain(partition.sentence.en);
-});
-
-test('the probable cause of a stale read names a role only if the node certainly had it', () => {
-  const roles = [['leader', 'leader'], ['follower', 'follower'], ['leader', 'follower'], []] as const;
-  const stories = roles.map((reported) => storyOf(staleRead(...reported)));
-  expect(new Set(stories.map((story) => story?.probableCause?.en)).size).toBe(3);
-  const texts = stories.map(
-    (story, at) =>
-      `[${roles[at]?.join(', ')}]\n${story?.probableCause?.en}\n${story?.correctBehaviour?.en}\n`,
-  );
-  expectGolden(texts.join('\n'), join(import.meta.dirname, 'testdata/stale-read-roles.txt'));
-});
-
-const effect = { kind: 'message', of: 'AppendEntries', how: 'hold' } as const;
-const held = { ...effect, target } as const;
-const slow = { kind: 'latency', target, latencyMs: 90, jitterMs: 0 } as const;
+const isolated = { nodes: ['n3'], rules: cutBetween(['n3'], ['n1', 'n2']) };
 
 test.each([
-  [held, 580, ['n3'], /holds back one AppendEntries/],
-  [held, 200, ['n3'], undefined],
-  [slow, 900, ['n3'], /delays .* n3/],
-  [slow, 900, ['n2'], undefined],
-  [slow, 900, ['n1', 'n2', 'n3'], undefined],
-  [{ kind: 'pause', target }, 550, ['n3'], /pauses n3.* resumes n3/],
-] as const)('a stale read at n3 after %j until %i ms at %j shows %s', (fault, toMs, nodes, shown) => {
-  const rules = fault === held ? [{ flow: { from: 'n3', to: 'n1' }, effect }] : [];
-  const run = started()
-    .write('old', { process: 0, from: 10, to: 20 })
-    .step(100, toMs, 'fault', fault, { nodes, rules })
-    .write('new', { process: 0, from: 500, to: 510 })
-    .read('old', { process: 1, from: 600, to: 610, node: 'n3' });
-  const faults = sentencesOf(storyOf(run)?.steps).filter((sentence) => sentence.startsWith('The lab'));
-  expect(faults.join(' ')).toMatch(shown ?? /^$/);
+  ['# an episode', [1.5, 2.6]],
+  [shrunkHeader, [0.1, 1.5, 2.6]],
+])('a run of "%s" shows the faults that began at %j s', (header, expected) => {
+  const run = staleRead();
+  for (const ms of [100, 1_500, 2_600, 4_000]) run.step(ms, ms + 700, `at ${ms}`, cut, isolated);
+  const { facts, ...judgement } = judge(run.phase(9_000, 'stop').build());
+  const { scenarios } = scenarioPlan(`${header}\nsleep 1s`, 'failed.scenario', facts.plan);
+  const story = buildStory({ ...judgement, facts: { ...facts, plan: { ...facts.plan, scenarios } } });
+  const faults = story?.steps.filter(({ isFault }) => isFault);
+  expect(faults?.map(({ atNs }) => Math.round(atNs / 1e8) / 10)).toEqual(expected);
+});
+
+test.each(['leader', 'follower'] as const)(
+  'statuses alone prove no rule behind the stale read of a %s',
+  (role) => {
+    const run = staleRead().step(2_100, 4_000, 'cut', cut, isolated).status(2_900, 'n3', { role });
+    expect(storyOf(run)).toMatchObject({
+      rule: undefined,
+      faultyBehaviour: undefined,
+      expected: expect.anything(),
+    });
+  },
+);
+
+test('the wording of each kind of fault, with its end', () => {
+  const effect = { kind: 'message', of: 'AppendEntries', how: 'hold' } as const;
+  const during = (fault: Fault, rules: LinkRule[] = []) =>
+    staleRead().step(2_100, 2_600, 'fault', fault, { nodes: ['n3'], rules });
+  const down = (fault: Fault) => crashed(afterHarmlessKill(), 5_000, fault, ['n3']);
+  const value = { reason: 'exited', message: 'n3 exited.', output: '' };
+  const runs = [
+    during(cut, isolated.rules),
+    during(
+      cut,
+      isolated.rules.filter(({ flow }) => flow.to === 'n3'),
+    ),
+    during(cut, [...isolated.rules, ...cutBetween(['n1'], ['n2'])]),
+    during({ ...effect, target }, [{ flow: { from: 'n3', to: 'n1' }, effect }]),
+    during({ kind: 'pause', target }),
+    during({ kind: 'stalled-disk', target }),
+    staleRead().change(2_100, 2_200, { from: ['n1', 'n2', 'n3'], to: ['n1', 'n2'] }),
+    crashed(staleRead(), 2_600, { kind: 'kill', target }, ['n1', 'n3'])
+      .life(2_700, 'n1', 'up', 2)
+      .life(2_750, 'n3', 'up', 2),
+    down({ kind: 'power-cut', target }).life(5_100, 'n3', 'up', 2).observe(20_000, exit),
+    down({ kind: 'failing-disk', target, how: 'full' }).observe(5_100, {
+      f: 'start-failed',
+      node: 'n3',
+      value,
+    }),
+  ];
+  const texts = runs
+    .map(storyOf)
+    .map((story) => [story?.headline.en, ...sentencesOf(story?.steps), ''].join('\n'));
+  expectGolden(texts.join('\n'), join(import.meta.dirname, 'testdata/faults.txt'));
 });
 
 test.each([16, 60, 1_024])(
@@ -277,8 +240,3 @@ test.each([16, 60, 1_024])(
     for (const text of textsAfter(`${value}x`)) expect(text).toContain(value.slice(0, 12));
   },
 );
-
-test('a leader that served a stale read as a follower is shown to step down', () => {
-  const run = staleRead('follower', 'follower').status(5, 'n3', { role: 'leader' });
-  expect(sentencesOf(storyOf(run)?.steps).at(-2)).toMatch(/^n3 .* follower/);
-});

@@ -1,10 +1,24 @@
-/** The sentences for the faults that neither stop a node nor partition the cluster. */
-import type { StepTimes } from '../../check/facts/steps.ts';
-import { describeFault } from '../../formats/plan/describe-fault.ts';
+/** The words for faults. Sentences have no full stop, because a clause about the fault's end may follow. */
 import type { Fault, FaultKind } from '../../formats/plan/plan.ts';
-import { names, type Text } from './text.ts';
+import { names, timeOf, type Text, type Language } from './text.ts';
+import type { LinkRule, Membership, NodeId, NemesisEvent } from '../../formats/history/history.ts';
+import { countOf } from '../../stages/result.ts';
+import { cutsBy } from '../../check/facts/periods.ts';
+import { killsNodes, affectsProcesses } from '../../scenario/fault-traits.ts';
 
-const sentences: Readonly<Partial<Record<FaultKind, readonly [en: string, zh: string]>>> = {
+type Template = readonly [en: string, zh: string];
+
+const crashes = {
+  kill: ['kills {}', '终止 {} 的进程'],
+  stop: ['shuts down {}', '正常关闭 {} 的进程'],
+  'power-cut': ['cuts the power of {}', '切断 {} 的电源'],
+  'maintenance-kill': ['kills {} during maintenance', '在维护期间终止 {} 的进程'],
+} as const;
+
+/** How a node went down. `exit` is its own doing. */
+export type Crash = keyof typeof crashes | 'exit';
+
+const templates: Readonly<Partial<Record<FaultKind, Template>>> = {
   latency: ['delays the messages of {}', '延迟 {} 的消息'],
   bandwidth: ['limits the bandwidth of {}', '限制 {} 的带宽'],
   slicer: ['splits the messages of {} into small chunks', '把 {} 的消息切成小块'],
@@ -13,6 +27,11 @@ const sentences: Readonly<Partial<Record<FaultKind, readonly [en: string, zh: st
   'lost-requests': ['blocks the requests of clients to {}', '拦截客户端发给 {} 的请求'],
   'lost-answers': ['blocks the responses of {} to clients', '拦截 {} 发给客户端的响应'],
   transfer: ['requests a leadership transfer to {}', '请求把领导权转移给 {}'],
+  pause: ['pauses {}', '暂停 {} 的进程'],
+  snapshot: ['asks {} to take a snapshot', '要求 {} 生成快照'],
+  'stalled-disk': ['stalls the disk of {}', '让 {} 的磁盘停顿'],
+  'failing-disk': ['makes the disk of {} reject every write', '让 {} 的磁盘拒绝所有写入'],
+  rest: ['stops its random requests to {}', '不向 {} 发送随机请求'],
 };
 
 const verbs = {
@@ -21,21 +40,94 @@ const verbs = {
   repeat: ['duplicates', '重复发送'],
 } as const;
 
-const byLab = (en: string, zh: string): Text => ({ en: `The lab ${en}.`, zh: `Raft Lab ${zh}。` });
+const byLab = (en: string, zh: string): Text => ({ en: `The lab ${en}`, zh: `Raft Lab ${zh}` });
 
-export function faultText({ fault, nodes, rules }: StepTimes): Text | undefined {
-  if (fault.kind === 'message') return messageText(fault, rules);
-  const who = names(nodes.toSorted());
-  if (fault.kind === 'membership')
-    return byLab(
-      `requests a membership change: ${describeFault(fault, nodes)}`,
-      `请求一次涉及 ${who.zh} 的成员变更`,
-    );
-  const both = sentences[fault.kind];
-  return both && byLab(both[0].replace('{}', who.en), both[1].replace('{}', who.zh));
+function filled([en, zh]: Template, nodes: readonly NodeId[], present: readonly NodeId[] = []): Text {
+  const isAll = present.length > 1 && present.every((node) => nodes.includes(node));
+  const who = isAll ? { en: 'all nodes', zh: '所有节点' } : names(nodes.toSorted());
+  return byLab(en.replace('{}', who.en), zh.replace('{}', who.zh));
 }
 
-function messageText(fault: Extract<Fault, { kind: 'message' }>, rules: StepTimes['rules']): Text {
+export function crashText(how: Crash, nodes: readonly NodeId[]): Text {
+  if (how !== 'exit') return filled(crashes[how], nodes);
+  const { en, zh } = names(nodes);
+  return { en: `${en} ${nodes.length === 1 ? 'exits' : 'exit'}`, zh: `${zh} 退出` };
+}
+
+/** A node may already have sent messages when the lab sees it up. */
+export function upAgain({ length }: readonly NodeId[], ns: number): Text {
+  return {
+    en: `, and ${length === 1 ? 'it has' : 'they have'} restarted by ${timeOf(ns)}`,
+    zh: `，到 ${timeOf(ns)} 时已重启`,
+  };
+}
+
+export function untilText(ns: number): Text {
+  return { en: ` until ${timeOf(ns)}`, zh: `，直到 ${timeOf(ns)}` };
+}
+
+export function isolationText(nodes: readonly NodeId[]): Text {
+  return filled(['isolates {} for the final reads', '为最终读取隔离 {}'], nodes);
+}
+
+export function changeText({ voters, learners }: Membership): Text {
+  const [voting, learning] = [names(voters.toSorted()), names(learners.toSorted())];
+  return byLab(
+    `asks to make ${voting.en} the voters${learners.length === 0 ? '' : ` (learning: ${learning.en})`}`,
+    `请求把投票节点改为 ${voting.zh}${learners.length === 0 ? '' : `（学习者：${learning.zh}）`}`,
+  );
+}
+
+export function changeOutcome(successNs: number | undefined): Text {
+  return successNs === undefined
+    ? { en: ', with an unknown outcome', zh: '，结果未知' }
+    : { en: `, which succeeds at ${timeOf(successNs)}`, zh: `，于 ${timeOf(successNs)} 成功` };
+}
+
+/**
+ * Returns undefined for a crash and for a membership change, which have events of their own in the history.
+ * @param present the nodes that a partition may name
+ */
+export function faultText(
+  { fault, nodes, rules }: NemesisEvent['value'],
+  present: readonly NodeId[],
+): Text | undefined {
+  if (killsNodes(fault) || fault.kind === 'membership') return undefined;
+  if (fault.kind === 'message') return messageText(fault, rules);
+  if (fault.kind === 'burst')
+    return filled(
+      [`sends ${countOf(fault.count, fault.of)} to {}`, `向 {} 发送 ${fault.count} 个 ${fault.of} 请求`],
+      nodes,
+    );
+  const template = templates[fault.kind];
+  if (template !== undefined) return filled(template, nodes, affectsProcesses(fault) ? [] : present);
+  const cuts = cutsBy([{ rules }]);
+  const among = cuts.filter(({ from, to }) => present.includes(from) && present.includes(to));
+  return cuts.length === 0 ? undefined : partitionText(among.length === 0 ? cuts : among);
+}
+
+/** Names every cut link. Nodes that are cut from the same peers share a clause. */
+function partitionText(cuts: readonly LinkRule['flow'][]): Text {
+  const peersOf = (node: NodeId, links: typeof cuts): NodeId[] =>
+    [...new Set(links.filter(({ from }) => from === node).map(({ to }) => to))].toSorted();
+  const isMutual = cuts.every(({ from, to }) => peersOf(to, cuts).includes(from));
+  const clauses = (links: typeof cuts): (readonly [Text, Text])[] => {
+    const senders = [...new Set(links.map(({ from }) => from))].toSorted();
+    const [peers] = senders.map((node) => peersOf(node, links)).toSorted((a, b) => b.length - a.length);
+    if (peers === undefined) return [];
+    const side = senders.filter((node) => peersOf(node, links).join() === peers.join());
+    const rest = links.filter(({ from, to }) => !side.includes(from) && !(isMutual && side.includes(to)));
+    return [[names(side), names(peers)], ...clauses(rest)];
+  };
+  const all = clauses(cuts);
+  const joined = (language: Language, word: string): string =>
+    all.map(([side, peers]) => `${side[language]} ${word} ${peers[language]}`).join('; ');
+  return isMutual
+    ? byLab(`partitions ${joined('en', 'from')}`, `切断 ${joined('zh', '与')} 之间的连接`)
+    : byLab(`blocks the messages from ${joined('en', 'to')}`, `拦截 ${joined('zh', '发给')} 的消息`);
+}
+
+function messageText(fault: Extract<Fault, { kind: 'message' }>, rules: readonly LinkRule[]): Text {
   const side = (end: 'from' | 'to'): Text =>
     names([...new Set(rules.map(({ flow }) => flow[end]))].toSorted());
   const [from, to, [verb, verbZh]] = [side('from'), side('to'), verbs[fault.how]];

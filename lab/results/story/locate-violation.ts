@@ -1,5 +1,5 @@
 /** Identifies the node and the action that caused a failure, as far as the evidence shows them. */
-import type { NodeId, Status } from '../../formats/history/history.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import type { Violation } from '../../check/invariants/violation.ts';
 import { detailsOf, type Cause, type ViolationDetails } from '../../check/violation-formats.ts';
@@ -17,8 +17,6 @@ import type { Text } from './text.ts';
 export interface LocatedViolation extends Partial<Pick<Violation, 'node' | 'atNs' | 'operation'>> {
   readonly rule: RaftRuleName;
   readonly details?: ViolationDetails;
-  /** The node's role at the violation, if it is known. */
-  readonly role?: Status['role'] | undefined;
 }
 
 export function locateViolation(
@@ -35,31 +33,18 @@ export function locateViolation(
   const node =
     details?.node ?? witness?.node ?? (operation && rule !== 'retries-once' ? nodeOf(operation) : undefined);
   const atNs = details?.atNs ?? witness?.atNs;
-  const reported = node === undefined ? undefined : roleAt(facts, node, atNs ?? operation?.endNs);
-  // Traces and captured messages show a violation of this rule only at a leader.
-  const isLeadersRead = rule === 'reads-need-round' && details !== undefined;
   return {
     rule,
     ...(details && { details }),
     ...(operation && { operation }),
     ...(node !== undefined && { node }),
     ...(atNs !== undefined && { atNs }),
-    role: reported ?? (isLeadersRead ? 'leader' : undefined),
   };
 }
 
-/** Returns the role that the node last reported before `atNs`, unless it has restarted since or next reports another. */
-function roleAt({ pollsByNode, lives }: Facts, node: NodeId, atNs = -Infinity): Status['role'] | undefined {
-  const uptime = lives.get(node)?.findLast(({ fromNs }) => fromNs <= atNs);
-  const polls = pollsByNode.get(node)?.filter(({ life }) => life === uptime?.life) ?? [];
-  const before = polls.findLast(({ answeredNs }) => answeredNs <= atNs);
-  const after = polls.find(({ askedNs }) => askedNs >= atNs) ?? before;
-  return before?.status.role === after?.status.role ? before?.status.role : undefined;
-}
-
 /** Describes the violation in one sentence. The English text includes the terms and log indexes, if they are known. */
-export function explainViolation({ rule, node, role, details }: LocatedViolation): Text {
-  return { ...describeViolationOf(rule, node, role), ...(details && { en: details.says }) };
+export function explainViolation({ rule, node, details }: LocatedViolation): Text {
+  return { ...describeViolationOf(rule, node), ...(details && { en: details.says }) };
 }
 
 /**

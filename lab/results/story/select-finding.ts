@@ -7,14 +7,16 @@ import type { Judgement } from '../../check/verdict.ts';
 import { detailsOf, formatCause, type Cause } from '../../check/violation-formats.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import { locateViolation, type LocatedViolation } from './locate-violation.ts';
-import type { Certainty } from './story.ts';
+import { dataLossIn } from '../../check/diagnosis/data-loss.ts';
+import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
 
 interface SelectedFinding {
   readonly evidence: Evidence;
   /** The client operations in the evidence. */
   readonly core: readonly Operation[];
   readonly violation?: LocatedViolation;
-  readonly certainty?: Certainty;
+  /** Whether the failed check itself saw the violation. */
+  readonly isOwn?: boolean;
 }
 
 export function selectFinding(failed: PropertyResult, judgement: Judgement): SelectedFinding {
@@ -24,22 +26,36 @@ export function selectFinding(failed: PropertyResult, judgement: Judgement): Sel
     diagnosis && isObserved(diagnosis)
       ? failed.evidence.find(({ rule }) => rule === diagnosis.rule)
       : undefined;
-  const evidence = proof ?? failed.evidence[0] ?? { summary: `${failed.name} failed.`, events: [] };
+  const evidence = lostWriteIn(failed, facts) ??
+    proof ??
+    failed.evidence[0] ?? { summary: `${failed.name} failed.`, events: [] };
   const core = facts.operations.filter(({ invoke }) => evidence.events.includes(invoke.index));
   if (diagnosis === undefined) return { evidence, core };
   const cause = isRelated(diagnosis, evidence, failed, judgement)
     ? diagnosis
     : evidence.rule && formatCause(evidence.rule, detailsOf(evidence));
   const located = locateViolation(cause, core, facts, properties);
-  if (cause === undefined || located === undefined || isEarlier(located, evidence, facts))
+  if (
+    cause === undefined ||
+    !isObserved(cause) ||
+    located === undefined ||
+    isOutside(located, evidence, facts)
+  )
     return { evidence, core };
   const { operation, ...withoutOperation } = located;
   const hasOtherKey =
     operation !== undefined && core.length > 0 && core.every(({ key }) => key !== operation.key);
   const violation = hasOtherKey ? withoutOperation : located;
-  if (!isObserved(cause)) return { evidence, core, violation, certainty: 'inferred' };
   const isOwn = !hasOtherKey && (failed.name === cause.rule || evidence.rule === cause.rule);
-  return { evidence, core, violation, certainty: isOwn ? 'found' : 'observed' };
+  return { evidence, core, violation, isOwn };
+}
+
+/** Lost data matters more than a stale read, even if that came first. */
+function lostWriteIn({ name, evidence }: PropertyResult, facts: Facts): Evidence | undefined {
+  const lost = new Set(isLinearizability(name) ? dataLossIn(facts)?.losses.map(({ key }) => key) : []);
+  return evidence.find(({ events: [first] }) =>
+    facts.operations.some(({ invoke, key }) => invoke.index === first && lost.has(key)),
+  );
 }
 
 /** Traces, captured messages and the simulator show a violation itself. Statuses and responses show only a few. */
@@ -65,8 +81,9 @@ function isRelated(
     .some((other) => other.rule === cause.rule && timesOf(other, facts).some((timeNs) => timeNs >= fromNs));
 }
 
-/** Whether a violation is known only from statuses before the evidence. It is then another finding. */
-function isEarlier({ atNs, details, rule }: LocatedViolation, evidence: Evidence, facts: Facts): boolean {
+/** Whether a violation is known only from statuses before or after the evidence. It is then another finding. */
+function isOutside({ atNs, details, rule }: LocatedViolation, evidence: Evidence, facts: Facts): boolean {
   if (atNs === undefined || details !== undefined || rule === evidence.rule) return false;
-  return atNs < (timesOf(evidence, facts)[0] ?? -Infinity);
+  const times = timesOf(evidence, facts);
+  return atNs < (times[0] ?? -Infinity) || atNs > (times.at(-1) ?? Infinity);
 }

@@ -8,19 +8,19 @@ const heads = {
     zh: (node: string) => `你的 ${node} 做了什么`,
   },
   symptom: { en: 'What was observed', zh: '观察到的现象' },
-  probableCause: { en: 'Cause', zh: '原因' },
+  expected: { en: 'What was expected', zh: '预期的行为' },
   correctBehaviour: { en: 'What Raft does', zh: 'Raft 的做法' },
 } as const;
 
 /**
- * Returns paragraphs with headings: what the faulty node did (or the symptom, if that is unknown), the probable
- * cause (if it is inferred), and what a correct node does (if the violated rule is known).
+ * Returns paragraphs with headings: what the faulty node did and what a correct node does, if a violation is proven.
+ * Otherwise, they say what was observed and what was expected.
  */
 export function sidesOf({
   node,
   faultyBehaviour,
   symptom,
-  probableCause,
+  expected,
   correctBehaviour,
 }: Story): readonly (readonly [heading: Text, sentence: Text])[] {
   const { en, zh } = heads.faultyBehaviour;
@@ -28,7 +28,9 @@ export function sidesOf({
     faultyBehaviour === undefined || node === undefined
       ? [heads.symptom, symptom]
       : [{ en: en(node), zh: zh(node) }, faultyBehaviour],
-    ...(probableCause === undefined ? [] : [[heads.probableCause, probableCause] as const]),
+    ...(expected === undefined || correctBehaviour !== undefined
+      ? []
+      : [[heads.expected, expected] as const]),
     ...(correctBehaviour === undefined ? [] : [[heads.correctBehaviour, correctBehaviour] as const]),
   ];
 }

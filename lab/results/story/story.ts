@@ -36,33 +36,25 @@ export interface NodeFields {
 export interface StoryStep extends StepText {
   readonly atNs: number;
   readonly mark: StepMark | undefined;
-  /** Set if a small screen should keep this step in preference to other context. */
-  readonly isDecisive?: boolean | undefined;
+  readonly isFault: true | undefined;
+  /** Whether the step is part of what the failed check saw. */
+  readonly isEvidence: boolean;
   /** The roles, terms and links at this step, as far as they are known. */
   readonly moment: Moment;
   /** The debug output of this step's node, from the time of the step. */
   readonly printed: Printout | undefined;
 }
 
-/**
- * How the lab knows the violated rule:
- * - `found`: the failed check itself saw the violation. Only then is it the headline.
- * - `observed`: other evidence shows the violation, which probably caused the failure.
- * - `inferred`: nothing shows the violation, but it would explain the evidence.
- */
-export type Certainty = 'found' | 'observed' | 'inferred';
-
 export interface Story {
   readonly headline: Text;
   /** The one piece of evidence that the story is about. */
   readonly evidence: Evidence;
-  /** The violated rule, if it was identified. */
+  /** The violated rule, if the evidence proves it. */
   readonly rule: RaftRuleName | undefined;
-  readonly certainty: Certainty | undefined;
+  /** Whether the run is a shrunk scenario. Otherwise, the faults among the steps may not matter. */
+  readonly isShrunk: boolean;
   /** Whether the story shows a violation of the run's diagnosed rule. Only then are public bugs of that rule listed. */
   readonly isDiagnosisObserved: boolean;
-  /** What a node may have done, if the rule is inferred. */
-  readonly probableCause: Text | undefined;
   readonly steps: readonly StoryStep[];
   /** The node that violated the rule, if it was identified. */
   readonly node: NodeId | undefined;
@@ -70,6 +62,8 @@ export interface Story {
   readonly faultyBehaviour: Text | undefined;
   /** The symptom that the clients or the lab observed. */
   readonly symptom: Text;
+  /** What the clients should have seen. If it is set, the steps show the whole symptom. */
+  readonly expected: Text | undefined;
   /** What a correct node does, with a citation of the paper. */
   readonly correctBehaviour: Text | undefined;
   /** The register key on which the failure was observed, if any. */

@@ -8,6 +8,7 @@ import type {
   SimulationRequest,
   Simulator,
   SourceOptions,
+  RunMode,
 } from '../../sim/simulator/simulator.ts';
 import { LabError } from '../../support/lab-error.ts';
 import type { StageResult } from '../result.ts';
@@ -17,6 +18,10 @@ import { shrinkInSimulator, shrinkRunsMax } from '../shrink/shrink-in-simulator.
 import { interrupted, type StageContext } from '../stage.ts';
 import type { SimulatedInfo, Store } from '../testbed/store.ts';
 import type { Search } from './search.ts';
+import { failureKind } from '../shrink/failure-kind.ts';
+import { isShrunkPlan } from '../../formats/plan/scenario/shrunk.ts';
+import { shrunkRunFolder } from '../../results/report/failed-scenario.ts';
+import { withScreen } from '../findings.ts';
 
 export interface Simulation {
   readonly simulator: Simulator;
@@ -77,10 +82,38 @@ export async function simulatedRunStage(
       : [`This run has only the lines of episode ${plan.seed} that were left after shrinking.`]),
   ];
   options.onDigest?.(`seed ${plan.seed}, digest ${run.digest}: ${run.judgement.verdict}`);
-  return store.saveRun(context, run, {
+  const saved = await store.saveRun(context, run, {
     ...options,
     details: { ...explained, search, notes, shrunkScenario },
   });
+  return explainedByShrunkRun({ simulator, store }, context, saved, mode);
+}
+
+/** Runs the shrunk scenario of a stored run, unless that is the run itself, and shows its failure instead. */
+export async function explainedByShrunkRun(
+  { simulator, store }: Simulation,
+  context: StageContext,
+  saved: StageResult<CheckedRun>,
+  mode: RunMode,
+): Promise<StageResult<CheckedRun>> {
+  const { signal, expected } = context;
+  const {
+    judgement,
+    info: { runId, shrunkScenario },
+  } = saved.evidence;
+  if (shrunkScenario === undefined || 'reason' in shrunkScenario || isShrunkPlan(judgement.facts.plan))
+    return saved;
+  const plan = planOfFailedScenario(shrunkScenario.text, judgement.facts.plan);
+  if (!isShrunkPlan(plan)) return saved;
+  const run = await simulator.run({ plan, mode, expected, signal });
+  if (signal.aborted || failureKind(run.judgement) !== failureKind(judgement)) return saved;
+  const details = { ...(await run.explain({ shrink: false, signal })), shrunkScenario };
+  const { screen } = await store.saveRun(context, run, {
+    mode,
+    fixed: { runId: `${runId}/${shrunkRunFolder}` },
+    details,
+  });
+  return screen === undefined ? saved : withScreen(saved, screen);
 }
 
 /** @param digest that of a failure which the search has found. It is reported even after Ctrl-C. */

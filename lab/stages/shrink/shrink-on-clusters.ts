@@ -3,9 +3,8 @@ import type { Judgement } from '../../check/verdict.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { fixedSizeOf } from '../../hosts/cluster-size.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
-import { reportRun } from '../check-run.ts';
 import { withReproducer } from '../cluster-stage.ts';
-import { ClusterPool } from '../pool/cluster-pool.ts';
+import { ClusterPool, type PooledRun } from '../pool/cluster-pool.ts';
 import { ensureProbed } from '../pool/probe.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
@@ -19,6 +18,8 @@ import {
   whyUnshrinkable,
 } from './shrink-scenario.ts';
 import type { ScenarioRunner } from './trials.ts';
+import { shrunkRunFolder } from '../../results/report/failed-scenario.ts';
+import { withShrunkRun } from './shrunk-run.ts';
 
 /** Even at the end of a command's time, one round of copies runs. */
 const shrinkMsMin = 45_000;
@@ -37,38 +38,41 @@ export async function withShrunkFailure<Evidence extends CheckedRun>(
   const { whole, judgement, info } = checked.evidence;
   if (judgement.verdict !== 'fail') return checked;
   const { signal, logLine, onProgress, endMs = Infinity } = context;
-  const save = async (evidence: Evidence, scenario: ShrunkScenario): Promise<StageResult<Evidence>> => {
-    const shrunkScenario = withReplayCommand(scenario, info.directory, node.spec, context);
-    const reported = await reportRun(whole, { ...evidence.info, shrunkScenario }, context);
-    return { ...reported, evidence: { ...evidence, ...reported.evidence } };
-  };
+  const save = (
+    result: StageResult<Evidence>,
+    scenario: ShrunkScenario,
+    example?: CheckedRun,
+  ): Promise<StageResult<Evidence>> =>
+    withShrunkRun(result, withReplayCommand(scenario, info.directory, node.spec, context), example, context);
   // A job that is killed while it shrinks still leaves a regression test.
   const unshrunk = unshrunkScenario(whole);
-  const saved = unshrunk === undefined ? checked : await save(checked.evidence, unshrunk);
+  const saved = unshrunk === undefined ? checked : await save(checked, unshrunk);
   if (context.shrinks === false) return saved;
   const takesTime = whyUnshrinkable(judgement) === undefined && !signal.aborted;
   if (takesTime) logLine?.(`The run failed: ${checked.screen?.headline}\nReport: ${checked.report}`);
-  const { evidence } = await withReproducer(node, context, saved, file === undefined ? {} : { file });
+  const reproduced = await withReproducer(node, context, saved, file === undefined ? {} : { file });
   const ms = Math.min(
     shrinkMs,
     Math.max(shrinkMsMin, 1_000 * Math.floor((endMs - performance.now()) / 1_000)),
   );
   if (takesTime) (onProgress ?? logLine)?.(describeWait(ms), 'progress');
-  const shrunk = await shrinkOnClusters(node, { ...context, out: info.directory }, whole, ms);
-  return save(evidence, 'reason' in shrunk ? (unshrunk ?? shrunk) : shrunk);
+  const { shrunk, example } = await shrinkOnClusters(node, { ...context, out: info.directory }, whole, ms);
+  return save(reproduced, 'reason' in shrunk ? (unshrunk ?? shrunk) : shrunk, example);
 }
 
-/** The candidates' files are in `context.out` while they run. */
+/** The candidates' files are in `context.out` while they run. One failed run of the result stays there. */
 export async function shrinkOnClusters(
   node: BuiltNode,
   context: StageContext,
   failed: Judgement,
   ms?: number,
-): Promise<ShrunkScenario> {
+): Promise<{ readonly shrunk: ShrunkScenario; readonly example: CheckedRun | undefined }> {
   const size = await fixedSizeOf(node.spec);
   using pool = new ClusterPool(node, context);
   let probing: Promise<boolean> | undefined;
   let forms = false;
+  let example: CheckedRun | undefined;
+  const failures = new WeakMap<Judgement, PooledRun>();
   const runner: ScenarioRunner = {
     isExact: false,
     lanes: () => forms && pool.admits(),
@@ -76,11 +80,20 @@ export async function shrinkOnClusters(
       if (size !== undefined && plan.nodes.length !== size) return undefined;
       forms = await (probing ??= ensureProbed(node, pool, plan, { adapterCheck: 'operations' }));
       const run = await pool.run(plan, signal);
-      await using _ = { [Symbol.asyncDispose]: () => run.discard() };
+      await using cleanup = new AsyncDisposableStack();
+      cleanup.defer(() => run.discard());
       if (signal.aborted) return undefined;
       if (run.outcome.failure !== undefined) throw run.outcome.failure;
-      return await run.judge();
+      const judgement = await run.judge();
+      if (judgement.verdict !== 'fail') return judgement;
+      failures.set(judgement, run);
+      cleanup.move();
+      return judgement;
+    },
+    async onShrunk(judgement) {
+      example = (await failures.get(judgement)?.report({ fixed: { runId: shrunkRunFolder } }))?.evidence;
     },
   };
-  return await shrinkScenario(failed, runner, { signal: context.signal, ms });
+  const shrunk = await shrinkScenario(failed, runner, { signal: context.signal, ms });
+  return { shrunk, example };
 }

@@ -21,6 +21,7 @@ import { firstDrafts, ownDraft } from './first-drafts.ts';
 import { randomCuts } from './random-cuts.ts';
 import { copiesFor, copiesMax, mostReliable } from './reliability.ts';
 import { savedText, Trials, type ScenarioRunner } from './trials.ts';
+import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
 
 interface ShrinkLimits {
   /** Ends the shrinking at once, with the best scenario so far. */
@@ -32,6 +33,8 @@ interface ShrinkLimits {
 export const shrinkMs = 120_000;
 /** In real time, this share of the time is kept for measuring the results, or more if the failed run took long. */
 const measuringShare = 0.25;
+const savedHeader = '# Saved from a failed run';
+
 /** The pool needs this long to fill. */
 const rampUpMs = 15_000;
 /** A bug may need luck, so each of the first drafts gets this many seeds. */
@@ -51,7 +54,11 @@ export function whyUnshrinkable({ facts }: Judgement): string | undefined {
 export function unshrunkScenario(failed: Judgement): ShrunkScenario | undefined {
   const [kind, draft] = [failureKind(failed), ownDraft(failed)];
   if (kind === undefined || draft === undefined) return undefined;
-  return { text: savedText({ ...draft, copies: copiesMax }, kind), runs: 0, failures: 0 };
+  return {
+    text: savedText({ ...draft, copies: copiesMax }, kind, savedHeader),
+    runs: 0,
+    failures: 0,
+  };
 }
 
 export async function shrinkScenario(
@@ -79,6 +86,7 @@ export async function shrinkScenario(
     own ?? (await race(startingDrafts(failed, isExact).slice(0, runsMax), attempt, { lanes, signal: whole }));
   if (first !== undefined) {
     let best = first;
+    let isMinimal = false;
     // One failure for each candidate is quick, but may lead to a scenario that needs luck. Only then are more required.
     for (const failuresInARow of [1, 2]) {
       const shrinker = new Shrinker(best, attempt, { ...options, failuresInARow });
@@ -87,11 +95,15 @@ export async function shrinkScenario(
       best = isExact
         ? shrinker.smallest
         : await mostReliable(shrinker.adopted, best, trials, { lanes, signal: whole });
+      isMinimal = best === shrinker.smallest && !shrinker.wasStopped;
       if (best === shrinker.smallest) break;
     }
     const record = trials.recordOf(best);
-    const text = savedText({ ...best, copies: isExact ? undefined : copiesFor(record) }, kind);
-    return { text, runs: record.runs, failures: record.failures };
+    const { runs, failures, example } = record;
+    const isShrunk = isMinimal || best !== first;
+    const saved = { ...best, copies: isExact ? undefined : copiesFor(record) };
+    if (isShrunk && example !== undefined) await runner.onShrunk?.(example);
+    return { text: savedText(saved, kind, isShrunk ? shrunkHeader : savedHeader), runs, failures, isMinimal };
   }
   if (signal.aborted) return { reason: 'shrinking was interrupted' };
   const limit = whole.aborted ? ` within the time limit of ${ms / 1_000} s` : '';

@@ -6,7 +6,8 @@ import type { Lanes } from '../../search/search-loop.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { textOf, type Draft } from './draft.ts';
 import { planOfFailedScenario } from './failed-scenario-plan.ts';
-import { hasFailure } from './failure-kind.ts';
+import { hasFailure, failureKind } from './failure-kind.ts';
+import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
 
 /** The part of shrinking that depends on the host. */
 export interface ScenarioRunner {
@@ -16,6 +17,8 @@ export interface ScenarioRunner {
   readonly runsMax?: number;
   /** Writes no report. Resolves with undefined if the plan cannot run. */
   run(plan: Plan, cancelled: AbortSignal): Promise<Judgement | undefined>;
+  /** Gets a failed run of the final scenario, if there was one, to explain the failure with. */
+  onShrunk?(example: Judgement): Promise<void>;
 }
 
 export interface DraftRecord {
@@ -24,10 +27,12 @@ export interface DraftRecord {
   started: number;
   runs: number;
   failures: number;
+  /** The first run whose report would be about this failure. */
+  example?: Judgement;
 }
 
-export function savedText(draft: Draft, kind: string): string {
-  return `# Shrunk from a failed run: ${kind}\n${textOf(draft)}`;
+export function savedText(draft: Draft, kind: string, header = shrunkHeader): string {
+  return `${header}: ${kind}\n${textOf(draft)}`;
 }
 
 /** Runs drafts, and counts how often each has the failure. */
@@ -56,6 +61,7 @@ export class Trials {
     this.runs += 1;
     record.runs += 1;
     record.failures += Number(fails);
+    if (fails && failureKind(judgement) === this.#kind) record.example ??= judgement;
     return fails;
   };
 

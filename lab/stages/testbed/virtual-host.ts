@@ -5,7 +5,7 @@ import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { kindsWhere } from '../../scenario/fault-traits.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
-import type { Simulation } from '../search/simulated-run.ts';
+import { type Simulation, explainedByShrunkRun } from '../search/simulated-run.ts';
 import { virtualSearcher, type OpenPool } from '../search/virtual-search.ts';
 import { planOutcome } from '../selection/plan-outcome.ts';
 import type { SelectedPlan } from '../selection/selection.ts';
@@ -77,7 +77,13 @@ async function runPlan(
     const shrunkScenario = shrinks
       ? await shrinkInSimulator(simulator, context, { ...run, mode })
       : undefined;
-    return store.saveRun(context, run, { mode, name, fixed, details: { ...explained, shrunkScenario } });
+    const saved = await store.saveRun(context, run, {
+      mode,
+      name,
+      fixed,
+      details: { ...explained, shrunkScenario },
+    });
+    return explainedByShrunkRun({ simulator, store }, context, saved, mode);
   }
   return run.limit === undefined
     ? 'the simulated run did not decide everything'

@@ -137,7 +137,7 @@ function describeOperation(at: number): string[] {
   const error = operations.error[at];
   return [
     operations.call[at] ?? '',
-    `process ${operations.process[at]} at ${data.nodes[operations.node[at] ?? 0]}`,
+    `client ${operations.process[at]} at ${data.nodes[operations.node[at] ?? 0]}`,
     `${kinds[operations.outcome[at] ?? 0]}${error === '' ? '' : `: ${error}`}`,
     `started at ${moment(from)}, took ${((operations.length[at] ?? 0) / 1e3).toFixed(1)} ms`,
     `history lines ${(operations.line[at] ?? 0) + 1}${endLine < 0 ? '' : ` and ${endLine + 1}`}`,

@@ -1,0 +1,26 @@
+/** Decides what the terminal leaves to the report of a failure. JSON, JUnit and Markdown get the whole screen. */
+import type { FailureScreen, Row } from './failure-screen.ts';
+
+/** With the three lines that a command may print afterwards, a failure fits a terminal of 24. */
+export const failureLinesMax = 21;
+
+const leftToReport = new Set(['passed', 'skipped', 'inconclusive', 'similar', 'reproducer']);
+const secondCommands = new Set(['shrunk', 'single node', 'rerun']);
+
+const without = (labels: ReadonlySet<string>, rows: readonly Row[] = []): Row[] =>
+  rows.filter(([label]) => !labels.has(label));
+
+/** Without a verdict, what was skipped or inconclusive is the explanation, so it stays. */
+export function briefScreen(screen: FailureScreen): FailureScreen {
+  const { verdict = 'fail', report, replay, facts, counts, notes, links } = screen;
+  if (verdict !== 'fail' || report === undefined) return screen;
+  return {
+    ...screen,
+    faults: [],
+    facts: without(leftToReport, facts),
+    counts: without(leftToReport, counts),
+    notes: without(leftToReport, notes),
+    outputPath: undefined,
+    links: replay === undefined ? links : without(secondCommands, links),
+  };
+}

@@ -1,0 +1,148 @@
+/** Turns the evidence of a failed property into the events that its story must have. */
+import * as wording from './step-text.ts';
+import { type Operation, valueToWrite } from '../../formats/history/operations.ts';
+import type { Evidence, PropertyResult } from '../../check/property.ts';
+import type { Facts } from '../../check/facts/facts.ts';
+import type { HistoryEvent } from '../../formats/history/history.ts';
+import { type LocatedViolation, explainViolation } from './locate-violation.ts';
+import type { StoryEvent } from './story-events.ts';
+import { damageBefore } from '../../check/damage.ts';
+import { propertyHeadline } from './harm.ts';
+import { stallsIn } from '../../check/stalled-nodes.ts';
+
+const operationsMax = 4;
+const linesMax = 2;
+const stallsMax = 2;
+
+export function evidenceEvents(
+  failed: PropertyResult,
+  evidence: Evidence,
+  core: readonly Operation[],
+  violation: LocatedViolation | undefined,
+  facts: Facts,
+): StoryEvent[] {
+  const damage = damageBefore(evidence, facts)
+    .slice(-linesMax)
+    .map(({ node, time }): StoryEvent => ({
+      atNs: time,
+      describe: () => wording.nodeChange('damaged', node),
+      isFault: true,
+    }));
+  return [...damage, ...requiredEvents(failed, evidence, core, violation, facts)];
+}
+
+/**
+ * Returns the events that the explanation of a failure must include: the client responses that contradict
+ * each other, and the rule violation. If the violation is itself one of those responses, it is listed only
+ * once.
+ */
+function requiredEvents(
+  { name, concern }: PropertyResult,
+  { events }: Evidence,
+  core: readonly Operation[],
+  violation: LocatedViolation | undefined,
+  facts: Facts,
+): readonly StoryEvent[] {
+  const last = events.at(-1);
+  const endNs = last === undefined ? facts.endNs : (facts.history[last]?.time ?? facts.endNs);
+  const own = violationEvents(violation);
+  const first = facts.history[events[0] ?? -1];
+  if (concern === 'liveness')
+    return [
+      ...(first?.f === 'quiet'
+        ? [{ atNs: first.time, describe: () => wording.quietPhase(first.value.nodes) }]
+        : []),
+      ...own,
+      ...stallsIn(facts)
+        .slice(0, stallsMax)
+        .map(({ node, fromNs, waits }): StoryEvent => {
+          const sentence = wording.stall(node);
+          return {
+            atNs: fromNs,
+            describe: () => sentence,
+            printed: { node, lines: waits, isEvidence: true },
+          };
+        }),
+      {
+        atNs: endNs,
+        describe: () => wording.givesUp,
+        mark: 'symptom',
+        isLast: true,
+      },
+    ];
+  const operations = selectOperations(core, violation?.operation);
+  const final = operations.toSorted((a, b) => momentOf(a) - momentOf(b)).at(-1);
+  const responses = operations.map((operation): StoryEvent => ({
+    atNs: momentOf(operation),
+    describe: () => wording.response(operation, core),
+    operation,
+    ...(operation === violation?.operation
+      ? { mark: 'violation' }
+      : operation === final && { mark: 'symptom' }),
+  }));
+  const lines = core.length > 0 ? [] : events.flatMap((line) => eventsOf(facts.history[line], violation));
+  const fromOutside = [...responses, ...lines.slice(-linesMax)];
+  const all = [...own, ...fromOutside];
+  // If the evidence contains no client response or node status, use a single step that names the failed
+  // property.
+  return all.length > 0
+    ? all
+    : [{ atNs: endNs, describe: () => ({ sentence: propertyHeadline(name, undefined) }), mark: 'symptom' }];
+}
+
+/**
+ * Returns the step that shows a rule violation. If the violation contradicts an earlier vote, a step for that
+ * vote comes first. Returns no steps if the violation is a response to a client.
+ */
+function violationEvents(violation: LocatedViolation | undefined): readonly StoryEvent[] {
+  if (violation?.atNs === undefined || violation.operation !== undefined) return [];
+  const { atNs, details } = violation;
+  const sentence = explainViolation(violation);
+  const { vote } = details ?? {};
+  // The simulator ends a node at the moment at which it violates an invariant.
+  const own: StoryEvent = { atNs, describe: () => ({ sentence }), mark: 'violation', exited: violation.node };
+  if (vote?.line.raft !== 'vote') return [own];
+  const earlier = wording.vote(vote.node, vote.line.vote, vote.line.term);
+  return [{ atNs: vote.atNs, describe: () => earlier }, own];
+}
+
+/**
+ * Converts a node's status response, exit or failed start to a step of the explanation. Other history events
+ * produce no step.
+ */
+function eventsOf(event: HistoryEvent | undefined, violation: LocatedViolation | undefined): StoryEvent[] {
+  if (event?.f !== 'status' && event?.f !== 'exit' && event?.f !== 'start-failed') return [];
+  // The simulator terminates a node that violates an invariant. The violation already has a step, so omit the
+  // exit.
+  if (event.node === violation?.node && event.time === violation.atNs) return [];
+  const { node, time: atNs } = event;
+  if (event.f === 'status')
+    return [
+      { atNs, describe: () => wording.status(node, event.value.status), mark: 'symptom', reporter: node },
+    ];
+  return [{ atNs, describe: () => wording.nodeChange(event.f, node), mark: 'symptom', exited: node }];
+}
+
+/** Returns an operation's completion time, or its invocation time if it never completed. */
+function momentOf({ startNs, endNs }: Operation): number {
+  return endNs === Infinity ? startNs : endNs;
+}
+
+/**
+ * Selects at most `operationsMax` operations to show, in this order of priority: the last operation, the
+ * operation that violates the rule, the write whose value the last operation read, and the most recent
+ * remaining operations.
+ */
+function selectOperations(
+  core: readonly Operation[],
+  violating: Operation | undefined,
+): readonly Operation[] {
+  const all = violating === undefined || core.includes(violating) ? core : [...core, violating];
+  if (all.length <= operationsMax) return all;
+  const inOrder = all.toSorted((a, b) => momentOf(b) - momentOf(a));
+  const [final] = inOrder;
+  const value = final?.completion?.f === 'read' ? final.completion.value : undefined;
+  const source = all.find((operation) => valueToWrite(operation) === value);
+  const wanted = [final, violating, source, ...inOrder].filter((operation) => operation !== undefined);
+  return [...new Set(wanted)].slice(0, operationsMax);
+}

@@ -1,0 +1,163 @@
+/** Lists what the lab did to a cluster. A fault and its end are one item, so that no story can omit a heal. */
+import {
+  type Crash,
+  changeOutcome,
+  changeText,
+  crashText,
+  faultText,
+  isolationText,
+  untilText,
+  upAgain,
+} from './fault-text.ts';
+import type { Facts } from '../../check/facts/facts.ts';
+import type { FaultKind } from '../../scenario/fault.ts';
+import type { NodeId } from '../../formats/history/history.ts';
+import { type Period, type Span, mergePeriods } from '../../check/facts/periods.ts';
+import type { Text } from './text.ts';
+import { faultTraits, killsNodes } from '../../scenario/fault-traits.ts';
+
+export interface InjectedFault extends Span {
+  readonly kind: FaultKind;
+  readonly nodes: readonly NodeId[];
+  /** A sentence without its full stop. */
+  readonly begins: Text;
+  /** The clause that says when the fault ended. Without one, it took no time. */
+  readonly ends?: Text | undefined;
+}
+
+/** The lab takes up to this long to kill or to start several nodes at once. */
+const togetherNs = 3e8;
+
+/**
+ * Returns the faults in the order in which they began.
+ * @param barriers the times of a story's other events. Crashes on both sides of one stay separate.
+ */
+export function faultsIn(facts: Facts, barriers: readonly number[]): InjectedFault[] {
+  return [
+    ...merged(downtimesIn(facts), barriers).map(({ how, ...downtime }): InjectedFault => ({
+      ...downtime,
+      kind: 'kill',
+      begins: crashText(how, downtime.nodes),
+      ends: upAgain(downtime.nodes, downtime.toNs),
+    })),
+    ...nemesisFaults(facts),
+    ...membershipChanges(facts),
+    ...finalIsolations(facts),
+  ].toSorted((a, b) => a.fromNs - b.fromNs);
+}
+
+interface Downtime extends Span {
+  readonly nodes: readonly NodeId[];
+  readonly how: Crash;
+}
+
+/** These come from the nodes' lives, because the simulator also crashes nodes without a nemesis. */
+function downtimesIn({ periods, history }: Facts): Downtime[] {
+  return periods.flatMap((now, at) => {
+    const before = periods[at - 1];
+    if (before === undefined || [undefined, 'start', 'stop'].includes(now.phase)) return [];
+    // The exit of a damaged node takes effect with the `life` event after it.
+    const isOwnExit =
+      history[before.endIndex]?.f !== 'life' || history[before.endIndex - 1]?.f === 'stays-down';
+    return [...now.down.difference(before.down)].map((node): Downtime => ({
+      nodes: [node],
+      how: isOwnExit ? 'exit' : crashOf(node, now),
+      fromNs: now.fromNs,
+      toNs: periods.slice(at).find(({ down }) => !down.has(node))?.fromNs ?? Infinity,
+    }));
+  });
+}
+
+/** The history records a power cut and a kill alike. */
+function crashOf(node: NodeId, { faults }: Period): Crash {
+  const own = [...faults.values()].filter(({ nodes }) => nodes.includes(node));
+  if (own.some(({ fault }) => fault.kind === 'failing-disk')) return 'power-cut';
+  const fault = own.findLast((each) => killsNodes(each.fault))?.fault;
+  if (fault?.kind === 'power-cut' || fault?.kind === 'maintenance-kill') return fault.kind;
+  return fault?.kind === 'kill' && fault.graceful === true ? 'stop' : 'kill';
+}
+
+/** Joins the nodes that went down together, and came back together. */
+function merged(downtimes: readonly Downtime[], barriers: readonly number[]): Downtime[] {
+  const coincide = (a: number, b: number, between: readonly number[]): boolean =>
+    a === b ||
+    (Math.abs(a - b) < togetherNs && !between.some((ns) => Math.min(a, b) <= ns && ns <= Math.max(a, b)));
+  const withCrashes = [...barriers, ...downtimes.map(({ fromNs }) => fromNs)];
+  const groups: Downtime[][] = [];
+  for (const next of downtimes) {
+    const fits = ({ how, fromNs, toNs }: Downtime): boolean =>
+      how === next.how &&
+      next.fromNs < toNs &&
+      coincide(fromNs, next.fromNs, barriers) &&
+      coincide(toNs, next.toNs, withCrashes);
+    const group = groups.find((members) => members.every(fits));
+    if (group === undefined) groups.push([next]);
+    else group.push(next);
+  }
+  return groups.map((group) =>
+    group.reduce((all, next) => ({
+      ...next,
+      nodes: [...all.nodes, ...next.nodes].toSorted(),
+      toNs: Math.max(all.toNs, next.toNs),
+    })),
+  );
+}
+
+/** A partition that moves is active several times, each time with other rules. */
+function nemesisFaults(facts: Facts): InjectedFault[] {
+  const events = facts.history.filter((event) => event.process === 'nemesis');
+  const byStep = Map.groupBy(events, ({ value }) => value.step);
+  return facts.steps.flatMap(({ step, fault: { kind }, times: [beginsNs] }) =>
+    (byStep.get(step) ?? []).flatMap(({ time, value }, at, own): InjectedFault | [] => {
+      const begins = value.stage === 'in-force' ? faultText(value, nodesAt(time, facts)) : undefined;
+      if (begins === undefined) return [];
+      const common = { kind, nodes: value.nodes, begins };
+      // A request is complete when it is recorded as active.
+      if (faultTraits[kind].ending === 'instant') return { ...common, fromNs: beginsNs, toNs: time };
+      const toNs = own[at + 1]?.time ?? Infinity;
+      return { ...common, fromNs: time, toNs, ends: untilText(toNs) };
+    }),
+  );
+}
+
+/** Leaves out spare nodes. An adapter also stops a removed node, which the history still shows as running. */
+function nodesAt(atNs: number, { periods, plan, hasAdapter }: Facts): readonly NodeId[] {
+  const now = periods.findLast(({ fromNs }) => fromNs <= atNs);
+  const members = now?.possible.flatMap(({ voters, learners }) => [...voters, ...learners]) ?? [];
+  return plan.nodes.filter((id) => members.includes(id) || (hasAdapter !== true && now?.up.has(id) === true));
+}
+
+/** A change that was rejected did nothing, and the repeated requests for one change are one item. */
+function membershipChanges({ history }: Facts): InjectedFault[] {
+  const events = history.filter((event) => event.f === 'change-membership');
+  const requests = [...Map.groupBy(events, ({ value }) => value.request).values()];
+  const accepted = requests.filter((request) => request.at(-1)?.type !== 'fail').flat();
+  const changes = Map.groupBy(accepted, ({ value: { onTopOf, to } }) => JSON.stringify([onTopOf, to]));
+  return [...changes.values()].flatMap(([first, ...rest]) => {
+    if (first === undefined) return [];
+    const success = rest.find(({ type }) => type === 'ok');
+    return {
+      kind: 'membership',
+      nodes: [],
+      fromNs: first.time,
+      toNs: (success ?? rest.at(-1))?.time ?? Infinity,
+      begins: changeText(first.value.to),
+      ends: changeOutcome(success?.time),
+    };
+  });
+}
+
+function finalIsolations({ periods }: Facts): InjectedFault[] {
+  return mergePeriods(
+    periods,
+    ({ cutOff }) => (cutOff.size === 0 ? undefined : { nodes: [...cutOff].toSorted() }),
+    (before, now) => before.nodes.join() === now.nodes.join(),
+  ).map(({ nodes, fromNs, toNs, endIndex }) => ({
+    kind: 'partition',
+    nodes,
+    fromNs,
+    toNs: endIndex === Infinity ? Infinity : toNs,
+    begins: isolationText(nodes),
+    ends: untilText(toNs),
+  }));
+}

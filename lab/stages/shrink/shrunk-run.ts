@@ -1,0 +1,31 @@
+/** A failure is explained by a run of its shrunk scenario, which is stored inside the folder of the original run. */
+import { type CheckedRun, runScreen } from '../run-result.ts';
+import type { ShrunkScenario } from '../../results/report/run-info.ts';
+import type { StageContext } from '../stage.ts';
+import type { StageResult } from '../result.ts';
+import { reportRun } from '../check-run.ts';
+import { shrunkRunFolder } from '../../results/report/failed-scenario.ts';
+import { withScreen } from '../findings.ts';
+import { writeReports } from '../../results/report/write-reports.ts';
+import { dataLossIn } from '../../check/diagnosis/data-loss.ts';
+
+/** Adds the scenario to the reports of both runs. The result stays that of the original, apart from its screen. */
+export async function withShrunkRun<Evidence extends CheckedRun>(
+  { evidence }: StageResult<Evidence>,
+  shrunkScenario: ShrunkScenario,
+  example: CheckedRun | undefined,
+  context: StageContext,
+): Promise<StageResult<Evidence>> {
+  const { whole, info } = evidence;
+  const linked = { ...shrunkScenario, ...(example && { report: `${shrunkRunFolder}/report.html` }) };
+  const reported = await reportRun(whole, { ...info, shrunkScenario: linked }, context);
+  const result = { ...reported, evidence: { ...evidence, ...reported.evidence } };
+  if (example === undefined) return result;
+  const { reproducer } = info;
+  // A run of the scenario ends at its first violation, and so cannot count what was lost.
+  const hasLoss = dataLossIn(whole.facts) !== undefined;
+  const notes = hasLoss ? [`In the whole run: ${reported.evidence.results.headline}`] : [];
+  const explained = { ...example.info, shrunkScenario, notes, ...(reproducer && { reproducer }) };
+  await writeReports(example.whole, explained);
+  return withScreen(result, runScreen(example.judgement, explained));
+}
