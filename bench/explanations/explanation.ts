@@ -4,6 +4,7 @@ import { knownCases } from '../../lab/conformance/cases/all-cases.ts';
 import type { FailureScreen } from '../../lab/results/report/failure-screen.ts';
 import { renderFailure } from '../../lab/results/report/render-failure.ts';
 import { rowsOf } from '../../lab/results/report/wrapped.ts';
+import { briefScreen, failureLinesMax } from '../../lab/results/report/brief-screen.ts';
 
 export interface Explanation {
   readonly check: string | undefined;
@@ -32,7 +33,7 @@ export function readScreen(screen: FailureScreen): Pick<Explanation, 'rule' | 's
   const [, stated = ''] = screen.facts?.find(([label]) => label === 'rule') ?? [];
   return {
     rule: wordings.find(([text]) => stated.includes(text.replace(/\.$/, '')))?.[1],
-    screen: renderFailure(screen, { columns })
+    screen: renderFailure(briefScreen(screen), { columns, lines: failureLinesMax })
       .split('\n')
       .flatMap((line) => (line === '' ? line : rowsOf(line, columns))),
   };

@@ -28,7 +28,7 @@ describe('linearizable', () => {
     const [evidence] = 'evidence' in result ? result.evidence : [];
     expect(evidence?.summary).toMatch(/stale read/i);
     expect(evidence?.summary).toMatch(mentioning('x'));
-    for (const word of ['"a"', '"b"', 'process 1 at n2', '0.050 s'])
+    for (const word of ['"a"', '"b"', 'client 1 at n2', '0.050 s'])
       expect(JSON.stringify(evidence).replaceAll('\\"', '"')).toContain(word);
     const stale = run.history.findIndex((event) => event.process === 1);
     expect(evidence?.events).toContain(stale);

@@ -54,8 +54,12 @@ export function runHeadline(judgement: Judgement, source: SourceStory | undefine
   return story === undefined ? headline(judgement) : storyHeadline(story, source);
 }
 
-export function storyHeadline({ headline: { en, zh } }: Story, source: SourceStory | undefined): Text {
-  return { en: source?.headline ?? en, zh };
+/** The source says more about a violation or a crash, but wrong data that a client saw comes first. */
+export function storyHeadline(
+  { headline: { en, zh }, evidence }: Story,
+  source: SourceStory | undefined,
+): Text {
+  return { en: (evidence.anomaly === undefined ? source?.headline : undefined) ?? en, zh };
 }
 
 /** Returns a warning if a node violated a Raft rule but the run did not fail. Otherwise returns undefined. */

@@ -230,7 +230,7 @@ describe('the terminal summary', () => {
 
   test('shows the story in Chinese on request, and wraps it by display width', () => {
     const text = summaryOf(judgement, { language: 'zh', columns: 60 });
-    expect(text).toMatch(/^\nFAIL \p{Script=Han}/u);
+    expect(text).toMatch(/^\nFAIL n2 \p{Script=Han}/u);
     const chinese = text.split('\n').map((line) => line.match(/\p{Script=Han}/gu)?.length ?? 0);
     expect(chinese.filter((count) => count > 0).length).toBeGreaterThan(6);
     // A Chinese character is two columns wide.

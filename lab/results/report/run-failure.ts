@@ -84,9 +84,9 @@ function explanation(story: Story, steps: readonly ScreenStep[], language: Langu
   const said = [headline[language], ...steps.map(({ text }) => text)];
   const violation = story.faultyBehaviour?.[language];
   const isViolation = violation !== undefined && evidence.summary.includes(violation.slice(0, -1));
-  const observed = expected === undefined && language === 'en' && !isViolation ? evidence.summary : '';
+  const observed = language === 'en' && !isViolation ? evidence.summary : '';
   const rows: Row[] = [
-    [labels.observed[language], observed],
+    [expected === undefined ? labels.observed[language] : 'anomaly', observed],
     [labels.violation[language], violation ?? ''],
     [labels[rule === undefined ? 'expected' : 'rule'][language], (rule ?? expected)?.[language] ?? ''],
   ];

@@ -77,7 +77,7 @@ export async function simulatedRunStage(
   const notes = [
     ...(options.notes ?? []),
     ...(explained.notes ?? []),
-    ...(run === whole
+    ...(run === whole || isShrunkPlan(run.plan)
       ? []
       : [`This run has only the lines of episode ${plan.seed} that were left after shrinking.`]),
   ];
