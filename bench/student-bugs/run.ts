@@ -55,11 +55,9 @@ async function measure(root: string, language: string, { madeIn, edits }: Studen
   const shown = { seconds: Infinity, headline: 'no failure', linked: undefined as string | undefined };
   createInterface(lab.stdout).on('line', (line) => {
     if (savedMs === undefined) return;
-    if (/^[A-Z]{4,} /.test(line) && shown.seconds === Infinity)
+    if (/^(?:[A-Z]{4,}|Found so far:) /.test(line) && shown.seconds === Infinity)
       [shown.seconds, shown.headline] = [(performance.now() - savedMs) / 1_000, line];
     shown.linked = steps.find(({ link }) => line.endsWith(link))?.id ?? shown.linked;
-    // The first failure is complete.
-    if (line.includes('after a fix')) lab.kill();
   });
   for await (const line of createInterface(lab.stderr)) {
     if (!line.startsWith('Watching')) continue;

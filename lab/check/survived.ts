@@ -41,6 +41,27 @@ export function survivedIn(facts: Facts): Survived {
   };
 }
 
+const counted = [
+  'partitions',
+  'crashes',
+  'powerCuts',
+  'elections',
+  'membershipChanges',
+  'snapshotInstalls',
+] as const;
+
+export function addSurvived(
+  total: Survived | undefined,
+  { lacksTerms: isUncounted, installsUnseen, ...sums }: Survived,
+): Survived {
+  for (const name of counted) sums[name] += total?.[name] ?? 0;
+  return {
+    ...sums,
+    ...(isUncounted && sums.elections === 0 && { lacksTerms: true }),
+    ...(installsUnseen && sums.snapshotInstalls === 0 && { installsUnseen }),
+  };
+}
+
 /** Includes the counts that are zero, since they show what was not tested. An undefined one could not be observed. */
 export function survivedCounts(survived: Survived): [count: number | undefined, noun: string][] {
   const counts = [

@@ -1,13 +1,8 @@
-/**
- * Writes lines to the terminal. It erases the progress line before anything else is printed, and counts the
- * rows that stay, so that a failure can be fitted into the rest of the screen.
- */
+/** Writes lines to the terminal. It erases the progress line before anything else is printed. */
 import { createLogUpdate } from 'log-update';
-import { rowsOf } from '../results/report/wrapped.ts';
 import { wrapLines } from './wrap-lines.ts';
 
 const progress = process.stderr.isTTY ? createLogUpdate(process.stderr, { showCursor: true }) : undefined;
-let rows = 0;
 
 /**
  * Prints a line on standard error, so that standard output has only the results. On a terminal, a `progress`
@@ -32,15 +27,8 @@ export function eraseProgress(): void {
   progress?.clear();
 }
 
-/** Returns how many rows of the terminal this command has filled. */
-export function rowsPrinted(): number {
-  return rows;
-}
-
 function write(stream: NodeJS.WriteStream, line: string): void {
   eraseProgress();
-  // A terminal without a window, such as that of `script`, reports a width of 0.
-  if (stream.isTTY) rows += rowsOf(line, stream.columns || Infinity).length;
   stream.write(`${line}\n`);
 }
 

@@ -7,6 +7,7 @@ import { describe, expect, test } from '@jest/globals';
 import { rangeWithTakenPort } from '../hosts/testdata/taken-port.ts';
 import type { Phase } from '../formats/history/history.ts';
 import { readHistory } from '../formats/history/read-history.ts';
+import { rowsOf } from '../results/report/wrapped.ts';
 import { phaseLabels } from '../run/progress.ts';
 import {
   brief,
@@ -133,11 +134,17 @@ test('a failed test case prints the command that reruns it on the same node', as
   expect(exitCode).toBe(1);
 });
 
+/** Counts the rows of a terminal from the line that starts with `word`. Infinite if there is none. */
+function rowsFrom(word: string, output: string): number {
+  const at = output.search(new RegExp(`^${word}`, 'm'));
+  return at === -1 ? Infinity : rowsOf(output.slice(at).trimEnd(), 100).length;
+}
+
 describe('a run', () => {
   test('of a correct node passes, stores all its files, and gets the same verdict from check', async () => {
     const cwd = await folder();
     const { exitCode, stdout } = await testSingleNode(cwd, undefined, '--time', '3');
-    expect(stdout).toMatch(/^PASS /m);
+    expect(rowsFrom('PASS', stdout)).toBeLessThanOrEqual(20);
     expect(exitCode).toBe(0);
     const results = JSON.parse(await latest(cwd, 'results.json')) as Record<string, unknown>;
     expect(results).toMatchObject({
@@ -217,6 +224,7 @@ describe('a run', () => {
       process.kill(pid, 'SIGINT');
     });
     expect(output.stderr).toMatch(/^SIGINT: /m);
+    expect(rowsFrom('SIGINT', output.stderr) + rowsFrom('UNDECIDED', output.stdout)).toBeLessThanOrEqual(8);
     expect(output.exitCode).toBe(3);
     expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({ verdict: 'undecided' });
   });

@@ -1,33 +1,31 @@
-/** Prints a failure so that it fits on one screen, together with everything that the command printed before. */
+/** Prints the screen with which a command ends. */
 import { join, relative } from 'node:path';
 import { Option } from 'commander';
 import { describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
-import { renderFailure, screenLines } from '../results/report/render-failure.ts';
+import { outcomeLines, type OutcomeScreen } from '../results/report/outcome-screen.ts';
+import { renderFailure } from '../results/report/render-failure.ts';
 import type { TerminalOptions } from '../results/report/terminal-style.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { labRoot } from '../support/lab-root.ts';
-import { logLine, printLine, rowsPrinted } from './log-line.ts';
-
-/** With fewer lines left than this, the earlier output scrolls away, and the failure gets the whole screen. */
-const linesMin = 24;
-/** The rows below a failure: the next prompt, or the message of `--watch`, which may wrap. */
-const rowsBelow = 3;
+import { printLast } from './last-screen.ts';
+import { logLine, printLine } from './log-line.ts';
 
 /** @param isNodeNamed whether the command has printed the node's name already */
-export function printFailure({ node, ...screen }: FailureScreen, isNodeNamed = false): void {
-  printLine('');
-  const { isTTY, rows } = process.stdout;
-  // A terminal without a window reports 0 rows, and a very small one must scroll.
-  const height = isTTY && rows >= linesMin ? Math.min(screenLines, rows - rowsBelow) : screenLines;
-  const left = height - rowsPrinted();
-  const fitsBelow = isTTY && left >= linesMin;
-  const shown = {
-    ...screen,
-    ...(node !== undefined && !(fitsBelow && isNodeNamed) && { node }),
-    links: screen.links.map(withDocsPath),
-  };
-  printLine(renderFailure(shown, { ...terminalOptions(), lines: fitsBelow ? left : height - 1 }));
+export function printFailure(screen: FailureScreen, isNodeNamed = false): void {
+  const print = (screen.verdict ?? 'fail') === 'fail' ? printLast : printLine;
+  print(`\n${failureText(screen, isNodeNamed)}`);
+}
+
+export function failureText({ node, ...screen }: FailureScreen, isNodeNamed: boolean): string {
+  return renderFailure(
+    { ...screen, ...(node !== undefined && !isNodeNamed && { node }), links: screen.links.map(withDocsPath) },
+    terminalOptions(),
+  );
+}
+
+export function printOutcome(screen: OutcomeScreen, lines: number): void {
+  printLine(['', ...outcomeLines(screen, lines, terminalOptions())].join('\n'));
 }
 
 /** The labels of the links to the lab's documentation. */

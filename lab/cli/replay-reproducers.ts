@@ -11,6 +11,7 @@ import { absentPeers } from '../conformance/steps/absent-peers.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import { comparisonLines, comparisonRows } from '../results/report/comparison.ts';
 import { linkRows, untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
+import { interruptLines } from '../results/report/outcome-screen.ts';
 import { recordedNode, recordedNotice } from '../stages/recorded-node.ts';
 import { replayStage, type ReplayEvidence } from '../stages/replay-stage.ts';
 import { asRequired, countExpected, exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
@@ -29,7 +30,7 @@ import {
 import { interruptSignal } from './interrupt.ts';
 import { logLine, printLine } from './log-line.ts';
 import { numberOption } from './option-values.ts';
-import { printCase, printFailure, verboseOption } from './print-failure.ts';
+import { printOutcome, printCase, printFailure, verboseOption } from './print-failure.ts';
 
 interface ReproducerOptions extends NodeOptions, ExpectedFailuresOptions {
   readonly out?: string;
@@ -91,7 +92,11 @@ export async function replayReproducers(
   );
   const failure = firstFailure(replays, comparison);
   if (failure !== undefined) printFailure(failure);
-  else for (const text of [...replays.map(describeReplay), ...comparisonLines(comparison)]) printLine(text);
+  else if (interrupt.signal.aborted) {
+    const passed = replays.filter(({ result }) => result.outcome === 'passed').length;
+    const headline = `Interrupted when ${passed} of ${files.length} reproducers had passed.`;
+    printOutcome({ verdict: 'undecided', headline, rows: [], links: [] }, interruptLines);
+  } else for (const text of [...replays.map(describeReplay), ...comparisonLines(comparison)]) printLine(text);
   if (junit !== undefined)
     await replaceFile(
       junit,
@@ -99,7 +104,8 @@ export async function replayReproducers(
       'Free some disk space, or choose another path with --junit.',
     );
   await updateIfRequested(expected, comparison);
-  return exitCodeOf({ checks: replays.flatMap(({ stage }) => asRequired(stage).checks) });
+  const exitCode = exitCodeOf({ checks: replays.flatMap(({ stage }) => asRequired(stage).checks) });
+  return exitCode === 0 && interrupt.signal.aborted ? 3 : exitCode;
 }
 
 function together(replays: readonly Replay[]): EndedStage {

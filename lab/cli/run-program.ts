@@ -1,6 +1,7 @@
 import { CommanderError } from 'commander';
 import { firstCause, LabError } from '../support/lab-error.ts';
 import { commandLineWith } from '../support/lab-command.ts';
+import { holdFailures } from './last-screen.ts';
 import { eraseProgress, logLine } from './log-line.ts';
 import { buildProgram } from './program.ts';
 
@@ -11,6 +12,7 @@ const labExitCode = 4;
 export async function runProgram(argv: readonly string[]): Promise<number> {
   let exitCode = 0;
   try {
+    using _ = holdFailures();
     const program = await buildProgram(argv, (code) => (exitCode = code));
     await program.parseAsync([...argv], { from: 'user' });
     return exitCode;

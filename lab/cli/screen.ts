@@ -73,6 +73,7 @@ function plainLines({ plan, title, progress, stream, nowNs }: ScreenOptions): Sc
   let printed = '';
   let printedAtMs = 0;
   const timer = setInterval(() => {
+    if (progress.isInterrupted) return;
     const now = nowNs();
     const position = `${progress.phase} ${progress.scenario?.name}`;
     if (position === printed && now / 1e6 - printedAtMs < lineEveryMs) return;
@@ -94,10 +95,11 @@ function plainLines({ plan, title, progress, stream, nowNs }: ScreenOptions): Sc
 }
 
 /** Announces a default plan, which takes much longer than its `--time`. */
-function outlook({ scenarios = [], durationMs }: Plan): string[] {
+function outlook({ scenarios = [], omittedScenarios = [], durationMs }: Plan): string[] {
   if (scenarios.at(-1)?.isCore !== true) return [];
+  const total = omittedScenarios.length === 0 ? '' : ` of ${scenarios.length + omittedScenarios.length}`;
   return [
-    `Clients read and write during ${scenarios.length} scenarios of faults, and then all data is read back.`,
+    `Clients read and write during up to ${scenarios.length}${total} scenarios of faults, and then all data is read back.`,
     `The scenarios wait for the cluster, so the planned ${Math.round(durationMs / 1_000)} s often take twice as long.`,
   ];
 }

@@ -4,10 +4,15 @@ import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import type { Severity } from '../check/rules/impacts.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
-import type { Stage } from '../stages/stage.ts';
+import { rowsOf } from '../results/report/wrapped.ts';
+import { skippedStage, type StageResult } from '../stages/result.ts';
+import { interrupted, type Stage } from '../stages/stage.ts';
 import { commandNode } from '../stages/testdata/nodes.ts';
 import { pagePython } from '../support/page-python.ts';
+import { expectGolden } from '../support/testing/golden.ts';
 import { withVariables } from '../support/testing/with-variables.ts';
+import { holdFailures } from './last-screen.ts';
+import { printLine } from './log-line.ts';
 import { showStages } from './show-stages.ts';
 
 function failing(name: string, severity: Severity, evidence = `<evidence of ${name}>`): Stage {
@@ -24,28 +29,97 @@ function failing(name: string, severity: Severity, evidence = `<evidence of ${na
   };
 }
 
-test.each([
-  ['harmless', ['a is listed', 'b is listed']],
-  ['data', ['evidence of b', 'a is listed']],
-] as const)(
-  'the first failure is explained once, before a stage that finds a %s one',
-  async (severity, end) => {
-    await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-show-'));
-    using write = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
+/** Returns what a command prints for a store, and its report. */
+async function show(...groups: Stage[][]): Promise<{ text: string; html: string }> {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-show-'));
+  using write = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
+  {
+    using _ = holdFailures();
     await showStages(
-      { node: commandNode('./mine') },
-      [[failing('a', 'progress')], [failing('b', severity)]],
+      { node: { spec: { ...commandNode('./mine').spec, adapter: 'store.yaml' } } },
+      groups,
       { out: folder.path, signal: new AbortController().signal },
-      { title: '', json: false, rerun: '', afterPass: [] },
+      {
+        title: 'Verifying',
+        json: false,
+        rerun: 'raft-lab verify',
+        afterPass: [['search more', 'raft-lab verify --for 30m']],
+      },
     );
-    expect(write.mock.calls.join().match(/(?<=<)[^>]+/g)).toEqual([
-      'a runs',
-      'evidence of a',
-      'b runs',
-      ...end,
-    ]);
-  },
-);
+    printLine('Done');
+  }
+  const text = write.mock.calls
+    .join('')
+    .replaceAll(folder.path, 'store')
+    .replace(/Done\n$/, '');
+  return { text, html: await readFile(join(folder.path, 'verify.html'), 'utf8') };
+}
+
+const rowsIn = (text: string): number => rowsOf(text.trimEnd(), 100).length;
+
+test.each([
+  ['harmless', 'a'],
+  ['data', 'b'],
+] as const)('if a later failure is %s, the output ends with one screen, of %s', async (severity, worst) => {
+  const { text } = await show([failing('a', 'progress')], [failing('b', severity)]);
+  const [before = '', screen = '', ...more] = text.split(/^FAIL /m);
+  expect(before).toMatch(/<b runs>[^]*Done/);
+  expect([screen.match(/(?<=evidence of )./g), more]).toEqual([[worst], []]);
+  expect(screen.match(/raft-lab .*|\S+\.html/g)).toEqual(['raft-lab verify', 'store/verify.html']);
+});
+
+function passing(name: string, more: Partial<StageResult> = {}): Stage[] {
+  const skips = skippedStage('extra', 'feature', { reason: `${name} lacks it`, remedy: 'Add it.' }).checks;
+  const checks = [{ name, outcome: 'passed' } as const, ...skips];
+  const result = { checks, summary: 'passed', shows: `What ${name} shows.`, evidence: undefined, ...more };
+  return [{ name, run: () => Promise.resolve(result) }];
+}
+
+test.each([0, 12])("a store's pass with %i long notes takes at most 20 lines", async (length) => {
+  const notes = Array.from({ length }, (_, at) => `Note ${at}${' is long'.repeat(30)}.`);
+  const counts = {
+    partitions: 1,
+    crashes: 2,
+    powerCuts: 0,
+    elections: 3,
+    membershipChanges: 0,
+    snapshotInstalls: 4,
+  };
+  const survived = { counts, text: 'It survived.' };
+  const untested = { topics: ['power cuts'], additions: ['Add this:', '', 'members:', '  remove: DELETE'] };
+  const { text, html } = await show(
+    passing('api'),
+    passing(
+      'conformance',
+      skippedStage('conformance', 'feature', { reason: 'no protocol', remedy: 'Name it.' }),
+    ),
+    passing('search', { survived }),
+    passing('cluster', { survived, untested, notes }),
+  );
+  // The assumptions of the adapter take two more.
+  expect(rowsIn(text)).toBeLessThanOrEqual(18);
+  for (const each of [...notes, ...untested.additions, survived.text]) expect(html).toContain(each);
+  if (length === 0)
+    expectGolden(
+      text.replaceAll(/\d s /g, '0 s '),
+      new URL('testdata/store-pass.golden.txt', import.meta.url),
+    );
+});
+
+test('an interrupt takes at most 10 lines, and names the longest outage', async () => {
+  const stopped = (seconds: number): Stage => ({
+    name: 'search',
+    run({ onProgress, onClusterInterrupted }) {
+      onProgress?.('waiting '.repeat(50));
+      onClusterInterrupted?.(seconds === 0 ? undefined : { kind: 'write', seconds });
+      return Promise.reject(interrupted('early'));
+    },
+  });
+  const { text, html } = await show([9, 147, 0].map(stopped));
+  // The notice of the signal takes two more.
+  expect(rowsIn(text)).toBeLessThanOrEqual(8);
+  for (const each of [text, html]) expect(each).toMatch(/2 clusters\D+147\ss/);
+});
 
 test.each([
   ['3.9', 'SyntaxError', 'at the end', true],

@@ -2,16 +2,17 @@
 import { join } from 'node:path';
 import { describeNode } from '../cluster/node-spec.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
-import { withoutRepeating } from '../stages/findings.ts';
+import { interruptLines, passLines } from '../results/report/outcome-screen.ts';
 import { withPythonNote } from '../stages/python-note.ts';
-import type { Finding } from '../stages/result.ts';
-import type { StageSource, Verdict } from '../stages/run-stages.ts';
-import { formatLine, notTestedLines, stageLine, verdictLines } from '../stages/stage-lines.ts';
+import { exitCodeOf, isUnmet, outcomeOf } from '../stages/result.ts';
+import type { EndedStage, StageSource, Verdict } from '../stages/run-stages.ts';
+import { formatLine, notTestedLines, stageLine } from '../stages/stage-lines.ts';
 import { verdictToJson, verifyFile } from '../stages/stage-reports.ts';
 import type { Stage, StageContext } from '../stages/stage.ts';
-import { verifyStages, withReportLink, type Subject } from '../stages/verify.ts';
-import { printerFor, printLine } from './log-line.ts';
-import { printFailure, terminalOptions } from './print-failure.ts';
+import { interruptScreen, passScreen } from '../stages/verdict-screen.ts';
+import { verifyStages, withOneReport, type Subject } from '../stages/verify.ts';
+import { logLine, printerFor, printLine } from './log-line.ts';
+import { failureText, printOutcome, printFailure, terminalOptions } from './print-failure.ts';
 import { progressLine } from './progress-line.ts';
 import { reportBuilt } from './watch.ts';
 
@@ -25,11 +26,14 @@ interface Presentation {
   readonly afterFailure?: readonly Row[];
   /** Whether skipped checks are listed above a failure too, because a call rarely ends without one. */
   readonly listsSkipsAtFailure?: boolean;
-  /** Returns the screen of a failure so far, which is then shown before the remaining stages in virtual time. */
+  /** Returns the screen of a failure so far, which is then shown while the remaining stages run in virtual time. */
   readonly screenSoFar?: () => FailureScreen | undefined;
-  /** Lines that are shown if no stage failed. */
-  readonly afterPass: readonly string[];
+  /** Commands that are shown if no stage failed. */
+  readonly afterPass: readonly Row[];
 }
+
+/** A pass gets this many lines however many stages precede it, such as the replays of saved failures. */
+const passLinesMin = 11;
 
 export async function showStages(
   built: Subject,
@@ -37,98 +41,89 @@ export async function showStages(
   context: StageContext,
   presentation: Presentation,
 ): Promise<Verdict> {
-  const { title, json, afterPass, listsSkipsAtFailure = false, screenSoFar } = presentation;
+  const { title, json, afterPass, afterFailure = [], listsSkipsAtFailure = false } = presentation;
   const print = printerFor(json);
   const node = built.description ?? describeNode(built.node.spec);
   reportBuilt();
   print(title);
-  let shown: FailureScreen | undefined;
-  const showEarly = (): void => {
-    shown = screenSoFar?.();
-    if (shown !== undefined)
-      printFailure(
-        withCommands(
-          withReportLink(withPythonNote(shown, built.node.spec), context.out),
-          shown.verdict !== 'undecided',
-          presentation,
-        ),
-        true,
-      );
-  };
-  const { verdict, explained } = await withProgress(built, groups, context, json, screenSoFar && showEarly);
-  const { exitCode } = verdict;
-  if (shown !== undefined && isSameFailure(shown, verdict.screen)) return verdict;
-  const needsFix = exitCode === 1 || exitCode === 2 || verdict.screen?.verdict === 'unfinished';
-  const screen = verdict.screen && withCommands(verdict.screen, needsFix, presentation);
-  if (listsSkipsAtFailure && screen !== undefined)
-    for (const line of notTestedLines(verdict.stages)) print(line);
-  if (json) printLine(verdictToJson(node, { ...verdict, screen }));
-  else if (screen !== undefined)
-    printFailure(
-      explained ? withoutRepeating(explained, screen, verdict.findings) : screen,
-      title.includes(node),
-    );
-  else
-    print(
-      [
-        '',
-        ...verdictLines(node, verdict, terminalOptions()),
-        '',
-        `Report: ${join(context.out, verifyFile)}`,
-        ...afterPass,
-      ].join('\n'),
-    );
+  const verdict = await withProgress(built, groups, context, presentation);
+  const { exitCode, stages, screen, stopped } = verdict;
+  const rerun = typeof presentation.rerun === 'string' ? presentation.rerun : presentation.rerun();
+  const report: Row = ['report', join(context.out, verifyFile)];
+  if (listsSkipsAtFailure && screen !== undefined && stopped === undefined)
+    for (const line of notTestedLines(stages)) print(line);
+  if (json) {
+    const needsFix = exitCode === 1 || exitCode === 2 || screen?.verdict === 'unfinished';
+    const links: Row[] = [
+      ...(screen?.links ?? []),
+      [needsFix ? 'after a fix' : 'rerun', rerun],
+      ...afterFailure,
+    ];
+    printLine(verdictToJson(node, { ...verdict, screen: screen && { ...screen, links } }));
+  } else if (screen === undefined) {
+    const above = isStore(built) ? stages.filter((stage) => hasLine(built, stage)).length : 0;
+    printOutcome(passScreen(verdict, [report, ...afterPass]), Math.max(passLinesMin, passLines - above));
+  } else if (stopped === undefined) {
+    const shown = { ...screen, replay: screen.replay ?? rerun, links: [...screen.links, ...afterFailure] };
+    printFailure(withOneReport(shown, context.out), title.includes(node));
+  } else printOutcome(interruptScreen(verdict, [['rerun', rerun], report]), interruptLines);
   return verdict;
 }
 
-function withCommands(
-  screen: FailureScreen,
-  needsFix: boolean,
-  { rerun, afterFailure = [] }: Presentation,
-): FailureScreen {
-  const command: Row = [needsFix ? 'after a fix' : 'rerun', typeof rerun === 'string' ? rerun : rerun()];
-  return { ...screen, links: [...screen.links, command, ...afterFailure] };
+function isStore({ node }: Subject): boolean {
+  return node.spec.adapter !== undefined;
 }
 
-function isSameFailure(one: FailureScreen, other: FailureScreen | undefined): boolean {
-  return one.headline === other?.headline && one.report === other.report;
+/** Most stores cannot have some of the stages, which a pass then names. */
+function hasLine(built: Subject, stage: EndedStage): boolean {
+  return !isStore(built) || outcomeOf(stage) !== 'skipped' || exitCodeOf(stage) !== 0;
 }
 
-/** If further stages start after a failure, explains that failure first, so that the user need not wait for them. */
+/** If further stages run after a failure, their progress includes that failure, so that the user need not wait. */
 async function withProgress(
   built: Subject,
   groups: StageSource,
   context: StageContext,
-  json: boolean,
-  showEarly: (() => void) | undefined,
-): Promise<{ readonly verdict: Verdict; readonly explained: Finding | undefined }> {
+  { json, screenSoFar }: Presentation,
+): Promise<Verdict> {
   const print = printerFor(json);
-  let first: Finding | undefined;
-  let explained: Finding | undefined;
+  let first: FailureScreen | undefined;
+  let preview: string[] | undefined;
   const running = new Map<Stage, { readonly beganMs: number; readonly summary: string }>();
-  using _ = progressLine(() =>
-    [...running]
-      .map(([{ name }, { beganMs, summary }]) =>
-        formatLine({ name, summary, ms: performance.now() - beganMs }, 'running', terminalOptions()),
-      )
-      .join('\n'),
-  );
-  const verdict = await verifyStages(built, groups, context, {
+  const describe = (): string => {
+    const lines = [...running].map(([{ name }, { beganMs, summary }]) =>
+      formatLine({ name, summary, ms: performance.now() - beganMs }, 'running', terminalOptions()),
+    );
+    return [...(preview ?? []), ...lines].join('\n');
+  };
+  const showEarly = (screen: FailureScreen | undefined): void => {
+    if (screen === undefined) return;
+    if (process.stderr.isTTY) {
+      preview ??= [
+        '',
+        failureText(withPythonNote(screen, built.node.spec), true),
+        'Looking for further failures. Press Ctrl-C to stop.',
+      ];
+      // A stage in virtual time can delay the timer of the progress line.
+      logLine(describe(), 'progress');
+    } else if (preview === undefined) {
+      preview = [];
+      print(`Found so far: ${screen.headline}`);
+    }
+  };
+  using _ = progressLine(describe, context.signal);
+  return await verifyStages(built, groups, context, {
     onProgress(stage, summary) {
-      const startsVirtualStage = !json && stage.isVirtual === true && !running.has(stage);
-      if (startsVirtualStage && showEarly !== undefined) showEarly();
-      else if (startsVirtualStage && first !== undefined && explained === undefined) {
-        explained = first;
-        printFailure(withPythonNote(first.screen, built.node.spec));
-        print('\nThe remaining stages look for further failures. Press Ctrl-C to stop them.');
-      }
+      const startsVirtualStage = stage.isVirtual === true && !running.has(stage);
       running.set(stage, { beganMs: running.get(stage)?.beganMs ?? performance.now(), summary });
+      if (startsVirtualStage && !json) showEarly(screenSoFar === undefined ? first : screenSoFar());
     },
     onStop: (stage) => void running.delete(stage),
     onEnd(_stage, result) {
-      first ??= result?.findings?.[0];
-      if (result !== undefined) print(stageLine(result, terminalOptions()));
+      if (result === undefined) return;
+      first ??= result.findings?.[0]?.screen;
+      if (context.signal.aborted ? isUnmet(result) : hasLine(built, result))
+        print(stageLine(result, terminalOptions()));
     },
   });
-  return { verdict, explained };
 }

@@ -1,14 +1,14 @@
 /** `test --plan` with several files: one run for each, and one JUnit test for each. */
 import { statSync } from 'node:fs';
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import type { Plan } from '../formats/plan/plan.ts';
 import { totalMs } from '../results/report/run-info.ts';
-import { exitCodeOf, type StageResult } from '../stages/result.ts';
+import { exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
 import type { CheckedRun } from '../stages/run-result.ts';
 import { verdictOf, type EndedStage, type Verdict } from '../stages/run-stages.ts';
 import { asOneCheck } from '../stages/selection/one-check.ts';
 import { verdictWords } from '../stages/stage-lines.ts';
-import { writeCiReports } from '../stages/stage-reports.ts';
+import { summaryFile, writeCiReports } from '../stages/stage-reports.ts';
 import { usage } from '../support/lab-error.ts';
 
 export interface PlanFile {
@@ -57,13 +57,20 @@ export async function testPlans<File extends Pick<PlanFile, 'file'>>(
   for (const [at, planFile] of plans.entries()) {
     if (stop.signal.aborted) break;
     runner.logLine(`${at === 0 ? '' : '\n'}Plan ${at + 1} of ${plans.length}: ${planFile.file}`);
-    stages[at] = ended(planFile.file, await runner.run(planFile, () => stop.abort()));
+    const stage = ended(planFile.file, await runner.run(planFile, () => stop.abort()));
+    stages[at] = stage;
+    if (outcomeOf(stage) === 'failed') runner.logLine(`${stage.name} failed: ${stage.screen?.headline}`);
     await writeReports();
   }
   const width = Math.max(...plans.map(({ file }) => file.length));
   const lineOf = (stage: EndedStage): string =>
     `${verdictWords[exitCodeOf(stage)].padEnd(9)}  ${stage.name.padEnd(width)}  ${stage.summary}`;
-  runner.logLine(['', ...stages.map(lineOf)].join('\n'));
+  const passed = stages.filter((stage) => exitCodeOf(stage) === 0).length;
+  runner.logLine(
+    stop.signal.aborted
+      ? `${passed} of ${plans.length} files had passed: ${join(runner.out, summaryFile)}`
+      : ['', ...stages.map(lineOf)].join('\n'),
+  );
   return verdictOf(stages).exitCode;
 }
 

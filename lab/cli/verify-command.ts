@@ -32,8 +32,8 @@ export function defineVerify(command: Command, finish: (exitCode: number) => voi
 interface Planned {
   readonly subject: Subject;
   readonly groups: StageGroups;
-  /** Lines that are shown after a pass. */
-  readonly advice?: readonly string[];
+  /** Commands that are shown after a pass. */
+  readonly advice?: readonly Row[];
   readonly afterFailure?: readonly Row[];
 }
 
@@ -111,14 +111,11 @@ async function show(
   const command = (...flags: string[]): string =>
     commandFor('verify', spec, ...flags, ...flag('--out', options.out));
   const whole = command(...flag('--expected-failures', options.expectedFailures));
-  const deeper =
+  const deeper: Row[] =
     options.thorough || options.for !== undefined
       ? []
-      : [
-          '',
-          `A pass is no proof. To search for longer: ${whole} ${spec.adapter === undefined ? '--thorough' : '--for 30m'}`,
-        ];
-  const wider = ['', `To run all stages: ${whole}${isStarter(spec) ? ' --all-stages' : ''}`];
+      : [['search more', `${whole} ${spec.adapter === undefined ? '--thorough' : '--for 30m'}`]];
+  const wider: Row[] = [['all stages', `${whole}${isStarter(spec) ? ' --all-stages' : ''}`]];
   const { exitCode, stages } = await showStages(subject, groups, context, {
     title: `Verifying ${subject.description ?? describeNode(spec)}`,
     rerun: command(...selectingFlags(options).values()),

@@ -51,7 +51,7 @@ export async function verifyRubric(
   const { exitCode, screen } = await showStages({ node: testbed.node, explain }, groups, context, {
     title: `Verifying ${describeNode(spec)}${isResuming ? resuming : ''}`,
     rerun: [command, ...flag('--rubric', options.rubric), ...flag('--part', only?.join())].join(' '),
-    afterPass: ['', `To run all stages: ${command}${isStarter(spec) ? ' --all-stages' : ''}`],
+    afterPass: [['all stages', `${command}${isStarter(spec) ? ' --all-stages' : ''}`]],
     json,
   });
   // Every item has passed or was skipped, so the next call starts over.

@@ -1,4 +1,4 @@
-import { test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { scenarioPlan } from '../formats/plan/scenario/scenario-file.ts';
 import { expectGolden } from '../support/testing/golden.ts';
@@ -16,4 +16,19 @@ test('a run names its scenario, and the line for which it has waited long', () =
     positions.push(describePosition(plan, progress, 1e9), describePosition(plan, progress, 9e9));
   }
   expectGolden(`${positions.join('\n')}\n`, new URL('testdata/positions.golden.txt', import.meta.url));
+});
+
+test('a scenario that was left out is not counted', () => {
+  const scenarios = ['a', 'b', 'c', 'd'].map((name) => ({ name, text: 'kill leader' }));
+  const progress = new Progress();
+  progress.phase = 'faults';
+  const counts = (['skipped', 'runs', 'runs', 'skipped'] as const).map((stage, index) => {
+    const value = { name: scenarios[index]?.name ?? '', stage };
+    progress.see({ index, time: 0, process: 'observer', type: 'info', f: 'scenario', value });
+    return /(\d) of \D*(\d)/
+      .exec(describePosition({ ...plan, scenarios }, progress))
+      ?.slice(1)
+      .join('/');
+  });
+  expect(counts).toEqual([undefined, '1/3', '2/3', '2/2']);
 });

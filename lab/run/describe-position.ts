@@ -5,18 +5,27 @@ import { phaseLabels, type Progress } from './progress.ts';
 const slowLineNs = 3e9;
 
 /** Says how far a run is. Faults wait for the cluster, so the time that is left is unknown. */
-export function describePosition(
+export function describePosition(plan: Plan, progress: Progress, nowNs = 0): string {
+  const outage = progress.phase === 'stop' ? undefined : progress.outage.at(nowNs);
+  const position = positionIn(plan, progress, nowNs);
+  return outage === undefined ? position : `no ${outage.kind} served for ${outage.seconds} s; ${position}`;
+}
+
+function positionIn(
   { schedule, durationMs, scenarios = [] }: Plan,
   progress: Progress,
-  nowNs = 0,
+  nowNs: number,
 ): string {
   const label = phaseLabels[progress.phase];
   if (progress.phase !== 'faults') return label;
-  const at = scenarios.findIndex(({ name }) => name === progress.scenario?.name);
-  const scenario = scenarios[at];
+  const due = scenarios.filter(({ name }) => !progress.leftOut.has(name));
+  const at = due.findIndex(({ name }) => name === progress.scenario?.name);
+  const scenario = due[at];
   if (scenario !== undefined && progress.scenario !== undefined) {
     const { stage, line = 1, timeNs } = progress.scenario;
-    const position = `scenario ${at + 1}${scenarios.at(-1)?.fillsTime === true ? '' : ` of ${scenarios.length}`}`;
+    // Any of the later scenarios may still be left out.
+    const total = ` of ${at + 1 < due.length ? 'up to ' : ''}${due.length}`;
+    const position = `scenario ${at + 1}${scenarios.at(-1)?.fillsTime === true ? '' : total}`;
     if (nowNs - timeNs < slowLineNs) return `${position}: ${titleOf(scenario)}`;
     return stage === 'runs'
       ? `${position}: waiting at ${quoteLine(scenario, line)} of ${scenario.name}`

@@ -1,4 +1,5 @@
 /** Tracks the progress of a run from its events, for live display. */
+import { OutageTracker } from '../check/facts/outage.ts';
 import type { HistoryEvent, NemesisEvent, Phase, ScenarioProgress } from '../formats/history/history.ts';
 import { describeFault } from '../formats/plan/describe-fault.ts';
 
@@ -41,9 +42,13 @@ export class Progress {
   readonly alarms: string[] = [];
   /** The latest progress of a scenario, and its time. */
   scenario: (ScenarioProgress & { readonly timeNs: number }) | undefined;
+  /** The names of the scenarios that were left out so far. */
+  readonly leftOut = new Set<string>();
+  readonly outage = new OutageTracker();
   readonly #okTimesNs: number[] = [];
 
   see(event: HistoryEvent): void {
+    this.outage.see(event);
     if (event.process === 'nemesis') {
       const { step, stage, fault, nodes } = event.value;
       this.steps.set(step, { stage, what: describeFault(fault, nodes) });
@@ -79,7 +84,8 @@ export class Progress {
         this.phaseBeganNs = event.time;
         return;
       case 'scenario':
-        this.scenario = { ...event.value, timeNs: event.time };
+        if (event.value.stage === 'skipped') this.leftOut.add(event.value.name);
+        else this.scenario = { ...event.value, timeNs: event.time };
         return;
       case 'status': {
         const { role, term } = event.value.status;

@@ -14,6 +14,7 @@ import { reproducerOfRun } from '../conformance/shrink/reproducer-of-run.ts';
 import { isScripted } from '../formats/history/operations.ts';
 import { withOnlyData } from '../formats/history/workload-data.ts';
 import type { Plan } from '../formats/plan/plan.ts';
+import { interruptedNote } from '../results/report/run-info.ts';
 import { nodeRecord, testedNode, type NodeRecord } from '../results/run-store/node-record.ts';
 import { createRunDirectory, fillRunDirectory, writePlanFile } from '../results/run-store/run-directory.ts';
 import { runInto } from '../results/run-store/run-into.ts';
@@ -208,7 +209,7 @@ function earlyEndNotes({ interrupted, stoppedBy, endedSince, history }: RunOutco
   if (history.some(({ f }) => f === 'violation'))
     return [`The run was stopped because ${endedSince}. Use --keep-going to continue after a violation.`];
   if (endedSince !== undefined) return [`The run ended early because ${endedSince}.`];
-  return interrupted ? ['The run was interrupted. The verdict covers the history up to that point.'] : [];
+  return interrupted ? [interruptedNote] : [];
 }
 
 /** The name of a reproducer in the folder of its run. */

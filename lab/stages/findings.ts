@@ -2,7 +2,7 @@
 import { groupFailures } from '../check/rules/group-failures.ts';
 import type { RaftRuleName } from '../check/rules/rules.ts';
 import { listedFinding, type FailureScreen, type ListedFinding } from '../results/report/failure-screen.ts';
-import { countOf, type Finding, type StageResult } from './result.ts';
+import type { Finding, StageResult } from './result.ts';
 
 /** Returns the counterexamples and then the other findings, each worst first. */
 export function distinctFindings(
@@ -45,23 +45,6 @@ export function withFindings(screen: FailureScreen, findings: readonly Finding[]
 /** Shows the worst finding in full, and lists the others. */
 export function screenOfAll([worst, ...rest]: readonly Finding[]): FailureScreen | undefined {
   return worst && withFindings(screenOf(worst), rest);
-}
-
-/** Reduces the last screen of a command to a list of all findings, if it would repeat the explanation of `shown`. */
-export function withoutRepeating(
-  shown: Finding,
-  screen: FailureScreen,
-  findings: readonly Finding[],
-): FailureScreen {
-  const [worst] = findings;
-  if (worst?.name !== shown.name || worst.screen.headline !== screen.headline) return screen;
-  return {
-    headline: `${countOf(findings.length, 'finding')}. ${findings.length === 1 ? 'It' : 'The first'} is explained above.`,
-    listsAll: true,
-    bugs: findings.map(listed),
-    others: findings.flatMap(({ related = [] }) => related.map(describeRelated)),
-    links: screen.links,
-  };
 }
 
 /** Returns the rules that the search goes on past, because an earlier stage has shown their violation to be harmless. */

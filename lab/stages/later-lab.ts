@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { describeCourseCode, laterLabAt, laterLabsIn, isLaterLab } from '../raftgo/later-labs.ts';
+import type { Row } from '../results/report/failure-screen.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
@@ -106,13 +107,10 @@ function serviceStage(
   return { name: 'scenarios', isVirtual: true, run };
 }
 
-/** Returns the lines that say how to test the later labs beside a raft.go. */
-export async function laterLabAdvice({ program }: NodeSpec): Promise<string[]> {
+/** Returns the commands that test the later labs beside a raft.go. */
+export async function laterLabAdvice({ program }: NodeSpec): Promise<Row[]> {
   if (program.kind !== 'course') return [];
   const sources = ['..', '.', 'src'].map((path) => laterLabsIn(join(program.folder, path)));
   const labs = (await Promise.all(sources)).flat();
-  const commands = labs.map(({ folder }) => `  ${labCommand} verify ${shellWord(folder)}`);
-  return labs.length === 0
-    ? []
-    : ['', 'The later labs were not tested. When you have written one:', ...commands];
+  return labs.map(({ folder }) => ['untested lab', `${labCommand} verify ${shellWord(folder)}`]);
 }

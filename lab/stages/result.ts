@@ -4,6 +4,7 @@ import type { Comparison } from '../check/expected/expected-failures.ts';
 import type { RatedFailure } from '../check/rules/group-failures.ts';
 import type { Impact } from '../check/rules/impacts.ts';
 import type { RaftRuleName } from '../check/rules/rules.ts';
+import type { Survived } from '../check/survived.ts';
 import type { Recording } from '../formats/recording/recording.ts';
 import type { SourceLocation } from '../formats/source-location.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
@@ -90,6 +91,8 @@ export interface StageResult<Evidence = unknown> {
   readonly findings?: readonly Finding[] | undefined;
   /** For a run that passed: the outcomes of its scenarios, as a table in plain text. */
   readonly scenarioLines?: readonly string[];
+  /** What the clusters of a stage that passed went through. `text` is for the reports. */
+  readonly survived?: { readonly counts: Survived; readonly text: string } | undefined;
   /** Remarks on a stage that passed, such as a warning about low throughput. */
   readonly notes?: readonly string[] | undefined;
   /** For a run that passed: what it did not test, and the lines that show how a YAML adapter can add it. */
@@ -120,6 +123,10 @@ export function countExpected({ checks }: Checks): number {
 
 export function skippedChecks({ checks }: Checks): (CheckResult & Skipped)[] {
   return checks.filter((check) => check.outcome === 'skipped');
+}
+
+export function reportedNotes({ survived, notes = [] }: StageResult): readonly string[] {
+  return survived === undefined ? notes : [survived.text, ...notes];
 }
 
 export function failedName(result: Checks & Pick<StageResult, 'failed'>): string | undefined {

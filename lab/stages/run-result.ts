@@ -68,7 +68,11 @@ export function runResult(
     checks,
     summary: `${countOf(results.operations.ok, 'operation')} on ${voters.length} nodes under ${countOf(faults, 'fault')}`,
     scenarioLines: scenarioLines(results.scenarios ?? []),
-    notes: [`The cluster survived ${describeSurvived(results.survived)}.`, ...(info.notes ?? [])],
+    survived: {
+      counts: results.survived,
+      text: `The cluster survived ${describeSurvived(results.survived)}.`,
+    },
+    notes: info.notes ?? [],
     held: heldGroups(properties),
     untested: {
       topics: untestedIn(facts, results.survived).map(({ en }) => en),

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { outcomeLines, passLines } from '../results/report/outcome-screen.ts';
 import { renderFailure, screenLines } from '../results/report/render-failure.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import { expectGolden } from '../support/testing/golden.ts';
@@ -19,10 +20,11 @@ import {
 } from './result.ts';
 import { runStages, type Verdict } from './run-stages.ts';
 import { toJunit } from './stage-junit.ts';
-import { stageLine, verdictLines } from './stage-lines.ts';
+import { stageLine } from './stage-lines.ts';
 import { verdictToJson, writeCiReports } from './stage-reports.ts';
 import { interrupted, type Stage } from './stage.ts';
 import { commandNode } from './testdata/nodes.ts';
+import { passScreen } from './verdict-screen.ts';
 
 const having = (summary: string, ...checks: CheckResult[]): StageResult => ({
   checks,
@@ -136,7 +138,7 @@ async function printed(...results: StageResult[]): Promise<string> {
   const verdict = await run(...results.map((result, at) => [returning(result, names[at])]));
   expect(verdict.exitCode).toBe(0);
   const lines = verdict.stages.map((stage) => stageLine({ ...stage, ms: 0 }));
-  return [...lines, '', ...verdictLines('./mine', verdict), ''].join('\n');
+  return [...lines, '', ...outcomeLines(passScreen(verdict), passLines), ''].join('\n');
 }
 
 test('a pass lists what was not tested', async () => {
@@ -243,17 +245,6 @@ test('the worst bug is shown in full, and any number of others fit on its screen
   expect(
     [...crowded.matchAll(/^ +finding \d/gm)].length + Number(/(\d+) more findings/.exec(crowded)?.[1]),
   ).toBe(60);
-});
-
-test('a pass names what was not tested in its first line, and ends with the YAML that adds it', async () => {
-  const untested = { topics: ['power cuts'], additions: ['members:'] };
-  const verdict = await run(
-    [returning(skipped, 'conformance')],
-    [returning({ ...passed, untested }, 'cluster')],
-  );
-  const lines = verdictLines('./mine', verdict);
-  expect(lines[0]).toMatch(/^PASS .*power cuts, conformance/);
-  expect(lines.at(-1)).toBe('members:');
 });
 
 test('JSON and JUnit keep the released name of the stage search', async () => {

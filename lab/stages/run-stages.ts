@@ -1,5 +1,6 @@
 /** Runs stages, and derives the verdict of all of them. After a failure, only those in virtual time still run. */
 import { worstExitCode, type ExitCode } from '../check/exit-code.ts';
+import { describeOutages, type Outage } from '../check/facts/outage.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import { GuestError } from '../sim/guest/guest.ts';
 import { firstCause, LabError } from '../support/lab-error.ts';
@@ -45,6 +46,17 @@ export interface Verdict {
   readonly screen: FailureScreen | undefined;
   /** The headline of a single run or suite, for a verdict without a screen. */
   readonly headline?: string;
+  /** Set if `screen` is about an interrupt. */
+  readonly stopped?: readonly StoppedStage[] | undefined;
+}
+
+/** A stage that was stopped before it had a result. */
+interface StoppedStage {
+  readonly name: string;
+  readonly ms: number;
+  readonly how: string;
+  /** Its last line of progress. */
+  readonly position: string;
 }
 
 export async function runStages(
@@ -54,10 +66,12 @@ export async function runStages(
 ): Promise<Verdict> {
   const stages: EndedStage[] = [];
   let isComplete = true;
-  const stopped: Row[] = [];
+  const stopped: StoppedStage[] = [];
+  const outages: (Outage | undefined)[] = [];
+  const onClusterInterrupted = (outage: Outage | undefined): void => void outages.push(outage);
   for await (const group of groups) {
     if (stages.some(endsAll) && !group.every(({ isVirtual }) => isVirtual)) continue;
-    const informed = { ...context, findings: distinctFindings(stages) };
+    const informed = { ...context, onClusterInterrupted, findings: distinctFindings(stages) };
     if (group.some(({ isNeeded }) => isNeeded?.(informed) === false)) continue;
     const ended = await runGroup(group, informed, observer, stopped);
     stages.push(...ended);
@@ -66,14 +80,15 @@ export async function runStages(
   }
   const verdict = verdictOf(stages);
   if (isComplete || stages.some(endsAll)) return verdict;
-  const screen = interruptedScreen(stages, stopped, context.out);
-  return worstExitCode([verdict.exitCode, 3]) === 3 ? { ...verdict, exitCode: 3, screen } : verdict;
+  const screen = interruptedScreen(stages, stopped, outages, context.out);
+  return worstExitCode([verdict.exitCode, 3]) === 3 ? { ...verdict, exitCode: 3, screen, stopped } : verdict;
 }
 
-/** @param stopped how far each stage without a result had got */
+/** Does not claim that nothing has failed, because a stall takes long to prove. */
 function interruptedScreen(
   stages: readonly EndedStage[],
-  stopped: readonly Row[],
+  stopped: readonly StoppedStage[],
+  outages: readonly (Outage | undefined)[],
   out: string,
 ): FailureScreen {
   const ended = stages.map((stage): Row => [stage.name, `${outcomeOf(stage)}: ${stage.summary}`]);
@@ -82,8 +97,14 @@ function interruptedScreen(
   );
   return {
     verdict: 'undecided',
-    headline: 'Interrupted before all stages had run. None had failed so far.',
-    facts: [...ended, ...stopped],
+    headline: `Interrupted before all stages had run. ${describeOutages(outages)}`.trim(),
+    facts: [
+      ...ended,
+      ...stopped.map(({ name, how, position }): Row => [
+        name,
+        position === '' ? how : `${how}; last: ${position}`,
+      ]),
+    ],
     links: [...reports, ['evidence', out]],
   };
 }
@@ -107,7 +128,7 @@ async function runGroup(
   group: readonly Stage[],
   context: StageContext,
   observer: StageObserver,
-  stopped: Row[],
+  stopped: StoppedStage[],
 ): Promise<EndedStage[]> {
   const stop = new AbortController();
   const signal = AbortSignal.any([context.signal, stop.signal]);
@@ -140,7 +161,7 @@ async function runGroup(
 async function runStage(
   stage: Stage,
   context: StageContext,
-  stopped: Row[],
+  stopped: StoppedStage[],
 ): Promise<EndedStage | undefined> {
   const { name } = stage;
   const isAborted = (): boolean => context.signal.aborted;
@@ -153,7 +174,7 @@ async function runStage(
     context.onProgress?.(text);
   };
   const noteStop = (how: string): number =>
-    stopped.push([name, position === '' ? how : `${how}; last: ${position}`]);
+    stopped.push({ name, how, position, ms: performance.now() - beganMs });
   let result: StageResult;
   try {
     result = await stage.run({ ...context, onProgress });

@@ -4,7 +4,7 @@ import { junitXml, type JunitCase, type TestSuite } from '../results/report/juni
 import { renderFailure } from '../results/report/render-failure.ts';
 import { describeSkip } from '../support/check-outcome.ts';
 import { storedStageName } from '../support/former-names.ts';
-import type { CheckResult } from './result.ts';
+import { reportedNotes, type CheckResult } from './result.ts';
 import { verdictOf, type EndedStage, type Verdict } from './run-stages.ts';
 
 /** CI systems track a test by its suite and its name, so each report keeps those that it was released with. */
@@ -33,7 +33,7 @@ export function toJunit({ stages, exitCode, screen }: Verdict, format: JunitForm
     const cases = stage.checks.map((check) => junitCase(check, stage, format));
     const output = [
       ...(stage.scenarioLines ?? []),
-      ...(stage.notes ?? []),
+      ...reportedNotes(stage),
       ...comparisonLines(stage.comparison),
     ];
     return { name: suite ?? storedStageName(stage.name), ms: stage.ms, properties, cases, output };

@@ -1,6 +1,5 @@
-/** Formats the line of a stage, and the end of a command in which no stage failed. */
+/** Formats the line of a stage, and the sentences about a verdict that the terminal and the reports share. */
 import { terminalStyle, type TerminalOptions } from '../results/report/terminal-style.ts';
-import { wrapped } from '../results/report/wrapped.ts';
 import { countExpected, countOf, outcomeOf, skippedChecks, type Outcome } from './result.ts';
 import type { EndedStage, Verdict } from './run-stages.ts';
 
@@ -47,11 +46,11 @@ export function formatLine(
 }
 
 /** Returns the headline that the terminal and all reports give a verdict. */
-export function verdictHeadline(node: string, { exitCode, stages, screen, headline }: Verdict): string {
+export function verdictHeadline({ exitCode, stages, screen, headline }: Verdict): string {
   const expected = countExpected({ checks: stages.flatMap(({ checks }) => checks) });
   const besides = expected === 0 ? '' : ` besides ${countOf(expected, 'expected failure')}`;
   const but = exitCode === 0 ? '' : ', but some stages that you asked for were skipped';
-  return screen?.headline ?? headline ?? `No stage found a bug${besides} in ${node}${but}.`;
+  return screen?.headline ?? headline ?? `No stage found a bug${besides}${but}.`;
 }
 
 /** Returns what a stage has shown. Empty unless it has passed without expected failures. */
@@ -59,28 +58,8 @@ export function shownBy(stage: EndedStage): string {
   return outcomeOf(stage) === 'passed' && countExpected(stage) === 0 ? (stage.shows ?? '') : '';
 }
 
-/** Returns the lines that follow the stages if the verdict has no screen. */
-export function verdictLines(node: string, verdict: Verdict, options: TerminalOptions = {}): string[] {
-  const { exitCode, stages } = verdict;
-  const { paint, columns } = terminalStyle(options);
-  const shown = stages.flatMap((stage) =>
-    wrapped(`  ${stage.name.padEnd(nameWidth)} `, shownBy(stage), columns, nameWidth + 3),
-  );
-  const { additions = [] } = untestedOf(verdict) ?? {};
-  const word = paint('bold', paint(exitCode === 0 ? 'green' : 'yellow', verdictWords[exitCode]));
-  return [
-    `${word}  ${verdictHeadline(node, verdict)} ${untestedSentence(verdict)}`.trimEnd(),
-    ...(shown.length === 0 ? [] : ['', ...shown]),
-    ...notTestedLines(stages),
-    ...stages
-      .flatMap(({ scenarioLines = [], notes = [] }) => [scenarioLines.join('\n'), ...notes])
-      .flatMap((text) => (text === '' ? [] : ['', text])),
-    ...(additions.length === 0 ? [] : ['', ...additions]),
-  ];
-}
-
 /** The plans of other stages, such as the steps of the tutorial, leave faults out on purpose. */
-function untestedOf({ stages, headline }: Verdict): EndedStage['untested'] {
+export function untestedOf({ stages, headline }: Verdict): EndedStage['untested'] {
   const isSingle = headline !== undefined;
   const searched = stages.find(({ name }) => name === 'search')?.untested;
   const ofRun = stages.find(({ name }) => isSingle || name === 'cluster')?.untested;
@@ -88,8 +67,13 @@ function untestedOf({ stages, headline }: Verdict): EndedStage['untested'] {
   return { ...ofRun, topics: ofRun.topics.filter((topic) => searched.topics.includes(topic)) };
 }
 
-/** Names the large gaps of a pass. Empty if it has none. */
 export function untestedSentence(verdict: Verdict): string {
+  const topics = untestedTopics(verdict);
+  return topics === '' ? '' : `Not tested: ${topics}.`;
+}
+
+/** Names the large gaps of a pass. Empty if it has none. */
+export function untestedTopics(verdict: Verdict): string {
   const conformance = verdict.stages.find(({ name }) => name === 'conformance');
   const isSkipped = conformance !== undefined && outcomeOf(conformance) === 'skipped';
   const topics = [
@@ -97,8 +81,8 @@ export function untestedSentence(verdict: Verdict): string {
     ...(isSkipped ? ['conformance (which finds most bugs)'] : []),
   ];
   // The conformance tests may have covered the same topics with one node.
-  const where = conformance === undefined || isSkipped ? '' : ' in a cluster';
-  return topics.length === 0 ? '' : `Not tested${where}: ${topics.join(', ')}.`;
+  const where = conformance === undefined || isSkipped ? '' : ' (in a cluster)';
+  return topics.length === 0 ? '' : topics.join(', ') + where;
 }
 
 const namesMax = 3;

@@ -10,7 +10,14 @@ import { skipLines } from '../results/report/skips.ts';
 import { storedStageName } from '../support/former-names.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { screenOf } from './findings.ts';
-import { countExpected, failedName, outcomeOf, skippedChecks, type Finding } from './result.ts';
+import {
+  countExpected,
+  failedName,
+  outcomeOf,
+  reportedNotes,
+  skippedChecks,
+  type Finding,
+} from './result.ts';
 import { type Verdict } from './run-stages.ts';
 import { failureLines, toJunit, type JunitFormat } from './stage-junit.ts';
 import { notTestedLines, shownBy, untestedSentence, verdictHeadline, verdictWords } from './stage-lines.ts';
@@ -44,7 +51,7 @@ export async function writeCiReports(
   verdict: Verdict,
   format?: JunitFormat,
 ): Promise<void> {
-  const properties = { ...(format?.properties ?? { node }), headline: verdictHeadline(node, verdict) };
+  const properties = { ...(format?.properties ?? { node }), headline: verdictHeadline(verdict) };
   await replaceFile(join(folder, junitFile), toJunit(verdict, { ...format, properties }));
   await replaceFile(join(folder, summaryFile), toMarkdown(node, verdict));
 }
@@ -62,7 +69,7 @@ export function toMarkdown(node: string, verdict: Verdict): string {
     .join('\n');
   return markdownDocument([
     `## ${verdictWords[exitCode]}: ${markdownText(node)}`,
-    markdownText(verdictHeadline(node, verdict)),
+    markdownText(verdictHeadline(verdict)),
     exitCode === 0 ? markdownText(untestedSentence(verdict)) : '',
     rows.length === 0 ? '' : ['| stage | outcome | details |', '| --- | --- | --- |', ...rows].join('\n'),
     screen === undefined ? '' : codeBlock(renderFailure(screen, { lines: failureLines })),
@@ -74,9 +81,9 @@ export function toMarkdown(node: string, verdict: Verdict): string {
       ]),
     ...stages.flatMap(({ comparison }) => comparisonMarkdown(comparison)),
     ...stages.flatMap(({ held = [] }) => heldMarkdown(held)),
-    ...stages.flatMap(({ scenarioLines = [], notes = [] }) => [
+    ...stages.flatMap(({ scenarioLines = [], ...stage }) => [
       scenarioLines.length === 0 ? '' : codeBlock(scenarioLines.join('\n')),
-      ...notes.map(markdownText),
+      ...reportedNotes(stage).map(markdownText),
     ]),
     skips.length === 0 && notTested === '' ? '' : '### Not tested',
     notTested === '' ? '' : codeBlock(notTested),

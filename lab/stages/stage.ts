@@ -1,5 +1,6 @@
 /** What all stages have in common. A stage tests a node, writes its reports, and prints nothing. */
 import type { ExpectedFailures } from '../check/expected/expected-failures.ts';
+import type { Outage } from '../check/facts/outage.ts';
 import { describeNode } from '../cluster/node-spec.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
@@ -32,6 +33,8 @@ export interface StageContext {
   readonly logLine?: LogLine | undefined;
   /** Receives the text for the stage's line while it runs. */
   readonly onProgress?: ((text: string) => void) | undefined;
+  /** Called for each real cluster that `signal` has stopped. */
+  readonly onClusterInterrupted?: ((outage: Outage | undefined) => void) | undefined;
 }
 
 export interface Stage {

@@ -57,14 +57,26 @@ export async function verifyStages(
     screen = { ...screen, report: await writeFailurePage(out, screenViewerPage(screen, last)) };
     copies.add({ ...last, screen });
   }
-  const verdict = { ...ended, screen };
+  // A step that was found to be unfinished before an interrupt keeps its screen.
+  const stopped = shown?.headline === ended.screen?.headline ? ended.stopped : undefined;
+  const verdict = { ...ended, screen, stopped };
   await writeCiReports(out, description, verdict);
   await writeVerifyReport(out, description, verdict, copies);
   return verdict;
 }
 
 /** Both files have the same page. */
-export function withReportLink(screen: FailureScreen, out: string, findings = 1): FailureScreen {
+function withReportLink(screen: FailureScreen, out: string, findings: number): FailureScreen {
   const [label, file] = findings > 1 ? ['all findings', findingsFile] : ['all stages', verifyFile];
   return { ...screen, links: [[label, join(out, file)], ...screen.links] };
+}
+
+/** Leaves the terminal one report: that of the failure, or that of all stages if there are further findings. */
+export function withOneReport(screen: FailureScreen, out: string): FailureScreen {
+  const overall = [verifyFile, findingsFile].map((file) => join(out, file));
+  return {
+    ...screen,
+    report: (screen.bugs === undefined ? screen.report : undefined) ?? overall[0],
+    links: screen.links.filter(([, path]) => !overall.includes(path)),
+  };
 }

@@ -1,12 +1,16 @@
 /** Runs the stages of `raft-lab verify` from a user's test. */
+import { join } from 'node:path';
 import { describeNode } from '../cluster/node-spec.ts';
+import { outcomeLines, passLines } from '../results/report/outcome-screen.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
 import { outcomeOf, type Outcome } from '../stages/result.ts';
 import type { StageGroups, Verdict } from '../stages/run-stages.ts';
-import { stageLine, verdictLines } from '../stages/stage-lines.ts';
+import { stageLine } from '../stages/stage-lines.ts';
+import { verifyFile } from '../stages/stage-reports.ts';
 import { stageNamed, standardStages, type AcceptedStageName } from '../stages/standard-stages.ts';
 import { buildTestbed } from '../stages/testbed/build-testbed.ts';
 import type { Testbed } from '../stages/testbed/testbed.ts';
+import { passScreen } from '../stages/verdict-screen.ts';
 import { verifyStages } from '../stages/verify.ts';
 import { storedStageName } from '../support/former-names.ts';
 import { usage } from '../support/lab-error.ts';
@@ -34,7 +38,7 @@ export class VerifyResult {
   readonly stages: readonly { readonly name: string; readonly outcome: Outcome; readonly summary: string }[];
   readonly #report: string;
 
-  constructor(node: string, verdict: Verdict) {
+  constructor(node: string, verdict: Verdict, report = '') {
     const { exitCode, stages, screen } = verdict;
     this.exitCode = exitCode;
     this.outcome = (['passed', 'failed', 'failed', 'inconclusive', 'inconclusive'] as const)[exitCode];
@@ -43,7 +47,10 @@ export class VerifyResult {
       outcome: outcomeOf(stage),
       summary: stage.summary,
     }));
-    const end = screen === undefined ? verdictLines(node, verdict) : [renderScreen(screen)];
+    const end =
+      screen === undefined
+        ? outcomeLines(passScreen(verdict, Object.entries({ node, report })), passLines - 2)
+        : [renderScreen(screen)];
     this.#report = [...stages.map((stage) => stageLine(stage)), '', ...end].join('\n');
   }
 
@@ -65,7 +72,7 @@ export async function verify(settings: VerifySettings = {}): Promise<VerifyResul
   );
   const verdict = await verifyStages(testbed, groups, context);
   time.signal.throwIfAborted();
-  return new VerifyResult(describeNode(spec), verdict);
+  return new VerifyResult(describeNode(spec), verdict, join(context.out, verifyFile));
 }
 
 async function stagesFor(testbed: Testbed, out: string, settings: VerifySettings): Promise<StageGroups> {

@@ -1,6 +1,6 @@
 /** Checks that the workload's keys were read through every voter at the end. `linearizable` checks their values. */
 import { valueToWrite } from '../../formats/history/operations.ts';
-import { conclude } from '../../support/check-outcome.ts';
+import { conclude, nothingToFix } from '../../support/check-outcome.ts';
 import { dataLossIn } from '../diagnosis/data-loss.ts';
 import { listed } from '../format.ts';
 import { inconclusive, notApplicable, property } from '../property.ts';
@@ -41,7 +41,7 @@ export const allData = property('all-data', 'coverage', (facts) => {
       return {
         name: voter,
         reason: `${voter} was damaged, and did not serve the keys as the leader`,
-        remedy: 'There is nothing to fix: a damaged node may stay down or behind.',
+        remedy: `${nothingToFix}: a damaged node may stay down or behind.`,
       };
     const consequence = reads === undefined ? 'did not serve the keys' : 'may have forwarded them';
     return {

@@ -35,7 +35,7 @@ export const budget = property('budget', 'safety', (facts) => {
   if (sent.bytes.size === 0)
     return notApplicable({
       reason: 'this cluster does not count the bytes between nodes',
-      remedy: 'Run with --cluster process.',
+      remedy: 'If the node can run without a container, use --cluster process.',
     });
   const succeeded = facts.operations.filter(({ outcome }) => outcome === 'ok').length;
   const bound = succeeded * bytesPerOperation + (facts.endNs / 1e9) * bytesPerSecond;

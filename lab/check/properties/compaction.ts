@@ -99,7 +99,10 @@ function longLogs({ plan: { snapshotEntries } }: Facts, polls: readonly Poll[]):
 
 function diskBound({ plan, history }: Facts): Check {
   const usage = history.findLast((event) => event.f === 'usage');
-  const unmeasured = { reason: 'no disk usage was recorded', remedy: 'Run with --cluster process.' };
+  const unmeasured = {
+    reason: 'no disk usage was recorded',
+    remedy: 'If the node can run without a container, use --cluster process.',
+  };
   if (usage === undefined) return { findings: [], skipped: unmeasured };
   const bound = diskBytesMin + plan.snapshotEntries * toleratedThresholds * bytesPerEntry;
   const disks = Object.entries(usage.value.diskBytes);

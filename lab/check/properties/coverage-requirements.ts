@@ -6,7 +6,7 @@ import { lagWithin } from '../../formats/history/delays.ts';
 import { cutDescriptions, shapeDescriptions } from '../../formats/plan/describe-fault.ts';
 import { affectsDisks, faultTraits } from '../../formats/plan/plan.ts';
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
-import type { Skip } from '../../support/check-outcome.ts';
+import { nothingToFix, type Skip } from '../../support/check-outcome.ts';
 import { lacksTerms, type Facts } from '../facts/facts.ts';
 import type { SkippedCheck } from '../property.ts';
 import { withoutFeature, withoutStatusFields, withoutTerms } from './skips.ts';
@@ -120,7 +120,7 @@ export function skipOfRequirement(facts: Facts, need: string): Skip | undefined 
     return lagWithin(facts, faults) === undefined
       ? {
           reason: 'every leader stepped down in time',
-          remedy: 'There is nothing to fix: a leader that steps down in time serves no stale reads.',
+          remedy: `${nothingToFix}: a leader that steps down in time serves no stale reads.`,
         }
       : undefined;
   }

@@ -2,7 +2,7 @@
  * The skip reasons that several checks share, each with a remedy for the user. Reports group the checks that
  * were skipped for the same reason.
  */
-import type { Skip } from '../../support/check-outcome.ts';
+import { nothingToFix, type Skip } from '../../support/check-outcome.ts';
 import type { Facts } from '../facts/facts.ts';
 
 export const runToTheEnd = 'Fix what ended the run early, and run it again.';
@@ -15,7 +15,7 @@ export const voterSetUnknown: Skip = {
 
 export const notBoundByContract: Skip = {
   reason: 'this check is based on the node contract, which does not bind a system with an adapter',
-  remedy: 'There is nothing to fix.',
+  remedy: `${nothingToFix}.`,
 };
 
 export const withoutTerms: Skip = {
@@ -37,9 +37,7 @@ export function withoutFeature(feature: string, { hasAdapter }: Pick<Facts, 'has
   return {
     reason: `${hasAdapter === true ? 'the adapter lacks' : 'no node lists'} the feature "${feature}"`,
     remedy:
-      hasAdapter === true
-        ? withoutTerms.remedy
-        : 'The feature is optional. A node that has it lists it in GET /status (docs/reference/contract.md).',
+      hasAdapter === true ? withoutTerms.remedy : 'The feature is optional (docs/reference/contract.md).',
   };
 }
 
@@ -48,7 +46,7 @@ export function withoutStatusFields(fields: string, { hasAdapter }: Pick<Facts, 
     return { reason: `the adapter does not report ${fields}`, remedy: withoutTerms.remedy };
   return {
     reason: `the nodes do not report ${fields}`,
-    remedy: 'That is optional. A node can report it in GET /status (docs/reference/contract.md).',
+    remedy: 'That is optional (docs/reference/contract.md).',
   };
 }
 

@@ -32,10 +32,13 @@ export class Mismatch extends Error {
 export class SkipError extends Error {
   override readonly name = 'SkipError';
   readonly skipCause: CheckSkipCause;
+  /** Replaces the usual remedy for the cause. */
+  readonly remedy: string | undefined;
 
-  constructor(skipCause: CheckSkipCause, reason: string) {
+  constructor(skipCause: CheckSkipCause, reason: string, remedy?: string) {
     super(reason);
     this.skipCause = skipCause;
+    this.remedy = remedy;
   }
 
   /** Returns a `SkipError` unchanged, and wraps any other error as an error in the lab. */

@@ -1,6 +1,6 @@
 /** Runs one check, and converts its outcome into a finding. */
 import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
-import { conclude } from '../../support/check-outcome.ts';
+import { conclude, nothingToFix } from '../../support/check-outcome.ts';
 import { describeCrash } from '../describe-crash.ts';
 import type { Check, Evidence } from './check.ts';
 import { featuresIn, isFromAdapter } from './exchange.ts';
@@ -17,7 +17,11 @@ const exitNoticeMs = 1_000;
 export async function runCheck(nodes: ExaminedNodes, check: Check): Promise<CheckFinding> {
   const finding = await checkAndWatchNodes(nodes, nodes.hasAdapter ? wordedForStores(check) : check);
   if (nodes.hasAdapter && finding.outcome === 'failed') return { ...finding, hasAdapter: true };
-  if (nodes.hasAdapter && finding.outcome === 'skipped' && ['feature', 'unreported'].includes(finding.cause))
+  if (
+    nodes.hasAdapter &&
+    finding.outcome === 'skipped' &&
+    [remedies.feature, remedies.unreported].includes(finding.remedy)
+  )
     return { ...finding, remedy: 'That is optional (docs/reference/yaml-adapter.md).' };
   const design = finding.outcome === 'failed' ? unsupportedDesignIn(finding.output ?? '') : undefined;
   if (design === undefined) return finding;
@@ -62,18 +66,18 @@ const remedies: Readonly<Record<CheckSkipCause, string>> = {
   unreported: 'The fields are optional. To test them, report them in /status.',
   'earlier-failure': 'Fix the earlier failure first, and run the checks again.',
   impossible: 'Run the nodes as processes (--cmd with --cluster process).',
-  'no-evidence': 'There is nothing to fix if the other checks pass.',
+  'no-evidence': `${nothingToFix} if the other checks pass.`,
   unmapped: 'This is a limit of the lab (docs/test/course-code.md).',
   lab: 'This is not a problem with the node. Run the checks again.',
 };
 
-export function skippedFinding(check: Check, { skipCause, message }: SkipError): SkippedCheck {
+export function skippedFinding(check: Check, { skipCause, message, remedy }: SkipError): SkippedCheck {
   return {
     ...checkInfo(check),
     outcome: 'skipped',
     cause: skipCause,
     reason: message,
-    remedy: remedies[skipCause],
+    remedy: remedy ?? remedies[skipCause],
   };
 }
 

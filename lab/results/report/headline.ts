@@ -1,4 +1,5 @@
 /** The headline of a run, which the terminal and all reports share. */
+import { describeOutages, finalOutage } from '../../check/facts/outage.ts';
 import { buildStory } from '../story/build-story.ts';
 import type { SourceStory } from '../story/source-story.ts';
 import type { Story } from '../story/story.ts';
@@ -14,8 +15,9 @@ export function headline({
   properties,
   cause,
   ignored = [],
+  facts,
 }: Pick<Judgement, 'verdict' | 'exitCode' | 'comparison' | 'properties' | 'cause'> &
-  Partial<Pick<Judgement, 'ignored'>>): Text {
+  Partial<Pick<Judgement, 'ignored' | 'facts'>>): Text {
   const hasExpected = comparison !== undefined && comparison.expected.length > 0;
   switch (verdict) {
     case 'pass':
@@ -35,11 +37,18 @@ export function headline({
             zh: '集群在应当提供服务时不可用。',
           }
         : { en: 'A safety property was violated.', zh: '违反了一项安全性质。' };
-    case 'undecided':
+    case 'undecided': {
+      const outage = finalOutage(facts?.history ?? []);
+      if (outage !== undefined)
+        return {
+          en: `The run ended without a verdict. ${describeOutages([outage])}`,
+          zh: `运行结束，但无法判定。集群已有 ${outage.seconds} 秒没有完成任何${outage.kind === 'read' ? '读取' : '写入'}。`,
+        };
       return {
         en: `No ${hasExpected ? 'new ' : ''}violation was found, but some checks were inconclusive.`,
         zh: `没有发现${hasExpected ? '新的' : ''}违反，但部分检查无法判定。`,
       };
+    }
     case 'error':
       return {
         en: 'The lab or its environment failed. This says nothing about the nodes.',

@@ -7,6 +7,7 @@ import { untestedNote } from '../../check/untested.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { joined, markup, type Markup } from '../../support/escape.ts';
 import { buildStory } from '../story/build-story.ts';
+import { additionsHtml } from './additions.ts';
 import { comparisonCss, comparisonHtml } from './comparison.ts';
 import { headline, ruleViolationNote } from './headline.ts';
 import { bilingual, htmlPage, inlineScripts, moduleScript, type Heading } from './html-page.ts';
@@ -42,6 +43,7 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
     markup`<div class="column">`,
     ...(story === undefined ? [] : [cards.first, compared]),
     cards.rest,
+    additionsHtml(judgement.verdict === 'pass' ? info.additions : []),
     scenarioTable(results, timeline.scenarios),
     ...(story === undefined ? [] : runNotes(info)),
     markup`<div class="tables tiles">`,

@@ -21,7 +21,7 @@ export function passFigures(
     figure(properties.length, markup`<a href="#held">checks passed</a>`),
     ...(skipped.length === 0 ? [] : [figure(skipped.length, markup`<a href="#skipped">skipped</a>`)]),
     figure(operations.ok, 'successful operations'),
-    ...(run.length === 0 ? [] : [figure(`${reached.length} of ${run.length}`, 'scenarios reached')]),
+    ...(run.length === 0 ? [] : [figure(`${reached.length} of ${scenarios.length}`, 'scenarios reached')]),
     ...(run.length === scenarios.length ? [] : [figure(scenarios.length - run.length, 'left out')]),
     ...survivedCounts(survived).map(([count, noun]) => figure(count ?? '?', noun)),
   ]}</ul>`;

@@ -39,6 +39,9 @@ export interface RunInfo {
   readonly search?: SearchInfo | undefined;
 }
 
+/** Only this note tells that a stored run was interrupted. */
+export const interruptedNote = 'The run was interrupted. The verdict covers the history up to that point.';
+
 /** The scenario that a failure was shrunk to, or why there is none. */
 export const shrunkScenario = z.union([
   z.object({

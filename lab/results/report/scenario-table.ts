@@ -1,6 +1,6 @@
 /** Says which scenarios of a run reached their states. */
-import { isEpisode } from '../../formats/plan/scenario/planned-scenario.ts';
 import type { ScenarioOutcome } from '../../check/facts/scenarios.ts';
+import { isEpisode } from '../../formats/plan/scenario/planned-scenario.ts';
 import { wrapped } from './wrapped.ts';
 
 export const outcomeWords: Readonly<Record<ScenarioOutcome['outcome'], string>> = {
@@ -14,26 +14,34 @@ export const outcomeWords: Readonly<Record<ScenarioOutcome['outcome'], string>> 
 /** A longer list of names is cut. The report has them all. */
 const namesMax = 12;
 
-/** Returns the number of scenarios that reached their state, and then the reasons for all others. */
-export function scenarioLines(outcomes: readonly ScenarioOutcome[], columns = 100): string[] {
-  if (outcomes.length === 0) return [];
-  const run = outcomes.filter(({ outcome }) => outcome !== 'skipped');
-  const isReached = ({ outcome }: ScenarioOutcome): boolean => outcome === 'reached';
-  const reached = run.filter(isReached).length;
-  const episodes = run.filter(isEpisode).length;
-  const mark = reached > 0 && reached === run.length ? '✓' : '?';
+/** Counts every scenario once: "28 of 44 reached their state, 2 not reached, 14 left out". Empty if there are none. */
+export function countScenarios(outcomes: readonly ScenarioOutcome[] = []): string {
+  if (outcomes.length === 0) return '';
+  return Object.entries(outcomeWords)
+    .flatMap(([outcome, word]) => {
+      const { length } = outcomes.filter((each) => each.outcome === outcome);
+      if (outcome === 'reached') return `${length} of ${outcomes.length} reached their state`;
+      return length === 0 ? [] : `${length} ${word}`;
+    })
+    .join(', ');
+}
+
+/** Gives the reasons for the scenarios that did not reach their state. */
+export function scenarioGaps(outcomes: readonly ScenarioOutcome[] = []): string[] {
   const open = Map.groupBy(
-    outcomes.filter((each) => !isReached(each)),
+    outcomes.filter(({ outcome }) => outcome !== 'reached'),
     ({ outcome, reason }) => `${outcomeWords[outcome]}, because ${reason}`,
   );
+  return [...open].map(([why, own]) => `${why}: ${namesOf(own)}`);
+}
+
+/** Returns the counts and the reasons, for JUnit and Markdown. */
+export function scenarioLines(outcomes: readonly ScenarioOutcome[], columns = 100): string[] {
+  if (outcomes.length === 0) return [];
+  const episodes = outcomes.filter(isEpisode).length;
   return [
-    ...wrapped(
-      `  ${mark} `,
-      `${reached} of ${run.length} scenarios reached the situation that they test${episodes === 0 ? '' : ` (random episodes: ${episodes})`}`,
-      columns,
-      4,
-    ),
-    ...[...open].flatMap(([why, own]) => wrapped('  – ', `${why}: ${namesOf(own)}`, columns, 4)),
+    `Scenarios: ${countScenarios(outcomes)}${episodes === 0 ? '' : ` (random episodes: ${episodes})`}`,
+    ...scenarioGaps(outcomes).flatMap((gap) => wrapped('  – ', gap, columns, 4)),
   ];
 }
 

@@ -1,5 +1,5 @@
 /**
- * Tests that every output format shows each skipped check with its reason and remedy, and names the proxy
+ * Tests that every report shows each skipped check with its reason and remedy, and names the proxy
  * that injected the network faults.
  */
 import { describe, expect, test } from '@jest/globals';
@@ -8,9 +8,7 @@ import { describeSkip } from '../../support/check-outcome.ts';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge } from '../../check/verdict.ts';
 import { renderHtml } from './html.ts';
-import { screenLines } from './render-failure.ts';
 import { renderResults } from './results.ts';
-import { renderSummary } from './summary.ts';
 import { smallRunInfo as info } from './testdata/small-run.ts';
 
 const proxy = { name: 'toxiproxy', version: '2.12.0', image: 'proxy:2' };
@@ -43,7 +41,6 @@ test('results.json contains the skipped checks, what each passed property examin
 const junit = runJunit(judgement, info);
 
 describe.each([
-  ['the terminal', renderSummary(judgement, results, info, { colour: false, columns: 1_000 })],
   ['report.html', renderHtml(judgement, results, info)],
   ['junit.xml', junit],
 ])('%s', (_, text) => {
@@ -63,17 +60,4 @@ describe.each([
 
 test('junit.xml has a skipped test case for every skip', () => {
   expect(junit.match(/<skipped /g)).toHaveLength(results.skipped.length);
-});
-
-test('a pass with many skips fits one screen, and keeps each reason', () => {
-  const skipped = Array.from({ length: 12 }, (_, at) => ({
-    name: `fault:${at}`,
-    reason: `reason ${at};`,
-    remedy: 'Do this. '.repeat(30),
-  }));
-  const properties = judgement.properties.filter(({ verdict }) => verdict === 'pass');
-  const text = renderSummary({ ...judgement, verdict: 'pass', properties, skipped }, results, info, {});
-  expect(text.split('\n').length).toBeLessThanOrEqual(screenLines);
-  for (const { reason } of skipped) expect(text).toContain(reason);
-  expect(text).toMatch(/✓ .*statuses .* status-promises$/m);
 });

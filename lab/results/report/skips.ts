@@ -1,9 +1,9 @@
 /**
  * Formats a run's skipped checks and the name of its network proxy, so that all reports use the same wording.
  */
-import { describeSkip } from '../../support/check-outcome.ts';
+import { describeSkip, nothingToFix, type Skip } from '../../support/check-outcome.ts';
 import type { RunSetup } from '../../formats/history/setup.ts';
-import { isSubCheck, type SkippedCheck } from '../../check/property.ts';
+import type { SkippedCheck } from '../../check/property.ts';
 import { titleOfCheck } from './check-titles.ts';
 
 interface SkipGroup {
@@ -13,18 +13,16 @@ interface SkipGroup {
   readonly why: string;
 }
 
-/**
- * Groups the checks that were skipped for the same reason.
- * @param isBrief whether to leave out the remedies, and only count the further sub-checks of a group
- */
-export function groupSkips(skipped: readonly SkippedCheck[], isBrief = false): SkipGroup[] {
-  return [...Map.groupBy(skipped, (skip) => (isBrief ? skip.reason : describeSkip(skip)))].map(
-    ([why, checks]) => {
-      const named = checks.filter((check, at) => !isBrief || at === 0 || !isSubCheck(check));
-      const more = named.length < checks.length ? ` and ${checks.length - named.length} more` : '';
-      return { names: named.map(({ name }) => titleOfCheck(name)).join(', ') + more, why };
-    },
-  );
+/** Groups the checks that were skipped for the same reason. */
+export function groupSkips(skipped: readonly SkippedCheck[]): SkipGroup[] {
+  return [...Map.groupBy(skipped, describeSkip)].map(([why, checks]) => ({
+    names: checks.map(({ name }) => titleOfCheck(name)).join(', '),
+    why,
+  }));
+}
+
+export function hasRemedy({ remedy }: Skip): boolean {
+  return !remedy.startsWith(nothingToFix);
 }
 
 /** Returns one line per skip reason. */

@@ -1,21 +1,31 @@
 /** Renders the summary that is printed to the terminal at the end of a run that did not fail. */
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
-import type { PropertyResult } from '../../check/property.ts';
+import { describeOutages, finalOutage } from '../../check/facts/outage.ts';
+import { isSubCheck, type PropertyResult } from '../../check/property.ts';
 import { describeSurvived } from '../../check/survived.ts';
-import { untestedNote } from '../../check/untested.ts';
+import { untestedIn } from '../../check/untested.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Language } from '../story/text.ts';
+import { additionsRow } from './additions.ts';
 import { titleOfCheck } from './check-titles.ts';
-import { comparisonLines } from './comparison.ts';
+import { comparisonRows } from './comparison.ts';
+import type { Row } from './failure-screen.ts';
 import { headline, ruleViolationNote } from './headline.ts';
-import { heldGroups, type HeldGroup } from './held.ts';
+import { heldGroups } from './held.ts';
 import { exceptionRows, runOutput } from './node-output.ts';
-import { screenLines } from './render-failure.ts';
+import {
+  outcomeLines,
+  interruptLines,
+  linkLines,
+  passLines,
+  rowLines,
+  type OutcomeScreen,
+} from './outcome-screen.ts';
 import type { Results } from './results.ts';
-import { checkCommand, describeDuration, testedOf, type RunInfo } from './run-info.ts';
-import { scenarioLines } from './scenario-table.ts';
+import { interruptedNote, testedOf, type RunInfo } from './run-info.ts';
+import { countScenarios, scenarioGaps } from './scenario-table.ts';
 import { describeUnreached } from './search-info.ts';
-import { describeProxy, groupSkips } from './skips.ts';
+import { groupSkips, hasRemedy } from './skips.ts';
 import { terminalStyle, type TerminalOptions, type TerminalStyle } from './terminal-style.ts';
 import { wrapped } from './wrapped.ts';
 
@@ -27,7 +37,6 @@ interface SummaryOptions extends TerminalOptions {
 const evidenceShownMax = 2;
 /** The maximum number of terminal lines for the details of one property. */
 const detailLinesMax = 12;
-const factWidth = 12;
 const unreachedShownMax = 30;
 
 export function renderSummary(
@@ -37,116 +46,129 @@ export function renderSummary(
   { language = 'en', ...options }: SummaryOptions,
 ): string {
   const judgement = reportedJudgement(whole);
-  const style = terminalStyle(options);
-  const { columns, paint, badge } = style;
-  const factHead = (name: string): string => `  ${paint('dim', name.padEnd(factWidth - 3))} `;
-  const fact = (name: string, text: string): string[] => wrapped(factHead(name), text, columns, factWidth);
-  /** Formats a labelled shell command. It is never wrapped, so that it can be copied. */
-  const command = (name: string, line: string): string => `${factHead(name)}${line}`;
-  const having = (verdict: PropertyResult['verdict']): readonly PropertyResult[] =>
-    judgement.properties.filter((property) => property.verdict === verdict);
-  // The notes are printed directly below the verdict, because they may warn that the run was interrupted or
-  // tested very little.
-  const notes = [...(info.notes ?? []), ruleViolationNote(judgement)?.[language] ?? ''].flatMap((note) =>
-    fact('note', note),
+  const run = { judgement, results, info, language };
+  if (judgement.verdict === 'pass')
+    return ['', ...outcomeLines(passScreen(run), passLines - 1, options), ''].join('\n');
+  const isInterrupted = judgement.verdict === 'undecided' && info.notes?.includes(interruptedNote) === true;
+  const lines = isInterrupted
+    ? outcomeLines(interruptScreen(run), interruptLines, options)
+    : openLines(run, options);
+  return ['', ...lines, ''].join('\n');
+}
+
+interface SummarizedRun {
+  readonly judgement: Judgement;
+  readonly results: Results;
+  readonly info: RunInfo;
+  readonly language: Language;
+}
+
+function passScreen(run: SummarizedRun): OutcomeScreen {
+  const { judgement, results, info, language } = run;
+  const untested = untestedIn(judgement.facts, results.survived).map((topic) => topic[language]);
+  // The first check of safety and of progress stand for the others.
+  const held = heldGroups(
+    judgement.properties.filter(({ concern }) => concern === 'safety' || concern === 'liveness'),
   );
-  const compared = comparisonLines(judgement.comparison, (head, text) =>
-    wrapped(head, text, columns, head.length),
+  return {
+    verdict: 'pass',
+    headline: headline(judgement)[language],
+    rows: [
+      ['node', testedOf(info)],
+      ...held.map(({ checks }): Row => ['held', checks[0]?.sentence ?? '']),
+      ['survived', describeSurvived(results.survived)],
+      ...countRows(run),
+      ['not tested', untested.join(', ')],
+      additionsRow(info.additions),
+      ...noteRows(run),
+    ],
+    details: skipRows(run),
+    links: linksOf(info),
+  };
+}
+
+function interruptScreen({ judgement, results, info, language }: SummarizedRun): OutcomeScreen {
+  const { notes = [] } = info;
+  return {
+    verdict: 'undecided',
+    headline:
+      `Interrupted before the run had a verdict. ${describeOutages([finalOutage(judgement.facts.history)])}`.trim(),
+    rows: [
+      ['note', ruleViolationNote(judgement)?.[language] ?? ''],
+      [
+        'requests',
+        judgement.facts.phases.has('faults')
+          ? operationsLine(results)
+          : 'none, because no cluster had become ready',
+      ],
+      ['scenarios', results.operations.total === 0 ? '' : countScenarios(results.scenarios)],
+    ],
+    details: notes.filter((note) => note !== interruptedNote).map((note) => ['note', note]),
+    links: [reportLink(info)],
+  };
+}
+
+/** Explains why a run has no verdict. */
+function openLines(run: SummarizedRun, options: TerminalOptions): string[] {
+  const { judgement, results, info, language } = run;
+  const { verdict, properties } = judgement;
+  const style = terminalStyle(options);
+  // After a failure of the lab, the other checks prove nothing, and would scroll its cause off the screen.
+  const isError = verdict === 'error';
+  const open = properties.filter((each) =>
+    isError ? each.verdict === 'fail' && each.concern === 'lab' : each.verdict !== 'pass',
   );
   // An exception may explain why the run proved nothing.
-  const output = judgement.verdict === 'undecided' ? runOutput(judgement, info) : undefined;
-  const exception = output === undefined ? [] : exceptionRows(output);
-  const isPass = judgement.verdict === 'pass';
-  const untested = isPass ? untestedNote(judgement.facts, results.survived) : undefined;
-  const title = [headline(judgement), untested].flatMap((text) => text?.[language] ?? []).join(' ');
-  const verdict = badge(judgement.verdict);
-  const head = [
-    '',
-    ...wrapped(`${verdict.text} `, title, columns, verdict.width + 1).map((line) => paint('bold', line)),
-    ...notes,
+  const output = isError ? undefined : runOutput(judgement, info);
+  const rows = [...noteRows(run), ...(output === undefined ? [] : exceptionRows(output))];
+  const totals: Row[] = [
+    ['node', testedOf(info)],
+    ['requests', operationsLine(results)],
+    ...countRows(run),
+    ...scenarioGaps(results.scenarios).map((gap): Row => ['scenarios', gap]),
   ];
-  const links = [
-    ...(output?.path === undefined ? [] : [command('output', output.path)]),
-    command('report', `${info.directory}/report.html`),
-    command('recheck', checkCommand(info)),
-    ...(info.replay === undefined ? [] : [command('replay', info.replay)]),
-    '',
-  ];
-  // After a failure of the lab, the other checks prove nothing, and would scroll its cause off the screen.
-  if (judgement.verdict === 'error') {
-    const failures = having('fail').filter(({ concern }) => concern === 'lab');
-    return [...head, '', ...failures.flatMap((each) => propertyLines(each, style)), '', ...links].join('\n');
-  }
-  const lines = (isBrief: boolean): string[] => [
-    ...head,
-    ...exception.flatMap(([name, text]) => fact(name, text)),
-    '',
-    ...[...having('fail'), ...having('undecided')].flatMap((property) => [
-      ...propertyLines(property, style),
-      '',
-    ]),
-    // Without a pass, the room goes to the reasons for that.
-    ...(isPass
-      ? heldLines(heldGroups(judgement.properties), isBrief, style)
-      : wrapped(
-          `  ${paint('green', '✓')} passed `,
-          having('pass')
-            .map(({ name }) => name)
-            .join(', '),
-          columns,
-          11,
-        )),
-    ...scenarioLines(results.scenarios ?? [], columns).map((line) => line.replace('✓', paint('green', '✓'))),
-    ...notCheckedLines(judgement.skipped, isBrief, style),
-    '',
-    ...(compared.length === 0 ? [] : [...compared, '']),
-    ...fact('node', testedOf(info)),
-    ...fact('unreached', describeUnreached(info.search, unreachedShownMax)),
-    ...fact('survived', isPass ? describeSurvived(results.survived) : ''),
-    ...fact('requests', operationsLine(results)),
-    ...(isBrief
-      ? []
-      : [...fact('latency', latencyLine(results)), ...fact('duration', describeDuration(results))]),
-    ...fact('proxy', results.proxy === null ? '' : describeProxy(results.proxy)),
-    ...links,
-    ...(isPass ? (info.additions ?? []) : []),
-  ];
-  // A pass that exceeds one screen leaves its remedies and its times to the report.
-  return lines(isPass && lines(false).length > screenLines).join('\n');
-}
-
-function notCheckedLines(
-  skipped: Judgement['skipped'],
-  isBrief: boolean,
-  { paint, columns }: TerminalStyle,
-): string[] {
-  if (skipped.length === 0) return [];
   return [
-    `  ${paint('bold', 'Not checked')}${isBrief ? ' (remedies in the report)' : ''}`,
-    ...groupSkips(skipped, isBrief).flatMap(({ names, why }) =>
-      wrapped(`  ${paint('yellow', '–')} `, `${isBrief ? '' : 'skipped '}${names}: ${why}`, columns, 4),
-    ),
+    ...outcomeLines({ verdict, headline: headline(judgement)[language], rows, links: [] }, Infinity, options),
+    '',
+    ...open.flatMap((property) => [...propertyLines(property, style), '']),
+    ...rowLines(isError ? [] : totals, style),
+    ...linkLines([['output', output?.path ?? ''], ...linksOf(info)], style),
   ];
 }
 
-/** The names form a column if the terminal has room for one. */
-function heldLines(
-  groups: readonly HeldGroup[],
-  isBrief: boolean,
-  { paint, columns }: TerminalStyle,
-): string[] {
-  const all = groups.flatMap(({ checks }) => checks);
-  const width = Math.max(...all.map(({ sentence }) => sentence.length));
-  const tick = `  ${paint('green', '✓')} `;
-  const hasColumn = all.every(({ name }) => 4 + width + 2 + name.length <= columns);
-  return groups.flatMap(({ title, checks }) => [
-    ...(isBrief ? [] : [`  ${paint('bold', title)}`]),
-    ...checks.flatMap(({ name, sentence }) =>
-      hasColumn
-        ? `${tick}${sentence.padEnd(width)}  ${paint('dim', name)}`
-        : wrapped(tick, `${sentence} [${name}]`, columns, 4),
-    ),
-  ]);
+function countRows({ judgement: { properties, skipped }, results }: SummarizedRun): Row[] {
+  const passed = properties.filter(({ verdict }) => verdict === 'pass').length;
+  const counts = Object.entries({
+    passed,
+    inconclusive: properties.length - passed,
+    skipped: skipped.length,
+  });
+  return [
+    ['checks', counts.flatMap(([word, count]) => (count === 0 ? [] : `${count} ${word}`)).join(', ')],
+    ['scenarios', countScenarios(results.scenarios)],
+  ];
+}
+
+function noteRows({ judgement, info, language }: SummarizedRun): Row[] {
+  return [
+    ['note', ruleViolationNote(judgement)?.[language] ?? ''],
+    ...comparisonRows(judgement.comparison),
+    ...(info.notes ?? []).map((note): Row => ['note', note]),
+    ['unreached', describeUnreached(info.search, unreachedShownMax)],
+  ];
+}
+
+function skipRows({ judgement }: SummarizedRun): Row[] {
+  const skips = judgement.skipped.filter((skip) => !isSubCheck(skip) && hasRemedy(skip));
+  return groupSkips(skips).map(({ names, why }) => ['skipped', `${names}: ${why}`]);
+}
+
+function linksOf(info: RunInfo): Row[] {
+  return [['replay', info.replay ?? ''], reportLink(info)];
+}
+
+function reportLink({ directory }: RunInfo): Row {
+  return ['report', `${directory}/report.html`];
 }
 
 function propertyLines(
@@ -183,14 +205,7 @@ function detailLines(details: readonly string[], columns: number): string[] {
   return left === 0 ? rows : [...rows, `      … and ${left} more in report.html`];
 }
 
-function operationsLine({ operations: { ok, fail, info }, okPerSecond }: Results): string {
+function operationsLine({ operations: { ok, fail, info } }: Results): string {
   const [succeeded, refused, unknown] = [ok, fail, info].map((count) => count.toLocaleString('en-US'));
-  return `${succeeded} succeeded (${okPerSecond}/s in the fault phase), ${refused} refused, ${unknown} with an unknown outcome`;
-}
-
-function latencyLine({ latencyMs }: Results): string {
-  const kinds = Object.entries(latencyMs).map(
-    ([f, { p50, p99 }]) => `${f} ${p50.toFixed(1)} / ${p99.toFixed(1)} ms`,
-  );
-  return kinds.length === 0 ? 'no successful requests' : `${kinds.join(', ')} (median / p99)`;
+  return `${succeeded} succeeded, ${refused} refused, ${unknown} with an unknown outcome`;
 }

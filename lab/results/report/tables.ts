@@ -4,7 +4,7 @@ import { meaningOfRequirement } from '../../check/properties/coverage-requiremen
 import type { Plan } from '../../formats/plan/plan.ts';
 import { markup, nothing, type Content, type Markup } from '../../support/escape.ts';
 import type { Results } from './results.ts';
-import { outcomeWords } from './scenario-table.ts';
+import { countScenarios, outcomeWords } from './scenario-table.ts';
 import type { TimelineData } from './timeline-data.ts';
 
 export function latencyTable({ latencyMs }: Results): Markup {
@@ -44,9 +44,7 @@ export function scenarioTable({ scenarios }: Results, bars: TimelineData['scenar
     cell(at === undefined ? reason : `${at}: ${reason}`),
   ]);
   const head = markup`<th>scenario</th><th>core</th><th>state</th><th>reason</th>`;
-  const reached = scenarios.filter(({ outcome }) => outcome === 'reached').length;
-  const leftOut = scenarios.filter(({ outcome }) => outcome === 'skipped').length;
-  return markup`<details><summary>Scenarios: ${reached} of ${scenarios.length - leftOut} reached their state${leftOut === 0 ? '' : `, ${leftOut} left out`}</summary><div class="scroll" tabindex="0">${table(head, rows)}</div></details>`;
+  return markup`<details><summary>Scenarios: ${countScenarios(scenarios)}</summary><div class="scroll" tabindex="0">${table(head, rows)}</div></details>`;
 }
 
 export function faultTable({ faults }: TimelineData): Markup {

@@ -4,6 +4,7 @@ import { cp, rm } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { reportedJudgement, withExpectedFailures } from '../../check/expected/compare-run.ts';
+import { finalOutage } from '../../check/facts/outage.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
@@ -133,6 +134,7 @@ export class ClusterPool implements Disposable {
 
   #ended({ plan, directory, outcome }: DrivenRun, options: PooledOptions): PooledRun {
     const { history, rest, interrupted, stoppedBy, endedSince } = outcome;
+    if (this.isInterrupted) this.#context.onClusterInterrupted?.(finalOutage(history));
     const store: PooledRun['store'] = async (folder) => {
       const stored = await openRun(this.#node, this.#context, { ...options, ...folder, plan });
       await cp(directory, stored.directory, { recursive: true, force: false });

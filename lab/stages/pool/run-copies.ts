@@ -1,5 +1,6 @@
 /** Runs the copies of a scenario side by side, and reports one of them. */
 import { needsWholeRun } from '../../check/expected/compare-run.ts';
+import { describeOutages, type Outage } from '../../check/facts/outage.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { copiesOf, copyOf } from '../../formats/plan/scenario/copies.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
@@ -31,7 +32,11 @@ export async function runCopies(
   const { signal, expected, onProgress } = context;
   const options = { workload, diskFaultsOptional, keepGoing: keepGoing === true || needsWholeRun(expected) };
   const total = copiesOf(plan);
-  using pool = new ClusterPool(node, context);
+  const outages: (Outage | undefined)[] = [];
+  using pool = new ClusterPool(node, {
+    ...context,
+    onClusterInterrupted: (outage) => void outages.push(outage),
+  });
   const forms = await ensureProbed(node, pool, plan, { workload, adapterCheck: 'operations' });
   const plans = Array.from({ length: forms ? total : 0 }, (_, index) => copyOf(plan, index));
   let decisive: Copy | undefined;
@@ -59,7 +64,9 @@ export async function runCopies(
     else await copy.run.discard();
     if (copy.outcome === 'fail') break;
   }
-  const notes = [`Of ${total} copies of the scenario, ${ended} ended and ${passed} passed.`];
+  const notes = [
+    `Of ${total} copies of the scenario, ${ended} ended and ${passed} passed. ${describeOutages(outages)}`.trim(),
+  ];
   // An ordinary run explains why the cluster does not form. After Ctrl-C it ends at once, and is inconclusive.
   if (decisive === undefined || (signal.aborted && decisive.outcome !== 'fail'))
     return await clusterStage(node, context, { ...options, plan, name, notes });

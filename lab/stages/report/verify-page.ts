@@ -1,5 +1,6 @@
 /** Renders the report of a call of `verify`: its stages, findings and scenarios, and what it did not test. */
 import { severityLabels } from '../../check/rules/impacts.ts';
+import { additionsHtml } from '../../results/report/additions.ts';
 import { comparisonCss, comparisonHtml } from '../../results/report/comparison.ts';
 import { eventsOn, type FailureScreen, type Row } from '../../results/report/failure-screen.ts';
 import { definitions, locationHtml } from '../../results/report/finding-html.ts';
@@ -11,9 +12,16 @@ import type { VerifyRecord } from '../../results/run-store/stored-verify.ts';
 import { describeSkip } from '../../support/check-outcome.ts';
 import { markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import { describeRelated } from '../findings.ts';
-import { countOf, outcomeOf, type CheckResult, type Finding, type Outcome } from '../result.ts';
+import {
+  countOf,
+  outcomeOf,
+  reportedNotes,
+  type CheckResult,
+  type Finding,
+  type Outcome,
+} from '../result.ts';
 import type { EndedStage, Verdict } from '../run-stages.ts';
-import { notTestedIn, shownBy, stageWord, untestedSentence } from '../stage-lines.ts';
+import { notTestedIn, shownBy, stageWord, untestedOf, untestedSentence } from '../stage-lines.ts';
 
 /** Returns the URL of a page as a stage left it, or undefined if there is none. */
 type UrlOf = (file: string | undefined, stage?: EndedStage) => string | undefined;
@@ -72,7 +80,8 @@ export function verifyPage(
       ...stages.map(runSection),
       ...stages.map(({ comparison }) => comparisonHtml(comparison)),
       section('Not tested', notTested(stages)),
-      section('Notes', paragraphs(stages.flatMap(({ notes = [] }) => notes))),
+      additionsHtml(untestedOf(ended)?.additions),
+      section('Notes', paragraphs(stages.flatMap(reportedNotes))),
       markup`</main>`,
     ],
   });

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { judge } from '../../check/verdict.ts';
 import { markdownText } from '../../results/report/markdown.ts';
+import { outcomeLines, passLines } from '../../results/report/outcome-screen.ts';
 import { renderFailure } from '../../results/report/render-failure.ts';
 import { renderSummary } from '../../results/report/summary.ts';
 import { smallRun, smallRunInfo } from '../../results/report/testdata/small-run.ts';
@@ -20,9 +21,9 @@ import { replaceFile } from '../../support/replace-file.ts';
 import { reportRun } from '../check-run.ts';
 import { inconclusiveStage, type StageResult } from '../result.ts';
 import type { Verdict } from '../run-stages.ts';
-import { verdictLines } from '../stage-lines.ts';
 import { interrupted, type Stage } from '../stage.ts';
 import { commandNode } from '../testdata/nodes.ts';
+import { passScreen } from '../verdict-screen.ts';
 import { verifyStages } from '../verify.ts';
 
 let root: string;
@@ -101,7 +102,9 @@ test.each<[string, Stage['run']]>([
   ['was interrupted', () => Promise.reject(interrupted('early'))],
 ])('a verify that %s has one headline', async (_, run) => {
   const verdict = await verify(run);
-  const terminal = verdict.screen ? renderFailure(verdict.screen) : verdictLines(node, verdict).join('\n');
+  const terminal = verdict.screen
+    ? renderFailure(verdict.screen)
+    : outcomeLines(passScreen(verdict), passLines).join('\n');
   await expectHeadline(terminal, '', 'verify.html');
   for (const text of [terminal, await read('verify.html')])
     expect(text.includes('It held.')).toBe(verdict.exitCode === 0);

@@ -27,7 +27,7 @@ export async function writeVerifyReport(
     verdict: screen?.verdict ?? verdicts[exitCode],
     exitCode,
     node,
-    headline: verdictHeadline(node, verdict),
+    headline: verdictHeadline(verdict),
     stages: stages.map((stage) => ({ name: stage.name, outcome: outcomeOf(stage) })),
   };
   const id = await createVerifyFolder(store);

@@ -62,9 +62,11 @@ export async function clusterSearcher(
   cleanup.use(deadline(pool, ms, () => episodes.hasResult));
   const showProgress = (): void => {
     const left = Math.max(0, Math.ceil((endMs - performance.now()) / 1_000));
+    const { passed, ...others } = episodes.counts;
+    const rest = Object.entries(others).map(([word, count]) => (count === 0 ? '' : `, ${count} ${word}`));
     if (pool.running > 0)
       context.onProgress?.(
-        `${countOf(episodes.completed, 'episode')} done, ${pool.running} running${left < Infinity ? `, ${left} s left` : ''}`,
+        `${countOf(passed, 'episode')} passed${rest.join('')}, ${pool.running} running${left < Infinity ? `, ${left} s left` : ''}`,
       );
   };
   cleanup.adopt(setInterval(showProgress, 500), clearInterval);

@@ -23,7 +23,8 @@ export function folderOf(seed: number): { readonly fixed: { readonly runId: stri
 type Report = (run: PooledRun, seed: number) => Promise<StageResult<CheckedRun>>;
 
 export class Episodes {
-  completed = 0;
+  /** Counts the episodes as the summary of the search does. */
+  readonly counts = { passed: 0, failed: 0, inconclusive: 0 };
   hasResult = false;
   readonly #pool: ClusterPool;
   readonly #plans: ClusterPlans;
@@ -55,7 +56,8 @@ export class Episodes {
       run.hasFormed || (this.#formedSizes.has(size) && crashedAfterStart(judgement))
         ? verdictOf(judgement)
         : this.#noteUnformed(run, judgement);
-    if (run.hasFormed) this.completed += 1;
+    if (result.verdict === 'fail') this.counts.failed += 1;
+    else this.counts[result.doubt === undefined ? 'passed' : 'inconclusive'] += 1;
     this.hasResult ||= result.doubt === undefined || result.verdict === 'fail';
     if (result.doubt === undefined) this.#reach.add(judgement.facts);
     this.#noteAdvice(judgement);
@@ -79,11 +81,8 @@ export class Episodes {
         summary: `${summary}, ${isSerial ? 'one at a time' : `on up to ${peak} clusters at once`}`,
         untested: { topics, additions: [] },
       }),
-      notes: [
-        ...this.#reach.describe(evidence.examined.operations ?? 0),
-        ...[this.#advice ?? []].flat(),
-        ...(isSerial ? [serialNote] : []),
-      ],
+      survived: this.#reach.survived(evidence.examined.operations ?? 0),
+      notes: [...[this.#advice ?? []].flat(), ...(isSerial ? [serialNote] : [])],
     };
   }
 

@@ -1,18 +1,9 @@
 /** Sums up what the episodes of a search have reached, according to their histories. */
 import type { Facts } from '../../check/facts/facts.ts';
 import { injectedSteps } from '../../check/facts/steps.ts';
-import { describeSurvived, survivedIn, type Survived } from '../../check/survived.ts';
+import { addSurvived, describeSurvived, survivedIn, type Survived } from '../../check/survived.ts';
 import { untestedIn } from '../../check/untested.ts';
-import { countOf } from '../result.ts';
-
-const counted = [
-  'partitions',
-  'crashes',
-  'powerCuts',
-  'elections',
-  'membershipChanges',
-  'snapshotInstalls',
-] as const;
+import { countOf, type StageResult } from '../result.ts';
 
 export class Reach {
   /** What none of the episodes has tested. Undefined until there is one. */
@@ -23,13 +14,7 @@ export class Reach {
 
   add(facts: Facts): void {
     const own = survivedIn(facts);
-    const { lacksTerms, installsUnseen, ...sums } = own;
-    for (const name of counted) sums[name] += this.#survived?.[name] ?? 0;
-    this.#survived = {
-      ...sums,
-      ...(lacksTerms && sums.elections === 0 && { lacksTerms }),
-      ...(installsUnseen && sums.snapshotInstalls === 0 && { installsUnseen }),
-    };
+    this.#survived = addSurvived(this.#survived, own);
     this.#sizes.add(facts.plan.voters.length);
     for (const { fault } of injectedSteps(facts.steps))
       this.#faults.set(fault.kind, (this.#faults.get(fault.kind) ?? 0) + 1);
@@ -37,14 +22,15 @@ export class Reach {
     this.untested = this.untested?.filter((topic) => topics.includes(topic)) ?? topics;
   }
 
-  describe(operations: number): string[] {
-    if (this.#survived === undefined) return [];
+  survived(operations: number): StageResult['survived'] {
+    if (this.#survived === undefined) return undefined;
     const sizes = new Intl.ListFormat('en-GB').format([...this.#sizes].toSorted((a, b) => a - b).map(String));
     const faults = [...this.#faults]
       .toSorted(([, a], [, b]) => b - a)
       .map(([kind, count]) => `${kind} ${count}`);
-    return [
-      `The episodes ran ${countOf(operations, 'operation')} on clusters of size ${sizes}, and survived ${describeSurvived(this.#survived)}. Faults by kind: ${faults.join(', ') || 'none'}.`,
-    ];
+    return {
+      counts: this.#survived,
+      text: `The episodes ran ${countOf(operations, 'operation')} on clusters of size ${sizes}, and survived ${describeSurvived(this.#survived)}. Faults by kind: ${faults.join(', ') || 'none'}.`,
+    };
   }
 }

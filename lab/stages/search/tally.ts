@@ -78,7 +78,7 @@ export function concludeSearch(tally: SearchEvidence, unit = 'seed'): SearchResu
       outcome: 'skipped',
       cause: 'no-evidence',
       reason: `${inconclusive.length} of ${passed + inconclusive.length} runs proved nothing (${doubt})`,
-      remedy: 'Search again on an idle machine.',
+      remedy: 'If the machine was busy, search again.',
     });
   return {
     checks: [{ name: 'seeds', outcome: 'passed' }, ...others],

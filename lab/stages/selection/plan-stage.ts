@@ -44,6 +44,7 @@ export async function planStage(
     ...result,
     checks: [asOneCheck(checkName, result.checks), ...gaps],
     failed,
+    survived: undefined,
     notes: [],
     scenarioLines: [],
     held: [],

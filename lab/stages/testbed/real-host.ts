@@ -1,7 +1,7 @@
 /** The host that runs a node in processes or containers, in real time. */
+import { finalOutage } from '../../check/facts/outage.ts';
 import { replayReproducer } from '../../conformance/reproducer/replay.ts';
 import { testNode } from '../../conformance/runner/test-node.ts';
-import { isClientEvent } from '../../formats/history/operations.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { describePosition } from '../../run/describe-position.ts';
 import { Progress } from '../../run/progress.ts';
@@ -56,19 +56,20 @@ async function runPlan(
 ): Promise<StageResult<CheckedRun>> {
   const plan = selected.realPlan ?? selected.plan;
   const progress = new Progress();
-  let position = '';
   const checked = await clusterStage(node, context, {
     ...selected,
     plan,
     onEvent(event) {
       progress.see(event);
-      if (!isClientEvent(event)) position = describePosition(plan, progress, event.time);
+      const position = describePosition(plan, progress, event.time);
       // Until the faults begin, the set-up says what it waits for.
       if (progress.phase !== 'start' || event.f === 'phase')
         context.onProgress?.(`${position} (${countOf(progress.counts.ok, 'operation')})`);
     },
   });
-  if (outcomeOf(checked) !== 'failed' && context.signal.aborted)
+  if (outcomeOf(checked) !== 'failed' && context.signal.aborted) {
+    context.onClusterInterrupted?.(finalOutage(checked.evidence.outcome.history));
     throw interrupted(`during the run ${checked.evidence.info.directory}`);
+  }
   return file === undefined ? checked : withShrunkFailure(node, context, checked, file);
 }

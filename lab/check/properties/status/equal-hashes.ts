@@ -1,7 +1,7 @@
 /**
  * Checks that nodes with the same applied index have the same state hash (Raft §5.4.3, State Machine Safety).
  */
-import { conclude } from '../../../support/check-outcome.ts';
+import { conclude, nothingToFix, type Skip } from '../../../support/check-outcome.ts';
 import { ruleOfDifferentHashes } from '../../diagnosis/different-hashes.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { violation, type Check, type Finding } from '../../property.ts';
@@ -16,10 +16,21 @@ export function differentHashes(facts: Facts): Check {
         reason: 'no two nodes reported a hash at the same appliedIndex',
         remedy: 'Run longer, with two nodes or more.',
       }
-    : withoutStatusFields('appliedHash with appliedIndex', facts);
+    : withoutHashes(facts);
   return {
     findings: mismatches(facts.polls, (pair) => ruleOfDifferentHashes(facts, pair)),
     ...conclude({ hashes: comparedIndexes(facts.polls, (status) => applied(status)?.index) }, uncompared),
+  };
+}
+
+/** An adapter has a digest in place of the hash in the status. */
+function withoutHashes({ hasAdapter, history }: Facts): Skip {
+  if (hasAdapter !== true) return withoutStatusFields('appliedHash with appliedIndex');
+  return {
+    reason: "the store's status has no hash of its state",
+    remedy: history.some(({ f }) => f === 'digest')
+      ? `${nothingToFix}: the lab uses the adapter's digest instead.`
+      : 'If the adapter has a digest, the lab compares the states at the end of a run (docs/reference/damage.md).',
   };
 }
 

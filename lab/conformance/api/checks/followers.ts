@@ -5,6 +5,7 @@ import { responseOf, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { holds, isMaybe, problemTypeOf, refused, swapped, written } from '../expectations.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
+import { notAskedOfStores } from '../unreported.ts';
 
 const readRounds = 10;
 
@@ -139,7 +140,11 @@ export const followerChecks: readonly Check[] = [
         const response = await send();
         if (problemTypeOf(response) === 'not-leader') refusals += 1;
         if (nodes.hasAdapter && namesAnother(response))
-          throw new SkipError('unreported', 'the adapter’s refusals do not name the leader');
+          throw new SkipError(
+            'unreported',
+            'the adapter’s refusals do not name the leader',
+            notAskedOfStores,
+          );
         if (!namesAnother(response)) continue;
         // A follower names the previous leader until the new one has contacted it.
         if (await nodes.eventually(nodes.limits.effectMs, async () => !namesAnother(await send()))) continue;

@@ -8,6 +8,7 @@ import { describeOutcome, isFromAdapter, jsonObjectOf, type Exchange } from '../
 import { expectObject, worded } from '../expectations.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
+import { unreportedByAdapter } from '../unreported.ts';
 
 const name = z.string().min(1);
 const distinct = <Item extends z.ZodType>(item: Item) =>
@@ -64,8 +65,7 @@ const requires =
     for (const response of await statuses(nodes)) {
       const { [field]: value, role } = jsonObjectOf(response) ?? {};
       if (accepts(value, response.node, role)) continue;
-      if (value === undefined && nodes.hasAdapter)
-        throw new SkipError('unreported', `the adapter reports no ${field}`);
+      if (value === undefined && nodes.hasAdapter) throw unreportedByAdapter([field]);
       throw new Mismatch(`"${field}": ${expected}`, `"${field}": ${describeValue(value)}`, [response], {
         summary: `the field "${field}" in the status of ${response.node} is ${describeValue(value)}, but must be ${expected}`,
       });
@@ -84,6 +84,7 @@ const optional =
     const responses = (await statuses(nodes)).map(jsonObjectOf);
     const missing = names.filter((field) => responses.some((response) => response?.[field] === undefined));
     if (missing.length === 0) return;
+    if (nodes.hasAdapter) throw unreportedByAdapter(missing);
     throw new SkipError('unreported', `/status omits ${missing.join(', ')}, which other checks can use`);
   };
 

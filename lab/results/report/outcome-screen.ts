@@ -1,0 +1,63 @@
+/** Renders a pass or an interrupt within a budget of lines. What does not fit is in the report. */
+import type { Row } from './failure-screen.ts';
+import { terminalStyle, type TerminalOptions, type TerminalStyle } from './terminal-style.ts';
+import { rowsOf, wrapped } from './wrapped.ts';
+
+/** A store's pass takes 20 lines, of which the command has printed up to four before its tests. */
+export const passLines = 16;
+/** An interrupt takes 10 lines, including the notice of the signal, and the error message of make. */
+export const interruptLines = 6;
+
+export interface OutcomeScreen {
+  readonly verdict: Parameters<TerminalStyle['badge']>[0];
+  readonly headline: string;
+  /** Each gets one line. The earlier ones then get the further lines that they need. */
+  readonly rows: readonly Row[];
+  /** Each is shown only if there is room for all of it. */
+  readonly details?: readonly Row[];
+  /** Commands and paths, which are never wrapped or cut. */
+  readonly links: readonly Row[];
+}
+
+const indent = 16;
+
+export function outcomeLines(
+  screen: OutcomeScreen,
+  linesMax: number,
+  options: TerminalOptions = {},
+): string[] {
+  const style = terminalStyle(options);
+  const { text, width } = style.badge(screen.verdict);
+  const head = wrapped(`${text} `, screen.headline, style.columns, width + 1);
+  const links = linkLines(screen.links, style);
+  const room = linesMax - head.length - links.flatMap((link) => rowsOf(link, style.columns)).length;
+  const body = rowLines(screen.rows, style, Math.max(1, room));
+  for (const detail of screen.details ?? []) {
+    const lines = rowLines([detail], style);
+    if (body.length + lines.length <= room) body.push(...lines);
+  }
+  return [...head.map((line) => style.paint('bold', line)), ...body, ...links];
+}
+
+export function rowLines(all: readonly Row[], style: TerminalStyle, room = Infinity): string[] {
+  const rows = all.filter(([, text]) => text !== '');
+  const shown: readonly Row[] =
+    rows.length <= room
+      ? rows
+      : [...rows.slice(0, room - 1), ['', `… ${rows.length - room + 1} more in the report`]];
+  let spare = room - shown.length;
+  return shown.flatMap(([label, text], at) => {
+    const head = headOf(label === shown[at - 1]?.[0] ? '' : label, style);
+    const lines = wrapped(head, text, style.columns, Math.max(indent, label.length + 3), 1 + spare);
+    spare -= lines.length - 1;
+    return lines;
+  });
+}
+
+export function linkLines(links: readonly Row[], style: TerminalStyle): string[] {
+  return links.flatMap(([label, text]) => (text === '' ? [] : headOf(label, style) + text));
+}
+
+function headOf(label: string, { paint }: TerminalStyle): string {
+  return `  ${paint('dim', label.padEnd(indent - 3))} `;
+}

@@ -1,0 +1,64 @@
+/** What the terminal says after the stages, if they have passed or were interrupted. */
+import { listed } from '../check/format.ts';
+import { isSubCheck } from '../check/property.ts';
+import { addSurvived, describeSurvived } from '../check/survived.ts';
+import { additionsRow } from '../results/report/additions.ts';
+import type { Row } from '../results/report/failure-screen.ts';
+import type { OutcomeScreen } from '../results/report/outcome-screen.ts';
+import { hasRemedy } from '../results/report/skips.ts';
+import { countOf, exitCodeOf, outcomeOf, skippedChecks } from './result.ts';
+import type { EndedStage, Verdict } from './run-stages.ts';
+import { notTestedIn, shownBy, untestedOf, untestedTopics, verdictHeadline } from './stage-lines.ts';
+
+/** For a verdict without a screen of its own. That is no pass if a stage that the user asked for was skipped. */
+export function passScreen(verdict: Verdict, links: readonly Row[] = []): OutcomeScreen {
+  const { exitCode, stages } = verdict;
+  const [first, ...others] = stages.flatMap(({ survived }) => survived?.counts ?? []);
+  const unmet = stages.filter((stage) => exitCodeOf(stage) !== 0);
+  return {
+    verdict: exitCode === 0 ? 'pass' : 'undecided',
+    headline: verdictHeadline(verdict),
+    rows: [
+      ...skipRows(unmet),
+      ...[...new Set(stages.map(shownBy))].map((sentence): Row => ['held', sentence]),
+      ['survived', first === undefined ? '' : describeSurvived(others.reduce(addSurvived, first))],
+      ['not tested', untestedTopics(verdict)],
+      ['skipped', countSkips(stages)],
+      additionsRow(untestedOf(verdict)?.additions),
+      ...stages.flatMap(({ notes = [] }) => notes).map((note): Row => ['note', note]),
+    ],
+    details: skipRows(stages.filter((stage) => !unmet.includes(stage)).map(withAvoidableSkips)),
+    links,
+  };
+}
+
+export function interruptScreen(verdict: Verdict, links: readonly Row[]): OutcomeScreen {
+  const rows = (verdict.stopped ?? []).map(({ name, ms, position }): Row => [
+    name,
+    `stopped after ${Math.round(ms / 1_000)} s${position === '' ? '' : `: ${position}`}`,
+  ]);
+  return { verdict: 'undecided', headline: verdictHeadline(verdict), rows, links };
+}
+
+function countSkips(stages: readonly EndedStage[]): string {
+  const whole = stages.filter((stage) => outcomeOf(stage) === 'skipped');
+  const { length } = stages.filter((stage) => !whole.includes(stage)).flatMap(skippedChecks);
+  const parts = [...whole.map(({ name }) => name), ...(length === 0 ? [] : [countOf(length, 'check')])];
+  return parts.length === 0 ? '' : `${listed(parts)}; the report says why`;
+}
+
+/** The remedies for the properties of a run ask for another plan, which only `test` takes. */
+function withAvoidableSkips(stage: EndedStage): EndedStage {
+  const properties = stage.results?.notJudged.map(({ name }) => name);
+  const checks = skippedChecks(stage).filter(
+    (skip) =>
+      hasRemedy(skip) && (properties === undefined || !(isSubCheck(skip) || properties.includes(skip.name))),
+  );
+  return { ...stage, checks };
+}
+
+function skipRows(stages: readonly EndedStage[]): Row[] {
+  return stages
+    .flatMap((stage) => notTestedIn(stage).map((entry): Row => [stage.name, `skipped: ${entry}`]))
+    .filter(([, entry], at, all) => all.findIndex(([, other]) => other === entry) === at);
+}
