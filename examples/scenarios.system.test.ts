@@ -25,6 +25,6 @@ test('a failed scenario is shrunk without captured messages, and the printed com
   expect(exitCode).toBe(1);
   expect((await readdir(join(cwd, 'store'))).filter((name) => name.endsWith('-cmd'))).toHaveLength(1);
   expect((await readdir(join(cwd, 'store/latest'))).join()).not.toContain('shrinking');
-  const [, file = ''] = /^ +shrunk .* replay (\S+)$/m.exec(stdout) ?? [];
+  const [, file = ''] = /^ +replay .* replay (\S+\.scenario)$/m.exec(stdout) ?? [];
   expect(await raftLab(['replay', file], cwd)).toMatchObject({ exitCode: 1 });
 });

@@ -191,6 +191,7 @@ describe('a run', () => {
       const cwd = await folder();
       const { exitCode, stdout, stderr } = await testSingleNode(cwd, bug, ...more);
       expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toMatch(evidence);
+      expect(rowsFrom('FAIL', stdout)).toBeLessThanOrEqual(24);
       expect(exitCode).toBe(1);
       expect((await latest(cwd, 'history.jsonl')).split('\n').length).toBeGreaterThan(1);
       expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({

@@ -29,7 +29,7 @@ test('the lab quotes the exception with its line, and keeps the prints of the la
 
   expect(exitCode).toBe(1);
   expect(stdout).toMatch(new RegExp(String.raw`KeyError: 'candidateId'.*\n.*raft\.py:${line}\b`));
-  const output = await readFile(join(cwd, /^ +output +(.*)$/m.exec(stdout)?.[1] ?? ''), 'utf8');
+  const output = await readFile(join(cwd, 'store/rules/nodes/one-vote.log'), 'utf8');
   expect(output).toContain('a debug print');
   expect(output.match(/n1 starts/g)).toHaveLength(1);
 });

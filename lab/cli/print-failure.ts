@@ -2,6 +2,7 @@
 import { join, relative } from 'node:path';
 import { Option } from 'commander';
 import { describeNode, type NodeSpec } from '../cluster/node-spec.ts';
+import { briefScreen, failureLinesMax } from '../results/report/brief-screen.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import { outcomeLines, type OutcomeScreen } from '../results/report/outcome-screen.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
@@ -18,10 +19,12 @@ export function printFailure(screen: FailureScreen, isNodeNamed = false): void {
 }
 
 export function failureText({ node, ...screen }: FailureScreen, isNodeNamed: boolean): string {
-  return renderFailure(
-    { ...screen, ...(node !== undefined && !isNodeNamed && { node }), links: screen.links.map(withDocsPath) },
-    terminalOptions(),
-  );
+  const named = {
+    ...screen,
+    ...(node !== undefined && !isNodeNamed && { node }),
+    links: screen.links.map(withDocsPath),
+  };
+  return renderFailure(briefScreen(named), { ...terminalOptions(), lines: failureLinesMax });
 }
 
 export function printOutcome(screen: OutcomeScreen, lines: number): void {

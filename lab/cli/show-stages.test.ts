@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import type { Severity } from '../check/rules/impacts.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
+import { numberedSteps } from '../results/report/failure-screen.ts';
 import { rowsOf } from '../results/report/wrapped.ts';
 import { skippedStage, type StageResult } from '../stages/result.ts';
 import { interrupted, type Stage } from '../stages/stage.ts';
@@ -16,7 +17,12 @@ import { printLine } from './log-line.ts';
 import { showStages } from './show-stages.ts';
 
 function failing(name: string, severity: Severity, evidence = `<evidence of ${name}>`): Stage {
-  const screen = { headline: name, output: [evidence], links: [] };
+  const screen = {
+    headline: name,
+    output: [evidence],
+    steps: numberedSteps(Array<string>(40).fill('An event.')),
+    links: [],
+  };
   const checks = [{ name, outcome: 'failed', concern: 'safety', seen: '' } as const];
   const findings = [{ name, severity, consequence: `<${name} is listed>`, screen }];
   return {
@@ -63,6 +69,7 @@ test.each([
 ] as const)('if a later failure is %s, the output ends with one screen, of %s', async (severity, worst) => {
   const { text } = await show([failing('a', 'progress')], [failing('b', severity)]);
   const [before = '', screen = '', ...more] = text.split(/^FAIL /m);
+  expect(rowsIn(screen)).toBeLessThanOrEqual(21);
   expect(before).toMatch(/<b runs>[^]*Done/);
   expect([screen.match(/(?<=evidence of )./g), more]).toEqual([[worst], []]);
   expect(screen.match(/raft-lab .*|\S+\.html/g)).toEqual(['raft-lab verify', 'store/verify.html']);

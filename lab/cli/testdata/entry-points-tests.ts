@@ -145,7 +145,6 @@ export function testEntryPoints(isSelected: (name: string, sampled: readonly str
         const seen = await entryPoint(join(classFolder, id), cwd);
         expect(seen).toMatchObject({ verdict, output: expect.stringContaining(`the ${id} node`) });
         if (verdict === 'passed') return;
-        expect(seen.output).toMatch(/^ +output +\S/m);
         expect(seen.output).toMatch(/^ +report +\S/m);
         if (quotes !== undefined) expect(seen.output).toContain(quotes);
         const [, replay = 'false'] = /^ +replay +(.*)$/m.exec(seen.output) ?? [];

@@ -57,8 +57,6 @@ export interface FailureScreen {
   readonly facts?: readonly Row[];
   /** Further findings, worst first. `--json` has released this name. */
   readonly bugs?: readonly ListedFinding[];
-  /** Set if the screen explains none of the findings, so that their numbers start at 1. */
-  readonly listsAll?: true;
   /** Further failures. Each gets one line, or is only counted. */
   readonly others?: readonly string[];
   /** What passed, and what was skipped or inconclusive. Each text starts with its number. */

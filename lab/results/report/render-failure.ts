@@ -19,7 +19,7 @@ export interface FailureOptions extends TerminalOptions {
 
 type Part = Exclude<
   keyof FailureScreen,
-  'verdict' | 'listsAll' | 'isGuestError' | 'node' | 'outputPath' | 'replay' | 'report' | 'links'
+  'verdict' | 'isGuestError' | 'node' | 'outputPath' | 'replay' | 'report' | 'links'
 >;
 
 /** The parts from top to bottom. An empty line follows each paragraph, and the links come last. */
@@ -163,11 +163,7 @@ function fitLocation(location: SourceLocation, headline: string, room: number, l
 }
 
 /** Gives each finding the same number of lines, with the most important facts first. A command is never cut. */
-function fitFindings(
-  { bugs: findings = [], listsAll }: FailureScreen,
-  room: number,
-  layout: Layout,
-): string[] {
+function fitFindings({ bugs: findings = [] }: FailureScreen, room: number, layout: Layout): string[] {
   const listed = findings.length <= room ? findings : findings.slice(0, room - 1);
   const width = layout.columns - rowIndent;
   const lines = listed.flatMap(({ name, headline, severity, consequence, location, replay }, at) => {
@@ -180,10 +176,7 @@ function fitFindings(
     ]
       .flat()
       .slice(0, Math.max(1, Math.floor(room / findings.length)))
-      .map(
-        (text, row) =>
-          rowHead(row === 0 ? `finding ${at + (listsAll ? 1 : 2)}` : '', layout) + truncated(text, width),
-      );
+      .map((text, row) => rowHead(row === 0 ? `finding ${at + 2}` : '', layout) + truncated(text, width));
   });
   const rest = findings.length - listed.length;
   return rest === 0 ? lines : [...lines, rowHead('', layout) + layout.omitted(rest, 'finding')];

@@ -163,9 +163,10 @@ function findingCard(finding: Finding, number: number, url: string | undefined):
 
 function explanation(screen: FailureScreen, url: string | undefined): Markup {
   const { location, exception = [], facts = [], others = [], output = [], replay = '' } = screen;
+  const rest: Row[] = [...(screen.notes ?? []), ['output', screen.outputPath ?? '']];
   const parts = [
     locationHtml(location),
-    definitions([...exception, ...facts, ...others.map((other): Row => ['also', other])]),
+    definitions([...exception, ...facts, ...others.map((other): Row => ['also', other]), ...rest]),
     folded('Events', eventsOn(screen).join('\n')),
     folded('Output', output.join('\n')),
     replay === '' ? nothing : markup`<p>Replay: <code>${replay}</code></p>`,
