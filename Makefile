@@ -122,7 +122,7 @@ bench: ## run the benchmark NAME=, or list the benchmarks
 # Some systems export NAME as the host's name.
 ifneq ($(and $(NAME),$(origin NAME)),command line)
 	@awk -v groups=Benchmarks -v prefix=bench- -f tools/make-help.awk $(MAKEFILE_LIST)
-	@echo '  explanations   score the rules, lessons and marks of failures; OPTIONS='
+	@echo '  explanations   score the rules, links and marks of failures; OPTIONS='
 else ifeq ($(NAME),explanations)
 	@$(MAKE) --silent $(TOOLS)
 	node --conditions=raft-lab:source bench/explanations/run.ts $(OPTIONS)

@@ -15,7 +15,7 @@ export interface Explanation {
   readonly seconds: number;
   /** Only a student's node has these. */
   readonly step?: string;
-  readonly linksLaterLesson?: boolean;
+  readonly linksLaterStep?: boolean;
   readonly markedMethods?: readonly string[];
   readonly faultyMethod?: string;
 }

@@ -44,7 +44,7 @@ export function totalsOf(trials: readonly Trial[]): Record<string, number> {
     unlabelledRule: count(({ rule, isRight }) => rule !== undefined && isRight === undefined),
     noRule: count(({ rule }) => rule === undefined),
     ...(failures.some(({ step }) => step !== undefined) && {
-      laterLesson: count(({ linksLaterLesson }) => linksLaterLesson),
+      laterStep: count(({ linksLaterStep }) => linksLaterStep),
       leadToMethod: count(({ markedMethods, faultyMethod = '' }) => markedMethods?.includes(faultyMethod)),
       methodsMarkedMean: rounded(marks / failures.length),
     }),

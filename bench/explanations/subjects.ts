@@ -53,7 +53,7 @@ async function explain(steps: readonly Step[], lab: Lab, mutant: StepMutant): Pr
     check,
     seconds,
     ...readScreen(screen),
-    linksLaterLesson: later.some(({ link }) => screen.links.some(([, text]) => text === link)),
+    linksLaterStep: later.some(({ link }) => screen.links.some(([, text]) => text === link)),
     markedMethods: [...new Set(marked.map((at) => methodAt(source, at)))],
     faultyMethod: methodAt(source, mutant.line),
   };

@@ -48,13 +48,14 @@ const summarize = (result: TestResult): unknown => [
 
 test('a follower that ignores large entries fails, and the report quotes its last message', async () => {
   const [result] = await run(ignoresLargeEntries, ['long-log-survives-restart']);
-  const last = result?.transcript.findLast(({ from, kind }) => from === 'n1' && kind !== 'event');
+  const last = result?.transcript.at(-1)?.lastMessage;
+  expect(last).toContain('refused');
   expect(last).toBeDefined();
   expect(result).toMatchObject({
     outcome: 'failed',
     rule: 'takes-entries',
     expected: expect.stringContaining('n2'),
-    seen: expect.stringContaining(`"${last?.says}"`),
+    seen: expect.stringContaining(`"${last}"`),
   });
 });
 

@@ -67,11 +67,12 @@ export function findingOfCases(
   { evidence, others, symptom, conditions = [], severity, consequence }: CaseGroup,
   screen: FailureScreen,
 ): Finding {
-  const { testCase, rule, location } = evidence;
+  const { testCase, rule, provenRule, location } = evidence;
   return {
     name: testCase.name,
     cases: [evidence, ...others].map((failure) => failure.testCase.name),
     symptom,
+    provenRule,
     conditions,
     // A bug that needs a particular number of voters cannot show in a simulated run.
     harmlessRule: severity === 'harmless' && testCase.cluster?.voters === undefined ? rule : undefined,

@@ -1,7 +1,7 @@
 /** Explains test cases that are no pass, although the node violated no rule. */
 import { describeInconclusive } from '../conformance/harness/outcome.ts';
 import { mostInformative, outputBeside, withCaseOutput } from '../conformance/report/case-output.ts';
-import { failureHeadline, stuckHeadline } from '../conformance/report/describe-failure.ts';
+import { failureHeadline, ruleRows, stuckHeadline } from '../conformance/report/describe-failure.ts';
 import { evidenceOf } from '../conformance/report/failure-evidence.ts';
 import { notTestableScreen, type SuiteOutcome } from '../conformance/report/suite-failure.ts';
 import type { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
@@ -70,8 +70,12 @@ export function unfinishedCase({ results, report, replays }: SuiteOutcome): Fail
 }
 
 function unmetScreen(result: UnmetResult, report: string | undefined): FailureScreen {
-  const { name, says, source } = result.testCase;
-  const facts: Row[] = [['test', `${name}: ${says.replace(/\.$/, '')} (${source}).`]];
+  const { name, says } = result.testCase;
+  const rule = ruleRows(result).filter(([label]) => label === 'rule');
+  const facts: Row[] = [
+    ...rule,
+    ['test', result.provenRule === result.testCase.rule ? name : `${name}: ${says}`],
+  ];
   const screen = {
     verdict: 'unfinished',
     ...evidenceOf(result),

@@ -56,6 +56,8 @@ export interface Finding extends RatedFailure {
   readonly isCounterexample?: true;
   /** Set if the rule in `symptom` is only the likely cause, because no violation of it was seen. */
   readonly isInferred?: true;
+  /** The rule that the evidence proves. `symptom` only groups failures. */
+  readonly provenRule?: RaftRuleName | undefined;
   /** All test cases that show it. */
   readonly cases?: readonly string[];
   /** A rule that simulated runs will violate because of this finding, without harm. The search goes on past it. */

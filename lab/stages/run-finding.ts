@@ -48,7 +48,7 @@ export function findingOfRun(
     ...common,
     ...worst,
     symptom: cause?.rule ?? evidence?.rule ?? (exit && 'crash'),
-    ...(cause && !isObserved(cause) && { isInferred: true }),
+    ...(cause && !isObserved(cause) ? { isInferred: true } : { provenRule: cause?.rule ?? evidence?.rule }),
   };
 }
 

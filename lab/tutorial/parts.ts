@@ -23,6 +23,7 @@ export function partsOf(step: Step): Part[] {
     const testCase: TestCase = {
       ...about,
       source: `part ${id}`,
+      proves: null,
       withoutWrites: true,
       // Half a Raft violates invariants, so those are left to the step's checkpoint.
       hasOwnFinalChecks: true,

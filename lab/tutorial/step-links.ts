@@ -4,7 +4,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isDeviation, isUnmetCase, type TestResult } from '../conformance/runner/test-result.ts';
+import { isUnmetCase, type TestResult } from '../conformance/runner/test-result.ts';
 import { htmlPage } from '../results/report/html-page.ts';
 import type { ViewerLink } from '../results/report/viewer.ts';
 import { markup } from '../support/escape.ts';
@@ -26,7 +26,7 @@ export async function stepLinks(
   const unmet = results.filter(isUnmetCase);
   const steps = unmet.length === 0 ? [] : await readSteps();
   const stepOf = (result: TestResult): Step | undefined => {
-    const rule = isDeviation(result) && result.isCrash !== true ? result.rule : undefined;
+    const rule = isUnmetCase(result) ? result.provenRule : undefined;
     return teachingStep(steps, { name: result.testCase.name, rule });
   };
   for (const step of new Set(unmet.map(stepOf)))

@@ -9,6 +9,7 @@ import type { CheckpointResult } from './checkpoint.ts';
 import { readProgress, type Progress } from '../stages/progress.ts';
 import { describeSteps, StepStages } from './step-stages.ts';
 import { readSteps, stepsNamed } from './steps.ts';
+import { lostWrite } from '../check/rules/impacts.ts';
 
 const steps = await readSteps();
 const results = {
@@ -67,9 +68,16 @@ test('resumes after the steps that passed, and stops at the first that fails', a
 });
 
 test('a test case of an earlier step’s line links to that step too', async () => {
+  const name = 'late-acknowledgement-commits-nothing';
+  const finding = {
+    name,
+    ...lostWrite,
+    provenRule: 'committed-on-quorum',
+    screen: { headline: '', links: [] },
+  } as const;
   const stages = new StepStages(steps, {
     clockFor: () => 'virtual',
-    run: () => Promise.resolve(results.fails('late-acknowledgement-commits-nothing')),
+    run: () => Promise.resolve({ ...results.fails(name), findings: [finding] }),
   });
   await runStages(stages.only(stepsNamed('2.2', steps)), { out: '', signal: new AbortController().signal });
   expect(stages.explain()?.links).toContainEqual(['taught in', stepsNamed('1.4', steps)[0]?.link]);

@@ -3,7 +3,7 @@ import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import type { CheckpointResult } from './checkpoint.ts';
 import type { Part } from './parts.ts';
 import type { Step } from './steps.ts';
-import { failureOf, stepCheckedBy, stepsTeaching } from './teaching-step.ts';
+import { failureOf, stepsUpTo, teachingStep } from './teaching-step.ts';
 
 export interface Stop {
   readonly step: Step;
@@ -18,18 +18,16 @@ export function stopScreen(
   reached = step,
 ): FailureScreen | undefined {
   if (result.screen === undefined) return undefined;
-  const upTo = (last: Step): Step[] => steps.slice(0, steps.findIndex(({ id }) => id === last.id) + 1);
-  const teaching = stepsTeaching(upTo(reached), failureOf(result).rule);
-  const other =
-    stepCheckedBy(steps, failureOf(result)) ??
-    (teaching.some(({ id }) => id === step.id) ? undefined : teaching[0]);
+  const failure = failureOf(result);
+  const taught =
+    failure.rule !== undefined && part === undefined && result.hasCrashed !== true
+      ? teachingStep(steps, failure, reached)
+      : undefined;
   const links: Row[] = [
     ...result.screen.links,
-    ['next step', `${step.id}: ${step.title} (${upTo(step).length} of ${steps.length})`],
+    ['next step', `${step.id}: ${step.title} (${stepsUpTo(steps, step).length} of ${steps.length})`],
     ['read', (part ?? step).link],
-    ...(other === undefined || part !== undefined || result.hasCrashed === true
-      ? []
-      : [['taught in', other.link] as const]),
+    ...(taught === undefined || taught.id === step.id ? [] : [['taught in', taught.link] as const]),
   ];
   return { ...result.screen, links };
 }

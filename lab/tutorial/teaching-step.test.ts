@@ -8,6 +8,7 @@ import { findingOfRun } from '../stages/run-finding.ts';
 import { checkOfProperty } from '../stages/run-result.ts';
 import { readSteps } from './steps.ts';
 import { failureOf, teachingStep } from './teaching-step.ts';
+import { raftRuleNames } from '../check/rules/rules.ts';
 
 const steps = await readSteps();
 
@@ -16,12 +17,24 @@ test('every API check, test case and property has a step', () => {
   expect(names.filter((name) => teachingStep(steps, { name }) === undefined)).toEqual([]);
 });
 
+test('no rule links a check of a checkpoint to a later step', () => {
+  const later = steps.flatMap(({ api, cases }, at) =>
+    [...api, ...cases].flatMap(({ name }) =>
+      raftRuleNames
+        .map((rule) => ({ name, rule }))
+        .filter((failure) => !new Set<unknown>(steps.slice(0, at + 1)).has(teachingStep(steps, failure))),
+    ),
+  );
+  expect(later).toEqual([]);
+});
+
 test.each([
   ['starts', undefined, '1.1'],
   ['gap-refused', 'agrees-before-appending', '2.2'],
-  ['gap-refused', 'votes-remembered', '3.3'],
+  ['gap-refused', 'elected-by-quorum', '1.1'],
+  ['one-vote', 'votes-for-newer-logs', '1.2'],
   ['late-acknowledgement-commits-nothing', 'committed-on-quorum', '1.4'],
-  ['late-acknowledgement-commits-nothing', 'commits-own-term', '2.5'],
+  ['late-acknowledgement-commits-nothing', 'answered-when-committed', '1.4'],
   ['followers-learned-anew', 'committed-on-quorum', '2.1'],
   ['linearizable', undefined, '4.3'],
   ['linearizable', 'commits-own-term', '2.5'],

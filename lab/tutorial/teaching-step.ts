@@ -1,5 +1,5 @@
 /** Finds the step of the tutorial that teaches what a node got wrong. */
-import { isRaftRule, raftRules, type RaftRuleName } from '../check/rules/rules.ts';
+import { causesOf, isRaftRule, raftRules, type RaftRuleName } from '../check/rules/rules.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
 import { knownCases } from '../conformance/cases/all-cases.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
@@ -11,7 +11,7 @@ import type { Step } from './steps.ts';
 interface Failure {
   /** An API check, a test case or a property. */
   readonly name: string | undefined;
-  /** Set only if a violation of it was seen. */
+  /** Set only if the evidence proves a violation of it. */
   readonly rule?: string | undefined;
 }
 
@@ -37,11 +37,14 @@ const usualRules: Readonly<Partial<Record<string, RaftRuleName>>> = {
 };
 
 export function failureOf(stage: StageResult): Failure {
-  const { symptom, isInferred } = stage.findings?.[0] ?? {};
   return {
     name: failedName(stage) ?? stage.checks.find(({ outcome }) => outcome === 'inconclusive')?.name,
-    rule: symptom === 'crash' || isInferred === true ? undefined : symptom,
+    rule: stage.findings?.[0]?.provenRule,
   };
+}
+
+export function stepsUpTo(steps: readonly Step[], last: Step): Step[] {
+  return steps.slice(0, steps.findIndex(({ id }) => id === last.id) + 1);
 }
 
 export function stepListing(steps: readonly Step[], name: string | undefined): Step | undefined {
@@ -49,27 +52,39 @@ export function stepListing(steps: readonly Step[], name: string | undefined): S
 }
 
 /**
- * Returns the step that teaches what a test case checks, if only a later step can run that test case. A violation of
- * another rule than the test case's own has nothing to do with that step.
+ * Returns the step that teaches what a test case checks, if only a later step can run that test case. Any failure but
+ * a violation of the test case's own rule has nothing to do with that step.
  */
-export function stepCheckedBy(steps: readonly Step[], { name, rule }: Failure): Step | undefined {
+function stepCheckedBy(steps: readonly Step[], { name, rule }: Failure): Step | undefined {
   return steps.find(({ checkedLater }) =>
-    checkedLater.some((testCase) => testCase.name === name && testCase.rule === (rule ?? testCase.rule)),
+    checkedLater.some((testCase) => testCase.name === name && testCase.rule === rule),
   );
 }
 
 /** Returns the steps that teach a rule. That of the rule table comes before those that have a test case for it. */
-export function stepsTeaching(steps: readonly Step[], rule: string | undefined): Step[] {
+function stepsTeaching(steps: readonly Step[], rule: string | undefined): Step[] {
   return [
     ...steps.filter(({ id }) => rule !== undefined && isRaftRule(rule) && raftRules[rule].step === id),
     ...steps.filter(({ cases }) => cases.some((testCase) => testCase.rule === rule)),
   ];
 }
 
-export function teachingStep(steps: readonly Step[], { name, rule }: Failure): Step | undefined {
+/**
+ * Returns no step beyond `reached`, the last one that the student has read. By default that is the first step that
+ * runs the failed check, because a checkpoint needs nothing from a later step.
+ */
+export function teachingStep(
+  all: readonly Step[],
+  { name, rule: proven }: Failure,
+  reached = stepListing(all, name),
+): Step | undefined {
+  const steps = reached === undefined ? all : stepsUpTo(all, reached);
   const testCase = knownCases.find((known) => known.name === name);
+  // What the test case is about comes before its consequence.
+  const rule = causesOf(proven).find((cause) => cause === testCase?.rule) ?? proven;
   const section = catalogue.find((check) => check.name === name)?.section;
-  const listing = stepListing(steps, name);
+  // A check that is listed again also covers a line of the later step.
+  const listing = stepListing(steps.toReversed(), name);
   const teaching = stepsTeaching(steps, rule ?? testCase?.rule);
   // A later lab extends many rules, for example to snapshots.
   const isInPart = ({ cases }: Step): boolean => cases.some(({ part }) => part === testCase?.part);

@@ -10,6 +10,7 @@ import { withNodeOutput, type NodeOutput } from '../../results/report/node-outpu
 import { failureOf } from './failure.ts';
 import type { CheckFinding, FailedCheck } from './finding.ts';
 import { redact } from '../../support/secrets.ts';
+import { describeRule } from '../../check/rules/rules.ts';
 
 const headlineOf = ({ check, summary, seen }: FailedCheck): string => redact(`${check}: ${summary ?? seen}`);
 
@@ -36,7 +37,11 @@ export function apiFailure(
     headline: headlineOf(first),
     steps: numberedSteps(calls.map(({ request, outcome }) => `${request} → ${outcome}`)),
     output: linesWithoutException(first.output ?? ''),
-    facts: Object.entries({ expected, rule: first.says, hint }),
+    facts: Object.entries({
+      expected,
+      rule: first.provenRule === undefined ? first.says : describeRule(first.provenRule),
+      hint,
+    }),
     others: others.map(headlineOf),
     counts: [['passed', countPassed(findings)], untestedRow('skipped', skipped)],
     replay: command,

@@ -3,6 +3,7 @@ import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Examined } from '../../support/check-outcome.ts';
 import type { Exchange } from './exchange.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 
 interface CheckInfo {
   /** The check's name, unique among the checks. */
@@ -26,6 +27,8 @@ export interface FailedCheck extends CheckInfo {
   readonly summary?: string | undefined;
   /** The requests and responses that show the violation, in order. */
   readonly exchanges: readonly Exchange[];
+  /** Set if the nodes' messages prove that a Raft rule is violated. */
+  readonly provenRule?: RaftRuleName | undefined;
   /** The usual fix. */
   readonly hint: string;
   /** The output of a node that exited during the check, or failed to start. */

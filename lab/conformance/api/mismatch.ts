@@ -12,7 +12,7 @@ export class Mismatch extends Error {
    * Optional details for the report. `hint` replaces the check's default hint. `output` is the output of a
    * node that crashed or hung.
    */
-  readonly overrides: Partial<Pick<FailedCheck, 'hint' | 'output' | 'summary' | 'wasAsleep'>>;
+  readonly overrides: Partial<Pick<FailedCheck, 'hint' | 'output' | 'summary' | 'wasAsleep' | 'provenRule'>>;
 
   constructor(
     expected: string,

@@ -9,6 +9,7 @@ import type { FailedCheck, CheckFinding, CheckSkipCause, SkippedCheck } from './
 import { Mismatch, SkipError } from './mismatch.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
 import { wordedForStores } from './store-wording.ts';
+import { ruleOfExchange } from './proven-rule.ts';
 
 /** How long to wait for the exit event of a node that has stopped responding. */
 const exitNoticeMs = 1_000;
@@ -58,7 +59,7 @@ async function checkAndWatchNodes(nodes: ExaminedNodes, check: Check): Promise<C
 function withMalformedMessage(finding: CheckFinding, { cluster }: ExaminedNodes): CheckFinding {
   const malformed = cluster.peerTraffic?.().malformed;
   if (finding.outcome !== 'failed' || finding.output !== undefined || malformed === undefined) return finding;
-  return { ...finding, summary: `${malformed}; ${finding.summary ?? finding.seen}` };
+  return { ...finding, provenRule: undefined, summary: `${malformed}; ${finding.summary ?? finding.seen}` };
 }
 
 const remedies: Readonly<Record<CheckSkipCause, string>> = {
@@ -87,7 +88,12 @@ export function skippedFinding(check: Check, { skipCause, message, remedy }: Ski
  */
 const triesMax = 3;
 
-async function attemptCheck(nodes: ExaminedNodes, check: Check, tries = 1): Promise<CheckFinding> {
+async function attemptCheck(
+  nodes: ExaminedNodes,
+  check: Check,
+  tries = 1,
+  since = nodes.cluster.peerTraffic?.().messages.length,
+): Promise<CheckFinding> {
   const { feature } = check;
   nodes.records.beginCheck();
   try {
@@ -122,7 +128,10 @@ async function attemptCheck(nodes: ExaminedNodes, check: Check, tries = 1): Prom
       type === 'change-in-progress' ||
       nodes.records.hasPendingWrite;
     const mayRepeat = isSuspicion && tries < triesMax && nodes.records.newExit === undefined;
-    return mayRepeat ? attemptCheck(nodes, check, tries + 1) : failed(check, error);
+    if (mayRepeat) return attemptCheck(nodes, check, tries + 1, since);
+    const messages = nodes.cluster.peerTraffic?.().messages.slice(since);
+    const provenRule = last && messages && ruleOfExchange(last, messages, nodes.names.length);
+    return { ...failed(check, error), ...(provenRule && { provenRule }) };
   }
 }
 
@@ -161,7 +170,14 @@ function nodeFailure(
   const hint = 'A node must not crash or hang, whatever a client or a peer sends.';
   const seen = `${event} during this check`;
   if (finding.outcome === 'failed')
-    return { ...finding, seen: `${seen}; also, ${finding.seen}`, summary: seen, hint, output };
+    return {
+      ...finding,
+      seen: `${seen}; also, ${finding.seen}`,
+      summary: seen,
+      hint,
+      output,
+      provenRule: undefined,
+    };
   const expected = 'every node to keep running and responding';
   return failed(check, new Mismatch(expected, seen, nodes.records.latestOfCheck, { hint, output }));
 }

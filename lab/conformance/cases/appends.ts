@@ -20,6 +20,7 @@ import { isGrant } from '../harness/witness.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import { wasSent } from '../harness/client.ts';
 import type { Harness } from '../harness/harness.ts';
+import { proving } from '../harness/proven-rule.ts';
 
 /** Returns the last index of the initial entries, which all logs share. */
 const sharedPrefixEnd = (harness: Harness): number => harness.commands.first.length;
@@ -313,10 +314,13 @@ export const appends: CaseDefinitions = {
 async function probeMismatch(leader: FakeLeader, previous: number): Promise<void> {
   const retryFrom = (await leader.send(previous))?.retryFrom;
   if (typeof retryFrom === 'number' && (retryFrom < 1 || retryFrom > previous))
-    throw hint(
-      `a retryFrom from 1 to ${previous}, the rejected prevLogIndex`,
-      `n1 responded with ${retryFrom}`,
-      'goes-back-to-agreement',
+    throw proving(
+      null,
+      hint(
+        `a retryFrom from 1 to ${previous}, the rejected prevLogIndex`,
+        `n1 responded with ${retryFrom}`,
+        'goes-back-to-agreement',
+      ),
     );
 }
 

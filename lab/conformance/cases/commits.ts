@@ -85,6 +85,7 @@ export const commits: CaseDefinitions = {
   'earlier-terms-not-counted': {
     part: 'replication',
     rule: 'commits-own-term',
+    proves: null,
     source: 'Raft §5.4.2, figure 8',
     says: 'A leader never commits an entry from an earlier term by counting replicas.',
     reports: [

@@ -22,6 +22,7 @@ import * as must from '../harness/must.ts';
 import { hint, violation, noEvidence, notApplicable, Inconclusive } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
+import { proving } from '../harness/proven-rule.ts';
 
 /**
  * Lets the node run an election that it must not win, because `deliveryFilter` blocks too many votes. Then
@@ -217,6 +218,7 @@ export const elections: CaseDefinitions = {
   'refusals-tell-the-term': {
     part: 'election',
     rule: 'voters-campaign',
+    proves: null,
     source: 'Raft §5.1, thesis §9.6',
     says: 'A candidate adopts a higher term from a vote response, and campaigns in a later term.',
     reports: ['databendlabs/openraft#1796, 2026'],
@@ -288,6 +290,7 @@ export const elections: CaseDefinitions = {
   'heartbeats-keep-quiet': {
     part: 'election',
     rule: 'leader-defended',
+    proves: 'election-timer-reset',
     source: 'Raft §5.2',
     says: 'A follower does not start an election while it receives heartbeats.',
     reports: ['redpanda-data/redpanda#31547, 2026'],
@@ -335,7 +338,10 @@ export const elections: CaseDefinitions = {
       await must.sendRpc(harness, 'an election, because its leader stopped sending heartbeats', isCampaign);
       const next = harness.peers.rpcsSince(0).findLast(isCampaign)?.term ?? term;
       if (next < term)
-        throw hint(`an election after term ${term}, the term of its leader`, `n1 campaigned in term ${next}`);
+        throw proving(
+          null,
+          hint(`an election after term ${term}, the term of its leader`, `n1 campaigned in term ${next}`),
+        );
     },
   },
   'hopeless-candidate-keeps-nobody-quiet': {

@@ -162,6 +162,7 @@ export const leaders: CaseDefinitions = {
   'writes-need-no-heartbeat': {
     part: 'replication',
     rule: 'commits-what-quorum-holds',
+    proves: null,
     says: 'A leader replicates and commits a write immediately, without waiting for the next heartbeat.',
     isAdvice: true,
     async run(harness) {
@@ -185,6 +186,7 @@ export const leaders: CaseDefinitions = {
   'laggard-caught-up-at-once': {
     part: 'replication',
     rule: 'goes-back-to-agreement',
+    proves: null,
     says: 'A leader sends a lagging follower its missing entries without delay, instead of one entry per heartbeat.',
     isAdvice: true,
     async run(harness) {
@@ -249,6 +251,7 @@ export const leaders: CaseDefinitions = {
   'deposed-leader-appends-nothing': {
     part: 'replication',
     rule: 'log-matching',
+    proves: null,
     source: 'Raft §5.1, §5.3',
     says: 'A leader appends no more entries after it has received AppendEntries from a higher term.',
     reports: ['camunda/camunda#5360, 2020', 'nats-io/nats-server#7297, 2025', 'hashicorp/raft#695, 2026'],

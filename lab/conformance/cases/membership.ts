@@ -252,6 +252,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
   'own-vote-counts-for-old-voters': {
     part: 'membership',
     rule: 'voters-campaign',
+    proves: null,
     source: 'Raft §6',
     says: 'In a joint configuration, a candidate that is being removed counts its own vote among the old voters.',
     reports: ['scylladb/scylladb#10618, 2022'],

@@ -220,6 +220,7 @@ export const recovery: CaseDefinitions = {
   'works-alone': {
     part: 'membership',
     rule: 'leader-serves',
+    proves: null,
     impact: lostInCrash,
     source: 'Raft §5.2',
     says: 'A single-voter cluster elects itself and serves requests, and keeps its data across a restart.',

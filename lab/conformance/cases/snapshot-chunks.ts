@@ -18,6 +18,7 @@ import {
 } from '../harness/send-snapshot.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 import * as must from '../harness/must.ts';
+import { proving } from '../harness/proven-rule.ts';
 
 function requireChunks({ peers }: Harness): void {
   if (peers.assemblesChunks)
@@ -83,7 +84,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
       const sentMs = [time.nowMs];
       const response = await sendChunk(harness, leader);
       if (response !== undefined && response.term < leader.term)
-        throw hint(`a response in term ${leader.term}`, `n1 stayed in term ${response.term}`);
+        throw proving(null, hint(`a response in term ${leader.term}`, `n1 stayed in term ${response.term}`));
       const [since, endMs] = [peers.received.length, time.nowMs + settings.electionMs[1] + heartbeatMs];
       while (time.nowMs < endMs) {
         sentMs.push(time.nowMs);

@@ -6,6 +6,7 @@ import { requirePunctual } from '../harness/gaps.ts';
 import * as must from '../harness/must.ts';
 import { completes, hint, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
+import { proving } from '../harness/proven-rule.ts';
 
 /** Some nodes have a timer that runs freely, and may fire at any moment. Only a repeated early election counts. */
 const attemptsMax = 3;
@@ -40,7 +41,10 @@ export const timers: CaseDefinitions = {
           if (countFor(peer) > 1) throw noEvidence(`the heartbeats to ${peer} may only have been delayed`);
         }
         if (length === 0 || length > (heartbeatFactorMax * ms) / heartbeatMs)
-          throw hint(`a heartbeat every ${heartbeatMs} ms`, `n1 sent ${length} to ${peer} in ${ms} ms`);
+          throw proving(
+            length === 0 ? 'leader-serves' : null,
+            hint(`a heartbeat every ${heartbeatMs} ms`, `n1 sent ${length} to ${peer} in ${ms} ms`),
+          );
       }
     },
   },
@@ -120,9 +124,12 @@ export const timers: CaseDefinitions = {
         await must.notLead(harness, term, `because it has received term ${higher}`);
         if (!isEarly) return;
       }
-      throw hint(
-        `no election for ${shortest} ms after it stepped down`,
-        'n1 started one at once, which would depose the new leader',
+      throw proving(
+        null,
+        hint(
+          `no election for ${shortest} ms after it stepped down`,
+          'n1 started one at once, which would depose the new leader',
+        ),
       );
     },
   },

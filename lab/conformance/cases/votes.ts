@@ -162,6 +162,7 @@ export const votes: CaseDefinitions = {
   'refusal-leaves-vote-free': {
     part: 'election',
     rule: 'votes-for-newer-logs',
+    proves: null,
     says: 'A node that denied one candidate its vote can still vote for another in the same term.',
     async run(harness) {
       const last = await withTwoEntries(harness);
@@ -204,6 +205,7 @@ export const votes: CaseDefinitions = {
   'candidate-gives-pre-votes': {
     part: 'election',
     rule: 'votes-for-newer-logs',
+    proves: null,
     source: 'thesis §9.6',
     says: 'A node that is itself a candidate still grants a pre-vote to a peer with the same term and an equally up-to-date log.',
     reports: ['rabbitmq/ra#439, 2024'],

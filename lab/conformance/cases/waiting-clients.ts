@@ -8,6 +8,7 @@ import { changeMembers, fourVoters } from '../harness/members.ts';
 import { hint, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
+import { proving } from '../harness/proven-rule.ts';
 
 const changeMs = 2_000;
 
@@ -53,6 +54,7 @@ export const waitingClients: CaseDefinitions = {
   'only-voter-needs-no-response': {
     part: 'replication',
     rule: 'leader-serves',
+    proves: null,
     says: 'The only voter of a cluster serves writes and reads, although no peer ever responds.',
     isAdvice: true,
     cluster: { voters: 1 },
@@ -153,9 +155,12 @@ export const waitingClients: CaseDefinitions = {
       await harness.commit('x', 'two', 'c1/2');
       const outcome = await harness.client.write('x', 'three', 'c1/1');
       if (isServed(outcome) || !isAnswered(outcome))
-        throw hint(
-          'an error, because request c1/1 must not take effect after c1/2',
-          isServed(outcome) ? 'n1 acknowledged it' : 'n1 left the client waiting',
+        throw proving(
+          isServed(outcome) ? 'retries-once' : 'clients-answered',
+          hint(
+            'an error, because request c1/1 must not take effect after c1/2',
+            isServed(outcome) ? 'n1 acknowledged it' : 'n1 left the client waiting',
+          ),
         );
     },
   },

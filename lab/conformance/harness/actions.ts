@@ -7,13 +7,15 @@ import { isUpToDate, type Position } from '../../check/invariants/term-log.ts';
 import { lastIndexIn, isAppend, isCampaign, isVoteRequest, logEndIn } from './calls.ts';
 import { onlyVotesOf } from './delivery.ts';
 import { probeLogEnd } from './log-end.ts';
-import { completes, ignoreNoResponse, Inconclusive, throwIfFound } from './outcome.ts';
+import { completes, errorFor, ignoreNoResponse, Inconclusive } from './outcome.ts';
 import { realNode } from './settings.ts';
 import type { FakeLeader } from './fake-leader.ts';
 import type { FakeLog } from './fake-log.ts';
 import type { CallMatcher } from './peers.ts';
 import type { Harness } from './harness.ts';
 import { isGrant } from './witness.ts';
+import { proving } from './proven-rule.ts';
+import type { Violation, ViolationError } from '../../check/invariants/violation.ts';
 
 /** @param last the index and term of the candidate's last log entry */
 export function voteRequest(term: number, last: Position): RequestVote {
@@ -195,11 +197,17 @@ export async function getVote(
   return harness.peers.whileIsolated(async () => {
     const since = harness.peers.received.length;
     let term = 0;
+    let firstRefusal: Refusal | undefined;
     const campaign = async (): Promise<RpcResponse | undefined> => {
       term = harness.peers.newTerm();
       const response = await requestVote(harness, candidate, term, last);
       // Some nodes only adopt the new term at the first request, and vote when the candidate repeats it.
-      return response?.voteGranted === false ? requestVote(harness, candidate, term, last) : response;
+      if (response?.voteGranted !== false) return response;
+      const again = await requestVote(harness, candidate, term, last);
+      // A node that still believes in a leader keeps its own term.
+      if (again?.voteGranted === false && again.term === term)
+        firstRefusal ??= { term, response: again, atMs: harness.time.nowMs };
+      return again;
     };
     const { result, timeout } = await harness.time.retry(campaign, isGrant);
     if (timeout === undefined) return term;
@@ -207,14 +215,58 @@ export async function getVote(
     // The node is right to refuse, also in silence, if it has entries that the candidate lacks.
     const ownRequest = harness.peers.rpcsSince(since).findLast(isCampaign);
     if (result === undefined && (ownRequest === undefined || isUpToDate(last, logEndIn(ownRequest))))
-      throw new Inconclusive(precondition, 'it did not respond', timeout, 'votes-for-newer-logs');
+      throw proving(
+        null,
+        new Inconclusive(precondition, 'it did not respond', timeout, 'votes-for-newer-logs'),
+      );
     const voterLast = logEndIn(await probeLogEnd(harness));
-    const refusal = { term, candidate, candidateLast: last, voterLast, isGranted: false };
-    throwIfFound(checkElectionRestriction(realNode, refusal), {
-      expected: `a vote for ${candidate} in one of many terms, because there is no leader`,
-    });
-    throw new Inconclusive(precondition, `its own log ends at ${voterLast.index} (term ${voterLast.term})`);
+    const refusal = {
+      term: firstRefusal?.term ?? term,
+      candidate,
+      candidateLast: last,
+      voterLast,
+      isGranted: false,
+    };
+    const found = checkElectionRestriction(realNode, refusal);
+    if (found === undefined)
+      throw new Inconclusive(precondition, `its own log ends at ${voterLast.index} (term ${voterLast.term})`);
+    throw await lastingRefusal(harness, found, refusal, firstRefusal);
   });
+}
+
+interface Refusal {
+  readonly term: number;
+  readonly response: RpcResponse;
+  readonly atMs: number;
+}
+
+/** Ends the test case, and shows the first of the refusals. */
+async function lastingRefusal(
+  harness: Harness,
+  found: Violation,
+  { candidate, candidateLast }: { readonly candidate: NodeId; readonly candidateLast: Position },
+  first: Refusal | undefined,
+): Promise<ViolationError> {
+  const { judge, time } = harness;
+  const expected = `a vote for ${candidate} in one of many terms, because there is no leader`;
+  const error = errorFor(found, { expected });
+  // The damage to the log is the better evidence.
+  if (judge.hasWrongLog) return proving(null, error);
+  judge.transcript.endAt(first?.atMs ?? time.repeatsFromMs);
+  if (first !== undefined) judge.transcript.markWitness(first.response);
+  // From here on, nothing else counts against the node.
+  judge.violation = error;
+  if (await votesForLaterLog(harness, candidate, candidateLast)) return error;
+  const terms = first === undefined ? 'every new term' : `the new term ${first.term}, and in every later one`;
+  const message = `n1 refused to vote for ${candidate} in ${terms}, although it had no leader`;
+  return (judge.violation = proving(null, errorFor({ ...found, message }, { expected })));
+}
+
+/** A refusal is due to the candidate's log only if the node grants the same request with a later log. */
+async function votesForLaterLog(harness: Harness, candidate: NodeId, { index }: Position): Promise<boolean> {
+  const term = harness.peers.newTerm();
+  const call = urgentVoteRequest(harness, term, { index: index + 2, term: term - 1 });
+  return isGrant(await harness.peers.call(candidate, call, prematureWaitMs));
 }
 
 /**

@@ -12,7 +12,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { Outcome } from '../../run/client/outcome.ts';
 import { describeCrash } from '../describe-crash.ts';
 import { attemptLog } from './attempt-log.ts';
-import { isCampaign, isPreVote, logEndIn, showsLeader } from './calls.ts';
+import { isAppend, isCampaign, isPreVote, logEndIn, showsLeader } from './calls.ts';
 import { HarnessClient, isServed, wasSent } from './client.ts';
 import type { Commands } from './commands.ts';
 import { allDelivered } from './delivery.ts';
@@ -28,6 +28,8 @@ import type { NodeHabits, NodeProfile } from './profile.ts';
 import { ReplayedWrites } from './replayed-writes.ts';
 import { heartbeatMs, realNode, type HarnessSettings } from './settings.ts';
 import { HarnessTime, type StallCounter } from './time.ts';
+import { proving } from './proven-rule.ts';
+import { ruleOfStalledWrite } from '../stalled-write.ts';
 
 export interface HarnessOptions {
   readonly cluster: Cluster;
@@ -258,6 +260,8 @@ export class Harness implements AsyncDisposable {
   async commit(key: string, value: string, request?: string): Promise<void> {
     if (this.commands.hasOwnEntries && !this.#isServing) await this.waitUntilServing();
     this.#isServing = true;
+    const { peers } = this;
+    const since = peers.received.length;
     const outcome = await this.time.retryUntil(
       () => this.client.write(key, value, request),
       // Retry while the request cannot be sent: some nodes open their client port only a while after they
@@ -267,10 +271,22 @@ export class Harness implements AsyncDisposable {
     if (outcome.type === 'ok') return;
     // Overload can cost a correct node its leadership, but only briefly. The node is blamed only if retries
     // fail too.
-    this.peers.deliveryFilter = allDelivered;
+    peers.deliveryFilter = allDelivered;
     const { timeout } = await this.time.retry(() => this.client.write(key, value, request), isServed);
     const seen = `the write failed (${outcome.error})`;
-    throw new Inconclusive('n1 commits a write as leader', seen, timeout, 'leader-serves');
+    const rule = ruleOfStalledWrite({
+      value,
+      appends: peers.rpcsSince(since).filter(isAppend),
+      isOnMajority: (index) => peers.voters.every((peer) => peers.has(peer, index)),
+      isRetry:
+        request === undefined
+          ? undefined
+          : this.judge.responses.toClients.some((each) => each.request === request && each.outcome === 'ok'),
+    });
+    throw proving(
+      rule ?? null,
+      new Inconclusive('n1 commits a write as leader', seen, timeout, 'leader-serves'),
+    );
   }
 
   /** Reconnects all peers, then repeats the request until it succeeds or the liveness timeout expires. */

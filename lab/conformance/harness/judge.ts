@@ -18,7 +18,7 @@ import { isAppend, isCampaign } from './calls.ts';
 import type { Commands } from './commands.ts';
 import { afterReceiving, afterRequest, afterResponse, unknownState } from './known-state.ts';
 import { NodeStates } from './node-states.ts';
-import { CaseViolation, errorFor } from './outcome.ts';
+import { CaseViolation, errorFor, Inconclusive } from './outcome.ts';
 import { HarnessResponses } from './responses.ts';
 import { realNode } from './settings.ts';
 import type { HarnessTime } from './time.ts';
@@ -31,6 +31,12 @@ function toError(found: Violation | undefined): ViolationError | undefined {
 function isAboutVoteRequest(error: ViolationError): boolean {
   const witness = error instanceof CaseViolation ? error.witness : undefined;
   return witness !== undefined && 'sent' in witness && isCampaign(witness.sent);
+}
+
+/** A hint may also follow a wait for the whole liveness timeout. */
+function isLackOfProgress(cause: unknown): boolean {
+  if (cause instanceof Inconclusive) return cause.timeout !== undefined;
+  return cause instanceof CaseViolation && (cause.witness === undefined || 'timedOut' in cause.witness);
 }
 
 export class HarnessJudge {
@@ -67,6 +73,7 @@ export class HarnessJudge {
   #lostEntry: ViolationError | undefined;
   /** The first entry of unknown origin. It is reported only if the test case itself finds nothing. */
   #unknownEntry: ViolationError | undefined;
+  #witnessed: { readonly error: unknown; readonly atMs: number } | undefined;
   #monitorError: MonitorError | undefined;
   /** How many of `index.configurations.sent` have been added to the node's possible configurations. */
   #configsAdded = 0;
@@ -89,6 +96,11 @@ export class HarnessJudge {
    */
   get hasChangedVoters(): boolean {
     return this.messages.voterConfigs !== this.#initialConfigs;
+  }
+
+  /** Whether a message has shown that the node's log is not what it has acknowledged. */
+  get hasWrongLog(): boolean {
+    return (this.#lostEntry ?? this.#unknownEntry) !== undefined;
   }
 
   throwIfViolated(): void {
@@ -118,6 +130,15 @@ export class HarnessJudge {
     // A lost entry explains a wrong read or a stall, whichever rule the test case is about.
     const isSymptom = error instanceof ViolationError && !isAboutVoteRequest(error);
     return this.unmapped ?? this.violation ?? (isSymptom ? this.#lostEntry : undefined) ?? error;
+  }
+
+  /** After a wait for the whole liveness timeout, shows where the node first went wrong instead of the wait's end. */
+  showFirstEvent(cause: unknown): void {
+    const { repeatsFromMs } = this.#time;
+    if (repeatsFromMs === Infinity) return;
+    if (this.#witnessed !== undefined && this.#witnessed.error === cause)
+      this.transcript.endAt(this.#witnessed.atMs);
+    else if (isLackOfProgress(cause)) this.transcript.omitRepetitions(repeatsFromMs);
   }
 
   /** Records a request from a fake peer, and returns a function that records the node's response. */
@@ -220,6 +241,7 @@ export class HarnessJudge {
       else if (this.hasDurablePeers) this.violation ??= toError({ ...found, isTimingIndependent: true });
     }
     if (first() === before) return;
+    this.#witnessed = { error: first(), atMs: this.#time.nowMs };
     this.transcript.markWitness(message.exchange.request);
     if (message.response !== undefined) this.transcript.markWitness(message.response);
   }

@@ -18,6 +18,7 @@ import { allDelivered, onlyAppendsTo } from './delivery.ts';
 import { pollConfiguration, retryChangeMembers } from './members.ts';
 import { getVote, urgentVoteRequest, tryTransfer, prematureResponse, waitForHeartbeats } from './actions.ts';
 import {
+  CaseViolation,
   completes,
   ignoreTestEnd,
   hint,
@@ -34,6 +35,7 @@ import type { CallMatcher } from './peers.ts';
 import { heartbeatMs } from './settings.ts';
 import type { Harness } from './harness.ts';
 import { isDefinite, isGrant } from './witness.ts';
+import { proving } from './proven-rule.ts';
 
 /** Asserts that the vote was not granted. */
 export function notVote(response: RpcResponse | undefined, why: string): void {
@@ -67,10 +69,13 @@ export function notAccept(response: RpcResponse | undefined, index: number, why:
     throw violation({ granted: response }, 'a rejection', `n1 accepted ${why}`);
 }
 
-/** Asserts that a client write was not acknowledged. */
+/** Asserts that a client write was not acknowledged. The response does not show whether the node committed it. */
 export function notAcknowledge(outcome: Outcome | undefined, why: string, rule?: RaftRuleName): void {
   if (outcome?.type === 'ok')
-    throw violation({ outcome }, 'no acknowledgement yet', `the write was acknowledged ${why}`, rule);
+    throw proving(
+      'answered-when-committed',
+      violation({ outcome }, 'no acknowledgement yet', `the write was acknowledged ${why}`, rule),
+    );
 }
 
 /**
@@ -181,12 +186,12 @@ export async function acceptEntries(leader: FakeLeader, when: string): Promise<v
   const timedOut = await leader.tryToReplicate();
   const expected = `n1 to accept the entries of ${leader.name} up to index ${lastIndex}`;
   if (timedOut !== undefined)
-    throw violation(
-      { timedOut },
-      expected,
-      `n1 did not accept them in any form for ${timedOut.ms} ms ${when}`,
+    throw proving(
+      'takes-entries',
+      violation({ timedOut }, expected, `n1 did not accept them in any form for ${timedOut.ms} ms ${when}`),
     );
-  if (leader.term !== term) throw hint(expected, `n1 accepted them only in a new term ${when}`);
+  if (leader.term !== term)
+    throw proving(null, hint(expected, `n1 accepted them only in a new term ${when}`));
 }
 
 /**
@@ -269,9 +274,10 @@ export async function bringUpToDate(
   const repair = harness.time.until(`${peer} catches up`, () => log.last.index >= index, {
     withinMs: repairMs,
   });
-  if (!(await completes(repair))) throw violation({ timedOut: timeout }, expected, seen);
+  if (!(await completes(repair)))
+    throw proving('followers-catch-up', violation({ timedOut: timeout }, expected, seen));
   const message = `${seen}, and caught up only after the next write`;
-  throw violationWith(lateRepair, { timedOut: timeout }, expected, message);
+  throw proving('followers-catch-up', violationWith(lateRepair, { timedOut: timeout }, expected, message));
 }
 
 /**
@@ -336,11 +342,14 @@ export async function reportStatus(
     if (reported.length === 0 && fields.length > 0) throw notApplicable(`n1 omits ${fields.join(', ')}`);
     const wrong = reported.find((field) => status[field] !== expected[field]);
     if (wrong === undefined) return;
-    if (time.nowMs >= endMs)
-      throw hint(
+    if (time.nowMs >= endMs) {
+      const unmet = hint(
         `the status ${wrong} ${JSON.stringify(expected[wrong])} ${why}`,
         `n1 reported ${JSON.stringify(status[wrong])}`,
       );
+      // No rule is about the other fields.
+      throw ['role', 'term', 'commitIndex'].includes(wrong) ? unmet : proving(null, unmet);
+    }
     await time.wait(2 * heartbeatMs);
   }
 }
@@ -393,16 +402,28 @@ export async function remainOperational(harness: Harness, after: string): Promis
   // A node may reject a transfer while another operation is in progress, so the request is repeated.
   const hasTransferred = async (): Promise<boolean> =>
     (await tryTransfer(harness, 'n3', 'n3', since)) !== undefined;
-  await succeed(harness, hasTransferred, `a TimeoutNow to the transfer target n3, ${after}`, 'n1 sent none');
-  await eventually(getVote(harness, 'n3'), 'a vote for the transfer target n3', 'n1 granted none');
+  try {
+    await succeed(
+      harness,
+      hasTransferred,
+      `a TimeoutNow to the transfer target n3, ${after}`,
+      'n1 sent none',
+    );
+    await eventually(getVote(harness, 'n3'), 'a vote for the transfer target n3', 'n1 granted none');
+  } catch (error) {
+    throw error instanceof CaseViolation ? proving(null, error) : error;
+  }
 }
 
 async function change(harness: Harness, voters: readonly NodeId[], after: string): Promise<void> {
   const { result: status, timeout } = await retryChangeMembers(harness, voters);
   if (timeout !== undefined)
-    throw violation(
-      { timedOut: timeout },
-      `a successful change to the voters ${voters.join(', ')}, ${after}`,
-      status === undefined ? 'n1 did not respond' : `n1 responded with status ${status}`,
+    throw proving(
+      null,
+      violation(
+        { timedOut: timeout },
+        `a successful change to the voters ${voters.join(', ')}, ${after}`,
+        status === undefined ? 'n1 did not respond' : `n1 responded with status ${status}`,
+      ),
     );
 }

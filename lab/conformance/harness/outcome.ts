@@ -85,6 +85,8 @@ type Details = Required<Pick<Violation, 'expected'>> & Pick<Violation, 'isTiming
  * Converts the result of an invariant check (`check/invariants/rules`) into the error that fails a test case.
  * Returns undefined if the check found no violation.
  */
+export function errorFor(found: Violation, details: Details): ViolationError;
+export function errorFor(found: Violation | undefined, details: Details): ViolationError | undefined;
 export function errorFor(found: Violation | undefined, details: Details): ViolationError | undefined {
   return found && new ViolationError({ ...found, ...details });
 }

@@ -37,6 +37,8 @@ export class HarnessTime {
    * node is blamed for inaction only after this time.
    */
   readonly livenessTimeoutMs: number;
+  /** When the last wait that used up the liveness timeout had lasted one election timeout, and one attempt. */
+  repeatsFromMs = Infinity;
   readonly #afterWait: () => void;
   readonly #cluster: Cluster;
   /** Returns the load on the machine since the harness was created. */
@@ -119,7 +121,7 @@ export class HarnessTime {
         throw new Inconclusive(
           precondition,
           `it did not happen within ${Math.round(withinMs)} ms`,
-          withinMs >= this.livenessTimeoutMs ? new Timeout(withinMs) : undefined,
+          withinMs >= this.livenessTimeoutMs ? this.#expire(withinMs, endMs) : undefined,
           requiredBy?.(),
         );
       await this.wait(pollMs, isIdle);
@@ -138,13 +140,20 @@ export class HarnessTime {
     isGood = (result: T): boolean => result !== undefined,
   ): Promise<{ readonly result: T; readonly timeout?: Timeout }> {
     const endMs = this.nowMs + this.livenessTimeoutMs;
+    let firstEndMs: number | undefined;
     for (let attempts = 1; ; attempts += 1) {
       const result = await attempt();
       if (isGood(result)) return { result };
+      firstEndMs ??= this.nowMs;
       if (this.nowMs > endMs && attempts >= attemptsMin)
-        return { result, timeout: new Timeout(this.livenessTimeoutMs) };
+        return { result, timeout: this.#expire(this.livenessTimeoutMs, endMs, firstEndMs) };
       await this.wait(heartbeatMs);
     }
+  }
+
+  #expire(ms: number, endMs: number, firstEndMs = 0): Timeout {
+    this.repeatsFromMs = Math.max(firstEndMs, endMs - ms + this.livenessTimeoutMs / electionsWaited);
+    return new Timeout(ms);
   }
 
   /** Like `retry`, but returns only the last result. */

@@ -28,6 +28,8 @@ export interface TranscriptEntry {
    * violation, the witness, or the node's last input before it. A shortened transcript keeps these.
    */
   readonly isKey?: true;
+  /** In the line that stands for the rest of a long wait: the node's last message. It is not stored. */
+  readonly lastMessage?: string | undefined;
   /** The state of the nodes after this entry. `rules.json` does not store it. */
   readonly nodes?: readonly KnownState[] | undefined;
 }
@@ -38,6 +40,9 @@ export interface TranscriptEntry {
 const linesMax = 400;
 /** Of many similar probes, such as retries, this many at each end are key messages. */
 const probesAtEachEnd = 2;
+/** This many of the first lines are kept aside, so that the beginning of a long wait can be shown. */
+const earlyLinesMax = 4_000;
+const stillWaiting = 'the test case is still waiting (the messages in between are left out)';
 const refused = 'refused';
 /** A node that exits may have received further messages since the fatal one, for about this long. */
 const exitLagMs = 50;
@@ -47,7 +52,10 @@ export class Transcript {
   endMs = Infinity;
   /** Set if the failure is that the node exited. */
   hasExited = false;
+  /** Whether a fake leader has sent the node entries that conflict with earlier ones. */
+  hasOverwrite = false;
   readonly #lines: TranscriptEntry[] = [];
+  readonly #early: (readonly [TranscriptEntry, isRoutine: boolean])[] = [];
   /** In the order of `#lines`. */
   readonly #routine = new Set<TranscriptEntry>();
   /** The text of the last heartbeat that each fake leader sent, and of the node's last response to it. */
@@ -85,9 +93,47 @@ export class Transcript {
         }
       : entry;
     if (isOverwrite) this.#overwritten.add(old.message);
-    this.#lines.push(line);
+    this.hasOverwrite ||= isOverwrite;
     if (message !== undefined) this.#messages.set(line, message);
-    if (this.#isRoutine(line)) this.#routine.add(line);
+    const isRoutine = this.#isRoutine(line);
+    if (this.#early.length < earlyLinesMax) this.#early.push([line, isRoutine]);
+    this.#keep(line, isRoutine);
+  }
+
+  /** Replaces what followed `fromMs` with one line, because the test case only went on waiting for the same thing. */
+  omitRepetitions(fromMs: number): void {
+    const last = this.#lines.at(-1);
+    const count = this.#early.findIndex(([{ atMs }]) => atMs > fromMs);
+    if (last === undefined || count < 0) return;
+    const lastMessage = lastMessageIn(this.lines);
+    this.#lines.length = 0;
+    this.#routine.clear();
+    for (const [line, isRoutine] of this.#early.slice(0, count)) this.#keep(line, isRoutine);
+    const { atMs, nodes } = last;
+    this.#keep(
+      {
+        atMs,
+        nodes,
+        from: realNode,
+        to: realNode,
+        kind: 'event',
+        topic: 'entries',
+        says: stillWaiting,
+        lastMessage,
+      },
+      false,
+    );
+  }
+
+  /** Ends the transcript at a violation that is reported only after a long wait. */
+  endAt(ms: number): void {
+    this.omitRepetitions(ms);
+    this.endMs = ms;
+  }
+
+  #keep(line: TranscriptEntry, isRoutine: boolean): void {
+    this.#lines.push(line);
+    if (isRoutine) this.#routine.add(line);
     if (this.#lines.length <= linesMax) return;
     const heartbeat = this.#routine
       .values()
@@ -99,7 +145,9 @@ export class Transcript {
   get lines(): readonly TranscriptEntry[] {
     // Omit pre-votes, because the real election is more informative. Keep only those at the end of the
     // transcript, which are followed by nothing but heartbeats.
-    const last = this.#lines.findLastIndex((line) => line.topic !== 'heartbeat' && line.isPreVote !== true);
+    const last = this.#lines.findLastIndex(
+      (line) => line.topic !== 'heartbeat' && line.isPreVote !== true && line.says !== stillWaiting,
+    );
     const keys = this.#keys();
     const lines = this.#lines.filter(
       (line, index) => index > last || line.isPreVote !== true || keys.has(line),
@@ -190,6 +238,12 @@ export class Transcript {
 /** Returns whether a shortened transcript should keep the entry, because it is a fault or part of an overwrite. */
 export function isSetup({ kind, isOverwrite }: Pick<TranscriptEntry, 'kind' | 'isOverwrite'>): boolean {
   return kind === 'event' || isOverwrite === true;
+}
+
+export function lastMessageIn(lines: readonly TranscriptEntry[]): string | undefined {
+  return lines
+    .map((line) => (line.from === realNode && line.kind !== 'event' ? line.says : line.lastMessage))
+    .findLast((says) => says !== undefined);
 }
 
 const directionOf = ({ from, to }: TranscriptEntry): string => `${from} ${to}`;

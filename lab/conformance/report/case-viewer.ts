@@ -18,7 +18,7 @@ import { realNode } from '../harness/settings.ts';
 import { isDeviation, type CrashReport, type TestResult } from '../runner/test-result.ts';
 import { exceptionUnlessQuoted } from './case-exception.ts';
 import { caseLandmarks, type Ending } from './case-landmarks.ts';
-import { failureHeadline, ruleRow, stuckHeadline } from './describe-failure.ts';
+import { failureHeadline, ruleRows, stuckHeadline } from './describe-failure.ts';
 import { renderTranscript } from './transcript-lines.ts';
 
 const texts = {
@@ -116,20 +116,11 @@ function endingOf(result: TestResult<CheckName>): Ending | undefined {
 }
 
 function sidesOf(result: TestResult<CheckName>): Side[] {
-  const side = (heading: Side['heading'], text: string): Side => ({
+  return ruleRows(result).map(([label, text]) => ({
     style: 'pass',
-    heading,
+    heading: label === 'rule' ? texts.rule : texts.test,
     sentence: untranslated(text),
-  });
-  const { says, source, rule } = result.testCase;
-  if (!isDeviation(result)) return [side(texts.test, `${says.replace(/\.$/, '')} (${source}).`)];
-  const [label, text] = ruleRow(result);
-  // A test case can end with the violation of another rule than its own.
-  const isOtherRule = label === 'rule' && result.rule !== rule;
-  return [
-    side(label === 'rule' ? texts.rule : texts.test, text),
-    ...(isOtherRule ? [side(texts.test, says)] : []),
-  ];
+  }));
 }
 
 /** Lists the file operations before a crash, and highlights those that were lost or went wrong. */

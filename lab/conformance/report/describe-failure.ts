@@ -1,17 +1,18 @@
 /** The text of a failure, shared by the terminal output and the reports. */
 import { severityLabels, type Impact } from '../../check/rules/impacts.ts';
-import { describeRule, raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
+import { describeRule, type RaftRuleName } from '../../check/rules/rules.ts';
 import { describeLocation } from '../../results/story/source-story.ts';
-import { raftRuleOf, type CheckName } from '../harness/outcome.ts';
+import type { CheckName } from '../harness/outcome.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { CaseGroup } from '../runner/findings.ts';
 import type { CrashReport, DeviationResult, FailedResult } from '../runner/test-result.ts';
 import { describeReports, reportsOf } from './bug-reports.ts';
+import type { Row } from '../../results/report/failure-screen.ts';
 
 export interface FailureDescription {
   /** The name of the test case. */
   readonly name: string;
-  /** The violated rule, as a sentence. */
+  /** The proven rule or the kind of failure, as a sentence. */
   readonly title: string;
   /** What went wrong, for the terminal. */
   readonly headline: string;
@@ -64,10 +65,6 @@ export function stuckHeadline({
   return exit ?? `The test case got stuck at "${precondition}": ${seen}`;
 }
 
-const titleWithoutRule = 'The node crashed, or sent an invalid response or message.';
-
-const titleOfTimeout = 'The node stopped making progress, although its peers responded.';
-
 export function locationRows({ location }: Pick<FailedResult, 'location'>): FailureDescription['rows'] {
   return location === undefined ? [] : [['shows at', `${describeLocation(location)}: ${location.action}`]];
 }
@@ -76,37 +73,36 @@ export function severityRow({ severity, consequence }: Impact): readonly [string
   return ['severity', `${severityLabels[severity]}. ${consequence}`];
 }
 
-/**
- * A timeout does not violate a safety rule. Nor does it show which rule is violated if it ends a test case before
- * the situation that the test case is about.
- */
-export function titleOf({ rule: check, testCase, isCrash, isTimeout }: DeviationResult<CheckName>): string {
-  const [rule, target] = [raftRuleOf(check), raftRuleOf(testCase.rule)];
-  const isViolated =
-    rule !== undefined && rule === (target ?? rule) && raftRules[rule].impact.severity !== 'data';
-  return isTimeout === true && !isViolated ? titleOfTimeout : failureTitle(rule, isCrash);
+/** Returns the proven rule, or else the kind of failure. */
+export function titleOf({ provenRule, isCrash, isTimeout }: DeviationResult<CheckName>): string {
+  if (provenRule !== undefined) return describeRule(provenRule);
+  if (isCrash === true) return 'The node crashed.';
+  return isTimeout === true
+    ? 'The node stopped making progress, although its peers responded.'
+    : 'The node did something that no correct Raft does.';
 }
 
 /**
- * Says once what the node should have done. A test case words its own rule more precisely than the catalogue,
- * but says nothing about another rule.
+ * Says what the node should have done: the proven rule, and what the test case checks. A test case words its own
+ * rule more precisely than the catalogue, so one row is enough then.
  */
-export function ruleRow(result: DeviationResult<CheckName>, isHandwritten = true): readonly [string, string] {
-  const { rule, testCase, isCrash } = result;
-  const title = titleOf(result);
-  const namesRule = title !== titleWithoutRule && title !== titleOfTimeout;
-  if (!isHandwritten) return ['rule', namesRule ? title : ''];
-  if (!namesRule || isCrash === true) return ['test', testCase.says];
-  return [
-    'rule',
-    rule === testCase.rule ? `${testCase.says.replace(/\.$/, '')} (${testCase.source}).` : title,
-  ];
+export function ruleRows(
+  {
+    provenRule,
+    testCase,
+    isRefusedVote,
+  }: Pick<DeviationResult<CheckName>, 'provenRule' | 'testCase' | 'isRefusedVote'>,
+  isHandwritten = true,
+): Row[] {
+  const { rule, says, source } = testCase;
+  // Many test cases that end with a request for a vote say only when to deny one.
+  if (isHandwritten && provenRule === rule && isRefusedVote !== true)
+    return [['rule', `${says.replace(/\.$/, '')} (${source}).`]];
+  return [...provenRuleRows(provenRule), ...(isHandwritten ? [['test', says] as const] : [])];
 }
 
-/** @param rule undefined if the failed check is not a Raft rule */
-function failureTitle(rule: RaftRuleName | undefined, isCrash = false): string {
-  if (rule === undefined) return titleWithoutRule;
-  return isCrash ? `The node crashed in a test of this rule: ${describeRule(rule)}` : describeRule(rule);
+export function provenRuleRows(rule: RaftRuleName | undefined): Row[] {
+  return rule === undefined ? [] : [['rule', describeRule(rule)]];
 }
 
 /** @param othersShown how many of the other failed test cases are named */
@@ -114,13 +110,14 @@ export function describeFinding(
   { evidence, others, ...impact }: CaseGroup,
   othersShown?: number,
 ): FailureDescription {
-  const { testCase, rule, expected, seen, transcript, output, isCrash, crash, location } = evidence;
+  const { testCase, provenRule, expected, seen, transcript, output, isCrash, crash, location } = evidence;
   const rows = [...Object.entries({ test: testCase.says, expected, seen }), severityRow(impact)];
   const title = titleOf(evidence);
-  const reports = isCrash === true || title === titleOfTimeout ? [] : reportsOf(testCase, rule);
+  const reports = provenRule === undefined ? [] : reportsOf(testCase, provenRule);
   if (reports.length > 0) rows.push(['similar', describeReports(reports)]);
   const names = others.map((other) => other.testCase.name);
-  const alike = isCrash === true ? 'with a crash' : 'under this rule';
+  const alike =
+    isCrash === true ? 'with a crash' : provenRule === evidence.rule ? 'under this rule' : 'in a similar way';
   if (names.length > 0)
     rows.push([
       'also',

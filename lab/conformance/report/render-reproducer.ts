@@ -6,7 +6,7 @@ import { describeInconclusive, type CheckName } from '../harness/outcome.ts';
 import { isDeviation, type TestResult } from '../runner/test-result.ts';
 import type { Scenario } from '../steps/steps.ts';
 import { withCaseOutput } from './case-output.ts';
-import { failureHeadline, ruleRow } from './describe-failure.ts';
+import { failureHeadline, ruleRows } from './describe-failure.ts';
 import { describeSteps } from './describe-steps.ts';
 import { evidenceOf } from './failure-evidence.ts';
 import { renderSkip } from './render-results.ts';
@@ -37,7 +37,7 @@ export function replayFailure(
   const screen: FailureScreen = {
     headline: failureHeadline(result),
     ...evidenceOf({ crash, steps: isTestCase ? undefined : sentences, transcript }),
-    facts: [ruleRow(result, isTestCase)],
+    facts: ruleRows(result, isTestCase),
     replay: file && replayCommand(file),
     links: [],
   };

@@ -125,6 +125,7 @@ test('the wording of the terminal output', () => {
   const common = { ms: 1, transcript };
   const violation = {
     rule: 'one-vote-a-term',
+    provenRule: 'one-vote-a-term',
     expected: '<expected>',
     seen: '<seen>',
     needsExpected: true,

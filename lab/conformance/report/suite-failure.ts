@@ -17,7 +17,7 @@ import type { NodeNotTestable } from '../runner/node-not-testable.ts';
 import { skippedCases } from '../runner/skipped-cases.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { outputBeside, withCaseOutput } from './case-output.ts';
-import { describeFinding, ruleRow } from './describe-failure.ts';
+import { describeFinding, provenRuleRows, ruleRows } from './describe-failure.ts';
 import { evidenceOf } from './failure-evidence.ts';
 import { groupBySection } from './sections.ts';
 
@@ -58,7 +58,7 @@ export function findingScreen(finding: CaseGroup, outcome: SuiteOutcome): Failur
   const screen: FailureScreen = {
     headline,
     ...evidenceOf(failure),
-    facts: [ruleRow(finding.evidence), ...labelled('severity')],
+    facts: [...ruleRows(finding.evidence), ...labelled('severity')],
     counts: countRows(results),
     notes: [
       ...labelled('also'),
@@ -108,6 +108,7 @@ export function notTestableScreen(error: NodeNotTestable, outputPath?: string): 
     verdict: 'undecided',
     headline: `The node cannot be tested: ${reason}`,
     ...evidenceOf({ transcript }),
+    facts: provenRuleRows(error.provenRule),
     ...(cause instanceof NodeStartError && { output: linesWithoutException(cause.output) }),
     links: [],
   };

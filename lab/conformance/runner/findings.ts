@@ -59,11 +59,12 @@ function ruleCosts(failures: readonly Evidence[]): number[] {
   ];
 }
 
-/** The best evidence has a source line, targets the violated rule, is no variation, and has few conditions and messages. */
+/** The best evidence has a source line, proves and targets its rule, is no variation, and has few conditions and messages. */
 function caseCosts(failure: Evidence): number[] {
-  const { location, transcript, testCase } = failure.evidence;
+  const { location, provenRule, transcript, testCase } = failure.evidence;
   return [
     Number(location === undefined),
+    Number(provenRule === undefined),
     Number(isIncidental(failure)),
     Number(extendedCases.some(({ name }) => name === testCase.name)),
     countConditions(failure),

@@ -5,6 +5,9 @@ import { LabError } from '../../support/lab-error.ts';
 import { describeStartCrash } from '../describe-crash.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { UnmetResult } from './test-result.ts';
+import { provenByWait } from '../harness/proven-rule.ts';
+import { Inconclusive } from '../harness/outcome.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 
 /** Thrown if the node does not list the feature `rpc`, so that fake peers cannot talk to it. */
 export class NoPeerProtocol extends LabError {}
@@ -21,6 +24,7 @@ export class NodeNotTestable extends Error {
   readonly reason: string;
   /** Describes the node's crash, if that is the reason. */
   readonly exit: string | undefined;
+  readonly provenRule: RaftRuleName | undefined;
   readonly transcript: readonly TranscriptEntry[];
   /** True if load on the machine, rather than the node, may be the cause. */
   readonly wasOverloaded: boolean;
@@ -48,6 +52,7 @@ export class NodeNotTestable extends Error {
     this.reason = reason;
     const isCrash = cause instanceof ViolationError && cause.violation.rule === 'runs-on';
     this.exit = isCrash ? cause.violation.message : describeStartCrash(cause);
+    this.provenRule = cause instanceof Inconclusive && !wasOverloaded ? provenByWait(cause) : undefined;
     this.transcript = transcript;
     this.wasOverloaded = wasOverloaded;
     this.features = features;

@@ -184,6 +184,7 @@ export class NodeProfiles {
         throw cause;
       const features = isNoResponse(cause) ? undefined : harness.features;
       const failure = { kind: 'no-progress', load: harness.time.load() } as const;
+      harness.judge.showFirstEvent(cause);
       const result = new NodeNotTestable(
         cause,
         harness.judge.transcript.lines,

@@ -6,10 +6,10 @@ import { ViolationError } from '../../check/invariants/violation.ts';
 import { confirm, loadCouldExplain, type Attempt } from '../../support/overload.ts';
 import { Harness, type HarnessOptions } from '../harness/harness.ts';
 import { Inconclusive, isNoResponse, type CheckName } from '../harness/outcome.ts';
-import { realNode } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { runOnce } from './run-once.ts';
 import { asAdvice, isDeviation, type TestResult } from './test-result.ts';
+import { lastMessageIn } from '../harness/transcript.ts';
 
 export interface RepeatOptions {
   /**
@@ -128,7 +128,7 @@ async function repeatUntilConfirmed<Rule extends CheckName>(
       (other) =>
         other.outcome === 'inconclusive' && !other.wasOverloaded && other.requiredBy === result.requiredBy,
     );
-    return isConsistent ? result : { ...result, requiredBy: undefined };
+    return isConsistent ? result : { ...result, requiredBy: undefined, provenRule: undefined };
   }
 }
 
@@ -141,8 +141,8 @@ export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>)
   if (result.outcome !== 'inconclusive' || result.requiredBy === undefined || result.wasOverloaded)
     return result;
   const { testCase, ms, transcript, output, crash, precondition, requiredBy } = result;
-  const last = transcript.findLast(({ from, kind }) => from === realNode && kind !== 'event');
-  const lastMessage = last === undefined ? 'n1 sent nothing' : `the last message from n1 was "${last.says}"`;
+  const last = lastMessageIn(transcript);
+  const lastMessage = last === undefined ? 'n1 sent nothing' : `the last message from n1 was "${last}"`;
   return {
     testCase,
     ms,
@@ -151,6 +151,7 @@ export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>)
     // What an advisory test case waits for is a part of its own expectation.
     outcome: testCase.isAdvice === true ? 'advice' : 'failed',
     rule: requiredBy,
+    provenRule: result.provenRule,
     expected: precondition,
     seen: result.exit ?? `n1 got stuck at the step "${precondition}": ${result.seen}; ${lastMessage}`,
     isTimingIndependent: false,

@@ -176,7 +176,8 @@ export class CrashCaseRun<Rule extends CheckName> {
     if (result.outcome === 'inconclusive') return { ...result, ...shown };
     const hasLostState = isRaftRule(result.rule) && raftRules[result.rule].needsRestart === true;
     const rule = hasLostState ? this.#testCase.rule : result.rule;
-    return { ...result, ...shown, rule, hasRestarted: true };
+    const provenRule = hasLostState && isRaftRule(rule) ? rule : result.provenRule;
+    return { ...result, ...shown, rule, provenRule, hasRestarted: true };
   }
 
   async #runPart(

@@ -31,6 +31,8 @@ import {
   type TestOutcome,
   type TestResult,
 } from './test-result.ts';
+import { provenRule } from '../harness/proven-rule.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 
 /** @param isStarter a starter has no format of its own, so a message that the lab cannot decode is a bug */
 export async function runOnce<Rule extends CheckName>(
@@ -99,8 +101,10 @@ async function outcomeOf<Rule extends CheckName>(
     );
     const message = cause instanceof CaseViolation ? cause.witness && messageOf(cause.witness) : undefined;
     if (message !== undefined) harness.judge.transcript.markWitness(message);
+    if (hasFinalChecks) harness.judge.showFirstEvent(cause);
     if (cause instanceof ViolationError) return failure(testCase, cause, harness, ownResult);
-    if (cause instanceof Inconclusive) return inconclusive(harness, cause);
+    if (cause instanceof Inconclusive)
+      return inconclusive(harness, cause, provenRule(testCase, cause, harness.judge));
     if (cause instanceof Skipped) return outcomeFromEvidence(harness);
     if (isStarter && cause instanceof Undecodable)
       return inconclusive(harness, new Inconclusive('n1 sends valid messages', cause.message));
@@ -148,6 +152,7 @@ function failure<Rule extends CheckName>(
   return {
     outcome: isExcused(testCase, error) ? 'advice' : 'failed',
     rule,
+    provenRule: provenRule(testCase, error, judge),
     expected: violation.expected ?? 'no violation',
     seen: violation.message,
     // A failure that names no Raft rule, such as a crash, always needs a second run to confirm it. It is
@@ -174,7 +179,7 @@ function isExcused({ rule, isAdvice, excusesExit }: TestCase<CheckName>, error: 
   return violated === 'runs-on' ? excusesExit === true : error instanceof CaseViolation && violated === rule;
 }
 
-function inconclusive({ time }: Harness, unmet: Inconclusive): TestOutcome<never> {
+function inconclusive({ time }: Harness, unmet: Inconclusive, proven?: RaftRuleName): TestOutcome<never> {
   const { precondition, seen, requiredBy, timeout, exit } = unmet;
   const wasOverloaded = loadCouldExplain({ kind: 'no-progress', load: time.load() });
   return {
@@ -182,6 +187,7 @@ function inconclusive({ time }: Harness, unmet: Inconclusive): TestOutcome<never
     precondition,
     seen,
     requiredBy,
+    provenRule: wasOverloaded ? undefined : proven,
     wasOverloaded,
     ...(exit !== undefined && { exit }),
     ...(timeout && { isTimeout: true }),

@@ -30,14 +30,14 @@ export function impactOf(
 export function failureOfCase(
   result: FailedResult<CheckName>,
   setting: Setting,
-): RatedFailure & Pick<FailedResult, 'location'> {
+): RatedFailure & Pick<FailedResult, 'location' | 'provenRule'> {
   const { isCrash, isTimeout, location } = result;
   const rule = raftRuleOf(result.rule);
   if (isCrash === true) return { ...crashed, location, symptom: 'crash' };
   if (rule === undefined) return { ...(isTimeout === true ? stuck : divergence), location };
   const testCase = { ...result.testCase, rule: raftRuleOf(result.testCase.rule) ?? rule };
   const impact = impactOf({ ...result, rule, testCase }, setting);
-  return { ...impact, location, symptom: rule };
+  return { ...impact, location, symptom: rule, provenRule: result.provenRule };
 }
 
 /** A node that only fails to act violates liveness, whichever rule the test case is about. */

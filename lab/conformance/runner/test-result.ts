@@ -25,7 +25,9 @@ export type PassedOrSkipped = Passed | NotRun;
 
 /** What the node did instead of what was expected. */
 interface Deviation<Rule> {
+  /** The name under which the failure is filed. Users are shown only `provenRule`. */
   readonly rule: RaftRuleName | Rule;
+  readonly provenRule?: RaftRuleName | undefined;
   readonly expected: string;
   readonly seen: string;
   /** Set if `seen` is a clause that is clear only after `expected`, such as "n1 rejected it". */
@@ -89,6 +91,7 @@ interface PreconditionNotMet {
   readonly isTimeout?: true;
   /** The Raft rule, if any, that requires a correct node to make `precondition` happen. */
   readonly requiredBy?: RaftRuleName | undefined;
+  readonly provenRule?: RaftRuleName | undefined;
   /** How far the node got in its source. Set only in a checkpoint of the tutorial. */
   readonly location?: SourceLocation | undefined;
   /** What the node's code did in a replay. It is large, so only the viewer gets it, and no JSON output. */

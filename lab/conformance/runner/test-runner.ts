@@ -161,6 +161,7 @@ export function resultIfNotRunnable<Rule extends CheckName>(
   return resultWithoutRun(testCase, {
     outcome: 'inconclusive',
     ...reason,
+    provenRule: failure.provenRule,
     wasOverloaded: failure.wasOverloaded,
   });
 }

@@ -5,6 +5,7 @@ import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 import { summarizeElection } from '../summarize-election.ts';
 import { describeStartCrash } from '../../describe-crash.ts';
+import { ruleOfFailedElection } from '../proven-rule.ts';
 
 export const nodesStart: Check = {
   name: 'starts',
@@ -75,11 +76,15 @@ export const nodesElectLeader: Check = {
     // Shorten the timeout, so that later checks do not each wait this long for a leader.
     nodes.leaderMs = nodes.limits.leaderMs / 10;
     const responses = await nodes.statuses(nodes.names);
+    const messages = nodes.cluster.peerTraffic?.().messages;
     throw new Mismatch(
       `all nodes to report the same leader and term in two consecutive polls, within ${nodes.limits.leaderMs} ms`,
       responses.map((response) => `${response.node}: ${describeOutcome(response)}`).join('; '),
       [],
-      { summary: summarizeElection([...polls, responses], nodes.cluster.peerTraffic?.().messages) },
+      {
+        summary: summarizeElection([...polls, responses], messages),
+        provenRule: messages && ruleOfFailedElection(messages, nodes.names.length),
+      },
     );
   },
 };

@@ -3,7 +3,7 @@ import { raftRules } from '../../../check/rules/rules.ts';
 import { realNode } from '../../../conformance/harness/settings.ts';
 import { caseViewerPage } from '../../../conformance/report/case-viewer.ts';
 import { NodeNotTestable } from '../../../conformance/runner/node-not-testable.ts';
-import { isDeviation, isUnmetCase } from '../../../conformance/runner/test-result.ts';
+import { isUnmetCase } from '../../../conformance/runner/test-result.ts';
 import type { NodeLogs } from '../../../formats/history/free-form-lines.ts';
 import type { Recording } from '../../../formats/recording/recording.ts';
 import type { Row } from '../../../results/report/failure-screen.ts';
@@ -38,11 +38,11 @@ function caseReport({ results, run: { obstacle } }: ConformanceEvidence, locale:
   const unmet = results.find(isUnmetCase);
   if (unmet === undefined) return undefined;
   const { transcript, output = '' } = obstacle instanceof NodeNotTestable ? obstacle : unmet;
-  const rule = isDeviation(unmet) && unmet.isCrash !== true ? unmet.rule : unmet.testCase.rule;
+  const { provenRule: rule } = unmet;
   return {
     logs: new Map([[realNode, output]]),
     recording: unmet.recording,
     viewer: () => caseViewerPage({ ...unmet, transcript, output }),
-    rows: locale === 'zh' ? [['translation', raftRules[rule].correct.zh]] : [],
+    rows: locale === 'zh' && rule !== undefined ? [['translation', raftRules[rule].correct.zh]] : [],
   };
 }
