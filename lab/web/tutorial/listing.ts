@@ -1,4 +1,4 @@
-/** Renders the code of the lessons, during the build and in the page. */
+/** Renders the code of the chapters, during the build and in the page. */
 import { markup, type Markup } from '../../support/escape.ts';
 import type { Locale } from './protocol.ts';
 

@@ -1,4 +1,4 @@
-/** Pastes all code that the lessons show in a real language into the editor, where their text says. */
+/** Pastes all code that the chapters show in a real language into the editor, where their text says. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

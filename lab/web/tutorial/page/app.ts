@@ -3,7 +3,7 @@ import { waivedIn, waiverKey } from '../../../tutorial/waivers.ts';
 import { isLanguage, languages, type Language } from '../../runtime/languages.ts';
 import { openPlayground } from '../../playground/page/open-playground.ts';
 import type { Content, Section, Solution, StepInfo } from '../content.ts';
-import { hasCode, lessonOf } from '../lesson.ts';
+import { hasCode, sectionOfTask } from '../task-section.ts';
 import type { Code, Explanation, PageFailure, Locale, Outcomes, StageLine } from '../protocol.ts';
 import { solvedSources } from '../solved-sources.ts';
 import { Checker, type CheckerEvent } from './checker.ts';
@@ -101,8 +101,8 @@ export class App {
     return step?.parts.find((id) => !this.hasPassed(id)) ?? step?.id;
   }
 
-  get #lesson(): Section | undefined {
-    return this.task === undefined ? this.sections.at(-1) : lessonOf(this.sections, this.task);
+  get #taskSection(): Section | undefined {
+    return this.task === undefined ? this.sections.at(-1) : sectionOfTask(this.sections, this.task);
   }
 
   get waived(): readonly string[] {
@@ -143,7 +143,7 @@ export class App {
   read(id: string): void {
     const isNew = this.work.source === this.work.starter;
     const known = this.sections.find((section) => section.id === id);
-    this.#sectionId = (known ?? (isNew ? undefined : this.#lesson))?.id ?? '';
+    this.#sectionId = (known ?? (isNew ? undefined : this.#taskSection))?.id ?? '';
     if (this.#sectionId !== this.arrival?.to) this.arrival = undefined;
     this.update({ showsGuide: false, viewer: undefined });
   }
@@ -337,17 +337,17 @@ export class App {
   /** Turns to the text of a new task, once. A student who is reading further ahead stays there. */
   #followTask(failure: PageFailure | undefined): void {
     const { task, section, sections } = this;
-    const lesson = this.#lesson;
+    const target = this.#taskSection;
     const isBroken =
       failure !== undefined && (failure.hasCrashed === true || (failure.part ?? failure.step) !== task);
-    if (task === this.#reached.task || lesson === undefined || isBroken) return;
-    const isBehind = sections.indexOf(section) < sections.indexOf(lesson) || this.hasPassed(section.id);
+    if (task === this.#reached.task || target === undefined || isBroken) return;
+    const isBehind = sections.indexOf(section) < sections.indexOf(target) || this.hasPassed(section.id);
     this.#reached = { task, ...(isBehind && { source: this.work.source }) };
     if (!isBehind) return;
-    this.arrival = { from: section.id, to: lesson.id };
+    this.arrival = { from: section.id, to: target.id };
     history.replaceState(null, '', `#${section.id}`);
-    history.pushState(null, '', `#${lesson.id}`);
-    this.read(lesson.id);
+    history.pushState(null, '', `#${target.id}`);
+    this.read(target.id);
   }
 
   #show(status: 'stopped' | 'done', { failure, printed }: Explanation): void {

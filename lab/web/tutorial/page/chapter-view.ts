@@ -4,7 +4,7 @@ import { keyed } from 'lit-html/directives/keyed.js';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
 import { languages } from '../../runtime/languages.ts';
 import type { Section } from '../content.ts';
-import { hasCode } from '../lesson.ts';
+import { hasCode } from '../task-section.ts';
 import { listing, snippet } from '../listing.ts';
 import type { App } from './app.ts';
 import { copySnippet, downloadOffer, solutionView, startButtons } from './task-help.ts';

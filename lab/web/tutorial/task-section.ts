@@ -2,7 +2,7 @@
 import type { Section } from './content.ts';
 
 /** Returns the task's section, or the first of those that lead up to it, such as a lab's introduction. */
-export function lessonOf(sections: readonly Section[], task: string): Section | undefined {
+export function sectionOfTask(sections: readonly Section[], task: string): Section | undefined {
   const at = sections.findIndex(({ id }) => id === task);
   if (!hasCode(sections, at)) return sections[at];
   return sections[sections.findLastIndex((_, each) => each < at && hasCode(sections, each)) + 1];
