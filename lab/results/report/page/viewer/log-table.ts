@@ -112,7 +112,7 @@ function foldedSlots(
     ...marked,
     ...firsts,
     ...slots.slice(-1),
-    ...firsts.flatMap((slot) => [slot - 1, slot + 1]),
+    ...[...marked.slice(0, 1), ...firsts].flatMap((slot) => [slot - 1, slot + 1]),
     ...rows.flatMap(({ log }) => [...log.keys()].slice(-1)),
     ...slots.toReversed(),
   ];
