@@ -2,6 +2,7 @@
 import { NodeStartError } from '../cluster/cluster.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
 import { NodeNotTestable, NoPeerProtocol } from '../conformance/runner/node-not-testable.ts';
+import { mayYetGiveEvidence } from '../conformance/runner/run-case.ts';
 import { endsSuite } from '../conformance/runner/run-suite.ts';
 import { isUnmetCase, type TestResult } from '../conformance/runner/test-result.ts';
 import type { Feature } from '../formats/plan/features.ts';
@@ -65,7 +66,7 @@ async function* decidedResults(
     );
     if (own.length === 0 || hasEnded || context.signal.aborted) continue;
     const results = host.testCases(context, own, starter);
-    for await (const result of host === hosts.at(-1) ? results : onlyDecided(results, testbed)) {
+    for await (const result of host === hosts.at(-1) ? results : onlyDecided(results, testbed, purpose)) {
       left.delete(result.testCase.name);
       hasEnded ||= endsSuite(result, context);
       yield [host, result];
@@ -77,9 +78,10 @@ async function* decidedResults(
 async function* onlyDecided(
   results: AsyncIterable<TestResult>,
   testbed: Testbed,
+  purpose: Purpose,
 ): AsyncGenerator<TestResult> {
   try {
-    for await (const result of results) if (isDecided(result)) yield result;
+    for await (const result of results) if (isDecided(result, purpose)) yield result;
   } catch (error) {
     const needsRealNode =
       error instanceof NoPeerProtocol ||
@@ -88,8 +90,9 @@ async function* onlyDecided(
   }
 }
 
-function isDecided(result: TestResult): boolean {
-  if (result.outcome === 'skipped') return result.skipCause === 'node' || result.skipCause === 'unmapped';
+/** A checkpoint runs on each save, so it never waits in real time for evidence that virtual time did not give. */
+function isDecided(result: TestResult, { isCheckpoint = false }: Purpose): boolean {
+  if (result.outcome === 'skipped') return result.skipCause !== 'disk-faults' && (isCheckpoint || !mayYetGiveEvidence(result));
   return result.outcome !== 'inconclusive' || !result.wasOverloaded;
 }
 

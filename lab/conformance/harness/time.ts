@@ -45,6 +45,7 @@ export class HarnessTime {
   readonly load: () => Load;
   readonly #startNs: number;
   readonly #over = new AbortController();
+  readonly #awaited: string[] = [];
   #stalledAtStartsMs = 0;
 
   /** @param afterWait throws if the test case must not continue */
@@ -60,6 +61,11 @@ export class HarnessTime {
 
   get nowMs(): number {
     return (this.#cluster.clock.nowNs() - this.#startNs) / nsPerMs;
+  }
+
+  /** The precondition of the latest `until` that is still waiting. */
+  get awaited(): string | undefined {
+    return this.#awaited.at(-1);
   }
 
   get nowNs(): number {
@@ -115,6 +121,8 @@ export class HarnessTime {
         return false;
       }
     };
+    this.#awaited.push(precondition);
+    using _ = { [Symbol.dispose]: () => this.#awaited.splice(this.#awaited.indexOf(precondition), 1) };
     let result = poll();
     while (result === undefined || result === false) {
       if (this.nowMs > endMs)

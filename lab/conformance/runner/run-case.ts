@@ -82,6 +82,11 @@ export function wasSpoiledByStall(result: TestResult<CheckName>): boolean {
   return result.outcome === 'inconclusive' && result.wasSpoiledByStall === true;
 }
 
+/** Whether the test case was skipped only because its situation did not arise in this attempt. */
+export function mayYetGiveEvidence(result: TestResult<CheckName>): boolean {
+  return result.outcome === 'skipped' && result.skipCause === 'no-evidence' && !hasTimedOut(result);
+}
+
 export function hasTimedOut(result: TestResult<CheckName>): boolean {
   return 'isTimeout' in result;
 }
@@ -112,7 +117,7 @@ async function repeatUntilConfirmed<Rule extends CheckName>(
     if (result.outcome === 'passed' || (isUnfinished && hasTimedOut(result))) return result;
     if (result.outcome === 'skipped') {
       attemptsWithoutEvidence += 1;
-      if (result.skipCause === 'no-evidence' && attemptsWithoutEvidence < attemptsMax) continue;
+      if (mayYetGiveEvidence(result) && attemptsWithoutEvidence < attemptsMax) continue;
       return result;
     }
     if (isDeviation(result) ? result.isTimingIndependent : wasSpoiledByStall(result)) return result;

@@ -33,6 +33,7 @@ import {
 } from './test-result.ts';
 import { provenRule } from '../harness/proven-rule.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
+import { withinTimeBudget } from './time-budget.ts';
 
 /** @param isStarter a starter has no format of its own, so a message that the lab cannot decode is a bug */
 export async function runOnce<Rule extends CheckName>(
@@ -44,7 +45,7 @@ export async function runOnce<Rule extends CheckName>(
   const interrupted = { result: interruptedResult(testCase), timingFailures: [] };
   if (isAborted()) return interrupted;
   await using harness = new Harness(options);
-  const outcome = await outcomeOf(testCase, harness, isStarter)
+  const outcome = await withinTimeBudget(testCase, harness, outcomeOf(testCase, harness, isStarter))
     .then((found) => unlessRecorderDied(found, harness))
     .catch((error: unknown) => {
       if (!isAborted()) throw error;
@@ -129,9 +130,12 @@ async function runFinalChecks(harness: Harness): Promise<void> {
   await harness.requireResponsive();
 }
 
-function outcomeFromEvidence({ evidence }: Harness): PassedOrSkipped {
+function outcomeFromEvidence({ evidence, time }: Harness): PassedOrSkipped {
   const examined = evidence.summarize();
-  return examined instanceof Skipped ? skipped(examined) : { outcome: 'passed', examined };
+  if (!(examined instanceof Skipped)) return { outcome: 'passed', examined };
+  const isTimeout =
+    examined.skipCause === 'no-evidence' && time.nowMs >= time.livenessTimeoutMs && !time.wasOverloaded;
+  return { ...skipped(examined), ...(isTimeout && { isTimeout }) };
 }
 
 function skipped({ skip, skipCause }: Skipped): PassedOrSkipped {

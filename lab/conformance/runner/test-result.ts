@@ -19,6 +19,8 @@ interface NotRun {
   readonly outcome: 'skipped';
   readonly skipped: Skip;
   readonly skipCause: SkipCause;
+  /** Set if the node gave no evidence in a whole liveness timeout. Another attempt would only wait as long again. */
+  readonly isTimeout?: true;
 }
 
 export type PassedOrSkipped = Passed | NotRun;
