@@ -1,6 +1,8 @@
 /** Runs a guest as a node: gives it one event at a time, and carries out the effects. */
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import { findException } from '../../formats/history/find-exception.ts';
+import { Backlog } from './backlog.ts';
+import { GuestUsage } from './guest-usage.ts';
 import { GuestEnded, type Guest, type GuestProgram } from './guest.ts';
 import { openGuest } from './open-guest.ts';
 import { clientEvent, formatEvent, parseResponse, type Effect, type GuestEvent } from './protocol.ts';
@@ -19,6 +21,8 @@ import { dataFolder, type DiskFile } from '../incarnation/memory-disk.ts';
 import { sourcesOf, stuckLine } from '../incarnation/source-lines.ts';
 
 const tickNs = 10 * nsPerMs;
+/** How many times longer an event may take if the guest also reports its statements or its state. */
+const reportingFactor = 5;
 const clientTimeoutNs = 10_000 * nsPerMs;
 const journalPath = `${dataFolder}/journal`;
 const problemStatus = { unsupported: 501, 'precondition-required': 428 };
@@ -34,6 +38,8 @@ export class GuestIncarnation implements Incarnation {
   readonly #program: GuestProgram;
   readonly #host: IncarnationHost;
   readonly #guest: Guest;
+  readonly #usage: GuestUsage;
+  readonly #backlog: Backlog;
   readonly #observer: GuestObserver;
   readonly #recorder: GuestRecorder | undefined;
   readonly #journal: DiskFile;
@@ -75,9 +81,20 @@ export class GuestIncarnation implements Incarnation {
     this.#nextTickNs = context.time.nowNs() + tickNs;
     this.#busyUntilNs = this.#isOrdered && records.length > 0 ? this.#nextTickNs : 0;
     this.#guest = openGuest(program);
+    this.#usage = new GuestUsage(context.usage);
+    const factor = recordsStacks || context.watch !== undefined ? reportingFactor : 1;
+    this.#backlog = new Backlog(this.#guest, (factor * tickNs) / nsPerMs);
   }
 
   step(input: NodeInput): void {
+    try {
+      this.#step(input);
+    } catch (error) {
+      throw this.#usage.explain(error);
+    }
+  }
+
+  #step(input: NodeInput): void {
     const [nowNs, start] = [this.#host.context.time.nowNs(), this.#start];
     this.#start = undefined;
     if (start !== undefined) this.#handle({ event: start });
@@ -162,7 +179,8 @@ export class GuestIncarnation implements Incarnation {
 
   #handle({ event, peer }: Queued): void {
     this.#recorder?.begin(event, peer);
-    const response = parseResponse(this.#exchange(event));
+    const { text, characters } = this.#exchange(event);
+    const response = parseResponse(text);
     if (typeof response === 'string')
       throw new LimitExceeded(
         'protocol',
@@ -173,16 +191,20 @@ export class GuestIncarnation implements Incarnation {
     if (response.trace?.threw !== undefined) this.#exchange({ event: 'tick' });
     this.#host.output.survived();
     this.#observer.see(event, response);
+    this.#usage.addEvent(response.effects, characters);
     const { state } = response;
     if (state !== undefined) this.#host.context.watch?.({ kind: 'inspected', node: this.#host.id, state });
     this.#effects = event.event === 'start' ? [...response.effects, 'ready'] : response.effects;
   }
 
-  #exchange(event: GuestEvent): string {
+  #exchange(event: GuestEvent): { readonly text: string; readonly characters: number } {
     const { context, output } = this.#host;
     const line = formatEvent(event, context.time.nowNs() / nsPerMs);
     try {
-      return this.#guest.exchange(line, (text) => output.write(text));
+      const beganMs = performance.now();
+      const text = this.#guest.exchange(line, (printed) => output.write(printed));
+      if (event.event !== 'start') this.#backlog.add(event.event, performance.now() - beganMs);
+      return { text, characters: line.length + text.length };
     } catch (error) {
       if (!(error instanceof GuestEnded)) throw error;
       output.flush();

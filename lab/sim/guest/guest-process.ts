@@ -8,6 +8,7 @@ import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
+import { cpuMeter } from '../../os/cpu-meter.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { GuestEnded, type Guest, type GuestCommand } from './guest.ts';
 import { responseMark } from './protocol.ts';
@@ -45,6 +46,7 @@ export function openGuestProcess(command: GuestCommand): Guest {
   let events = 0;
   return {
     exchange: (event, print) => child.exchange(event, print, events++ === 0 ? limitMs.start : limitMs.event),
+    cpuMeter: () => cpuMeter(({ processGroup }) => processGroup === child.pid) ?? (() => undefined),
     close() {
       if (command.isSingleUse !== true && child.stop()) idle.push(child);
       else child.kill();
@@ -96,6 +98,10 @@ class GuestProcess {
     [this.#events, this.#responses] = [input.write, output.read];
   }
 
+  get pid(): number {
+    return this.#child.pid ?? 0;
+  }
+
   exchange(event: string, print: (text: string) => void, withinMs: number): string {
     const response = this.#timed(withinMs, print, (onText) => {
       this.#write(event);
@@ -138,7 +144,7 @@ class GuestProcess {
   ): string | GuestEnded | undefined {
     const stuck = (timer ??= new StuckTimer());
     let stack = '';
-    stuck.start(this.#child.pid ?? 0, withinMs);
+    stuck.start(this.pid, withinMs);
     const response = wait((text) => {
       if (!stuck.hasFired) print(text);
       else if (stack.length < stackCharactersMax) stack += text;

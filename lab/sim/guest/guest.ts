@@ -5,6 +5,9 @@ import type { SandboxUser } from '../../os/sandbox-user.ts';
 import type { SourceFile } from '../../raftgo/course-folder.ts';
 import { LabError } from '../../support/lab-error.ts';
 
+/** Returns the milliseconds of CPU time since the previous call, if this machine can measure them. */
+export type CpuMeter = () => number | undefined;
+
 /** One incarnation of a node. */
 export interface Guest {
   /**
@@ -12,6 +15,8 @@ export interface Guest {
    * @throws GuestEnded if there is none
    */
   exchange(event: string, print: (text: string) => void): string;
+  /** Starts to measure the guest's own process, if it has one. */
+  cpuMeter?(): CpuMeter | undefined;
   close(): void;
 }
 

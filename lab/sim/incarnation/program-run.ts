@@ -131,8 +131,8 @@ export interface Deadlock extends NodeEvent {
 
 /** A limit that ended the run, which is then inconclusive unless it had already violated a safety property. */
 export interface ExceededLimit extends NodeEvent {
-  /** Only `stuck`, a guest's limit of measured time, depends on the machine. */
-  readonly kind: 'step-work' | 'run-work' | 'messages' | 'memory' | 'stuck' | 'protocol';
+  /** Only `stuck` and `slow`, a guest's limits of measured time, depend on the machine. */
+  readonly kind: 'step-work' | 'run-work' | 'messages' | 'memory' | 'stuck' | 'slow' | 'protocol';
   /** A complete sentence that states the limit. */
   readonly message: string;
   /** The node's busiest line for `run-work`, and otherwise the last instrumented line that it passed. */

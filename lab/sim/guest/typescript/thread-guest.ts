@@ -8,7 +8,7 @@ import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { Writable } from 'node:stream';
 import { getHeapStatistics } from 'node:v8';
-import type { Guest } from '../guest.ts';
+import type { CpuMeter, Guest } from '../guest.ts';
 import { responseMark } from '../protocol.ts';
 import { compileScript, scriptNode, type NodeClass, type RaftModule } from './script-node.ts';
 
@@ -63,6 +63,10 @@ export class ThreadGuest implements Guest {
       for (const earlier of this.#events.splice(0)) this.#process.exchange(earlier, () => undefined);
     }
     return this.#process.exchange(event, print);
+  }
+
+  cpuMeter(): CpuMeter | undefined {
+    return this.#process?.cpuMeter?.();
   }
 
   close(): void {
