@@ -4,7 +4,7 @@ import { join, relative, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { parseArgsStringToArgv } from 'string-argv';
 import { checkSkeleton } from '../raftgo/go-test/check-skeleton.ts';
-import { gradedSoFar } from '../grade/class-rubric.ts';
+import { classWaivers, gradedSoFar } from '../grade/class-rubric.ts';
 import { classSubmissions } from '../grade/class-submissions.ts';
 import { describeClocks } from '../grade/outputs/describe-clock.ts';
 import { isComplete, summaryLines } from '../grade/outputs/summary.ts';
@@ -12,7 +12,7 @@ import { readOverrides, requireSafePlace } from '../grade/review/read-overrides.
 import { needsReview, type ReviewedGrade } from '../grade/review/reviewed-grade.ts';
 import { chosenRubric, type RubricChoice } from '../grade/rubric/chosen-rubric.ts';
 import { courseRubric } from '../grade/rubric/read-rubric.ts';
-import { rubricPoints } from '../grade/rubric/rubric.ts';
+import { rubricPoints, waiversOf } from '../grade/rubric/rubric.ts';
 import type { SlurmOptions } from '../grade/slurm/grade-with-slurm.ts';
 import { classListing } from '../grade/submission/class-listing.ts';
 import { parseShare, type Share } from '../grade/submission/share.ts';
@@ -62,6 +62,7 @@ const classOptions = [
   'single',
   'rubric',
   'step',
+  'waive',
   'part',
   'skeleton',
   'out',
@@ -91,6 +92,10 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
       new Option('--step <steps>', 'grade these labs or steps of the tutorial, such as 2 or 1,2.1').conflicts(
         ['rubric', 'part', 'skeleton'],
       ),
+    )
+    .option(
+      '--waive <names>',
+      'with --step: do not require these recommendations, or "none" (default: as before in --out)',
     )
     .option('--part <parts>', 'grade these parts of the rubric, such as reads or 3a,3b')
     .option(
@@ -180,7 +185,8 @@ async function listSubmissions(directory: string, options: GradeCommandOptions):
 }
 
 async function gradeClass(directory: string, options: GradeCommandOptions): Promise<number> {
-  const { rubric, skeleton } = await chosenRubric(options);
+  const waive = await classWaivers(options, options.out);
+  const { rubric, skeleton } = await chosenRubric({ ...options, waive });
   const found = await classSubmissions(directory, { ...options, logLine });
   const { submissions } = found;
   if (options.skeleton !== undefined)
@@ -195,6 +201,8 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
   logLine(
     `${rubric.title}: ${rubricPoints(rubric)} points, ${countOf(submissions.length, 'submission')}, ${workers} at a time${options.slurm === undefined ? '' : ' in each job'}, into ${options.out}`,
   );
+  const waived = waiversOf(rubric);
+  if (waived.length > 0) logLine(`Waived for the whole class: ${waived.join(', ')}`);
   if ((options.rubric ?? options.part ?? skeleton) === undefined && submissions.some(isCourse))
     logLine(
       `This rubric is for the lab's tutorial. For MIT's course or TinyKV, add --skeleton with your copy of the course, or --rubric ${relative('.', courseRubric)}.`,
@@ -235,7 +243,7 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
           overrides,
           signal,
           logLine,
-          ...slurmJobs(options, directory, submissions.length, workers),
+          ...slurmJobs({ ...options, waive }, directory, submissions.length, workers),
         });
   if (signal.aborted) {
     logLine(`Interrupted. Run the same command to resume. The grades so far are in ${options.out}.`);
@@ -249,7 +257,7 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
  * @param workers the number of submissions that one job grades in parallel
  */
 function slurmJobs(
-  { rubric, step, part, skeleton, out, cluster, slurm, slurmOptions: given = '' }: GradeCommandOptions,
+  { rubric, step, waive, part, skeleton, out, cluster, slurm, slurmOptions: given = '' }: GradeCommandOptions,
   directory: string,
   submissions: number,
   workers: number,
@@ -263,6 +271,7 @@ function slurmJobs(
   const shared = {
     rubric: absolute(rubric),
     step,
+    waive,
     part,
     skeleton: absolute(skeleton),
     cluster,

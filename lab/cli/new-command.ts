@@ -32,6 +32,7 @@ export function defineNew(command: Command): void {
       ),
     )
     .option('--part <names>', 'the parts of the rubric that it tests')
+    .option('--waive <names>', 'gradescope: the recommendations that --step does not require')
     .option('--rubric <file>', 'gradescope: the rubric')
     .option('--skeleton <directory>', "gradescope: the course's skeleton, with its tests")
     .option(
@@ -53,7 +54,7 @@ function create(
     rejectFlags(command, ['--lab'], 'is for starters: an autograder contains the lab');
     return createAutograder(options, path);
   }
-  rejectFlags(command, ['--rubric', '--skeleton', '--languages'], 'is for "new gradescope"');
+  rejectFlags(command, ['--waive', '--rubric', '--skeleton', '--languages'], 'is for "new gradescope"');
   if (kind !== 'adapter') return createProject(kind, path, options);
   rejectFlags(command, ['--lab', '--step', '--part'], 'does not apply to an adapter');
   return createAdapter(path);

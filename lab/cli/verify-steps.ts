@@ -6,11 +6,10 @@ import type { Verdict } from '../stages/run-stages.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildTestbed } from '../stages/testbed/build-testbed.ts';
 import { flag } from '../support/lab-command.ts';
-import { usage } from '../support/lab-error.ts';
 import { checkpointsOf, withWaivers } from '../tutorial/checkpoint.ts';
 import { stepLinks } from '../tutorial/step-links.ts';
 import { describeSteps, StepStages } from '../tutorial/step-stages.ts';
-import { readSteps, stepsNamed, type Step } from '../tutorial/steps.ts';
+import { readSteps, stepsNamed, waiversNamed, type Step } from '../tutorial/steps.ts';
 import { waivedIn, waiverKey } from '../tutorial/waivers.ts';
 import { printerFor } from './log-line.ts';
 import { showStages } from './show-stages.ts';
@@ -67,13 +66,6 @@ export async function verifySteps(
 async function saveWaivers(list: string, steps: readonly Step[], progress: Progress): Promise<void> {
   const { outcomes } = progress;
   if (list === 'none') for (const name of waivedIn(outcomes.keys())) outcomes.delete(waiverKey(name));
-  else
-    for (const name of list.split(',').map((each) => each.trim())) {
-      if (!steps.some(({ cases }) => cases.some((testCase) => testCase.name === name)))
-        throw usage(
-          `The tutorial has no test case "${name}". --waive takes the name that verify offers after "to go on", or "none".`,
-        );
-      outcomes.set(waiverKey(name), 'skipped');
-    }
+  for (const name of waiversNamed(list, steps)) outcomes.set(waiverKey(name), 'skipped');
   await progress.save();
 }

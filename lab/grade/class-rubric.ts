@@ -1,9 +1,10 @@
 /** Determines the rubric to use for a class of students, some of whom may already have been graded. */
 import { join } from 'node:path';
 import { usage } from '../support/lab-error.ts';
+import type { RubricChoice } from './rubric/chosen-rubric.ts';
 import { leftOutBy, pinRubric } from './rubric/pin-rubric.ts';
 import { courseRubric, defaultRubric, predecessorOf, readRubric } from './rubric/read-rubric.ts';
-import type { Rubric } from './rubric/rubric.ts';
+import { waiversOf, type Rubric } from './rubric/rubric.ts';
 import { keyForJournal } from './work/journal-key.ts';
 import { contentOf } from './work/journal-lines.ts';
 import { journalName } from './work/journal.ts';
@@ -26,6 +27,13 @@ export async function gradedSoFar(out: string): Promise<ReturnType<typeof conten
   // are reported when the journal is opened for writing.
   const journal = await readSignedLines(path, await keyForJournal(path)).catch(() => undefined);
   return contentOf(journal?.lines ?? []);
+}
+
+/** Returns the value of `--waive` for a class that is graded by steps. Without the flag, it keeps its waivers. */
+export async function classWaivers({ step, waive }: RubricChoice, out: string): Promise<string | undefined> {
+  if (step === undefined || waive !== undefined) return waive;
+  const last = (await gradedSoFar(out)).rubrics.at(-1);
+  return waiversOf(last ?? { parts: [] }).join() || 'none';
 }
 
 /**

@@ -3,6 +3,7 @@ import { listed } from '../check/format.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
 import { nodesStart } from '../conformance/api/checks/start.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
+import { isWaivable } from '../conformance/runner/test-result.ts';
 import { findException } from '../formats/history/find-exception.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { GuestError } from '../sim/guest/guest.ts';
@@ -84,7 +85,7 @@ export function withWaivers(checkpoints: Checkpoints, names: readonly string[]):
     const rest = await run(context, { ...selection, api: [], cases });
     const { checks } = skippedStage(name, 'feature', {
       reason: 'you have waived this recommendation, which your node does not follow',
-      remedy: 'grade --step still requires it.',
+      remedy: 'A grade still requires it, unless your instructor waives it too.',
     });
     return {
       ...rest,
@@ -109,14 +110,12 @@ function asCheckpoint(result: SelectionResult): CheckpointResult {
   if ((evidence.run ?? evidence.search) !== undefined) return { ...result, hasCrashed };
   const hint = evidence.cases?.evidence.results.find((each) => each.outcome === 'advice');
   const lacksBehaviour = screen.verdict === 'unfinished' && hint !== undefined;
-  // A checkpoint also reports a lack of progress as a hint, but Raft requires progress.
-  const isLegal = lacksBehaviour && (hint.testCase.isAdvice === true || hint.isTimeout !== true);
   return {
     ...result,
     screen: forOneStep(screen),
     lacks: lacksBehaviour ? 'behaviour' : undefined,
     hasCrashed,
-    recommendation: isLegal ? hint.testCase.name : undefined,
+    recommendation: lacksBehaviour && isWaivable(hint) ? hint.testCase.name : undefined,
   };
 }
 

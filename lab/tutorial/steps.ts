@@ -111,3 +111,17 @@ export function stepsNamed(list: string, steps: readonly Step[]): Step[] {
   }
   return steps.filter(({ id, lab }) => names.includes(id) || names.includes(`${lab}`));
 }
+
+/**
+ * Resolves the value of `--waive`.
+ * @throws LabError `usage` if no step has a test case with one of the names
+ */
+export function waiversNamed(list: string, steps: readonly Step[]): string[] {
+  const names = list === 'none' ? [] : list.split(',').map((each) => each.trim());
+  const known = new Set(steps.flatMap(({ cases }) => cases.map(({ name }) => name)));
+  const unknown = names.find((name) => !known.has(name));
+  if (unknown === undefined) return names;
+  throw usage(
+    `The tutorial has no test case "${unknown}". --waive takes the name that verify offers after "to go on", or "none".`,
+  );
+}

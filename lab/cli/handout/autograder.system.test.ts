@@ -110,12 +110,15 @@ test.each([
   expect({ ...packed, digest: '' }).toEqual({ ...(await readSkeleton(raft)), digest: '' });
 });
 
-test.each(['step', 'part', 'rubric', 'skeleton', 'languages'])('rejects an invalid --%s', async (name) => {
-  await expect(packAutograder({ [name]: 'nonesuch' })).rejects.toMatchObject({
-    code: 'usage',
-    message: expect.stringContaining('nonesuch'),
-  });
-});
+test.each(['step', 'waive', 'part', 'rubric', 'skeleton', 'languages'])(
+  'rejects an invalid --%s',
+  async (name) => {
+    await expect(packAutograder({ [name]: 'nonesuch' })).rejects.toMatchObject({
+      code: 'usage',
+      message: expect.stringContaining('nonesuch'),
+    });
+  },
+);
 
 if (!isRoot()) process.stderr.write('SKIPPED: run_autograder needs root.\n');
 

@@ -47,7 +47,7 @@ const labParts = isCheckout
   : { folders: ['dist'], files: [], ignored: /(?:^|\/)site\/|\.(?:d\.ts|map|tsbuildinfo)$/ };
 
 export async function packAutograder(options: AutograderOptions): Promise<Buffer> {
-  const { rubric, skeleton, step, part } = options;
+  const { rubric, skeleton, step, waive, part } = options;
   // Rejects now what `grade` would reject for every student.
   const { service } = (await chosenRubric(options)).rubric;
   if (skeleton !== undefined) await checkSkeleton(skeleton);
@@ -56,7 +56,12 @@ export async function packAutograder(options: AutograderOptions): Promise<Buffer
     ...(rubric === undefined ? [] : [await packRubric(serviceRubrics.get(rubric) ?? rubric)]),
     ...(skeleton === undefined ? [] : [await packSkeleton(skeleton)]),
   ];
-  const flags = [...inputs.flatMap((input) => input.flags), ...flag('--step', step), ...flag('--part', part)];
+  const flags = [
+    ...inputs.flatMap((input) => input.flags),
+    ...flag('--step', step),
+    ...flag('--waive', waive),
+    ...flag('--part', part),
+  ];
   const entries = [...(await scripts(toolchains, flags)), ...inputs.flatMap((input) => input.entries)];
   entries.push({
     path: 'autograder.py',

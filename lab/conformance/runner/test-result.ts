@@ -137,6 +137,11 @@ export function isUnmetCase(result: TestResult | undefined): result is UnmetResu
   return result !== undefined && (isDeviation(result) || result.outcome === 'inconclusive');
 }
 
+/** Whether Raft allows what the node did. A checkpoint also reports a lack of progress as advice, which Raft forbids. */
+export function isWaivable(result: TestResult): boolean {
+  return result.outcome === 'advice' && (result.testCase.isAdvice === true || result.isTimeout !== true);
+}
+
 /** Turns a failure into advice, because its evidence does not prove a bug. */
 export function asAdvice<Rule extends CheckName>(result: TestResult<Rule>): TestResult<Rule> {
   return result.outcome === 'failed' ? { ...result, outcome: 'advice' } : result;

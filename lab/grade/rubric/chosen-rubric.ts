@@ -7,7 +7,7 @@ import { stepsRubric } from './steps-rubric.ts';
 import { serviceFolders } from '../../raftgo/service-folder.ts';
 
 export type RubricChoice = Readonly<
-  Partial<Record<'rubric' | 'step' | 'part' | 'skeleton' | 'clock', string | undefined>>
+  Partial<Record<'rubric' | 'step' | 'waive' | 'part' | 'skeleton' | 'clock', string | undefined>>
 >;
 
 /** Returns the letter of a part of MIT's lab, which had the number 2 before 2024. */
@@ -19,7 +19,11 @@ export function letterOf(part: string): string | undefined {
 export async function chosenRubric(
   choice: RubricChoice,
 ): Promise<{ readonly rubric: Rubric; readonly skeleton?: Skeleton | undefined }> {
-  if (choice.step !== undefined) return { rubric: await stepsRubric(choice.step) };
+  if (choice.step !== undefined) return { rubric: await stepsRubric(choice.step, choice.waive) };
+  if (choice.waive !== undefined)
+    throw usage(
+      `--waive ${choice.waive} needs --step, because only the tutorial's steps require recommendations.`,
+    );
   const skeleton = choice.skeleton === undefined ? undefined : await readSkeleton(choice.skeleton);
   const isForCourse = (skeleton ?? letterOf(choice.part?.split(',')[0] ?? '')) !== undefined;
   const file = choice.rubric ?? serviceRubricFor(choice.part) ?? (isForCourse ? courseRubric : defaultRubric);

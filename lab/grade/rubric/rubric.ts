@@ -51,6 +51,8 @@ const rulesItemSchema = z.strictObject({
   scope: z.string().exactOptional(),
   /** Set if the rubric has `caps` or `deductions`. */
   isWeighted: z.literal(true).exactOptional(),
+  /** The test cases of a checkpoint whose advice the instructor does not require. */
+  waived: texts.exactOptional(),
   /** The fallback plan for nodes without the `rpc` feature. */
   otherwise: planItemSchema.exactOptional(),
 });
@@ -146,6 +148,12 @@ export function caseNamesOf({ parts }: Pick<Rubric, 'parts'>): readonly string[]
     items.flatMap((item) => (item.kind === 'rules' ? item.questions : [])),
   );
   return [...new Set(named)].sort();
+}
+
+/** Returns the names of the test cases that the instructor has waived. */
+export function waiversOf({ parts }: Pick<Rubric, 'parts'>): string[] {
+  const items = parts.flatMap((part) => part.items);
+  return [...new Set(items.flatMap((item) => (item.kind === 'rules' ? (item.waived ?? []) : [])))];
 }
 
 /**

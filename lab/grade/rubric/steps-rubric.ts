@@ -1,17 +1,20 @@
 /** The rubric of `grade --step`: a part for each lab of the tutorial, whose tests are the checkpoints. */
-import { readSteps, stepSelection, stepsNamed, type Step } from '../../tutorial/steps.ts';
+import { readSteps, stepSelection, stepsNamed, waiversNamed, type Step } from '../../tutorial/steps.ts';
 import { defaultRubric, readRubric } from './read-rubric.ts';
 import { partSearchSchema, withDigest, type Item, type Part, type Rubric } from './rubric.ts';
 import { withRules } from './rules-of-parts.ts';
 
 const pointsPerStep = 5;
 
-/** @param list labs or steps, such as `1,2.3`. An optional step counts only if it is named itself. */
-export async function stepsRubric(list: string): Promise<Rubric> {
+/**
+ * @param list labs or steps, such as `1,2.3`. An optional step counts only if it is named itself.
+ * @param waive the value of `--waive`
+ */
+export async function stepsRubric(list: string, waive = 'none'): Promise<Rubric> {
+  const all = await readSteps();
+  const waivers = waiversNamed(waive, all);
   const named = list.split(',').map((name) => name.trim());
-  const steps = stepsNamed(list, await readSteps()).filter(
-    ({ id, optional }) => !optional || named.includes(id),
-  );
+  const steps = stepsNamed(list, all).filter(({ id, optional }) => !optional || named.includes(id));
   const labs = [...Map.groupBy(steps, ({ lab }) => lab)];
   const parts = await Promise.all(
     labs.map(async ([lab, own]): Promise<Part> => ({
@@ -19,7 +22,7 @@ export async function stepsRubric(list: string): Promise<Rubric> {
       says: own.map(({ id, title }) => `${id} ${title}.`).join(' '),
       needs: [],
       judgedBy: own.find(({ plan }) => plan !== undefined)?.judgedBy ?? [],
-      items: (await Promise.all(own.map(itemsOf))).flat(),
+      items: (await Promise.all(own.map((step) => itemsOf(step, waivers)))).flat(),
       points: pointsPerStep * own.length,
       ...searchOf(own),
     })),
@@ -38,14 +41,23 @@ function searchOf(steps: readonly Step[]): Pick<Part, 'search'> {
   return search ? { search: partSearchSchema.parse({ seeds: search.seeds, ...search.shape }) } : {};
 }
 
-async function itemsOf(step: Step): Promise<Item[]> {
+async function itemsOf(step: Step, waivers: readonly string[]): Promise<Item[]> {
   const { api, cases, plans, needs } = await stepSelection(step);
   const about = { name: `step-${step.id}`, points: 0, says: step.title, checkpoint: `step ${step.id}` };
   const [checks, questions] = [api.map(({ name }) => name), cases.map(({ name }) => name)];
+  const waived = questions.filter((name) => waivers.includes(name));
   const items: Item[] = [];
   if (api.length > 0) items.push({ kind: 'contract', ...about, sections: [], checks, needs });
   if (cases.length > 0)
-    items.push({ kind: 'rules', ...about, needs, questions, selectors: [], isWeighted: true });
+    items.push({
+      kind: 'rules',
+      ...about,
+      needs,
+      questions,
+      selectors: [],
+      isWeighted: true,
+      ...(waived.length > 0 && { waived }),
+    });
   for (const { plan } of plans) items.push({ kind: 'plan', ...about, needs, plan, seeds: [plan.seed] });
   return items;
 }

@@ -18,6 +18,7 @@ import { type GradedStatus, isUngraded, type ItemGrade, rounded, unmapped } from
 import { itemGrades } from './legacy/item-grades.ts';
 import { partScores } from './part-scores.ts';
 import { isGradedByHarm } from './required-jobs.ts';
+import { describeWaivers } from './waivers.ts';
 
 export { isUngraded, rounded, type GradedStatus, type ItemGrade };
 
@@ -42,10 +43,11 @@ export function gradeOf(rubric: Rubric, submission: SubmissionRecord, progress: 
     name: nameOf(submission),
     students: submission.students,
     digest: submission.digest,
-    /** Notes on what was graded: which of several Raft implementations, and `byClusterRuns`. */
+    /** Notes on what was graded: which of several Raft implementations, `byClusterRuns`, and waivers. */
     selection: [
       ...(submission.selection ?? []),
       ...byClusterRuns,
+      ...describeWaivers(rubric, progress),
       ...(caps && isLabNode(submission) ? [labNode] : []),
     ],
     /** A note if cluster runs replaced the test cases of some items for a student's raft.go. */

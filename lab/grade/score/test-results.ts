@@ -22,6 +22,7 @@ import {
   type Replayable,
   type ItemFinding,
 } from './item-status.ts';
+import { afterWaivers } from './waivers.ts';
 
 export interface ScoredFailure extends Pick<CheckResult, 'counterexample'> {
   readonly test: string;
@@ -106,7 +107,7 @@ export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgre
     // Earlier releases stored advice as a pass, even if the step required it.
     if (item.checkpoint !== undefined && check.examined?.hints !== undefined)
       return [{ name: each, outcome: 'failed', why: `${check.says} ${check.text}`, replayFlags: stepFlags }];
-    return resultOfCheck(check, stepFlags);
+    return resultOfCheck(afterWaivers(item, check), stepFlags);
   });
   return runs.length === 0 ? cases : [...cases.filter(isDecided), ...runs];
 }

@@ -114,6 +114,8 @@ const checkSchema = z.strictObject({
   cause: z.string().optional(),
   /** Set if the check was not run because the lab cannot test it on this machine. */
   skipped: skipSchema.optional(),
+  /** Set if the node does not follow a checkpoint's recommendation, and Raft allows that. */
+  isWaivable: z.literal(true).optional(),
   /** Counts of what the check examined. Set only if the check passed. */
   examined: examinedSchema,
   /** What the node did wrong, if the check is a failed conformance test case. */

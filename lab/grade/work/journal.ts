@@ -22,7 +22,7 @@ import { jobKey, searchJobs, type JobOutcome, type SubmissionProgress, type Job 
 import { importUnsigned } from './unsigned-journal.ts';
 import type { TaskResult } from './worker-pool.ts';
 import { formerDigest } from '../rubric/former-digest.ts';
-import { caseNamesOf, type Rubric } from '../rubric/rubric.ts';
+import { caseNamesOf, waiversOf, type Rubric } from '../rubric/rubric.ts';
 
 /** The journal's file name in the output folder. */
 export const journalName = 'journal.jsonl';
@@ -72,7 +72,9 @@ export function jobContents({
   const caseNames = caseNamesOf({ parts });
   // Deductions need the diagnosis of each failure, which earlier releases did not store.
   const cases = deductions ? { diagnosed: caseNames } : caseNames;
-  if (caseNames.length > 0) add({ kind: 'rules' }, caps ? { capped: cases } : cases);
+  // Nor did they store which results can be waived.
+  const waivers = waiversOf({ parts }).length > 0 && { hasWaivers: true };
+  if (caseNames.length > 0) add({ kind: 'rules' }, caps ? { capped: cases, ...waivers } : cases);
   if (parts.some(hasEpisodes)) add({ kind: 'aimed' }, [counterexamples, caseNames]);
   for (const { name, judgedBy, items } of parts)
     for (const item of items) {

@@ -8,7 +8,12 @@ import { titleOf } from '../../conformance/report/describe-failure.ts';
 import { renderNotTestable } from '../../conformance/report/render-results.ts';
 import { renderTranscript } from '../../conformance/report/transcript-lines.ts';
 import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
-import type { FailedResult, PassedOrSkipped, TestResult } from '../../conformance/runner/test-result.ts';
+import {
+  isWaivable,
+  type FailedResult,
+  type PassedOrSkipped,
+  type TestResult,
+} from '../../conformance/runner/test-result.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { exceptionRows } from '../../results/report/node-output.ts';
 import type { ConformanceEvidence } from '../../stages/evidence.ts';
@@ -43,7 +48,10 @@ export function storedCheck(check: StageCheck, result: TestResult, node: TestedN
       return withoutViolation(testCase, result);
     case 'advice':
       if (check.outcome === 'inconclusive')
-        return notTried(testCase, 'earlier-failure', `${testCase.says} ${check.reason}`);
+        return {
+          ...notTried(testCase, 'earlier-failure', `${testCase.says} ${check.reason}`),
+          ...(isWaivable(result) && { isWaivable: true }),
+        };
       return result.ownResult === undefined
         ? { ...aboutOf(testCase), outcome: 'pass', text: result.seen, examined: { hints: 1 } }
         : withoutViolation(testCase, result.ownResult, result.seen);

@@ -77,7 +77,8 @@ const en = {
   waive: 'Keep my design and go on',
   waived: (names: string) => `Waived, not passed: ${names}`,
   waivedTitle: 'Waived recommendations',
-  waivedHint: 'These do not count as passed. An instructor who grades by steps still requires them.',
+  waivedHint:
+    'These do not count as passed. A grade still requires them, unless your instructor waives them too.',
   requireAgain: 'Require again',
   completed: 'You have completed all that the tutorial can check in a browser.',
   optional: 'One optional step is left:',
@@ -214,7 +215,7 @@ const zh: Texts = {
   waive: '保留我的设计并继续',
   waived: (names) => `已豁免，未通过：${names}`,
   waivedTitle: '已豁免的建议',
-  waivedHint: '这些不算通过。教师按步骤评分时仍会要求它们。',
+  waivedHint: '这些不算通过。除非教师也豁免它们，否则评分时仍会要求。',
   requireAgain: '取消豁免',
   completed: '教程中能在浏览器里检查的内容，你已全部完成。',
   optional: '还剩一个选做步骤：',
