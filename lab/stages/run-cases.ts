@@ -92,7 +92,8 @@ async function* onlyDecided(
 
 /** A checkpoint runs on each save, so it never waits in real time for evidence that virtual time did not give. */
 function isDecided(result: TestResult, { isCheckpoint = false }: Purpose): boolean {
-  if (result.outcome === 'skipped') return result.skipCause !== 'disk-faults' && (isCheckpoint || !mayYetGiveEvidence(result));
+  if (result.outcome === 'skipped')
+    return result.skipCause !== 'disk-faults' && (isCheckpoint || !mayYetGiveEvidence(result));
   return result.outcome !== 'inconclusive' || !result.wasOverloaded;
 }
 

@@ -57,7 +57,7 @@ export function checkpointsOf(
       const selection = {
         ...given,
         api,
-        search: given.search && { ...given.search, ...searching },
+        search: given.search && { ...given.search, ...searching, stopsAtLimit: true },
         isCheckpoint: true,
       };
       try {

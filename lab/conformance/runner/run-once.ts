@@ -45,7 +45,7 @@ export async function runOnce<Rule extends CheckName>(
   const interrupted = { result: interruptedResult(testCase), timingFailures: [] };
   if (isAborted()) return interrupted;
   await using harness = new Harness(options);
-  const outcome = await withinTimeBudget(testCase, harness, outcomeOf(testCase, harness, isStarter))
+  const outcome = await withinTimeBudget(harness, outcomeOf(testCase, harness, isStarter))
     .then((found) => unlessRecorderDied(found, harness))
     .catch((error: unknown) => {
       if (!isAborted()) throw error;

@@ -3,29 +3,28 @@
  * is on the cluster's clock, so it holds on every host, and is exact in virtual time.
  */
 import type { Harness } from '../harness/harness.ts';
-import type { CheckName } from '../harness/outcome.ts';
-import type { TestCase } from '../harness/test-case.ts';
 import type { TestOutcome } from './test-result.ts';
 
-/** For one attempt. A failure takes up to three, because its wait is followed by probes. */
+/** For one attempt, or one action of a reproducer. A failure can take several, because probes follow its wait. */
 const livenessTimeoutsMax = 10;
 
 /** A slow node may be correct, so the outcome after the budget names no rule. */
 export async function withinTimeBudget<Rule>(
-  { hasOwnFinalChecks }: TestCase<CheckName>,
-  { time }: Harness,
+  harness: Harness,
   running: Promise<TestOutcome<Rule>>,
 ): Promise<TestOutcome<Rule>> {
-  // A reproducer may have any number of actions.
-  if (hasOwnFinalChecks === true) return running;
+  const { time } = harness;
   const budgetMs = livenessTimeoutsMax * time.livenessTimeoutMs;
-  return (
-    (await time.within(running, budgetMs)) ?? {
-      outcome: 'inconclusive',
-      precondition: time.awaited ?? 'the test case runs to its end',
-      seen: `the test case used up its budget of ${Math.round(budgetMs / 1_000)} s`,
-      wasOverloaded: time.wasOverloaded,
-      isTimeout: true,
-    }
-  );
+  for (let begun = 0; begun < harness.stepNumber;) {
+    begun = harness.stepNumber;
+    const outcome = await time.within(running, budgetMs);
+    if (outcome !== undefined) return outcome;
+  }
+  return {
+    outcome: 'inconclusive',
+    precondition: time.awaited ?? 'the test case runs to its end',
+    seen: `the test case used up its budget of ${Math.round(budgetMs / 1_000)} s`,
+    wasOverloaded: time.wasOverloaded,
+    isTimeout: true,
+  };
 }

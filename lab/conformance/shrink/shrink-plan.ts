@@ -20,6 +20,7 @@ interface ShrinkOptions<Run> {
   readonly signal?: AbortSignal | undefined;
   /** A limit on runs gives the same result on every machine. */
   readonly runsMax?: number | undefined;
+  readonly isSpent?: () => boolean;
 }
 
 /** Names the failed property and its rule, such as `messages/one-vote-a-term`. Undefined if the run did not fail. */
@@ -56,7 +57,7 @@ export async function shrinkPlan<Run extends Judged>(
   };
   const shrinker = listShrinker(episode.actions, stillFails, {
     signal,
-    isSpent: (tried) => tried >= runsMax,
+    isSpent: (tried) => tried >= runsMax || options.isSpent?.() === true,
   });
   const keep = (isKept: (line: ScenarioLine, at: number) => boolean): Promise<boolean> => {
     const lines = shrinker.smallest.filter(isKept);

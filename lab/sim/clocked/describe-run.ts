@@ -21,10 +21,13 @@ export function describeRun(run: ClockedRun): string[] {
 
 /** Returns the actions that get a sentence. A stalled goroutine is described with the line in which it stalls. */
 export function describedActions({ scenario, performed }: ClockedRun): PerformedAction[] {
-  return performed.filter(
-    ({ action, hasSucceeded }) =>
-      action.kind !== 'stall' ||
-      (hasSucceeded && action.point === 'applyCh' && scenario.clerks === undefined),
+  // A node without goroutines cannot stall, and so has nothing to resume.
+  const hasStalled = performed.some(({ action, hasSucceeded }) => action.kind === 'stall' && hasSucceeded);
+  return performed.filter(({ action, hasSucceeded }) =>
+    action.kind === 'resume'
+      ? hasStalled
+      : action.kind !== 'stall' ||
+        (hasSucceeded && action.point === 'applyCh' && scenario.clerks === undefined),
   );
 }
 

@@ -53,7 +53,7 @@ export async function* findCounterexamples(
     let tried = 0;
     for await (const { test, trial } of trials) {
       if (signal.aborted) return;
-      simulator.requireWithinLimits?.(trial.limit);
+      simulator.requireWithinLimits?.(trial.limit, test.name);
       tried += 1;
       yield [test, await outcomeOf(simulator, test, trial, found)];
     }

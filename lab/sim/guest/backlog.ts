@@ -30,7 +30,8 @@ export class Backlog {
         'slow',
         `kept computing for more than ${this.#allowedMs} ms per event, last for a "${event}" event`,
       );
-    this.#meter = this.#ms < meteredFromMs ? undefined : (this.#meter ?? this.#guest.cpuMeter?.() ?? ownCpuMeter());
+    this.#meter =
+      this.#ms < meteredFromMs ? undefined : (this.#meter ?? this.#guest.cpuMeter?.() ?? ownCpuMeter());
   }
 }
 

@@ -2,8 +2,8 @@
 import { LimitExceeded, workOf, type Usage } from '../incarnation/limits.ts';
 import type { Effect } from './protocol.ts';
 
-/** The lab parses, copies and checks each character of an event or a response several times. */
-const workPerCharacter = 2;
+/** Of an event or a response. At this rate, long messages take the lab as long per unit as many short ones. */
+const charactersPerWork = 2;
 
 export class GuestUsage {
   readonly #usage: Usage;
@@ -19,7 +19,7 @@ export class GuestUsage {
    * @throws LimitExceeded
    */
   addEvent(effects: readonly Effect[], characters: number): void {
-    const work = workPerCharacter * characters + workOf.step * effects.length;
+    const work = Math.ceil(characters / charactersPerWork) + workOf.step * effects.length;
     for (const effect of effects) this.#note(activityOf(effect), work / effects.length);
     this.#usage.beginStep();
     this.#usage.addWork(work);

@@ -1,7 +1,7 @@
 /**
- * The limits that end a run of course code. Work is counted, never timed, so that a limit is reached at the same
- * moment on every machine. Its unit is one call or backward jump of the WebAssembly code. A typical cluster needs
- * two million per virtual second.
+ * The limits that end a simulated test. Work is counted, never timed, so that a limit is reached at the same moment
+ * on every machine. For course code, its unit is one call or backward jump of the WebAssembly code, and a typical
+ * cluster needs two million per virtual second. A guest is charged for its events and effects, and needs a third of that.
  */
 import type { ExceededLimit } from './program-run.ts';
 
@@ -12,10 +12,14 @@ export const workOf = { start: 500_000, step: 1_000, request: 15_000, frame: 200
 const stepWorkMax = 3e8;
 
 /** These limits are for a whole cluster, and grow with each virtual second. */
-const limits = {
+const courseLimits = {
   work: { initial: 4e8, perSecond: 3e7 },
   requests: { initial: 10_000, perSecond: 500 },
 };
+
+/** A unit of a guest's work takes longer, because its own instructions are not counted. */
+export const guestLimits = { ...courseLimits, work: { initial: 1e8, perSecond: 1e7 } };
+type Limits = typeof courseLimits;
 
 /** A longer request counts as several, because the capture keeps its entries. */
 const bytesPerRequest = 8_192;
@@ -45,10 +49,12 @@ export interface WorkBudget {
 export class Usage {
   readonly #nowNs: () => number;
   readonly #budget: WorkBudget;
+  readonly #limits: Limits;
   readonly #used = { work: 0, requests: 0 };
   #stepWork = 0;
 
-  constructor(nowNs: () => number, budget: WorkBudget = { max: Infinity, spent: 0 }) {
+  constructor(nowNs: () => number, budget: WorkBudget = { max: Infinity, spent: 0 }, limits = courseLimits) {
+    this.#limits = limits;
     this.#nowNs = nowNs;
     this.#budget = budget;
   }
@@ -68,7 +74,7 @@ export class Usage {
     if (this.#exceeds('work', work))
       throw new LimitExceeded(
         'run-work',
-        `exceeded the cluster's budget of ${describe('work', 'units of work')}`,
+        `exceeded the cluster's budget of ${describe(this.#limits.work, 'units of work')}`,
       );
     if (this.#stepWork > stepWorkMax)
       throw new LimitExceeded('step-work', `did more than ${describeWork(stepWorkMax)} without blocking`);
@@ -80,12 +86,12 @@ export class Usage {
     if (this.#exceeds('requests', Math.ceil(bytes / bytesPerRequest)))
       throw new LimitExceeded(
         'messages',
-        `exceeded the cluster's budget of ${describe('requests', 'requests')}, as in a retry loop without a pause`,
+        `exceeded the cluster's budget of ${describe(this.#limits.requests, 'requests')}, as in a retry loop without a pause`,
       );
   }
 
-  #exceeds(name: keyof typeof limits, amount: number): boolean {
-    const { initial, perSecond } = limits[name];
+  #exceeds(name: keyof Limits, amount: number): boolean {
+    const { initial, perSecond } = this.#limits[name];
     this.#used[name] += amount;
     return this.#used[name] > initial + (perSecond * this.#nowNs()) / 1e9;
   }
@@ -95,6 +101,6 @@ const count = (number: number): string => number.toLocaleString('en-US');
 
 export const describeWork = (work: number): string => `${count(work)} units of work`;
 
-function describe(name: keyof typeof limits, unit: string): string {
-  return `${count(limits[name].initial)} ${unit} plus ${count(limits[name].perSecond)} per virtual second`;
+function describe({ initial, perSecond }: Limits['work'], unit: string): string {
+  return `${count(initial)} ${unit} plus ${count(perSecond)} per virtual second`;
 }

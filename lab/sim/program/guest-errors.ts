@@ -1,7 +1,7 @@
 /** Stops the tests of a guest that does something which virtual time cannot run. */
 import type { RecordedEvent } from '../../formats/recording/recording.ts';
 import { findForbiddenCall } from '../guest/forbidden-calls.ts';
-import { GuestError, isGuest, type GuestProgram } from '../guest/guest.ts';
+import { GuestError, isGuest, type GuestProgram, type StoppedTest } from '../guest/guest.ts';
 import type { ExceededLimit, SourceLine } from '../incarnation/program-run.ts';
 import type { SimulatedProgram } from './simulated-program.ts';
 import { excerptOf, functionAt, sourcesOf } from '../incarnation/source-lines.ts';
@@ -11,6 +11,7 @@ export function errorAt(
   problem: string,
   at: SourceLine | undefined,
   action: string,
+  test?: StoppedTest,
 ): GuestError {
   const sources = sourcesOf(program.sources);
   const location = at && {
@@ -18,7 +19,7 @@ export function errorAt(
     function: functionAt(sources, at)?.name,
     excerpt: excerptOf(sources, at),
   };
-  return new GuestError(problem, location);
+  return new GuestError(problem, location, undefined, test);
 }
 
 /** @throws GuestError if a source file sleeps, starts a thread, or reads the real clock or real random numbers */
@@ -29,6 +30,8 @@ export function requireNoForbiddenCall(program: GuestProgram): void {
 
 const remedies: Readonly<Partial<Record<ExceededLimit['kind'], string>>> = {
   stuck: 'Look for a loop that never ends, or for a wait.',
+  slow: 'Look for a long loop, or for a list that grows with every event.',
+  'run-work': 'Look for something that it repeats on every tick or response, or that keeps growing.',
   protocol: 'See docs/reference/simulation-protocol.md, and do not print the character U+001E.',
   messages: 'Make sure that each retry differs from the request that was rejected, or waits for a tick.',
 };
@@ -37,15 +40,20 @@ const remedies: Readonly<Partial<Record<ExceededLimit['kind'], string>>> = {
 export function limitError(
   program: SimulatedProgram,
   limit: ExceededLimit | undefined,
+  test?: StoppedTest,
 ): GuestError | undefined {
   if (limit === undefined || !isGuest(program)) return undefined;
   const problem = [limit.message, remedies[limit.kind] ?? []].flat().join(' ');
-  return errorAt(program, problem, limit.at, `${limit.node} was here when the lab stopped it`);
+  return errorAt(program, problem, limit.at, `${limit.node} was here when the lab stopped it`, test);
 }
 
 /** @throws GuestError if a guest has exceeded a limit */
-export function requireWithinLimits(program: SimulatedProgram, limit: ExceededLimit | undefined): void {
-  const error = limitError(program, limit);
+export function requireWithinLimits(
+  program: SimulatedProgram,
+  limit: ExceededLimit | undefined,
+  test?: StoppedTest,
+): void {
+  const error = limitError(program, limit, test);
   if (error !== undefined) throw error;
 }
 

@@ -24,7 +24,7 @@ import { ProgramNode, type NodeEvents } from './program-node.ts';
 import { ProgramPeers } from './program-peers.ts';
 import type { ExceededLimit } from '../incarnation/program-run.ts';
 import { clusterToken } from '../incarnation/incarnation.ts';
-import { Usage } from '../incarnation/limits.ts';
+import { guestLimits, Usage } from '../incarnation/limits.ts';
 import { nameOf } from '../incarnation/source-lines.ts';
 import type { SimulatedProgram } from './simulated-program.ts';
 
@@ -37,6 +37,11 @@ export const deadlockNs = 5e9;
 const withStalls: Skip = {
   reason: 'the simulator stalled goroutines or lost messages, so a correct node can be slow or resend data',
   remedy: 'Run "raft-lab test --course" to check this.',
+};
+
+const withLosses: Skip = {
+  reason: 'the simulator lost or reordered messages, so a correct node can be slow or resend data',
+  remedy: 'Run "raft-lab test" to check this.',
 };
 
 interface SingleNodeSettings extends Pick<
@@ -84,6 +89,7 @@ export class ProgramCluster extends VirtualCluster<ProgramNode> implements Clust
   readonly exceededLimit: Promise<ExceededLimit>;
   /** Complete once the cluster is disposed. */
   readonly observed: Observations;
+  readonly #isGuest: boolean;
   readonly #context: ProgramContext;
   readonly #network: ProgramNetwork;
   readonly #exceeded = Promise.withResolvers<ExceededLimit>();
@@ -101,16 +107,16 @@ export class ProgramCluster extends VirtualCluster<ProgramNode> implements Clust
     const { seed, nodes, conditions } = options;
     const time = this.clock;
     this.exceededLimit = this.#exceeded.promise;
-    this.timingSkipped =
-      (stalls !== 'none' && !isGuest(program)) || conditions.network.lost + conditions.network.reordered > 0
-        ? withStalls
-        : undefined;
+    this.#isGuest = isGuest(program);
+    const isLossy = conditions.network.lost + conditions.network.reordered > 0;
+    if (isGuest(program)) this.timingSkipped = isLossy ? withLosses : undefined;
+    else this.timingSkipped = isLossy || stalls !== 'none' ? withStalls : undefined;
     this.observed = noObservations(isGuest(program) ? 0 : program.blocks.length);
     const allowed = new Set(typeof stalls === 'string' ? [] : stalls);
     this.#context = {
       ...options,
       time,
-      usage: new Usage(() => time.nowNs(), options.budget),
+      usage: new Usage(() => time.nowNs(), options.budget, isGuest(program) ? guestLimits : undefined),
       observed: this.observed,
       isFaulty: false,
       allowsStall: (id) => stalls === 'all' || allowed.has(id),
@@ -156,8 +162,8 @@ export class ProgramCluster extends VirtualCluster<ProgramNode> implements Clust
 
   protected async boot(node: ProgramNode): Promise<void> {
     const { id } = node;
-    // The first limit decides a test case. Each further attempt would take seconds to get stuck again.
-    if (this.#limit?.kind === 'stuck' && this.#fakePeers !== undefined)
+    // The first limit decides a guest's test case. Each further attempt would take seconds to reach it again.
+    if (this.#limit !== undefined && this.#isGuest && this.#fakePeers !== undefined)
       throw new NodeStartError(id, 'exited', this.#limit.message, node.output.tail);
     const [min, max] = this.#context.conditions.startMs;
     let where = '';

@@ -1,9 +1,11 @@
 /** Runs one test case, or one probe, on clusters of its own. */
+import type { Harness } from '../../conformance/harness/harness.ts';
+import { realNode } from '../../conformance/harness/settings.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import type { ProbedProfile, Starter } from '../../conformance/runner/node-profiles.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
-import { isGuest } from '../guest/guest.ts';
+import { isGuest, type StoppedTest } from '../guest/guest.ts';
 import type { ExceededLimit, SourceTrace } from '../incarnation/program-run.ts';
 import { programSingleNode, type ProgramCluster } from '../program/program-cluster.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
@@ -34,14 +36,39 @@ export async function runAlone(
   testCase: TestCase,
   signal: AbortSignal,
 ): ReturnType<RunCase> {
-  const end = await withNewRunner(options, (runner) => runWithProfile(runner, profile, testCase, { signal }));
-  return 'limit' in end ? beyondLimit(options.program, testCase, end.limit) : end.result;
+  let progress: string | undefined;
+  const run: TestCase['run'] = (harness) => {
+    void harness.cluster.exceededLimit?.then(() => (progress ??= progressOf(harness)));
+    return testCase.run(harness);
+  };
+  const end = await withNewRunner(
+    options,
+    (runner) => runWithProfile(runner, profile, { ...testCase, run }, { signal }),
+    () => ({ name: `the test case ${testCase.name}`, progress }),
+  );
+  return 'limit' in end
+    ? beyondLimit(options.program, testCase, end.limit)
+    : end.result && { ...end.result, testCase };
 }
+
+/** Returns undefined for an earlier attempt on the same cluster. */
+function progressOf({ time, judge }: Harness): string | undefined {
+  if (time.isOver) return undefined;
+  if (time.awaited !== undefined) return `while it waited for "${time.awaited}"`;
+  const input = judge.transcript.lines.findLast(({ to }) => to === realNode);
+  return input && `after "${input.says}" from ${input.from}`;
+}
+
+const probe = (): StoppedTest => ({
+  name: 'the probe before the test cases',
+  progress: 'which elects n1 and sends it writes',
+});
 
 /** Returns the result of `use`, or the limit of the simulator that the node exceeded. */
 export async function withNewRunner<Result>(
   { program, starter, work, traced }: RunnerOptions,
   use: (runner: TestRunner) => Promise<Result>,
+  stoppedTest = probe,
 ): Promise<Ended<Result>> {
   const [clusters, recordsStacks] = [traced ?? [], traced !== undefined];
   const open = programSingleNode(program, seed, { recordsStacks, budget: work.caseBudget() });
@@ -69,7 +96,7 @@ export async function withNewRunner<Result>(
     await Promise.allSettled([withNewRunner({ program, starter, work, traced: again }, use)]);
     return again[clusters.findIndex((cluster) => cluster.limit !== undefined)]?.observed.events ?? [];
   };
-  if (!recordsStacks) await requireWithinLimitsOrRecord(program, limit, replay);
+  if (!recordsStacks) await requireWithinLimitsOrRecord(program, limit, stoppedTest(), replay);
   if (limit !== undefined) return { limit };
   if (end.status === 'rejected') throw end.reason;
   return { result: end.value };

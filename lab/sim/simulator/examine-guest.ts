@@ -42,7 +42,11 @@ export async function examineGuest(
   await using cluster = openCluster(program, recordsStacks);
   const findings: CheckFinding[] = [];
   const exceeded = new AbortController();
-  void cluster.exceededLimit.then(() => exceeded.abort());
+  let running = checks.at(-1);
+  void cluster.exceededLimit.then(() => {
+    running = checks[findings.length] ?? running;
+    exceeded.abort();
+  });
   const options = {
     checks,
     limits: { leaderMs: courseworkLeaderMs, ...(recordsStacks && { callMs: tracedCallMs }) },
@@ -55,7 +59,8 @@ export async function examineGuest(
   const { features } = await examinedFeatures(cluster, defaultLimits.callMs);
   const replay = async () =>
     (await examineGuest(program, checks, signal, { recordsStacks: true })).trace.events;
-  if (!recordsStacks) await requireWithinLimitsOrRecord(program, cluster.limit, replay);
+  const test = { name: `the API check ${running?.name}`, progress: `which expects: ${running?.says}` };
+  if (!recordsStacks) await requireWithinLimitsOrRecord(program, cluster.limit, test, replay);
   return {
     findings,
     features,
@@ -80,7 +85,13 @@ async function shortRun(
   const request = { method: 'PUT', path: '/registers/x', body: '{"value":"one"}', timeoutMs: 200 } as const;
   await Promise.allSettled(cluster.nodes.map((node) => cluster.endpoint(node, 'clients').send(request)));
   const replay = async () => (await shortRun(program, true)).events;
-  if (!recordsStacks) await requireWithinLimitsOrRecord(program, cluster.limit, replay);
+  if (!recordsStacks)
+    await requireWithinLimitsOrRecord(
+      program,
+      cluster.limit,
+      { name: 'a short run with an election and a write' },
+      replay,
+    );
   return cluster.observed;
 }
 

@@ -53,6 +53,7 @@ export function goSimulator(program: GoProgram, origin?: Origin): Simulator {
     replacesCluster: true,
     toolchain: toolchainOf(program),
     shrinkRunsMax: 50,
+    shrinkWorkMax: 1e10,
     planLimits: () => coursePlanLimits,
     run: (request) => traceableRun(program, request, notesOn),
     runClocked: (...run) =>

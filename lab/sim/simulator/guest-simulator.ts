@@ -36,6 +36,7 @@ export function guestSimulator(
     forbiddenCall: call && `${call.file}:${call.line}: ${call.problem}`,
     ...(isStarter && { planFaults: simulatedStarterFaults }),
     shrinkRunsMax: 50,
+    shrinkWorkMax: 8e7,
     planLimits: () => guestPlanLimits,
     run: (request) => traceableRun(program, request),
     runClocked: (...run) =>
@@ -47,11 +48,17 @@ export function guestSimulator(
       const traced = { ...runOptionsOf(request), recordsStacks: true };
       const replay = async () => (await simulateProgram(program, traced)).events;
       // After a violation, even correct code may retry for ever. The violation is then the finding.
-      const isConsequence = run.limit?.kind === 'messages' && run.judgement.exitCode === 1;
-      if (!isConsequence) await requireWithinLimitsOrRecord(program, run.limit, replay);
+      const isConsequence =
+        (run.limit?.kind === 'messages' || run.limit?.kind === 'run-work') && run.judgement.exitCode === 1;
+      const test = {
+        name: `seed ${request.plan.seed}`,
+        progress: `after ${((run.limit?.atNs ?? 0) / 1e9).toFixed(1)} s of virtual time`,
+      };
+      if (!isConsequence) await requireWithinLimitsOrRecord(program, run.limit, test, replay);
       if (digest !== run.digest) throw await nondeterminism(program, replay);
     },
-    requireWithinLimits: (limit) => requireWithinLimits(program, limit),
+    requireWithinLimits: (limit, scenario) =>
+      requireWithinLimits(program, limit, { name: `the scenario ${scenario}` }),
     requireDeterministic: () => (determinism ??= requireDeterministic(program)),
     sourceHint: () => describeUnboundCallback(sources) ?? describeUnreadField(sources),
   };

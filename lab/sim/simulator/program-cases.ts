@@ -15,7 +15,7 @@ import { runAlone, withNewRunner, type Ended, type RunCase } from './case-runner
 import { locateCase, located, traceOf, traceOfProbe, type Locate } from './replay-case.ts';
 import { runInTurn } from './separate-cases.ts';
 import { beyondLimit, failIfHung, prolonged } from './stuck-cases.ts';
-import { SuiteWork } from './suite-work.ts';
+import { SuiteWork, workMaxOf } from './suite-work.ts';
 
 /** By whether the profile has a snapshot. The checkpoints of one call share them. */
 const guestProfiles = new WeakMap<SimulatedProgram, Map<boolean, Ended<ProbedProfile>>>();
@@ -35,7 +35,7 @@ export async function* testProgram(
   signal: AbortSignal,
   byNames?: Locate,
   starter?: Starter,
-  work = new SuiteWork(program),
+  work = new SuiteWork(program, workMaxOf(program, starter !== undefined)),
 ): AsyncGenerator<TestResult> {
   const options = { program, starter, work };
   /** By whether the probe has a snapshot. */

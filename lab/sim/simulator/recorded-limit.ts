@@ -1,5 +1,5 @@
 import type { RecordedEvent } from '../../formats/recording/recording.ts';
-import { GuestError } from '../guest/guest.ts';
+import { GuestError, type StoppedTest } from '../guest/guest.ts';
 import type { ExceededLimit } from '../incarnation/program-run.ts';
 import { locate } from '../locate/locate.ts';
 import { limitError } from '../program/guest-errors.ts';
@@ -13,9 +13,10 @@ import type { SimulatedProgram } from '../program/simulated-program.ts';
 export async function requireWithinLimitsOrRecord(
   program: SimulatedProgram,
   limit: ExceededLimit | undefined,
+  test: StoppedTest,
   replay: () => Promise<readonly RecordedEvent[]>,
 ): Promise<void> {
-  const error = limitError(program, limit);
+  const error = limitError(program, limit, test);
   if (error === undefined) return;
   if (limit?.kind !== 'stuck' && limit?.kind !== 'messages') throw error;
   const all = await replay();
@@ -32,5 +33,5 @@ export async function requireWithinLimitsOrRecord(
     { node: limit.node, limit },
     () => error.location,
   );
-  throw new GuestError(error.problem, error.location ?? location, recording);
+  throw new GuestError(error.problem, error.location ?? location, recording, test);
 }

@@ -19,12 +19,19 @@ export interface SeedVerdict {
   readonly failed: readonly PropertyResult[];
   /** The expected failures that occurred. */
   readonly expected: Comparison['expected'];
+  readonly hasExceededLimit?: true;
 }
 
 export type SeedResult = SeedVerdict & Pick<SimulatedRun, 'digest' | 'blockCounts' | 'work'>;
 
-export function seedResult({ judgement, digest, blockCounts, work = 0 }: SimulatedRun): SeedResult {
-  return { ...seedVerdict(reportedJudgement(judgement)), digest, work, ...(blockCounts && { blockCounts }) };
+export function seedResult({ judgement, digest, blockCounts, limit, work = 0 }: SimulatedRun): SeedResult {
+  return {
+    ...seedVerdict(reportedJudgement(judgement)),
+    digest,
+    work,
+    ...(limit && { hasExceededLimit: true }),
+    ...(blockCounts && { blockCounts }),
+  };
 }
 
 export function seedVerdict({ facts, verdict, properties, comparison }: Judgement): SeedVerdict {

@@ -73,6 +73,8 @@ export interface Simulator {
   /** Set if the node has goroutines, which a search for races can stall. */
   readonly stallable?: GoProgram;
   readonly shrinkRunsMax: number;
+  /** No further run of one failure's shrinking begins after this much work. */
+  readonly shrinkWorkMax?: number;
   planLimits(seed: number): PlanLimits;
   run(request: SimulationRequest): Promise<SimulatedRun>;
   /** Runs a scenario in which each node has its own clock. */
@@ -91,7 +93,7 @@ export interface Simulator {
    */
   requireValid?(run: SimulatedRun, request: SimulationRequest, digest?: string): Promise<void>;
   /** @throws GuestError if a run has ended at a limit. For a node without this method, that run is only inconclusive. */
-  requireWithinLimits?(limit: ClockedRun['limit']): void;
+  requireWithinLimits?(limit: ClockedRun['limit'], scenario: string): void;
   /** @throws GuestError if two short runs with the same seed differ */
   requireDeterministic?(): Promise<void>;
   /** Returns a remark on the source that may explain an unfinished step. */

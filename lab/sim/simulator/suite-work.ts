@@ -1,4 +1,4 @@
-/** Limits the work of course code in each test case, and in all test cases together. A guest counts no work. */
+/** Limits the work of a node in each test case, and in all test cases together. */
 import { isGuest } from '../guest/guest.ts';
 import { describeWork, type WorkBudget } from '../incarnation/limits.ts';
 import type { ExceededLimit, SourceLine } from '../incarnation/program-run.ts';
@@ -9,13 +9,19 @@ import type { SimulatedProgram } from '../program/simulated-program.ts';
 /** A test case has room for the two attempts that confirm an endless loop. The sample needs a quarter of the suite's. */
 const defaultWorkMax = { testCase: 5e8, suite: 1.5e9 };
 
+/** A guest's first excess ends its suite. A checkpoint needs less, because it does not repeat a timeout. */
+export function workMaxOf(program: SimulatedProgram, isCheckpoint: boolean): typeof defaultWorkMax {
+  if (!isGuest(program)) return defaultWorkMax;
+  return { testCase: isCheckpoint ? 1e8 : defaultWorkMax.testCase, suite: Infinity };
+}
+
 export class SuiteWork {
   readonly #blocks: readonly SourceLine[];
   readonly #max: typeof defaultWorkMax;
   #blockCounts: readonly number[] = [];
   #spent = 0;
 
-  constructor(program: SimulatedProgram, max = defaultWorkMax) {
+  constructor(program: SimulatedProgram, max: typeof defaultWorkMax) {
     this.#blocks = isGuest(program) ? [] : program.blocks;
     this.#max = max;
   }

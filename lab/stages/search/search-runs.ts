@@ -9,7 +9,7 @@ import { addRun, concludeSearch, emptyTally, type SearchEvidence, type SearchRes
 
 export async function searchRuns(
   searcher: Searcher,
-  { seeds, workMax, kindOf = searcher.kindOf, reportsPass }: Search,
+  { seeds, workMax, kindOf = searcher.kindOf, reportsPass, stopsAtLimit }: Search,
   signal: AbortSignal,
 ): Promise<SearchResult> {
   using _ = { [Symbol.dispose]: () => searcher.release?.() };
@@ -33,6 +33,7 @@ export async function searchRuns(
     first[run.verdict] ??= run;
     if (isWorthKeeping(before, tally)) await run.keep?.();
     if (first[run.verdict] !== run) await run.discard?.();
+    if (stopsAtLimit === true && run.hasExceededLimit === true) break;
   }
   const doubted = searcher.requiresEach ? (first.error ?? first.undecided) : undefined;
   const other = doubted ?? (reportsPass === true && !signal.aborted ? first.pass : undefined);

@@ -35,7 +35,9 @@ export interface Search {
   readonly stalls?: boolean;
   /** The rules that the search goes on past. By default, those that an earlier stage has shown to be harmless. */
   readonly ignoredRules?: readonly RaftRuleName[];
-  /** The search ends with the seed at which course code has done this much work (`lab/sim/incarnation/limits.ts`). */
+  /** Whether the search ends with the first seed that exceeds its budget, although a later one might prove a bug. */
+  readonly stopsAtLimit?: boolean;
+  /** The search ends with the seed at which the nodes have done this much work (`lab/sim/incarnation/limits.ts`). */
   readonly workMax?: number;
   readonly workers?: number;
   /** The command that replays `folder`. If it is set, each reported run is stored there as `seed-N`. */

@@ -14,7 +14,8 @@ import { LabError } from '../../support/lab-error.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import { planOfFailedScenario } from '../shrink/failed-scenario-plan.ts';
-import { shrinkInSimulator, shrinkRunsMax } from '../shrink/shrink-in-simulator.ts';
+import { ShrinkBudget } from '../shrink/shrink-budget.ts';
+import { shrinkInSimulator } from '../shrink/shrink-in-simulator.ts';
 import { interrupted, type StageContext } from '../stage.ts';
 import type { SimulatedInfo, Store } from '../testbed/store.ts';
 import type { Search } from './search.ts';
@@ -54,11 +55,13 @@ export async function simulatedRunStage(
   let { shrunkScenario } = options;
   if (shrink && keepsPlan !== true && whole.judgement.verdict === 'fail') {
     onProgress?.(`Seed ${plan.seed} failed. Searching for the faults that it needs; Ctrl-C skips this.`);
-    run = await shrinkPlan(whole, (smaller) => simulator.run({ ...request, plan: smaller }), {
+    const budget = new ShrinkBudget(simulator);
+    run = await shrinkPlan(whole, (smaller) => budget.run({ ...request, plan: smaller }), {
       signal,
-      runsMax: shrinkRunsMax(simulator, whole),
+      runsMax: simulator.shrinkRunsMax,
+      isSpent: budget.isSpent,
     });
-    shrunkScenario = await shrinkInSimulator(simulator, context, { ...run, mode });
+    shrunkScenario = await shrinkInSimulator(simulator, context, { ...run, mode }, budget);
     if ('text' in shrunkScenario) {
       const shortest = await simulator.run({
         ...request,

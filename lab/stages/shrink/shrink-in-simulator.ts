@@ -2,31 +2,27 @@
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
 import type { SimulatedRun, RunMode, Simulator } from '../../sim/simulator/simulator.ts';
 import type { StageContext } from '../stage.ts';
+import { ShrinkBudget } from './shrink-budget.ts';
 import { describeWait, shrinkScenario } from './shrink-scenario.ts';
 import type { ScenarioRunner } from './trials.ts';
 
-/** About this much work goes into shrinking a plan, and at most as much into its scenario. */
-const shrinkWorkMax = 5e9;
-
-export function shrinkRunsMax(simulator: Simulator, { work = 0 }: Pick<SimulatedRun, 'work'>): number {
-  return Math.min(simulator.shrinkRunsMax, Math.floor(shrinkWorkMax / work));
-}
-
-/** @param ms the user's time limit, which replaces the budget of runs */
+/** @param limit the user's time limit in milliseconds, or else the budget */
 export function shrinkInSimulator(
   simulator: Simulator,
   { signal: stop, expected, onProgress }: StageContext,
-  { mode, ...failed }: Pick<SimulatedRun, 'judgement' | 'work'> & { readonly mode: RunMode },
-  ms?: number,
+  { mode, ...failed }: Pick<SimulatedRun, 'judgement'> & { readonly mode: RunMode },
+  limit: number | ShrinkBudget = new ShrinkBudget(simulator),
 ): Promise<ShrunkScenario> {
+  const [ms, budget] = typeof limit === 'number' ? [limit] : [undefined, limit];
   onProgress?.(`Seed ${failed.judgement.facts.plan.seed} failed. ${describeWait(ms)}`);
   const runner: ScenarioRunner = {
     isExact: true,
     lanes: 1,
-    runsMax: ms === undefined ? shrinkRunsMax(simulator, failed) : Infinity,
+    runsMax: ms === undefined ? simulator.shrinkRunsMax : Infinity,
+    isSpent: budget?.isSpent,
     async run(plan, signal) {
-      const { judgement, limit } = await simulator.run({ plan, mode, expected, signal });
-      return limit === undefined ? judgement : undefined;
+      const run = await (budget ?? simulator).run({ plan, mode, expected, signal });
+      return run.limit === undefined ? run.judgement : undefined;
     },
   };
   return shrinkScenario(failed.judgement, runner, { signal: stop, ms });

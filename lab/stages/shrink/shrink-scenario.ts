@@ -79,11 +79,15 @@ export async function shrinkScenario(
   const whole = withTimeLimit(signal, ms);
   const attempt: Attempt<Draft> = async (draft, cancelled) =>
     (await trials.fails(draft, cancelled)) ? draft : undefined;
-  const options = { lanes, signal: search, isSpent: () => trials.runs >= runsMax, keyOf: textOf };
+  const isSpent = (): boolean => trials.runs >= runsMax || runner.isSpent?.() === true;
+  const options = { lanes, signal: search, isSpent, keyOf: textOf };
   // The failed run was the first trial of its own scenario.
   if (own !== undefined) Object.assign(trials.recordOf(own), { started: 1, runs: 1, failures: 1 });
+  // The first draft always runs, because that of an episode fails for certain.
+  const guess: Attempt<Draft> = async (...args) =>
+    trials.runs > 0 && isSpent() ? undefined : await attempt(...args);
   const first =
-    own ?? (await race(startingDrafts(failed, isExact).slice(0, runsMax), attempt, { lanes, signal: whole }));
+    own ?? (await race(startingDrafts(failed, isExact).slice(0, runsMax), guess, { lanes, signal: whole }));
   if (first !== undefined) {
     let best = first;
     let isMinimal = false;

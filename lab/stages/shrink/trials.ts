@@ -15,6 +15,8 @@ export interface ScenarioRunner {
   readonly isExact: boolean;
   readonly lanes: Lanes;
   readonly runsMax?: number;
+  /** Whether the runs so far have used up a budget of work. */
+  readonly isSpent?: (() => boolean) | undefined;
   /** Writes no report. Resolves with undefined if the plan cannot run. */
   run(plan: Plan, cancelled: AbortSignal): Promise<Judgement | undefined>;
   /** Gets a failed run of the final scenario, if there was one, to explain the failure with. */
