@@ -33,7 +33,7 @@ async function writeReport(name: string): Promise<string> {
   const { html, headline, correctBehaviour } = await sampleReport(name);
   await write(`files/docs/reports/${name}.html`, html);
   const link = `[A node that ${mutant.does}](../reports/${name}.html){target="_self"}`;
-  return [`- ${link} (${mutant.source})`, headline, correctBehaviour].join('\\\n  ');
+  return [`- ${link} (${mutant.source})`, headline, correctBehaviour ?? []].flat().join('\\\n  ');
 }
 
 async function writeTutorial(target: string): Promise<void> {

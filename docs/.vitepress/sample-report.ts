@@ -13,10 +13,11 @@ const seedsMax = 20;
 interface SampleReport {
   readonly html: string;
   readonly headline: string;
-  readonly correctBehaviour: string;
+  /** Undefined if the evidence proves no rule. */
+  readonly correctBehaviour: string | undefined;
 }
 
-/** Simulates a mutant with one seed after another, until a run fails and the lab names the violated rule. */
+/** Simulates a mutant with one seed after another, until a run fails. */
 export async function sampleReport(name: string): Promise<SampleReport> {
   // The reference node's assertions would crash the mutant before the lab detects its bug.
   assertions.areOn = false;
@@ -25,7 +26,7 @@ export async function sampleReport(name: string): Promise<SampleReport> {
     const options = { ...simDefaults, seed, blackBox: true, traced: true };
     const { judgement, virtualSeconds } = await simulate(options, mutant);
     const story = buildStory(judgement);
-    if (story?.correctBehaviour === undefined) continue;
+    if (story === undefined) continue;
     const info: RunInfo = {
       runId: name,
       cluster: 'sim',
@@ -38,8 +39,8 @@ export async function sampleReport(name: string): Promise<SampleReport> {
     return {
       html: renderHtml(judgement, renderResults(judgement, info), info),
       headline: story.headline.en,
-      correctBehaviour: story.correctBehaviour.en,
+      correctBehaviour: story.correctBehaviour?.en,
     };
   }
-  throw new Error(`none of ${seedsMax} runs of the mutant ${name} reported a violated Raft rule`);
+  throw new Error(`none of ${seedsMax} runs of the mutant ${name} failed`);
 }
