@@ -49,7 +49,7 @@ test('no story contradicts its history, or hides a fault of its time', async () 
 
 test.each([
   ['omits a heal', (text: string) => text.replace(/ until [\d.]+ s/, '')],
-  ['names the wrong node', (text: string) => text.replace('partitions n3', 'partitions n2')],
+  ['names another node', (text: string) => text.replace('partitions n3', 'partitions n2')],
   ['omits a fault', (text: string) => text.replace(/^The lab.*/, '')],
 ])('the check notices a story that %s', (_, change) => {
   const cut = { kind: 'partition', shape: 'isolate', target: 'n3', cut: 'close' } as const;

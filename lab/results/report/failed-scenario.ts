@@ -26,8 +26,8 @@ export function failedScenario(judgement: Judgement): ReturnType<typeof scenario
 export const shrunkRunFolder = 'shrunk';
 
 export const unshrunkCaveat: Text = {
-  en: 'These faults were active, but may not be the cause.',
-  zh: '这些故障当时处于生效状态，但未必是原因。',
+  en: 'The faults above were active, but may not be the cause.',
+  zh: '上面的故障当时处于生效状态，但未必是原因。',
 };
 
 /** Says what the story's faults are: a shrunk scenario, or merely those that were active. */

@@ -52,9 +52,6 @@ export function withContext(
     faults.find(({ kind, nodes, fromNs }) => kind === 'kill' && fromNs === atNs && nodes.includes(exited));
   const exits = new Set(evidence.map(downtimeOf));
   return [
-    ...faults
-      .filter((fault) => !exits.has(fault))
-      .map((fault): StoryEvent => ({ ...faultEvent(fault, endNs), isFault: true })),
     ...observed,
     ...evidence.map((event): StoryEvent => {
       const downtime = event.mark === 'symptom' ? downtimeOf(event) : undefined;
@@ -64,6 +61,10 @@ export function withContext(
         isEvidence: true,
       };
     }),
+    // In virtual time, a fault begins at the very time of the event that it waited for.
+    ...faults
+      .filter((fault) => fault.fromNs < endNs && !exits.has(fault))
+      .map((fault): StoryEvent => ({ ...faultEvent(fault, endNs), isFault: true })),
   ].toSorted((a, b) => a.atNs - b.atNs);
 }
 

@@ -82,14 +82,14 @@ function* findStaleResponses(
     const acknowledged = keyOperations
       .flatMap((operation) => {
         const write = hasWritten(operation.completion) ? appliedWriteOf(operation, writes) : undefined;
-        return write === undefined ? [] : [{ ...write, endNs: operation.endNs }];
+        return write === undefined ? [] : [{ ...write, endLine: operation.completion?.index ?? Infinity }];
       })
-      .toSorted((a, b) => a.endNs - b.endNs);
+      .toSorted((a, b) => a.endLine - b.endLine);
     let next = 0;
     let missed: AppliedWrite | undefined;
     let found = 0;
     for (const operation of keyOperations) {
-      for (; (acknowledged[next]?.endNs ?? Infinity) < operation.startNs; next += 1) {
+      for (; (acknowledged[next]?.endLine ?? Infinity) < operation.invoke.index; next += 1) {
         const write = acknowledged[next];
         if (write !== undefined && write.index > (missed?.index ?? 0)) missed = write;
       }
