@@ -35,6 +35,7 @@ const slips = {
   neverLeads: ['this.becomeLeader();', '{}'],
   neverCommits: ['this.matchIndex.set(peer, index);', ''],
   neverResponds: ['client?.respond(result);', ''],
+  forgetsLog: ['this.log.push(...record.entries);', ''],
   ignoresHigherTerm: ['this.observeTerm(response.term);', ''],
 } as const;
 
@@ -44,6 +45,7 @@ test.each([
   ['neverCampaigns', '1.1', 'one-leader', 'voters-campaign'],
   ['neverLeads', '1.1', 'one-leader', 'leader-serves'],
   ['neverCommits', '2.1', 'reads-what-was-written', 'commits-what-quorum-holds'],
+  ['forgetsLog', '3.1', 'restart-keeps-data', 'log-remembered'],
   ['neverResponds', '2.1', 'minority-does-not-matter', 'clients-answered'],
 ] as const)('%s at step %s: %s proves the rule %s', async (slip, step, check, rule) => {
   expect((await screenOf(step, check, slips[slip])).rows.get('rule')).toBe(describeRule(rule));

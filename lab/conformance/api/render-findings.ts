@@ -70,6 +70,7 @@ export function findingsToJson(findings: readonly CheckFinding[], exitCode: Exit
     ...finding,
     outcome: storedOutcomes[finding.outcome],
     recording: undefined,
+    provenRule: undefined,
   }));
   return `${JSON.stringify({ exitCode, findings: stored }, undefined, 2)}\n`;
 }

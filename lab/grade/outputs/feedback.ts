@@ -84,9 +84,9 @@ function bugsOf(item: ReviewedItem, grade: ReviewedGrade): Fact[][] {
   return leads.length === 0 ? bugs : [...bugs, known({ 'also check': [caveat, ...leads].join('\n') })];
 }
 
-/** A crash or a timeout does not show that the test case's rule is violated. */
-function describeLead({ property, rule, symptom, source }: ItemFinding): string {
-  const what = symptom === undefined && isRaftRule(rule) ? describeRule(rule) : symptom;
+/** Says what happened, because the rule under which a failure is filed need not be violated. */
+function describeLead({ property, seen, symptom, source }: ItemFinding): string {
+  const what = symptom ?? seen;
   return `${property}${source === undefined ? '' : `, at ${source}`}${what === undefined ? '' : `: ${what}`}`;
 }
 

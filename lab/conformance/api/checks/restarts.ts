@@ -67,8 +67,11 @@ async function survivesRestart(nodes: ExaminedNodes, how: 'kill' | 'stop'): Prom
     const after = await statusOfLeader(nodes);
     if (!(error instanceof Mismatch) || after === undefined) throw error;
     const exchanges = [first, before, response, after];
+    const hint = lostWriteHint(before, after);
+    const isInLog = (jsonObjectOf(before)?.snapshotIndex ?? 0) === 0;
     throw new Mismatch(error.expected, error.seen, exchanges, {
-      hint: lostWriteHint(before, after),
+      hint,
+      ...(hint === lostWriteHints.notPersisted && isInLog && { provenRule: 'log-remembered' }),
       summary: `after a write and a restart of all nodes, ${error.overrides.summary}`,
     });
   }
