@@ -2,8 +2,6 @@
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import type { Call } from '../../formats/history/rpc.ts';
-import { isAppend, isVoteRequest, lastIndexIn } from '../harness/calls.ts';
-import { isGrant } from '../harness/witness.ts';
 import { ruleOfStalledWrite } from '../stalled-write.ts';
 import type { Exchange } from './exchange.ts';
 
@@ -15,7 +13,11 @@ interface Request {
 }
 
 function requestsIn(messages: readonly MessageLine[]): Request[] {
-  const granted = new Set(messages.flatMap((line) => ('re' in line && isGrant(line.answer) ? line.re : [])));
+  const granted = new Set(
+    messages.flatMap((line) =>
+      're' in line && (line.answer.voteGranted ?? line.answer.success) === true ? line.re : [],
+    ),
+  );
   return messages.flatMap((line) => ('call' in line ? { ...line, isGranted: granted.has(line.id) } : []));
 }
 
@@ -34,10 +36,10 @@ export function ruleOfFailedElection(
   const terms = [...Map.groupBy(requests, ({ from, call }) => `${from} ${call.term}`).values()].map(
     (sent) => ({
       hasWon: hasMajority(
-        sent.filter(({ call }) => isVoteRequest(call)),
+        sent.filter(({ call }) => call.type === 'RequestVote' && call.preVote !== true),
         voters,
       ),
-      hasLed: sent.some(({ call }) => isAppend(call)),
+      hasLed: sent.some(({ call }) => call.type === 'AppendEntries'),
     }),
   );
   if (terms.some(({ hasWon, hasLed }) => hasLed && !hasWon)) return 'elected-by-quorum';
@@ -57,10 +59,12 @@ export function ruleOfExchange(
   const sent = requestsIn(messages).filter(({ from }) => from === node);
   return ruleOfStalledWrite({
     value,
-    appends: sent.map(({ call }) => call).filter(isAppend),
+    appends: sent.map(({ call }) => call).filter((call) => call.type === 'AppendEntries'),
     isOnMajority: (index) =>
       hasMajority(
-        sent.filter(({ call }) => isAppend(call) && lastIndexIn(call) >= index),
+        sent.filter(
+          ({ call }) => call.type === 'AppendEntries' && call.prevLogIndex + call.entries.length >= index,
+        ),
         voters,
       ),
   });

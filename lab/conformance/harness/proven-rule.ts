@@ -5,9 +5,9 @@
  * failure. Every failure has one, even a crash.
  */
 import type { ViolationError } from '../../check/invariants/violation.ts';
+import type { Impact } from '../../check/rules/impacts.ts';
 import { raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
 import { CaseViolation, Inconclusive, raftRuleOf, type CheckName } from './outcome.ts';
-import type { TestCase } from './test-case.ts';
 
 /** Null for an observation that no rule describes, or that several rules explain. */
 type Proof = RaftRuleName | null;
@@ -18,7 +18,14 @@ interface LogEvidence {
   readonly hasWrongLog: boolean;
 }
 
-type Tested = Pick<TestCase<CheckName>, 'rule' | 'proves' | 'impact' | 'needs'>;
+/** The part of `TestCase` that matters here. */
+interface Tested {
+  readonly rule: CheckName;
+  readonly proves?: Proof;
+  readonly impact?: Impact;
+  readonly needs?: readonly string[];
+}
+
 type Ending = ViolationError | Inconclusive;
 const statedProofs = new WeakMap<Ending, Proof>();
 
