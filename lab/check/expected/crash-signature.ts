@@ -12,6 +12,7 @@ export function crashSignature(output: string): string {
     .replaceAll(/[\w/]+/g, (word) => (/\d/.test(word) ? '#' : word))
     .slice(0, lengthMax)
     .trim();
-  const place = exception?.frame?.function;
+  // Users' files of expected failures contain this function.
+  const place = exception?.ownFrame?.function;
   return place === undefined ? message : `${message}, in ${place}`;
 }

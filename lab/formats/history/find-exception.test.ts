@@ -35,6 +35,47 @@ test.each([
   expect(findException(log, 'last')).toEqual(findException(log));
 });
 
+test.each([
+  ['Go', printed('go-library'), 'log.go', 'main.go'],
+  [
+    'Python',
+    'Traceback (most recent call last):\n  File "/src/kv.py", line 3, in serve\n  File "/env/lib/python3.12/site-packages/raft/log.py", line 9, in load\n  File "/usr/lib/python3.12/json/decoder.py", line 5, in decode\nValueError: no value',
+    'log.py',
+    'kv.py',
+  ],
+  [
+    'Node.js',
+    'Error: no entry\n    at read (node:fs:1:1)\n    at load (/src/node_modules/raft/log.js:9:1)\n    at serve (/src/kv.js:3:1)',
+    'log.js',
+    'kv.js',
+  ],
+  [
+    'Rust',
+    "thread 'main' panicked at /home/ada/.cargo/registry/raft/log.rs:9:1:\nno entry\nstack backtrace:\n   0: kv::serve\n      at ./src/kv.rs:3:1",
+    'log.rs',
+    'kv.rs',
+  ],
+  [
+    'C++',
+    'ERROR: AddressSanitizer: SEGV\n    #0 0x1 in at /usr/include/c++/12/array:5\n    #1 0x2 in load /usr/include/raft/log.h:9\n    #2 0x3 in serve /src/kv.cc:3',
+    'log.h',
+    'kv.cc',
+  ],
+  [
+    'Java',
+    'java.lang.IllegalStateException\n\tat org.raft.Preconditions.check(Preconditions.java:5)\n\tat org.raft.Log.load(Log.java:9)\n\tat Kv.serve(Kv.java:3)',
+    'Log.java',
+    undefined,
+  ],
+])("finds a library's line that failed in %s", (_, log, failed, own) => {
+  const { frame, caller } = findException(log) ?? {};
+  expect([frame, caller].map((each) => each?.file.split('/').at(-1))).toEqual([failed, own]);
+});
+
+test("the frame that identifies an expected crash is the node's own", () => {
+  expect(findException(printed('go-library'))?.ownFrame?.function).toBe('main.main');
+});
+
 test('quotes the source line where the language prints it', () => {
   const sources = ['python-thread', 'node-syntax'].map((name) => findException(printed(name))?.frame?.source);
   expect(sources).toEqual(['candidate = request["candidateId"]', 'return 1;']);

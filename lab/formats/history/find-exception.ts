@@ -3,13 +3,17 @@
  * errors, so the result is only shown. It never affects a verdict.
  */
 import { redact } from '../../support/secrets.ts';
-import { traceFormats, type Frame } from './stack-traces.ts';
+import { traceFormats, type Frame, type TraceFormat } from './stack-traces.ts';
 
 export interface PrintedException {
   /** Such as "KeyError: 'term'". */
   readonly message: string;
-  /** The innermost frame in the node's own code, or else the innermost frame. */
+  /** The line that failed, in the node or in a dependency: not in the runtime, a logger or an assertion function. */
   readonly frame: Frame | undefined;
+  /** The innermost frame in the node's own code, or else the innermost frame. */
+  readonly ownFrame: Frame | undefined;
+  /** If `frame` is in a dependency: the node's own line that called it. */
+  readonly caller: Frame | undefined;
   /** When it was printed, if the log has timestamps. */
   readonly seconds: number | undefined;
   /** True for an error that usually has its cause elsewhere, such as a peer that closed its connection. */
@@ -31,6 +35,9 @@ const anyAnchor = new RegExp(
 );
 const secondary =
   /broken ?pipe|connection ?(?:reset|refused|aborted)|ConnectException|RemoteDisconnected|\bE(?:PIPE|CONNRESET|CONNREFUSED)\b|socket hang up|PoisonError|KeyboardInterrupt/i;
+/** Matches the functions of loggers and assertions, which fail on behalf of their callers. */
+const reporter =
+  /(?:^|\.)(?:d?panic|fatal|assert)(?:f|w|ln|now|true)?$|\/(?:zap|logrus|zerolog|[gk]log)[./]|\.(?:Preconditions|Requires|Validate)\./i;
 
 /**
  * Returns the first exception in a log, because it often causes the later ones. Network errors are returned
@@ -73,10 +80,29 @@ function* exceptionsIn(log: string): Generator<PrintedException> {
     const seconds = timestamp.exec(stamped[at] ?? '')?.[1];
     yield {
       message: redact(message),
-      frame: frames.find((frame) => !format.isLibrary(frame)) ?? frames[0],
+      ...selectFrames(frames, format),
       seconds: seconds === undefined ? undefined : Number(seconds),
       isSecondary: secondary.test(message),
     };
     at += length - 1;
   }
+}
+
+function selectFrames(
+  frames: readonly Frame[],
+  { isRuntime, isDependency }: TraceFormat,
+): Pick<PrintedException, 'frame' | 'ownFrame' | 'caller'> {
+  const isOwn = (frame: Frame): boolean => isDependency?.(frame) !== true;
+  const program = frames.filter((frame) => isRuntime?.(frame) !== true);
+  const [frame = program[0] ?? frames[0], ...callers] = program.filter(
+    (each) => !reporter.test(each.function ?? ''),
+  );
+  return {
+    frame,
+    ownFrame: program.find(isOwn) ?? frames[0],
+    caller:
+      frame === undefined || isOwn(frame)
+        ? undefined
+        : callers.find((each) => isOwn(each) && each.function?.startsWith('created by ') !== true),
+  };
 }

@@ -24,8 +24,10 @@ export interface TraceFormat {
    * @param before the output before that line
    */
   readonly parse: (lines: readonly string[], before: readonly string[]) => StackTrace | undefined;
-  /** Returns whether a frame belongs to the runtime or a dependency. */
-  readonly isLibrary: (frame: Frame) => boolean;
+  /** Whether a frame belongs to the language's runtime or standard library, or to the lab. */
+  readonly isRuntime?: (frame: Frame) => boolean;
+  /** Whether a frame belongs to a package that the node uses, such as its Raft library. */
+  readonly isDependency?: (frame: Frame) => boolean;
 }
 
 /** Returns the frame in a line, if any. The pattern names its groups after the fields of `Frame`. */
@@ -73,8 +75,9 @@ const python: TraceFormat = {
     });
     return { message, frames: frames.toReversed(), length: end + 1 };
   },
-  isLibrary: ({ file }) =>
-    /^<frozen |\/(?:lib(?:64)?\/(?:python|pypy)[\d.]*|(?:site|dist)-packages)\//.test(file),
+  isRuntime: ({ file }) =>
+    /^<frozen |\/lib(?:64)?\/(?:python|pypy)[\d.]*\/(?!(?:site|dist)-packages\/)/.test(file),
+  isDependency: ({ file }) => /\/(?:site|dist)-packages\//.test(file),
 };
 
 const nodeFrame = /^\s+at (?:async )?(?:(?<function>[^(]+) \()?(?<file>[^()]+):(?<line>\d+):\d+\)?(?: \{)?$/;
@@ -97,7 +100,8 @@ const node: TraceFormat = {
       length: stack.length,
     };
   },
-  isLibrary: ({ file }) => /^node:|\/node_modules\//.test(file),
+  isRuntime: ({ file }) => file.startsWith('node:'),
+  isDependency: ({ file }) => file.includes('/node_modules/'),
 };
 
 const javaFrame = /^\s+at (?:\S*\/)?(?<function>[^\s(]+)\((?<file>[^():]+):(?<line>\d+)\)/;
@@ -117,7 +121,7 @@ const java: TraceFormat = {
       length: stack.length,
     };
   },
-  isLibrary: (frame) => /^(?:javax?|jdk|sun|com\.sun|kotlinx?|scala|io\.netty)\./.test(frame.function ?? ''),
+  isRuntime: (frame) => /^(?:javax?|jdk|sun|com\.sun|kotlinx?|scala|io\.netty)\./.test(frame.function ?? ''),
 };
 
 /** The first element of the import path of the standard packages that a node is likely to panic in. */
@@ -149,9 +153,10 @@ const go: TraceFormat = {
       : first.replace(/.*http: panic serving \S+ /, 'panic: ');
     return { message, frames, length: stack.length };
   },
-  isLibrary: (frame) =>
+  isRuntime: (frame) =>
     goPackages.test(frame.function ?? '') ||
-    /@v\d|\/(?:vendor|labrpc|labgob)\/|raft-?lab[^/]*\/sync\//.test(frame.file),
+    /\/(?:labrpc|labgob)\/|raft-?lab[^/]*\/sync\/|\/toolchain@v\d/.test(frame.file),
+  isDependency: ({ file }) => /@v\d|\/vendor\//.test(file),
 };
 
 const rust: TraceFormat = {
@@ -170,7 +175,8 @@ const rust: TraceFormat = {
       length: 1 + stack.length,
     };
   },
-  isLibrary: ({ file }) => /^\/rustc\/|^library\/|\/\.cargo\/|\/rustlib\//.test(file),
+  isRuntime: ({ file }) => /^\/rustc\/|^library\/|\/rustlib\//.test(file),
+  isDependency: ({ file }) => file.includes('/.cargo/'),
 };
 
 const sanitizerFrame = /^\s+#\d+ (?:0x\w+ in )?(?<function>.+) (?<file>[^\s:]+):(?<line>\d+)/;
@@ -188,8 +194,11 @@ const sanitizer: TraceFormat = {
       length: 1,
     };
   },
-  isLibrary: ({ file }) =>
-    /^\/usr\/(?:include|lib)|libsanitizer|compiler-rt|^\.\.\/(?:sysdeps|csu)\//.test(file),
+  isRuntime: ({ file }) =>
+    /^\/usr\/(?:lib|include\/(?:.*\/)?(?:c\+\+|bits)\/)|libsanitizer|compiler-rt|^\.\.\/(?:sysdeps|csu)\//.test(
+      file,
+    ),
+  isDependency: ({ file }) => file.startsWith('/usr/include'),
 };
 
 /** Errors whose position is on the same line as their message. */
@@ -210,7 +219,6 @@ const oneLineFormats = oneLineErrors.map((anchor): TraceFormat => ({
     frames: frameIn(line, anchor),
     length: 1,
   }),
-  isLibrary: () => false,
 }));
 
 /** An uncaught exception of C++ has no position. */
@@ -221,7 +229,6 @@ const cpp: TraceFormat = {
     frames: [],
     length: 1,
   }),
-  isLibrary: () => false,
 };
 
 export const traceFormats: readonly TraceFormat[] = [

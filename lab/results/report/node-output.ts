@@ -3,7 +3,9 @@ import type { Judgement } from '../../check/verdict.ts';
 import { findException, mostRelevant, type PrintedException } from '../../formats/history/find-exception.ts';
 import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import type { Frame } from '../../formats/history/stack-traces.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
+import { describeLocation } from '../story/source-story.ts';
 import type { FailureScreen, Row } from './failure-screen.ts';
 import { notInjected, type IsRelated } from './related-exceptions.ts';
 import type { RunInfo } from './run-info.ts';
@@ -39,15 +41,19 @@ export function exceptionRows(output: NodeOutput): Row[] {
   const fatal = atExit && findException(atExit.output, 'last');
   const found = fatal === undefined ? firstOfAnyNode(output) : { ...fatal, node: atExit?.node };
   if (found === undefined) return [];
-  const { message, frame, node, seconds } = found;
+  const { message, frame, caller, node, seconds } = found;
   const when = seconds === undefined ? '' : ` at ${seconds.toFixed(3)} s`;
   const rows: Row[] = [
     ['exception', node === undefined ? message : `${message} (printed by ${node}${when})`],
   ];
   if (frame === undefined) return rows;
-  const position = `${shortPath(frame.file)}:${frame.line}`;
-  rows.push(['at', frame.function === undefined ? position : `${position}, in ${frame.function}`]);
-  return frame.source === undefined ? rows : [...rows, ['', frame.source]];
+  rows.push(['at', describeFrame(frame)]);
+  if (frame.source !== undefined) rows.push(['', frame.source]);
+  return caller === undefined ? rows : [...rows, ['called from', describeFrame(caller)]];
+}
+
+function describeFrame(frame: Frame): string {
+  return describeLocation({ ...frame, file: shortPath(frame.file) });
 }
 
 /** Returns the line of the exception or panic that ended a node, if its output has a stack trace. */

@@ -126,7 +126,7 @@ export class GuestIncarnation implements Incarnation {
 
   crashed(): void {
     const { id: node, output, context } = this.#host;
-    const { message = output.tail.trimEnd().split('\n').at(-1) ?? '', frame } =
+    const { message = output.tail.trimEnd().split('\n').at(-1) ?? '', ownFrame: frame } =
       findException(output.tail, 'last') ?? {};
     const frames = linesIn(output.tail, this.#program.sources);
     // Python prints the innermost frame last.
