@@ -21,6 +21,8 @@ export interface ExecutedLine extends SourceLine {
   readonly depth: number;
   /** For the condition of an `if` or a `while`: whether it was true. */
   readonly held?: boolean | undefined;
+  /** For a `return` with a value: that value, or its first parts. */
+  readonly returned?: Value;
 }
 
 /** Something that a node did while it handled an event. */

@@ -48,9 +48,13 @@ export class GuestRecorder {
 
   see({ trace }: GuestResponse): void {
     if (trace === undefined) return;
-    const { statements, lines, writes = [], fields, status, threw } = trace;
+    const { statements, lines, writes = [], returns = [], fields, status, threw } = trace;
+    const results = new Map(returns.map(({ position, value }) => [position, value]));
     this.#lines =
-      statements?.map((text) => this.#statement(text)) ??
+      statements?.map((text, position) => {
+        const [line, returned] = [this.#statement(text), results.get(position)];
+        return returned === undefined ? line : { ...line, returned };
+      }) ??
       lines.flatMap((stack) => linesIn(stack, this.#sources).slice(0, 1)).map((at) => ({ ...at, depth: 0 }));
     this.#returnedAt = statements && this.#lines.findLastIndex(({ depth }) => depth === 0);
     this.#threwAt = threw?.position ?? undefined;

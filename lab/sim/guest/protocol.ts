@@ -42,6 +42,9 @@ const responseSchema = z.object({
       writes: z
         .array(z.object({ path: z.array(z.string()).min(1), value: z.custom<Value>().optional(), position }))
         .optional(),
+      returns: z
+        .array(z.object({ position: z.int().nonnegative(), value: z.custom<Value>().default(null) }))
+        .optional(),
       status: fields.optional(),
       threw: z.object({ position }).optional(),
     })

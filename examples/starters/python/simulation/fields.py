@@ -4,6 +4,7 @@ import math
 from collections import deque
 from enum import Enum
 from functools import cache
+from itertools import islice
 from operator import is_
 from types import ModuleType
 from typing import Any, Callable, Optional
@@ -12,6 +13,7 @@ from plumbing import Client, Json
 
 DEPTH_MAX = 8
 TEXT_MAX = 300
+OUTLINE_MAX = 8
 TAIL = 4  # a quick comparison looks into this many items at the end of a list, and checks the identity of the others
 
 
@@ -44,6 +46,20 @@ def describe(value: Any) -> Any:
     if value is None or isinstance(value, (int, float, str)):
         return value
     return {"$": "Client" if isinstance(value, Client) else type(value).__name__}
+
+
+def outline(value: Any) -> Any:
+    """Returns the first parts of a value, without the parts of those."""
+    kind: type = type(value)
+    read = reader_for(kind)
+    if read is None:
+        return describe(value)
+    parts = read(value)
+    items = enumerate(parts) if isinstance(parts, list) else parts.items()
+    first = {str(key): describe(part) for key, part in islice(items, OUTLINE_MAX)}
+    if len(parts) > OUTLINE_MAX:
+        first["…"] = {"$": "…"}
+    return list(first.values()) if isinstance(parts, list) else first
 
 
 class Copy:

@@ -18,6 +18,7 @@ class Statement(NamedTuple):
     may_write: bool
     body: Optional[range]  # for an if or a while: the lines that run if its condition is true
     column: Optional[int] = None  # set if that body begins on the condition's own line
+    returns: bool = False  # whether it is, or has on its line, a return with a value
 
 
 def may_write(node: ast.AST) -> bool:
@@ -55,7 +56,8 @@ class Statements(dict[int, Statement]):
         if isinstance(node, (ast.If, ast.While)):
             lines = range(body[0].lineno, body[-1].end_lineno + 1)
             statement = statement._replace(body=lines, column=inline[0].col_offset if inline else None)
-        self[line] = statement._replace(may_write=any(map(may_write, [node, *inline])))
+        returns = any(isinstance(each, ast.Return) and each.value for each in [node, *inline])
+        self[line] = statement._replace(may_write=any(map(may_write, [node, *inline])), returns=returns)
         return self[line]
 
 

@@ -8,7 +8,7 @@ from typing import Any, Optional
 
 from plumbing import Json
 
-from .fields import Copy
+from .fields import Copy, outline
 from .loader import is_own
 from .statements import Statement, statements_of
 
@@ -26,6 +26,7 @@ class Tracer:
         self.stack: list[tuple[Statement, Optional[int]]] = [NONE]
         self.statements: list[str] = []
         self.writes: list[Json] = []
+        self.returns: list[Json] = []
         self.count = 0
         self.has_compared = False
         self.fields: Optional[Copy] = None
@@ -57,10 +58,12 @@ class Tracer:
             self.see_instruction(frame)
         elif kind == "return":
             self.end(0)
-            self.stack.pop()
+            statement, position = self.stack.pop()
+            if statement.returns and position is not None and frame.f_code.co_name != "<lambda>":
+                self.returns.append({"position": position, "value": outline(argument)})
         elif kind == "exception":
             statement, position = self.stack[-1]
-            self.stack[-1] = (statement._replace(body=None), position)  # the condition has no outcome
+            self.stack[-1] = (statement._replace(body=None, returns=False), position)  # it has no outcome
             if argument[1] is not self.error:
                 self.error, self.threw_at = argument[1], position
         return self.visit
@@ -95,8 +98,8 @@ class Tracer:
         """Returns what has happened since the last call."""
         if self.has_compared or self.count > REPORTED_MAX:
             self.note(None)  # what the quick comparisons have missed gets no line
-        trace = {"statements": self.statements, "writes": self.writes}
-        self.statements, self.writes, self.count, self.has_compared = [], [], 0, False
+        trace = {"statements": self.statements, "writes": self.writes, "returns": self.returns}
+        self.statements, self.writes, self.returns, self.count, self.has_compared = [], [], [], 0, False
         return trace
 
     def compare(self) -> None:

@@ -14,6 +14,7 @@ const DEPTH_MAX = 8;
 const TEXT_MAX = 300;
 /** A quick comparison looks into this many items at the end of an array. Of the others, it checks the identity. */
 const TAIL = 4;
+const OUTLINE_MAX = 8;
 
 function hasParts(value: unknown, owners: unknown[]): boolean {
   if (typeof value !== 'object' || value === null || value instanceof Client) return false;
@@ -43,6 +44,16 @@ function describe(value: unknown): unknown {
     return value.length > TEXT_MAX ? { $: `${value.slice(0, TEXT_MAX)}…` } : value;
   if (typeof value === 'object') return { $: value instanceof Client ? 'Client' : '…' };
   return { $: typeof value === 'number' || typeof value === 'bigint' ? String(value) : typeof value };
+}
+
+/** Returns the first parts of a value, without the parts of those. */
+export function outline(value: unknown): unknown {
+  if (!hasParts(value, [])) return describe(value);
+  const parts = partsOf(value);
+  const all = Object.entries(Array.isArray(parts) ? parts.slice(0, OUTLINE_MAX + 1) : parts);
+  const first = all.slice(0, OUTLINE_MAX).map(([key, part]): [string, unknown] => [key, describe(part)]);
+  if (all.length > OUTLINE_MAX) first.push(['…', { $: '…' }]);
+  return Array.isArray(parts) ? first.map(([, part]) => part) : Object.fromEntries(first);
 }
 
 /** A value as it was when it was last compared. */

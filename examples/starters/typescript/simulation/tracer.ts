@@ -2,7 +2,7 @@
  * Records the statements that your Raft runs, and what each of them changes. After a failure, the lab replays the test
  * with a copy of your code that calls these methods.
  */
-import { Copy, type Write } from './fields.ts';
+import { Copy, outline, type Write } from './fields.ts';
 
 /** An event reports only its first statements. */
 const REPORTED_MAX = 2_000;
@@ -21,6 +21,7 @@ export class Tracer {
   readonly #stack: (Statement | undefined)[] = [undefined];
   #statements: string[] = [];
   #writes: (Write & { position: number | undefined })[] = [];
+  #returns: { position: number; value: unknown }[] = [];
   #count = 0;
   #hasCompared = false;
   #fields: Copy | undefined;
@@ -34,6 +35,12 @@ export class Tracer {
 
   get threwAt(): number | undefined {
     return this.#thrown?.position;
+  }
+
+  /** A `return` assigns its value to this. */
+  set result(value: unknown) {
+    const position = this.#stack.at(-1)?.position;
+    if (position !== undefined) this.#returns.push({ position, value: outline(value) });
   }
 
   watch(raft: object): void {
@@ -75,12 +82,12 @@ export class Tracer {
   }
 
   /** Returns what has happened since the last call. */
-  take(): { statements: string[]; writes: Write[] } {
+  take(): { statements: string[]; writes: Write[]; returns: object[] } {
     this.#compare();
     // What the quick comparisons have missed gets no line.
     if (this.#hasCompared || this.#count === 0 || this.#count > REPORTED_MAX) this.#note(undefined);
-    const trace = { statements: this.#statements, writes: this.#writes };
-    [this.#statements, this.#writes, this.#count, this.#hasCompared] = [[], [], 0, false];
+    const trace = { statements: this.#statements, writes: this.#writes, returns: this.#returns };
+    [this.#statements, this.#writes, this.#returns, this.#count, this.#hasCompared] = [[], [], [], 0, false];
     this.#stack.splice(0, Infinity, undefined);
     return trace;
   }

@@ -23,6 +23,9 @@ export function traceScript(script: string, file: string): string {
   const hook = (node: AnyNode): string =>
     `${tracer}.statement(${JSON.stringify(`${file}:${node.loc?.start.line}`)},${mayWrite(node)})`;
   fullAncestor(program, (node, _, ancestors) => {
+    const result = resultOf(node, ancestors);
+    // Unlike a call, an assignment also works with the tracer of a starter that records no results.
+    if (result) wrap(result, `(${tracer}.result=(`, '))');
     if (node.type === 'IfStatement') wrap(node.test, `${tracer}.condition((`, '))');
     else if (
       node.type === 'WhileStatement' ||
@@ -56,6 +59,14 @@ const inside = ({ start, end }: Node): Pick<Node, 'start' | 'end'> => ({ start: 
 /** A `while` reports itself each time that it tests its condition. */
 function isReported({ type }: AnyNode): boolean {
   return type === 'VariableDeclaration' || /(?<!Block|Empty|While)Statement$/.test(type);
+}
+
+/** Returns the expression that a node returns, unless its function is a callback such as that of `filter`. */
+function resultOf(node: AnyNode, ancestors: readonly AnyNode[]): Node | null | undefined {
+  const owner = ancestors.findLastIndex((each) => 'params' in each);
+  if (ancestors[owner - 1]?.type === 'CallExpression') return undefined;
+  if (node.type === 'ReturnStatement') return node.argument;
+  return node.type === 'ArrowFunctionExpression' && node.expression ? node.body : undefined;
 }
 
 function traceFunction(node: AnyNode & FunctionNode, wrap: Wrap, hook: (node: AnyNode) => string): void {
