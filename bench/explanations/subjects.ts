@@ -44,10 +44,10 @@ async function explain(steps: readonly Step[], lab: Lab, mutant: StepMutant): Pr
   const source = applyEdit(lab.source, mutant);
   const unmet = await checkLab(steps, lab, source, { first: mutant.step });
   if (unmet === undefined) return 'survived';
-  const { step, check, screen, seconds, line, valueLines = [] } = unmet;
+  const { step, check, screen, seconds, line, leadLines = [] } = unmet;
   if (screen === undefined) return 'no verdict';
   const later = steps.slice(steps.findIndex(({ id }) => id === step) + 1);
-  const marked = [line, ...valueLines].filter((at) => at !== undefined);
+  const marked = [line, ...leadLines].filter((at) => at !== undefined);
   return {
     step,
     check,

@@ -49,10 +49,10 @@ function chosenMutants(): StepMutant[] {
   return mutants.filter(({ isHarmful }) => isHarmful);
 }
 
-/** Returns 0 if the mutated method has the marked line, n if it last wrote the nth marked value, and otherwise -1. */
-function distanceTo(mutant: StepMutant, text: string, { line, valueLines = [] }: Unmet): number {
+/** Returns 0 if the mutated method has the marked line, n if it is the nth lead, and otherwise -1. */
+function distanceTo(mutant: StepMutant, text: string, { line, leadLines = [] }: Unmet): number {
   const faulty = methodAt(text, mutant.line);
-  return [line, ...valueLines].findIndex((at) => at !== undefined && methodAt(text, at) === faulty);
+  return [line, ...leadLines].findIndex((at) => at !== undefined && methodAt(text, at) === faulty);
 }
 
 const chosen = new Set(chosenMutants().map(({ id }) => id));
@@ -94,10 +94,10 @@ if (!values.list) {
     atOwnStep: atOwnStep.length,
     bySearch,
     withLine,
-    withRecording: kills.filter(({ killedBy }) => killedBy?.valueLines !== undefined).length,
+    withRecording: kills.filter(({ killedBy }) => killedBy?.leadLines !== undefined).length,
     inMarkedMethod: kills.filter(({ distance }) => distance === 0).length,
-    behindFirstValue: kills.filter(({ distance }) => distance === 1).length,
-    behindOtherValue: kills.filter(({ distance }) => distance > 1).length,
+    inFirstLead: kills.filter(({ distance }) => distance === 1).length,
+    inOtherLead: kills.filter(({ distance }) => distance > 1).length,
   };
   const commit = run('git', ['describe', '--always', '--dirty', '--exclude=*']).trim();
   writeResults(join(values.out, `${half}.json`), { commit, machine, ...totals, trials });

@@ -16,5 +16,10 @@ export const sourceLocation = quotedLine.extend({
   action: z.string(),
   /** Set if the statement is the call of a helper, in which this line performed the action. */
   helper: quotedLine.pick({ file: true, line: true }).optional(),
+  /** Lines of other functions on which the statement depended, the likeliest cause first. */
+  leads: z
+    .array(quotedLine.pick({ file: true, line: true }).extend({ function: z.string().optional() }))
+    .readonly()
+    .optional(),
 });
 export type SourceLocation = Readonly<z.infer<typeof sourceLocation>>;

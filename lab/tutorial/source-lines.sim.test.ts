@@ -3,6 +3,8 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { failureLinesMax } from '../results/report/brief-screen.ts';
+import { renderFailure } from '../results/report/render-failure.ts';
 import { readSteps, stepsNamed } from './steps.ts';
 import { firstUnmet } from './testing/first-unmet.ts';
 import { edited, writeSolution } from './testing/solution.ts';
@@ -20,6 +22,8 @@ const slips = [
   ['2.1', 'client?.respond(result);', '', 'commit'],
   ['2.1', 'client.respond(this.registers.read(key));', '', 'onRead'],
   ['2.2', 'previous, request.prevLogTerm', 'previous, this.currentTerm', 'onAppendEntries'],
+  ['2.2', 'splice(this.position(index),', 'splice(index,', 'store'],
+  ['2.2', 'splice(this.position(index),', 'splice(index - (index > this.lastIndex() ? 1 : 2),', 'store'],
   ['2.3', '> this.matchIndexOf(peer)', '> this.matchIndex.get(peer)', 'onAppendResponse'],
   ['3.1', 'this.log.push(...record.entries);', '', 'recover'],
   ['4.3', 'this.reads[0] && ', '', 'serveReads'],
@@ -31,6 +35,21 @@ test.each(slips)('at step %s, replacing "%s" with "%s" shows in %s', async (step
   const program = threadGuest(edited(source, from, to));
   const unmet = await firstUnmet(program, stepsNamed(step, steps), undefined, { findsLines: true });
   expect(unmet).toMatchObject({ method });
+});
+
+test.each([
+  ['a callee', '1.1', 'this.currentTerm += 1;', '', 'startElection'],
+  ['a caller', '1.3', ' && response.voteGranted', '', 'onVoteResponse'],
+  ['a helper', '2.2', 'index <= this.lastIndex() &&', 'index <= this.commitIndex &&', 'hasEntry'],
+])('the screen names %s of the marked line, which has the bug', async (_, step, from, to, method) => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-slip-'));
+  const { source } = await writeSolution('typescript', folder.path, step);
+  const soFar = steps.filter(({ id }) => id.startsWith(step.slice(0, 2)) && id <= step);
+  const { screen } =
+    (await firstUnmet(threadGuest(edited(source, from, to)), soFar, undefined, { findsLines: true })) ?? {};
+  expect(screen && renderFailure(screen, { lines: failureLinesMax })).toMatch(
+    new RegExp(`also check .*${method} `),
+  );
 });
 
 /** Gives each field and method that the plumbing does not call a meaningless name. */
@@ -54,12 +73,12 @@ test.each([
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-slip-'));
   const source = edited((await writeSolution('typescript', folder.path, step)).source, from, to);
   const markIn = async (text: string) => {
-    const { check, line, valueLines } =
+    const { check, line, leadLines } =
       (await firstUnmet(threadGuest(text), stepsNamed(step, steps), undefined, { findsLines: true })) ?? {};
-    return { check, line, valueLines };
+    return { check, line, leadLines };
   };
   const mark = await markIn(source);
-  expect(mark.valueLines?.length).toBeGreaterThan(0);
+  expect(mark.leadLines?.length).toBeGreaterThan(0);
   expect(await markIn(withOtherNames(source))).toEqual(mark);
 });
 

@@ -21,6 +21,7 @@ export function withoutLanguage(text: string): string {
   return text
     .replaceAll(/starter in \w+/g, 'starter')
     .replaceAll(/^ {16,}(?:> )?\d+(?: {2}.*)?$/gm, '')
+    .replaceAll(/^ {2}also check .*/gm, '')
     .replaceAll(/\braft\.\w+:\d+/g, '<line>')
     .replaceAll(/(?<=\bin\s+)\w+(?=:|,\s+at\b)/g, (method) => method.replaceAll('_', '').toLowerCase())
     .replaceAll(/(?<=\bchange\s+to\s+)\w+/g, (field) => field.replaceAll('_', '').toLowerCase())

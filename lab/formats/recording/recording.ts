@@ -84,12 +84,24 @@ export interface RecordedEvent {
   readonly repeats?: number;
 }
 
+/** A line of another function, on which the marked line depended. */
+export interface Lead extends Caused {
+  /** It returned a value, was called by the marked line, called that, wrote `path`, or only ran in the same event. */
+  readonly kind: 'result' | 'callee' | 'caller' | 'writer' | 'ran';
+  readonly at: SourceLine;
+  /** Undefined if it ran before the first of `events`. */
+  readonly event?: number | undefined;
+  readonly path?: FieldPath;
+}
+
 /** Where a reader should start. It is a suggestion, and never part of a verdict. */
 export interface Mark extends Caused {
   /** A position in `events`. */
   readonly event: number;
   /** The fields that the line read, or that its event had changed, the likeliest cause first. */
   readonly values: readonly FieldPath[];
+  /** What to read next, the likeliest cause first. */
+  readonly leads?: readonly Lead[] | undefined;
 }
 
 export interface Recording {

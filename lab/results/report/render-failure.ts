@@ -3,7 +3,7 @@
  * number of lines, and `claims` decides how the budget is shared among the parts.
  */
 import type { SourceLocation } from '../../formats/source-location.ts';
-import { actionUnlessQuoted, describeLocation, excerptLines } from '../story/source-story.ts';
+import { actionUnlessQuoted, describeLocation, excerptLines, leadRows } from '../story/source-story.ts';
 import { linkRows, type FailureScreen, type Row } from './failure-screen.ts';
 import { fitSteps, keyStepLines, quoted, type Layout } from './fit-steps.ts';
 import { terminalStyle, type TerminalOptions } from './terminal-style.ts';
@@ -17,21 +17,33 @@ export interface FailureOptions extends TerminalOptions {
   readonly lines?: number;
 }
 
-type Part = Exclude<
-  keyof FailureScreen,
-  'verdict' | 'isGuestError' | 'node' | 'outputPath' | 'replay' | 'report' | 'links'
->;
+type Part =
+  | Exclude<
+      keyof FailureScreen,
+      'verdict' | 'isGuestError' | 'node' | 'outputPath' | 'replay' | 'report' | 'links'
+    >
+  | 'leads';
 
 /** The parts from top to bottom. An empty line follows each paragraph, and the links come last. */
 const paragraphs: readonly (readonly Part[])[] = [
   ['headline'],
-  ['exception', 'location'],
+  ['exception', 'location', 'leads'],
   ['steps', 'output'],
   ['faults', 'facts'],
   ['bugs', 'others', 'counts', 'notes'],
 ];
 
-const minimum = { headline: 1, bugs: 1, others: 1, exception: 2, location: 2, counts: 3, facts: 3, steps: 3 };
+const minimum = {
+  headline: 1,
+  bugs: 1,
+  others: 1,
+  exception: 2,
+  location: 2,
+  leads: 1,
+  counts: 3,
+  facts: 3,
+  steps: 3,
+};
 
 /** In this order, each part grows to at most this many lines, as long as lines are left. */
 const claims: readonly Partial<Record<Part, number>>[] = [
@@ -117,6 +129,7 @@ function fitters(screen: FailureScreen, layout: Layout): Record<Part, (room: num
     exception: (room) => fitRows(screen.exception ?? [], room, layout),
     location: (room) =>
       screen.location === undefined ? [] : fitLocation(screen.location, headline, room, layout),
+    leads: (room) => fitRows(leadRows(screen.location), room, layout),
     bugs: (room) => fitFindings(screen, room, layout),
     steps: (room) => fitSteps(steps, room, layout),
     output: (room) => fitOutput(output, room, layout),

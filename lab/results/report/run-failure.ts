@@ -4,7 +4,13 @@ import { isLinearizability } from '../../check/properties/linearizable-writes.ts
 import { isSubCheck, type PropertyResult } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { buildStory, failureToExplain } from '../story/build-story.ts';
-import { describeLocation, excerptLines, logTimeOf, type SourceStory } from '../story/source-story.ts';
+import {
+  describeLocation,
+  leadRows,
+  excerptLines,
+  logTimeOf,
+  type SourceStory,
+} from '../story/source-story.ts';
 import type { Story, StoryStep } from '../story/story.ts';
 import { timeOf, type Language } from '../story/text.ts';
 import { comparisonRows } from './comparison.ts';
@@ -52,6 +58,7 @@ export function runFailure(
     output: atExit === undefined ? details : linesWithoutException(atExit.output),
     facts: [
       ['shows at', source?.location === undefined ? '' : describeLocation(source.location)],
+      ...leadRows(source?.location),
       ...explanation(story, steps, language),
       ['scenario', describeScenario(story, judgement, info)],
     ],

@@ -24,6 +24,15 @@ export function describeLocation(at: Pick<SourceLocation, 'file' | 'line' | 'fun
   return `${at.file}:${at.line}${at.function === undefined ? '' : `, in ${at.function}`}`;
 }
 
+/** Returns the row that names the other functions to read. Empty if there are none. */
+export function leadRows(location: SourceLocation | undefined): (readonly [string, string])[] {
+  const leads = (location?.leads ?? []).map(
+    ({ file, line, function: name = '' }) =>
+      `${name} (${file === location?.file ? 'line ' : `${file}:`}${line})`,
+  );
+  return leads.length === 0 ? [] : [['also check', leads.join(', ')]];
+}
+
 /** Returns what the node did at the location, unless the headline quotes it. It names the cause of an exit too. */
 export function actionUnlessQuoted({ action }: SourceLocation, headline: string): string[] {
   return headline.includes(action.replace(/^\S+ exited: /, '')) ? [] : [action];

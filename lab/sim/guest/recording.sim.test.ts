@@ -63,10 +63,12 @@ class Raft:
             self.fail()
         except ValueError:
             pass
-        alias[0]["n"] = 7  # deep
+        alias[0]["n"] = self.wrap(7)["n"]  # deep
         self.peers["a"].see()
         print("second")
         LAST
+    def wrap(self, n):
+        return {"n": n}
     def fail(self):
         raise ValueError("no good")  # throw
 `,
@@ -94,7 +96,7 @@ describe.each(Object.entries(nodes))('in %s', (language, { text, fields, crash, 
   const labelOf = (recording: Recording | undefined, at: SourceLine | undefined) =>
     recording?.sources[0]?.text.split('\n')[(at?.line ?? 0) - 1]?.split(' ').at(-1);
 
-  test('has the fields, their writers, the branches and the prints up to an exception', async () => {
+  test('has the fields, their writers, the branches, the results and the prints up to an exception', async () => {
     const recording = await recordingWith(crash);
     const event = recording?.events[recording.mark?.event ?? -1];
     if (recording?.mark === undefined || event === undefined) throw new Error('nothing is marked');
@@ -105,6 +107,9 @@ describe.each(Object.entries(nodes))('in %s', (language, { text, fields, crash, 
     expect(recording.mark.position).toBe(event.lines.length - 1);
     expect(labelOf(recording, recording.mark.at)).toBe('throw');
     expect(event.lines.at(-1)?.depth).toBe(1);
+    expect(event.lines.map(({ returned }) => returned).filter((value) => value !== undefined)).toEqual([
+      { n: 7 },
+    ]);
 
     const writes = writesUntil(recording, event.node, recording.mark);
     expect(fieldsAfter(writes)).toMatchObject({ ...fields, book: [{ n: 7 }] });

@@ -85,11 +85,15 @@ export function withMark(recording: Recording, mark: Mark | undefined): Recordin
   const earlier = nodes.map(
     (node) => [node, summarize(writesUntil(recording, node, { event: start - 1 }))] as const,
   );
+  const leads = mark?.leads?.map(({ event = -1, ...lead }) => ({
+    ...lead,
+    event: event < start ? undefined : event - start,
+  }));
   return {
     ...recording,
     ...(start > 0 && { earlier: Object.fromEntries(earlier) }),
     events: events.slice(start, end),
-    mark: mark && { ...mark, event: mark.event - start },
+    mark: mark && { ...mark, event: mark.event - start, leads },
   };
 }
 

@@ -1,6 +1,4 @@
 /** Runs checkpoints in virtual time, and writes no reports. */
-import { isUnmetCase } from '../../conformance/runner/test-result.ts';
-import { lastWrite, writesUntil } from '../../formats/recording/fields.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import type { GuestProgram } from '../../sim/guest/guest.ts';
 import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
@@ -25,8 +23,8 @@ export interface Unmet {
   /** The source line that the failure names. */
   readonly line: number | undefined;
   readonly method: string | undefined;
-  /** For each marked value, the line that last wrote it. Undefined if the failure has no recording. */
-  readonly valueLines: readonly (number | undefined)[] | undefined;
+  /** The lines of the row `also check`. Undefined if no recorded statement is marked. */
+  readonly leadLines: readonly number[] | undefined;
 }
 
 /** Runs the API checks and test cases of the steps in turn, and then the search of `labEnd`. */
@@ -68,17 +66,6 @@ function unmetAt({ id }: Step, result: CheckpointResult): Omit<Unmet, 'screen' |
     seen: headline,
     line: location?.line,
     method: location?.function,
-    valueLines: valueLinesOf(result),
+    leadLines: location?.leads?.map(({ line }) => line),
   };
-}
-
-function valueLinesOf({ evidence, recording: own }: CheckpointResult): Unmet['valueLines'] {
-  const recording =
-    own ??
-    evidence?.search?.evidence.runs[0]?.info.source?.recording ??
-    evidence?.cases?.evidence.results.find(isUnmetCase)?.recording;
-  if (recording?.mark === undefined) return recording && [];
-  const { mark, events } = recording;
-  const writes = writesUntil(recording, events[mark.event]?.node ?? '', mark);
-  return mark.values.map((path) => lastWrite(writes, path)?.at?.line);
 }

@@ -5,6 +5,7 @@ import type { Code } from './code.ts';
 export type Line = ExecutedLine & { readonly position: number };
 type Lines = readonly ExecutedLine[];
 
+const framesMax = 4;
 const leaves = /\b(?:return|continue|break)\b/;
 
 export function lineAt(lines: Lines, position: number | undefined): Line | undefined {
@@ -22,6 +23,14 @@ export function frameOf(
   for (; line !== undefined && line.depth >= depth; line = lineAt(lines, line.position - 1))
     if (line.depth === depth) earlier.push(line);
   return { earlier, caller: line };
+}
+
+/** Returns a line and its nearest callers. */
+export function stackOf(lines: Lines, line: Line): Line[] {
+  const stack = [line];
+  for (let at: Line | undefined = line; stack.length < framesMax && (at = frameOf(lines, at).caller);)
+    stack.push(at);
+  return stack;
 }
 
 function hasElse(code: Code, condition: ExecutedLine): boolean {

@@ -4,13 +4,14 @@ import { writesUntil } from '../../../formats/recording/fields.ts';
 import type { FieldPath, Mark, Recording } from '../../../formats/recording/recording.ts';
 import type { ExceededLimit } from '../../incarnation/program-run.ts';
 import type { Sources } from '../../incarnation/source-lines.ts';
-import { frameOf, type Line } from './branches.ts';
+import { stackOf, type Line } from './branches.ts';
 import { Code } from './code.ts';
 import { focusLine } from './focus-line.ts';
 import { firstIgnoredEvent } from './ignored-events.ts';
+import { leadsOf } from './leads.ts';
 import { suspectOf } from './suspects.ts';
 import { turnsOf, type Suspect, type Turn } from './turns.ts';
-import { namesBehind, writesNamed } from './values.ts';
+import { namesBehind, pathOf, writesNamed } from './values.ts';
 
 /** What the failure itself says. */
 export interface Symptom {
@@ -23,7 +24,6 @@ export interface Symptom {
 }
 
 const valuesMax = 3;
-const framesMax = 4;
 
 /** `action` says what the node did there. */
 export function chooseMark(
@@ -61,7 +61,13 @@ export function chooseMark(
     valuesMax,
   );
   return {
-    mark: { event: turn.index, position: line?.position, at, values },
+    mark: {
+      event: turn.index,
+      position: line?.position,
+      at,
+      values,
+      leads: line && leadsOf(recording, code, turn, line),
+    },
     action: `${turn.node} ${did}${branch}`,
   };
 }
@@ -69,14 +75,7 @@ export function chooseMark(
 /** Returns what the line read, what its callers read, and what the event had changed. Each value leads to another function. */
 function valuesOf(recording: Recording, code: Code, { node, index, lines }: Turn, line: Line): FieldPath[] {
   const past = writesUntil(recording, node, { event: index, position: line.position });
-  const stack = [line];
-  for (
-    let { caller } = frameOf(lines, line);
-    caller && stack.length < framesMax;
-    { caller } = frameOf(lines, caller)
-  )
-    stack.push(caller);
-  const writes = stack.flatMap((each) => writesNamed(namesBehind(code, lines, each), past));
+  const writes = stackOf(lines, line).flatMap((each) => writesNamed(namesBehind(code, lines, each), past));
   const byFunction = Map.groupBy(
     [...writes, ...past.filter(({ event }) => event === index).toReversed()],
     ({ at }) => code.functionName(at),
@@ -86,9 +85,7 @@ function valuesOf(recording: Recording, code: Code, { node, index, lines }: Turn
   return [...byFunction]
     .toSorted(([a], [b]) => Number(a === own) - Number(b === own))
     .map(([, same]) => same)
-    .flatMap((same) =>
-      same.slice(0, 1).map(({ path, value }) => (value === undefined ? path.slice(0, -1) : path)),
-    );
+    .flatMap((same) => same.slice(0, 1).map(pathOf));
 }
 
 function repetition(

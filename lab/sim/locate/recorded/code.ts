@@ -55,6 +55,11 @@ export class Code {
     return after < 0 ? lines.length : after;
   }
 
+  /** Returns the number of words in a function's code. */
+  lengthOf(name: string): number {
+    return this.#functions.get(name)?.match(/\w+/g)?.length ?? 0;
+  }
+
   functionEnd(at: SourceLine): number {
     return functionAt(this.#sources, at)?.lastLine ?? at.line;
   }

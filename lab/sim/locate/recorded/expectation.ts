@@ -2,6 +2,8 @@
 import type { Status, Suspect, Turn } from './turns.ts';
 
 export interface Around {
+  /** The node's turns before this one. */
+  readonly past: () => readonly Turn[];
   /** The node's turns in the same term, up to this one. */
   readonly earlier: () => readonly Turn[];
   /** Whether the node went on in its role and term for a while, and no turn from this one on passes the test. */

@@ -42,8 +42,11 @@ function lacking(turn: Turn, code: Code, lacks: Lack): Line | undefined {
   const write = writeTo(turn, names);
   // A new term clears the leader, before the node should learn the next one.
   const written = lineAt(lines, write?.value === null ? undefined : write?.position);
-  if (written !== undefined) return decidingLine(code, lines, written);
-  const statements = lines.filter(({ held }) => held === undefined);
+  // If the log has changed but has the wrong length, the decision to change it was right.
+  if (written !== undefined) return lacks === 'lastLogIndex' ? written : decidingLine(code, lines, written);
+  // A callback that only passes a response on shares its line with the `send` of the request.
+  const top = handlerEnd(lines)?.depth ?? 0;
+  const statements = lines.filter(({ held, depth }) => held === undefined && depth >= top);
   const inVain = statements.findLast((line) => wanted.test(code.statement(line)));
   if (inVain !== undefined) return inVain;
   const assignments = statements.filter((line) => anyChange.test(code.statement(line)));
@@ -77,7 +80,12 @@ function stoppedAt(code: Code, { lines, assignments }: Ran, lacks: Lack, from: n
   const isProgress =
     typeof lacks === 'string' ? lacks.endsWith('Index') : lacks === calls.send || lacks === calls.respond;
   if (isProgress) return deadEnd(code, lines, assignments.at(-1)?.position ?? from);
-  return lacks === 'term' ? undefined : amongMost(assignments, code);
+  if (lacks === 'term') return undefined;
+  const roleChange = changeOf(code.behindStatus('role', 'leader'));
+  const related = Array.isArray(lacks)
+    ? []
+    : assignments.filter((line) => roleChange.test(code.statement(line)));
+  return amongMost(related.length > 0 ? related : assignments, code);
 }
 
 /** A missing assignment usually belongs beside others. Returns the last of them in the function that has the most. */

@@ -13,6 +13,7 @@ export function firstIgnoredEvent(all: readonly Turn[]): Suspect | undefined {
   const turns = all.slice(-turnsMax);
   for (const [at, turn] of turns.entries()) {
     const around: Around = {
+      past: () => turns.slice(0, at),
       earlier: () => turns.slice(0, at + 1).filter(({ after }) => after.term === turn.after.term),
       never(test) {
         const isOver = ({ input, after }: Turn): boolean =>

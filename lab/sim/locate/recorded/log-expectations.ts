@@ -75,6 +75,38 @@ const takesEntries: Expectation = ({ request, response, before, after }) => {
   );
 };
 
+/** Returns the term of the entry that the node appended or acknowledged at an index in this turn. */
+function termStored(turn: Turn, index: number): number | undefined {
+  const { request, response, before, after } = turn;
+  if (leads(turn))
+    return isBelow(before.lastLogIndex, index) && !isBelow(after.lastLogIndex, index)
+      ? after.term
+      : undefined;
+  return response?.success === true
+    ? request?.entries?.[index - 1 - (request.prevLogIndex ?? 0)]?.term
+    : undefined;
+}
+
+const dropsConflicts: Expectation = (turn, { past }) => {
+  const { request, after } = turn;
+  if (request === undefined) return false;
+  const end = endOf(request);
+  const term = termStored(turn, end);
+  if (term === undefined || !isBelow(end, after.lastLogIndex)) return false;
+  const old =
+    past()
+      .flatMap((each) => termStored(each, end) ?? [])
+      .at(-1) ?? term;
+  return (
+    old !== term &&
+    isBelow(after.snapshotIndex ?? 0, end) &&
+    lacks(
+      'lastLogIndex',
+      `acknowledged a conflicting entry ${end}, but its log ends at ${after.lastLogIndex}`,
+    )
+  );
+};
+
 const appliesEntries: Expectation = ({ before, after }, { never }) =>
   isBelow(before.commitIndex, after.commitIndex) &&
   never((later) => !isBelow(later.after.appliedIndex, after.commitIndex)) &&
@@ -154,6 +186,7 @@ export const logExpectations: readonly Expectation[] = [
   notesAcknowledgement,
   commitsEntry,
   takesEntries,
+  dropsConflicts,
   appliesEntries,
   respondsToWrite,
   retriesEarlier,

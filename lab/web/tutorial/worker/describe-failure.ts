@@ -5,6 +5,7 @@ import type { SourceFile } from '../../../raftgo/course-folder.ts';
 import type { FailureScreen, Row } from '../../../results/report/failure-screen.ts';
 import { screenViewerPage } from '../../../results/report/screen-viewer.ts';
 import { exceptionHeadline } from '../../../results/report/viewer.ts';
+import { leadRows } from '../../../results/story/source-story.ts';
 import { linesIn } from '../../../sim/guest/stack-lines.ts';
 import type { StageResult } from '../../../stages/result.ts';
 import type { Step } from '../../../tutorial/steps.ts';
@@ -36,6 +37,7 @@ export function describeFailure(
     ['seen', threw === undefined ? '' : headline],
     // Without a location, the line's action is the exception.
     ...(threw !== undefined || (location === undefined && thrown !== undefined) ? [] : exception.slice(0, 1)),
+    ...leadRows(location),
     ...(report?.rows ?? []),
     ...facts.filter(([label]) => label !== 'shows at'),
     ['faults', screen.faults?.join('\n') ?? ''],

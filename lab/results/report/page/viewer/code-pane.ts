@@ -91,6 +91,9 @@ function notesOn({ session, texts }: PaneContext, event: RecordedEvent, line: So
     effects.filter(
       ({ at, position = now }) => isSameLine(at, line) && (position === now || !isSameLine(lines[now], line)),
     );
+  const results = own(
+    lines.flatMap((at, position) => (at.returned === undefined ? [] : { at, position, value: at.returned })),
+  );
   const notes = [
     ...own(writes).map(
       ({ path, value }) =>
@@ -100,6 +103,7 @@ function notesOn({ session, texts }: PaneContext, event: RecordedEvent, line: So
       (output) =>
         `${'peer' in output || 'client' in output ? '→' : texts.labels[output.kind]} ${subjectOf(output, texts)}`,
     ),
+    ...new Set(results.map(({ value }) => `${texts.leads.result} ${formatValue(value, noteLengthMax)}`)),
   ];
   const outcomes = own(
     lines.flatMap((at, position) => (at.held === undefined ? [] : { at, position, held: at.held })),

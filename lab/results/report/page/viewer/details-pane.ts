@@ -1,6 +1,12 @@
 /** Renders what the node received in the selected event, and everything that it did. */
 import { fieldsAfter, valueAt, writesUntil } from '../../../../formats/recording/fields.ts';
-import type { Caused, Output, RecordedEvent, Recording } from '../../../../formats/recording/recording.ts';
+import {
+  isSameLine,
+  type Caused,
+  type Output,
+  type RecordedEvent,
+  type Recording,
+} from '../../../../formats/recording/recording.ts';
 import { joined, markup, nothing, type Content, type Markup } from '../../../../support/escape.ts';
 import { formatContent, subjectOf } from './describe-event.ts';
 import { classes, valueLink, type PaneContext } from './pane.ts';
@@ -36,6 +42,7 @@ export function detailsPane(context: PaneContext): Markup {
       ? []
       : [{ ...exception, label: 'exception', content: exception.message } as const]),
     ...markedItems(context, recording),
+    ...leadItems(context, recording),
     ...inputItems(context, event),
     ...effects.toSorted((a, b) => (a.position ?? event.lines.length) - (b.position ?? event.lines.length)),
     ...printed,
@@ -84,6 +91,20 @@ function markedItems(context: PaneContext, recording: Recording): Item[] {
     return markup`<span class="highlighted">${valueLink(context, values.node, path, text)}</span> `;
   });
   return [{ label: 'marked', content }];
+}
+
+function leadItems({ session, texts, on }: PaneContext, { mark, events }: Recording): Item[] {
+  const { start, place, data } = session;
+  if (place !== start || mark?.leads?.[0] === undefined) return [];
+  const content = mark.leads.map((lead, index) => {
+    const { kind, at, event, position = -1, path } = lead;
+    const name = data.location?.leads?.find((each) => isSameLine(each, at))?.function ?? texts.line(at.line);
+    const { returned = null } = events[event ?? -1]?.lines[position] ?? {};
+    const object = kind === 'result' ? formatValue(returned, valueLengthMax / 2) : formatPath(path ?? []);
+    const target = event === undefined ? { ...start, at, isEarlier: true } : session.placeOf(event, lead);
+    return markup`<div><button class="link" ${on(`lead ${index}`, () => session.jump(target))}>${name}</button> ${texts.leads[kind]} ${object}</div>`;
+  });
+  return [{ label: 'lead', content }];
 }
 
 function inputItems(context: PaneContext, { input }: RecordedEvent): Item[] {

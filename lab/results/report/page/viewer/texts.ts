@@ -23,6 +23,7 @@ const en = {
   labels: {
     exception: 'throws',
     marked: 'look at',
+    lead: 'also check',
     input: 'receives',
     write: 'sets',
     request: 'sends',
@@ -31,6 +32,13 @@ const en = {
     disk: 'disk',
     apply: 'applies',
     print: 'prints',
+  },
+  leads: {
+    result: 'returned',
+    callee: 'was called here',
+    caller: 'led here',
+    writer: 'wrote',
+    ran: 'also ran',
   },
   ran: 'ran',
   notRun: 'did not run',
@@ -85,6 +93,7 @@ const zh: Texts = {
   labels: {
     exception: '抛出',
     marked: '留意',
+    lead: '另请检查',
     input: '收到',
     write: '赋值',
     request: '发送',
@@ -94,6 +103,7 @@ const zh: Texts = {
     apply: '应用',
     print: '输出',
   },
+  leads: { result: '返回了', callee: '在此被调用', caller: '调用到此处', writer: '写入了', ran: '也执行了' },
   ran: '已执行',
   notRun: '未执行',
   notSeen: '未记录到执行',
