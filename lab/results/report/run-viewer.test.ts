@@ -5,7 +5,7 @@ import { smallRun } from './testdata/small-run.ts';
 import { smallTraces } from './testdata/small-traces.ts';
 import { viewIn } from './testdata/views.ts';
 
-test('the page of a failed run has its events and its source line', () => {
+test('the page of a failed run has its harm, its events and its source line', () => {
   const location = {
     file: 'raft.py',
     line: 7,
@@ -14,7 +14,8 @@ test('the page of a failed run has its events and its source line', () => {
   };
   const source = { headline: 'A stale read', location, steps: [], stalls: '' };
   const page = runViewerPage(judge(smallRun({ stale: true })), source);
-  for (const part of ['A stale read', 'raft.py:7']) expect(page).toContain(part);
+  expect(page).toContain('raft.py:7');
+  expect(page).not.toContain(source.headline);
   expect(viewIn(page)).toMatchObject({ location, landmarks: { length: 6 } });
 });
 

@@ -2,7 +2,6 @@
 import type { Fault, FaultKind } from '../../formats/plan/plan.ts';
 import { names, timeOf, type Text, type Language } from './text.ts';
 import type { LinkRule, Membership, NodeId, NemesisEvent } from '../../formats/history/history.ts';
-import { countOf } from '../../stages/result.ts';
 import { cutsBy } from '../../check/facts/periods.ts';
 import { killsNodes, affectsProcesses } from '../../scenario/fault-traits.ts';
 
@@ -96,7 +95,10 @@ export function faultText(
   if (fault.kind === 'message') return messageText(fault, rules);
   if (fault.kind === 'burst')
     return filled(
-      [`sends ${countOf(fault.count, fault.of)} to {}`, `向 {} 发送 ${fault.count} 个 ${fault.of} 请求`],
+      [
+        `sends ${fault.count} ${fault.of}${fault.count === 1 ? '' : 's'} to {}`,
+        `向 {} 发送 ${fault.count} 个 ${fault.of} 请求`,
+      ],
       nodes,
     );
   const template = templates[fault.kind];

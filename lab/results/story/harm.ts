@@ -3,7 +3,6 @@ import type { Operation } from '../../formats/history/operations.ts';
 import type { Evidence } from '../../check/property.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import { type Text, names } from './text.ts';
-import { countOf } from '../../stages/result.ts';
 import { damageBefore, intolerance } from '../../check/damage.ts';
 import { dataLossIn } from '../../check/diagnosis/data-loss.ts';
 import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
@@ -35,7 +34,7 @@ function lostWritesWith(shownKey: string, facts: Facts): Text | undefined {
   if (!keys.has(shownKey)) return undefined;
   const nodes = names([...new Set(losses.map(({ node }) => node))].toSorted());
   return {
-    en: `${isComplete ? '' : 'At least '}${countOf(keys.size, 'acknowledged write')} ${keys.size === 1 ? 'is' : 'are'} lost, as reads from ${nodes.en} show.`,
+    en: `${isComplete ? '' : 'At least '}${keys.size} acknowledged ${keys.size === 1 ? 'write is' : 'writes are'} lost, as reads from ${nodes.en} show.`,
     zh: `从 ${nodes.zh} 读取的结果表明，${isComplete ? '' : '至少 '}${keys.size} 次已确认的写入丢失了。`,
   };
 }
