@@ -180,7 +180,7 @@ describe('a run', () => {
   });
 
   test.each([
-    ['with stale reads', 'reads-are-stale', 'linearizable', /linearizable/, untilViolation],
+    ['with stale reads', 'reads-are-stale', 'linearizable', /FAIL [^.]*\b(?:value|lost)\b/, untilViolation],
     ['that crashes under load', 'dies-under-load', 'alive', /code 7\b/, ['--time', '3']],
     ['that exits at once', 'exits-at-once', 'alive', /cannot find my configuration/],
     ['whose status is not JSON', 'status-is-text', 'alive', /\/status.*all is well/],

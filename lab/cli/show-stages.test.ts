@@ -70,6 +70,7 @@ test.each([
   const { text } = await show([failing('a', 'progress')], [failing('b', severity)]);
   const [before = '', screen = '', ...more] = text.split(/^FAIL /m);
   expect(rowsIn(screen)).toBeLessThanOrEqual(21);
+  expect(screen).toContain(worst === 'a' ? 'b: b' : 'a: a');
   expect(before).toMatch(/<b runs>[^]*Done/);
   expect([screen.match(/(?<=evidence of )./g), more]).toEqual([[worst], []]);
   expect(screen.match(/raft-lab .*|\S+\.html/g)).toEqual(['raft-lab verify', 'store/verify.html']);

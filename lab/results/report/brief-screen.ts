@@ -12,11 +12,14 @@ const without = (labels: ReadonlySet<string>, rows: readonly Row[] = []): Row[] 
 
 /** Without a verdict, what was skipped or inconclusive is the explanation, so it stays. */
 export function briefScreen(screen: FailureScreen): FailureScreen {
-  const { verdict = 'fail', report, replay, facts, counts, notes, links } = screen;
+  const { verdict = 'fail', report, replay, facts, counts, notes, links, bugs = [], others = [] } = screen;
   if (verdict !== 'fail' || report === undefined) return screen;
   return {
     ...screen,
     faults: [],
+    // Each further finding gets one line, without a command of its own.
+    bugs: [],
+    others: [...bugs.map(({ name, headline }) => `${name}: ${headline}`), ...others],
     facts: without(leftToReport, facts),
     counts: without(leftToReport, counts),
     notes: without(leftToReport, notes),
