@@ -5,7 +5,7 @@ import { responseOf, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { holds, isMaybe, problemTypeOf, refused, swapped, written } from '../expectations.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
-import { notAskedOfStores } from '../unreported.ts';
+import { optionalForStores } from '../unreported.ts';
 
 const readRounds = 10;
 
@@ -143,7 +143,7 @@ export const followerChecks: readonly Check[] = [
           throw new SkipError(
             'unreported',
             'the adapter’s refusals do not name the leader',
-            notAskedOfStores,
+            optionalForStores,
           );
         if (!namesAnother(response)) continue;
         // A follower names the previous leader until the new one has contacted it.
