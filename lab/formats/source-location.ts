@@ -16,7 +16,7 @@ export const sourceLocation = quotedLine.extend({
   action: z.string(),
   /** Set if the statement is the call of a helper, in which this line performed the action. */
   helper: quotedLine.pick({ file: true, line: true }).optional(),
-  /** Lines of other functions on which the statement depended, the likeliest cause first. */
+  /** Lines of other functions to check, the likeliest cause first. */
   leads: z
     .array(quotedLine.pick({ file: true, line: true }).extend({ function: z.string().optional() }))
     .readonly()

@@ -24,6 +24,7 @@ const slips = [
   ['2.2', 'previous, request.prevLogTerm', 'previous, this.currentTerm', 'onAppendEntries'],
   ['2.2', 'splice(this.position(index),', 'splice(index,', 'store'],
   ['2.2', 'splice(this.position(index),', 'splice(index - (index > this.lastIndex() ? 1 : 2),', 'store'],
+  ['2.2', 'Infinity, ...entries', 'entries.length, ...entries', 'store'],
   ['2.3', '> this.matchIndexOf(peer)', '> this.matchIndex.get(peer)', 'onAppendResponse'],
   ['3.1', 'this.log.push(...record.entries);', '', 'recover'],
   ['4.3', 'this.reads[0] && ', '', 'serveReads'],

@@ -84,10 +84,10 @@ export interface RecordedEvent {
   readonly repeats?: number;
 }
 
-/** A line of another function, on which the marked line depended. */
+/** A line of another function, which may have caused what the marked line did. */
 export interface Lead extends Caused {
-  /** It returned a value, was called by the marked line, called that, wrote `path`, or only ran in the same event. */
-  readonly kind: 'result' | 'callee' | 'caller' | 'writer' | 'ran';
+  /** It returned a value, wrote `path`, or only ran in the same event. */
+  readonly kind: 'result' | 'writer' | 'ran';
   readonly at: SourceLine;
   /** Undefined if it ran before the first of `events`. */
   readonly event?: number | undefined;

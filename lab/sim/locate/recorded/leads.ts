@@ -56,13 +56,12 @@ function rankings(recording: Recording, code: Code, { node, index, lines }: Turn
     .filter(({ returned }) => returned !== undefined);
   return [
     results.map(lead('result')),
-    calledBy(line).map(lead('callee')),
-    stack.map(lead('caller')),
     stack.flatMap((each) => writesNamed(namesBehind(code, lines, each), past)).flatMap(writerOf),
     past
       .filter(({ event }) => event === index)
       .toReversed()
       .flatMap(writerOf),
+    // Code that runs for the first time has not yet been seen to work.
     nearby.filter((each) => !taken.has(branchOf(each))).map(lead('ran')),
     nearby.filter(isDecision).map(lead('ran')),
     nearby.map(lead('ran')),

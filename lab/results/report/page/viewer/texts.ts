@@ -35,8 +35,6 @@ const en = {
   },
   leads: {
     result: 'returned',
-    callee: 'was called here',
-    caller: 'led here',
     writer: 'wrote',
     ran: 'also ran',
   },
@@ -103,7 +101,7 @@ const zh: Texts = {
     apply: '应用',
     print: '输出',
   },
-  leads: { result: '返回了', callee: '在此被调用', caller: '调用到此处', writer: '写入了', ran: '也执行了' },
+  leads: { result: '返回了', writer: '写入了', ran: '也执行了' },
   ran: '已执行',
   notRun: '未执行',
   notSeen: '未记录到执行',
