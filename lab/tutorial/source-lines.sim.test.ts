@@ -40,7 +40,7 @@ test.each(slips)('at step %s, replacing "%s" with "%s" shows in %s', async (step
 
 test.each([
   ['a callee', '1.1', 'this.currentTerm += 1;', '', 'startElection'],
-  ['a caller', '1.3', ' && response.voteGranted', '', 'onVoteResponse'],
+  ['a caller', '2.2', 'store(previous + 1 + offset', 'store(previous + 2 + offset', 'onAppendEntries'],
   ['a helper', '2.2', 'index <= this.lastIndex() &&', 'index <= this.commitIndex &&', 'hasEntry'],
 ])('the screen names %s of the marked line, which has the bug', async (_, step, from, to, method) => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-slip-'));

@@ -34,7 +34,7 @@ export function locate(
       function: functionAt(sources, at)?.name,
       action,
       excerpt: excerptOf(sources, at),
-      leads: mark?.leads?.map((lead) => ({ ...lead.at, function: functionAt(sources, lead.at)?.name })),
+      leads: mark.leads?.map((lead) => ({ ...lead.at, function: functionAt(sources, lead.at)?.name })),
     },
     recording: withMark(recording, mark),
   };

@@ -87,16 +87,32 @@ function termStored(turn: Turn, index: number): number | undefined {
     : undefined;
 }
 
+const lastTermStored = (turns: readonly Turn[], index: number): number | undefined =>
+  turns.flatMap((turn) => termStored(turn, index) ?? []).at(-1);
+
+/** Otherwise a follower that rejects its leader's entries would look like a leader that does not commit. */
+const recognizesEntry: Expectation = ({ request, response, after }, { earlier }) => {
+  if (request?.term !== after.term || response?.success !== false) return false;
+  const { prevLogIndex = 0, prevLogTerm = 0 } = request ?? {};
+  const turns = earlier();
+  const sinceStart = turns.slice(turns.findLastIndex(({ input }) => input.kind === 'start') + 1);
+  return (
+    isBelow(after.snapshotIndex ?? 0, prevLogIndex) &&
+    isBelow(0, after.lastLogIndex) &&
+    lastTermStored(sinceStart, prevLogIndex) === prevLogTerm && {
+      did: `rejected AppendEntries after entry ${prevLogIndex}, although it had acknowledged that entry`,
+      focus: { decided: response.position },
+    }
+  );
+};
+
 const dropsConflicts: Expectation = (turn, { past }) => {
   const { request, after } = turn;
   if (request === undefined) return false;
   const end = endOf(request);
   const term = termStored(turn, end);
   if (term === undefined || !isBelow(end, after.lastLogIndex)) return false;
-  const old =
-    past()
-      .flatMap((each) => termStored(each, end) ?? [])
-      .at(-1) ?? term;
+  const old = lastTermStored(past(), end) ?? term;
   return (
     old !== term &&
     isBelow(after.snapshotIndex ?? 0, end) &&
@@ -187,6 +203,7 @@ export const logExpectations: readonly Expectation[] = [
   commitsEntry,
   takesEntries,
   dropsConflicts,
+  recognizesEntry,
   appliesEntries,
   respondsToWrite,
   retriesEarlier,

@@ -31,6 +31,7 @@ export interface Message {
   readonly voteGranted?: boolean;
   readonly success?: boolean;
   readonly prevLogIndex?: number;
+  readonly prevLogTerm?: number;
   readonly entries?: readonly ({ readonly term?: number } | null)[];
   readonly leaderCommit?: number;
   readonly lastIncludedIndex?: number;
