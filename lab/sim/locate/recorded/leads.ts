@@ -11,7 +11,7 @@ const leadsMax = 3;
 /** Keeps the first function of one ranking from outweighing a function that is in several. */
 const rankOffset = 2;
 
-/** Combines the rankings by reciprocal rank fusion. A longer function has more room for a mistake. */
+/** Combines the rankings by reciprocal rank fusion. A longer function has more room for a bug. */
 export function leadsOf(recording: Recording, code: Code, turn: Turn, line: Line): Lead[] {
   const scored = new Map<string | undefined, { readonly lead: Lead; readonly score: number }>();
   for (const ranking of rankings(recording, code, turn, line)) {
