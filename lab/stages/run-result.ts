@@ -17,7 +17,6 @@ import type { Language } from '../results/story/text.ts';
 import type { SimulatedRun } from '../sim/simulator/simulator.ts';
 import { countOf, type CheckResult, type StageResult } from './result.ts';
 import { findingOfRun } from './run-finding.ts';
-import { buildStory } from '../results/story/build-story.ts';
 
 export interface CheckedRun {
   /** The verdict with all failures, including the expected ones. */
@@ -108,10 +107,6 @@ export function checkOfProperty({ name, verdict, concern, evidence }: PropertyRe
 export function runScreen(judgement: Judgement, info: RunInfo, language = terminalLanguage()): FailureScreen {
   const { verdict, properties } = judgement;
   const failure = verdict === 'fail' ? runFailure(judgement, info, language) : undefined;
-  // Any other headline is the harm itself.
-  const { rule, evidence } = buildStory(judgement) ?? {};
-  const isViolation = rule !== undefined && evidence?.anomaly === undefined;
-  if (failure !== undefined && !isViolation) return failure;
   if (failure !== undefined)
     return { ...failure, facts: [...(failure.facts ?? []), severityRow(findingOfRun(judgement, info))] };
   const open = properties.filter((property) => property.verdict !== 'pass');

@@ -4,7 +4,15 @@ import type { FailureScreen, Row } from './failure-screen.ts';
 /** With the three lines that a command may print afterwards, a failure fits a terminal of 24. */
 export const failureLinesMax = 21;
 
-const leftToReport = new Set(['passed', 'skipped', 'inconclusive', 'anomaly', 'similar', 'reproducer']);
+const leftToReport = new Set([
+  'passed',
+  'skipped',
+  'inconclusive',
+  'anomaly',
+  'severity',
+  'similar',
+  'reproducer',
+]);
 const secondCommands = new Set(['shrunk', 'single node', 'rerun']);
 
 const without = (labels: ReadonlySet<string>, rows: readonly Row[] = []): Row[] =>
