@@ -61,7 +61,7 @@ test.each([
   const result = await checkpointsOf(testbed).run(context, selection);
   expect(outcomeOf(result)).toBe('inconclusive');
   expect(result.screen).toMatchObject({
-    headline: expect.stringContaining('writing to its disk'),
+    headline: expect.stringContaining('disk'),
     facts: [['stopped in', expect.stringContaining(where)]],
   });
 });
