@@ -31,6 +31,7 @@ const slips = {
   refusesEqualLog: ['Index < this.lastIndex()', 'Index <= this.lastIndex()'],
   truncatesTooFew: [truncation, 'this.position(index) + 1, Infinity'],
   truncatesTooMany: [truncation, 'this.position(index) - Number(index <= this.lastIndex()), Infinity'],
+  misreportsLog: ['lastLogIndex: this.lastIndex(),', 'lastLogIndex: this.commitIndex,'],
   neverCampaigns: ['this.startElection();', ''],
   neverLeads: ['this.becomeLeader();', '{}'],
   neverCommits: ['this.matchIndex.set(peer, index);', ''],
@@ -53,6 +54,7 @@ test.each([
 
 test.each([
   ['keepsVote', '1.2', 'one-vote'],
+  ['misreportsLog', '2.2', 'late-append-deletes-nothing'],
   ['truncatesTooFew', '2.2', 'commits-known-entries-only'],
   ['truncatesTooFew', '2.2', 'late-acknowledgement-commits-nothing'],
   ['truncatesTooFew', '2.4', 'candidate-tells-its-log'],

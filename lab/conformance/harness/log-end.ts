@@ -7,6 +7,7 @@ import type { RequestVote } from '../../formats/history/rpc.ts';
 import { isCampaign } from './calls.ts';
 import { ignoreInconclusive, violation } from './outcome.ts';
 import type { FakePeers, HarnessContext } from './peers.ts';
+import { proving } from './proven-rule.ts';
 
 type Context = HarnessContext & { readonly peers: FakePeers };
 
@@ -59,9 +60,11 @@ export async function findLostEntry(harness: Context): Promise<RequestVote | und
 export function requireEntry(request: RequestVote, entry: Position, when: string): void {
   const { lastLogIndex, lastLogTerm } = request;
   if (lastLogIndex >= entry.index && lastLogTerm >= entry.term) return;
-  throw violation(
+  const error = violation(
     { sent: request },
     `a log that contains entry ${entry.index} (term ${entry.term}), which it has acknowledged`,
     `n1 requested votes with a log that ends at ${lastLogIndex} (term ${lastLogTerm}) ${when}`,
   );
+  // No loss of entries leaves a log with such an end, so the request itself may be wrong.
+  throw (lastLogIndex === 0) === (lastLogTerm === 0) ? error : proving(null, error);
 }
