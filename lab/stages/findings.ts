@@ -54,10 +54,16 @@ export function harmlessRules({ findings = [] }: Pick<StageResult, 'findings'>):
   return rules.includes('one-vote-a-term') ? [...rules, 'votes-remembered'] : rules;
 }
 
-/** Explains the failure of a run with another screen. */
-export function withScreen<Evidence>(
+/** Explains the failure of a run by that of another. */
+export function withScreenOf<Evidence>(
   result: StageResult<Evidence>,
-  screen: FailureScreen,
+  { screen, findings: [shown] = [] }: StageResult,
 ): StageResult<Evidence> {
-  return { ...result, screen, findings: (result.findings ?? []).map((finding) => ({ ...finding, screen })) };
+  if (screen === undefined) return result;
+  const findings = (result.findings ?? []).map((finding) => ({
+    ...finding,
+    screen,
+    provenRule: shown?.provenRule,
+  }));
+  return { ...result, screen, findings };
 }

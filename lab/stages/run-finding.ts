@@ -8,7 +8,7 @@ import { exitIn } from '../results/report/crash-lines.ts';
 import { failedScenarioFile } from '../results/report/failed-scenario.ts';
 import { exitLocation } from '../results/report/node-output.ts';
 import type { RunInfo } from '../results/report/run-info.ts';
-import { failureToExplain } from '../results/story/build-story.ts';
+import { failureToExplain, buildStory } from '../results/story/build-story.ts';
 import { isObserved } from '../results/story/select-finding.ts';
 import type { Finding } from './result.ts';
 
@@ -30,9 +30,10 @@ const withoutDataLoss: Readonly<Partial<Record<string, string>>> = {
 };
 
 export function findingOfRun(
-  { cause, properties, facts }: Judgement,
+  judgement: Judgement,
   { source, directory: run, shrunkScenario }: RunInfo,
 ): Omit<Finding, 'screen'> {
+  const { cause, properties, facts } = judgement;
   const evidence = failureToExplain(properties)?.evidence[0];
   const exit = evidence && exitIn(evidence, facts.history);
   const location = source?.location ?? (exit && exitLocation(exit.node ?? 'a node', exit.output));
@@ -48,7 +49,8 @@ export function findingOfRun(
     ...common,
     ...worst,
     symptom: cause?.rule ?? evidence?.rule ?? (exit && 'crash'),
-    ...(cause && !isObserved(cause) ? { isInferred: true } : { provenRule: cause?.rule ?? evidence?.rule }),
+    provenRule: buildStory(judgement)?.rule,
+    ...(cause && !isObserved(cause) && { isInferred: true }),
   };
 }
 

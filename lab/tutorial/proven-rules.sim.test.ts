@@ -31,7 +31,7 @@ const slips = {
   refusesEqualLog: ['Index < this.lastIndex()', 'Index <= this.lastIndex()'],
   truncatesTooFew: [truncation, 'this.position(index) + 1, Infinity'],
   truncatesTooMany: [truncation, 'this.position(index) - Number(index <= this.lastIndex()), Infinity'],
-  misreportsLog: ['lastLogIndex: this.lastIndex(),', 'lastLogIndex: this.commitIndex,'],
+  misreportsLog: ['lastLogTerm: this.', 'lastLogTerm: 0 * this.'],
   neverCampaigns: ['this.startElection();', ''],
   neverLeads: ['this.becomeLeader();', '{}'],
   neverCommits: ['this.matchIndex.set(peer, index);', ''],

@@ -135,6 +135,7 @@ export const commits: CaseDefinitions = {
   'own-term-commits-earlier': {
     part: 'replication',
     rule: 'leader-completeness',
+    proves: null,
     source: 'Raft §5.4.2',
     says: 'Committing an entry from the leader’s term also commits all entries before it.',
     reports: ['openmessaging/dledger#305, 2023'],

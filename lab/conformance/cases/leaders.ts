@@ -83,6 +83,7 @@ export const leaders: CaseDefinitions = {
   'earlier-leader-does-not-depose': {
     part: 'replication',
     rule: 'earlier-terms-ignored',
+    proves: null,
     impact: noLeader,
     says: 'A leader does not step down when it receives AppendEntries from an earlier term.',
     reports: ['nats-io/nats-server#5314, 2024'],

@@ -53,6 +53,7 @@ export const snapshotResponses: CaseDefinitions = requiringFeatures(['snapshot']
   'response-covers-its-snapshot': {
     part: 'snapshots',
     rule: 'snapshot-sent',
+    proves: null,
     says: 'A response to InstallSnapshot acknowledges the snapshot of that request, not one that the leader has taken since.',
     cluster: { snapshotEntries: 8 },
     async run(harness) {
@@ -66,6 +67,7 @@ export const snapshotResponses: CaseDefinitions = requiringFeatures(['snapshot']
   'old-snapshot-response-ignored': {
     part: 'snapshots',
     rule: 'snapshot-sent',
+    proves: 'earlier-terms-ignored',
     source: 'Raft §5.1, §7',
     says: 'A re-elected leader ignores the response to an InstallSnapshot that it sent in an earlier term.',
     cluster: { snapshotEntries: 8 },

@@ -91,6 +91,7 @@ export const waitingClients: CaseDefinitions = {
   'slow-majority-keeps-leader': {
     part: 'replication',
     rule: 'leader-has-quorum',
+    proves: 'leader-serves',
     says: 'A leader stays in office while a bare majority responds, even if each response takes a heartbeat interval.',
     isAdvice: true,
     async run(harness) {

@@ -22,7 +22,7 @@ import type { Search } from './search.ts';
 import { failureKind } from '../shrink/failure-kind.ts';
 import { isShrunkPlan } from '../../formats/plan/scenario/shrunk.ts';
 import { shrunkRunFolder } from '../../results/report/failed-scenario.ts';
-import { withScreen } from '../findings.ts';
+import { withScreenOf } from '../findings.ts';
 
 export interface Simulation {
   readonly simulator: Simulator;
@@ -111,12 +111,12 @@ export async function explainedByShrunkRun(
   const run = await simulator.run({ plan, mode, expected, signal });
   if (signal.aborted || failureKind(run.judgement) !== failureKind(judgement)) return saved;
   const details = { ...(await run.explain({ shrink: false, signal })), shrunkScenario };
-  const { screen } = await store.saveRun(context, run, {
+  const shrunk = await store.saveRun(context, run, {
     mode,
     fixed: { runId: `${runId}/${shrunkRunFolder}` },
     details,
   });
-  return screen === undefined ? saved : withScreen(saved, screen);
+  return withScreenOf(saved, shrunk);
 }
 
 /** @param digest that of a failure which the search has found. It is reported even after Ctrl-C. */

@@ -20,6 +20,7 @@ import {
 import type { ScenarioRunner } from './trials.ts';
 import { shrunkRunFolder } from '../../results/report/failed-scenario.ts';
 import { withShrunkRun } from './shrunk-run.ts';
+import { messageOf } from '../../support/lab-error.ts';
 
 /** Even at the end of a command's time, one round of copies runs. */
 const shrinkMsMin = 45_000;
@@ -91,7 +92,12 @@ export async function shrinkOnClusters(
       return judgement;
     },
     async onShrunk(judgement) {
-      example = (await failures.get(judgement)?.report({ fixed: { runId: shrunkRunFolder } }))?.evidence;
+      try {
+        example = (await failures.get(judgement)?.report({ fixed: { runId: shrunkRunFolder } }))?.evidence;
+      } catch (error) {
+        // The original run has its verdict and its report, even if the disk is full by now.
+        context.logLine?.(`The run of the shrunk scenario was not stored: ${messageOf(error)}`);
+      }
     },
   };
   const shrunk = await shrinkScenario(failed, runner, { signal: context.signal, ms });

@@ -1,12 +1,11 @@
 /** A failure is explained by a run of its shrunk scenario, which is stored inside the folder of the original run. */
-import { type CheckedRun, runScreen } from '../run-result.ts';
+import type { CheckedRun } from '../run-result.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
 import type { StageContext } from '../stage.ts';
 import type { StageResult } from '../result.ts';
 import { reportRun } from '../check-run.ts';
 import { shrunkRunFolder } from '../../results/report/failed-scenario.ts';
-import { withScreen } from '../findings.ts';
-import { writeReports } from '../../results/report/write-reports.ts';
+import { withScreenOf } from '../findings.ts';
 import { dataLossIn } from '../../check/diagnosis/data-loss.ts';
 
 /** Adds the scenario to the reports of both runs. The result stays that of the original, apart from its screen. */
@@ -26,6 +25,5 @@ export async function withShrunkRun<Evidence extends CheckedRun>(
   const hasLoss = dataLossIn(whole.facts) !== undefined;
   const notes = hasLoss ? [`In the whole run: ${reported.evidence.results.headline}`] : [];
   const explained = { ...example.info, shrunkScenario, notes, ...(reproducer && { reproducer }) };
-  await writeReports(example.whole, explained);
-  return withScreen(result, runScreen(example.judgement, explained));
+  return withScreenOf(result, await reportRun(example.whole, explained, context));
 }
