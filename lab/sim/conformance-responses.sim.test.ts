@@ -127,3 +127,13 @@ test('an operator request is acknowledged only when it has completed', async () 
   expect(await violatedRule(change)).toBe('passed');
   expect(await violatedRule(change, faulty(withCore(AcknowledgesAppendedChanges)))).toBe('done-when-said');
 });
+
+test('a new leader may announce a commit that it has learned from a read index', async () => {
+  const outcome = await violatedRule(async (harness) => {
+    const leader = await harness.lead('n2').write('x', 'one').replicate();
+    harness.peers.follower('n2').readIndex = leader.lastIndex;
+    await harness.client.read('x');
+    await harness.electNodeAndCommit();
+  });
+  expect(outcome).toBe('passed');
+});

@@ -12,8 +12,12 @@ import { CaseViolation, Inconclusive, raftRuleOf, type CheckName } from './outco
 /** Null for an observation that no rule describes, or that several rules explain. */
 type Proof = RaftRuleName | null;
 
-interface LogEvidence {
-  readonly transcript: { readonly hasOverwrite: boolean };
+interface CaseEvidence {
+  readonly transcript: {
+    readonly hasOverwrite: boolean;
+    readonly lines: readonly { readonly isPreVote?: true }[];
+  };
+  readonly hasChangedVoters: boolean;
   readonly hasRestored: boolean;
   readonly hasWrongLog: boolean;
 }
@@ -35,8 +39,14 @@ export function proving<E extends Ending>(proof: Proof, ending: E): E {
   return ending;
 }
 
-export function provenRule(testCase: Tested, ending: Ending, judge: LogEvidence): RaftRuleName | undefined {
+export function provenRule(testCase: Tested, ending: Ending, judge: CaseEvidence): RaftRuleName | undefined {
   const rule = observedRule(testCase, ending) ?? undefined;
+  // A node that sends pre-votes does campaign, and after a membership change it may not know that it is a voter.
+  if (
+    rule === 'voters-campaign' &&
+    (judge.hasChangedVoters || judge.transcript.lines.some(({ isPreVote }) => isPreVote))
+  )
+    return undefined;
   return rule === undefined || hasOtherExplanation(rule, testCase, judge) ? undefined : rule;
 }
 
@@ -73,7 +83,7 @@ const ofUsing: readonly RaftRuleName[] = [
 function hasOtherExplanation(
   rule: RaftRuleName,
   testCase: Tested,
-  { transcript: { hasOverwrite }, hasRestored, hasWrongLog }: LogEvidence,
+  { transcript: { hasOverwrite }, hasRestored, hasWrongLog }: CaseEvidence,
 ): boolean {
   // A test case of the rule takes its own restart or snapshot into account.
   const isIncidental = rule !== testCase.rule;
