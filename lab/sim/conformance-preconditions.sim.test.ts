@@ -50,7 +50,6 @@ test('a follower that ignores large entries fails, and the report quotes its las
   const [result] = await run(ignoresLargeEntries, ['long-log-survives-restart']);
   const last = result?.transcript.at(-1)?.lastMessage;
   expect(last).toContain('refused');
-  expect(last).toBeDefined();
   expect(result).toMatchObject({
     outcome: 'failed',
     rule: 'takes-entries',

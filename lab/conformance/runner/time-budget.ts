@@ -5,8 +5,8 @@
 import type { Harness } from '../harness/harness.ts';
 import type { TestOutcome } from './test-result.ts';
 
-/** For one attempt, or one action of a reproducer. A failure can take several, because probes follow its wait. */
-const livenessTimeoutsMax = 10;
+/** For one attempt, or one action of a reproducer. A failure can take over ten, while the lab probes a long log. */
+const livenessTimeoutsMax = 40;
 
 /** A slow node may be correct, so the outcome after the budget names no rule. */
 export async function withinTimeBudget<Rule>(
