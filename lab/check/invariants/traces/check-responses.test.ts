@@ -77,3 +77,18 @@ test.each(['c1-1', null])(
     ]);
   },
 );
+
+test.each([
+  ['', ['reads-need-round']],
+  [', vote 2 -', []],
+])('a stale read is a deposed leader’s only until it has entered a later term: "%s"', (later, rules) => {
+  const traces = timed(
+    tracesOf({
+      n1: `start 0 - 0 0 0, vote 1 n1, leader 1${later}`,
+      n2: 'start 0 - 0 0 0, vote 2 n2, leader 2, append 1 2 put x c1-1, append 2 2 put x c2-1, commit 2 2 2, apply 1 put x c1-1, apply 2 put x c2-1',
+      n3: 'start 0 - 0 0 0, vote 1 n1, vote 2 n2, append 1 2 put x c1-1, append 2 2 put x c2-1, ack 2 2',
+    }),
+  );
+  const { operations } = writes().read(null, { process: 3, from: 8_200, to: 8_300, node: 'n1' }).build();
+  expect(checkTraces(traces, first, operations).map(({ rule }) => rule)).toEqual(rules);
+});

@@ -69,8 +69,13 @@ export function checkStaleResponses(
     }
     if (operation.f !== 'read') continue;
     const leadership = leadershipDuring(node, operation, cluster);
-    if (leadership === undefined) checkFollowerRead(stale, trace, writes, report);
-    else checkLeaderRead(stale, leadership, trace, cluster, report);
+    // A node can also enter a later term without a vote. If it did so during the read, its role is unknown.
+    const deposedNs =
+      trace.find(({ line }) => 'term' in line && line.term > (leadership?.term ?? Infinity))?.timeNs ??
+      Infinity;
+    if (leadership === undefined || deposedNs < operation.startNs)
+      checkFollowerRead(stale, trace, writes, report);
+    else if (deposedNs >= operation.endNs) checkLeaderRead(stale, leadership, trace, cluster, report);
   }
 }
 
