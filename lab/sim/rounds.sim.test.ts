@@ -147,7 +147,7 @@ test('a failed default run names its scenario', async () => {
 
 test('the explanation of a stall ends with the partition that was active', async () => {
   const { judgement } = await play(textOf('missed-election/leader-loss'), 'pre-votes-need-same-term');
-  expect(buildStory(judgement)?.steps.at(-2)?.sentence.en).toContain('partitioned');
+  expect(buildStory(judgement)?.steps.at(-2)?.sentence.en).toContain('partitions');
 });
 
 test('a cluster that stalls again and again does not get the remaining scenarios, and cannot pass', async () => {

@@ -5,6 +5,7 @@ import { buildStory } from '../story/build-story.ts';
 import type { RunInfo, ShrunkScenario } from './run-info.ts';
 import type { Story } from '../story/story.ts';
 import type { Text } from '../story/text.ts';
+import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
 
 /** The name of the shrunk scenario's file in the folder of its run. */
 export const failedScenarioFile = 'failed.scenario';
@@ -60,6 +61,7 @@ export function describeShrunk(shrunk: ShrunkScenario): string {
     runs === 1 && !/^copies /m.test(text)
       ? 'again'
       : `in ${failures < runs ? 'only ' : ''}${failures} of ${runs} runs`;
+  if (!text.startsWith(shrunkHeader)) return `saved as ${lengthOf(text)} lines, which failed ${often}`;
   return `shrunk to ${lengthOf(text)} lines${isMinimal === false ? ' (some may be needless)' : ''}, which failed ${often}`;
 }
 

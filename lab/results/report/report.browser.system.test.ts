@@ -121,7 +121,7 @@ describeInBrowser('the report in a browser', () => {
       await page.locator('#timeline').hover({ position: { x: 92 + plotPx - right, y: lanesTop + 16 + 8 } });
       const text = await page.locator('#tip').innerText();
       if (text.includes('v200')) {
-        expect(text).toContain('process 1 at n2');
+        expect(text).toContain('client 1 at n2');
         await page.click('#forget');
         return;
       }
@@ -193,7 +193,7 @@ describeInBrowser('the report in a browser', () => {
     const chinese = await context.newPage();
     await chinese.goto(page.url());
     await chinese.locator('header h1[lang=zh]', { hasText: /\p{Script=Han}/u }).waitFor();
-    await chinese.locator('.sides p[lang=zh]', { hasText: /\p{Script=Han}/u }).waitFor();
+    await chinese.locator('.sides .fail p[lang=zh]', { hasText: /\p{Script=Han}/u }).waitFor();
     await context.close();
   });
 });

@@ -105,7 +105,7 @@ function storySteps({ steps }: Story, language: Language): ScreenStep[] {
 }
 
 function screenStep(
-  { sentence, isEvidence, printed, isFault }: StoryStep,
+  { sentence, isEvidence, printed, isFault, isInstall }: StoryStep,
   label: string,
   language: Language,
 ): ScreenStep {
@@ -114,7 +114,7 @@ function screenStep(
     label,
     text: sentence[language],
     isKey: isEvidence,
-    ...(isFault === true && { isSetup: true }),
+    ...((isFault ?? isInstall) === true && { isSetup: true }),
     quote: () => waits,
   };
 }

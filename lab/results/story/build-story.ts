@@ -85,7 +85,7 @@ function storyOf(failed: PropertyResult, judgement: Judgement): Story {
     isShrunk,
     isDiagnosisObserved: violation !== undefined && violation.rule === judgement.cause?.rule,
     steps: events.map((event): StoryStep => {
-      const { atNs, describe, mark, isFault } = event;
+      const { atNs, describe, mark, isFault, isInstall } = event;
       const moment = clusterAt(atNs);
       const stepText = describe(moment);
       const own = mark === 'violation' ? violation?.node : undefined;
@@ -94,6 +94,7 @@ function storyOf(failed: PropertyResult, judgement: Judgement): Story {
         atNs,
         mark,
         isFault,
+        isInstall,
         isEvidence: event.isEvidence === true,
         moment,
         printed: event.printed ?? printedBy(node, atNs, facts),

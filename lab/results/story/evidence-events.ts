@@ -96,7 +96,8 @@ function requiredEvents(
  */
 function violationEvents(violation: LocatedViolation | undefined): readonly StoryEvent[] {
   if (violation?.atNs === undefined || violation.operation !== undefined) return [];
-  const { atNs, details } = violation;
+  const { details } = violation;
+  const atNs = details?.operation === undefined ? violation.atNs : momentOf(details.operation);
   const sentence = explainViolation(violation);
   const { vote } = details ?? {};
   // The simulator ends a node at the moment at which it violates an invariant.

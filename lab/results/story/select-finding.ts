@@ -15,7 +15,7 @@ interface SelectedFinding {
   /** The client operations in the evidence. */
   readonly core: readonly Operation[];
   readonly violation?: LocatedViolation;
-  /** Whether the failed check itself saw the violation. */
+  /** Whether the failed check itself saw the violation, or another that followed from it. */
   readonly isOwn?: boolean;
 }
 
@@ -46,7 +46,9 @@ export function selectFinding(failed: PropertyResult, judgement: Judgement): Sel
   const hasOtherKey =
     operation !== undefined && core.length > 0 && core.every(({ key }) => key !== operation.key);
   const violation = hasOtherKey ? withoutOperation : located;
-  const isOwn = !hasOtherKey && (failed.name === cause.rule || evidence.rule === cause.rule);
+  const isOwn =
+    !hasOtherKey &&
+    (failed.name === cause.rule || evidence.rule === cause.rule || detailsOf(evidence) !== undefined);
   return { evidence, core, violation, isOwn };
 }
 

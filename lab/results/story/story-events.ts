@@ -12,6 +12,7 @@ export interface StoryEvent {
   readonly atNs: number;
   readonly describe: (moment: Moment) => wording.StepText;
   readonly mark?: StepMark;
+  readonly isInstall?: true;
   readonly isFault?: true;
   readonly isEvidence?: true;
   /** Set if the step is a node's status. */

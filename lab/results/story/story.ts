@@ -36,6 +36,7 @@ export interface NodeFields {
 export interface StoryStep extends StepText {
   readonly atNs: number;
   readonly mark: StepMark | undefined;
+  readonly isInstall: true | undefined;
   readonly isFault: true | undefined;
   /** Whether the step is part of what the failed check saw. */
   readonly isEvidence: boolean;

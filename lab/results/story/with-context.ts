@@ -38,9 +38,13 @@ export function withContext(
   const installs = installsIn({ ...facts, traces }).filter(
     ({ node, atNs }) => atNs <= endNs && (atNs >= sinceNs || reporters.has(node)),
   );
-  const lastInstalls = [...new Map(installs.map(({ node, atNs }) => [node, atNs]))]
-    .filter(([node, atNs]) => node !== violation?.node || atNs !== violation.atNs)
-    .map(([node, atNs]): StoryEvent => ({ atNs, describe: () => nodeChange('installed', node) }));
+  const lastInstalls = [...new Map(installs.map(({ node, atNs }) => [node, atNs]))].map(
+    ([node, atNs]): StoryEvent => ({
+      atNs,
+      describe: () => nodeChange('installed', node),
+      isInstall: true,
+    }),
+  );
   const observed = [...leaders, ...lastInstalls];
   const barriers = [...observed, ...evidence].flatMap(({ atNs, operation }) => [
     atNs,

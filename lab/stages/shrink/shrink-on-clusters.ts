@@ -1,4 +1,5 @@
 /** Shrinks a failed run of real nodes. Each candidate gets a cluster of the pool. */
+import { availableParallelism } from 'node:os';
 import type { Judgement } from '../../check/verdict.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { fixedSizeOf } from '../../hosts/cluster-size.ts';
@@ -24,6 +25,9 @@ import { messageOf } from '../../support/lab-error.ts';
 
 /** Even at the end of a command's time, one round of copies runs. */
 const shrinkMsMin = 45_000;
+
+/** The pool starts a dozen clusters at once, but one with this many requests per second can keep a core busy. */
+const heavyRate = 200;
 
 /**
  * Searches for a reproducer on a single node and for a scenario, and adds both to the reports of a failed run. The
@@ -72,13 +76,17 @@ export async function shrinkOnClusters(
   using pool = new ClusterPool(node, context);
   let probing: Promise<boolean> | undefined;
   let forms = false;
+  let heavyRuns = 0;
   let example: CheckedRun | undefined;
   const failures = new WeakMap<Judgement, PooledRun>();
   const runner: ScenarioRunner = {
     isExact: false,
-    lanes: () => forms && pool.admits(),
+    lanes: () => forms && heavyRuns < availableParallelism() && pool.admits(),
     async run(plan, signal) {
       if (size !== undefined && plan.nodes.length !== size) return undefined;
+      const weight = Number(plan.workload.rate >= heavyRate);
+      heavyRuns += weight;
+      using _ = { [Symbol.dispose]: () => (heavyRuns -= weight) };
       forms = await (probing ??= ensureProbed(node, pool, plan, { adapterCheck: 'operations' }));
       const run = await pool.run(plan, signal);
       await using cleanup = new AsyncDisposableStack();

@@ -85,6 +85,7 @@ describe('in real time', () => {
       text: expect.stringMatching(/^#.*\nnodes 3\ncopies \d\nsnapshot all\nsend 2 writes to leader\n$/),
       runs: 4,
       failures: 4,
+      isMinimal: true,
     });
   });
 

@@ -21,8 +21,8 @@ export async function withShrunkRun<Evidence extends CheckedRun>(
   const result = { ...reported, evidence: { ...evidence, ...reported.evidence } };
   if (example === undefined) return result;
   const { reproducer } = info;
-  // A run of the scenario ends at its first violation, and so cannot count what was lost.
-  const hasLoss = dataLossIn(whole.facts) !== undefined;
+  // A run of the scenario may end at its first violation, before it has counted what was lost.
+  const hasLoss = dataLossIn(whole.facts) !== undefined && dataLossIn(example.whole.facts) === undefined;
   const notes = hasLoss ? [`In the whole run: ${reported.evidence.results.headline}`] : [];
   const explained = { ...example.info, shrunkScenario, notes, ...(reproducer && { reproducer }) };
   return withScreenOf(result, await reportRun(example.whole, explained, context));
