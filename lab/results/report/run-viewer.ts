@@ -19,6 +19,7 @@ import { bilingual } from './html-page.ts';
 import type { Landmark } from './view-data.ts';
 import { viewerPage } from './viewer-page.ts';
 import { headlineOf, renderViewer, type View } from './viewer.ts';
+import { statesIn } from '../story/harm.ts';
 
 const texts = {
   /** Without this note, readers would wonder why a follower can be ahead of its leader. */
@@ -54,12 +55,8 @@ export function runView(story: Story, facts: Facts, source: SourceStory | undefi
 }
 
 /** Returns the index at which the evidence compares the states of two nodes, if it does. */
-function sharedAppliedIndex({ evidence }: Story, { history }: Facts): number[] {
-  const [one = 0, other] = evidence.events.map((line) => {
-    const event = history[line];
-    if (event?.f === 'digest') return event.value.appliedIndex;
-    return event?.f === 'status' ? event.value.status.appliedIndex : undefined;
-  });
+function sharedAppliedIndex({ evidence }: Story, facts: Facts): number[] {
+  const [one = 0, other] = statesIn(evidence, facts).map((state) => state?.appliedIndex);
   return one > 0 && one === other ? [one] : [];
 }
 

@@ -8,6 +8,7 @@ import { dataLossIn } from '../../check/diagnosis/data-loss.ts';
 import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
 import { legible } from '../../check/format.ts';
 import { nodeOf } from '../../check/describe-operation.ts';
+import type { NodeId, Status } from '../../formats/history/history.ts';
 
 /**
  * Returns undefined if the evidence shows neither wrong data nor a crash.
@@ -99,13 +100,20 @@ function crashIn(evidence: Evidence, { history }: Facts): Text | undefined {
     : undefined;
 }
 
-/** Returns a headline if the evidence consists of two different hashes at one applied index. */
-function differentStatesIn({ events }: Evidence, { history }: Facts): Text | undefined {
-  const [one, other] = events.map((line) => {
+type ReportedState = Pick<Status, 'appliedIndex' | 'appliedHash'> & { readonly node: NodeId };
+
+/** Returns, for each event of the evidence, the state that it reports. */
+export function statesIn({ events }: Evidence, { history }: Facts): (ReportedState | undefined)[] {
+  return events.map((line) => {
     const event = history[line];
     if (event?.f === 'digest') return { node: event.node, ...event.value };
     return event?.f === 'status' ? { node: event.node, ...event.value.status } : undefined;
   });
+}
+
+/** Returns a headline if the evidence consists of two different hashes at one applied index. */
+function differentStatesIn(evidence: Evidence, facts: Facts): Text | undefined {
+  const [one, other] = statesIn(evidence, facts);
   if (one?.appliedIndex === undefined || one.appliedIndex !== other?.appliedIndex) return undefined;
   const hashes = new Set([one.appliedHash, other.appliedHash].filter((hash) => hash !== undefined));
   if (hashes.size < 2) return undefined;

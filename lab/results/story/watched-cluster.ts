@@ -74,7 +74,7 @@ function stateOf(node: NodeId, period: Period | undefined): NodeState {
 }
 
 /** Returns the directed links that are cut in this period. */
-export function cutsIn(period: Period | undefined): { readonly from: NodeId; readonly to: NodeId }[] {
+function cutsIn(period: Period | undefined): { readonly from: NodeId; readonly to: NodeId }[] {
   const active = [...(period?.faults.values() ?? [])].filter(({ stage }) => stage === 'in-force');
   return [...new Map(cutsBy(active).map((flow) => [`${flow.from} ${flow.to}`, flow])).values()];
 }
