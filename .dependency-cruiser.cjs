@@ -148,7 +148,7 @@ module.exports = {
     },
     {
       name: 'grades-never-touch-a-cluster',
-      from: { path: '^lab/grade/(score|outputs)/', pathNot: '\\.test\\.ts$' },
+      from: { path: '^lab/teach/grade/(score|outputs)/', pathNot: '\\.test\\.ts$' },
       to: { path: '^lab/(os|adapters|network|disks|cluster|hosts|run)/' },
     },
     {

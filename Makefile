@@ -67,7 +67,7 @@ grade: $(RUNTIME) ## grade examples/class; CLASS= RUBRIC= OUT= JOBS= CLUSTER=
 
 .PHONY: playground
 playground: $(BROWSER) ## build docs/playground.html: the simulator, with guided tours
-	@node --conditions=raft-lab:source lab/web/playground/main.ts docs
+	@node --conditions=raft-lab:source lab/teach/web/playground/main.ts docs
 
 .PHONY: released
 released: $(RUNTIME) ## list known bugs of released software, or reproduce NAME= (needs python3 or Go); VERSION=fixed runs the fixed version
@@ -157,8 +157,8 @@ python: ## run the tests of the Python node (needs python3); SEEDS=
 
 .PHONY: go
 go: ## run the tests of the Go bridge to course code # SEEDS= is accepted and ignored
-	@go vet -C lab/raftgo/bridge ./...
-	@go test -C lab/raftgo/bridge ./...
+	@go vet -C lab/teach/raftgo/bridge ./...
+	@go test -C lab/teach/raftgo/bridge ./...
 
 .PHONY: java
 java: $(TOOLS) ## run the tutorial on the Java starter and its solution (needs a JDK, 17 or newer) # SEEDS= is accepted and ignored

@@ -66,8 +66,8 @@ export default tseslint.config(
     files: ['{checker,lab,node,workloads}/**/*.ts'],
     ignores: [
       'lab/cli/**',
-      'lab/web/playground/**',
-      'lab/web/*/worker/**',
+      'lab/teach/web/playground/**',
+      'lab/teach/web/*/worker/**',
       '**/page/**',
       '**/*.test.ts',
       '**/{testdata,testing}/**',

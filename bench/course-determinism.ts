@@ -6,11 +6,11 @@
 import { Worker } from 'node:worker_threads';
 import { writeSolution } from '../examples/mit/write-solution.ts';
 import { searchPlan } from '../lab/formats/plan/generate/plan-shape.ts';
-import { buildCourseWasm } from '../lab/raftgo/build-wasm.ts';
-import { loadGoProgram } from '../lab/sim/go/go-program.ts';
-import { simulateProgram } from '../lab/sim/program/simulate-program.ts';
-import { addPrints } from '../lab/sim/go/testdata/with-prints.ts';
-import { coursePlanLimits } from '../lab/sim/simulator/go-simulator.ts';
+import { buildCourseWasm } from '../lab/teach/raftgo/build-wasm.ts';
+import { loadGoProgram } from '../lab/teach/sim/go/go-program.ts';
+import { simulateProgram } from '../lab/teach/sim/program/simulate-program.ts';
+import { addPrints } from '../lab/teach/sim/go/testdata/with-prints.ts';
+import { coursePlanLimits } from '../lab/teach/sim/simulator/go-simulator.ts';
 import { temporaryDirectory } from './session.ts';
 
 const durationMs = 1_000 * Number(process.argv[2] ?? 20);

@@ -11,7 +11,7 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { cpuMsOf, livingProcesses } from '../lab/os/proc.ts';
-import { writeSolution } from '../lab/tutorial/testing/solution.ts';
+import { writeSolution } from '../lab/teach/tutorial/testing/solution.ts';
 import { cloneCommit, countOf, print } from './commits.ts';
 import { home, median, temporaryDirectory } from './session.ts';
 

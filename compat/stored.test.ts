@@ -9,18 +9,18 @@ import { testOnLinux } from '../lab/support/testing/test-with.ts';
 import { run as checkHistory } from '../checker/cli/run.ts';
 import { adapterFor } from '../lab/adapters/load-adapter.ts';
 import { readExpectedFailures } from '../lab/conformance/expected/read-file.ts';
-import { grade } from '../lab/grade/grade.ts';
-import { formerDigest } from '../lab/grade/rubric/former-digest.ts';
-import { readRubric } from '../lab/grade/rubric/read-rubric.ts';
-import { findSubmissions } from '../lab/grade/submission/find-submissions.ts';
-import { jobContents } from '../lab/grade/work/journal.ts';
-import { keyVariable } from '../lab/grade/work/journal-key.ts';
+import { grade } from '../lab/teach/grade/grade.ts';
+import { formerDigest } from '../lab/teach/grade/rubric/former-digest.ts';
+import { readRubric } from '../lab/teach/grade/rubric/read-rubric.ts';
+import { findSubmissions } from '../lab/teach/grade/submission/find-submissions.ts';
+import { jobContents } from '../lab/teach/grade/work/journal.ts';
+import { keyVariable } from '../lab/teach/grade/work/journal-key.ts';
 import { generatePlan } from '../lab/formats/plan/generate/generate-plan.ts';
 import { readPlan } from '../lab/formats/plan/read-plan.ts';
 import type { Results } from '../lab/results/report/results.ts';
 import { verifyRecord } from '../lab/results/run-store/stored-verify.ts';
 import { readProgress } from '../lab/stages/progress.ts';
-import { waivedIn } from '../lab/tutorial/waivers.ts';
+import { waivedIn } from '../lab/teach/tutorial/waivers.ts';
 import { recheckRun } from './recheck-run.ts';
 
 const stored = join(import.meta.dirname, 'testdata');
@@ -89,7 +89,7 @@ describe('rubrics', () => {
   test.each([
     ['testdata/class-rubric.yaml', 'e6246552e71b1c33'],
     ['testdata/7d7b012/own-sections.yaml', 'adb24f0ab82a9922'],
-    ['../lab/grade/rubrics/default.yaml', '1b1d7e7496689998'],
+    ['../lab/teach/grade/rubrics/default.yaml', '1b1d7e7496689998'],
   ])('%s keeps the digest by which unsigned journals identify it', async (file, digest) => {
     expect(formerDigest(await readRubric(join(import.meta.dirname, file)))).toBe(digest);
   });

@@ -25,16 +25,16 @@ const dataFiles = [
   'hosts/docker/init',
   'cli/new-adapter.yaml',
   'cli/handout/templates',
-  'raftgo/bridge',
+  'teach/raftgo/bridge',
   'scenario/catalogue',
-  'tutorial/steps.yaml',
-  'grade/outputs/page',
-  'grade/outputs/page.css',
-  'grade/rubric/course',
-  'grade/rubric/default',
+  'teach/tutorial/steps.yaml',
+  'teach/grade/outputs/page',
+  'teach/grade/outputs/page.css',
+  'teach/grade/rubric/course',
+  'teach/grade/rubric/default',
   'results/report/page',
   'results/serve/page',
-  'web/playground/page/page.css',
+  'teach/web/playground/page/page.css',
   'support/polyfills.cjs',
 ];
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
@@ -98,7 +98,7 @@ const { bundleScript, packagedScript, scriptNames } = await import(
 );
 for (const name of scriptNames) writeFileSync(packagedScript(name), bundleScript(name));
 const { packagedPage, playgroundPage } = await import(
-  new URL('../dist/web/playground/build-page.js', import.meta.url).href
+  new URL('../dist/teach/web/playground/build-page.js', import.meta.url).href
 );
 writeFileSync(packagedPage, await playgroundPage());
 const { packagedSite, tutorialSite, writeSite } = await import(

@@ -158,7 +158,7 @@ need git 'Install git.'
 for language in "$@"; do
   case $language in
     python) lint_if_changed python '*.py' '*ruff.toml' mypy.ini ;;
-    go) lint_if_changed go '*.go' '*/go.mod' '*/go.sum' lab/raftgo examples/mit examples/tinykv tools/vet-overlays.mjs ;;
+    go) lint_if_changed go '*.go' '*/go.mod' '*/go.sum' lab/teach/raftgo examples/mit examples/tinykv tools/vet-overlays.mjs ;;
     shell) lint_shell ;;
     c) lint_if_changed c '*.c' '*.h' ;;
     *) fail "expected python, go, shell or c, saw $language" ;;

@@ -27,7 +27,7 @@ test('every page script is in a project that make check-types checks', () => {
   const recipe = /^check-types:.*\n(?:\t.*\n)+/m.exec(readFileSync('Makefile', 'utf8'))?.[0] ?? '';
   const checked = new Set(recipe.match(/(?<=-p )\S+/g)?.flatMap(filesOf));
   const files = pageScripts.map(([file]) => file);
-  expect(files).toContain('lab/web/tutorial/page/main.ts');
+  expect(files).toContain('lab/teach/web/tutorial/page/main.ts');
   expect(files.filter((file) => !checked.has(file))).toEqual([]);
 });
 

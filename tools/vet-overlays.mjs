@@ -6,11 +6,11 @@ import { spawnSync } from 'node:child_process';
 import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readCourseFolder } from '../lab/raftgo/course-folder.ts';
+import { readCourseFolder } from '../lab/teach/raftgo/course-folder.ts';
 import { writeService } from '../examples/mit/services/write-service.ts';
-import { serviceOn } from '../lab/raftgo/service-folder.ts';
-import { wasmSettings } from '../lab/raftgo/wasm-overlay.ts';
-import { writeBridgeInto } from '../lab/raftgo/write-bridge.ts';
+import { serviceOn } from '../lab/teach/raftgo/service-folder.ts';
+import { wasmSettings } from '../lab/teach/raftgo/wasm-overlay.ts';
+import { writeBridgeInto } from '../lab/teach/raftgo/write-bridge.ts';
 
 const copyOf = (sample) => (copy) =>
   cp(join(import.meta.dirname, '..', sample), copy, {
@@ -39,7 +39,7 @@ for (const { sample, write, raftFolder, options } of samples) {
     const env = { ...process.env, ...(options && wasmSettings) };
     const { status } = spawnSync('go', ['vet', '-trimpath', './...'], { cwd: root, env, stdio: 'inherit' });
     if (status !== 0) {
-      process.stderr.write(`go vet failed on ${sample} with the files of lab/raftgo/bridge.\n`);
+      process.stderr.write(`go vet failed on ${sample} with the files of lab/teach/raftgo/bridge.\n`);
       process.exitCode = 1;
     }
   } finally {

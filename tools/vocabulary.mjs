@@ -47,7 +47,7 @@ const retiredInNames = [
 
 /** The files that are not checked: captured output, files and paths of released versions, and this file. */
 const exempt =
-  /^(compat\/(testdata\/|.*\.txt)|bench\/(results|checker\/recorded)\/|lab\/grade\/rubrics\/default\.yaml|docs\/\.vitepress\/former-pages\.yaml|tools\/vocabulary|LICENSE)|package-lock\.json$|\.(jsonl|log|edn|sum|lock)$/;
+  /^(compat\/(testdata\/|.*\.txt)|bench\/(results|checker\/recorded)\/|lab\/teach\/grade\/rubrics\/default\.yaml|docs\/\.vitepress\/former-pages\.yaml|tools\/vocabulary|LICENSE)|package-lock\.json$|\.(jsonl|log|edn|sum|lock)$/;
 
 const compile = (rules) => rules.map(([words, use]) => [new RegExp(`\\b(${words})\\b`, 'g'), use]);
 const everywhere = compile(retired);

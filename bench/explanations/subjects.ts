@@ -1,5 +1,5 @@
 /** The mutants whose failures are scored, and how each is run. */
-import { readSteps, type Step } from '../../lab/tutorial/steps.ts';
+import { readSteps, type Step } from '../../lab/teach/tutorial/steps.ts';
 import { applyEdit } from '../mutation/edit.ts';
 import { describeMutant, mutantsOf, type Mutant } from '../mutation/mutants.ts';
 import { TrialRunner } from '../mutation/trial-runner.ts';

@@ -9,7 +9,7 @@ import { shellWord } from '../../lab/support/shell-word.ts';
 import { temporaryDirectory } from '../session.ts';
 import { selectMutant, writeJoinedSolution } from './course-module.ts';
 import { applyEdit } from './edit.ts';
-import type * as buildWasm from '../../lab/raftgo/build-wasm.ts';
+import type * as buildWasm from '../../lab/teach/raftgo/build-wasm.ts';
 import { mutantsOf, readSource, type Mutant, type Subject } from './mutants.ts';
 import { control, virtualStages, type Measured, type Stage, type VirtualTask } from './trial.ts';
 
@@ -96,7 +96,7 @@ export class TrialRunner {
 
   async #writeWasm(mutant: Mutant | undefined): Promise<string> {
     const { buildCourseWasm } = (await import(
-      join(this.#lab, 'lab/raftgo/build-wasm.ts')
+      join(this.#lab, 'lab/teach/raftgo/build-wasm.ts')
     )) as typeof buildWasm;
     this.#joined ??= await buildCourseWasm(
       await writeJoinedSolution(join(this.#work, 'joined'), mutantsOf('course')),

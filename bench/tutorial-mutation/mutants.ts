@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Step } from '../../lab/tutorial/steps.ts';
-import { writeSolution } from '../../lab/tutorial/testing/solution.ts';
+import type { Step } from '../../lab/teach/tutorial/steps.ts';
+import { writeSolution } from '../../lab/teach/tutorial/testing/solution.ts';
 import { identify, type Mutant } from '../mutation/mutants.ts';
 import { typescriptEdits } from '../mutation/typescript-edits.ts';
 import { home, temporaryDirectory } from '../session.ts';

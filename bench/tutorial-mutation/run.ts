@@ -1,8 +1,8 @@
 /** `make bench-tutorial-mutation`: counts the mutants that the checkpoints kill. See README.md in this folder. */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { readSteps } from '../../lab/tutorial/steps.ts';
-import type { Unmet } from '../../lab/tutorial/testing/first-unmet.ts';
+import { readSteps } from '../../lab/teach/tutorial/steps.ts';
+import type { Unmet } from '../../lab/teach/tutorial/testing/first-unmet.ts';
 import { print } from '../commits.ts';
 import { applyEdit } from '../mutation/edit.ts';
 import { withLabels } from '../mutation/labels.ts';

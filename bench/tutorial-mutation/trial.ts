@@ -1,8 +1,8 @@
 /** Runs the checkpoints on one mutant of a lab's solution. */
 import { functionAt, sourcesOf } from '../../lab/sim/incarnation/source-lines.ts';
-import type { Step } from '../../lab/tutorial/steps.ts';
-import { firstUnmet, type Unmet } from '../../lab/tutorial/testing/first-unmet.ts';
-import { threadGuest } from '../../lab/web/runtime/testing/thread-guest.ts';
+import type { Step } from '../../lab/teach/tutorial/steps.ts';
+import { firstUnmet, type Unmet } from '../../lab/teach/tutorial/testing/first-unmet.ts';
+import { threadGuest } from '../../lab/teach/web/runtime/testing/thread-guest.ts';
 import { applyEdit } from '../mutation/edit.ts';
 import type { Lab, StepMutant } from './mutants.ts';
 

@@ -1,6 +1,6 @@
 /** The documentation site, which `make site` builds from the repository's Markdown files. */
 import { defineConfig, type DefaultTheme } from 'vitepress';
-import { colourVariables } from '../../lab/results/diagram/palette.ts';
+import { colourVariables } from '../../lab/explain/diagram/palette.ts';
 import { logo } from '../../lab/results/report/html-page.ts';
 import { anchorOf } from '../../lab/support/anchor.ts';
 import { anyPrefix, base, withRuntimeBase } from './any-prefix.ts';

@@ -5,9 +5,9 @@
 import { cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { tutorialSite, writeSite } from '../../lab/cli/handout/tutorial-site.ts';
-import { findPyodide, pyodideFiles } from '../../lab/web/runtime/pyodide-files.ts';
+import { findPyodide, pyodideFiles } from '../../lab/teach/web/runtime/pyodide-files.ts';
 import { mutantNamed } from '../../lab/support/mutants.ts';
-import { demoPage, playgroundPage } from '../../lab/web/playground/build-page.ts';
+import { demoPage, playgroundPage } from '../../lab/teach/web/playground/build-page.ts';
 import { pagesFolder, root, siteFiles } from './paths.ts';
 import { sampleReport } from './sample-report.ts';
 import { hasSolutions } from './solutions.ts';

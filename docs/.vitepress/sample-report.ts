@@ -6,7 +6,7 @@ import { renderResults } from '../../lab/results/report/results.ts';
 import type { RunInfo } from '../../lab/results/report/run-info.ts';
 import { simDefaults } from '../../lab/sim/sim-plan.ts';
 import { simulate } from '../../lab/sim/sim-run.ts';
-import { buildStory } from '../../lab/results/story/build-story.ts';
+import { buildStory } from '../../lab/explain/story/build-story.ts';
 
 const seedsMax = 20;
 

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { markdownPage } from '../../lab/measure/markdown-table.ts';
+import { markdownPage } from '../../lab/legacy/measure/markdown-table.ts';
 import { anchorOf } from '../../lab/support/anchor.ts';
 import { expectGolden } from '../../lab/support/testing/golden.ts';
 import { formerPages, type FormerPage } from '../.vitepress/former-pages.ts';

@@ -1,9 +1,9 @@
 /** Checks the examples, points and calculations in the pages about grading against the code. */
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { courseRubric, defaultRubric, readRubric } from '../../lab/grade/rubric/read-rubric.ts';
-import { rubricFileSchema } from '../../lab/grade/rubric/rubric-file.ts';
-import { describeCalculation } from '../../lab/grade/score/calculation.ts';
+import { courseRubric, defaultRubric, readRubric } from '../../lab/teach/grade/rubric/read-rubric.ts';
+import { rubricFileSchema } from '../../lab/teach/grade/rubric/rubric-file.ts';
+import { describeCalculation } from '../../lab/teach/grade/score/calculation.ts';
 import { manifestSchema } from '../../lab/formats/manifest.ts';
 import { fencesIn, readPage } from './testing/markdown.ts';
 

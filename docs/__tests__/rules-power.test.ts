@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { mutantNamed, mutants } from '../../lab/support/mutants.ts';
 import { allCases as all } from '../../lab/conformance/cases/all-cases.ts';
-import { whyMissed, type ConformancePower } from '../../lab/measure/conformance-power.ts';
+import { whyMissed, type ConformancePower } from '../../lab/legacy/measure/conformance-power.ts';
 import { runCasesInVirtualTime } from '../../lab/sim/conformance.ts';
 
 const file = new URL('../../bench/results/rules-power.json', import.meta.url);

@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import { barriersOn, describeInBrowser, launchBrowser } from '../../lab/results/report/testdata/browser.ts';
-import { pyodideFiles } from '../../lab/web/runtime/pyodide-files.ts';
-import type { Content } from '../../lab/web/tutorial/content.ts';
+import { pyodideFiles } from '../../lab/teach/web/runtime/pyodide-files.ts';
+import type { Content } from '../../lab/teach/web/tutorial/content.ts';
 
 const playground = 'docs/playground/index.html';
 /** The test intercepts all requests, so this host is never contacted. */

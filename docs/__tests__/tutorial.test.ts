@@ -3,9 +3,9 @@ import { cpSync, globSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { scenarios } from '../../lab/web/playground/scenarios/scenarios.ts';
+import { scenarios } from '../../lab/teach/web/playground/scenarios/scenarios.ts';
 import { labRoot } from '../../lab/support/lab-root.ts';
-import { partsOf } from '../../lab/tutorial/parts.ts';
+import { partsOf } from '../../lab/teach/tutorial/parts.ts';
 import {
   applyPatch,
   bareStarter,

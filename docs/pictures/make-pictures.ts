@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Browser } from 'playwright-core';
 import { launchBrowser } from '../../lab/results/report/testdata/chromium.ts';
-import { renderPictures } from '../../lab/web/playground/pictures/pictures.ts';
+import { renderPictures } from '../../lab/teach/web/playground/pictures/pictures.ts';
 import { runsFolder } from './sample-runs.ts';
 import { screenshots, type Screenshot } from './screenshots.ts';
 

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { labRoot } from '../../lab/support/lab-root.ts';
-import { writeSolution } from '../../lab/tutorial/testing/solution.ts';
+import { writeSolution } from '../../lab/teach/tutorial/testing/solution.ts';
 
 export const runsFolder = join(labRoot, '.cache/pictures');
 const limitMs = 900_000;

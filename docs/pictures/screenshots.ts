@@ -6,8 +6,8 @@ import type { BrowserContext, Page } from 'playwright-core';
 import { loadTutorialSite } from '../../lab/cli/handout/tutorial-site.ts';
 import { servePlayground, tutorialPath } from '../../lab/results/serve/playground-server.ts';
 import { startServer } from '../../lab/results/serve/server.ts';
-import { playgroundPage } from '../../lab/web/playground/build-page.ts';
-import { laptop, solutionOf, TutorialPage } from '../../lab/web/tutorial/testing/tutorial-page.ts';
+import { playgroundPage } from '../../lab/teach/web/playground/build-page.ts';
+import { laptop, solutionOf, TutorialPage } from '../../lab/teach/web/tutorial/testing/tutorial-page.ts';
 import { sampleReport } from '../.vitepress/sample-report.ts';
 import { failedVerify, gradedClass, passingRun, runsFolder } from './sample-runs.ts';
 

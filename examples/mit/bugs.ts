@@ -1,6 +1,6 @@
 /** Bugs seen in students' solutions, each as a small patch to the correct solution in this folder. */
 
-import type { SourceStory } from '../../lab/results/story/source-story.ts';
+import type { SourceStory } from '../../lab/explain/story/source-story.ts';
 import { leaderTrustsLastIndex, replyWithLastIndex, type Patch } from './quirks.ts';
 
 export const bugs = {

@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { bugs, rareBugs, type RareBugName } from './bugs.ts';
 import { quirks, type Patch } from './quirks.ts';
-import { inLayout, readLabRaft } from '../../lab/raftgo/lab-raft.ts';
+import { inLayout, readLabRaft } from '../../lab/teach/raftgo/lab-raft.ts';
 
 /**
  * The years in which the course's skeleton code changed its layout. The 2018 skeleton uses GOPATH packages.

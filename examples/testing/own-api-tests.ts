@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect } from '@jest/globals';
-import { goSettings } from '../../lab/raftgo/go-tool.ts';
+import { goSettings } from '../../lab/teach/raftgo/go-tool.ts';
 import { selectDisks } from '../../lab/hosts/testdata/select-disks.ts';
 import { retryIf, retryTest } from '../../lab/support/testing/retry-test.ts';
 import { testWith } from '../../lab/support/testing/test-with.ts';

@@ -4,7 +4,7 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { testWithWasm } from '../../lab/raftgo/testing/test-with-wasm.ts';
+import { testWithWasm } from '../../lab/teach/raftgo/testing/test-with-wasm.ts';
 import { testWith } from '../../lab/support/testing/test-with.ts';
 
 export const testWithGo = testWith('go');

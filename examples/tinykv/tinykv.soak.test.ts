@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
 import { runWorkload, startCluster } from '../../lab/jest/index.ts';
-import { buildCourse } from '../../lab/raftgo/build-course.ts';
-import { buildCourseWasm } from '../../lab/raftgo/build-wasm.ts';
-import { loadGoProgram } from '../../lab/sim/go/go-program.ts';
-import { simulateProgram } from '../../lab/sim/program/simulate-program.ts';
-import { coursePlanLimits } from '../../lab/sim/simulator/go-simulator.ts';
+import { buildCourse } from '../../lab/teach/raftgo/build-course.ts';
+import { buildCourseWasm } from '../../lab/teach/raftgo/build-wasm.ts';
+import { loadGoProgram } from '../../lab/teach/sim/go/go-program.ts';
+import { simulateProgram } from '../../lab/teach/sim/program/simulate-program.ts';
+import { coursePlanLimits } from '../../lab/teach/sim/simulator/go-simulator.ts';
 import {
   changed,
   course,

@@ -14,7 +14,7 @@ import { shellWord } from '../support/shell-word.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import type { RunOptions } from './run-options.ts';
-import { serviceAt } from '../raftgo/service-folder.ts';
+import { serviceAt } from '../teach/raftgo/service-folder.ts';
 
 export interface ClockedFile {
   readonly file: string;
@@ -36,7 +36,7 @@ export async function clockedTestbed(spec: NodeSpec, file: string): Promise<Test
   const course = spec.program.kind === 'course' ? await serviceAt(spec.program.folder) : undefined;
   if (course !== undefined)
     return await (
-      await import('../stages/testbed/service-testbed.ts')
+      await import('../teach/stages/service-testbed.ts')
     ).buildServiceTestbed(spec, course, interrupt.signal);
   return await buildVirtualTestbed(
     spec,

@@ -6,7 +6,7 @@ import { expect, test } from '@jest/globals';
 import { reproducerOfCase } from '../conformance/shrink/shrink-run.ts';
 import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { readExpectedFailures } from '../conformance/expected/read-file.ts';
-import { writeClass } from '../grade/testdata/write-class.ts';
+import { writeClass } from '../teach/grade/testdata/write-class.ts';
 import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { replayReproducer, runConformanceTests } from '../testkit/index.ts';
 import { folder, latest, main, raftLab, testSingleNode } from './testdata/command-line.ts';

@@ -14,12 +14,12 @@ import { livingProcesses } from '../os/proc.ts';
 import { describeAsRoot } from '../hosts/testdata/as-root.ts';
 import { eventually } from '../support/testing/eventually.ts';
 import { limitedCommand } from '../prepare/limited-command.ts';
-import { smallRubric } from '../grade/testdata/small-class.ts';
-import { noEvidence } from '../grade/work/job.ts';
-import { Journal } from '../grade/work/journal.ts';
-import type { Submission } from '../grade/submission/submission.ts';
-import { prepare } from '../grade/work/prepare.ts';
-import type { GradingCluster } from '../grade/work/task.ts';
+import { smallRubric } from '../teach/grade/testdata/small-class.ts';
+import { noEvidence } from '../teach/grade/work/job.ts';
+import { Journal } from '../teach/grade/work/journal.ts';
+import type { Submission } from '../teach/grade/submission/submission.ts';
+import { prepare } from '../teach/grade/work/prepare.ts';
+import type { GradingCluster } from '../teach/grade/work/task.ts';
 
 const containerCases = await describeWithEngine();
 const never = new AbortController().signal;

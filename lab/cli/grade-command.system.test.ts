@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { classFolder, raftGo, zipOf } from '../grade/submission/testdata/class-folder.ts';
+import { classFolder, raftGo, zipOf } from '../teach/grade/submission/testdata/class-folder.ts';
 
 const folder = classFolder();
 const timeoutMs = 600_000;

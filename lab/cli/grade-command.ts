@@ -3,21 +3,21 @@ import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { parseArgsStringToArgv } from 'string-argv';
-import { checkSkeleton } from '../raftgo/go-test/check-skeleton.ts';
-import { classWaivers, gradedSoFar } from '../grade/class-rubric.ts';
-import { classSubmissions } from '../grade/class-submissions.ts';
-import { describeClocks } from '../grade/outputs/describe-clock.ts';
-import { isComplete, summaryLines } from '../grade/outputs/summary.ts';
-import { readOverrides, requireSafePlace } from '../grade/review/read-overrides.ts';
-import { needsReview, type ReviewedGrade } from '../grade/review/reviewed-grade.ts';
-import { chosenRubric, type RubricChoice } from '../grade/rubric/chosen-rubric.ts';
-import { courseRubric } from '../grade/rubric/read-rubric.ts';
-import { rubricPoints, waiversOf } from '../grade/rubric/rubric.ts';
-import type { SlurmOptions } from '../grade/slurm/grade-with-slurm.ts';
-import { classListing } from '../grade/submission/class-listing.ts';
-import { parseShare, type Share } from '../grade/submission/share.ts';
-import { isCourse } from '../grade/submission/submission.ts';
-import { clocks, type GradingClock } from '../grade/work/task.ts';
+import { checkSkeleton } from '../teach/raftgo/go-test/check-skeleton.ts';
+import { classWaivers, gradedSoFar } from '../teach/grade/class-rubric.ts';
+import { classSubmissions } from '../teach/grade/class-submissions.ts';
+import { describeClocks } from '../teach/grade/outputs/describe-clock.ts';
+import { isComplete, summaryLines } from '../teach/grade/outputs/summary.ts';
+import { readOverrides, requireSafePlace } from '../teach/grade/review/read-overrides.ts';
+import { needsReview, type ReviewedGrade } from '../teach/grade/review/reviewed-grade.ts';
+import { chosenRubric, type RubricChoice } from '../teach/grade/rubric/chosen-rubric.ts';
+import { courseRubric } from '../teach/grade/rubric/read-rubric.ts';
+import { rubricPoints, waiversOf } from '../teach/grade/rubric/rubric.ts';
+import type { SlurmOptions } from '../teach/grade/slurm/grade-with-slurm.ts';
+import { classListing } from '../teach/grade/submission/class-listing.ts';
+import { parseShare, type Share } from '../teach/grade/submission/share.ts';
+import { isCourse } from '../teach/grade/submission/submission.ts';
+import { clocks, type GradingClock } from '../teach/grade/work/task.ts';
 import { countOf } from '../stages/result.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
@@ -218,8 +218,8 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
   if (options.skeleton !== undefined && (await gradedSoFar(out)).rubrics.at(-1)?.skeleton !== rubric.skeleton)
     await checkSkeleton(options.skeleton, signal);
   // Loaded lazily, because the grader is slow to load and `--list` does not need it.
-  const { grade } = await import('../grade/grade.ts');
-  const { gradeWithSlurm } = await import('../grade/slurm/grade-with-slurm.ts');
+  const { grade } = await import('../teach/grade/grade.ts');
+  const { gradeWithSlurm } = await import('../teach/grade/slurm/grade-with-slurm.ts');
   const grades =
     slurm === undefined
       ? await grade({
@@ -302,7 +302,7 @@ function addMergeCommand(grade: Command, finish: (exitCode: number) => void): vo
     .action(async (folders: [string, ...string[]]) => {
       // `grade` has flags of the same names, and parses them first.
       const { out, overrides } = grade.opts<GradeCommandOptions>();
-      const { merge } = await import('../grade/merge/merge.ts');
+      const { merge } = await import('../teach/grade/merge/merge.ts');
       finish(printGrades(await merge(folders, out, logLine, overrides), out));
     });
 }

@@ -44,7 +44,7 @@ describeWith('go')('with Go', () => {
   });
 
   test("the skeleton's tests and the search decide a grade, and its failures replay", async () => {
-    const raftgo = join(import.meta.dirname, '../raftgo');
+    const raftgo = join(import.meta.dirname, '../teach/raftgo');
     const skeleton = await writeSolution(at('skeleton'), { year: 2018 });
     await cp(join(raftgo, 'go-test/testdata/one-process'), at('skeleton/src'), { recursive: true });
     await cp(join(raftgo, 'bridge/labgob'), at('skeleton/src/labgob'), { recursive: true });
@@ -146,7 +146,7 @@ async function writeSnapshotBug(...solution: Parameters<typeof writeSolution>): 
 /** Writes a solution that passes its tests, but does not compile with the lab's replacement for labrpc. */
 async function writeUnusualSolution(folder: string): Promise<void> {
   const raft = await writeSolution(folder, { year: 2018 });
-  const course = join(import.meta.dirname, '../raftgo');
+  const course = join(import.meta.dirname, '../teach/raftgo');
   await cp(join(course, 'go-test/testdata/one-process'), join(raft, '..'), { recursive: true });
   await cp(join(course, 'bridge/labgob'), join(raft, '../labgob'), { recursive: true });
   await appendFile(join(raft, 'raft.go'), '\nvar _ = labrpc.ClientEnd{}.Receiver\n');

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { expect, test } from '@jest/globals';
 import { writeSolution } from '../../examples/mit/write-solution.ts';
-import { readGradedFolder } from '../grade/merge/gather.ts';
+import { readGradedFolder } from '../teach/grade/merge/gather.ts';
 import { describeWith } from '../support/testing/test-with.ts';
 import { raftLab } from './testdata/command-line.ts';
 import { at } from './testdata/grade-course-tests.ts';

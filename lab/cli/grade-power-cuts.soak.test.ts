@@ -8,11 +8,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
-import { writeClass } from '../grade/testdata/write-class.ts';
-import { probeMachine } from '../grade/work/probe-disks.ts';
+import { writeClass } from '../teach/grade/testdata/write-class.ts';
+import { probeMachine } from '../teach/grade/work/probe-disks.ts';
 
 const main = join(import.meta.dirname, 'main.ts');
-const powerCut = join(import.meta.dirname, '../grade/rubric/default/power-cut.yaml');
+const powerCut = join(import.meta.dirname, '../teach/grade/rubric/default/power-cut.yaml');
 const rubric = `version: 1
 title: Disks
 parts:

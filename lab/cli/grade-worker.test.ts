@@ -4,7 +4,7 @@ import { defineWorker } from './former/worker-command.ts';
 import { defineGrade } from './grade-command.ts';
 
 const workForQueue = jest.fn();
-jest.unstable_mockModule('../grade/queue/queue-worker.ts', () => ({ workForQueue }));
+jest.unstable_mockModule('../teach/grade/queue/queue-worker.ts', () => ({ workForQueue }));
 beforeEach(() => void workForQueue.mockClear());
 beforeEach(() => void jest.spyOn(process.stderr, 'write').mockReturnValue(true));
 afterEach(() => void jest.restoreAllMocks());

@@ -34,7 +34,7 @@ export async function runWorker({ queue, jobs = defaultJobs, name }: WorkerOptio
     throw usage(`--name takes up to 100 letters, digits and . _ -, not "${name}".`);
   using interrupt = interruptSignal();
   // Loaded lazily, because the queue client is slow to load.
-  const { workForQueue } = await import('../grade/queue/queue-worker.ts');
+  const { workForQueue } = await import('../teach/grade/queue/queue-worker.ts');
   await workForQueue({ url: queue, name, processes: jobs, signal: interrupt.signal, logLine });
   logLine(`${name} has stopped. Other workers take over its unfinished jobs.`);
 }

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
-import { writeClass } from '../grade/testdata/write-class.ts';
+import { writeClass } from '../teach/grade/testdata/write-class.ts';
 import { eventually } from '../support/testing/eventually.ts';
 import { hasInEnvironment, livingProcesses } from '../os/proc.ts';
 

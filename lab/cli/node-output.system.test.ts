@@ -2,7 +2,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { writePythonSolution } from '../tutorial/testing/solution.ts';
+import { writePythonSolution } from '../teach/tutorial/testing/solution.ts';
 import { directory, raftLab } from './testdata/command-line.ts';
 
 const handler = '    def on_request_vote(self, request: Json) -> Json:\n';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { allCases } from '../conformance/cases/all-cases.ts';
-import { writeClass } from '../grade/testdata/write-class.ts';
+import { writeClass } from '../teach/grade/testdata/write-class.ts';
 import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { rules, user } from './testdata/ordinary-user-tests.ts';
 
@@ -29,7 +29,7 @@ parts:
     judgedBy: [alive, linearizable]
     items:
       - { name: vote, points: 2, says: Persists its vote., rules: [vote-survives-restart] }
-      - { name: log, points: 3, says: Persists its log., plan: lab/grade/rubric/default/power-cut.yaml, seeds: [1] }
+      - { name: log, points: 3, says: Persists its log., plan: lab/teach/grade/rubric/default/power-cut.yaml, seeds: [1] }
   - name: elections
     says: Votes.
     items:

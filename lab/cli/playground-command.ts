@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { openBrowser } from '../results/serve/open-browser.ts';
 import { servePlayground, tutorialPath, usualPort } from '../results/serve/playground-server.ts';
-import { findPyodide } from '../web/runtime/pyodide-files.ts';
-import { loadPlaygroundPage } from '../web/playground/build-page.ts';
-import { linkTo } from '../web/playground/link.ts';
-import { scenarios } from '../web/playground/scenarios/scenarios.ts';
+import { findPyodide } from '../teach/web/runtime/pyodide-files.ts';
+import { loadPlaygroundPage } from '../teach/web/playground/build-page.ts';
+import { linkTo } from '../teach/web/playground/link.ts';
+import { scenarios } from '../teach/web/playground/scenarios/scenarios.ts';
 import { usage } from '../support/lab-error.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { loadTutorialSite } from './handout/tutorial-site.ts';

@@ -11,10 +11,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
-import { writeClass } from '../grade/testdata/write-class.ts';
+import { writeClass } from '../teach/grade/testdata/write-class.ts';
 import { isRoot } from '../os/sandbox-user.ts';
-import { password, RedisServer } from '../grade/queue/testdata/redis-server.ts';
-import { describeWithRedis } from '../grade/queue/testdata/with-redis.ts';
+import { password, RedisServer } from '../teach/grade/queue/testdata/redis-server.ts';
+import { describeWithRedis } from '../teach/grade/queue/testdata/with-redis.ts';
 
 const main = join(import.meta.dirname, 'main.ts');
 

@@ -40,7 +40,7 @@ test('a step that loses points for advice, or for a missing feature, has evidenc
 });
 
 test("a starter's plan is simulated in the lab's plumbing, and a loss after a replaced edit is marked", async () => {
-  const plan = join(import.meta.dirname, '../grade/rubric/default/power-cut.yaml');
+  const plan = join(import.meta.dirname, '../teach/grade/rubric/default/power-cut.yaml');
   const part = {
     name: 'raft',
     says: 'Raft.',

@@ -1,8 +1,8 @@
 /** Every entry point gives a node the same outcome and source line, and the replay of each lost point fails. */
 import { expect, test } from '@jest/globals';
-import { readSteps, stepsNamed } from '../tutorial/steps.ts';
-import { firstUnmet } from '../tutorial/testing/first-unmet.ts';
-import { buildGuest } from '../tutorial/testing/solution.ts';
+import { readSteps, stepsNamed } from '../teach/tutorial/steps.ts';
+import { firstUnmet } from '../teach/tutorial/testing/first-unmet.ts';
+import { buildGuest } from '../teach/tutorial/testing/solution.ts';
 import { raftLab } from './testdata/command-line.ts';
 import { LabFixture } from './testdata/lab-fixture.ts';
 import { expectSameOutcome, lineOf, rubric } from './testdata/same-outcome-tests.ts';

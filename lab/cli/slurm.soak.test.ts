@@ -7,8 +7,8 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { writeClass } from '../grade/testdata/write-class.ts';
-import { describeWithSlurm } from '../grade/slurm/testdata/with-slurm.ts';
+import { writeClass } from '../teach/grade/testdata/write-class.ts';
+import { describeWithSlurm } from '../teach/grade/slurm/testdata/with-slurm.ts';
 
 const classOf: Readonly<Record<string, unknown>> = {
   good: { name: 'Good', reference: true },

@@ -5,7 +5,7 @@ import { findNode } from '../prepare/find-node.ts';
 import { openStore } from '../prepare/own-folders.ts';
 import type { Row } from '../results/report/failure-screen.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
-import { laterLabAdvice, laterLabStages } from '../stages/later-lab.ts';
+import { laterLabAdvice, laterLabStages } from '../teach/stages/later-lab.ts';
 import { isUnmet } from '../stages/result.ts';
 import type { StageGroups } from '../stages/run-stages.ts';
 import { removeStageReports } from '../stages/stage-reports.ts';
@@ -143,8 +143,8 @@ function sourceFolder({ program }: NodeSpec): string {
 }
 
 async function linkToSteps(): Promise<Subject['explain']> {
-  const { readSteps } = await import('../tutorial/steps.ts');
-  const { withTeachingStep } = await import('../tutorial/teaching-step.ts');
+  const { readSteps } = await import('../teach/tutorial/steps.ts');
+  const { withTeachingStep } = await import('../teach/tutorial/teaching-step.ts');
   const steps = await readSteps();
   return (verdict) => withTeachingStep(steps, verdict);
 }

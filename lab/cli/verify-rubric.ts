@@ -1,9 +1,9 @@
 /** `raft-lab verify --part` and `verify --rubric`: runs the tests that grade a node, without points. */
 import { commandFor, describeNode, isStarter, nodeArguments, type NodeSpec } from '../cluster/node-spec.ts';
-import { diskFaultItems, diskFaultNotice } from '../grade/disk-fault-items.ts';
-import { gradedStages } from '../grade/rubric/graded-stages.ts';
-import { partsLeft, partStages, rubricFor } from '../grade/rubric/part-stages.ts';
-import { partsNamed, type Part } from '../grade/rubric/rubric.ts';
+import { diskFaultItems, diskFaultNotice } from '../teach/grade/disk-fault-items.ts';
+import { gradedStages } from '../teach/grade/rubric/graded-stages.ts';
+import { partsLeft, partStages, rubricFor } from '../teach/grade/rubric/part-stages.ts';
+import { partsNamed, type Part } from '../teach/grade/rubric/rubric.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
 import { probeDisks } from '../stages/probe-disks.ts';
 import { readRubricProgress, type Progress } from '../stages/progress.ts';
@@ -13,8 +13,8 @@ import { clockFor, type LocalTestbed } from '../stages/testbed/testbed.ts';
 import type { Subject } from '../stages/verify.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { flag } from '../support/lab-command.ts';
-import { readSteps } from '../tutorial/steps.ts';
-import { withTeachingStep } from '../tutorial/teaching-step.ts';
+import { readSteps } from '../teach/tutorial/steps.ts';
+import { withTeachingStep } from '../teach/tutorial/teaching-step.ts';
 import { printerFor } from './log-line.ts';
 import { showStages } from './show-stages.ts';
 

@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { readProgress } from '../stages/progress.ts';
-import { edited, writePythonSolution } from '../tutorial/testing/solution.ts';
+import { edited, writePythonSolution } from '../teach/tutorial/testing/solution.ts';
 import { folder, raftLab } from './testdata/command-line.ts';
 
 test('--watch survives a build error, and a save cancels the current run', async () => {

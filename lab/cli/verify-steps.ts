@@ -6,11 +6,11 @@ import type { Verdict } from '../stages/run-stages.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildTestbed } from '../stages/testbed/build-testbed.ts';
 import { flag } from '../support/lab-command.ts';
-import { checkpointsOf, withWaivers } from '../tutorial/checkpoint.ts';
-import { stepLinks } from '../tutorial/step-links.ts';
-import { describeSteps, StepStages } from '../tutorial/step-stages.ts';
-import { readSteps, stepsNamed, waiversNamed, type Step } from '../tutorial/steps.ts';
-import { waivedIn, waiverKey } from '../tutorial/waivers.ts';
+import { checkpointsOf, withWaivers } from '../teach/tutorial/checkpoint.ts';
+import { stepLinks } from '../teach/tutorial/step-links.ts';
+import { describeSteps, StepStages } from '../teach/tutorial/step-stages.ts';
+import { readSteps, stepsNamed, waiversNamed, type Step } from '../teach/tutorial/steps.ts';
+import { waivedIn, waiverKey } from '../teach/tutorial/waivers.ts';
 import { printerFor } from './log-line.ts';
 import { showStages } from './show-stages.ts';
 

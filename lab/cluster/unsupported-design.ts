@@ -2,7 +2,7 @@
 import type { Skip } from '../support/check-outcome.ts';
 import { Untranslatable } from '../adapters/protocols/peer-protocol.ts';
 
-/** `lab/raftgo/bridge/node/apply_order.go` prints this line. */
+/** `lab/teach/raftgo/bridge/node/apply_order.go` prints this line. */
 const marker = /^raft-lab: unsupported design: (?<reason>.+); remedy: (?<remedy>.+)$/m;
 
 /** Like a message that cannot be mapped, this is a limit of the lab's translation, and skips a test case. */
@@ -24,7 +24,7 @@ export function unsupportedDesignIn(output: string): UnsupportedDesign | undefin
 
 const standardLibrary =
   /^(?:panic\(|(?:bufio|bytes|encoding|fmt|internal|io|log|math|net|os|reflect|regexp|runtime|slices|sort|strconv|strings|sync|time)[./])/;
-/** Where `lab/raftgo/overlay.ts` puts the bridge's service and its replacement for `labrpc`. */
+/** Where `lab/teach/raftgo/overlay.ts` puts the bridge's service and its replacement for `labrpc`. */
 const bridgeFile = /\/(?:raft-lab-node\/(?:contract\/)?|labrpc\/(?!labrpc\.))\w+\.go:/;
 /** The course's own network also panics on a nil peer, and on a message that gob cannot encode. */
 const asInCourse = /\/labrpc\/(?:client_end|gob)\.go:/;

@@ -14,8 +14,8 @@ import {
 import { imageFor } from '../cluster/image-for.ts';
 import type { NodeSpec, Program } from '../cluster/node-spec.ts';
 import { Watchdog } from '../os/watchdog/watchdog.ts';
-import { buildCourse } from '../raftgo/build-course.ts';
-import { describeMapping, readHints, readMapping } from '../raftgo/mapping.ts';
+import { buildCourse } from '../teach/raftgo/build-course.ts';
+import { describeMapping, readHints, readMapping } from '../teach/raftgo/mapping.ts';
 import { reportProgress, type LogLine } from '../support/report-progress.ts';
 import { buildProject } from './build-project.ts';
 

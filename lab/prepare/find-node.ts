@@ -9,7 +9,7 @@ import {
   type NodeSpec,
   type SpellOption,
 } from '../cluster/node-spec.ts';
-import { isLaterLab } from '../raftgo/later-labs.ts';
+import { isLaterLab } from '../teach/raftgo/later-labs.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { labRoot } from '../support/lab-root.ts';

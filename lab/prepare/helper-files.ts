@@ -1,7 +1,7 @@
 /** Finds the source files that a student has added to a starter. */
 import { readdir } from 'node:fs/promises';
 import { extname, join } from 'node:path';
-import type { SourceFile } from '../raftgo/course-folder.ts';
+import type { SourceFile } from '../teach/raftgo/course-folder.ts';
 import { isBackup, isClutter } from './file-names.ts';
 import { readPlumbing } from './plumbing.ts';
 import { readSource, type Starter } from './starters.ts';

@@ -6,7 +6,7 @@ import type { HistoryEvent } from '../formats/history/history.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import type { CorruptFault, Fault, Plan, Step } from '../formats/plan/plan.ts';
 import { stepNeeds } from '../formats/plan/read-plan.ts';
-import { buildStory } from '../results/story/build-story.ts';
+import { buildStory } from '../explain/story/build-story.ts';
 import { ManualDriver } from '../run/manual-driver.ts';
 import { run } from '../run/run.ts';
 import { simClusterOptions } from './world/cluster-options.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Moment } from '../results/diagram/moment.ts';
+import type { Moment } from '../explain/diagram/moment.ts';
 import { Moments } from './moments.ts';
 import { simulate } from './sim-run.ts';
 

@@ -16,8 +16,8 @@ import {
   type NodeRole,
   type Transmission,
   type TimeWindow,
-} from '../results/diagram/moment.ts';
-import { RoleSpans } from '../results/diagram/role-spans.ts';
+} from '../explain/diagram/moment.ts';
+import { RoleSpans } from '../explain/diagram/role-spans.ts';
 import { describeEntry, describeMessage } from './describe-message.ts';
 import type { WorldEvent } from './world/world-event.ts';
 

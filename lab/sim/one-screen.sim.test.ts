@@ -6,7 +6,7 @@ import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
 import { runFailure } from '../results/report/run-failure.ts';
 import { smallRunInfo } from '../results/report/testdata/small-run.ts';
-import { recorded } from '../results/story/testdata/recorded.ts';
+import { recorded } from '../explain/story/testdata/recorded.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { simDefaults } from './sim-plan.ts';

@@ -7,7 +7,7 @@ import { coreScenarios, furtherScenarios } from '../formats/plan/generate/scenar
 import { allAbilities } from '../formats/plan/generate/scenarios/source.ts';
 import { scenarioPlan } from '../formats/plan/scenario/scenario-file.ts';
 import { failedScenario } from '../results/report/failed-scenario.ts';
-import { buildStory } from '../results/story/build-story.ts';
+import { buildStory } from '../explain/story/build-story.ts';
 import { changedNode } from './reference/changed-node.ts';
 import { generateSimRun, simDefaults } from './sim-plan.ts';
 import { simulateReference } from './sim-run.ts';

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import type { Browser } from 'playwright-core';
 import { describeInBrowser, launchBrowser } from '../results/report/testdata/browser.ts';
-import { plainBuild } from '../web/runtime/bundle.ts';
+import { plainBuild } from '../teach/web/runtime/bundle.ts';
 import { simulate, type SimOutcome } from './sim-run.ts';
 
 /**

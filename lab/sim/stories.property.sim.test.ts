@@ -2,14 +2,14 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { type Judgement, judge } from '../check/verdict.ts';
 import { RunBuilder, cutBetween } from '../check/testdata/run-builder.ts';
-import { buildStory } from '../results/story/build-story.ts';
-import { contradictions } from '../results/story/testdata/contradictions.ts';
+import { buildStory } from '../explain/story/build-story.ts';
+import { contradictions } from '../explain/story/testdata/contradictions.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { scenarioPlan } from '../formats/plan/scenario/scenario-file.ts';
 import { shrunkHeader } from '../formats/plan/scenario/shrunk.ts';
 import { simDefaults } from './sim-plan.ts';
 import { simulate } from './sim-run.ts';
-import { untranslated } from '../results/story/text.ts';
+import { untranslated } from '../explain/story/text.ts';
 
 const runs = fc.record({
   mutant: fc.constantFrom(

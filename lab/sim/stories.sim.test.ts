@@ -12,16 +12,16 @@ import { mutantNamed } from '../support/mutants.ts';
 import type { Judgement } from '../check/verdict.ts';
 import { valueAt } from '../formats/recording/fields.ts';
 import { entriesOf } from '../results/report/values.ts';
-import { reportedFields } from '../results/story/reported-fields.ts';
-import { markSigns, type StoryStep, type Story } from '../results/story/story.ts';
-import { storyLines } from '../results/story/story-lines.ts';
-import { buildStory } from '../results/story/build-story.ts';
-import { recorded } from '../results/story/testdata/recorded.ts';
+import { reportedFields } from '../explain/story/reported-fields.ts';
+import { markSigns, type StoryStep, type Story } from '../explain/story/story.ts';
+import { storyLines } from '../explain/story/story-lines.ts';
+import { buildStory } from '../explain/story/build-story.ts';
+import { recorded } from '../explain/story/testdata/recorded.ts';
 import { simDefaults, type SimRunOptions } from './sim-plan.ts';
 import { simulate } from './sim-run.ts';
 import { timedScheduleOf } from './testdata/timed-schedule.ts';
 
-const testdata = join(import.meta.dirname, '../results/story/testdata');
+const testdata = join(import.meta.dirname, '../explain/story/testdata');
 
 // Turn off the reference node's assertions, because a user's node would not have them.
 beforeAll(() => void (assertions.areOn = false));

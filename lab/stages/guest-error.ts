@@ -1,5 +1,5 @@
 import type { Row } from '../results/report/failure-screen.ts';
-import type { GuestError } from '../sim/guest/guest.ts';
+import type { GuestError } from '../teach/sim/guest/guest.ts';
 import { inconclusiveStage, type StageResult } from './result.ts';
 
 /** Returns the result of a stage that a guest has stopped, for example with an endless loop. */

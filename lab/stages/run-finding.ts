@@ -8,8 +8,8 @@ import { exitIn } from '../results/report/crash-lines.ts';
 import { failedScenarioFile } from '../results/report/failed-scenario.ts';
 import { exitLocation } from '../results/report/node-output.ts';
 import type { RunInfo } from '../results/report/run-info.ts';
-import { failureToExplain, buildStory } from '../results/story/build-story.ts';
-import { isObserved } from '../results/story/select-finding.ts';
+import { failureToExplain, buildStory } from '../explain/story/build-story.ts';
+import { isObserved } from '../explain/story/select-finding.ts';
 import type { Finding } from './result.ts';
 
 const inconsistent: Impact = {

@@ -13,7 +13,7 @@ import { renderResults, type Results } from '../results/report/results.ts';
 import { runFailure } from '../results/report/run-failure.ts';
 import { testedOf, type RunInfo } from '../results/report/run-info.ts';
 import { scenarioLines } from '../results/report/scenario-table.ts';
-import type { Language } from '../results/story/text.ts';
+import type { Language } from '../explain/story/text.ts';
 import type { SimulatedRun } from '../sim/simulator/simulator.ts';
 import { countOf, type CheckResult, type StageResult } from './result.ts';
 import { findingOfRun } from './run-finding.ts';

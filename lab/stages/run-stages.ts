@@ -2,7 +2,7 @@
 import { worstExitCode, type ExitCode } from '../check/exit-code.ts';
 import { describeOutages, type Outage } from '../check/facts/outage.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
-import { GuestError } from '../sim/guest/guest.ts';
+import { GuestError } from '../teach/sim/guest/guest.ts';
 import { firstCause, LabError } from '../support/lab-error.ts';
 import { distinctFindings, screenOfAll, withFindings } from './findings.ts';
 import { guestErrorStage } from './guest-error.ts';

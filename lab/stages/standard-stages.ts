@@ -286,7 +286,7 @@ export async function requestedCourseTests(
   options: { readonly firstSeed: number | undefined; readonly mustRun?: boolean },
 ): Promise<StageResult> {
   if (program.kind !== 'course') return skippedStage('course-tests', 'feature', noCourse);
-  const { courseTestsStage } = await import('./course-tests-stage.ts');
+  const { courseTestsStage } = await import('../teach/stages/course-tests-stage.ts');
   const isReplay = pattern !== undefined && seed !== undefined && searchMs === undefined;
   return courseTestsStage({ course: program.folder, env }, context, {
     pattern,

@@ -23,9 +23,9 @@ afterEach(() => rmSync(checkout, { recursive: true }));
 test.each([
   ['lab/index.ts', 'new'],
   ['checker/index.ts', 'new'],
-  ['lab/raftgo/bridge/main.go', ''],
+  ['lab/teach/raftgo/bridge/main.go', ''],
   ['lab/disks/recorder/main.c', ''],
-  ['lab/grade/rubric/default/rubric.yaml', ''],
+  ['lab/teach/grade/rubric/default/rubric.yaml', ''],
   ['package.json', '{ "dependencies": { "yaml": "2.0.1" } }'],
 ])('the digest changes with %s', (path, text) => {
   write(path, text);

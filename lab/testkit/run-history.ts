@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
-import { failureToExplain } from '../results/story/build-story.ts';
+import { failureToExplain } from '../explain/story/build-story.ts';
 import { runScreen } from '../stages/run-result.ts';
 import { testedOf, type RunInfo } from '../results/report/run-info.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';

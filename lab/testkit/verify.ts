@@ -90,8 +90,8 @@ async function stagesFor(testbed: Testbed, out: string, settings: VerifySettings
       `part runs the tests that grade a part of the rubric, so ${other} does not apply. Omit one of them.`,
     );
   // Loaded lazily, because most tests need no rubric.
-  const { partStages, rubricFor } = await import('../grade/rubric/part-stages.ts');
-  const { partsNamed } = await import('../grade/rubric/rubric.ts');
+  const { partStages, rubricFor } = await import('../teach/grade/rubric/part-stages.ts');
+  const { partsNamed } = await import('../teach/grade/rubric/rubric.ts');
   const rubric = await rubricFor(testbed.node.spec);
   return partStages(testbed, rubric, { only: partsNamed(part, rubric) });
 }

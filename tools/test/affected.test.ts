@@ -12,7 +12,7 @@ test.each([
   ['a child process of the lab', 'lab/network/proxy/main.ts', 'lab/cli/jepsen.test.ts'],
   ['a folder of plans', 'examples/plans/power-cut.yaml', 'lab/cli/jepsen.test.ts'],
   ['a folder of C', 'lab/hosts/docker/init/init.c', 'lab/hosts/docker/docker-cluster.system.test.ts'],
-  ['a folder of Go', 'lab/raftgo/bridge/labrpc/figure2.go', 'examples/mit/mit.system.test.ts'],
+  ['a folder of Go', 'lab/teach/raftgo/bridge/labrpc/figure2.go', 'examples/mit/mit.system.test.ts'],
   ['a program in Python', 'examples/python/raft/progress.py', 'examples/python/python.sim.test.ts'],
   ['a page', 'docs/reference/damage.md', 'docs/__tests__/readme.test.ts'],
 ])('a change reaches a test through %s', (_, changed, file) => {

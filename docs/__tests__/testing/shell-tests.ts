@@ -69,7 +69,9 @@ beforeAll(async () => {
   await writeSolution(join(readerFolder, '6.5840'));
   const skeleton = join(instructorFolder, '6.5840');
   await writeSolution(skeleton, { year: 2018 });
-  cpSync(join(home, 'lab/raftgo/go-test/testdata/one-process'), join(skeleton, 'src'), { recursive: true });
+  cpSync(join(home, 'lab/teach/raftgo/go-test/testdata/one-process'), join(skeleton, 'src'), {
+    recursive: true,
+  });
   cpSync(join(home, 'examples/tinykv'), join(readerFolder, 'tinykv'), { recursive: true });
   symlinkSync(checkout, join(readerFolder, 'raft-lab'));
   givenFiles = readdirSync(checkout);

@@ -8,7 +8,7 @@ import { nodeOf } from '../../../lab/cli/testdata/node-of.ts';
 import { readProgress } from '../../../lab/stages/progress.ts';
 import { labRoot } from '../../../lab/support/lab-root.ts';
 import { retryIf, retryTest } from '../../../lab/support/testing/retry-test.ts';
-import { writeSolution } from '../../../lab/tutorial/testing/solution.ts';
+import { writeSolution } from '../../../lab/teach/tutorial/testing/solution.ts';
 import { byHandStep, runByHand } from './by-hand.ts';
 import {
   applyPatch,

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { readSteps } from '../../../lab/tutorial/steps.ts';
+import { readSteps } from '../../../lab/teach/tutorial/steps.ts';
 import { labRoot } from '../../../lab/support/lab-root.ts';
 import { stepsIn, type Step as Example } from './console.ts';
 import { fencesIn, readPage } from './markdown.ts';

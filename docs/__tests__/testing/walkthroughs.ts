@@ -49,7 +49,7 @@ export const runElsewhere: Readonly<Record<string, RegExp>> = {
   'lab/cli/shrink.system.test.ts': / --shrink$/,
   'docs/__tests__/tutorial.system.test.ts': /^\.\.\/raft-lab verify/,
   'lab/cli/slurm.soak.test.ts': / --slurm /,
-  'lab/grade/outputs/outputs.test.ts': /\/autograder\//,
+  'lab/teach/grade/outputs/outputs.test.ts': /\/autograder\//,
   'lab/cli/command-in-image.system.test.ts': / --image /,
 };
 

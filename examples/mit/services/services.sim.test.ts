@@ -9,15 +9,15 @@ import {
   scenarioNames,
 } from '../../../lab/sim/counterexamples/tests.ts';
 import { writeService } from './write-service.ts';
-import { type GoProgram, loadGoProgram } from '../../../lab/sim/go/go-program.ts';
-import { type ServiceCourse, serviceAt } from '../../../lab/raftgo/service-folder.ts';
-import { compileWasm } from '../../../lab/raftgo/build-wasm.ts';
-import { describeWithWasm } from '../../../lab/raftgo/testing/test-with-wasm.ts';
+import { type GoProgram, loadGoProgram } from '../../../lab/teach/sim/go/go-program.ts';
+import { type ServiceCourse, serviceAt } from '../../../lab/teach/raftgo/service-folder.ts';
+import { compileWasm } from '../../../lab/teach/raftgo/build-wasm.ts';
+import { describeWithWasm } from '../../../lab/teach/raftgo/testing/test-with-wasm.ts';
 import { findCounterexamples } from '../../../lab/sim/counterexamples/find-counterexamples.ts';
-import { onLabRaft } from '../../../lab/raftgo/lab-raft.ts';
-import { serviceSimulator } from '../../../lab/sim/simulator/service-simulator.ts';
+import { onLabRaft } from '../../../lab/teach/raftgo/lab-raft.ts';
+import { serviceSimulator } from '../../../lab/teach/sim/simulator/service-simulator.ts';
 import { serviceTopics } from '../../../lab/scenario/topics.ts';
-import { temporaryFolder } from '../../../lab/raftgo/temporary-folder.ts';
+import { temporaryFolder } from '../../../lab/support/temporary-folder.ts';
 import { testsNamed } from '../../../lab/stages/counterexamples/select-tests.ts';
 
 const wrong = 'not-linearizable';

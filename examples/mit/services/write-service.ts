@@ -3,7 +3,7 @@ import { glob, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { applyPatch, writeSolution } from '../write-solution.ts';
 import { serviceSamples } from './samples.ts';
-import { packageOf } from '../../../lab/raftgo/go-source.ts';
+import { packageOf } from '../../../lab/teach/raftgo/go-source.ts';
 import { before } from '../samples.ts';
 import type { Patch } from '../quirks.ts';
 

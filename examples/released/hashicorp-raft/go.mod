@@ -23,4 +23,4 @@ require (
 	golang.org/x/sys v0.13.0 // indirect
 )
 
-replace bridge => ../../../lab/raftgo/bridge
+replace bridge => ../../../lab/teach/raftgo/bridge

@@ -1,7 +1,7 @@
 import type { Facts } from '../facts/facts.ts';
 
 /**
- * `lab/raftgo/bridge/node/apply_order.go` prints a line with this tag when it tolerates an entry that is out of
+ * `lab/teach/raftgo/bridge/node/apply_order.go` prints a line with this tag when it tolerates an entry that is out of
  * order. The rest of the line is only quoted.
  */
 const warning = /warning: apply out of order: (.{1,200})/;

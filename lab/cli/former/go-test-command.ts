@@ -1,8 +1,8 @@
 /** `raft-lab sim --course DIR --go-test PATTERN`: runs the course's own tests in virtual time, by seed. */
 import { worstExitCode } from '../../check/exit-code.ts';
-import { describeCourseCode } from '../../raftgo/later-labs.ts';
-import { describeRuns } from '../../stages/course-tests/conclude-tests.ts';
-import { courseTestsStage } from '../../stages/course-tests-stage.ts';
+import { describeCourseCode } from '../../teach/raftgo/later-labs.ts';
+import { describeRuns } from '../../teach/stages/course-tests/conclude-tests.ts';
+import { courseTestsStage } from '../../teach/stages/course-tests-stage.ts';
 import { exitCodeOf } from '../../stages/result.ts';
 import { usage } from '../../support/lab-error.ts';
 import { inconclusiveExitCode } from '../exit-codes.ts';

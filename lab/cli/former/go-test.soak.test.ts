@@ -1,4 +1,4 @@
-/** Tests `sim --go-test` and the stage `course-tests` on the sample solution, with the testers in lab/raftgo/go-test/testdata. */
+/** Tests `sim --go-test` and the stage `course-tests` on the sample solution, with the testers in lab/teach/raftgo/go-test/testdata. */
 import { existsSync } from 'node:fs';
 import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -6,17 +6,17 @@ import { beforeAll, expect, test } from '@jest/globals';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
 import { livingProcesses } from '../../os/proc.ts';
 import { eventually } from '../../support/testing/eventually.ts';
-import { buildTests } from '../../raftgo/go-test/build-tests.ts';
-import { runTest } from '../../raftgo/go-test/run-test.ts';
-import { testLimits } from '../../raftgo/go-test/test-limits.ts';
-import { readTestSuite } from '../../raftgo/go-test/test-suite.ts';
-import { writeSolutionWithTester } from '../../raftgo/go-test/testdata/with-tester.ts';
-import type { CourseTestsEvidence } from '../../stages/course-tests/conclude-tests.ts';
-import { courseTestsStage } from '../../stages/course-tests-stage.ts';
+import { buildTests } from '../../teach/raftgo/go-test/build-tests.ts';
+import { runTest } from '../../teach/raftgo/go-test/run-test.ts';
+import { testLimits } from '../../teach/raftgo/go-test/test-limits.ts';
+import { readTestSuite } from '../../teach/raftgo/go-test/test-suite.ts';
+import { writeSolutionWithTester } from '../../teach/raftgo/go-test/testdata/with-tester.ts';
+import type { CourseTestsEvidence } from '../../teach/stages/course-tests/conclude-tests.ts';
+import { courseTestsStage } from '../../teach/stages/course-tests-stage.ts';
 import { describeWith } from '../../support/testing/test-with.ts';
 import { folder, raftLab } from '../testdata/command-line.ts';
 
-const course = join(import.meta.dirname, '../../raftgo');
+const course = join(import.meta.dirname, '../../teach/raftgo');
 
 const goTest = (raft: string, pattern: string, ...more: string[]) =>
   raftLab(['sim', '--course', raft, '--go-test', pattern, ...more]);

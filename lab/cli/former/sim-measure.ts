@@ -12,12 +12,18 @@ import { generateSimRun } from '../../sim/sim-plan.ts';
 import { simulateReference } from '../../sim/sim-run.ts';
 import { planOfFailedScenario } from '../../stages/shrink/failed-scenario-plan.ts';
 import { shrinkScenario } from '../../stages/shrink/shrink-scenario.ts';
-import { runMutantBank, type MutantBank } from '../../measure/mutant-bank.ts';
-import { catchingSeeds, mutantTable } from '../../measure/mutant-table.ts';
-import { measureDiagnosis } from '../../measure/diagnosis-accuracy.ts';
-import { outOfReach } from '../../measure/out-of-reach.ts';
-import { findingsOf, measurePower, powerFigures, powerTable, type PowerRun } from '../../measure/power.ts';
-import { conformancePower } from '../../measure/conformance-power.ts';
+import { runMutantBank, type MutantBank } from '../../legacy/measure/mutant-bank.ts';
+import { catchingSeeds, mutantTable } from '../../legacy/measure/mutant-table.ts';
+import { measureDiagnosis } from '../../legacy/measure/diagnosis-accuracy.ts';
+import { outOfReach } from '../../legacy/measure/out-of-reach.ts';
+import {
+  findingsOf,
+  measurePower,
+  powerFigures,
+  powerTable,
+  type PowerRun,
+} from '../../legacy/measure/power.ts';
+import { conformancePower } from '../../legacy/measure/conformance-power.ts';
 import { runVariantCampaign } from '../../sim/campaign/variant-campaign.ts';
 import { describeTally, exitCodeOfTally, type VariantTally } from '../../sim/campaign/variant-tally.ts';
 import type { CampaignOptions } from '../../sim/campaign/workers.ts';

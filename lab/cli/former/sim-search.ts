@@ -5,7 +5,7 @@ import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-sha
 import { generatedKinds, storageKinds, type Plan } from '../../formats/plan/plan.ts';
 import { readPlanFile } from '../../formats/plan/read-plan-file.ts';
 import { openStore } from '../../prepare/own-folders.ts';
-import { coursePlanLimits } from '../../sim/simulator/go-simulator.ts';
+import { coursePlanLimits } from '../../teach/sim/simulator/go-simulator.ts';
 import { exitCodeOf, inconclusiveStage } from '../../stages/result.ts';
 import { searchStage } from '../../stages/search/search-stage.ts';
 import type { Search } from '../../stages/search/search.ts';

@@ -11,8 +11,8 @@ import { isRoot } from '../../os/sandbox-user.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { labRoot } from '../../support/lab-root.ts';
 import { labVersion } from '../../support/lab-version.ts';
-import { readSteps, stepsNamed } from '../../tutorial/steps.ts';
-import { writePythonSolution } from '../../tutorial/testing/solution.ts';
+import { readSteps, stepsNamed } from '../../teach/tutorial/steps.ts';
+import { writePythonSolution } from '../../teach/tutorial/testing/solution.ts';
 import { sharedPacks } from '../testdata/packs.ts';
 import { run, succeed } from '../testdata/user-shell.ts';
 

@@ -17,13 +17,13 @@ import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { unzipSync, zipSync } from 'fflate';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
-import { defaultRubric, readRubric } from '../../grade/rubric/read-rubric.ts';
+import { defaultRubric, readRubric } from '../../teach/grade/rubric/read-rubric.ts';
 import { isRoot } from '../../os/sandbox-user.ts';
-import { readSkeleton } from '../../raftgo/go-test/skeleton.ts';
-import { writeSolutionWithTester } from '../../raftgo/go-test/testdata/with-tester.ts';
+import { readSkeleton } from '../../teach/raftgo/go-test/skeleton.ts';
+import { writeSolutionWithTester } from '../../teach/raftgo/go-test/testdata/with-tester.ts';
 import { labRoot } from '../../support/lab-root.ts';
 import { digestOfSources, labDigest } from '../../support/lab-version.ts';
-import { writePythonSolution } from '../../tutorial/testing/solution.ts';
+import { writePythonSolution } from '../../teach/tutorial/testing/solution.ts';
 import { packAutograder, type AutograderOptions } from './autograder.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-lab-gradescope-'));
@@ -99,7 +99,9 @@ test.each([
     '2026',
     async (top: string) => {
       const raft = await writeSolution(top);
-      cpSync(join(labRoot, 'lab/raftgo/go-test/testdata/processes'), dirname(raft), { recursive: true });
+      cpSync(join(labRoot, 'lab/teach/raftgo/go-test/testdata/processes'), dirname(raft), {
+        recursive: true,
+      });
       return raft;
     },
   ],

@@ -3,9 +3,9 @@ import { readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { documentMebibytesMax } from '../../formats/plan/located-document.ts';
-import { chosenRubric, type RubricChoice } from '../../grade/rubric/chosen-rubric.ts';
-import { checkSkeleton } from '../../raftgo/go-test/check-skeleton.ts';
-import { publishedSkeleton } from '../../raftgo/go-test/skeleton.ts';
+import { chosenRubric, type RubricChoice } from '../../teach/grade/rubric/chosen-rubric.ts';
+import { checkSkeleton } from '../../teach/raftgo/go-test/check-skeleton.ts';
+import { publishedSkeleton } from '../../teach/raftgo/go-test/skeleton.ts';
 import { readSelectedPlan } from '../../stages/selection/selected-plan.ts';
 import { flag } from '../../support/lab-command.ts';
 import { usage } from '../../support/lab-error.ts';
@@ -17,8 +17,8 @@ import { siblingModule } from '../../support/sibling-module.ts';
 import { languages, requireLanguage } from './starter.ts';
 import { fillTemplate } from './template.ts';
 import { zipArchive, type ZipEntry } from './zip.ts';
-import { labRaftFiles } from '../../raftgo/lab-raft.ts';
-import { serviceRubrics } from '../../grade/rubric/read-rubric.ts';
+import { labRaftFiles } from '../../teach/raftgo/lab-raft.ts';
+import { serviceRubrics } from '../../teach/grade/rubric/read-rubric.ts';
 
 export interface AutograderOptions extends RubricChoice {
   /** The toolchains to install, separated by commas. */

@@ -2,14 +2,14 @@
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { listed } from '../../check/format.ts';
-import { defaultRubric, readRubric } from '../../grade/rubric/read-rubric.ts';
-import { partsNamed } from '../../grade/rubric/rubric.ts';
+import { defaultRubric, readRubric } from '../../teach/grade/rubric/read-rubric.ts';
+import { partsNamed } from '../../teach/grade/rubric/rubric.ts';
 import { startersFolder } from '../../prepare/starters.ts';
 import { flag } from '../../support/lab-command.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import { copyOwnFiles } from '../../support/own-files.ts';
 import { pagePython } from '../../support/page-python.ts';
-import { readSteps, stepsNamed } from '../../tutorial/steps.ts';
+import { readSteps, stepsNamed } from '../../teach/tutorial/steps.ts';
 import { fillTemplate } from './template.ts';
 
 export interface StarterOptions {

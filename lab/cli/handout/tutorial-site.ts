@@ -2,21 +2,21 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import type { Site } from '../../web/tutorial/build-site.ts';
-import type { StarterFile } from '../../web/tutorial/content.ts';
-import type { Neighbours } from '../../web/tutorial/chapters.ts';
+import type { Site } from '../../teach/web/tutorial/build-site.ts';
+import type { StarterFile } from '../../teach/web/tutorial/content.ts';
+import type { Neighbours } from '../../teach/web/tutorial/chapters.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { labRoot } from '../../support/lab-root.ts';
 import { writeStarter } from './starter.ts';
 
 /** Written by `tools/build.mjs`. The package has neither the page's sources nor a bundler. */
-export const packagedSite = join(labRoot, 'dist/web/tutorial/site');
+export const packagedSite = join(labRoot, 'dist/teach/web/tutorial/site');
 
 /** As `raft-lab playground` serves them. */
 const served: Neighbours = { docs: '../*.md', playground: '../' };
 
 export async function tutorialSite(neighbours = served, { hasSolutions = true } = {}): Promise<Site> {
-  const { buildSite } = await import('../../web/tutorial/build-site.ts');
+  const { buildSite } = await import('../../teach/web/tutorial/build-site.ts');
   return buildSite(neighbours, starterFiles, hasSolutions);
 }
 

@@ -5,8 +5,8 @@ import { beforeAll, expect } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { bugs } from '../../../examples/mit/bugs.ts';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
-import { readGradedFolder } from '../../grade/merge/gather.ts';
-import { writeClass } from '../../grade/testdata/write-class.ts';
+import { readGradedFolder } from '../../teach/grade/merge/gather.ts';
+import { writeClass } from '../../teach/grade/testdata/write-class.ts';
 import { directory, raftLab, withDefaults } from './command-line.ts';
 
 const rubric = `version: 1

@@ -171,7 +171,7 @@ export function describeInstalled(selected: typeof sources, versions: typeof nod
 
     test('every import resolves to a file, or to a library that loads', () => {
       const imports = readdirSync(built, { recursive: true, encoding: 'utf8' })
-        .filter((file) => file.endsWith('.js') && !file.startsWith('web/tutorial/site/'))
+        .filter((file) => file.endsWith('.js') && !file.startsWith('teach/web/tutorial/site/'))
         .flatMap((file) => {
           const found = readFileSync(join(built, file), 'utf8').matchAll(importPattern);
           return [...found].map(([, path = '']) => ({ folder: join(built, dirname(file)), path }));

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { shellWord } from '../../support/shell-word.ts';
-import { edited, writePythonSolution } from '../../tutorial/testing/solution.ts';
+import { edited, writePythonSolution } from '../../teach/tutorial/testing/solution.ts';
 import { directory, folder, main, raftLab } from './command-line.ts';
 
 /** What every entry point says about the worst finding. */

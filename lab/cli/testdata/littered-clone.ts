@@ -19,7 +19,7 @@ const untracked = [
   `examples/starters/python/${secret}.py`,
   `examples/starters/python/plumbing/${secret}.py`,
   `examples/starters/typescript/plumbing/${secret}.ts`,
-  `lab/grade/rubric/default/${secret}.yaml`,
+  `lab/teach/grade/rubric/default/${secret}.yaml`,
   `lab/${secret}/raft.ts`,
   `checker/${secret}.ts`,
 ];

@@ -5,7 +5,7 @@
 import type { NodeId, Status } from '../../formats/history/history.ts';
 import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
 import type { Fields } from '../../formats/recording/recording.ts';
-import type { NodeRole, NodeState } from '../../results/diagram/moment.ts';
+import type { NodeRole, NodeState } from '../../explain/diagram/moment.ts';
 import { isPreVote, logEndIn } from './calls.ts';
 
 /** A field that is undefined is unknown. */

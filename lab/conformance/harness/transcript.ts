@@ -1,5 +1,5 @@
 /** The record of all messages and events in a test case, which is shown as the evidence for a failure. */
-import type { Topic } from '../../results/diagram/moment.ts';
+import type { Topic } from '../../explain/diagram/moment.ts';
 import type { RpcResponse, Call, LogEntry } from '../../formats/history/rpc.ts';
 import { isHeartbeat, isPreVote } from './calls.ts';
 import { describeCommand, noCommands, type Commands } from './commands.ts';

@@ -1,5 +1,5 @@
 /** Renders the last lines of a transcript as numbered arrows. */
-import { unknownTerm, type TimeWindow } from '../../results/diagram/moment.ts';
+import { unknownTerm, type TimeWindow } from '../../explain/diagram/moment.ts';
 import { labelledMessages } from '../../results/report/labelled-messages.ts';
 import { nothing, type Markup } from '../../support/escape.ts';
 import { realNode } from '../harness/settings.ts';

@@ -2,9 +2,9 @@
 import { rpcRequestSchema, rpcResponseSchema } from '../../formats/history/rpc.ts';
 import type { Input, Output, Recording } from '../../formats/recording/recording.ts';
 import type { Landmark } from '../../results/report/view-data.ts';
-import { definedFields } from '../../results/story/reported-fields.ts';
-import type { NodeFields, StepMark } from '../../results/story/story.ts';
-import { untranslated } from '../../results/story/text.ts';
+import { definedFields } from '../../explain/story/reported-fields.ts';
+import type { NodeFields, StepMark } from '../../explain/story/story.ts';
+import { untranslated } from '../../explain/story/text.ts';
 import { realNode } from '../harness/settings.ts';
 import { describeResponse, isSetup, transcriptEntryOf, type TranscriptEntry } from '../harness/transcript.ts';
 import { caseDiagram } from './case-diagram.ts';

@@ -11,7 +11,7 @@ import {
   type View,
   type ViewerLink,
 } from '../../results/report/viewer.ts';
-import { untranslated, type Text } from '../../results/story/text.ts';
+import { untranslated, type Text } from '../../explain/story/text.ts';
 import { markup, nothing, type Markup } from '../../support/escape.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';

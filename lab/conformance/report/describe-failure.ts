@@ -1,7 +1,7 @@
 /** The text of a failure, shared by the terminal output and the reports. */
 import { severityLabels, type Impact } from '../../check/rules/impacts.ts';
 import { describeRule, type RaftRuleName } from '../../check/rules/rules.ts';
-import { describeLocation } from '../../results/story/source-story.ts';
+import { describeLocation } from '../../explain/story/source-story.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { CaseGroup } from '../runner/findings.ts';

@@ -5,7 +5,7 @@ import type { FailureScreen, Row } from '../../results/report/failure-screen.ts'
 import { definitions } from '../../results/report/finding-html.ts';
 import { viewerPage } from '../../results/report/viewer-page.ts';
 import type { ViewerLink } from '../../results/report/viewer.ts';
-import { untranslated } from '../../results/story/text.ts';
+import { untranslated } from '../../explain/story/text.ts';
 import { describeExamined } from '../../support/check-outcome.ts';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import { describeInconclusive } from '../harness/outcome.ts';

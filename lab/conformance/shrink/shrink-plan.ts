@@ -5,7 +5,7 @@ import type { Judgement } from '../../check/verdict.ts';
 import { restartsNodes, type FaultKind, type Plan } from '../../formats/plan/plan.ts';
 import { episodeOf } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { failureTimeNs } from '../../results/report/failure-faults.ts';
-import { failureToExplain } from '../../results/story/build-story.ts';
+import { failureToExplain } from '../../explain/story/build-story.ts';
 import type { ScenarioLine } from '../../scenario/scenario.ts';
 import { withSettings } from '../../scenario/settings.ts';
 import { listShrinker } from '../../search/shrinker.ts';

@@ -2,9 +2,9 @@ import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { temporaryFolder } from '../../raftgo/temporary-folder.ts';
-import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
-import { buildGuest, edited, writeSolution } from '../../tutorial/testing/solution.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
+import { guestSimulator } from '../../teach/sim/simulator/guest-simulator.ts';
+import { buildGuest, edited, writeSolution } from '../../teach/tutorial/testing/solution.ts';
 import { loadPlan } from './load-plan.ts';
 
 const campaignsWhileDeparting = 'this.config.index > this.commitIndex &&';

@@ -1,10 +1,10 @@
 import { scenarioAt } from '../../check/facts/scenarios.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { lineText } from '../../formats/plan/scenario/planned-scenario.ts';
-import { buildStory } from '../story/build-story.ts';
+import { buildStory } from '../../explain/story/build-story.ts';
 import type { RunInfo, ShrunkScenario } from './run-info.ts';
-import type { Story } from '../story/story.ts';
-import type { Text } from '../story/text.ts';
+import type { Story } from '../../explain/story/story.ts';
+import type { Text } from '../../explain/story/text.ts';
 import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
 
 /** The name of the shrunk scenario's file in the folder of its run. */

@@ -6,8 +6,8 @@ import { detailsOf } from '../../check/violation-formats.ts';
 import { describeEvent, describeFault } from '../../formats/plan/describe-fault.ts';
 import { isTriggered } from '../../formats/plan/plan.ts';
 import { episodeOf } from '../../formats/plan/scenario/plan-scenarios.ts';
-import { failureToExplain } from '../story/build-story.ts';
-import { timeOf } from '../story/text.ts';
+import { failureToExplain } from '../../explain/story/build-story.ts';
+import { timeOf } from '../../explain/story/text.ts';
 
 /** Returns the time at which the evidence of the failure was complete. */
 export function failureTimeNs(judgement: Judgement): number {

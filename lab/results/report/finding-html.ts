@@ -1,7 +1,7 @@
 /** The parts that the pages with a section for each finding share. */
 import type { SourceLocation } from '../../formats/source-location.ts';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
-import { describeLocation, excerptLines } from '../story/source-story.ts';
+import { describeLocation, excerptLines } from '../../explain/story/source-story.ts';
 import type { Row } from './failure-screen.ts';
 
 export function definitions(rows: readonly Row[]): Markup {

@@ -1,10 +1,10 @@
 /** The headline of a run, which the terminal and all reports share. */
 import { describeOutages, finalOutage } from '../../check/facts/outage.ts';
-import { buildStory } from '../story/build-story.ts';
-import type { SourceStory } from '../story/source-story.ts';
-import type { Story } from '../story/story.ts';
-import { describeViolationOf } from '../story/describe-rule.ts';
-import type { Text } from '../story/text.ts';
+import { buildStory } from '../../explain/story/build-story.ts';
+import type { SourceStory } from '../../explain/story/source-story.ts';
+import type { Story } from '../../explain/story/story.ts';
+import { describeViolationOf } from '../../explain/story/describe-rule.ts';
+import type { Text } from '../../explain/story/text.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { detailsOf } from '../../check/violation-formats.ts';
 

@@ -1,6 +1,6 @@
 /** The shell of every page that the lab writes or serves: the header, the width and the theme. */
 import { markup, nothing, stacked, trusted, type Content, type Markup } from '../../support/escape.ts';
-import type { Text } from '../story/text.ts';
+import type { Text } from '../../explain/story/text.ts';
 import { shellCss, themeScript, themeScriptHash } from './shell-assets.ts';
 
 export interface Heading {

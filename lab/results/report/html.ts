@@ -6,7 +6,7 @@ import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { untestedNote } from '../../check/untested.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { joined, markup, type Markup } from '../../support/escape.ts';
-import { buildStory } from '../story/build-story.ts';
+import { buildStory } from '../../explain/story/build-story.ts';
 import { additionsHtml } from './additions.ts';
 import { comparisonCss, comparisonHtml } from './comparison.ts';
 import { headline, ruleViolationNote } from './headline.ts';

@@ -5,7 +5,7 @@ import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Frame } from '../../formats/history/stack-traces.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
-import { describeLocation } from '../story/source-story.ts';
+import { describeLocation } from '../../explain/story/source-story.ts';
 import type { FailureScreen, Row } from './failure-screen.ts';
 import { notInjected, type IsRelated } from './related-exceptions.ts';
 import type { RunInfo } from './run-info.ts';

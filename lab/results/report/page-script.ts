@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { labRoot } from '../../support/lab-root.ts';
-import { diagramCss } from '../diagram/colours.ts';
+import { diagramCss } from '../../explain/diagram/colours.ts';
 
 /**
  * Returns the CSS for a page with diagrams: the common styles, followed by the files at `paths` (relative to
@@ -29,7 +29,7 @@ const entryPoints = {
   report: 'lab/results/report/page/main.ts',
   viewer: 'lab/results/report/page/viewer/main.ts',
   live: 'lab/results/serve/page/main.ts',
-  grades: 'lab/grade/outputs/page/main.ts',
+  grades: 'lab/teach/grade/outputs/page/main.ts',
 };
 type ScriptName = keyof typeof entryPoints;
 export const scriptNames = Object.keys(entryPoints) as readonly ScriptName[];

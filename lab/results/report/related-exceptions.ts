@@ -4,7 +4,7 @@ import type { Facts } from '../../check/facts/facts.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import type { PrintedException } from '../../formats/history/find-exception.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Story } from '../story/story.ts';
+import type { Story } from '../../explain/story/story.ts';
 import { injectedSteps } from '../../check/facts/steps.ts';
 
 export type IsRelated = (node: NodeId, exception: PrintedException) => boolean;

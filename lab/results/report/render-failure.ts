@@ -3,7 +3,12 @@
  * number of lines, and `claims` decides how the budget is shared among the parts.
  */
 import type { SourceLocation } from '../../formats/source-location.ts';
-import { actionUnlessQuoted, describeLocation, excerptLines, leadRows } from '../story/source-story.ts';
+import {
+  actionUnlessQuoted,
+  describeLocation,
+  excerptLines,
+  leadRows,
+} from '../../explain/story/source-story.ts';
 import { linkRows, type FailureScreen, type Row } from './failure-screen.ts';
 import { fitSteps, keyStepLines, quoted, type Layout } from './fit-steps.ts';
 import { terminalStyle, type TerminalOptions } from './terminal-style.ts';

@@ -7,7 +7,7 @@ import { describe, expect, test } from '@jest/globals';
 import { runJunit } from '../../stages/testdata/ci-reports.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { markup } from '../../support/escape.ts';
-import { buildStory } from '../story/build-story.ts';
+import { buildStory } from '../../explain/story/build-story.ts';
 import { notationHelp } from './html-page.ts';
 import { resultOf } from '../../check/testdata/results.ts';
 import type { PropertyResult } from '../../check/property.ts';

@@ -10,7 +10,7 @@ import type { Judgement } from '../../check/verdict.ts';
 import { simViolationOf } from '../../check/violation-formats.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
-import { sourceStory } from '../story/source-story.ts';
+import { sourceStory } from '../../explain/story/source-story.ts';
 import { runHeadline } from './headline.ts';
 import type { RunInfo } from './run-info.ts';
 

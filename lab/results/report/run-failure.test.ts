@@ -2,11 +2,11 @@
 import { expect, test } from '@jest/globals';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge } from '../../legacy/library.ts';
-import { nodeChange } from '../story/step-text.ts';
+import { nodeChange } from '../../explain/story/step-text.ts';
 import { exceptionRows, runOutput } from './node-output.ts';
 import { runFailure } from './run-failure.ts';
 import { smallRunInfo } from './testdata/small-run.ts';
-import { crashText } from '../story/fault-text.ts';
+import { crashText } from '../../explain/story/fault-text.ts';
 
 const started = (): RunBuilder => new RunBuilder().allUp(1).phase(2, 'faults');
 const panic = (ms: number): string =>

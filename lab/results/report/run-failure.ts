@@ -3,16 +3,16 @@ import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
 import { isSubCheck, type PropertyResult } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { buildStory, failureToExplain } from '../story/build-story.ts';
+import { buildStory, failureToExplain } from '../../explain/story/build-story.ts';
 import {
   describeLocation,
   leadRows,
   excerptLines,
   logTimeOf,
   type SourceStory,
-} from '../story/source-story.ts';
-import type { Story, StoryStep } from '../story/story.ts';
-import { timeOf, type Language } from '../story/text.ts';
+} from '../../explain/story/source-story.ts';
+import type { Story, StoryStep } from '../../explain/story/story.ts';
+import { timeOf, type Language } from '../../explain/story/text.ts';
 import { comparisonRows } from './comparison.ts';
 import { exitIn, linesWithoutException } from './crash-lines.ts';
 import { describeFailureFaults } from './failure-faults.ts';

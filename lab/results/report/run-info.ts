@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { flag } from '../../support/lab-command.ts';
-import type { SourceStory } from '../story/source-story.ts';
+import type { SourceStory } from '../../explain/story/source-story.ts';
 import type { SearchInfo } from './search-info.ts';
 
 /** Information about a run that the reports need, but that is in neither the plan nor the history. */

@@ -4,22 +4,22 @@ import type { Facts } from '../../check/facts/facts.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Recording } from '../../formats/recording/recording.ts';
 import { markup, nothing } from '../../support/escape.ts';
-import type { Moment, TimeWindow } from '../diagram/moment.ts';
-import { renderRing } from '../diagram/ring.ts';
-import { renderSpaceTime } from '../diagram/space-time.ts';
-import { buildStory } from '../story/build-story.ts';
-import { windowsBefore } from '../story/message-arrows.ts';
-import { reportedFields } from '../story/reported-fields.ts';
-import type { SourceStep, SourceStory } from '../story/source-story.ts';
-import { sidesOf } from '../story/story-lines.ts';
-import type { Story } from '../story/story.ts';
-import { untranslated } from '../story/text.ts';
+import type { Moment, TimeWindow } from '../../explain/diagram/moment.ts';
+import { renderRing } from '../../explain/diagram/ring.ts';
+import { renderSpaceTime } from '../../explain/diagram/space-time.ts';
+import { buildStory } from '../../explain/story/build-story.ts';
+import { windowsBefore } from '../../explain/story/message-arrows.ts';
+import { reportedFields } from '../../explain/story/reported-fields.ts';
+import type { SourceStep, SourceStory } from '../../explain/story/source-story.ts';
+import { sidesOf } from '../../explain/story/story-lines.ts';
+import type { Story } from '../../explain/story/story.ts';
+import { untranslated } from '../../explain/story/text.ts';
 import { storyHeadline } from './headline.ts';
 import { bilingual } from './html-page.ts';
 import type { Landmark } from './view-data.ts';
 import { viewerPage } from './viewer-page.ts';
 import { headlineOf, renderViewer, type View } from './viewer.ts';
-import { statesIn } from '../story/harm.ts';
+import { statesIn } from '../../explain/story/harm.ts';
 
 const texts = {
   /** Without this note, readers would wonder why a follower can be ahead of its leader. */

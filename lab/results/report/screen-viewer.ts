@@ -1,6 +1,6 @@
 /** Shows a failure that has neither a history nor a transcript, such as an API check, in the step-by-step view. */
 import type { Recording } from '../../formats/recording/recording.ts';
-import { untranslated, type Text } from '../story/text.ts';
+import { untranslated, type Text } from '../../explain/story/text.ts';
 import type { FailureScreen } from './failure-screen.ts';
 import { definitions } from './finding-html.ts';
 import { viewerPage } from './viewer-page.ts';

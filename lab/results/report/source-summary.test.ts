@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { judge } from '../../check/verdict.ts';
-import type { SourceStep, SourceStory } from '../story/source-story.ts';
+import type { SourceStep, SourceStory } from '../../explain/story/source-story.ts';
 import { renderHtml } from './html.ts';
 import { renderResults } from './results.ts';
 import type { RunInfo } from './run-info.ts';

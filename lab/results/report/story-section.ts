@@ -1,7 +1,7 @@
 /** Renders the explanation of a failed run in `report.html`: the step-by-step view, and what to do next. */
 import { markup, type Markup } from '../../support/escape.ts';
 import { raftRules } from '../../check/rules/rules.ts';
-import type { Story } from '../story/story.ts';
+import type { Story } from '../../explain/story/story.ts';
 import { describeShrunk, unshrunkCaveat } from './failed-scenario.ts';
 import { bilingual } from './html-page.ts';
 import type { Judgement } from '../../check/verdict.ts';

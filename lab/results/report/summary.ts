@@ -5,7 +5,7 @@ import { isSubCheck, type PropertyResult } from '../../check/property.ts';
 import { describeSurvived } from '../../check/survived.ts';
 import { untestedIn } from '../../check/untested.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import type { Language } from '../story/text.ts';
+import type { Language } from '../../explain/story/text.ts';
 import { additionsRow } from './additions.ts';
 import { titleOfCheck } from './check-titles.ts';
 import { comparisonRows } from './comparison.ts';

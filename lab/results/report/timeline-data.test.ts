@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { termColour } from '../diagram/colours.ts';
+import { termColour } from '../../explain/diagram/colours.ts';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge } from '../../check/verdict.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';

@@ -3,7 +3,7 @@
  * stored as one array per field, instead of one object per operation.
  */
 import { titleOf } from '../../formats/plan/scenario/planned-scenario.ts';
-import { termHue } from '../diagram/colours.ts';
+import { termHue } from '../../explain/diagram/colours.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import { describeEvent, describeFault, nameFault } from '../../formats/plan/describe-fault.ts';
 import { attemptsOf, callOf, nodeOf } from '../../check/describe-operation.ts';

@@ -1,6 +1,6 @@
 /** The markup around the timeline's canvas: its controls and its legend. */
 import { markup, nothing, stacked, type Markup } from '../../support/escape.ts';
-import type { ColourName } from '../diagram/palette.ts';
+import type { ColourName } from '../../explain/diagram/palette.ts';
 import { notationHelp } from './html-page.ts';
 import type { TimelineData } from './timeline-data.ts';
 

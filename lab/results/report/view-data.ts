@@ -1,8 +1,8 @@
 /** What the script of the step-by-step view gets. It is plain JSON. */
 import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
-import type { NodeFields, StepMark } from '../story/story.ts';
-import type { Text } from '../story/text.ts';
+import type { NodeFields, StepMark } from '../../explain/story/story.ts';
+import type { Text } from '../../explain/story/text.ts';
 
 export type Quote = Pick<SourceLocation, 'file' | 'line' | 'excerpt'>;
 

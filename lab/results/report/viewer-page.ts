@@ -1,5 +1,5 @@
 import { markup, type Markup } from '../../support/escape.ts';
-import type { Text } from '../story/text.ts';
+import type { Text } from '../../explain/story/text.ts';
 import { htmlPage, inlineScripts, moduleScript } from './html-page.ts';
 import { viewerCss, viewerScript } from './viewer-assets.ts';
 

@@ -8,7 +8,7 @@ import type { HistoryEvent } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { reproducerInfo, shrunkScenario } from '../report/run-info.ts';
 import { searchInfo } from '../report/search-info.ts';
-import { sourceStory } from '../story/source-story.ts';
+import { sourceStory } from '../../explain/story/source-story.ts';
 import type { SimViolation } from '../../check/invariants/violation.ts';
 import { raftRuleNames } from '../../check/rules/rules.ts';
 

@@ -1,8 +1,8 @@
 /** Renders the changing content on the web page of a run in progress. */
-import { termColour } from '../diagram/colours.ts';
-import { describeRole, type NodeMoment } from '../diagram/moment.ts';
-import { renderRing } from '../diagram/ring.ts';
-import { renderSpaceTime } from '../diagram/space-time.ts';
+import { termColour } from '../../explain/diagram/colours.ts';
+import { describeRole, type NodeMoment } from '../../explain/diagram/moment.ts';
+import { renderRing } from '../../explain/diagram/ring.ts';
+import { renderSpaceTime } from '../../explain/diagram/space-time.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { joined, markup, nothing, type Markup } from '../../support/escape.ts';
 import { phaseLabels } from '../../run/progress.ts';

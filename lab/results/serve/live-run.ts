@@ -1,6 +1,6 @@
 /** The current cluster state and statistics of a run, updated incrementally from its history events. */
-import { LatestRequests } from '../diagram/requests.ts';
-import { RoleSpans } from '../diagram/role-spans.ts';
+import { LatestRequests } from '../../explain/diagram/requests.ts';
+import { RoleSpans } from '../../explain/diagram/role-spans.ts';
 import {
   initialNode,
   unknownTerm,
@@ -8,7 +8,7 @@ import {
   type Moment,
   type NodeMoment,
   type TimeWindow,
-} from '../diagram/moment.ts';
+} from '../../explain/diagram/moment.ts';
 import { Configurations } from '../../formats/history/configurations.ts';
 import type { HistoryEvent, Membership, NemesisEvent, NodeId } from '../../formats/history/history.ts';
 import { isClientEvent } from '../../formats/history/operations.ts';

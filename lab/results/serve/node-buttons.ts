@@ -1,5 +1,5 @@
 /** Renders the buttons for the actions that are currently possible on a real node and its links. */
-import type { NodeMoment } from '../diagram/moment.ts';
+import type { NodeMoment } from '../../explain/diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { joined, markup, type Markup } from '../../support/escape.ts';
 import { isRemovedBy, type ButtonAction } from './actions.ts';

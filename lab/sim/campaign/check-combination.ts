@@ -10,7 +10,7 @@ import { isDeviation, type TestResult } from '../../conformance/runner/test-resu
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import { violationOf } from '../../conformance/shrink/shrink-plan.ts';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
-import { failureToExplain } from '../../results/story/build-story.ts';
+import { failureToExplain } from '../../explain/story/build-story.ts';
 import { shrinkList } from '../../search/shrinker.ts';
 import { withVariants } from '../reference/changed-node.ts';
 import { simulatedSingleNode } from '../conformance.ts';

@@ -1,9 +1,9 @@
 /** What a cluster with separate clocks needs from each kind of simulated node. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { ProgramContext } from '../incarnation/program-context.ts';
-import type { NodeEvents, ProgramNode } from '../program/program-node.ts';
+import type { NodeEvents, ProgramNode } from '../../teach/sim/program/program-node.ts';
 import type { Scheduler } from '../world/virtual-time.ts';
-import type { ServiceApi } from '../../raftgo/source-map.ts';
+import type { ServiceApi } from '../../teach/raftgo/source-map.ts';
 
 export interface ClockedProcess
   extends

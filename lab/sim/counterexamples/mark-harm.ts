@@ -4,7 +4,7 @@ import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Harm } from '../clocked/harm.ts';
 import type { Deadlock } from '../incarnation/program-run.ts';
 import { sourcesOf } from '../incarnation/source-lines.ts';
-import { locationOf } from '../locate/action.ts';
+import { locationOf } from '../../teach/sim/locate/action.ts';
 
 type Found = { readonly event: RecordedEvent | undefined } & Pick<Mark, 'at' | 'position'>;
 

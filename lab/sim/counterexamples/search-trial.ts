@@ -8,9 +8,9 @@ import { faultTraits, restartsNodes, type Plan } from '../../formats/plan/plan.t
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import type { Topic } from '../../scenario/topics.ts';
 import { crashHarm, isSameHarm, SafetyMonitor, type Harm, type Ending } from '../clocked/harm.ts';
-import type { SimulatedProgram } from '../program/simulated-program.ts';
-import { coursePlanLimits } from '../simulator/go-simulator.ts';
-import { traceableRun, type TraceableRun } from '../simulator/traceable-run.ts';
+import type { SimulatedProgram } from '../../teach/sim/program/simulated-program.ts';
+import { coursePlanLimits } from '../../teach/sim/simulator/go-simulator.ts';
+import { traceableRun, type TraceableRun } from '../../teach/sim/simulator/traceable-run.ts';
 import { shrinkWorkMax, type Trial } from './counterexample.ts';
 
 export const searchMode = { stalls: true };

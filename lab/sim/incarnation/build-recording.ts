@@ -8,7 +8,7 @@ import {
   type SourceLine,
   type Write,
 } from '../../formats/recording/recording.ts';
-import type { SourceFile } from '../../raftgo/course-folder.ts';
+import type { SourceFile } from '../../teach/raftgo/course-folder.ts';
 import { sourcesOf } from './source-lines.ts';
 
 const eventsMax = 2_000;

@@ -1,6 +1,6 @@
 /** Looks up lines in a student's source files. */
 import type { SourceLocation } from '../../formats/source-location.ts';
-import type { SourceFile } from '../../raftgo/course-folder.ts';
+import type { SourceFile } from '../../teach/raftgo/course-folder.ts';
 import type { SourceLine } from './program-run.ts';
 
 /** The lines of each file, by the file's name. */

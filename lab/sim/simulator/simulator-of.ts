@@ -1,7 +1,7 @@
 /** Rebuilds a simulator in a worker thread, which can receive only its program. */
-import { isGuest } from '../guest/guest.ts';
-import { goSimulator } from './go-simulator.ts';
-import { guestSimulator } from './guest-simulator.ts';
+import { isGuest } from '../../teach/sim/guest/guest.ts';
+import { goSimulator } from '../../teach/sim/simulator/go-simulator.ts';
+import { guestSimulator } from '../../teach/sim/simulator/guest-simulator.ts';
 import { referenceSimulator } from './reference-simulator.ts';
 import type { Simulator } from './simulator.ts';
 

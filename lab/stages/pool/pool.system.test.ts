@@ -8,7 +8,7 @@ import { nodeSpec } from '../../cluster/node-spec.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
 import { buildNode } from '../../prepare/build-node.ts';
-import { temporaryFolder } from '../../raftgo/temporary-folder.ts';
+import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { eventually } from '../../support/testing/eventually.ts';
 import { exitCodeOf } from '../result.ts';
 import { DriverProcess } from './driver-process/driver-process.ts';

@@ -3,7 +3,7 @@ import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { failureToExplain } from '../../results/story/build-story.ts';
+import { failureToExplain } from '../../explain/story/build-story.ts';
 
 /** Which of these reports a stall depends only on when it happens. */
 const progressProperties = ['available', 'recovers', 'converges', 'every-voter-counts', 'status-promises'];

@@ -2,7 +2,7 @@
 import { commandFor, describeNode, isStarter, type NodeSpec } from '../../cluster/node-spec.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { buildNode, type BuildOptions } from '../../prepare/build-node.ts';
-import { CannotSimulate, type NotSimulated } from '../../raftgo/not-simulated.ts';
+import { CannotSimulate, type NotSimulated } from '../../teach/raftgo/not-simulated.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { usage } from '../../support/lab-error.ts';
@@ -11,8 +11,8 @@ import { whyNoFakePeers } from './fake-peers.ts';
 import { fileStore } from './file-store.ts';
 import { realHost, searchRemedy } from './real-host.ts';
 import type { LocalTestbed, Testbed, TestedNode } from './testbed.ts';
-import type * as guestLoader from '../../sim/guest/load-guest.ts';
-import type * as guestSimulation from '../../sim/simulator/guest-simulator.ts';
+import type * as guestLoader from '../../teach/sim/guest/load-guest.ts';
+import type * as guestSimulation from '../../teach/sim/simulator/guest-simulator.ts';
 
 const notSimulated = (reason: string): Skip => ({ reason, remedy: searchRemedy });
 
@@ -100,8 +100,8 @@ async function buildSimulator(
     return (await import('../../sim/simulator/reference-simulator.ts')).referenceSimulator(started);
   }
   if (program.kind === 'course') {
-    const { buildForSimulator } = await import('../../sim/go/build-for-simulator.ts');
-    const { goSimulator } = await import('../../sim/simulator/go-simulator.ts');
+    const { buildForSimulator } = await import('../../teach/sim/go/build-for-simulator.ts');
+    const { goSimulator } = await import('../../teach/sim/simulator/go-simulator.ts');
     const onProgress = (text: string): void => logLine?.(text, 'progress');
     const course = await buildForSimulator(
       { course: program.folder, hint: program.hint, env },
@@ -122,8 +122,8 @@ async function buildSimulator(
 /** `verify --watch` calls this ahead of time. */
 export function loadGuestModules(): Promise<[typeof guestLoader, typeof guestSimulation, unknown]> {
   return Promise.all([
-    import('../../sim/guest/load-guest.ts'),
-    import('../../sim/simulator/guest-simulator.ts'),
+    import('../../teach/sim/guest/load-guest.ts'),
+    import('../../teach/sim/simulator/guest-simulator.ts'),
     import('./virtual-host.ts'),
   ]);
 }

@@ -1,5 +1,5 @@
 /** A testbed that needs no files, threads or real node, and so also works in a browser. */
-import type { Language } from '../../results/story/text.ts';
+import type { Language } from '../../explain/story/text.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { runResult } from '../run-result.ts';

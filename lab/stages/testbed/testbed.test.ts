@@ -3,7 +3,7 @@ import { nodeSpec, type NodeSpec } from '../../cluster/node-spec.ts';
 import { caseNamed } from '../../conformance/reproducer/replay-case.ts';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { buildNode } from '../../prepare/build-node.ts';
-import { guestPlanLimits, guestSimulator } from '../../sim/simulator/guest-simulator.ts';
+import { guestPlanLimits, guestSimulator } from '../../teach/sim/simulator/guest-simulator.ts';
 import { referenceSimulator } from '../../sim/simulator/reference-simulator.ts';
 import { testbedOf } from './build-testbed.ts';
 import type { Test } from './host.ts';

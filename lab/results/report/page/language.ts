@@ -1,4 +1,4 @@
-import type { Language } from '../../story/text.ts';
+import type { Language } from '../../../explain/story/text.ts';
 
 /** Chinese if the browser prefers it, or the page around this one has chosen it. */
 export function pageLanguage(): Language {

@@ -1,4 +1,4 @@
-import { colourNames, type ColourName } from '../../diagram/palette.ts';
+import { colourNames, type ColourName } from '../../../explain/diagram/palette.ts';
 import type { TimelineData } from '../timeline-data.ts';
 
 export interface Colours extends Readonly<Record<ColourName, string>> {

@@ -1,7 +1,7 @@
 /** Renders the list of events. */
 import type { RecordedEvent } from '../../../../formats/recording/recording.ts';
 import { joined, markup, nothing, type Markup } from '../../../../support/escape.ts';
-import { markSigns } from '../../../story/story.ts';
+import { markSigns } from '../../../../explain/story/story.ts';
 import type { Landmark } from '../../view-data.ts';
 import { titleOf, typeOf } from './describe-event.ts';
 import { classes, runsOf, type PaneContext } from './pane.ts';

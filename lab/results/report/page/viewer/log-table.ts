@@ -2,7 +2,7 @@
 import { startsWith, valueAt } from '../../../../formats/recording/fields.ts';
 import type { FieldPath, Fields, Value } from '../../../../formats/recording/recording.ts';
 import { joined, markup, type Content, type Markup } from '../../../../support/escape.ts';
-import { termColour } from '../../../diagram/colours.ts';
+import { termColour } from '../../../../explain/diagram/colours.ts';
 import { alignLogs } from './align-logs.ts';
 import { commandOf, indexesOf, termOf } from './logs.ts';
 import type { NodeColumn } from './node-columns.ts';

@@ -1,8 +1,8 @@
 /** Computes the fields of every node at the reader's place. */
 import { fieldsAfter, writesUntil } from '../../../../formats/recording/fields.ts';
 import type { Fields, Recording } from '../../../../formats/recording/recording.ts';
-import type { NodeState } from '../../../diagram/moment.ts';
-import type { NodeFields } from '../../../story/story.ts';
+import type { NodeState } from '../../../../explain/diagram/moment.ts';
+import type { NodeFields } from '../../../../explain/story/story.ts';
 import type { Session } from './session.ts';
 
 export interface NodeColumn extends NodeFields {

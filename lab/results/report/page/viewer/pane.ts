@@ -1,7 +1,7 @@
 /** What the functions that render a pane share. */
 import type { FieldPath } from '../../../../formats/recording/recording.ts';
 import { markup, type Content, type Markup } from '../../../../support/escape.ts';
-import type { Language } from '../../../story/text.ts';
+import type { Language } from '../../../../explain/story/text.ts';
 import type { Session } from './session.ts';
 import type { Texts } from './texts.ts';
 

@@ -1,5 +1,5 @@
 /** The texts of the step-by-step view. */
-import type { Language } from '../../../story/text.ts';
+import type { Language } from '../../../../explain/story/text.ts';
 
 const en = {
   controls: {

@@ -1,7 +1,0 @@
-//go:build wasip1
-// +build wasip1
-
-package main
-
-// sourceMap is the JSON of lab/raftgo/source-map.ts. The build generates this file.
-const sourceMap = "{}"

@@ -1,0 +1,46 @@
+/** Determines whether a class is graded in virtual or in real time. */
+import { usage } from '../../support/lab-error.ts';
+import { gradedSoFar, type ClassRubricOptions } from './class-rubric.ts';
+import { dependsOnClock, isCourse, isSimulatedStarter } from './submission/submission.ts';
+import type { GradedClass, JobLine } from './work/journal-lines.ts';
+import type { GradingClock } from './work/task.ts';
+
+/**
+ * Returns the clock with which grading into `out` began, so that late submissions and resumed jobs are graded
+ * like the others. A new class gets the `wanted` clock, which is virtual by default.
+ * @throws LabError `usage` if `wanted` would change the clock of a class
+ */
+export async function classClock(
+  wanted: GradingClock | undefined,
+  { out, submissions, logLine }: ClassRubricOptions & Pick<GradedClass, 'submissions'>,
+): Promise<GradingClock> {
+  const { gradedClass, jobs } = await gradedSoFar(out);
+  const recorded = gradedClass?.clock;
+  if (jobs.length === 0) return wanted ?? recorded ?? 'virtual';
+  const clock = recorded ?? 'real';
+  if (
+    clock === 'virtual' &&
+    !submissions.some(isCourse) &&
+    hasFormerStarter(gradedClass?.submissions ?? [], jobs)
+  )
+    return 'real';
+  if (!submissions.some(dependsOnClock)) return clock;
+  if (wanted !== undefined && wanted !== clock)
+    throw usage(
+      `${out} was graded in ${clock} time. To grade the class in ${wanted} time, choose a new --out.`,
+    );
+  if (wanted === undefined && clock === 'real')
+    logLine(`Continuing in real time, in which ${out} was graded. A new --out would use virtual time.`);
+  return clock;
+}
+
+/** Earlier releases ran starters in real time whatever the clock of their class was, and recorded no reason. */
+function hasFormerStarter(submissions: GradedClass['submissions'], jobs: readonly JobLine[]): boolean {
+  const starters = submissions.filter(isSimulatedStarter).map(({ digest }) => digest);
+  return jobs
+    .filter(({ job, digest }) => job === 'prepare' && starters.includes(digest))
+    .some(
+      ({ outcome }) =>
+        outcome.verdict === 'pass' && (outcome.isSimulated ?? outcome.whyRealTime) === undefined,
+    );
+}

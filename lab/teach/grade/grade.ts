@@ -1,0 +1,102 @@
+/**
+ * `raft-lab grade`: grades a class of submissions against a rubric. A worker pool runs the jobs, and the
+ * journal records their outcomes. After every job the output files are rewritten from the journal.
+ */
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { isRoot } from '../../os/sandbox-user.ts';
+import { accessibleWorkFolder } from './submission/work-folder.ts';
+import { beginGrading } from './work/journal.ts';
+import { startLocalPool } from './work/local-pool.ts';
+import { announceSkips } from './announce-skips.ts';
+import { classClock } from './class-clock.ts';
+import { classDecisions, type DecisionOptions } from './class-decisions.ts';
+import { ClassProgress } from './class-progress.ts';
+import { classRubric } from './class-rubric.ts';
+import { gradeSubmission, type Grading } from './grade-submission.ts';
+import { outputsIn } from './outputs/outputs.ts';
+import { reviewedGrade, type ReviewedGrade } from './review/reviewed-grade.ts';
+import type { Submission } from './submission/submission.ts';
+import { clusterOf } from './work/node-under-test.ts';
+import type { GradingClock, GradingCluster } from './work/task.ts';
+import type { WorkerPool } from './work/worker-pool.ts';
+
+export interface GradeOptions
+  extends DecisionOptions, Pick<Grading, 'rubric' | 'skeleton' | 'cluster' | 'signal'> {
+  readonly submissions: readonly Submission[];
+  /** The clock that the user asked for, if any. */
+  readonly clock?: GradingClock | undefined;
+  /** How many submissions are graded concurrently. */
+  readonly workers: number;
+  /** The Redis URL, if the jobs run on other machines. */
+  readonly queue: string | undefined;
+}
+
+/** @throws LabError if the outputs cannot be written, or the reference node fails on this machine */
+export async function grade(options: GradeOptions): Promise<readonly ReviewedGrade[]> {
+  const { submissions, out, workers, cluster, logLine } = options;
+  const rubric = await classRubric(options.rubric, options);
+  const clock = await classClock(options.clock, options);
+  await using cleanup = new AsyncDisposableStack();
+  const decisions = await classDecisions(options);
+  const gradedClass = { cluster, clock, rubric, submissions, decisions };
+  const journal = await beginGrading(cleanup, out, gradedClass, logLine);
+  const runAsOthers = isRoot() && submissions.some((submission) => runsHere(submission, cluster));
+  const copies = runAsOthers ? await accessibleWorkFolder(out, logLine) : join(out, 'work');
+  const pool = cleanup.use(await createPool(options));
+  const writeOutputs = outputsIn(out);
+  const grades = (): ReviewedGrade[] =>
+    submissions.map((submission) => reviewedGrade(gradedClass, submission, journal.progressOf(submission)));
+  const write = (activeWorkers = pool.workers()): Promise<void> =>
+    writeOutputs(grades(), { title: rubric.title, cluster, workers: activeWorkers });
+
+  // Ranks resubmissions last, so that students who have no grade yet are graded first.
+  const isResubmission = (submission: Submission): number => Number(journal.wasGradedBefore(submission));
+  const waiting = [...submissions.toSorted((a, b) => isResubmission(a) - isResubmission(b)).entries()];
+  await write();
+  const hasDiskFaults = await announceSkips({ cluster, clock, rubric, submissions }, grades(), pool, logLine);
+  using progress = new ClassProgress(submissions.length, logLine);
+  const grading = {
+    ...options,
+    logLine: progress.logLine,
+    onProgress: progress.onProgress,
+    clock,
+    rubric,
+    copies,
+    journal,
+    pool,
+    hasDiskFaults,
+    write,
+  };
+  await Promise.all(
+    Array.from({ length: workers }, async () => {
+      for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+        await gradeSubmission(grading, next[1], next[0] + 1);
+        progress.finish(next[1].id);
+      }
+    }),
+  );
+  // The final outputs list no workers, even if grading was interrupted.
+  await write([]);
+  return grades();
+}
+
+async function createPool({
+  queue,
+  workers,
+  out,
+  signal: shutdown,
+  logLine,
+}: GradeOptions): Promise<WorkerPool> {
+  if (queue === undefined)
+    return startLocalPool({ name: hostname(), processes: workers, folder: out, shutdown, logLine });
+  // Imported lazily, because the queue client is slow to load.
+  const { createQueuePool } = await import('./queue/queue-pool.ts');
+  return createQueuePool(queue, shutdown, logLine);
+}
+
+/** Returns whether the submission's code runs directly on this machine, outside a container. */
+function runsHere({ manifest }: Submission, preferred: GradingCluster): boolean {
+  if ('problem' in manifest || clusterOf(manifest, preferred) !== 'process') return false;
+  return (manifest.command ?? manifest.build ?? manifest.course) !== undefined;
+}

@@ -1,0 +1,179 @@
+/** Describes grades and the results of rubric items as plain text. */
+import { describeExamined } from '../../../support/check-outcome.ts';
+import { describeCalculation } from '../score/calculation.ts';
+import type { ItemEvidence, ItemFinding } from '../score/item-status.ts';
+import { sumCounts } from '../../../support/sum-counts.ts';
+import { describeClock } from './describe-clock.ts';
+import { ungradedPoints, type GradedStatus } from '../score/grade.ts';
+import { needsReview, type ReviewedGrade, type ReviewedItem } from '../review/reviewed-grade.ts';
+import type { ReproducerInfo } from '../../../results/report/run-info.ts';
+import { describeOverride, describeReview } from './describe-review.ts';
+import {
+  describeCost,
+  factLines,
+  factsOf,
+  feedbackHeading,
+  feedbackOf,
+  lossesOf,
+  type Loss,
+} from './feedback.ts';
+
+/** For each state of a rubric item: its label, its symbol on the HTML page, and its JUnit outcome. */
+export const states = {
+  earned: { label: 'earned', mark: '✓', outcome: 'passed' },
+  lost: { label: 'failed', mark: '✗', outcome: 'failure' },
+  'not-graded': { label: 'not graded', mark: '?', outcome: 'error' },
+  skipped: { label: 'skipped', mark: '?', outcome: 'skipped' },
+  'not-attempted': { label: 'not attempted', mark: '–', outcome: 'skipped' },
+  unsupported: { label: 'not supported', mark: '–', outcome: 'skipped' },
+  'out-of-reach': { label: 'not tried', mark: '✗', outcome: 'failure' },
+  pending: { label: 'not graded yet', mark: '…', outcome: 'skipped' },
+} as const satisfies Readonly<Record<GradedStatus['state'], unknown>>;
+
+export function labelOf({ isProvisional, isWholePart, earned, override, status }: ReviewedItem): string {
+  if (isProvisional === true) return 'provisional';
+  if (override === undefined && isWholePart === true && status.state === 'lost' && earned > 0)
+    return 'partly earned';
+  return override === undefined ? states[status.state].label : 'overridden';
+}
+
+/**
+ * Describes a grade for autograder platforms. They show the score out of the rubric's full total, so the text
+ * also explains any points that could not be graded.
+ */
+export function describeGrade(grade: ReviewedGrade): string[] {
+  const { earned, maximum, points, blocker } = grade;
+  return [
+    `${grade.id}: ${earned} of ${maximum} points${needsReview(grade) ? ', provisional' : ''}`,
+    ...(needsReview(grade) ? [provisionalNotice] : []),
+    ...describeReview(grade),
+    ...grade.parts.flatMap(({ name, items }) =>
+      items.flatMap(calculationLines).map((line) => `${name}: ${line}`),
+    ),
+    ...lossesOf(grade).flatMap(lossLines),
+    '',
+    ...(grade.finished ? [] : ['Grading is not finished; more points may come.']),
+    ...(maximum < points ? describeUngraded(grade) : []),
+    ...(blocker?.cause === 'lab' ? [blocker.why, ...blocker.details] : []),
+    ...grade.selection,
+    ...describeClock(grade),
+    describeTimeLimits(grade.widening),
+  ];
+}
+
+export const provisionalNotice = 'The points of provisional items count only after the instructor’s review.';
+
+function calculationLines({ calculation }: ReviewedItem): string[] {
+  if (calculation === undefined) return [];
+  const { works, cap, score } = describeCalculation(calculation);
+  return [`${score}. ${works}; cap: ${cap}.`];
+}
+
+function lossLines(loss: Loss): string[] {
+  const bugs = loss.bugs.map((facts) => factLines(facts).join('\n')).join('\n\n');
+  return [
+    '',
+    `${loss.title} (${describeCost(loss)})`,
+    bugs,
+    ...(loss.details ?? []).map((line) => `    ${line}`),
+  ];
+}
+
+function describeUngraded(grade: ReviewedGrade): string[] {
+  const open = `${ungradedPoints(grade)} points could not be graded through no fault of the submission.`;
+  const skipped = describeSkips([grade]);
+  if (skipped.length > 0) return [`${open} They are neither awarded nor deducted.`, ...skipped];
+  return [grade.review === undefined ? `${open} Run the autograder again.` : open];
+}
+
+/** Returns one line for each reason why rubric items were skipped, with the affected items and the remedy. */
+export function describeSkips(grades: readonly ReviewedGrade[]): string[] {
+  const skipped = grades.flatMap(({ parts }) =>
+    parts.flatMap((part) =>
+      part.items
+        .map((item) => ({ name: item.name, status: openStatusOf(item) }))
+        .filter(({ status }) => status.state === 'skipped')
+        .map(({ name, status }) => ({ name: `${part.name}/${name}`, why: reasonOf(status) })),
+    ),
+  );
+  return [...Map.groupBy(skipped, ({ why }) => why)].map(
+    ([why, items]) => `Skipped ${[...new Set(items.map(({ name }) => name))].join(', ')}. ${why}`,
+  );
+}
+
+/** Returns the status that explains an item's ungraded points. A failed item can have some too. */
+export function openStatusOf({ status, maximum, points }: ReviewedItem): GradedStatus {
+  return status.state === 'lost' && maximum < points ? (status.remainder ?? status) : status;
+}
+
+export function reasonOf(status: GradedStatus): string {
+  if ('why' in status) return status.why;
+  return status.state === 'pending' ? 'This item has not been run yet.' : '';
+}
+
+export function evidenceOf(status: GradedStatus): readonly ItemEvidence[] {
+  return status.state === 'earned' || status.state === 'lost' ? status.shown : [];
+}
+
+/**
+ * Describes what was checked for a part, or for an item that passed. Returns an empty string for runs graded by an
+ * earlier release, which did not record this.
+ */
+export function describeChecked(status: GradedStatus, isWholePart = false): string {
+  if (status.state !== 'earned' && !(isWholePart && status.state === 'lost')) return '';
+  const counts = describeExamined(sumCounts(status.shown.map(({ examined }) => examined)));
+  const unchecked = new Set(status.shown.flatMap((shown) => shown.unchecked ?? []));
+  return counts === '' ? '' : [`Examined ${counts}.`, ...unchecked].join('\n');
+}
+
+const detailsMax = 40;
+
+/** Formats a rubric item's description, result and evidence as plain text. */
+export function formatItem(item: ReviewedItem): string {
+  const { says, status } = item.override?.lab ?? item;
+  const lines = [
+    says,
+    ...describeOverride(item),
+    ...calculationLines(item),
+    reasonOf(status) || describeChecked(status),
+  ];
+  for (const { findings, seed, run, reproducer, reproducerError, remarks } of evidenceOf(status)) {
+    if (findings.length > 0) {
+      lines.push('', ...findings.flatMap((finding) => findingLines(finding, item)));
+      if (seed !== undefined) lines.push(`  with seed ${seed}`);
+      if (run !== undefined) lines.push(`  report: ${run}/report.html`);
+    }
+    if (reproducer !== undefined) lines.push(...reproducerLines(reproducer));
+    if (reproducerError !== undefined) lines.push('', reproducerError);
+    for (const { property, summary } of remarks)
+      lines.push('', `Also found, but not graded in this part: ${property}. ${summary}`);
+  }
+  const feedback = feedbackOf(item).flatMap((finding) => findingLines(finding, item));
+  if (feedback.length > 0) lines.push('', feedbackHeading, ...feedback);
+  return lines.filter((line, at) => line !== '' || (at > 0 && lines[at - 1] !== '')).join('\n');
+}
+
+function reproducerLines({ steps, seen, again }: ReproducerInfo): string[] {
+  const numbered = steps.map((step, at) => `  ${at + 1}. ${step}`);
+  return ['', 'Minimal reproducer with a single node:', ...numbered, `  ${seen}`, `  replay: ${again}`];
+}
+
+function findingLines(finding: ItemFinding, item: ReviewedItem): string[] {
+  const { property, why, details } = finding;
+  return [
+    `${property}:`,
+    ...factLines(factsOf(finding, item)),
+    ...(why === undefined ? [] : [`Probable cause: ${why}`]),
+    ...details.slice(0, detailsMax).map((line) => `  ${line}`),
+  ];
+}
+
+/**
+ * Describes how much the time limits were extended for a slow machine. An instructor can then see whether two
+ * submissions were graded under the same limits.
+ */
+export function describeTimeLimits(widening: number): string {
+  return widening === 1
+    ? 'The standard time limits of the contract and the plans were used.'
+    : `Time limits were extended to up to ${widening} times those of the contract and the plans, because a grading machine was slow.`;
+}

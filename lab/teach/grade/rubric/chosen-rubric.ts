@@ -1,0 +1,69 @@
+/** Derives the rubric of a class from the options of `grade`. */
+import { readSkeleton, type Skeleton } from '../../raftgo/go-test/skeleton.ts';
+import { usage } from '../../../support/lab-error.ts';
+import { courseRubric, defaultRubric, readRubric, serviceRubrics } from './read-rubric.ts';
+import { partsNamed, withDigest, type Rubric } from './rubric.ts';
+import { stepsRubric } from './steps-rubric.ts';
+import { serviceFolders } from '../../raftgo/service-folder.ts';
+
+export type RubricChoice = Readonly<
+  Partial<Record<'rubric' | 'step' | 'waive' | 'part' | 'skeleton' | 'clock', string | undefined>>
+>;
+
+/** Returns the letter of a part of MIT's lab, which had the number 2 before 2024. */
+export function letterOf(part: string): string | undefined {
+  return /^[23]([A-D])$/.exec(part.trim().toUpperCase())?.[1];
+}
+
+/** The submissions have no influence on the choice, or a student could pick the rubric of an autograder. */
+export async function chosenRubric(
+  choice: RubricChoice,
+): Promise<{ readonly rubric: Rubric; readonly skeleton?: Skeleton | undefined }> {
+  if (choice.step !== undefined) return { rubric: await stepsRubric(choice.step, choice.waive) };
+  if (choice.waive !== undefined)
+    throw usage(
+      `--waive ${choice.waive} needs --step, because only the tutorial's steps require recommendations.`,
+    );
+  const skeleton = choice.skeleton === undefined ? undefined : await readSkeleton(choice.skeleton);
+  const isForCourse = (skeleton ?? letterOf(choice.part?.split(',')[0] ?? '')) !== undefined;
+  const file = choice.rubric ?? serviceRubricFor(choice.part) ?? (isForCourse ? courseRubric : defaultRubric);
+  const read = await readRubric(serviceRubrics.get(file) ?? file);
+  if (read.service !== undefined && (skeleton !== undefined || choice.clock === 'real'))
+    throw usage(
+      "The key-value lab is graded by the lab's scenarios, in virtual time. Omit --skeleton and --clock.",
+    );
+  const rubric = skeleton === undefined ? read : withCourseTests(read, skeleton);
+  const names = partsNamed(choice.part, rubric);
+  return {
+    rubric: withDigest({
+      ...rubric,
+      parts: rubric.parts.filter(({ name }) => names?.includes(name) ?? true),
+    }),
+    skeleton,
+  };
+}
+
+/** Only the lab with versions has a part 4c. */
+function serviceRubricFor(parts = ''): string | undefined {
+  if (!/^\s*4[a-c]/i.test(parts)) return undefined;
+  return serviceFolders[/4c/i.test(parts) ? 'versioned' : 'append'];
+}
+
+/** A part for which the skeleton has no tests is left out, because that year's course did not have it. */
+function withCourseTests(rubric: Rubric, { tests, digest }: Skeleton): Rubric {
+  if (rubric.caps === undefined)
+    throw usage(
+      '--skeleton needs a rubric with caps (docs/reference/grading.md). Omit --rubric to use the built-in one.',
+    );
+  const parts = rubric.parts.flatMap((part) => {
+    const letter = letterOf(part.name);
+    if (letter === undefined) return part;
+    const courseTests = tests.filter((test) => test.part === letter).map(({ name }) => name);
+    return courseTests.length === 0 ? [] : { ...part, courseTests };
+  });
+  if (parts.every(({ courseTests }) => courseTests === undefined))
+    throw usage(
+      "No part of the rubric has tests in the skeleton. Name the parts like the course's, such as 3a.",
+    );
+  return { ...rubric, skeleton: digest, parts };
+}

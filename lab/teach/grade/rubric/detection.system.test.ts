@@ -1,0 +1,60 @@
+/** The default rubric deducts points for every bug that the test cases find, and for nothing else. */
+import { spawnSync } from 'node:child_process';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { allCases } from '../../../conformance/cases/all-cases.ts';
+import { buildNode } from '../../../prepare/build-node.ts';
+import { testbedOf } from '../../../stages/testbed/build-testbed.ts';
+import { retryIf, retryTest } from '../../../support/testing/retry-test.ts';
+import { variants } from '../../../support/variants.ts';
+import { edited, writePythonSolution } from '../../tutorial/testing/solution.ts';
+import { gradeWith, lossesOf } from '../testdata/built-in-grade.ts';
+import { runRulesJob } from '../work/rules-job.ts';
+import { rubric, testGrades } from './testdata/detection-tests.ts';
+
+/** This mutant fails test cases of several rules and parts. */
+const widespread = 'early-ack';
+
+testGrades([widespread], variants.slice(0, 1));
+
+const hasPython = spawnSync('python3', ['--version']).status === 0;
+if (!hasPython) process.stderr.write('SKIPPED: grading nodes with unsafe recovery needs python3.\n');
+
+const unsafeRecoveries = [
+  {
+    bug: 'replays its journal without truncating',
+    from: 'self.log[self.position(record["index"]) :] = record["entries"]',
+    to: 'self.log += record["entries"]',
+    foundBy: 'replaced-entries-stay-away',
+  },
+  {
+    bug: 'commits its whole log at startup',
+    from: 'self.recover()',
+    to: 'self.recover(); self.commit(self.last_index())',
+    foundBy: 'log-survives-restart',
+  },
+];
+
+(hasPython ? test : test.skip).each(unsafeRecoveries)(
+  'a node that $bug loses points for persistence',
+  async ({ from, to, foundBy }) => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-recovery-'));
+    const directory = folder.path;
+    const { file, source } = await writePythonSolution(directory, '4.4');
+    await writeFile(file, edited(source, from, to));
+    const program = { kind: 'command', argv: ['python3', 'node.py'], directory } as const;
+    const node = await buildNode({ program, cluster: 'process', env: {} }, { logLine: () => undefined });
+    const persistence = allCases.filter(({ part }) => part === 'persistence').map(({ name }) => name);
+    await retryTest(3, async () => {
+      const context = { out: join(directory, 'store'), signal: new AbortController().signal };
+      const { outcome } = await runRulesJob(await testbedOf(node), context, {
+        questions: persistence.filter((name) => name === foundBy),
+      });
+      const grade = gradeWith(rubric, { cases: outcome.checks });
+      retryIf(grade.earned === grade.maximum, 'the bug was missed');
+      expect(Object.keys(lossesOf(grade))).toContain('persistence/score');
+    });
+  },
+);

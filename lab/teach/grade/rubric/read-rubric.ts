@@ -1,0 +1,114 @@
+import { dirname, join, resolve } from 'node:path';
+import type { Rule } from '../../../check/rules/rules.ts';
+import { contractSections } from '../../../conformance/api/doctor.ts';
+import { documentMebibytesMax, LocatedDocument } from '../../../formats/plan/located-document.ts';
+import { plannedFaults } from '../../../formats/plan/scenario/plan-scenarios.ts';
+import { topics } from '../../../scenario/topics.ts';
+import { scenarioNames } from '../../../sim/counterexamples/tests.ts';
+import { readSelectedPlan } from '../../../stages/selection/selected-plan.ts';
+import { FileError } from '../../../support/file-error.ts';
+import { readText } from '../../../support/read-text.ts';
+import { casesOfItem } from './cases-of-item.ts';
+import { withDigest, type Item, type Part, type PlanItem, type Rubric } from './rubric.ts';
+import { rubricFileSchema, type RubricFile } from './rubric-file.ts';
+import { withRules } from './rules-of-parts.ts';
+import { usage } from '../../../support/lab-error.ts';
+import { serviceFolders } from '../../raftgo/service-folder.ts';
+
+/** The rubric that comes with the lab. */
+export const defaultRubric = join(import.meta.dirname, 'default/rubric.yaml');
+/** The rubric for the Raft lab of MIT's 6.5840. */
+export const courseRubric = join(import.meta.dirname, 'course/rubric.yaml');
+
+/** The rubrics for the key-value lab. Each is named after the folder of its year. */
+export const serviceRubrics = new Map(
+  Object.values(serviceFolders).map((name) => [name, join(import.meta.dirname, `course/${name}.yaml`)]),
+);
+
+/** Returns the file with an earlier version of a built-in rubric. */
+export function predecessorOf(builtIn: string, scoring: 'all-or-nothing' | 'deductions'): string {
+  return join(dirname(builtIn), `${scoring}.yaml`);
+}
+
+const advice = 'The fields of a rubric are described in docs/reference/grading.md.';
+
+/** @throws LabError `usage` that lists every invalid line of the rubric or of one of its plans */
+export async function readRubric(file: string): Promise<Rubric> {
+  const text = await readText(file, 'the rubric', documentMebibytesMax);
+  const parsed = new LocatedDocument(text, 'rubric').parse(rubricFileSchema);
+  if ('problems' in parsed) throw new FileError(file, parsed.problems, advice);
+  const { parts, title, buildSeconds, deductions, caps, service } = parsed.data;
+  const namedSections = parts.flatMap(({ items }) =>
+    items.flatMap(({ contract }) => (Array.isArray(contract) ? contract : [])),
+  );
+  const rest = contractSections.filter((section) => !namedSections.includes(section));
+  const read: Part[] = [];
+  for (const part of parts) {
+    const items: Item[] = [];
+    for (const item of part.items) items.push(await readItem(item, part, parsed.data, rest, dirname(file)));
+    const { name, description = '', says = description, needs, judgedBy, points, search } = part;
+    const scenarios = topics.flatMap((topic) =>
+      part.scenarios?.includes(topic) === true ? scenarioNames(topic, part.episodes) : [],
+    );
+    read.push({
+      name,
+      says,
+      needs,
+      judgedBy,
+      items,
+      ...(points !== undefined && { points }),
+      ...(search && { search }),
+      ...(scenarios.length > 0 && { scenarios }),
+    });
+  }
+  if (caps !== undefined) {
+    const covering = (rule: Rule): number => parts.findIndex(({ covers }) => covers?.includes(rule.part));
+    return withDigest({
+      title,
+      buildSeconds,
+      caps,
+      ...(service && { service }),
+      parts: withRules(read, covering),
+    });
+  }
+  return withDigest({ title, buildSeconds, ...(deductions && { deductions }), parts: read });
+}
+
+async function readItem(
+  item: RubricFile['parts'][number]['items'][number],
+  part: RubricFile['parts'][number],
+  { parts, deductions, caps }: RubricFile,
+  rest: readonly string[],
+  directory: string,
+): Promise<Item> {
+  const {
+    name,
+    points = 0,
+    description = '',
+    says = description,
+    needs,
+    plan,
+    seeds = [],
+    contract,
+    rules,
+  } = item;
+  if (contract !== undefined)
+    return { kind: 'contract', name, points, says, sections: Array.isArray(contract) ? contract : rest };
+  const about = { name, points, says, needs: [...new Set([...part.needs, ...needs])] };
+  const planItem: PlanItem | undefined =
+    plan === undefined
+      ? undefined
+      : { kind: 'plan', ...about, plan: await readSelectedPlan(resolve(directory, plan)), seeds };
+  if (planItem !== undefined && plannedFaults(planItem.plan).some(({ kind }) => kind === 'corrupt'))
+    throw usage(
+      `The plan ${plan} of the item ${name} has the fault corrupt, which cannot count in a grade: Raft assumes stable storage. Remove that fault.`,
+    );
+  if (planItem !== undefined && rules === undefined) return planItem;
+  return {
+    kind: 'rules',
+    ...about,
+    ...casesOfItem(parts, part, item),
+    ...((deductions ?? caps) && { isWeighted: true }),
+    ...(planItem === undefined ? {} : { otherwise: planItem }),
+  };
+}

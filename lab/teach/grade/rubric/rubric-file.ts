@@ -1,0 +1,239 @@
+/** The schema of a rubric's YAML file (docs/reference/grading.md). */
+import * as z from 'zod';
+import { contractSections, features } from '../../../conformance/api/doctor.ts';
+import { topics, isServiceTopic, serviceTopics } from '../../../scenario/topics.ts';
+import { formerSections } from '../../../support/former-names.ts';
+import { messageOf } from '../../../support/lab-error.ts';
+import { selectCases } from '../../../conformance/cases/all-cases.ts';
+import { courseParts } from '../../../conformance/harness/test-case.ts';
+import { severities } from '../../../check/rules/impacts.ts';
+import { propertyNames } from '../../../check/verdict.ts';
+import { propertySchema } from '../../../stages/selection/selected-plan.ts';
+import { serviceApis } from '../../raftgo/source-map.ts';
+
+const name = z
+  .string()
+  .regex(
+    /^(?=.*[a-z])[a-z0-9][a-z0-9-]{0,39}$/,
+    'a name must have 1-40 characters of a-z 0-9 -, contain a letter, and not start with -',
+  );
+const needs = z.array(z.enum(features)).default([]);
+const seedMax = 2 ** 32 - 1;
+const seed = z.int().min(0).max(seedMax);
+const section = z
+  .string()
+  .transform((text) => formerSections.get(text) ?? text)
+  .refine((text) => contractSections.includes(text), {
+    error: `must be one of the contract sections ${contractSections.join(', ')}`,
+  });
+
+/** A selector of test cases, in the syntax of `raft-lab verify --only`. */
+const rules = z
+  // A number is accepted here, so that the error is not lost in the union with `rest`.
+  .union([z.string(), z.number()])
+  .superRefine((text, context) => {
+    try {
+      if (typeof text === 'number') throw new Error("a section of the paper must be quoted, such as '5.4'");
+      selectCases(text);
+    } catch (error) {
+      context.addIssue({ code: 'custom', message: messageOf(error) });
+    }
+  });
+
+/** The points that one bug costs, by its severity. */
+export const deductionsSchema = z
+  .record(z.enum(severities), z.number().min(0).max(1_000))
+  .refine(({ data, progress, harmless }) => data >= progress && progress >= harmless, {
+    error: 'a worse bug must not cost less: data ≥ progress ≥ harmless',
+  });
+
+/** The highest percentage of its points that a part with a failure can earn, by the failure's severity. */
+export const capsSchema = z
+  .record(z.enum(severities), z.int().min(0).max(100))
+  .refine(({ data, progress, harmless }) => data <= progress && progress <= harmless, {
+    error: 'a worse failure must not have a higher cap: data ≤ progress ≤ harmless',
+  });
+
+export const searchSchema = z.strictObject({
+  /** The number of seeds of the stage `search`, for a node that can be simulated. */
+  seeds: z.int().min(0).max(1_000),
+  /** The number of seeds of the stage `cluster`, for a submission that is graded in real time. */
+  clusterRuns: z.int().min(0).max(100).default(0),
+  /** What belongs to later parts. */
+  without: z.array(z.enum(['restarts', 'idempotency', 'snapshot', 'membership', 'transfer'])).default([]),
+});
+
+const points = z.number().positive().max(1_000).optional();
+
+const descriptionFields = {
+  /** The expected behaviour, shown to the student. */
+  description: z.string().min(1).optional(),
+  /**
+   * The former name of `description`. A rubric file can use either name, but journals and digests always use
+   * `says`.
+   */
+  says: z.string().min(1).optional(),
+};
+
+function requireOneDescription(
+  { description, says }: z.infer<z.ZodObject<typeof descriptionFields>>,
+  context: Pick<z.RefinementCtx, 'addIssue'>,
+): void {
+  if (description === undefined && says === undefined)
+    context.addIssue({ code: 'custom', message: 'needs a description of the expected behaviour' });
+  if (description !== undefined && says !== undefined)
+    context.addIssue({
+      code: 'custom',
+      path: ['says'],
+      message: 'is the former name of description; remove it',
+    });
+}
+
+const fileItemSchema = z
+  .strictObject({
+    name,
+    points,
+    ...descriptionFields,
+    /** Features that a node must list in its status to be graded on this item, in addition to the part's. */
+    needs,
+    /** A plan file (docs/reference/plan.md), relative to the rubric. Its run must pass with every seed. */
+    plan: z.string().min(1).optional(),
+    seeds: z.array(seed).min(1).max(100).optional(),
+    /**
+     * Sections of docs/reference/contract.md. The node must pass all checks of the stage `api` for these sections.
+     * `rest` means the sections that no other item names.
+     */
+    contract: z
+      .union([z.literal('rest'), z.array(section).min(1)], {
+        error: 'must be rest, or a list of sections of docs/reference/contract.md',
+      })
+      .optional(),
+    /**
+     * The conformance tests that the node must pass, selected by Raft rule, by section of the Raft paper, or
+     * by test case name (docs/reference/conformance.md). If the item also has a plan, nodes without the `rpc` feature run the
+     * plan instead. `rest` means the test cases that the part covers and none of its other items selects.
+     */
+    rules: z
+      .union([z.literal('rest'), z.array(rules).min(1)], {
+        error: 'must be rest, or a list of rules, sections or test cases',
+      })
+      .optional(),
+  })
+  .superRefine((item, context) => {
+    requireOneDescription(item, context);
+    const kinds = [item.rules ?? item.plan, item.contract].filter((kind) => kind !== undefined);
+    if (kinds.length !== 1)
+      context.addIssue({
+        code: 'custom',
+        message: 'an item needs either a plan, or rules, or sections of the contract',
+      });
+    if (item.plan !== undefined && item.seeds === undefined)
+      context.addIssue({ code: 'custom', message: 'a plan needs seeds, such as seeds: [1]' });
+  });
+
+/** Names must be unique, because jobs, folders and gradebook columns are named after parts and items. */
+function requireDifferentNames(
+  named: readonly { readonly name: string }[],
+  context: Pick<z.RefinementCtx, 'addIssue'>,
+): void {
+  const names = named.map((element) => element.name);
+  names.forEach((duplicate, at) => {
+    if (names.indexOf(duplicate) < at)
+      context.addIssue({ code: 'custom', path: [at, 'name'], message: `"${duplicate}" is used twice` });
+  });
+}
+
+const filePartSchema = z
+  .strictObject({
+    name,
+    points,
+    search: searchSchema.optional(),
+    /** The topics whose scenarios look for counterexamples. */
+    scenarios: z.array(z.enum(topics)).min(1).optional(),
+    /** How many episodes each of those topics gets. With any, a proven violation also aims a further search. */
+    episodes: z.int().min(0).max(500).optional(),
+    ...descriptionFields,
+    /** Features that a node must list in its status to be graded on this part of the rubric. */
+    needs,
+    /**
+     * The properties whose violation costs points in this part of the rubric; all of them by default.
+     * Violations of other properties are reported, but cost no points.
+     */
+    judgedBy: z
+      .array(propertySchema)
+      .min(1)
+      .default([...propertyNames]),
+    /** The parts of the course whose test cases the items select from, unless an earlier part covers them. */
+    covers: z.array(z.enum(courseParts)).min(1).optional(),
+    /** Test cases that need one of these are not covered. */
+    without: z.array(z.enum(['writes', 'disk-faults', ...features])).optional(),
+    items: z.array(fileItemSchema).min(1).superRefine(requireDifferentNames).default([]),
+  })
+  .superRefine((part, context) => {
+    requireOneDescription(part, context);
+    const rests = part.items.filter((item) => item.rules === 'rest').length;
+    if (part.covers === undefined && (rests > 0 || part.without !== undefined))
+      context.addIssue({
+        code: 'custom',
+        message: '"rules: rest" and "without" need the field covers, such as covers: [election]',
+      });
+    if (part.covers !== undefined && rests !== 1)
+      context.addIssue({
+        code: 'custom',
+        path: ['covers'],
+        message: 'needs exactly one item with "rules: rest", so that no test case is left out',
+      });
+  });
+
+/** A key-value service has only its own scenarios, and a Raft has all other tests. */
+function* misfitsOf(
+  { items, search, scenarios, episodes }: z.infer<typeof filePartSchema>,
+  isService: boolean,
+): Generator<[field: string, problem: string]> {
+  if (scenarios === undefined && (isService || episodes !== undefined)) yield ['scenarios', 'is missing'];
+  if (scenarios?.some((topic) => isServiceTopic(topic) !== isService) === true)
+    yield [
+      'scenarios',
+      `takes ${serviceTopics.join(' and ')} in a rubric with the field service, and the other topics without it`,
+    ];
+  if (!isService && items.length === 0) yield ['items', 'is missing'];
+  if (isService && (items.length > 0 || search !== undefined))
+    yield [search === undefined ? 'items' : 'search', 'cannot test a key-value service; remove it'];
+}
+
+export const rubricFileSchema = z
+  .strictObject({
+    version: z.literal(1),
+    title: z.string().min(1).max(200),
+    /** The time limit for building a submission. Building a container image is allowed twice this time. */
+    buildSeconds: z.int().min(1).max(3_600).default(300),
+    /** Set in a rubric for the key-value lab: the API of its year. */
+    service: z.enum(serviceApis).optional(),
+    caps: capsSchema.optional(),
+    /** Without caps and deductions, a failed item loses all its points. */
+    deductions: deductionsSchema.optional(),
+    parts: z.array(filePartSchema).min(1).superRefine(requireDifferentNames),
+  })
+  .superRefine(({ service, caps, deductions, parts }, context) => {
+    const reject = (message: string, ...path: (string | number)[]): void =>
+      context.addIssue({ code: 'custom', path, message });
+    if (caps && deductions) reject('cannot be combined with caps; remove it', 'deductions');
+    for (const [at, part] of parts.entries()) {
+      for (const [field, problem] of misfitsOf(part, service !== undefined))
+        reject(problem, 'parts', at, field);
+      if (caps && part.points === undefined) reject('is missing', 'parts', at, 'points');
+      for (const field of ['points', 'search', 'scenarios'] as const)
+        if (!caps && part[field] !== undefined) reject('needs a rubric with caps', 'parts', at, field);
+      for (const [i, item] of part.items.entries())
+        if ((caps === undefined) === (item.points === undefined))
+          reject(
+            caps ? 'belongs to the part in a rubric with caps' : 'is missing',
+            'parts',
+            at,
+            'items',
+            i,
+            'points',
+          );
+    }
+  });
+export type RubricFile = z.infer<typeof rubricFileSchema>;

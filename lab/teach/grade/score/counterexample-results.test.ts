@@ -1,0 +1,187 @@
+import { beforeAll, expect, test } from '@jest/globals';
+import { type Topic, raftTopics, serviceTopics } from '../../../scenario/topics.ts';
+import { usualTests } from '../../../stages/counterexamples/select-tests.ts';
+import { nextJob } from '../grade-submission.ts';
+import { feedbackOf, lossesOf } from '../outputs/feedback.ts';
+import { renderSubmissionPage } from '../outputs/submission-page.ts';
+import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';
+import { counterexampleNames } from '../rubric/counterexample-names.ts';
+import { pinRubric } from '../rubric/pin-rubric.ts';
+import { courseRubric, readRubric, serviceRubrics } from '../rubric/read-rubric.ts';
+import { caseNamesOf, withDigest, type Rubric } from '../rubric/rubric.ts';
+import { passed, progressWith } from '../testdata/built-in-grade.ts';
+import { student } from '../testdata/course-class.ts';
+import { pass, progress } from '../testdata/small-class.ts';
+import type { CheckResult, JobOutcome } from '../work/job.ts';
+import { aimFor } from './aimed-results.ts';
+import { chosenRubric } from '../rubric/chosen-rubric.ts';
+import { renderClassPage } from '../outputs/class-page.ts';
+import { scenarioNames } from '../../../sim/counterexamples/tests.ts';
+
+let plain: Rubric;
+let withSkeleton: Rubric;
+beforeAll(async () => {
+  plain = await readRubric(courseRubric);
+  const parts = plain.parts.map((part) => ({
+    ...part,
+    courseTests: Array.from({ length: 20 }, (_, at) => `Test${at}${part.name}`),
+  }));
+  withSkeleton = { ...plain, skeleton: 'digest', parts };
+});
+
+const names = usualTests().map(({ name }) => name);
+const failed = (check: string): CheckResult => ({
+  ...passed(check),
+  outcome: 'fail',
+  diagnosis: { rule: 'one-vote-a-term', severity: 'data', source: 'raft.go:7' },
+});
+const harm = (check: string, needs: Topic, severity: 'data' | 'progress' = 'data'): CheckResult => ({
+  ...failed(check),
+  diagnosis: { severity, events: ['n1 restarts.'] },
+  counterexample: { harm: 'crash', needs, isRepeat: false },
+});
+const open = (check: string): CheckResult => ({ ...passed(check), outcome: 'not-tried' });
+
+function gradeWith(rubric: Rubric, changes: readonly CheckResult[], aimed: CheckResult[] = []) {
+  const examined = (all: readonly string[]): JobOutcome => ({
+    verdict: 'examined',
+    features: ['rpc', 'snapshot'],
+    checks: all.map((name) => changes.find(({ check }) => check === name) ?? passed(name)),
+  });
+  const done = progress({
+    prepare: { ...pass, isSimulated: true },
+    counterexamples: examined(rubric.parts.flatMap((part) => counterexampleNames(rubric, part))),
+    aimed: { verdict: 'examined', features: [], checks: aimed },
+    rules: examined(caseNamesOf(rubric)),
+    'skeleton-tests': examined(rubric.parts.flatMap(({ courseTests = [] }) => courseTests)),
+  });
+  expect(nextJob(rubric, student, done)).toBeUndefined();
+  const grade = reviewedGrade({ rubric, cluster: 'process', decisions: [] }, student, done);
+  return { ...grade, scores: grade.parts.map(({ earned }) => earned) };
+}
+
+test('verify runs the tests of the built-in rubric', () => {
+  expect(plain.parts.flatMap((part) => counterexampleNames(plain, part))).toEqual(names);
+});
+
+const listsUncharged = (grade: ReviewedGrade) =>
+  renderClassPage([grade], { title: '', cluster: 'process', workers: [] }).includes('id="uncharged"');
+
+test('a proven violation costs points only if the aimed search shows harm, and is listed otherwise', () => {
+  const after = (check: CheckResult) =>
+    gradeWith(plain, [failed('one-vote')], [{ ...check, section: 'one-vote-a-term' }]);
+  const [harmful, harmless] = [
+    after(harm('election/own-vote/7', 'election')),
+    after(open('one-vote-a-term')),
+  ];
+  expect([harmful.scores, listsUncharged(harmful)]).toEqual([[20, 30, 20, 25], false]);
+  expect([harmless.earned, listsUncharged(harmless)]).toEqual([100, true]);
+});
+
+test.each([
+  ['service', [48, 40]],
+  ['unknown', [48, 40]],
+  ['raft', [60, 40]],
+] as const)('in the key-value lab, a bug in the layer %s gives %j', async (layer, scores) => {
+  const { rubric } = await chosenRubric({ part: '4a,4b' });
+  const counterexample = { harm: 'crash', needs: 'kv', isRepeat: false, layer } as const;
+  const grade = gradeWith(rubric, [{ ...harm('kv/restart-all', 'kv'), counterexample }]);
+  expect([grade.scores, listsUncharged(grade)]).toEqual([scores, layer === 'raft']);
+});
+
+test.each([...serviceRubrics.keys()])('verify runs the tests of the rubric %s', async (name) => {
+  const { rubric } = await chosenRubric({ rubric: name });
+  expect(rubric.parts.flatMap((part) => counterexampleNames(rubric, part))).toEqual(
+    usualTests({ of: serviceTopics }).map((each) => each.name),
+  );
+});
+
+test('a class that was graded without episodes keeps its tests, and gets no aimed search', () => {
+  const parts = plain.parts.map((part, at) => ({
+    ...part,
+    scenarios: scenarioNames(raftTopics[at] ?? 'election', undefined),
+  }));
+  const pinned = pinRubric(plain, [withDigest({ ...plain, parts })]);
+  expect(pinned.parts.flatMap((part) => counterexampleNames(pinned, part))).toHaveLength(79);
+  const proven = progress({ rules: { verdict: 'examined', features: [], checks: [failed('one-vote')] } });
+  expect([pinned, plain].map((each) => aimFor(each.parts, proven).rules)).toEqual([[], ['one-vote-a-term']]);
+});
+
+test('test cases are feedback, whether they fail or cannot run', () => {
+  const grade = gradeWith(plain, caseNamesOf(plain).map(failed));
+  expect(grade).toMatchObject({ earned: 100, review: undefined });
+  expect(grade.parts[0]?.items.flatMap(feedbackOf)).toMatchObject([
+    { rule: 'one-vote-a-term', source: 'raft.go:7' },
+  ]);
+  expect(
+    gradeWith(
+      plain,
+      caseNamesOf(plain).map((name) => ({ ...open(name), cause: 'unmapped' })),
+    ),
+  ).toMatchObject({
+    earned: 100,
+    review: undefined,
+  });
+});
+
+test('a counterexample caps only the part that it needs, by the harm that was seen, and leads the page', () => {
+  const grade = gradeWith(withSkeleton, [
+    failed('Test03a'),
+    harm('snapshots/restart-all', 'persistence'),
+    harm('snapshots/episode-1', 'replication', 'progress'),
+  ]);
+  expect(grade.scores).toEqual([23.75, 27, 16, 25]);
+  expect(lossesOf(grade)[0]?.bugs[0]?.[0]).toEqual(['counterexample', 'n1 restarts.']);
+});
+
+test("the page quotes a failure's source line, and links to its view", () => {
+  const check = harm('snapshots/restart-all', 'persistence');
+  const diagnosis = { ...check.diagnosis, excerpt: ['> 7  a < b'] };
+  const grade = gradeWith(plain, [{ ...check, diagnosis, view: 'scenarios/a b/failure.html' }]);
+  const page = renderSubmissionPage(grade, { title: '', cluster: 'process', workers: [] });
+  expect(page).toContain('<mark>&gt; 7  a &lt; b</mark>');
+  expect(page).toContain('href="./scenarios/a%20b/failure.html"');
+});
+
+test('without a skeleton, the handwritten scenarios that have a result are the functional tests', () => {
+  const own = names.filter((name) => name.startsWith('election/') && !name.includes('episode'));
+  const { parts } = gradeWith(plain, [
+    ...own.slice(0, 3).map((name) => harm(name, 'election')),
+    ...own.slice(-2).map(open),
+  ]);
+  expect(parts[0]?.items[0]?.calculation).toMatchObject({
+    source: 'scenarios',
+    tests: own.length - 2,
+    passed: own.length - 5,
+  });
+});
+
+test.each([
+  ['have no result', open],
+  ["all fail, although the course's tests pass", (name: string) => harm(name, 'snapshots')],
+])('a part is marked if its scenarios %s', (_, change) => {
+  const { parts } = gradeWith(
+    withSkeleton,
+    names.filter((name) => name.startsWith('snapshots/')).map(change),
+  );
+  expect(parts.filter(({ items }) => items[0]?.isProvisional).map(({ name }) => name)).toEqual(['3d']);
+});
+
+test('code that does not run in the simulator is marked, not failed', () => {
+  const done = progressWith(plain, { runs: { prepare: { ...pass, whyRealTime: 'it opens a socket' } } });
+  const { earned, parts } = reviewedGrade(
+    { rubric: plain, cluster: 'process', decisions: [] },
+    student,
+    done,
+  );
+  expect([earned, parts.every(({ items }) => items[0]?.isProvisional)]).toEqual([100, true]);
+});
+
+test('a class that was graded without scenarios keeps its rubric', () => {
+  const parts = plain.parts.map(({ scenarios: _, ...part }) => ({
+    ...part,
+    ...(part.search && { search: { ...part.search, seeds: 20 } }),
+  }));
+  const earlier = withDigest({ ...plain, parts });
+  expect(pinRubric(plain, [earlier]).digest).toBe(earlier.digest);
+});

@@ -1,0 +1,130 @@
+/** The status of a rubric item, with its evidence. */
+import { raftRules, type RaftRuleName } from '../../../check/rules/rules.ts';
+import { failureLines } from '../../../conformance/api/doctor.ts';
+import { allCases } from '../../../conformance/cases/all-cases.ts';
+import type { ReproducerInfo } from '../../../results/report/run-info.ts';
+import { describeSkip } from '../../../support/check-outcome.ts';
+import type { CheckResult, Job, JobEvidence, JobFinding, JobSkip } from '../work/job.ts';
+
+export interface Replayable {
+  readonly replay?: string | undefined;
+  /** The flags of `verify` that repeat it, if it has no command of its own. */
+  readonly replayFlags?: string | undefined;
+  /** The page with its step-by-step view, relative to the submission's page. */
+  readonly view?: string | undefined;
+}
+
+/** A failed test case, contract check or property. */
+export interface ItemFinding extends JobFinding, Replayable {
+  readonly seen?: string | undefined;
+  /** Set for a counterexample: the kind of its harm. */
+  readonly harm?: string;
+  /** For a key-value service: which layer is at fault. */
+  readonly atFault?: string | undefined;
+  /** For feedback: why it costs nothing. */
+  readonly cost?: string;
+  /** Set if no score reflects this bug, so that the instructor should know of it. */
+  readonly isUncharged?: true;
+  /** Whether it sets its part's cap, or is the first functional test that failed. Set only if the rubric has `caps`. */
+  readonly isDecisive?: boolean;
+  /** What its bug cost. Set only if the rubric has `deductions`. */
+  readonly charge?: {
+    /** The points that this item lost. Only the item's first finding of each bug has any. */
+    readonly points: number;
+    /** The items that lost points for the bug, as `part/item`. */
+    readonly items: readonly string[];
+    /** The test case, check or property that shows the bug best. */
+    readonly bug: string;
+  };
+}
+
+/** The evidence for a rubric item's result, from one run or one set of checks. */
+export interface ItemEvidence extends Omit<JobEvidence, 'smallTest' | 'findings'> {
+  readonly findings: readonly ItemFinding[];
+  /** The failed test cases that cost no points. */
+  readonly feedback?: readonly ItemFinding[];
+  readonly reproducer?: ReproducerInfo;
+  readonly seed?: number;
+  /** What the node did wrong in the first test case that it failed. */
+  readonly seen?: string | undefined;
+}
+
+/**
+ * The status of a rubric item:
+ * - `earned` or `lost`, with the evidence. With caps or deductions, a lost item may keep points;
+ * - `unsupported`: the node does not list a required feature;
+ * - `not-graded`: inconclusive because of the lab or its machine;
+ * - `skipped`: the lab cannot test it on this machine;
+ * - `pending`, with the next job to run.
+ */
+export type ItemStatus =
+  | { readonly state: 'earned'; readonly shown: readonly ItemEvidence[] }
+  | {
+      readonly state: 'lost';
+      readonly why: string;
+      readonly shown: readonly ItemEvidence[];
+      /** In a rubric with deductions: the item's status if its failed test cases are ignored, unless it is a pass. */
+      readonly remainder?: ItemStatus;
+      /** The first test that did not pass. */
+      readonly first?: Replayable | undefined;
+    }
+  | {
+      readonly state: 'unsupported';
+      readonly why: string;
+      readonly reason?: string;
+      readonly first?: Replayable;
+    }
+  | { readonly state: 'not-graded'; readonly why: string }
+  | { readonly state: 'skipped'; readonly why: string; readonly skipped: JobSkip }
+  | { readonly state: 'pending'; readonly next: Job | undefined };
+
+export function skippedStatus(skipped: JobSkip): ItemStatus {
+  return { state: 'skipped', why: `Not tested: ${describeSkip(skipped)}`, skipped };
+}
+
+export function unsupported(missingFeatures: readonly string[]): ItemStatus {
+  const reason = `the node does not list ${missingFeatures.map((feature) => `"${feature}"`).join(' and ')} among the features in its status.`;
+  return {
+    state: 'unsupported',
+    why: `Not tried: ${reason}`,
+    reason,
+    first: { replayFlags: flagsNeeding(missingFeatures) },
+  };
+}
+
+/** Selects a test case that cannot run without one of the features. Each needs `rpc`. */
+export function flagsNeeding(missing: readonly string[]): string | undefined {
+  const testCase = allCases.find(({ needs = [] }) =>
+    ['rpc', ...needs].some((need) => missing.includes(need)),
+  );
+  return testCase && `--only ${testCase.name}`;
+}
+
+export function findingOf(result: CheckResult): ItemFinding {
+  const { check, says, text, failure, output = [], diagnosis, seen, replay, replayFlags } = result;
+  const report = failure === undefined ? text : failureLines(failure).join('\n');
+  return {
+    property: check,
+    summary: says,
+    details: [...report.split('\n'), ...output],
+    expected: failure?.expected,
+    seen: seen ?? failure?.seen,
+    replay,
+    replayFlags,
+    view: result.view,
+    ...(diagnosis ?? (failure && contractDiagnosis(result))),
+  };
+}
+
+/** The checks and sections of the contract that test a Raft rule, and thus fail together with its test cases. */
+const contractRules: Readonly<Partial<Record<string, RaftRuleName>>> = {
+  'restart-keeps-data': 'log-remembered',
+  'kill-keeps-data': 'log-remembered',
+  reading: 'reads-need-round',
+  'exactly-once': 'retries-once',
+};
+
+function contractDiagnosis({ check, section }: CheckResult): CheckResult['diagnosis'] {
+  const rule = contractRules[check] ?? contractRules[section];
+  return rule && { rule, ...raftRules[rule].impact };
+}

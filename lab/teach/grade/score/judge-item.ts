@@ -1,0 +1,112 @@
+/** Converts the outcome of a plan into that of a grading job, without side effects. */
+import { bypassedLinks, isViolated } from '../../../check/judged-by.ts';
+import { linearizableWithoutReads } from '../../../check/properties/linearizable-writes.ts';
+import type { PropertyResult } from '../../../check/property.ts';
+import { stuck, worstFirst } from '../../../check/rules/impacts.ts';
+import { isRaftRule } from '../../../check/rules/rules.ts';
+import type { Judgement } from '../../../check/verdict.ts';
+import { impactsOf } from '../../../stages/run-finding.ts';
+import { planOutcome } from '../../../stages/selection/plan-outcome.ts';
+import { describeSkip } from '../../../support/check-outcome.ts';
+import { noEvidence, type JobEvidence, type JobFinding, type JobOutcome } from '../work/job.ts';
+
+export function judgeItem(judgement: Judgement, location: Pick<JobEvidence, 'run' | 'replay'>): JobOutcome {
+  const result = planOutcome(judgement);
+  const about = { findings: [], remarks: judgement.ignored.map(findingOf), ...location };
+  switch (result.outcome) {
+    case 'passed': {
+      const unchecked = result.unchecked.map(describeSkip);
+      return {
+        verdict: 'pass',
+        ...about,
+        examined: result.examined,
+        ...(unchecked.length > 0 && { unchecked }),
+      };
+    }
+    case 'failed': {
+      const findings = result.properties.map((property) =>
+        property.name === 'linearizable' && isViolated(linearizableWithoutReads(judgement.facts))
+          ? withHintAboutWrites(findingOf(property))
+          : findingOf(property),
+      );
+      return { verdict: 'fail', ...about, findings: explained(findings, judgement) };
+    }
+    case 'inconclusive':
+      return {
+        verdict: 'undecided',
+        cause: result.cause,
+        ...about,
+        findings: result.properties.map(findingOf),
+      };
+    case 'skipped': {
+      const { reason, remedy, cause } = result;
+      const skipped = { reason, remedy, ...(cause === 'disk-faults' && { lacks: cause }) };
+      return { verdict: 'skipped', skipped, ...about, ...(cause === 'design' && { bridgeFailure: reason }) };
+    }
+  }
+}
+
+/** A search only looks for failures, so a run that tested less than it planned withholds no points. */
+export function judgeSearchRun(...run: Parameters<typeof judgeItem>): JobOutcome {
+  const outcome = judgeItem(...run);
+  if (outcome.verdict !== 'undecided' || outcome.cause === 'lab') return outcome;
+  const reason = outcome.findings[0]?.summary ?? 'the run was inconclusive';
+  return {
+    verdict: 'skipped',
+    skipped: { reason, remedy: 'Its report has the details.' },
+    ...noEvidence,
+    ...run[1],
+  };
+}
+
+/** Returns the violations of safety among a run's failed properties or, without any, those of liveness. */
+export function worstFindings(failed: readonly PropertyResult[]): JobFinding[] {
+  const { safety, liveness = [] } = Object.groupBy(failed, ({ concern }) => concern);
+  return (safety ?? liveness).map(findingOf);
+}
+
+/** Returns all violations of a run. */
+export function violationsOf(judgement: Judgement): JobFinding[] {
+  const result = planOutcome(judgement);
+  return result.outcome === 'failed' ? explained(result.properties.map(findingOf), judgement) : [];
+}
+
+/**
+ * A hint for a student who failed a rubric item about reads. It is shown if the history is not linearizable
+ * even without the reads.
+ */
+export const notCausedByReads =
+  'Your read path is not the cause: the violation remains when the reads made during faults are ignored. Fix the rubric parts that test writes first.';
+
+function withHintAboutWrites(finding: JobFinding): JobFinding {
+  return { ...finding, details: [...finding.details, notCausedByReads] };
+}
+
+/** Adds the probable cause, if one is known, to the first finding. */
+function explained([first, ...others]: readonly JobFinding[], { cause }: Judgement): JobFinding[] {
+  if (first === undefined) return [];
+  const why = cause === undefined ? {} : { rule: cause.rule, why: [cause.says, ...cause.proof].join('\n') };
+  return [{ ...first, ...why }, ...others];
+}
+
+/** Later violations of a run are often consequences of its first. Evidence without events is in order already. */
+function earliestFirst(evidence: PropertyResult['evidence']): PropertyResult['evidence'] {
+  return evidence.toSorted((a, b) => (a.events.at(-1) ?? 0) - (b.events.at(-1) ?? 0));
+}
+
+function findingOf(result: PropertyResult): JobFinding {
+  const { name, verdict, concern, evidence } = result;
+  const [first, ...others] = evidence.every(({ rule }) => rule !== undefined)
+    ? earliestFirst(evidence)
+    : evidence;
+  const violated = isRaftRule(name) ? name : first?.rule;
+  return {
+    property: name,
+    ...(concern === 'safety' && violated !== undefined && { violated }),
+    summary: first?.summary ?? verdict,
+    details: [...(first?.details ?? []), ...others.map(({ summary }) => summary)],
+    ...(concern !== 'lab' &&
+      name !== bypassedLinks &&
+      (verdict === 'fail' ? impactsOf(result).toSorted(worstFirst)[0] : stuck)),
+  };
+}

@@ -1,0 +1,168 @@
+/** Scores the parts of a rubric with caps. */
+import { worstFirst } from '../../../check/rules/impacts.ts';
+import { isAfter } from '../../../scenario/topics.ts';
+import { lastTopicOf } from '../rubric/counterexample-names.ts';
+import { wholePart, type Caps, type Part, type Rubric } from '../rubric/rubric.ts';
+import { isAttempted, isCourse } from '../submission/submission.ts';
+import { finalOutcome, jobKey, noEvidence, type Job } from '../work/job.ts';
+import type { Blocker } from './blocker.ts';
+import { scoreOf, type Calculation } from './calculation.ts';
+import { missingFeatures } from './item-jobs.ts';
+import { isUngraded, notAttempted, type GradedStatus, type ItemGrade } from './item-score.ts';
+import { flagsNeeding, skippedStatus, unsupported, type ItemEvidence } from './item-status.ts';
+import { testsOfParts, type PartTests } from './part-tests.ts';
+import { firstJob, requiredJobs, type Graded } from './required-jobs.ts';
+import { failuresIn, isDecided, type ScoredFailure, type TestResult } from './test-results.ts';
+import { takesNoSnapshots } from '../../../sim/counterexamples/features.ts';
+
+type Scored = Pick<ItemGrade, 'status' | 'calculation'>;
+
+export function partScores(
+  rubric: Rubric & { readonly caps: Caps },
+  graded: Graded & { readonly blocker: Blocker | undefined },
+): ItemGrade[] {
+  const { submission, progress, blocker } = graded;
+  // Any test can set the cap of any part, so no part has a score before the last job.
+  const jobs: Job[] = [firstJob(rubric, graded), ...requiredJobs(rubric, graded)];
+  const next = jobs.find((job) => finalOutcome(progress, jobKey(job)) === undefined);
+  const tested = (blocker ?? next) === undefined ? testsOfParts(rubric, graded) : [];
+  const failures = failuresByPart(tested);
+  const score = (part: Part): Scored => {
+    if (!isAttempted(submission, part)) return { status: notAttempted };
+    if (blocker !== undefined)
+      return { status: { state: blocker.cause === 'lab' ? 'not-graded' : 'out-of-reach', why: blocker.why } };
+    if (next !== undefined) return { status: { state: 'pending', next } };
+    const tests = tested.find((each) => each.part === part);
+    return tests === undefined
+      ? { status: notImplemented(part, graded) }
+      : calculate(tests, failures.get(part) ?? [], rubric.caps);
+  };
+  return rubric.parts.map((part) => {
+    const { says, points = 0 } = part;
+    const scored = score(part);
+    const earned = scored.calculation === undefined ? 0 : scoreOf(scored.calculation);
+    return {
+      name: wholePart,
+      isWholePart: true,
+      says,
+      points,
+      earned,
+      maximum: isUngraded(scored) ? 0 : points,
+      ...scored,
+    };
+  });
+}
+
+/**
+ * A counterexample belongs to the first part that has all it needs, and another failure to the part of its rule. If
+ * no such part gets a score, the failure stays with its test.
+ */
+function failuresByPart(tested: readonly PartTests[]): ReadonlyMap<Part, readonly ScoredFailure[]> {
+  const scored = tested.filter(({ gap }) => gap === undefined).map(({ part }) => part);
+  const owns = (part: Part, { rule = '', counterexample }: ScoredFailure): boolean => {
+    if (counterexample === undefined) return part.rules?.includes(rule) === true;
+    const topic = lastTopicOf(part);
+    return topic !== undefined && !isAfter(counterexample.needs, topic);
+  };
+  const failures = tested
+    .flatMap(({ part, capping }) => capping.map((failure) => ({ ...failure, part })))
+    .filter(({ counterexample }) => counterexample?.isRepeat !== true);
+  return Map.groupBy(failures, (failure) => scored.find((part) => owns(part, failure)) ?? failure.part);
+}
+
+function notImplemented(part: Part, { submission, progress }: Graded): GradedStatus {
+  const missing = missingFeatures(part, progress);
+  if (!isCourse(submission) || missing.join() !== 'snapshot') return unsupported(missing);
+  if (lastTopicOf(part) === 'kv-snapshots')
+    return {
+      state: 'unsupported',
+      why: `Not tried: ${takesNoSnapshots.reason}.`,
+      first: { replayFlags: `--only ${part.scenarios?.[0]}` },
+    };
+  const build = finalOutcome(progress, 'prepare');
+  if (part.courseTests === undefined && build?.verdict === 'pass' && build.predatesSnapshots === true)
+    return skippedStatus({
+      reason: 'this Raft has no method Snapshot, which the skeleton has had since 2021',
+      remedy: 'Name the parts of your course with --part, or its skeleton with --skeleton.',
+    });
+  return {
+    state: 'unsupported',
+    why: 'Not tried: this Raft does not implement snapshots yet.',
+    first: { replayFlags: flagsNeeding(missing) },
+  };
+}
+
+const nothingApplies = {
+  reason: 'none of its tests applies to this node',
+  remedy: 'In the rubric, give the part a plan.',
+};
+
+function calculate(tests: PartTests, failures: readonly ScoredFailure[], caps: Caps): Scored {
+  const { part, all, functional, source, gap, feedback } = tests;
+  if (gap !== undefined)
+    return {
+      status: gap.skipped
+        ? skippedStatus(gap.skipped)
+        : { state: 'not-graded', why: `${gap.name} was inconclusive: ${gap.why}` },
+    };
+  if (functional.length === 0) return { status: skippedStatus(nothingApplies) };
+  const failed = functional.filter(({ outcome }) => outcome === 'failed');
+  const capping = failures.toSorted(
+    (a, b) => worstFirst(a, b) || Number(!a.counterexample) - Number(!b.counterexample),
+  );
+  const [worst] = capping;
+  const calculation: Calculation = {
+    points: part.points ?? 0,
+    passed: functional.length - failed.length,
+    tests: functional.length,
+    source,
+    cap: worst === undefined ? 100 : caps[worst.severity],
+    worst: worst && {
+      name: worst.counterexample?.harm ?? worst.rule ?? worst.test,
+      severity: worst.severity,
+    },
+  };
+  const shown = [
+    ...evidenceOf(capping, failuresIn(failed)),
+    ...all.flatMap(({ runs = [] }) => runs),
+    { ...coverageOf(all), ...(feedback && { feedback }) },
+  ];
+  if (failed.length === 0 && calculation.cap === 100)
+    return { calculation, status: { state: 'earned', shown } };
+  const why = failed.length === 0 ? [`The cap comes from ${worst?.test}.`] : listed('Not passed:', failed);
+  const first = failed[0] && {
+    replay: failed[0].replay,
+    replayFlags: failed[0].replayFlags,
+    view: failed[0].view,
+  };
+  return { calculation, status: { state: 'lost', why: why.join('\n'), shown, first } };
+}
+
+/** Puts the failed checks into one list, and marks the first failure of each of the calculation's two numbers. */
+function evidenceOf(...groups: (readonly ScoredFailure[])[]): ItemEvidence[] {
+  const decisive = groups.map(([first]) => first?.evidence.findings[0]);
+  const all = [...new Set(groups.flat().map(({ evidence }) => evidence))].map((evidence) => ({
+    ...evidence,
+    findings: evidence.findings.map((finding) => ({ ...finding, isDecisive: decisive.includes(finding) })),
+  }));
+  const { checks = [], runs = [] } = Object.groupBy(all, ({ seed }) =>
+    seed === undefined ? 'checks' : 'runs',
+  );
+  return [{ findings: checks.flatMap(({ findings }) => findings), remarks: [] }, ...runs];
+}
+
+function coverageOf(all: readonly TestResult[]): ItemEvidence {
+  const open = all.filter((result) => !isDecided(result));
+  return {
+    ...noEvidence,
+    examined: { tests: all.length - open.length },
+    unchecked: listed('No result:', open),
+  };
+}
+
+function listed(label: string, results: readonly TestResult[]): string[] {
+  return [...Map.groupBy(results, ({ why }) => why)].map(
+    ([why, group]) =>
+      `${label} ${group.map(({ name }) => name).join(', ')}${why === undefined ? '.' : ` (${why})`}`,
+  );
+}

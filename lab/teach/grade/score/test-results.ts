@@ -1,0 +1,231 @@
+/** Turns the outcomes of jobs into the results of single tests, whichever stage ran them. */
+import { worstFirst, type Severity } from '../../../check/rules/impacts.ts';
+import { describeSkip } from '../../../support/check-outcome.ts';
+import { selectsCheck } from '../rubric/item-selection.ts';
+import { stepOf, type Item, type Part } from '../rubric/rubric.ts';
+import {
+  checksOf,
+  finalOutcome,
+  jobKey,
+  type CheckResult,
+  type Job,
+  type JobFinding,
+  type JobSkip,
+  type SubmissionProgress,
+} from '../work/job.ts';
+import { checksOfItem } from './case-tally.ts';
+import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
+import {
+  findingOf,
+  flagsNeeding,
+  type ItemEvidence,
+  type Replayable,
+  type ItemFinding,
+} from './item-status.ts';
+import { afterWaivers } from './waivers.ts';
+
+export interface ScoredFailure extends Pick<CheckResult, 'counterexample'> {
+  readonly test: string;
+  /** The rule that the failure proves to be violated. A crash or a timeout proves none. */
+  readonly rule: string | undefined;
+  readonly severity: Severity;
+  readonly evidence: ItemEvidence;
+}
+
+/**
+ * Worst first. A test with only a harmless failure has passed.
+ * - `spoiled`: the lab or its machine is at fault, and another attempt may decide it.
+ * - `blocked`: the node did not get as far as the test needs.
+ * - `skipped`: the lab cannot run it here, or on this design.
+ */
+const outcomes = ['failed', 'spoiled', 'blocked', 'skipped', 'passed'] as const;
+
+/** `replay` or `replayFlags` repeats a test that did not pass, although it has no failure. */
+export interface TestResult extends Replayable {
+  readonly name: string;
+  readonly outcome: (typeof outcomes)[number];
+  readonly failures?: readonly ScoredFailure[];
+  /** Why the test did not pass, if no failure shows that. */
+  readonly why?: string;
+  readonly skipped?: JobSkip | undefined;
+  /** What failed without costing points. */
+  readonly feedback?: ItemFinding;
+  /** The runs without a failure. */
+  readonly runs?: readonly ItemEvidence[];
+}
+
+export const isDecided = ({ outcome }: TestResult): boolean => outcome === 'passed' || outcome === 'failed';
+
+export function failuresIn(results: readonly TestResult[]): ScoredFailure[] {
+  return results.flatMap(({ failures = [] }) => failures);
+}
+
+/** Returns one result that has the worst outcome of all, or none if no test applies. */
+export function combined(name: string, results: readonly TestResult[]): TestResult[] {
+  const failures = failuresIn(results);
+  const runs = results.flatMap((result) => result.runs ?? []);
+  return results
+    .toSorted((a, b) => outcomes.indexOf(a.outcome) - outcomes.indexOf(b.outcome))
+    .slice(0, 1)
+    .map((worst) => ({ ...worst, name, failures, runs }));
+}
+
+/** Each test case is a test. The API checks of an item are one test, and so are the runs of its plan. */
+export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgress): TestResult[] {
+  const { name } = item;
+  const test = testFor(item, progress);
+  const stepFlags = item.checkpoint && `--step ${stepOf(item)}`;
+  const missing = test === undefined ? ['rpc'] : missingFeatures(test, progress);
+  if (missing.length > 0) {
+    const why = `the node does not list ${missing.join(' and ')} among its features`;
+    return (item.kind === 'rules' ? item.questions : [name]).map((each) => ({
+      name: each,
+      outcome: 'failed',
+      why,
+      replayFlags: stepFlags ?? flagsNeeding(missing),
+    }));
+  }
+  if (item.kind === 'contract') {
+    const checks = checksOf(progress, 'contract').filter(({ check, section }) =>
+      selectsCheck(item, check, section),
+    );
+    return combined(
+      name,
+      checks.flatMap((check) => resultOfCheck(check, stepFlags)),
+    );
+  }
+  const jobs = test?.kind === 'plan' && runsPlans(part, progress) ? planJobs(part.name, test) : [];
+  const runs = combined(
+    name,
+    jobs.map((job) => resultOfRun(name, job, progress)),
+  );
+  if (item.kind === 'plan' || !featuresOf(progress).includes('rpc')) return runs;
+  const checks = checksOfItem(item, progress);
+  const cases = item.questions.flatMap((each): TestResult[] => {
+    const check = checks.find((result) => result.check === each);
+    if (check === undefined) return [withoutResult(each, progress, 'rules')];
+    // Earlier releases stored advice as a pass, even if the step required it.
+    if (item.checkpoint !== undefined && check.examined?.hints !== undefined)
+      return [{ name: each, outcome: 'failed', why: `${check.says} ${check.text}`, replayFlags: stepFlags }];
+    return resultOfCheck(afterWaivers(item, check), stepFlags);
+  });
+  return runs.length === 0 ? cases : [...cases.filter(isDecided), ...runs];
+}
+
+/** Returns undefined if the part has no tests in the skeleton, or if they do not build with this submission. */
+export function resultsOfCourseTests(
+  { courseTests }: Part,
+  progress: SubmissionProgress,
+): TestResult[] | undefined {
+  const verdict = finalOutcome(progress, 'skeleton-tests')?.verdict;
+  if (verdict === undefined || verdict === 'skipped') return undefined;
+  return courseTests?.flatMap((name): TestResult[] => {
+    const check = checksOf(progress, 'skeleton-tests').find((result) => result.check === name);
+    if (check === undefined) return [withoutResult(name, progress, 'skeleton-tests')];
+    // A test that ends on neither clock has not passed. The grade is then marked for review.
+    const replayFlags = check.replayFlags ?? `--stage course-tests --only '^${name}$'`;
+    if (check.cause === 'unexplained') return [{ name, outcome: 'failed', why: check.text, replayFlags }];
+    return resultOfCheck(check, replayFlags);
+  });
+}
+
+/** The plans of a rubric are functional tests, which the course's own replace. */
+export function runsPlans(part: Part, progress: SubmissionProgress): boolean {
+  return resultsOfCourseTests(part, progress) === undefined;
+}
+
+export function withoutResult(name: string, progress: SubmissionProgress, job: string): TestResult {
+  const outcome = finalOutcome(progress, job);
+  const why = outcome?.verdict === 'undecided' ? outcome.findings[0]?.summary : undefined;
+  return {
+    name,
+    outcome: 'spoiled',
+    why: why ?? 'it has no result. If this version of the lab no longer has it, add --regrade.',
+  };
+}
+
+/** @param usualFlags repeat a check for which an earlier release stored none */
+function resultOfCheck(check: CheckResult, usualFlags = `--only ${check.check}`): TestResult[] {
+  const { check: name, outcome, cause, text: why, skipped, diagnosis, replayFlags = usualFlags } = check;
+  if (outcome === 'not-tried') {
+    if (cause === 'feature' || cause === 'unreported') return [];
+    // Some API checks are about responses that a correct node need never give. They have no remedy.
+    if (cause === 'no-evidence' && skipped === undefined) return [];
+    if (cause === 'earlier-failure')
+      return [{ name, outcome: 'blocked', why, replayFlags, view: check.view }];
+    return [{ name, outcome: cause === 'lab' ? 'spoiled' : 'skipped', why, skipped }];
+  }
+  if (outcome === 'pass' && diagnosis === undefined) return [{ name, outcome: 'passed' }];
+  const finding = findingOf(check);
+  const { severity = 'progress', symptom } = finding;
+  const rule = symptom === undefined ? finding.rule : undefined;
+  const evidence = { findings: [{ ...finding, violated: rule, replayFlags }], remarks: [] };
+  const hasPassed = outcome === 'pass' || severity === 'harmless';
+  return [
+    { name, outcome: hasPassed ? 'passed' : 'failed', failures: [{ test: name, rule, severity, evidence }] },
+  ];
+}
+
+export function resultOfRun(
+  name: string,
+  job: Extract<Job, { part: string }>,
+  progress: SubmissionProgress,
+): TestResult {
+  const outcome = finalOutcome(progress, jobKey(job));
+  if (outcome === undefined || outcome.verdict === 'examined')
+    throw new TypeError(`${jobKey(job)} has no run`);
+  const { smallTest: reproducer, ...rest } = outcome;
+  const evidence: ItemEvidence = {
+    ...rest,
+    ...(reproducer && { reproducer }),
+    ...(job.kind !== 'search' && { seed: job.kind === 'plan' ? job.plan.seed : job.seed }),
+  };
+  switch (outcome.verdict) {
+    case 'pass':
+      return { name, outcome: 'passed', runs: [evidence] };
+    case 'skipped':
+      return { name, outcome: 'skipped', why: describeSkip(outcome.skipped), skipped: outcome.skipped };
+    case 'undecided':
+      return outcome.cause === 'lab'
+        ? { name, outcome: 'spoiled', why: outcome.findings[0]?.summary ?? 'reason unknown' }
+        : {
+            name,
+            outcome: 'failed',
+            why: 'the node did too little work for a verdict',
+            runs: [evidence],
+            replay: evidence.replay,
+          };
+    case 'fail': {
+      const failures = bySeed(evidence).map((run) => ({
+        test: `${name}, seed ${run.seed}`,
+        ...asOneFailure(run.findings),
+        evidence: run,
+      }));
+      return {
+        name,
+        outcome: failures.every(({ severity }) => severity === 'harmless') ? 'passed' : 'failed',
+        failures,
+      };
+    }
+  }
+}
+
+function bySeed(evidence: ItemEvidence): ItemEvidence[] {
+  if (evidence.seed !== undefined) return [evidence];
+  return [...Map.groupBy(evidence.findings, ({ seed = 1 }) => seed)].map(([seed, findings]) => ({
+    findings,
+    remarks: [],
+    seed,
+    run: `${evidence.run}/seed-${seed}`,
+    replay: `${evidence.replay}/seed-${seed}`,
+  }));
+}
+
+/** As in `verify`, a run is one failure, however many properties it violates. */
+export function asOneFailure(findings: readonly JobFinding[]): Pick<ScoredFailure, 'rule' | 'severity'> {
+  const [worst] = findings.map(({ severity = 'data' }) => ({ severity })).toSorted(worstFirst);
+  return {
+    rule: findings.find(({ violated }) => violated !== undefined)?.violated,
+    severity: worst?.severity ?? 'data',
+  };
+}

@@ -1,0 +1,165 @@
+/** Parses the file names that learning management systems (LMS) use when they export students' uploads. */
+import { isArchive, isManifest, looseKey, stemOf } from '../../../prepare/file-names.ts';
+import { isGoFile, raftName } from '../../../prepare/raft-sources.ts';
+import { sortableTime } from './brightspace-time.ts';
+import { isNamedRaft } from './starter-files.ts';
+import type { Student } from './submission.ts';
+
+export interface Upload {
+  readonly system: 'Canvas' | 'Moodle' | 'Blackboard' | 'Brightspace';
+  /** A key that identifies the student across all of their files. */
+  readonly student: string;
+  /** The original file name. Empty for Moodle's folders and for files that the LMS generated. */
+  readonly file: string;
+  /** A string that sorts in upload order. Empty if the name has no time that the lab can read. */
+  readonly uploaded: string;
+  /** The same for all files that were handed in together, if the LMS shows that. */
+  readonly batch: string | undefined;
+  readonly owner: Student | undefined;
+}
+
+/** The word "attempt" in Blackboard's file names, which Blackboard translates into the course's language. */
+const attempt = 'attempt|intento|poging|tentativ[aeo]|versuch|f[oö]rs[öø][gk]|尝试';
+
+const patterns: readonly (readonly [Upload['system'], RegExp])[] = [
+  ['Moodle', /^(?<student>.+?)_assignsubmission_[a-z]+(?:_(?<file>.*))?$/s],
+  [
+    'Blackboard',
+    new RegExp(
+      String.raw`^(?<student>.+)_(?:${attempt})_(?<uploaded>\d{4}(?:-\d\d){5})(?:\.txt|_(?<file>.+))$`,
+      'is',
+    ),
+  ],
+  [
+    'Brightspace',
+    /^(?<student>\d+-\d+) - (?<person>.+?) ?- (?<time>(?:(?! - ).){0,24}\b20\d\d\b(?:(?! - ).){0,16}\d\d(?:(?! - ).){0,16})(?: - (?<file>.+))?$/s,
+  ],
+  // With anonymous grading, Canvas omits the student's name and may replace the user id.
+  [
+    'Canvas',
+    /^(?:(?<student>.*?)_)??(?:late_)?(?<user>anon_[a-z\d]{5}|\d+)_(?:(?<uploaded>\d+)_(?<file>.+)|(?:text|link)\.html)$/is,
+  ],
+];
+/**
+ * The maximum number of code uploads by one Canvas student. If more file names start with the same student,
+ * the match is assumed to be false and the files to belong to different students.
+ */
+const uploadsMax = 6;
+const digitsMax = 20;
+
+function uploadOf(name: string): Upload | undefined {
+  for (const [system, pattern] of patterns) {
+    const groups: Partial<Record<string, string>> | undefined = pattern.exec(name)?.groups;
+    if (groups === undefined) continue;
+    const {
+      student = '',
+      user,
+      person = '',
+      file = '',
+      time,
+      uploaded = sortableTime(stemOf(time ?? '')),
+    } = groups;
+    const key = user === undefined ? student : `${student}_${user}`;
+    return {
+      system,
+      student: key.normalize(),
+      file,
+      uploaded: uploaded === '' ? '' : uploaded.padStart(digitsMax, '0'),
+      batch: system === 'Blackboard' ? uploaded : time,
+      owner: ownerOf(system, key.normalize(), person.normalize()),
+    };
+  }
+  return undefined;
+}
+
+/** Finds the name and the id in an upload's `student`. Blackboard's `TASK_USER` is ambiguous with more underscores. */
+const ownerPatterns: Readonly<Record<Upload['system'], RegExp>> = {
+  Canvas: /^(?<name>.*?)_(?<id>anon_\w+|\d+)$/s,
+  Moodle: /^(?<name>.+?)(?:_(?<id>\d+))?$/s,
+  Blackboard: /^[^_]+_(?<id>[^_]+)$/,
+  Brightspace: /^(?<id>\d+)/,
+};
+
+function ownerOf(system: Upload['system'], student: string, person: string): Student | undefined {
+  const groups: Partial<Record<string, string>> | undefined = ownerPatterns[system].exec(student)?.groups;
+  return groups && { name: groups.name ?? person, id: groups.id ?? '', email: '' };
+}
+
+/** Whether the names show which of two uploads is the later one. */
+export function areOrdered(first: Upload | undefined, second: Upload | undefined): boolean {
+  const times = [first?.uploaded ?? '', second?.uploaded ?? ''];
+  return !times.includes('') && times[0] !== times[1];
+}
+
+/**
+ * Returns the original file name, without the `-1`, `-2` and so on that Canvas appends to a repeated upload.
+ */
+export function nameBeforeResubmission({ system, file }: Upload): string {
+  return system === 'Canvas' ? file.replace(/(?<=.)-\d+(?=(?:\.tar)?(?:\.\w+)?$)/, '') : file;
+}
+
+/**
+ * Returns the parsed upload for each name that follows the pattern of an LMS.
+ * @param byName see `Reading`
+ */
+export function uploadsAmong(names: readonly string[], byName = false): ReadonlyMap<string, Upload> {
+  const all = names.flatMap((name) => {
+    const upload = uploadOf(name);
+    return upload === undefined || (byName && upload.system === 'Brightspace')
+      ? []
+      : [[name, upload] as const];
+  });
+  const onCanvas = canvasStudents(
+    all.map(([, upload]) => upload).filter(({ system }) => system === 'Canvas'),
+    byName ? nameBeforeResubmission : (upload) => looseKey(nameBeforeResubmission(upload)),
+  );
+  return new Map(all.filter(([, { system, student }]) => system !== 'Canvas' || onCanvas.has(student)));
+}
+
+/** Returns how many students have code among these entries, based on the names only. */
+export function studentsAmong(names: readonly string[]): number {
+  const uploads = [...uploadsAmong(names).values()].filter(
+    ({ system, file }) => system !== 'Canvas' || isCode(file),
+  );
+  const gradescope = names.filter((name) => /^submission_\d+$/.test(name));
+  return new Set([...uploads.map(({ student }) => student), ...gradescope]).size;
+}
+
+function isCode(file: string): boolean {
+  return isArchive(file) || isGoFile(file) || isManifest(file) || isNamedRaft(file);
+}
+
+/**
+ * Returns the students whose files really come from Canvas, rather than just having Canvas-like names.
+ *
+ * Canvas names a file NAME_USERID_FILEID_FILE. An unrelated name such as `lab_3_1001_raft.zip` matches that
+ * pattern too, and would merge different students into one. This is likely if NAME is the same in all files.
+ * Then files count as one student's only if they are resubmissions of the same file.
+ */
+function canvasStudents(
+  uploads: readonly Upload[],
+  originalOf: (upload: Upload) => string,
+): ReadonlySet<string> {
+  const names = new Set(uploads.map(({ student }) => student.replace(/_\d+$/, '').toLowerCase()));
+  if (names.size === 1 && !uploads.some(({ file }) => isCode(file))) return new Set();
+  const isOneStudent = (own: readonly Upload[]): boolean => {
+    const rafts = own.map(({ file }) => file).filter(isNamedRaft);
+    if (names.size === 1 && new Set(rafts).size < rafts.length) return false;
+    // A name without an extension is probably a folder.
+    const nodes = own.filter(({ file }) => isArchive(file) || /\.go$|^[^.]+$/i.test(file));
+    const whole = nodes.filter(
+      (upload) => !isGoFile(upload.file) || nameBeforeResubmission(upload) === raftName,
+    );
+    const isResubmitted =
+      new Set(whole.map(originalOf)).size <= 1 &&
+      new Set(whole.map(({ file }) => file)).size === whole.length;
+    // A student may upload two archives, such as the code and a report.
+    const isPair = whole.length <= 2 && whole.every(({ file }) => isCode(file));
+    return (
+      whole.length <= uploadsMax &&
+      (names.size > 1 ? isPair || isResubmitted : isResubmitted && (whole.length > 0 || nodes.length <= 1))
+    );
+  };
+  const byStudent = Map.groupBy(uploads, ({ student }) => student);
+  return new Set([...byStudent].filter(([, own]) => isOneStudent(own)).map(([student]) => student));
+}

@@ -1,0 +1,79 @@
+/**
+ * When grading as root, each submission runs as a dedicated user (`own-user.ts`). This module checks in
+ * advance that such a user can access the folders that a submission needs.
+ */
+import { execFile } from 'node:child_process';
+import { hash } from 'node:crypto';
+import { accessSync, constants } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+import { newSandboxUser } from '../../../os/sandbox-user.ts';
+import { makeWorkFolder, ownTemporaryFolder } from '../../../os/work-folder.ts';
+import { LabError, messageOf, usage } from '../../../support/lab-error.ts';
+
+const run = promisify(execFile);
+const printClosed = 'for folder; do cd "$folder" 2>/dev/null || printf "%s\\n" "$folder"; done';
+
+/**
+ * Returns the folder that holds the copies of submissions. It is normally inside `out`. If other users cannot
+ * enter `out` (for example under /root), it is in the temporary folder instead.
+ * @param logLine receives a warning if the temporary folder is used, or if submissions cannot access programs
+ * in PATH
+ * @throws LabError `usage` if submissions cannot access the temporary folder
+ */
+export async function accessibleWorkFolder(out: string, logLine: (line: string) => void): Promise<string> {
+  const inOutput = resolve(out, 'work');
+  await makeWorkFolder(inOutput);
+  const path = (process.env.PATH ?? '').split(delimiter).filter(isExecutable);
+  const closed = await inaccessibleAmong([...new Set([inOutput, tmpdir(), ...path])]);
+  if (closed.includes(tmpdir()))
+    throw usage(
+      `When grading as root, submissions run as dedicated users. These users cannot access ${tmpdir()}, because the permissions of that folder or of a parent folder exclude them. Set TMPDIR to another folder, or grant access with chmod o+x.`,
+    );
+  const programs = closed.filter((folder) => folder !== inOutput);
+  if (programs.length > 0)
+    logLine(
+      `Submissions run as dedicated users and cannot access the programs in ${programs.join(', ')}. Install the tools that they need for all users.`,
+    );
+  if (!closed.includes(inOutput)) return inOutput;
+  // The folder's name is deterministic, so that the lab can find the builds again when it resumes grading or
+  // replays a stored run.
+  const work = await ownTemporaryFolder(`raft-lab-work-${hash('sha256', inOutput).slice(0, 16)}`);
+  logLine(
+    `Submissions run as dedicated users and cannot access ${inOutput}, so their copies are stored in ${work}.`,
+  );
+  return work;
+}
+
+/** Looks up a bare program name in the grader's PATH. Returns undefined if it is not found. */
+export function programOnPath(program: string): string | undefined {
+  if (program.includes('/')) return undefined;
+  const candidates = (process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, program));
+  return candidates.find(isExecutable);
+}
+
+async function inaccessibleAmong(folders: readonly string[]): Promise<string[]> {
+  try {
+    const { stdout } = await run('/bin/sh', ['-c', printClosed, 'sh', ...folders], {
+      cwd: '/',
+      ...newSandboxUser(),
+    });
+    return stdout.split('\n').filter((folder) => folder !== '');
+  } catch (cause) {
+    throw new LabError(
+      'environment',
+      `Root cannot start a program as another user here (${messageOf(cause)}), and submissions must not run as root. Grade as a non-root user, or in containers with --cluster docker.`,
+      { cause },
+    );
+  }
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}

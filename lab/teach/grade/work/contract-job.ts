@@ -1,0 +1,63 @@
+/** Converts the result of the stage `api` into the outcome of a grading job. */
+import {
+  failureOf,
+  renderFinding,
+  storedOutcomes,
+  type CheckFinding,
+} from '../../../conformance/api/doctor.ts';
+import type { ApiEvidence } from '../../../stages/evidence.ts';
+import type { StageResult } from '../../../stages/result.ts';
+import { failureFile } from '../../../stages/stage-reports.ts';
+import { describeSkip } from '../../../support/check-outcome.ts';
+import { inconclusiveOutcome, outputLines, type CheckResult, type JobOutcome } from './job.ts';
+
+/** The outcome also records the features that all nodes list in their status. */
+export function contractOutcome(
+  { checks, screen, evidence }: StageResult<ApiEvidence>,
+  replayFlags?: (name: string) => string,
+): JobOutcome {
+  const { findings, features } = evidence;
+  const unmapped = findings
+    .filter((finding) => finding.outcome === 'skipped')
+    .find(({ cause }) => cause === 'unmapped');
+  if (unmapped !== undefined) {
+    const finding = { property: unmapped.check, summary: describeSkip(unmapped), details: [] };
+    return {
+      verdict: 'undecided',
+      cause: 'lab',
+      bridgeFailure: unmapped.reason,
+      findings: [finding],
+      remarks: [],
+    };
+  }
+  const open = checks
+    .filter((check) => check.outcome === 'inconclusive')
+    .find(({ cause }) => cause !== 'node');
+  const failed = findings.find(({ outcome }) => outcome === 'failed');
+  if (open !== undefined && failed === undefined)
+    return inconclusiveOutcome(findings.length === 0 ? 'contract' : open.name, open.reason);
+  const output = outputLines(screen?.exception ?? [], 'api/nodes');
+  const stored = findings.map((finding) => ({
+    ...resultOf(finding),
+    ...(replayFlags && finding.outcome !== 'passed' && { replayFlags: replayFlags(finding.check) }),
+    ...(finding === failed && { output, view: `api/${failureFile}` }),
+  }));
+  return { verdict: 'examined', checks: stored, features: [...features] };
+}
+
+function resultOf(finding: CheckFinding): CheckResult {
+  const { check, says, link, outcome } = finding;
+  return {
+    check,
+    says,
+    section: link.slice(link.indexOf('#') + 1),
+    outcome: storedOutcomes[outcome],
+    ...(finding.outcome === 'skipped' ? { cause: finding.cause } : {}),
+    ...(finding.outcome === 'skipped' && finding.cause === 'impossible'
+      ? { skipped: { reason: finding.reason, remedy: finding.remedy } }
+      : {}),
+    ...(finding.outcome === 'passed' ? { examined: finding.examined } : {}),
+    text: renderFinding(finding),
+    ...(finding.outcome === 'failed' ? { failure: failureOf(finding) } : {}),
+  };
+}

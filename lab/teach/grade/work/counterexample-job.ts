@@ -1,0 +1,75 @@
+/** Runs the stage `scenarios` on a submission, and stores each of its tests as a check. */
+import { relative } from 'node:path';
+import { GuestError } from '../../sim/guest/guest.ts';
+import {
+  counterexampleStage,
+  type TestResult,
+} from '../../../stages/counterexamples/counterexample-stage.ts';
+import { stageName, testsNamed, aimedStageName } from '../../../stages/counterexamples/select-tests.ts';
+import type { StageContext } from '../../../stages/stage.ts';
+import { type Testbed, clockedSimulator } from '../../../stages/testbed/testbed.ts';
+import { notSimulable } from './graded-testbed.ts';
+import { clockFields, inconclusiveOutcome, type CheckResult, type JobOutcome } from './job.ts';
+import { storedLocation } from './stored-location.ts';
+import type { Aim } from '../../../sim/counterexamples/aimed-search.ts';
+import { aimedStage } from '../../../stages/counterexamples/aimed-stage.ts';
+
+export async function runCounterexampleJob(
+  testbed: Testbed,
+  context: StageContext,
+  names: readonly string[],
+): Promise<JobOutcome> {
+  try {
+    const { evidence, summary } = await counterexampleStage(testbed, context, testsNamed(names));
+    if (evidence === undefined) return inconclusiveOutcome(stageName, summary);
+    const [{ results, features }, simulator] = [evidence, clockedSimulator(testbed)];
+    return {
+      verdict: 'examined',
+      checks: results.map((result) => storedCheck(result, context)),
+      features: [...features],
+      ...clockFields('reason' in simulator ? undefined : simulator, true),
+    };
+  } catch (error) {
+    if (!(error instanceof GuestError)) throw error;
+    const checks = names.map((name) => withoutResult(name, notSimulable(error)));
+    return { verdict: 'examined', checks, features: [] };
+  }
+}
+
+/** Stores one check for each rule, which is its section. It has failed if a scenario of the rule shows harm. */
+export async function runAimedJob(testbed: Testbed, context: StageContext, aim: Aim): Promise<JobOutcome> {
+  const { evidence, summary } = await aimedStage(testbed, context, aim);
+  if (evidence === undefined) return inconclusiveOutcome(aimedStageName, summary);
+  const checks = evidence.map(({ rule, text, isHarmShown, ...result }): CheckResult => ({
+    ...storedCheck(result, context),
+    section: rule,
+    outcome: isHarmShown ? 'fail' : 'not-tried',
+    text,
+  }));
+  return { verdict: 'examined', checks, features: [] };
+}
+
+function withoutResult(check: string, reason: string): CheckResult {
+  return { check, section: stageName, says: '', outcome: 'not-tried', text: reason };
+}
+
+function storedCheck({ check, finding }: TestResult, { out }: StageContext): CheckResult {
+  if (check.outcome === 'skipped') return withoutResult(check.name, check.reason);
+  const about = { check: check.name, section: stageName, says: finding?.expected ?? '', text: '' };
+  if (finding === undefined) return { ...about, outcome: 'pass' };
+  const { severity, consequence, location, harm, needs, isRepeat, events, screen } = finding;
+  return {
+    ...about,
+    outcome: 'fail',
+    seen: screen.headline,
+    diagnosis: {
+      severity,
+      consequence,
+      ...storedLocation(location, finding.suggestedLine),
+      events: [...events],
+    },
+    counterexample: { harm, needs, isRepeat, layer: finding.layer },
+    view: screen.report && relative(out, screen.report),
+    replayFlags: `--only ${check.name}`,
+  };
+}

@@ -1,0 +1,279 @@
+/**
+ * The journal records the outcome of every grading job as one line of JSON. A line is flushed to disk before
+ * its outcome counts, so a grader that was killed can resume from the journal. Grades are computed from these
+ * lines, so only lines signed with this user's key are accepted.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { hash } from 'node:crypto';
+import { realpath } from 'node:fs/promises';
+import { join } from 'node:path';
+import { contractSections } from '../../../conformance/api/catalogue.ts';
+import { LabError, writeError } from '../../../support/lab-error.ts';
+import { lockName } from '../../../support/lock-name.ts';
+import { counterexampleNames, hasEpisodes } from '../rubric/counterexample-names.ts';
+import { requireGradingSystem } from './require-grading-system.ts';
+import { openOutput } from '../../../support/make-folder.ts';
+import { keyForJournal } from './journal-key.ts';
+import { contentOf, type GradedClass, type JobLine } from './journal-lines.ts';
+import type { SubmissionRecord } from '../submission/submission.ts';
+import { openSignedLines, type SignedLines } from './signed-lines.ts';
+import { progressAfter } from './attempts.ts';
+import { jobKey, searchJobs, type JobOutcome, type SubmissionProgress, type Job } from './job.ts';
+import { importUnsigned } from './unsigned-journal.ts';
+import type { TaskResult } from './worker-pool.ts';
+import { formerDigest } from '../rubric/former-digest.ts';
+import { caseNamesOf, waiversOf, type Rubric } from '../rubric/rubric.ts';
+
+/** The journal's file name in the output folder. */
+export const journalName = 'journal.jsonl';
+
+/** The current grading settings. A journal line counts only if it was recorded with the same settings. */
+export interface Circumstances {
+  readonly cluster: string;
+  /** A digest of the definition of each job in the rubric, by job key. */
+  readonly jobs: ReadonlyMap<string, string>;
+  /**
+   * The rubric's digest as the lab's first release computed it. That release did not record a digest per job.
+   * Lines imported from its journals therefore have the rubric's digest in their `content` field.
+   */
+  readonly formerRubric?: string;
+}
+
+const digestOf = (content: unknown): string => hash('sha256', JSON.stringify(content)).slice(0, 16);
+/** A job that ran all API checks, as earlier releases always did, counts for any rubric. */
+const wholeContract = digestOf('contract');
+
+/**
+ * Returns a digest of each job's definition, by job key. After a rubric change, only the jobs whose digest
+ * changed are rerun. Points and descriptions are not part of these digests.
+ */
+export function jobContents({
+  parts,
+  buildSeconds,
+  deductions,
+  caps,
+  skeleton,
+}: Rubric): ReadonlyMap<string, string> {
+  const contents = new Map<string, string>();
+  const add = (job: Job, content: unknown): void => void contents.set(jobKey(job), digestOf(content));
+  add({ kind: 'prepare' }, caps ? { capped: buildSeconds } : buildSeconds);
+  const selected = parts.flatMap(({ items }) =>
+    items.flatMap((item) => (item.kind === 'contract' ? (item.checks ?? item.sections) : [])),
+  );
+  const isWhole = caps === undefined && contractSections.every((section) => selected.includes(section));
+  contents.set('contract', isWhole ? wholeContract : digestOf([caps !== undefined, selected.toSorted()]));
+  if (skeleton !== undefined)
+    add({ kind: 'skeleton-tests' }, [skeleton, parts.map(({ courseTests }) => courseTests)]);
+  for (const job of parts.flatMap(searchJobs))
+    add(job, job.kind === 'search' ? job.search : job.search.without);
+  const counterexamples = parts.flatMap((part) => counterexampleNames({ parts }, part));
+  if (counterexamples.length > 0) add({ kind: 'counterexamples' }, counterexamples);
+  contents.set('course-tests', parts.map(({ name }) => name).join());
+  const caseNames = caseNamesOf({ parts });
+  // Deductions need the diagnosis of each failure, which earlier releases did not store.
+  const cases = deductions ? { diagnosed: caseNames } : caseNames;
+  // Nor did they store which results can be waived.
+  const waivers = waiversOf({ parts }).length > 0 && { hasWaivers: true };
+  if (caseNames.length > 0) add({ kind: 'rules' }, caps ? { capped: cases, ...waivers } : cases);
+  if (parts.some(hasEpisodes)) add({ kind: 'aimed' }, [counterexamples, caseNames]);
+  for (const { name, judgedBy, items } of parts)
+    for (const item of items) {
+      const planned = item.kind === 'rules' ? item.otherwise : item;
+      if (planned?.kind !== 'plan') continue;
+      for (const seed of planned.seeds)
+        add({ kind: 'plan', part: name, item: item.name, plan: { ...planned.plan, seed } }, [
+          planned.plan,
+          judgedBy,
+          seed,
+          // Caps need the violated rule of each failure.
+          ...(caps ? ['capped'] : []),
+        ]);
+    }
+  return contents;
+}
+
+export function circumstancesOf({ cluster, rubric }: Omit<GradedClass, 'submissions'>): Circumstances {
+  return { cluster, jobs: jobContents(rubric), formerRubric: formerDigest(rubric) };
+}
+
+/**
+ * Creates and locks the output folder, opens its journal, and records what is being graded.
+ * @param cleanup receives the journal and the lock. Dispose of it to close the journal and release the lock.
+ * @throws LabError `store` if another grader holds the lock
+ */
+export async function beginGrading(
+  cleanup: AsyncDisposableStack,
+  out: string,
+  gradedClass: GradedClass,
+  logLine: (line: string) => void,
+): Promise<Journal> {
+  requireGradingSystem();
+  await openOutput(out);
+  const lock = cleanup.use(await lockName(`grade-${hash('sha256', await realpath(out)).slice(0, 32)}`));
+  if (lock === undefined)
+    throw new LabError(
+      'store',
+      `another grader is using ${out}. Wait for it to finish, or choose another folder with --out.`,
+    );
+  const circumstances = circumstancesOf(gradedClass);
+  const path = join(out, journalName);
+  const journal = cleanup.use(
+    await Journal.open({ path, key: await keyForJournal(path), circumstances, logLine }),
+  );
+  await journal.begin(gradedClass);
+  return journal;
+}
+
+export interface JournalOptions {
+  readonly path: string;
+  readonly key: Buffer;
+  readonly circumstances: Circumstances;
+  /** Receives warnings about journal lines that this grader did not write. */
+  readonly logLine: (line: string) => void;
+}
+
+export class Journal implements AsyncDisposable {
+  readonly #file: SignedLines;
+  readonly #path: string;
+  readonly #logLine: (line: string) => void;
+  readonly #circumstances: Circumstances;
+  /** The job lines, by submission id. */
+  readonly #jobs = new Map<string, JobLine[]>();
+  #writing: Promise<void> = Promise.resolve();
+  #gradedClass: GradedClass | undefined;
+  #isUserWarned = false;
+
+  private constructor(file: SignedLines, { path, circumstances, logLine }: JournalOptions) {
+    this.#file = file;
+    this.#path = path;
+    this.#circumstances = circumstances;
+    this.#logLine = logLine;
+  }
+
+  static async open(options: JournalOptions): Promise<Journal> {
+    const { path, key, logLine, circumstances } = options;
+    await importUnsigned(path, key, circumstances.formerRubric, logLine);
+    const file = await openSignedLines(path, key);
+    const journal = new Journal(file, options);
+    const { gradedClass, jobs } = contentOf(file.lines);
+    journal.#gradedClass = gradedClass;
+    for (const line of jobs) journal.#remember(line);
+    if (file.foreign > 0)
+      logLine(
+        `${file.foreign} lines of ${path} are not signed with this user's key, so they are ignored and their jobs are rerun. They were written by another user, another machine, or a submission. To resume as root a grading that another user started, run sudo from that user's account.`,
+      );
+    return journal;
+  }
+
+  /** Records the cluster kind, clock, rubric, submissions and decisions in the journal, unless they are unchanged. */
+  async begin({ cluster, clock, rubric, submissions, decisions = [] }: GradedClass): Promise<void> {
+    const records = submissions.map(
+      ({ id, digest, manifest, selection, byContent, doubt, students, directory }) => ({
+        id,
+        digest,
+        manifest,
+        ...(selection === undefined ? {} : { selection }),
+        ...(byContent === undefined ? {} : { byContent }),
+        ...(doubt === undefined ? {} : { doubt }),
+        ...(students === undefined ? {} : { students }),
+        ...(directory === undefined ? {} : { directory }),
+      }),
+    );
+    const gradedClass = {
+      cluster,
+      ...(clock === undefined ? {} : { clock }),
+      rubric,
+      submissions: records,
+      ...(decisions.length > 0 && { decisions }),
+    };
+    if (isDeepStrictEqual(gradedClass, this.#gradedClass)) return;
+    await this.#append({ class: gradedClass });
+    this.#gradedClass = gradedClass;
+  }
+
+  progressOf(submission: SubmissionRecord): SubmissionProgress {
+    const lines = this.jobsOf(submission.id).filter((line) => this.counts(submission, line));
+    const byJob = Map.groupBy(lines, ({ job }) => job);
+    return new Map([...byJob].map(([job, attempts]) => [job, progressAfter(attempts)]));
+  }
+
+  /**
+   * Returns whether the journal has results for another version of this submission, or for another rubric.
+   */
+  wasGradedBefore(submission: SubmissionRecord): boolean {
+    const { cluster } = this.#circumstances;
+    return this.jobsOf(submission.id).some(
+      (line) => line.cluster === cluster && !this.counts(submission, line),
+    );
+  }
+
+  /** Returns all recorded jobs of a submission, including those for other versions, rubrics and clusters. */
+  jobsOf(id: string): readonly JobLine[] {
+    return this.#jobs.get(id) ?? [];
+  }
+
+  /**
+   * Returns whether a journal line counts toward the grade. It must have been recorded for this version of
+   * the submission, this cluster kind, and the current definition of the job.
+   */
+  counts({ id, digest }: SubmissionRecord, line: JobLine): boolean {
+    const { cluster, jobs, formerRubric } = this.#circumstances;
+    const isOfRubric = [formerRubric, wholeContract].includes(line.content)
+      ? jobs.has(line.job)
+      : line.content === jobs.get(line.job);
+    return isOfRubric && line.cluster === cluster && line.submission === id && line.digest === digest;
+  }
+
+  async done(
+    { id, digest }: SubmissionRecord,
+    job: string,
+    outcome: JobOutcome,
+    { ms, by: { worker, widening } }: Pick<TaskResult, 'ms' | 'by'>,
+  ): Promise<void> {
+    const { cluster, jobs } = this.#circumstances;
+    const content = jobs.get(job);
+    if (content === undefined) throw new TypeError(`${job} is not in the rubric`);
+    const about = { submission: id, digest, cluster, job, content };
+    await this.add({ ...about, ms: Math.round(ms), worker, widening, outcome });
+  }
+
+  /** Appends a job line, which may come from another journal. */
+  async add(line: JobLine): Promise<void> {
+    await this.#append(line);
+    this.#remember(line);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#writing.catch(() => undefined);
+    await this.#warnIfModified().catch(() => undefined);
+    await this.#file[Symbol.asyncDispose]();
+  }
+
+  #remember(line: JobLine): void {
+    this.#jobs.set(line.submission, [...this.jobsOf(line.submission), line]);
+  }
+
+  #append(entry: JobLine | { readonly class: GradedClass }): Promise<void> {
+    this.#writing = this.#writing.then(async () => {
+      try {
+        await this.#warnIfModified();
+        await this.#file.append(JSON.stringify(entry));
+      } catch (cause) {
+        throw writeError(
+          `cannot write ${this.#path}`,
+          cause,
+          'Free some disk space, then run the same command to resume.',
+        );
+      }
+    });
+    return this.#writing;
+  }
+
+  async #warnIfModified(): Promise<void> {
+    if (!(await this.#file.wasModified()) || this.#isUserWarned) return;
+    this.#isUserWarned = true;
+    this.#logLine(
+      `Another process, probably a submission, wrote to ${this.#path} during grading. Its lines are ignored. Grade this class in containers (--cluster docker).`,
+    );
+  }
+}

@@ -1,0 +1,118 @@
+/** Encodes a stage's check of a test case in the format of the journal. */
+import type { Impact } from '../../../check/rules/impacts.ts';
+import { describeInconclusive } from '../../../conformance/harness/outcome.ts';
+import { realNode } from '../../../conformance/harness/settings.ts';
+import type { TestCase } from '../../../conformance/harness/test-case.ts';
+import { outputFile } from '../../../conformance/report/case-output.ts';
+import { titleOf } from '../../../conformance/report/describe-failure.ts';
+import { renderNotTestable } from '../../../conformance/report/render-results.ts';
+import { renderTranscript } from '../../../conformance/report/transcript-lines.ts';
+import { NodeNotTestable } from '../../../conformance/runner/node-not-testable.ts';
+import {
+  isWaivable,
+  type FailedResult,
+  type PassedOrSkipped,
+  type TestResult,
+} from '../../../conformance/runner/test-result.ts';
+import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
+import { exceptionRows } from '../../../results/report/node-output.ts';
+import type { ConformanceEvidence } from '../../../stages/evidence.ts';
+import type { CheckResult as StageCheck } from '../../../stages/result.ts';
+import { describeSkip } from '../../../support/check-outcome.ts';
+import { outputLines, type CheckResult } from './job.ts';
+import { storedLocation } from './stored-location.ts';
+
+type TestedNode = Pick<BuiltNode, 'labSyncsWrites'>;
+
+/** The folder of the test cases' reports, in a submission's folder of results. */
+export const casesFolder = 'rules';
+
+export function notRun(
+  testCase: TestCase,
+  node: TestedNode,
+  obstacle: ConformanceEvidence['run']['obstacle'],
+): CheckResult {
+  if (obstacle instanceof NodeNotTestable)
+    return notTried(testCase, causeOf(obstacle, node), renderNotTestable(obstacle));
+  if (obstacle === undefined) throw new TypeError(`${testCase.name} has no result`);
+  const skipped = { reason: obstacle.reason, remedy: obstacle.remedy };
+  return withoutViolation(testCase, { outcome: 'skipped', skipped, skipCause: 'unmapped' });
+}
+
+/** @param check decides the outcome and the severity. `result` adds the evidence. */
+export function storedCheck(check: StageCheck, result: TestResult, node: TestedNode): CheckResult {
+  const { testCase, outcome } = result;
+  switch (outcome) {
+    case 'passed':
+    case 'skipped':
+      return withoutViolation(testCase, result);
+    case 'advice':
+      if (check.outcome === 'inconclusive')
+        return {
+          ...notTried(testCase, 'earlier-failure', `${testCase.says} ${check.reason}`),
+          ...(isWaivable(result) && { isWaivable: true }),
+        };
+      return result.ownResult === undefined
+        ? { ...aboutOf(testCase), outcome: 'pass', text: result.seen, examined: { hints: 1 } }
+        : withoutViolation(testCase, result.ownResult, result.seen);
+    case 'failed': {
+      const { rule, ownResult } = result;
+      const evidence = evidenceOf(result, 'impact' in check ? check.impact : undefined);
+      // The node violated a different Raft rule than the one that this test case is about. Whether that costs
+      // points depends on the rubric (`checksOfItem`).
+      if (ownResult !== undefined) return { ...withoutViolation(testCase, ownResult), ...evidence };
+      return { ...aboutOf(testCase), section: rule, outcome: 'fail', ...evidence };
+    }
+    case 'inconclusive':
+      return notTried(testCase, causeOf(result, node), `Inconclusive: ${describeInconclusive(result)}`);
+  }
+}
+
+function evidenceOf(
+  result: FailedResult,
+  impact: Impact | undefined,
+): Pick<CheckResult, 'seen' | 'diagnosis' | 'text' | 'output'> {
+  const { testCase, rule, expected, seen, transcript, isCrash, isTimeout, location, output } = result;
+  const exception = exceptionRows({ logs: new Map([[realNode, output ?? '']]) });
+  return {
+    seen,
+    diagnosis: {
+      rule,
+      expected,
+      ...impact,
+      ...(isTimeout && { symptom: 'timeout' }),
+      ...(isCrash && { symptom: 'crash' }),
+      ...storedLocation(location),
+    },
+    text: [titleOf(result), ...renderTranscript(transcript)].join('\n'),
+    output: output === undefined ? [] : outputLines(exception, outputFile(casesFolder, testCase.name)),
+  };
+}
+
+function withoutViolation(testCase: TestCase, result: PassedOrSkipped, text = ''): CheckResult {
+  if (result.outcome === 'passed')
+    return { ...aboutOf(testCase), outcome: 'pass', text, examined: result.examined };
+  const { skipped, skipCause } = result;
+  if (skipCause === 'node')
+    return { ...notTried(testCase, 'feature', `Skipped: ${skipped.reason}`), reason: skipped.reason };
+  const lacks = skipCause === 'disk-faults' ? { lacks: skipCause } : {};
+  return { ...notTried(testCase, skipCause, describeSkip(skipped)), skipped: { ...skipped, ...lacks } };
+}
+
+/**
+ * Blames the lab for an inconclusive test if the machine was overloaded, so that the student loses no points.
+ * For a student's raft.go the cause is `unexplained`, because the lab's translation of the messages may be at
+ * fault. The item's plan then decides (`testFor`).
+ */
+function causeOf({ wasOverloaded }: { readonly wasOverloaded: boolean }, node: TestedNode): string {
+  if (wasOverloaded) return 'lab';
+  return node.labSyncsWrites === true ? 'unexplained' : 'earlier-failure';
+}
+
+function notTried(testCase: TestCase, cause: string, text: string): CheckResult {
+  return { ...aboutOf(testCase), outcome: 'not-tried', cause, text };
+}
+
+function aboutOf({ name, rule, says }: TestCase): Pick<CheckResult, 'check' | 'section' | 'says'> {
+  return { check: name, section: rule, says };
+}

@@ -1,0 +1,7 @@
+//go:build wasip1
+// +build wasip1
+
+package main
+
+// sourceMap is the JSON of lab/teach/raftgo/source-map.ts. The build generates this file.
+const sourceMap = "{}"

@@ -1,0 +1,28 @@
+import { appendFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { describeWith } from '../../../support/testing/test-with.ts';
+import { temporaryFolder } from '../../../support/temporary-folder.ts';
+import { checkSkeleton } from './check-skeleton.ts';
+import { writeSolutionWithTester } from './testdata/with-tester.ts';
+
+async function checkWithErrorIn(file: string): Promise<void> {
+  await using top = await temporaryFolder(join(tmpdir(), 'raft-lab-skeleton-'));
+  const raft = await writeSolutionWithTester(top.path);
+  await appendFile(join(raft, '..', file), '\nvar _ = missing\n');
+  await checkSkeleton(raft);
+}
+
+describeWith('go')('a skeleton', () => {
+  test.each(['raft/tester_test.go', 'labrpc/labrpc.go'])('is refused for an error in %s', async (file) => {
+    await expect(checkWithErrorIn(file)).rejects.toMatchObject({
+      code: 'usage',
+      message: expect.stringContaining(`src/${file}:`),
+    });
+  });
+
+  test('may have an error in its Raft, which grading replaces', async () => {
+    await expect(checkWithErrorIn('raft/raft.go')).resolves.toBeUndefined();
+  });
+});

@@ -1,0 +1,207 @@
+/** Runs a student's Go module as a node: translates between the simulator and the module's frames. */
+import type { EndpointRequest, EndpointResponse } from '../../../adapters/endpoint.ts';
+import { traitsPath, type GoProgram } from './go-program.ts';
+import type { ExceededLimit, SourceLine } from '../../../sim/incarnation/program-run.ts';
+import type { Block } from './block-lines.ts';
+import { Frame } from './frames.ts';
+import { GoInstance } from './go-instance.ts';
+import {
+  clusterToken,
+  type Incarnation,
+  type IncarnationHost,
+  type NodeInput,
+} from '../../../sim/incarnation/incarnation.ts';
+import { ProgramExit } from '../../../sim/incarnation/program-exit.ts';
+import { LimitExceeded, outOfMemory, workOf } from '../../../sim/incarnation/limits.ts';
+import { nameOf } from '../../../sim/incarnation/source-lines.ts';
+import { GoObserver } from './go-observer.ts';
+import { GoRecorder } from './go-recorder.ts';
+import { Hang, HangWatch } from './hang-watch.ts';
+
+/**
+ * The garbage is estimated from the steps and the bytes that the node sends and saves. The real amount is not
+ * used, because it depends on what the node prints.
+ */
+const garbage = { perStep: 3_000, perByte: 8, collectedAt: 12 * 2 ** 20 };
+/** Go exits with this code after a panic. */
+const crashCode = 2;
+
+export class GoIncarnation implements Incarnation {
+  readonly #host: IncarnationHost;
+  readonly #instance: GoInstance;
+  readonly #observer: GoObserver;
+  readonly #recorder: GoRecorder | undefined;
+  readonly #hangs = new HangWatch();
+  #hang: { readonly message: string; readonly at: SourceLine | undefined } | undefined;
+  #garbage = 0;
+  #isReady = false;
+
+  constructor(program: GoProgram, host: IncarnationHost) {
+    const { id, seed, disk, output, context } = host;
+    const { voters, electionMs, snapshotEntries, recordsStacks, usage } = context;
+    if (!disk.files.has(traitsPath)) disk.create(traitsPath, Buffer.from(program.traits));
+    this.#host = host;
+    this.#observer = new GoObserver({ ...host, program });
+    this.#recorder = host.recorder && new GoRecorder(host.recorder, program);
+    this.#instance = new GoInstance(program, {
+      seed,
+      disk,
+      usage,
+      isRecorded: host.recorder !== undefined,
+      hasDistinctTimes: program.service !== undefined,
+      env: {
+        ...program.env,
+        RAFT_ID: id,
+        RAFT_VOTERS: voters.join(),
+        RAFT_CLUSTER_TOKEN: clusterToken,
+        RAFT_ELECTION_MS: electionMs.join('-'),
+        RAFT_SNAPSHOT_ENTRIES: snapshotEntries,
+        RAFT_LAB_STACKS: Number(recordsStacks === true),
+        RAFT_LAB_PACKAGE: program.packagePath,
+      },
+      print: (text) => {
+        usage.addWork(text.length);
+        output.write(text.toString());
+      },
+      stall: (site) => this.#observer.stall(site, !this.#isReady),
+      worked: (work) => this.#hangs.addWork(work, this.#observer.locks(this.#instance), context.time.nowNs()),
+      flushed: (data) => {
+        this.#garbage += garbage.perByte * data.length;
+        host.recorder?.output({ kind: 'disk', operation: 'flush' });
+        host.flushed(data);
+      },
+      receive: (kind, frameId, data) => this.#receive(kind, frameId, data),
+    });
+  }
+
+  get wakeNs(): number {
+    return this.#instance.wakeNs;
+  }
+
+  step(input: NodeInput): void {
+    const [kind, id, data] = frameOf(input);
+    this.#recorder?.begin(input);
+    this.#run(() => {
+      let blocks: Block[];
+      try {
+        this.#instance.step(this.#host.context.time.nowNs(), kind, id, data);
+      } finally {
+        blocks = this.#observer.takeBlocks(this.#instance);
+        this.#recorder?.ran(blocks);
+      }
+      this.#observer.endStep(blocks, input.kind === 'request' ? data : undefined);
+      this.#host.output.survived();
+      this.#garbage += garbage.perStep + garbage.perByte * (data?.length ?? 0);
+      if (this.#garbage <= garbage.collectedAt) return;
+      this.#garbage = 0;
+      this.#instance.call('collect');
+    });
+  }
+
+  dumpStacks(): string {
+    return this.#run(() => this.#observer.dump(this.#instance).text);
+  }
+
+  findDeadlocks(sinceNs: number): void {
+    this.#run(() => this.#observer.findDeadlocks(this.#instance, sinceNs));
+  }
+
+  lastLine(kind: ExceededLimit['kind']): SourceLine | undefined {
+    const busiest = kind === 'run-work' ? this.#observer.busiestLine(this.#instance) : undefined;
+    return busiest ?? this.#observer.lastLine(this.#instance);
+  }
+
+  crashed(): void {
+    if (this.#hang !== undefined) this.#observer.hung(this.#hang.message, this.#hang.at);
+    else this.#observer.crashed(this.#host.output.fatal, this.#host.output.tail);
+    const crash = this.#host.context.observed.crashes.at(-1);
+    if (crash !== undefined) this.#recorder?.crashed(crash);
+  }
+
+  end(): void {
+    this.#observer.countBlocks(this.#instance);
+    this.#instance.memory.release();
+  }
+
+  #receive(kind: number, id: number, data: Buffer): void {
+    const host = this.#host;
+    this.#recorder?.receive(kind, id, data);
+    if (kind === Frame.peerRequest || kind === Frame.peerNotice) {
+      this.#garbage += garbage.perByte * data.length;
+      host.context.usage.addWork(workOf.request);
+      const [to, stack] = [host.context.voters.toSorted()[id], this.#observer.sent(data)];
+      if (kind === Frame.peerRequest) this.#recorder?.sent(to ?? '', data, stack?.frames[0]);
+      host.send(to, data, stack);
+    } else if (kind === Frame.peerResponse) {
+      this.#garbage += garbage.perByte * data.length;
+      this.#observer.responded(data);
+      host.respond(id, data);
+    } else if (kind === Frame.clientResponse) {
+      const reply = replyOf(data);
+      this.#recorder?.replied(id, reply.status, reply.body);
+      host.reply(id, reply);
+    } else if (kind === Frame.ready && !this.#isReady) {
+      this.#isReady = true;
+      host.ready();
+    } else this.#observer.receive(kind, id, data);
+  }
+
+  #exitFor(hang: string): ProgramExit {
+    const at = this.#observer.lastLine(this.#instance);
+    this.#hang = { message: hang, at };
+    this.#host.output.write(`fatal error: ${hang}${at === undefined ? '' : `, at ${nameOf(at)}`}\n`);
+    return new ProgramExit(crashCode);
+  }
+
+  /** Turns the engine's errors into an exit or a limit. */
+  #run<T>(work: () => T): T {
+    const { output } = this.#host;
+    try {
+      return work();
+    } catch (error) {
+      if (error instanceof LimitExceeded) throw error;
+      if (error instanceof Hang) throw this.#exitFor(error.message);
+      const isOverflow = isNamed(error, 'RangeError') && error.message.includes('call stack');
+      if (isOverflow && this.#observer.locks(this.#instance).isHeld)
+        throw this.#exitFor('endless recursion: the stack overflowed while a lock was held');
+      if (isOverflow)
+        throw new LimitExceeded(
+          'memory',
+          'nested more calls than the simulator has room for, as in an endless recursion',
+        );
+      if (/^fatal error: .*out of memory/.test(output.fatal ?? '')) throw outOfMemory();
+      // A RangeError means that the node passed an address outside its memory.
+      if (!(isNamed(error, 'RuntimeError') || isNamed(error, 'RangeError'))) throw error;
+      // Go ends with a trap after it has reported a panic.
+      if (output.fatal === undefined) output.write(`fatal error: ${error.message}\n`);
+      throw new ProgramExit(crashCode);
+    }
+  }
+}
+
+function frameOf(input: NodeInput): [kind: number, id?: number, data?: Uint8Array | undefined] {
+  switch (input.kind) {
+    case 'timer':
+      return [input.endsStalls === true ? Frame.resume : Frame.none];
+    case 'request':
+      return [Frame.peerRequest, input.id, input.line];
+    case 'response':
+      return [Frame.peerResponse, input.id, input.line];
+    case 'client':
+      return [Frame.clientRequest, input.id, requestText(input.request)];
+  }
+}
+
+function requestText({ method, path, headers = {}, body = '' }: EndpointRequest): Buffer {
+  return Buffer.from([method, path, ...Object.entries(headers).flat(), '', body].join('\n'));
+}
+
+function replyOf(response: Buffer): EndpointResponse {
+  const [status, type = '', body = ''] = response.toString().split('\n');
+  return { status: Number(status), headers: { 'content-type': type }, body };
+}
+
+/** Checks the name, because `instanceof` fails for the engine's errors in Jest's VM context. */
+function isNamed(error: unknown, name: string): error is Error {
+  return (error as Error | undefined)?.name === name;
+}

@@ -1,0 +1,99 @@
+/** Translates the inputs and frames of one incarnation of course code for its node's recorder. */
+import * as z from 'zod';
+import type { Fields, Input, SourceLine, Value } from '../../../formats/recording/recording.ts';
+import type { SourceMap } from '../../raftgo/source-map.ts';
+import { parseJson } from '../../../support/parse-json.ts';
+import { clientEvent } from '../guest/protocol.ts';
+import type { NodeInput } from '../../../sim/incarnation/incarnation.ts';
+import type { Crash } from '../../../sim/incarnation/program-run.ts';
+import type { Recorder } from '../../../sim/incarnation/recorder.ts';
+import { linesOf, type Block } from './block-lines.ts';
+import { Frame } from './frames.ts';
+import { readStacks } from './go-stacks.ts';
+
+const writesSchema = z.array(
+  z.object({ path: z.array(z.string()).min(1), value: z.custom<Value>().exactOptional() }),
+);
+
+/** What the bridge adds to a message for its own use. */
+const bridgeFields = new Set(['gob', 'gobFrom', 'method', 'describeLog', 'ledTerm', 'clerk']);
+
+function messageIn(line: Uint8Array): Fields {
+  const all = Object.entries((parseJson(Buffer.from(line).toString()) ?? {}) as Fields);
+  return Object.fromEntries(all.filter(([name]) => !bridgeFields.has(name)));
+}
+
+export class GoRecorder {
+  readonly #recorder: Recorder;
+  readonly #program: SourceMap;
+  /** The receiver of each request of the node, by its ID. */
+  readonly #receivers = new Map<unknown, string>();
+  /** The sender of each request to the node, by the number of its frame. */
+  readonly #senders = new Map<number, string>();
+  #blocks: readonly Block[] = [];
+  #hasStarted = false;
+
+  constructor(recorder: Recorder, program: SourceMap) {
+    this.#recorder = recorder;
+    this.#program = program;
+  }
+
+  begin(input: NodeInput): void {
+    this.#recorder.begin(this.#hasStarted ? this.#inputOf(input) : { kind: 'start' });
+    this.#hasStarted = true;
+  }
+
+  receive(kind: number, id: number, data: Buffer): void {
+    const recorder = this.#recorder;
+    if (kind === Frame.peerResponse)
+      recorder.output({ kind: 'response', peer: this.#senders.get(id) ?? '', message: messageIn(data) });
+    if (kind !== Frame.writes && kind !== Frame.applied) return;
+    const [json = null, origin] = [parseJson(data.toString('utf8', 0, id)), data.toString('utf8', id)];
+    if (kind === Frame.applied) {
+      const at = readStacks(origin, this.#program)[0]?.frames[0];
+      recorder.output({ kind: 'apply', data: json as Value, at });
+      return;
+    }
+    const [, file, line] = /^(.+):(\d+)$/.exec(origin) ?? [];
+    const at = file === undefined ? undefined : { file, line: Number(line) };
+    for (const write of writesSchema.safeParse(json).data ?? []) recorder.write({ ...write, at });
+  }
+
+  sent(peer: string, line: Buffer, at: SourceLine | undefined): void {
+    const message = messageIn(line);
+    this.#receivers.set(message.id, peer);
+    this.#recorder.output({ kind: 'request', peer, message, at });
+  }
+
+  replied(client: number, status: number, body: string): void {
+    this.#recorder.output({ kind: 'reply', client, status, body: (parseJson(body) ?? null) as Value });
+  }
+
+  ran(blocks: readonly Block[]): void {
+    this.#blocks = blocks;
+    this.#recorder.describe({ lines: linesOf(this.#program, blocks) });
+  }
+
+  crashed({ message, stack, isHang }: Crash): void {
+    this.#recorder.describe({
+      lines: linesOf(this.#program, this.#blocks, isHang ? [] : stack?.frames),
+      exception: { message, at: stack?.frames[0] },
+    });
+  }
+
+  #inputOf(input: NodeInput): Input {
+    if (input.kind === 'client') {
+      const asked = clientEvent(input.request);
+      const { event, ...details } = typeof asked === 'string' ? { event: input.request.path } : asked;
+      return { kind: 'client', client: input.id, operation: event, details: details as Fields };
+    }
+    // A call without a response has timed out.
+    if (input.kind === 'timer' || input.line === undefined) return { kind: 'timer' };
+    const { kind, id } = input;
+    const message = messageIn(input.line);
+    if (kind === 'response') return { kind, peer: this.#receivers.get(id) ?? '', message };
+    const peer = typeof message.from === 'string' ? message.from : '';
+    this.#senders.set(id, peer);
+    return { kind, peer, message };
+  }
+}

@@ -1,0 +1,88 @@
+/** What the simulator needs from a guest, whether that is a process or runs in this thread. */
+import type { Recording } from '../../../formats/recording/recording.ts';
+import type { SourceLocation } from '../../../formats/source-location.ts';
+import type { SandboxUser } from '../../../os/sandbox-user.ts';
+import type { SourceFile } from '../../raftgo/course-folder.ts';
+import { LabError } from '../../../support/lab-error.ts';
+
+/** Returns the milliseconds of CPU time since the previous call, if this machine can measure them. */
+export type CpuMeter = () => number | undefined;
+
+/** One incarnation of a node. */
+export interface Guest {
+  /**
+   * Passes an event as JSON, and returns the response without its mark.
+   * @throws GuestEnded if there is none
+   */
+  exchange(event: string, print: (text: string) => void): string;
+  /** Starts to measure the guest's own process, if it has one. */
+  cpuMeter?(): CpuMeter | undefined;
+  close(): void;
+}
+
+export interface GuestCommand {
+  readonly argv: readonly string[];
+  readonly directory: string;
+  /** Set for a submission: who runs it, and what it inherits in place of this process's environment. */
+  readonly sandbox?: { readonly user: SandboxUser | undefined; readonly environment: NodeJS.ProcessEnv };
+  readonly env: Readonly<Record<string, string>>;
+  /** Differs for each build, so that no process of an earlier one is reused. */
+  readonly build: string;
+  /** Whether each node needs a new process, because `stop` does not make it forget everything. */
+  readonly isSingleUse?: boolean;
+  /** Set for a TypeScript starter that can run in the lab's own thread: its raft.ts without the types. */
+  readonly script?: string | undefined;
+}
+
+/** With a command, it can be posted to a worker. */
+export interface GuestProgram {
+  readonly launch: GuestCommand | (() => Guest);
+  readonly sources: SourceFile[];
+}
+
+export function isGuest(program: object): program is GuestProgram {
+  return 'launch' in program;
+}
+
+/** The guest has exited, or was stopped because it did not respond. */
+export class GuestEnded extends Error {
+  override readonly name = 'GuestEnded';
+  readonly how: { readonly code: number } | { readonly stuckMs: number; readonly stack: string };
+
+  constructor(how: GuestEnded['how']) {
+    super('the node did not respond');
+    this.how = how;
+  }
+}
+
+/** The test in which a guest has exceeded a limit. */
+export interface StoppedTest {
+  /** As in "the test case one-vote". */
+  readonly name: string;
+  /** What it was waiting for, or had done last. */
+  readonly progress?: string | undefined;
+}
+
+/** The node did something that virtual time cannot run, such as sleeping. That says nothing about its Raft. */
+export class GuestError extends LabError {
+  /** The message without the location. */
+  readonly problem: string;
+  readonly location: SourceLocation | undefined;
+  readonly recording: Recording | undefined;
+  readonly test: StoppedTest | undefined;
+
+  /** @param problem what the node did, and how to fix it */
+  constructor(
+    problem: string,
+    location: SourceLocation | undefined,
+    recording?: Recording,
+    test?: StoppedTest,
+  ) {
+    const line = location === undefined ? '' : `${location.file}:${location.line}: `;
+    super('usage', `${line}${problem}${test === undefined ? '' : ` It was stopped in ${test.name}.`}`);
+    this.test = test;
+    this.problem = problem;
+    this.location = location;
+    this.recording = recording;
+  }
+}

@@ -1,0 +1,80 @@
+/** Runs a plan on course code in virtual time. The runner and the checks are the same as for a real cluster. */
+import { unmetRequirements } from '../../../check/properties/coverage.ts';
+import { judge, type Judgement } from '../../../check/verdict.ts';
+import { hasFreeFormLines } from '../../../formats/history/free-form-lines.ts';
+import { run } from '../../../run/run.ts';
+import { generateConditions } from '../../../sim/world/conditions.ts';
+import { ProgramCluster } from './program-cluster.ts';
+import type { ProgramRun, ProgramRunOptions } from '../../../sim/incarnation/program-run.ts';
+import type { SimulatedProgram } from './simulated-program.ts';
+
+export async function simulateProgram(
+  program: SimulatedProgram,
+  options: ProgramRunOptions,
+): Promise<ProgramRun & { readonly judgement: Judgement }> {
+  const {
+    plan,
+    conditions = generateConditions(plan.seed),
+    stalls,
+    recordsStacks,
+    stopAtNs,
+    ignoredRules = [],
+    signal,
+  } = options;
+  const cluster = new ProgramCluster({ ...plan, program, conditions, stalls, recordsStacks });
+  const { clock, observed } = cluster;
+  const stopping = new AbortController();
+  const { history, failure, removed } = await run({
+    plan,
+    createCluster: () => Promise.resolve(cluster),
+    clusterOptions: {
+      runId: `course-${plan.seed}`,
+      source: { kind: 'command', argv: ['course'] },
+      logDirectory: '',
+      env: {},
+      readyTimeoutMs: 10_000,
+    },
+    openHistory: () => ({
+      append: (line) => observed.digest.text(withoutOutput(line)),
+      close: () => Promise.resolve(),
+    }),
+    signal: signal === undefined ? stopping.signal : AbortSignal.any([signal, stopping.signal]),
+    virtualClock: clock,
+    lacking: (events) => unmetRequirements({ plan, history: events }),
+    onEvent: (event) => {
+      if (event.f === 'phase' && event.value === 'faults') cluster.startFaults();
+      // An exit has already failed the run.
+      if (event.f === 'exit' || event.time >= (stopAtNs ?? Infinity)) stopping.abort();
+    },
+  });
+  await removed;
+  if (failure !== undefined) throw failure;
+  const logs = new Map(plan.nodes.map((node) => [node, cluster.outputOf(node).log]));
+  const printed = new Map([...logs].filter(([, log]) => hasFreeFormLines(log)));
+  return {
+    ...observed,
+    plan,
+    history,
+    logs,
+    digest: observed.digest.hash,
+    work: cluster.work,
+    limit: cluster.limit,
+    virtualSeconds: clock.nowNs() / 1e9,
+    prints: plan.nodes.flatMap((node) => cluster.outputOf(node).prints).toSorted((a, b) => a.atNs - b.atNs),
+    judgement: judge({
+      plan,
+      history,
+      messages: observed.messages,
+      logs: printed,
+      ...(ignoredRules.length > 0 && {
+        accepts: (_, { rule }) => ignoredRules.some((ignored) => ignored === rule),
+      }),
+    }),
+  };
+}
+
+/** Cuts a line of the history before what the node printed, which the events of a crash include. */
+function withoutOutput(line: string): string {
+  const at = line.indexOf('"output":');
+  return at < 0 ? line : line.slice(0, at);
+}

@@ -1,0 +1,103 @@
+/** Runs one test case, or one probe, on clusters of its own. */
+import type { Harness } from '../../../conformance/harness/harness.ts';
+import { realNode } from '../../../conformance/harness/settings.ts';
+import type { TestCase } from '../../../conformance/harness/test-case.ts';
+import type { ProbedProfile, Starter } from '../../../conformance/runner/node-profiles.ts';
+import type { TestResult } from '../../../conformance/runner/test-result.ts';
+import { TestRunner } from '../../../conformance/runner/test-runner.ts';
+import { isGuest, type StoppedTest } from '../guest/guest.ts';
+import type { ExceededLimit, SourceTrace } from '../../../sim/incarnation/program-run.ts';
+import { programSingleNode, type ProgramCluster } from '../program/program-cluster.ts';
+import type { SimulatedProgram } from '../program/simulated-program.ts';
+import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
+import { runWithProfile } from './separate-cases.ts';
+import { beyondLimit } from './stuck-cases.ts';
+import type { SuiteWork } from './suite-work.ts';
+import { requireWithinLimits } from '../program/guest-errors.ts';
+
+const seed = 1;
+
+export type Ended<Result> = { readonly result: Result } | { readonly limit: ExceededLimit };
+
+/** Resolves with undefined if it is interrupted. `traced` is as in `RunnerOptions`. */
+export type RunCase = (testCase: TestCase, traced?: ProgramCluster[]) => Promise<TestResult | undefined>;
+
+export interface RunnerOptions {
+  readonly program: SimulatedProgram;
+  readonly starter: Starter | undefined;
+  readonly work: SuiteWork;
+  /** If it is set, the clusters record stacks, and are added to it. */
+  readonly traced?: ProgramCluster[] | undefined;
+}
+
+export async function runAlone(
+  options: RunnerOptions,
+  profile: ProbedProfile,
+  testCase: TestCase,
+  signal: AbortSignal,
+): ReturnType<RunCase> {
+  let progress: string | undefined;
+  const run: TestCase['run'] = (harness) => {
+    void harness.cluster.exceededLimit?.then(() => (progress ??= progressOf(harness)));
+    return testCase.run(harness);
+  };
+  const end = await withNewRunner(
+    options,
+    (runner) => runWithProfile(runner, profile, { ...testCase, run }, { signal }),
+    () => ({ name: `the test case ${testCase.name}`, progress }),
+  );
+  return 'limit' in end
+    ? beyondLimit(options.program, testCase, end.limit)
+    : end.result && { ...end.result, testCase };
+}
+
+/** Returns undefined for an earlier attempt on the same cluster. */
+function progressOf({ time, judge }: Harness): string | undefined {
+  if (time.isOver) return undefined;
+  if (time.awaited !== undefined) return `while it waited for "${time.awaited}"`;
+  const input = judge.transcript.lines.findLast(({ to }) => to === realNode);
+  return input && `after "${input.says}" from ${input.from}`;
+}
+
+const probe = (): StoppedTest => ({
+  name: 'the probe before the test cases',
+  progress: 'which elects n1 and sends it writes',
+});
+
+/** Returns the result of `use`, or the limit of the simulator that the node exceeded. */
+export async function withNewRunner<Result>(
+  { program, starter, work, traced }: RunnerOptions,
+  use: (runner: TestRunner) => Promise<Result>,
+  stoppedTest = probe,
+): Promise<Ended<Result>> {
+  const [clusters, recordsStacks] = [traced ?? [], traced !== undefined];
+  const open = programSingleNode(program, seed, { recordsStacks, budget: work.caseBudget() });
+  const firstLimit = (): ExceededLimit | undefined =>
+    clusters.find(({ limit }) => limit !== undefined)?.limit;
+  await using runner = new TestRunner(
+    {
+      labSyncsWrites: !isGuest(program),
+      async open(settings) {
+        // No probe can change the result of a guest that has exceeded a limit.
+        requireWithinLimits(program, firstLimit());
+        const cluster = await open(settings);
+        clusters.push(cluster);
+        return cluster;
+      },
+    },
+    { isUnfinished: starter !== undefined },
+  );
+  const [end] = await Promise.allSettled([use(runner)]);
+  for (const cluster of clusters) work.add(cluster);
+  const limit = firstLimit();
+  const replay = async (): Promise<SourceTrace['events']> => {
+    const again: ProgramCluster[] = [];
+    // The tracer ends an endless loop with an exception, which `use` may pass on.
+    await Promise.allSettled([withNewRunner({ program, starter, work, traced: again }, use)]);
+    return again[clusters.findIndex((cluster) => cluster.limit !== undefined)]?.observed.events ?? [];
+  };
+  if (!recordsStacks) await requireWithinLimitsOrRecord(program, limit, stoppedTest(), replay);
+  if (limit !== undefined) return { limit };
+  if (end.status === 'rejected') throw end.reason;
+  return { result: end.value };
+}

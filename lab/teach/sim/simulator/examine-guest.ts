@@ -1,0 +1,110 @@
+/** The checks of a guest that need a few running nodes, but no plan. */
+import type { Check } from '../../../conformance/api/check.ts';
+import { examine, examinedCluster, examinedFeatures } from '../../../conformance/api/examine.ts';
+import type { CheckFinding } from '../../../conformance/api/finding.ts';
+import { courseworkLeaderMs, defaultLimits } from '../../../conformance/api/limits.ts';
+import type { Feature } from '../../../formats/plan/features.ts';
+import type { NodeLogs } from '../../../formats/history/free-form-lines.ts';
+import type { GuestProgram } from '../guest/guest.ts';
+import { realConditions } from '../../../sim/world/conditions.ts';
+import { ProgramCluster } from '../program/program-cluster.ts';
+import type { SourceTrace } from '../../../sim/incarnation/program-run.ts';
+import { nondeterminism, requireNoForbiddenCall } from '../program/guest-errors.ts';
+import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
+
+function openCluster(program: GuestProgram, recordsStacks = false): ProgramCluster {
+  const options = { program, recordsStacks, seed: 1, conditions: realConditions, stalls: 'none' } as const;
+  return new ProgramCluster({ ...examinedCluster, ...options });
+}
+
+/** Tracing is slow, and only repeats a known failure, so it does not wait long for a response. */
+const tracedCallMs = 1_000;
+
+export interface ExaminedGuest {
+  /** Ends with the first failure. */
+  readonly findings: readonly CheckFinding[];
+  readonly features: readonly Feature[];
+  readonly logs: NodeLogs;
+  readonly trace: SourceTrace;
+}
+
+/**
+ * Runs API checks in virtual time. Only those about Raft apply, because the lab stands in for the HTTP server.
+ * @throws GuestError
+ */
+export async function examineGuest(
+  program: GuestProgram,
+  checks: readonly Check[],
+  signal: AbortSignal,
+  { recordsStacks = false } = {},
+): Promise<ExaminedGuest> {
+  requireNoForbiddenCall(program);
+  await using cluster = openCluster(program, recordsStacks);
+  const findings: CheckFinding[] = [];
+  const exceeded = new AbortController();
+  let running = checks.at(-1);
+  void cluster.exceededLimit.then(() => {
+    running = checks[findings.length] ?? running;
+    exceeded.abort();
+  });
+  const options = {
+    checks,
+    limits: { leaderMs: courseworkLeaderMs, ...(recordsStacks && { callMs: tracedCallMs }) },
+    signal: AbortSignal.any([signal, exceeded.signal]),
+  };
+  for await (const finding of examine(cluster, options)) {
+    findings.push(finding);
+    if (finding.outcome === 'failed') break;
+  }
+  const { features } = await examinedFeatures(cluster, defaultLimits.callMs);
+  const replay = async () =>
+    (await examineGuest(program, checks, signal, { recordsStacks: true })).trace.events;
+  const test = { name: `the API check ${running?.name}`, progress: `which expects: ${running?.says}` };
+  if (!recordsStacks) await requireWithinLimitsOrRecord(program, cluster.limit, test, replay);
+  return {
+    findings,
+    features,
+    trace: cluster.observed,
+    logs: new Map(cluster.nodes.map((node) => [node, cluster.outputOf(node).log])),
+  };
+}
+
+/** Long enough for an election. */
+const electionMs = 1_000;
+
+/** Starts a cluster, and sends a write to each node. */
+async function shortRun(
+  program: GuestProgram,
+  recordsStacks: boolean,
+  onExit = (): void => undefined,
+): Promise<ProgramCluster['observed']> {
+  await using cluster = openCluster(program, recordsStacks);
+  cluster.onExit(onExit);
+  await Promise.all(cluster.nodes.map((node) => cluster.start(node).catch(onExit)));
+  await cluster.clock.sleep(electionMs);
+  const request = { method: 'PUT', path: '/registers/x', body: '{"value":"one"}', timeoutMs: 200 } as const;
+  await Promise.allSettled(cluster.nodes.map((node) => cluster.endpoint(node, 'clients').send(request)));
+  const replay = async () => (await shortRun(program, true)).events;
+  if (!recordsStacks)
+    await requireWithinLimitsOrRecord(
+      program,
+      cluster.limit,
+      { name: 'a short run with an election and a write' },
+      replay,
+    );
+  return cluster.observed;
+}
+
+/** Whether a node exits at its start, in an election or at the first write. */
+export async function exitsEarly(program: GuestProgram): Promise<boolean> {
+  let exits = 0;
+  await shortRun(program, false, () => void (exits += 1));
+  return exits > 0;
+}
+
+/** @throws GuestError if two short runs with the same seed differ */
+export async function requireDeterministic(program: GuestProgram): Promise<void> {
+  const [one, other] = [await shortRun(program, false), await shortRun(program, false)];
+  if (one.digest.hash !== other.digest.hash)
+    throw await nondeterminism(program, async () => (await shortRun(program, true)).events);
+}

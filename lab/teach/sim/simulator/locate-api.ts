@@ -1,0 +1,70 @@
+/** Runs API checks on a guest, and finds the source line at which a failure shows. */
+import type { Check } from '../../../conformance/api/check.ts';
+import { nodesElectLeader } from '../../../conformance/api/checks/start.ts';
+import type { FailedCheck } from '../../../conformance/api/finding.ts';
+import type { SourceLocation } from '../../../formats/source-location.ts';
+import type { GuestProgram } from '../guest/guest.ts';
+import type { SourceTrace } from '../../../sim/incarnation/program-run.ts';
+import { examineGuest, type ExaminedGuest } from './examine-guest.ts';
+import { sourcesOf, type Sources } from '../../../sim/incarnation/source-lines.ts';
+import { locationOf, type Action } from '../locate/action.ts';
+import { furthestLine, lastClientRequest } from '../locate/guest-progress.ts';
+import { crashActions } from '../locate/locate-failure.ts';
+import { locate } from '../locate/locate.ts';
+import { actionOf, changeBehind, changesOf, firstOf } from '../locate/state-changes.ts';
+
+/** @throws GuestError */
+export async function examineAndLocate(
+  program: GuestProgram,
+  checks: readonly Check[],
+  signal: AbortSignal,
+): Promise<Omit<ExaminedGuest, 'trace'>> {
+  const { trace: _, ...examined } = await examineGuest(program, checks, signal);
+  const failed = examined.findings.at(-1);
+  if (failed?.outcome !== 'failed') return examined;
+  const { findings, trace } = await examineGuest(program, checks, signal, { recordsStacks: true });
+  const again = findings.at(-1);
+  if (again?.outcome !== 'failed' || again.check !== failed.check) return examined;
+  const located = locate(program, trace, {}, () => byNames(again, trace, sourcesOf(program.sources)));
+  return { ...examined, findings: examined.findings.with(-1, { ...failed, ...located }) };
+}
+
+function byNames(
+  { check, exchanges }: FailedCheck,
+  trace: SourceTrace,
+  sources: Sources,
+): SourceLocation | undefined {
+  const on = (node: string, find: (own: SourceTrace) => Action[]): SourceLocation | undefined => {
+    const isOwn = (event: { readonly node: string }): boolean => event.node === node;
+    const [action] = find({
+      ...trace,
+      steps: trace.steps.filter(isOwn),
+      reached: trace.reached?.filter(isOwn),
+    });
+    return action && locationOf(action, node, sources);
+  };
+  const [crash] = trace.crashes;
+  if (crash !== undefined) return on(crash.node, (own) => crashActions(crash, own, sources));
+  if (check === nodesElectLeader.name) {
+    const roles = changesOf('role', trace.steps);
+    const last = roles.at(-1);
+    if (last !== undefined && roles.some(({ to }) => /leader/i.test(to)))
+      return on(last.step.node, () => actionOf(last, `became a ${last.to.toLowerCase()}`));
+    // Of several nodes, the first to campaign has usually got furthest.
+    const node = (roles[0]?.step ?? trace.reached?.at(-1))?.node;
+    return node === undefined ? undefined : on(node, (own) => furthestLine(withoutHandlers(own)));
+  }
+  const last = exchanges.findLast(
+    ({ request: { path, method } }) => path.startsWith('/registers/') || method === 'PUT',
+  );
+  if (last === undefined) return undefined;
+  return on(last.node, (own) =>
+    firstOf(changeBehind('log-remembered', own.steps, sources), lastClientRequest(own, sources)),
+  );
+}
+
+/** A node that votes for others gets no closer to leading. */
+function withoutHandlers(trace: SourceTrace): SourceTrace {
+  const handling = new Set(trace.steps.flatMap(({ request, atNs }) => (request === undefined ? [] : atNs)));
+  return { ...trace, reached: trace.reached?.filter(({ atNs }) => !handling.has(atNs)) };
+}

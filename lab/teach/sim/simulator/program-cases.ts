@@ -1,0 +1,139 @@
+/** Runs conformance test cases against course code or a guest in virtual time. */
+import { realNode } from '../../../conformance/harness/settings.ts';
+import type { TestCase } from '../../../conformance/harness/test-case.ts';
+import { NodeNotTestable } from '../../../conformance/runner/node-not-testable.ts';
+import {
+  starterProfile,
+  type ProbedProfile,
+  type Starter,
+} from '../../../conformance/runner/node-profiles.ts';
+import { withShortStall } from '../../../conformance/runner/short-stall.ts';
+import { isUnmetCase, type TestResult, type UnmetResult } from '../../../conformance/runner/test-result.ts';
+import { needsSnapshot, resultIfNotRunnable } from '../../../conformance/runner/test-runner.ts';
+import { isGuest } from '../guest/guest.ts';
+import type { SourceTrace } from '../../../sim/incarnation/program-run.ts';
+import { locate } from '../locate/locate.ts';
+import { requireNoForbiddenCall } from '../program/guest-errors.ts';
+import type { SimulatedProgram } from '../program/simulated-program.ts';
+import { runAlone, withNewRunner, type Ended, type RunCase } from './case-runner.ts';
+import { locateCase, located, traceOf, traceOfProbe, type Locate } from './replay-case.ts';
+import { runInTurn } from './separate-cases.ts';
+import { beyondLimit, failIfHung, prolonged } from './stuck-cases.ts';
+import { SuiteWork, workMaxOf } from './suite-work.ts';
+
+/** By whether the profile has a snapshot. The checkpoints of one call share them. */
+const guestProfiles = new WeakMap<SimulatedProgram, Map<boolean, Ended<ProbedProfile>>>();
+
+/**
+ * Yields the result of each test case. A result depends only on the program and the test case, so a test case
+ * that is run alone gives the same transcript as in a suite. But once course code has spent the suite's budget of
+ * work, the remaining test cases are inconclusive.
+ * @param byNames finds the line of a failure if its recording cannot. Without it, no failure is replayed.
+ * @param starter set in a checkpoint of the tutorial
+ * @throws NodeNotTestable if the node does not start or respond
+ * @throws GuestError
+ */
+export async function* testProgram(
+  program: SimulatedProgram,
+  cases: readonly TestCase[],
+  signal: AbortSignal,
+  byNames?: Locate,
+  starter?: Starter,
+  work = new SuiteWork(program, workMaxOf(program, starter !== undefined)),
+): AsyncGenerator<TestResult> {
+  const options = { program, starter, work };
+  /** By whether the probe has a snapshot. */
+  const probeTraces = new Map<boolean, SourceTrace>();
+  const profiles = guestProfiles.get(program) ?? new Map<boolean, Ended<ProbedProfile>>();
+  if (isGuest(program)) requireNoForbiddenCall(program);
+  if (starter !== undefined) guestProfiles.set(program, profiles);
+  const profileFor = async (testCase: TestCase): Promise<Ended<ProbedProfile>> => {
+    if (starter !== undefined && testCase.withoutWrites === true) return { result: starterProfile(starter) };
+    const withSnapshot = starter === undefined || needsSnapshot(testCase);
+    const profile =
+      profiles.get(withSnapshot) ??
+      (await withNewRunner(options, (runner) => runner.profiles.standard(withSnapshot)));
+    profiles.set(withSnapshot, profile);
+    return profile;
+  };
+  yield* runInTurn(cases, signal, async (testCase) => {
+    const probe = await profileFor(testCase).catch(throwWithReplay);
+    return 'limit' in probe ? beyondLimit(program, testCase, probe.limit) : resultOf(testCase, probe.result);
+  });
+
+  async function throwWithReplay(error: unknown): Promise<never> {
+    if (error instanceof NodeNotTestable && byNames !== undefined)
+      error.replayed = locate(program, await probeTrace(false), { node: realNode }, () => undefined);
+    throw error;
+  }
+
+  async function resultOf(testCase: TestCase, profile: ProbedProfile): ReturnType<RunCase> {
+    const isRunnable = resultIfNotRunnable(testCase, profile) === undefined;
+    const { excess } = work;
+    if (excess !== undefined && isRunnable) return beyondLimit(program, testCase, excess);
+    const run: RunCase = (chosen, traced) => runAlone({ ...options, traced }, profile, chosen, signal);
+    const result = await run(testCase);
+    if (result === undefined || byNames === undefined) return result;
+    if (result.outcome !== 'inconclusive' || isGuest(program)) {
+      if (!isShown(result, starter)) return result;
+      if (result.outcome === 'inconclusive' && result.isBlockedByProbe === true)
+        return {
+          ...result,
+          transcript: [],
+          ...locateCase(
+            program,
+            { ...result, transcript: [] },
+            await probeTrace(profile.commands.obstacle === undefined),
+            byNames,
+          ),
+        };
+      if (isRunnable)
+        return located(
+          program,
+          result,
+          starter === undefined ? testCase : withShortStall(testCase, result),
+          run,
+          byNames,
+        );
+      return {
+        ...withProbeEvidence(result, profile),
+        ...locateCase(program, result, await probeTrace(false), byNames),
+      };
+    }
+    if (!isRunnable)
+      return failIfHung(program, withProbeEvidence(result, profile), await probeTrace(false)) ?? result;
+    return (await hangBehind(result, profile, run)) ?? result;
+  }
+
+  /** Course code may have hung in the test case, or in the probe that was to record a snapshot for it. */
+  async function hangBehind(
+    result: TestResult,
+    { commands }: ProbedProfile,
+    run: RunCase,
+  ): Promise<TestResult | undefined> {
+    const { testCase, transcript } = result;
+    // A limit leaves no transcript. A correct node may hold its lock while its disk is stalled.
+    if (transcript.length === 0 || testCase.failsDisk === true) return undefined;
+    if (needsSnapshot(testCase) && commands.whyNoSnapshot !== undefined)
+      return failIfHung(program, { ...result, transcript: [] }, await probeTrace(true));
+    const { trace } = await traceOf(prolonged(testCase), run);
+    return trace && failIfHung(program, result, trace);
+  }
+
+  async function probeTrace(withSnapshot: boolean): Promise<SourceTrace> {
+    const trace = probeTraces.get(withSnapshot) ?? (await traceOfProbe(options, withSnapshot));
+    probeTraces.set(withSnapshot, trace);
+    return trace;
+  }
+}
+
+/** For a test case that has not run, because the probe failed. */
+function withProbeEvidence(result: UnmetResult, { failure }: ProbedProfile): UnmetResult {
+  const { transcript, output } = failure ?? result;
+  return { ...result, transcript, output, ms: transcript.at(-1)?.atMs ?? 0 };
+}
+
+/** A checkpoint requires what is otherwise only advice, and also stops at a test case that gets stuck. */
+function isShown(result: TestResult, starter: Starter | undefined): result is UnmetResult {
+  return starter === undefined ? result.outcome === 'failed' : isUnmetCase(result);
+}

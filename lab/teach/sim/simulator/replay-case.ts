@@ -1,0 +1,112 @@
+/** Repeats a failed test case or probe with stacks, for its recording and its source line. */
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { realNode } from '../../../conformance/harness/settings.ts';
+import type { TestCase } from '../../../conformance/harness/test-case.ts';
+import { NodeNotTestable } from '../../../conformance/runner/node-not-testable.ts';
+import { endedInStall } from '../../../conformance/runner/short-stall.ts';
+import { isDeviation, type TestResult, type UnmetResult } from '../../../conformance/runner/test-result.ts';
+import { isGuest } from '../guest/guest.ts';
+import type { SourceTrace } from '../../../sim/incarnation/program-run.ts';
+import { locate, type Located } from '../locate/locate.ts';
+import { nondeterminism } from '../program/guest-errors.ts';
+import { ProgramCluster } from '../program/program-cluster.ts';
+import type { SimulatedProgram } from '../program/simulated-program.ts';
+import { nsPerMs } from '../../../sim/world/virtual-time.ts';
+import { withNewRunner, type RunCase, type RunnerOptions } from './case-runner.ts';
+
+const emptyTrace: SourceTrace = { events: [], steps: [], applied: [], crashes: [], deadlocks: [] };
+
+export type Locate = (
+  program: SimulatedProgram,
+  failure: UnmetResult,
+  trace: SourceTrace,
+) => UnmetResult['location'];
+
+export async function traceOfProbe(options: RunnerOptions, withSnapshot: boolean): Promise<SourceTrace> {
+  const traced: ProgramCluster[] = [];
+  const end = await withNewRunner({ ...options, traced }, (runner) =>
+    runner.profiles.standard(withSnapshot).catch((error: unknown) => {
+      if (!(error instanceof NodeNotTestable)) throw error;
+    }),
+  );
+  // A probe that fails with a snapshot is followed by one without.
+  return 'limit' in end ? emptyTrace : (traced.at(withSnapshot ? 0 : -1)?.observed ?? emptyTrace);
+}
+
+/** Repeats a failed test case with stacks. Course code may then end otherwise, because recording counts as work. */
+export async function located(
+  program: SimulatedProgram,
+  failure: UnmetResult,
+  testCase: TestCase,
+  run: RunCase,
+  byNames: Locate,
+): Promise<UnmetResult> {
+  const { result, trace } = await traceOf(testCase, run);
+  if (result === undefined) return failure;
+  const isSame = (again: TestResult = failure): boolean =>
+    again.outcome === failure.outcome && again.ms === failure.ms;
+  if ((isSame(result) || endedInStall(result)) && trace !== undefined)
+    return { ...failure, ...locateCase(program, failure, trace, byNames) };
+  if (!isGuest(program)) return failure;
+  // The tracer has limits of its own, so only a run without it can show that the node is not deterministic.
+  if (isSame(await run(failure.testCase))) return failure;
+  throw await nondeterminism(program, async () => (await traceOf(testCase, run)).trace?.events ?? []);
+}
+
+export function locateCase(
+  program: SimulatedProgram,
+  failure: UnmetResult,
+  trace: SourceTrace,
+  byNames: Locate,
+): Located {
+  const rule = isDeviation(failure) ? failure.rule : failure.requiredBy;
+  const witness = failure.transcript.findLast(({ isKey, from }) => isKey === true && from === realNode);
+  const atNs = witness === undefined || failure.isTimeout === true ? undefined : witness.atMs * nsPerMs;
+  return locate(
+    program,
+    trace,
+    { rule, atNs, node: realNode },
+    () => byNames(program, failure, trace) ?? failure.location,
+  );
+}
+
+/** Runs a test case with stacks, and returns what the node did in the attempt that was reported. */
+export async function traceOf(
+  testCase: TestCase,
+  run: RunCase,
+): Promise<{ readonly result: TestResult | undefined; readonly trace?: SourceTrace }> {
+  const attempts: { readonly cluster: Cluster; readonly startNs: number }[] = [];
+  const noting: TestCase['run'] = (harness) => {
+    const { cluster, time } = harness;
+    attempts.push({ cluster, startNs: cluster.clock.nowNs() - time.nowNs });
+    return testCase.run(harness);
+  };
+  const traced: ProgramCluster[] = [];
+  const result = await run({ ...testCase, run: noting }, traced);
+  const { cluster, startNs = 0 } = attempts.at(-1) ?? {};
+  if (result === undefined) return { result };
+  // A node that does not start makes no attempt.
+  if (!(cluster instanceof ProgramCluster))
+    return { result, trace: { ...emptyTrace, events: traced.at(-1)?.observed.events ?? [] } };
+  const { ms, transcript } = result;
+  const until =
+    (endMs: number) =>
+    ({ atNs }: { readonly atNs: number }): boolean =>
+      atNs > startNs && atNs <= startNs + endMs * nsPerMs;
+  const { events, steps, reached, applied, crashes, deadlocks } = cluster.observed;
+  const inAttempt = until(ms + 1);
+  // The transcript ends with the violation.
+  const isEvidence =
+    'isTimeout' in result || endedInStall(result) ? inAttempt : until(transcript.at(-1)?.atMs ?? ms);
+  const trace = {
+    events: events
+      .filter(crashes.some(inAttempt) ? inAttempt : isEvidence)
+      .map((event) => ({ ...event, atNs: event.atNs - startNs })),
+    steps: steps.filter(isEvidence),
+    reached: reached.filter(inAttempt),
+    applied: applied.filter(inAttempt),
+    crashes: crashes.filter(inAttempt),
+    deadlocks: deadlocks.filter(inAttempt),
+  };
+  return { result, trace };
+}

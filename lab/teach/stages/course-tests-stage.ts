@@ -1,0 +1,195 @@
+/** The stage `course-tests`: the course's own Go tests, for Raft or a later lab, by seed and in virtual time. */
+import { availableParallelism } from 'node:os';
+import { nodeSpec } from '../../cluster/node-spec.ts';
+import { listTests, type RunOptions } from '../raftgo/go-test/run-test.ts';
+import { searchSeeds, type Problem, type Tally } from '../raftgo/go-test/search-seeds.ts';
+import { readTestSuite, whyOptional } from '../raftgo/go-test/test-suite.ts';
+import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { usage } from '../../support/lab-error.ts';
+import { shellWord } from '../../support/shell-word.ts';
+import {
+  concludeTests,
+  describeProblem,
+  describeRuns,
+  type CourseTestsEvidence,
+} from './course-tests/conclude-tests.ts';
+import { confirmFailure, isCertain, type JudgedProblem } from './course-tests/confirm-failure.ts';
+import {
+  isObstacle,
+  TestPrograms,
+  type Isolation,
+  type ListedProgram,
+} from './course-tests/test-programs.ts';
+import { skippedStage, type StageResult } from '../../stages/result.ts';
+import type { StageContext } from '../../stages/stage.ts';
+
+interface Choice extends Pick<RunOptions, 'env'> {
+  /** The folder of a raft.go, or of a later lab. */
+  readonly course: string;
+}
+
+type Context = Pick<
+  StageContext,
+  'signal' | 'isThorough' | 'stopsAtFailure' | 'onProgress' | 'logLine' | 'findings'
+>;
+
+interface CourseTestsOptions extends Pick<RunOptions, 'stalls' | 'output'> {
+  /** As for `go test -run`. By default, all tests run except the optional ones. */
+  readonly pattern?: string | undefined;
+  readonly firstSeed?: number | undefined;
+  /** The most runs of each test. By default 100, or 1 in real time. */
+  readonly seeds?: number | undefined;
+  /** Replaces the stage's own time limits. It may be infinite. */
+  readonly timeMs?: number;
+  readonly workers?: number | undefined;
+  readonly isolation?: Isolation;
+  /** Whether it is an error if the tests are missing or do not build. Otherwise the stage is skipped. */
+  readonly mustRun?: boolean;
+  /** Receives each new kind of problem at once, before it is confirmed. */
+  readonly onProblem?: ((description: string) => void) | undefined;
+}
+
+/**
+ * After `searchMs`, only runs of the first seed begin. After `limitMs`, all runs are stopped. `controlMs` is the time
+ * for all control runs; the course allows a test two minutes.
+ */
+const budgets = {
+  raft: { searchMs: 10_000, limitMs: 120_000, controlMs: 150_000, seeds: 100 },
+  afterBug: { searchMs: 10_000, limitMs: 20_000, controlMs: 10_000, seeds: 100 },
+  laterLab: { searchMs: 60_000, limitMs: 180_000, controlMs: 150_000, seeds: 100 },
+  thorough: { searchMs: 180_000, limitMs: 900_000, controlMs: 150_000, seeds: 10_000 },
+};
+/** In real time, the tests of Raft mostly sleep. Those of a service keep the cores busy. */
+const sleepingTestsPerCore = 3;
+
+/** If the signal aborts during the search, the result covers the runs that had ended. */
+export async function courseTestsStage(
+  choice: Choice,
+  context: Context,
+  options: CourseTestsOptions = {},
+): Promise<StageResult<CourseTestsEvidence>> {
+  try {
+    return await runTests(choice, context, options);
+  } catch (error) {
+    if (options.mustRun === true || !isObstacle(error)) throw error;
+    const lines = error.message.split('\n').filter((line) => /^[^#]/.test(line));
+    const reason = lines
+      .slice(0, 2)
+      .map((line) => line.trim())
+      .join(' ');
+    const remedy = 'This stage needs a copy of the course\'s repository in which "go test" works.';
+    return notRun('machine', { reason, remedy });
+  }
+}
+
+function notRun(cause: 'machine' | 'earlier-failure', skip: Skip): StageResult<CourseTestsEvidence> {
+  const runs = { passed: 0, failed: 0, inconclusive: 0, skipped: 0 };
+  return {
+    ...skippedStage('course-tests', cause, skip),
+    evidence: { outcome: 'inconclusive', tests: [], runs, virtualSeconds: 0, problems: [] },
+  };
+}
+
+async function runTests(
+  { course, env }: Choice,
+  { signal, isThorough = false, stopsAtFailure = false, onProgress, logLine, findings = [] }: Context,
+  options: CourseTestsOptions,
+): Promise<StageResult<CourseTestsEvidence>> {
+  const { pattern, firstSeed = 1, stalls = true, timeMs, isolation, output } = options;
+  const suite = await readTestSuite(course, isolation?.top);
+  onProgress?.('building the tests');
+  await using programs = new TestPrograms(suite, { env, signal }, isolation);
+  const program = await programs.preferred();
+  const isReal = program.clock === 'real';
+  if (isReal && findings.length > 0)
+    return notRun('earlier-failure', {
+      reason: 'these tests need real time, and an earlier stage has failed',
+      remedy: 'Run them with --stage course-tests.',
+    });
+  if (output !== undefined && !isReal && !program.isPrintSafe)
+    logLine?.('With this version of Go, adding prints may change the run of a seed.');
+  const tests = await selectTests(program, pattern, programs.runOptions);
+  const omitted = pattern === undefined ? program.tests.filter((test) => !tests.includes(test)) : [];
+
+  const hasBug = findings.some(({ severity }) => severity !== 'harmless');
+  const forRaft = hasBug ? budgets.afterBug : budgets.raft;
+  const usual = suite.isLaterLab ? budgets.laterLab : forRaft;
+  const budget = isThorough ? budgets.thorough : usual;
+  const perCore = isReal && !suite.isLaterLab ? sleepingTestsPerCore : 1;
+  const workers = isolation === undefined ? (options.workers ?? perCore * availableParallelism()) : 1;
+  const seeds = options.seeds ?? (isReal ? 1 : budget.seeds);
+  const range = { firstSeed, seeds: Math.min(seeds, seedMax + 1 - firstSeed) };
+  const endMs = performance.now() + (timeMs ?? budget.searchMs);
+  const hasFailed = ({ problems }: Tally): boolean =>
+    stopsAtFailure && problems.some((problem) => isCertain(problem, program, stalls));
+  const onRun = ({ runs }: Tally): void =>
+    onProgress?.(`runs in ${program.clock} time: ${describeRuns(runs)}`);
+  onProgress?.(`running in ${program.clock} time`);
+  using searchTime = timeLimit(signal, timeMs ?? budget.limitMs);
+  const tally = await searchSeeds(program, {
+    ...programs.runOptions,
+    ...range,
+    tests,
+    stalls,
+    workers,
+    output,
+    onRun,
+    signal: searchTime.signal,
+    isDone: (soFar, seed) => hasFailed(soFar) || (seed > firstSeed && performance.now() >= endMs),
+    onProblem: (problem) => options.onProblem?.(describeProblem(problem, program.clock)),
+  });
+
+  using controlTime = timeLimit(signal, timeMs ?? budget.controlMs);
+  const rank = (problem: Problem): number =>
+    Number(problem.kind === 'safety' && problem.panic === undefined) +
+    Number(isCertain(problem, program, stalls));
+  const judged: JudgedProblem[] = [];
+  for (const problem of tally.problems.toSorted((a, b) => rank(b) - rank(a))) {
+    onProgress?.(`confirming the failure of ${problem.test}`);
+    if (output !== undefined && problem.outcome === 'failed' && !isCertain(problem, program, stalls))
+      logLine?.(`Repeating ${problem.test}, to see whether only the lab's timing made it fail …`);
+    const runs = (tally.passes.get(problem.test) ?? 0) + problem.seeds.length;
+    judged.push(
+      await confirmFailure(problem, { programs, program, stalls, runs, workers, signal: controlTime.signal }),
+    );
+    if (stopsAtFailure && judged.at(-1)?.outcome === 'failed') controlTime[Symbol.dispose]();
+  }
+  return concludeTests({
+    spec: nodeSpec({ course, env }),
+    program,
+    tests,
+    omitted,
+    range,
+    stalls,
+    tally,
+    judged,
+  });
+}
+
+/** @throws LabError `usage` if no test matches. Plain `go test` would pass in that case. */
+async function selectTests(
+  program: ListedProgram,
+  pattern: string | undefined,
+  options: RunOptions,
+): Promise<string[]> {
+  if (pattern === undefined)
+    return program.tests.filter((test) => whyOptional(program.suite, test) === undefined);
+  const matching = await listTests(program, pattern, options);
+  if ('tests' in matching && matching.tests.length > 0) return matching.tests;
+  const why = 'problem' in matching ? 'is not a regular expression' : 'matches no test';
+  throw usage(`${shellWord(pattern)} ${why}. The tests are:\n  ${program.tests.join('\n  ')}`);
+}
+
+/** The returned signal aborts with `signal`, after `ms`, or on disposal. */
+function timeLimit(signal: AbortSignal, ms: number): Disposable & { readonly signal: AbortSignal } {
+  const limit = new AbortController();
+  const timer = Number.isFinite(ms) ? setTimeout(() => limit.abort(), ms) : undefined;
+  return {
+    signal: AbortSignal.any([signal, limit.signal]),
+    [Symbol.dispose]() {
+      clearTimeout(timer);
+      limit.abort();
+    },
+  };
+}

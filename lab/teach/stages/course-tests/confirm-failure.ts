@@ -1,0 +1,93 @@
+/** Decides whether a failed test is the code's failure, or could be due to the lab's delays or a busy machine. */
+import { runTest, type TestProgram } from '../../raftgo/go-test/run-test.ts';
+import { searchSeeds, type Problem, type Tally } from '../../raftgo/go-test/search-seeds.ts';
+import type { TestEnd } from '../../raftgo/go-test/test-output.ts';
+import { seedMax } from '../../../formats/plan/generate/generate-plan.ts';
+import { wasOverloaded } from '../../../support/overload.ts';
+import { startLoadMeter } from '../../../stages/overload.ts';
+import { isObstacle, type TestPrograms } from './test-programs.ts';
+
+/** A failure that was not confirmed has the outcome `inconclusive`. */
+export interface JudgedProblem extends Problem {
+  /** What the control runs showed. */
+  readonly control?: string;
+  /** Set if the test was repeated in real time. */
+  readonly inRealTime?: TestEnd['outcome'] | 'overloaded';
+  /** A seed with which the test also fails without stalls. */
+  readonly seedWithoutStalls?: number | undefined;
+}
+
+interface Control {
+  readonly programs: TestPrograms;
+  /** The program in which the test failed. */
+  readonly program: TestProgram;
+  /** Whether it failed with stalls. */
+  readonly stalls: boolean;
+  /** The number of runs of this test in the search. A rare failure needs as many to recur. */
+  readonly runs: number;
+  readonly workers: number;
+  /** Ends the control runs. */
+  readonly signal: AbortSignal;
+}
+
+const controlSeedsMin = 20;
+const notRepeated = 'the stage ended before it could confirm that';
+
+/** The RPCs of a later lab are slower than real ones even without stalls. */
+const needsRealTime = ({ clock, suite }: TestProgram): boolean => clock === 'real' || suite.isLaterLab;
+
+/** Whether the problem is a failure without any control run. */
+export function isCertain({ outcome, kind }: Problem, program: TestProgram, stalls: boolean): boolean {
+  if (kind === 'safety' || (kind === 'hang' && program.clock === 'virtual')) return true;
+  return outcome === 'failed' && !stalls && !needsRealTime(program);
+}
+
+export async function confirmFailure(problem: Problem, control: Control): Promise<JudgedProblem> {
+  const { programs, program, stalls, runs, workers, signal } = control;
+  if (problem.outcome !== 'failed' || isCertain(problem, program, stalls)) return problem;
+  if (needsRealTime(program)) return confirmInRealTime(problem, control);
+  const [firstSeed = 1] = problem.seeds;
+  const isDone = (soFar: Tally): boolean => soFar.runs.failed > 0;
+  const seeds = Math.min(Math.max(runs, controlSeedsMin), seedMax + 1 - firstSeed);
+  const search = { tests: [problem.test], firstSeed, seeds, workers, isDone, signal, stalls: false };
+  const tally = await searchSeeds(program, { ...programs.runOptions, ...search });
+  const { passed } = tally.runs;
+  const again = tally.problems.find(({ outcome }) => outcome === 'failed');
+  if (again === undefined)
+    return unconfirmed(
+      problem,
+      passed === 0 ? notRepeated : `without the lab's stalls, ${passed} seeds pass`,
+    );
+  const [seed] = again.seeds;
+  return { ...problem, control: `it fails without stalls, with seed ${seed}`, seedWithoutStalls: seed };
+}
+
+export async function confirmInRealTime(
+  problem: Problem,
+  { programs, signal }: Pick<Control, 'programs' | 'signal'>,
+): Promise<JudgedProblem> {
+  if (signal.aborted) return unconfirmed(problem, notRepeated);
+  const real = await programs.real().catch((error: unknown) => {
+    if (isObstacle(error)) return undefined;
+    throw error;
+  });
+  if (real === undefined) return unconfirmed(problem, 'it cannot be repeated in real time');
+  using meter = startLoadMeter();
+  const end = await runTest(real, problem.test, 1, { ...programs.runOptions, signal });
+  if (end === undefined) return unconfirmed(problem, notRepeated);
+  const repeated = 'when it was repeated in real time';
+  const rerun = { ...problem, inRealTime: end.outcome };
+  if (end.outcome !== 'failed')
+    return unconfirmed(rerun, `it ${end.outcome === 'passed' ? 'passed' : 'had no result'} ${repeated}`);
+  // A test that fails at once has not waited for anything.
+  const load = meter.lap();
+  if (end.kind !== 'safety' && load.ms >= shortestWaitMs && wasOverloaded(load))
+    return unconfirmed({ ...problem, inRealTime: 'overloaded' }, `the machine was overloaded ${repeated}`);
+  return { ...rerun, ...(problem.outcome !== 'failed' && end), control: `it also failed ${repeated}` };
+}
+
+const shortestWaitMs = 1_000;
+
+function unconfirmed(problem: JudgedProblem, control: string): JudgedProblem {
+  return { ...problem, outcome: 'inconclusive', control };
+}

@@ -1,0 +1,72 @@
+/** Gives each of the course's tests a result for a grade. Unlike the stage, it does not search further seeds. */
+import { runTest, type RunOptions, type TestProgram } from '../../raftgo/go-test/run-test.ts';
+import type { Problem } from '../../raftgo/go-test/search-seeds.ts';
+import { inParallel } from '../../../support/in-parallel.ts';
+import { interrupted, type StageContext } from '../../../stages/stage.ts';
+import { confirmInRealTime, isCertain, type JudgedProblem } from './confirm-failure.ts';
+import type { TestPrograms } from './test-programs.ts';
+
+/** With these options, `courseTestsStage` repeats the runs that decide a grade. */
+export const gradedRuns = { firstSeed: 1, seeds: 1, stalls: false, timeMs: Infinity } as const;
+
+/** In real time the tests mostly sleep, so this many run at once. */
+const sleepersMax = 6;
+
+/** Returns the problem of each test that did not pass. In virtual time, one run decides. */
+export async function decideTests(
+  programs: TestPrograms,
+  program: TestProgram,
+  tests: readonly string[],
+  onProgress: StageContext['onProgress'],
+): Promise<JudgedProblem[]> {
+  const { runOptions } = programs;
+  const width = program.clock === 'real' && programs.allowsParallelRuns ? sleepersMax : 1;
+  const problems: Problem[] = [];
+  await inParallel(tests, width, async (test) => {
+    onProgress?.(`${test}, ${tests.indexOf(test) + 1} of ${tests.length}`);
+    const problem = await problemOf(program, test, runOptions);
+    if (problem !== undefined) problems.push(problem);
+  });
+  if (program.clock === 'virtual') return problems;
+  const open = problems.filter((problem) => !isCertain(problem, program, gradedRuns.stalls));
+  const repeated = await togetherOrAlone(open, width, (problem) => {
+    onProgress?.(`repeating ${problem.test} in real time`);
+    return confirmInRealTime(problem, { programs, signal: runOptions.signal });
+  });
+  return problems
+    .map((problem): JudgedProblem => repeated.get(problem) ?? problem)
+    .filter(({ inRealTime }) => inRealTime !== 'passed');
+}
+
+/** The tests of a Raft that spins overload the machine when they run together, so those are repeated alone. */
+export async function togetherOrAlone<Test, Result extends Pick<JudgedProblem, 'inRealTime'>>(
+  tests: readonly Test[],
+  width: number,
+  run: (test: Test) => Promise<Result>,
+): Promise<Map<Test, Result>> {
+  const results = new Map<Test, Result>();
+  await inParallel(tests, width, async (test) => {
+    results.set(test, await run(test));
+  });
+  if (Math.min(width, tests.length) === 1) return results;
+  for (const test of tests.filter((each) => results.get(each)?.inRealTime === 'overloaded')) {
+    const alone = await run(test);
+    // Something else keeps the machine busy.
+    if (alone.inRealTime === 'overloaded') break;
+    results.set(test, alone);
+  }
+  return results;
+}
+
+async function problemOf(
+  program: TestProgram,
+  test: string,
+  options: RunOptions,
+): Promise<Problem | undefined> {
+  const { firstSeed: seed, stalls } = gradedRuns;
+  const end = await runTest(program, test, seed, { ...options, stalls });
+  if (end === undefined) throw interrupted(`during ${test}`);
+  if (end.outcome === 'skipped')
+    return { test, outcome: 'inconclusive', reason: 'the test called t.Skip', seeds: [seed] };
+  return end.outcome === 'passed' ? undefined : { test, ...end, seeds: [seed] };
+}

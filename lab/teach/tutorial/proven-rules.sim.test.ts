@@ -1,0 +1,79 @@
+/** A checkpoint names a rule only if the evidence proves it, and shows where the node first went wrong. */
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { describeRule } from '../../check/rules/rules.ts';
+import { threadGuest } from '../web/runtime/testing/thread-guest.ts';
+import { readSteps, stepsNamed } from './steps.ts';
+import { firstUnmet } from './testing/first-unmet.ts';
+import { edited, writeSolution } from './testing/solution.ts';
+
+const steps = await readSteps();
+
+async function screenOf(id: string, check: string, [from, to]: readonly [string, string]) {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-proven-'));
+  const { source } = await writeSolution('typescript', folder.path, id);
+  const only = stepsNamed(id, steps).map((step) => ({
+    ...step,
+    api: step.api.filter(({ name }) => name === check),
+    cases: step.cases.filter(({ name }) => name === check),
+  }));
+  const unmet = await firstUnmet(threadGuest(edited(source, from, to)), only);
+  expect(unmet).toMatchObject({ check });
+  const { facts = [], links = [], steps: events = [] } = unmet?.screen ?? {};
+  return { events, rows: new Map([...facts, ...links]) };
+}
+
+const truncation = 'this.position(index), Infinity';
+const slips = {
+  keepsVote: ['this.votedFor = null;', ''],
+  refusesEqualLog: ['Index < this.lastIndex()', 'Index <= this.lastIndex()'],
+  truncatesTooFew: [truncation, 'this.position(index) + 1, Infinity'],
+  truncatesTooMany: [truncation, 'this.position(index) - Number(index <= this.lastIndex()), Infinity'],
+  misreportsLog: ['lastLogTerm: this.', 'lastLogTerm: 0 * this.'],
+  neverCampaigns: ['this.startElection();', ''],
+  neverLeads: ['this.becomeLeader();', '{}'],
+  neverCommits: ['this.matchIndex.set(peer, index);', ''],
+  neverResponds: ['client?.respond(result);', ''],
+  forgetsLog: ['this.log.push(...record.entries);', ''],
+  ignoresHigherTerm: ['this.observeTerm(response.term);', ''],
+} as const;
+
+test.each([
+  ['refusesEqualLog', '2.4', 'shorter-log-loses', 'votes-for-newer-logs'],
+  ['truncatesTooMany', '2.2', 'late-acknowledgement-commits-nothing', 'truncates-conflicts-only'],
+  ['neverCampaigns', '1.1', 'one-leader', 'voters-campaign'],
+  ['neverLeads', '1.1', 'one-leader', 'leader-serves'],
+  ['neverCommits', '2.1', 'reads-what-was-written', 'commits-what-quorum-holds'],
+  ['forgetsLog', '3.1', 'restart-keeps-data', 'log-remembered'],
+  ['neverResponds', '2.1', 'minority-does-not-matter', 'clients-answered'],
+] as const)('%s at step %s: %s proves the rule %s', async (slip, step, check, rule) => {
+  expect((await screenOf(step, check, slips[slip])).rows.get('rule')).toBe(describeRule(rule));
+});
+
+test.each([
+  ['keepsVote', '1.2', 'one-vote'],
+  ['misreportsLog', '2.2', 'late-append-deletes-nothing'],
+  ['truncatesTooFew', '2.2', 'commits-known-entries-only'],
+  ['truncatesTooFew', '2.2', 'late-acknowledgement-commits-nothing'],
+  ['truncatesTooFew', '2.4', 'candidate-tells-its-log'],
+] as const)('%s at step %s: %s names no rule and no other step', async (slip, step, check) => {
+  const { rows } = await screenOf(step, check, slips[slip]);
+  expect(['test', 'rule', 'taught in'].filter((label) => rows.has(label))).toEqual(['test']);
+});
+
+test.each([
+  ['keepsVote', '1.2', 'one-vote', 'term 30, no vote'],
+  ['truncatesTooMany', '2.2', 'late-acknowledgement-commits-nothing', 'RequestVote term 21,'],
+  ['ignoresHigherTerm', '1.3', 'refusals-tell-the-term', 'still waiting'],
+] as const)('%s at step %s: %s leaves out the repetitions', async (slip, step, check, last) => {
+  const { events } = await screenOf(step, check, slips[slip]);
+  expect(
+    events
+      .slice(-2)
+      .map(({ text }) => text)
+      .join(),
+  ).toContain(last);
+  expect(parseFloat(events.at(-2)?.label ?? '')).toBeLessThan(3);
+});

@@ -1,0 +1,255 @@
+/** Decides which checkpoints `verify` runs, and which step the student works on next. */
+import type { FailureScreen } from '../../results/report/failure-screen.ts';
+import type { Progress } from '../../stages/progress.ts';
+import { asRequired, countOf, exitCodeOf, isUnmet, outcomeOf, skippedStage } from '../../stages/result.ts';
+import { selectionOf, type Selection } from '../../stages/selection/selection.ts';
+import type { Stage } from '../../stages/stage.ts';
+import type { CheckpointResult, Checkpoints } from './checkpoint.ts';
+import { labEndSelection, simulatedPart } from './lab-end.ts';
+import { partsOf, type Part } from './parts.ts';
+import { stepSelection, type Step } from './steps.ts';
+import { stopScreen, type Stop } from './stop-screen.ts';
+import { failureOf, stepListing } from './teaching-step.ts';
+
+/** The stages of one call. Each is chosen when the one before it has ended. */
+export class StepStages {
+  readonly #steps: readonly Step[];
+  readonly #checkpoints: Checkpoints;
+  /** Starters of earlier releases run in real time. */
+  readonly #isVirtual: boolean;
+  readonly #results = new Map<Step, CheckpointResult>();
+  #stop: Stop | undefined;
+  /** The steps whose parts do not apply to the node's design. */
+  readonly #withoutParts = new Set<Step>();
+
+  constructor(steps: readonly Step[], checkpoints: Checkpoints) {
+    this.#steps = steps;
+    this.#checkpoints = checkpoints;
+    this.#isVirtual = checkpoints.clockFor({ kind: 'case' }) === 'virtual';
+  }
+
+  /** The step that did not pass. */
+  get next(): Step | undefined {
+    return this.#stop?.step;
+  }
+
+  /** The part of that step that did not pass. */
+  get nextPart(): Part | undefined {
+    return this.#stop?.part;
+  }
+
+  /** The result that stopped the call, or else that of the last step. */
+  get lastResult(): CheckpointResult | undefined {
+    return this.#stop?.result ?? [...this.#results.values()].at(-1);
+  }
+
+  /** Runs the given steps until one does not pass. */
+  *only(selected: readonly Step[]): Generator<Stage[]> {
+    for (const step of selected) {
+      if (this.#stop === undefined) yield [this.#stageOf(step)];
+      if (this.#endsLab(step)) yield [this.#labEnd(step, selected)];
+    }
+  }
+
+  /** Runs the steps that are left until one does not pass. The last step is always left, so that something runs. */
+  async *resume(progress: Progress): AsyncGenerator<Stage[]> {
+    const { outcomes } = progress;
+    const left = this.#steps.filter((step) => !outcomes.has(step.id) || step === this.#steps.at(-1));
+    // A step that could not run on this machine or design must not delay every call.
+    const skipped = this.#steps.filter(({ id }) => outcomes.get(id) === 'skipped');
+    for (const step of new Set([...left, ...skipped])) {
+      yield* this.#partsAndCheckpoint(step);
+      const result = this.#results.get(step);
+      if (result === undefined) return;
+      const earlier = this.#steps
+        .slice(0, this.#steps.indexOf(step))
+        .filter((each) => !this.#results.has(each) && each.api.length + each.cases.length > 0);
+      if (earlier.length > 0 && this.#needsRecheck(step, result)) yield [this.#recheck(earlier, step)];
+      if (this.#endsLab(step)) yield [this.#labEnd(step, this.#steps)];
+      // After a regression, the current step is left too, so that the earlier ones are checked again.
+      if (this.#stop === undefined)
+        outcomes.set(step.id, outcomeOf(result) === 'passed' ? 'passed' : 'skipped');
+      else if (this.#stop.result.hasCrashed !== true) outcomes.delete(this.#stop.step.id);
+      await progress.save();
+      if (this.#stop !== undefined) return;
+    }
+  }
+
+  *#partsAndCheckpoint(step: Step): Generator<Stage[]> {
+    for (const part of this.#isVirtual ? partsOf(step) : []) {
+      yield [this.#partStage(step, part)];
+      if (this.#stop !== undefined) return;
+      if (this.#withoutParts.has(step)) break;
+    }
+    yield [this.#stageOf(step)];
+  }
+
+  /** In real time, the earlier steps take too long for every call. */
+  #needsRecheck(step: Step, result: CheckpointResult): boolean {
+    if (this.#isVirtual) return result.hasCrashed !== true;
+    return isUnmet(result) ? exitCodeOf(result) === 3 && result.lacks === undefined : step.endsLab;
+  }
+
+  #endsLab(step: Step): boolean {
+    const result = this.#results.get(step);
+    const hasPassed = this.#stop === undefined && result !== undefined && outcomeOf(result) === 'passed';
+    return hasPassed && step.endsLab && this.#isVirtual;
+  }
+
+  /** Returns the screen of the step to work on, with links to the tutorial. Undefined if none has stopped the call. */
+  explain(): FailureScreen | undefined {
+    // After a regression, the student has also read steps beyond the one that fails.
+    const reached = this.#steps.findLast((each) => this.#results.has(each));
+    return this.#stop && stopScreen(this.#steps, this.#stop, reached);
+  }
+
+  #stageOf(step: Step): Stage {
+    return {
+      name: `step ${step.id}`,
+      run: async (context) => {
+        context.onProgress?.(step.title);
+        const ran = await this.#checkpoints.run(context, await this.#selectionOf(step));
+        const result = step.optional && ran.lacks === 'feature' ? leftOut(step) : asRequired(ran);
+        this.#results.set(step, result);
+        if (isUnmet(result)) this.#stop = { step, result };
+        return { ...result, summary: step.title + describeWaived(result) };
+      },
+    };
+  }
+
+  /** A part follows the tutorial's design. So it stops only a node that also fails the step's API checks. */
+  #partStage(step: Step, part: Part): Stage {
+    const name = `part ${part.id}`;
+    return {
+      name,
+      run: async (context) => {
+        context.onProgress?.(part.title);
+        const ran = await this.#checkpoints.run(
+          context,
+          selectionOf({ cases: [part.testCase], needs: ['rpc'] }),
+        );
+        if (outcomeOf(ran) === 'passed') return { ...ran, summary: part.title };
+        if (isUnmet(ran)) {
+          const result = asPart(ran);
+          this.#results.set(step, result);
+          this.#stop = { step, part: result.hasCrashed === true ? undefined : part, result };
+          // An observer can explain the part now. The API checks take much longer to fail.
+          context.onProgress?.(part.title);
+          if (
+            result.blocks === true ||
+            isUnmet(await this.#checkpoints.run(context, selectionOf({ api: step.api })))
+          )
+            return { ...result, summary: part.title };
+        }
+        this.#stop = undefined;
+        this.#withoutParts.add(step);
+        return skippedStage(name, 'feature', {
+          reason: isUnmet(ran)
+            ? 'your cluster works without this part'
+            : 'its test case cannot judge your node',
+          remedy: `The checkpoint of step ${step.id} decides.`,
+        });
+      },
+    };
+  }
+
+  async #selectionOf(step: Step): Promise<Selection> {
+    return this.#isVirtual ? simulatedPart(step) : await stepSelection(step);
+  }
+
+  /** Runs the API checks and test cases of earlier steps in one pool. Their plans would take too long. */
+  #recheck(earlier: readonly Step[], current: Step): Stage {
+    return {
+      name: 'earlier steps',
+      isVirtual: this.#isVirtual,
+      run: async (context) => {
+        const stop = this.#stop;
+        // The reports of the current step's failure must stay.
+        const out = stop === undefined ? context.out : `${context.out}/earlier-steps`;
+        const selections = await Promise.all(earlier.map((step) => this.#selectionOf(step)));
+        const result = await this.#checkpoints.run({ ...context, out }, pooled(selections));
+        for (const step of earlier) this.#results.set(step, result);
+        const verb = earlier.length === 1 ? 'passes' : 'pass';
+        if (!isUnmet(result))
+          return {
+            ...result,
+            summary: `${describeSteps(earlier, this.#steps)} still ${verb}${describeWaived(result)}`,
+          };
+        // An exception is about the line that threw it, and not about the step whose test got there first.
+        if (result.hasCrashed === true) {
+          this.#stop = { step: current, result };
+          return { ...result, summary: 'your node stopped with an error' };
+        }
+        const step = stepListing(earlier, failureOf(result).name);
+        if (step !== undefined || stop === undefined) this.#stop = { step: step ?? current, result };
+        return step === undefined ? result : { ...result, summary: `step ${step.id} no longer passes` };
+      },
+    };
+  }
+
+  /** Searches seeds, and then runs what needs real sockets and disks. */
+  #labEnd(step: Step, steps: readonly Step[]): Stage {
+    return {
+      name: `lab ${step.lab}`,
+      run: async (context) => {
+        const search =
+          step.search && (await this.#checkpoints.run(context, selectionOf({ search: step.search })));
+        const hasRealHost = this.#checkpoints.clockFor({ kind: 'api', isEndToEnd: true }) !== undefined;
+        const real =
+          !hasRealHost || (search !== undefined && isUnmet(search))
+            ? undefined
+            : await this.#checkpoints.run(context, await labEndSelection(step, steps));
+        const results = [search, real].filter((result) => result !== undefined);
+        const result = {
+          summary: '',
+          evidence: undefined,
+          ...results.at(-1),
+          checks: results.flatMap(({ checks }) => checks),
+        };
+        const listing = result.hasCrashed === true ? undefined : stepListing(steps, failureOf(result).name);
+        if (isUnmet(result)) this.#stop = { step: listing ?? step, result };
+        const seeds = `${countOf(step.search?.seeds ?? 0, 'seed')} in virtual time`;
+        if (real === undefined) return { ...result, summary: seeds };
+        return {
+          ...result,
+          summary: `${seeds}, and ${outcomeOf(real) === 'skipped' ? 'no' : 'a'} real cluster`,
+        };
+      },
+    };
+  }
+}
+
+function pooled(selections: readonly Selection[]): Selection {
+  const all = <T>(of: (selection: Selection) => readonly T[]): T[] => [...new Set(selections.flatMap(of))];
+  return {
+    api: all(({ api }) => api),
+    cases: all(({ cases }) => cases),
+    needs: all(({ needs }) => needs),
+    plans: [],
+  };
+}
+
+/** Removes the events, which are mostly polls of the status, and all that treats the part as a recommendation. */
+function asPart(result: CheckpointResult): CheckpointResult {
+  if (result.screen?.verdict !== 'unfinished') return result;
+  return { ...result, screen: { ...result.screen, steps: [], notes: [] }, recommendation: undefined };
+}
+
+function describeWaived({ waived }: CheckpointResult): string {
+  return waived === undefined ? '' : ` (waived: ${waived.join(', ')})`;
+}
+
+function leftOut({ id, needs, link }: Step): CheckpointResult {
+  return skippedStage(`step ${id}`, 'feature', {
+    reason: 'this step is optional',
+    remedy: `To start it, read ${link}. It needs the features ${needs.join(', ')}.`,
+  });
+}
+
+/** Names some of the steps briefly: "1.1 to 2.3, 2.5". */
+export function describeSteps(some: readonly Step[], all: readonly Step[]): string {
+  const ranges = Map.groupBy(some, (step, at) => all.indexOf(step) - at);
+  return [...ranges.values()]
+    .map((range) => [...new Set([range[0]?.id, range.at(-1)?.id])].join(' to '))
+    .join(', ');
+}

@@ -1,0 +1,24 @@
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { labRoot } from '../../../support/lab-root.ts';
+import type { Language } from '../runtime/languages.ts';
+import type { Solution, StepInfo } from './content.ts';
+
+/** Returns none in an instructor's copy of the repository that has no `examples/solved`. */
+export async function readSolutions(
+  language: Language,
+  steps: readonly Pick<StepInfo, 'id' | 'parts'>[],
+): Promise<Solution[]> {
+  const folder = join(labRoot, 'examples/solved', language);
+  if (!existsSync(folder)) return [];
+  const names = steps.flatMap(({ id, parts }) =>
+    parts.length === 0 ? id : parts.map((part) => `parts/${part}`),
+  );
+  return Promise.all(
+    names.map(async (name) => ({
+      id: basename(name),
+      patch: await readFile(join(folder, `${name}.patch`), 'utf8'),
+    })),
+  );
+}
