@@ -1,7 +1,7 @@
 /**
  * Checks that the deprecated names in the library and the Jest API behave like their replacements. The tests
  * look them up by string, because the linter rejects direct uses. Deprecated flags and make targets are
- * tested in `lab/cli/aliases.test.ts`.
+ * tested in `lab/cli/__tests__/aliases.test.ts`.
  */
 import { expect, jest, test } from '@jest/globals';
 import * as lab from '../lab/index.ts';

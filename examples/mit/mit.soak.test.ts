@@ -14,7 +14,7 @@ import {
   describeBugs,
   foundBySuite,
   foundByRun,
-} from '../testing/mit-tests.ts';
+} from '../__tests__/testing/mit-tests.ts';
 
 // The skeletons differ in how they persist state and deliver snapshots, so only the latest runs all test cases.
 for (const year of skeletonYears)

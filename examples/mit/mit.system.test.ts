@@ -5,7 +5,7 @@
 import { expect, test } from '@jest/globals';
 import { bugs } from './bugs.ts';
 import { skeletonYears } from './write-solution.ts';
-import { testSkeleton, describeBugs, foundBySuite, foundByRun } from '../testing/mit-tests.ts';
+import { testSkeleton, describeBugs, foundBySuite, foundByRun } from '../__tests__/testing/mit-tests.ts';
 
 for (const year of skeletonYears.slice(-1)) testSkeleton(year, ['--only', '7'], 10);
 

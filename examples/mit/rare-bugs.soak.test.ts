@@ -4,7 +4,7 @@
  */
 import { expect, test } from '@jest/globals';
 import { directory } from '../../lab/cli/testdata/command-line.ts';
-import { describeWithGo, search } from '../testing/rare-bugs.ts';
+import { describeWithGo, search } from '../__tests__/testing/rare-bugs.ts';
 import { rareBugs, type RareBugName } from './bugs.ts';
 
 describeWithGo('a rare bug', () => {

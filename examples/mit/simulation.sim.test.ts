@@ -14,7 +14,7 @@ import { loadGoProgram, type GoProgram } from '../../lab/teach/sim/go/go-program
 import { simulateProgram } from '../../lab/teach/sim/program/simulate-program.ts';
 import { coursePlanLimits } from '../../lab/teach/sim/simulator/go-simulator.ts';
 import { testProgram } from '../../lab/teach/sim/simulator/program-cases.ts';
-import { describeWithGo, search, seedsMax } from '../testing/rare-bugs.ts';
+import { describeWithGo, search, seedsMax } from '../__tests__/testing/rare-bugs.ts';
 import { leadsToLine } from './bugs.ts';
 import { writeSolution } from './write-solution.ts';
 

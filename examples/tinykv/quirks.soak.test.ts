@@ -1,7 +1,7 @@
 /** TinyKV with each quirk. */
 import { describe, expect } from '@jest/globals';
 import { runConformanceTests } from '../../lab/jest/index.ts';
-import { testWithGo, changed } from '../testing/tinykv-tests.ts';
+import { testWithGo, changed } from '../__tests__/testing/tinykv-tests.ts';
 
 /**
  * Unusual but legal behaviours that the lab must not report as bugs. Each entry has a name, a text in

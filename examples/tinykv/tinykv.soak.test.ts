@@ -16,7 +16,7 @@ import {
   runSuite,
   testConformance,
   testWithGo,
-} from '../testing/tinykv-tests.ts';
+} from '../__tests__/testing/tinykv-tests.ts';
 
 const testWithSimulator = hasSimulator ? test : test.skip;
 

@@ -1,4 +1,4 @@
-/** `lab/sim/variants.sim.test.ts` tests the other variants, in whole clusters. */
+/** `lab/sim/__tests__/variants.sim.test.ts` tests the other variants, in whole clusters. */
 import { expect, test } from '@jest/globals';
 import { votersOnly } from '../core/configuration.ts';
 import type { Entry } from '../core/entry.ts';

@@ -1,0 +1,205 @@
+/** The sample service on hashicorp/raft, and what CI tests on other nodes, repeated on etcd. */
+import { spawnSync } from 'node:child_process';
+import { cpSync, readFileSync, writeFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from '@jest/globals';
+import type { Comparison } from '../../lab/check/expected/expected-failures.ts';
+import { retryIf, retryTest } from '../../lab/support/testing/retry-test.ts';
+import { testWith } from '../../lab/support/testing/test-with.ts';
+import {
+  root,
+  ownApi,
+  store,
+  attemptsMax,
+  build,
+  testEtcdConformance,
+  type StoredResult,
+} from './testing/own-api-tests.ts';
+
+function runLab(...args: readonly string[]) {
+  return spawnSync(join(root, 'raft-lab'), ['test', '--cluster', 'process', '--out', store, ...args], {
+    cwd: ownApi,
+    encoding: 'utf8',
+  });
+}
+
+const inconclusive = 3;
+
+/** Like `runLab`, but retries if the run is inconclusive, which can happen on an overloaded machine. */
+function runUntilConclusive(...args: readonly string[]) {
+  return retryTest(attemptsMax, () => {
+    const exit = runLab(...args);
+    retryIf(exit.status === inconclusive, `inconclusive\n${exit.stdout}`);
+    return exit;
+  });
+}
+
+/** Returns the names of the properties with this verdict in the output of `--json`. */
+function propertiesWith(verdict: string, json: string): string[] {
+  const { properties } = JSON.parse(json) as {
+    readonly properties: readonly { readonly name: string; readonly verdict: string }[];
+  };
+  return properties.filter((property) => property.verdict === verdict).map(({ name }) => name);
+}
+
+const accept = ['--expected-failures', 'expected-failures.yaml'];
+
+/** Returns the exit code of the lab, and its comparison with the example's expected failures. */
+function compared(command: string, service: string, ...more: readonly string[]) {
+  const args = [
+    command,
+    '--adapter',
+    './adapter.ts',
+    '--cmd',
+    service,
+    '--out',
+    store,
+    '--json',
+    ...accept,
+    ...more,
+  ];
+  const { status, stdout } = spawnSync(join(root, 'raft-lab'), args, {
+    cwd: ownApi,
+    encoding: 'utf8',
+    maxBuffer: Infinity,
+  });
+  const { expectedFailures, answers = [] } = JSON.parse(stdout) as {
+    readonly expectedFailures: Comparison;
+    readonly answers?: readonly StoredResult[];
+  };
+  const passed = answers.filter(({ outcome }) => outcome === 'kept').length;
+  return {
+    status,
+    ...expectedFailures,
+    passed,
+    wasOverloaded: answers.some(({ wasBusy }) => wasBusy === true),
+  };
+}
+
+const shortRun = [
+  '--cluster',
+  'process',
+  '--nodes',
+  '3',
+  '--time',
+  '15',
+  '--nemesis',
+  'partition',
+  '--no-shrink',
+];
+
+testWith('go')('the sample service has only the expected failures of its library', async () => {
+  const service = join(store, 'service');
+  build(ownApi, service);
+  const suite = compared('rules', service);
+  // On an overloaded machine, the library can lose its lease, which makes a test case inconclusive.
+  expect(suite).toMatchObject({ status: suite.wasOverloaded ? inconclusive : 0, unexpected: [] });
+  expect(suite.expected.length).toBeGreaterThan(0);
+  expect(suite.passed).toBeGreaterThan(100);
+  const run = await retryTest(attemptsMax, () => {
+    const result = compared('test', service, ...shortRun);
+    retryIf(result.status === inconclusive, 'inconclusive');
+    return result;
+  });
+  expect(run).toMatchObject({ status: 0, unexpected: [] });
+});
+
+testWith('go')('the expected failures do not hide a bug in the service', () => {
+  // The bug: every node serves reads from its own state, without the log.
+  const source = join(store, 'buggy-source');
+  cpSync(ownApi, source, { recursive: true });
+  const api = readFileSync(join(ownApi, 'api.go'), 'utf8');
+  const throughLog = 'a.respond(writer, command{Do: "get", Key: key})';
+  const local = `if value := a.store.Apply(&raft.Log{Data: []byte(\`{"Do":"get","Key":"\` + key + \`"}\`)}).(result).Value; value != nil {
+    io.WriteString(writer, *value)
+  } else {
+    http.NotFound(writer, request)
+  }`;
+  expect(api).toContain(throughLog);
+  writeFileSync(join(source, 'api.go'), api.replace(throughLog, local));
+  const service = join(store, 'buggy-service');
+  build(source, service);
+  expect(compared('rules', service, '--only', 'reads-need-round')).toMatchObject({
+    status: 1,
+    unexpected: expect.arrayContaining([expect.objectContaining({ rule: 'reads-need-round' })]),
+  });
+  expect(compared('test', service, ...shortRun)).toMatchObject({
+    status: 1,
+    unexpected: expect.arrayContaining([expect.objectContaining({ property: 'linearizable' })]),
+  });
+});
+
+testWith('etcd')('etcd passes a run with partitions and membership changes', async () => {
+  const { status, stdout } = await runUntilConclusive(
+    '--json',
+    '--adapter',
+    'etcd',
+    '--cmd',
+    'etcd',
+    '--nodes',
+    '3',
+    '--time',
+    '20',
+    '--nemesis',
+    'partition,membership',
+    '--seed',
+    '4',
+  );
+  expect({ status, stdout }).toMatchObject({ status: 0 });
+  expect(propertiesWith('pass', stdout)).toEqual(
+    expect.arrayContaining(['linearizable', 'messages', 'membership']),
+  );
+});
+
+testWith('etcd')('the serializable reads of etcd are stale', () => {
+  const { status, stdout } = runLab(
+    '--json',
+    '--adapter',
+    '../released/etcd/serializable.ts',
+    '--cmd',
+    'etcd',
+    '--plan',
+    '../released/etcd/cut-off.yaml',
+  );
+  expect({ status, stdout }).toMatchObject({ status: 1 });
+  expect(propertiesWith('fail', stdout)).toContain('linearizable');
+});
+
+testEtcdConformance([], 100);
+
+testWith('go')('the sample service passes its partition test', () => {
+  const service = join(ownApi, 'service');
+  build(ownApi, service);
+  const jest = join(root, 'node_modules/jest/bin/jest.js');
+  const args = [
+    '--config',
+    join(root, 'jest.config.mjs'),
+    '--testPathIgnorePatterns',
+    '/node_modules/',
+    '--runTestsByPath',
+  ];
+  const { status, stderr } = spawnSync(
+    process.execPath,
+    [...process.execArgv, jest, ...args, join(ownApi, 'partition.test.ts')],
+    {
+      cwd: ownApi,
+      encoding: 'utf8',
+    },
+  );
+  rmSync(service);
+  expect({ status, stderr }).toMatchObject({ status: 0 });
+});
+
+testWith('go')('the reproducer in the docs shows a bug of hashicorp/raft', () => {
+  const service = join(store, 'service');
+  build(ownApi, service);
+  const page = readFileSync(join(root, 'docs/reference/reproducers.md'), 'utf8');
+  const [reproducer = ''] = /^{[^`]*"behind"[^`]*^}/m.exec(page) ?? [];
+  const file = join(store, 'stuck.json');
+  writeFileSync(file, reproducer);
+  const args = ['replay', file, '--adapter', './adapter.ts', '--cmd', service];
+  expect(spawnSync(join(root, 'raft-lab'), args, { cwd: ownApi, encoding: 'utf8' })).toMatchObject({
+    status: 2,
+    stdout: expect.stringMatching(/^FAIL [^]*\bn1\b[^]*\bentry\s+\d+/m),
+  });
+});

@@ -1,0 +1,53 @@
+/** Grades a variation of the sample solution for MIT's course. The soak test has others, also in real time. */
+import { readFile } from 'node:fs/promises';
+import { expect, test } from '@jest/globals';
+import { writeSolution } from '../../../examples/mit/write-solution.ts';
+import { readGradedFolder } from '../../teach/grade/merge/gather.ts';
+import { describeWith } from '../../support/testing/test-with.ts';
+import { raftLab } from '../testdata/command-line.ts';
+import { at } from '../testdata/grade-course-tests.ts';
+import { writeService } from '../../../examples/mit/services/write-service.ts';
+import { faultOfLayer } from '../../sim/counterexamples/layer.ts';
+
+describeWith('go')('with Go', () => {
+  test('a counterexample leads the grade and verify, and its command and its file repeat it', async () => {
+    await writeSolution(at('forgets'), { bug: 'vote-not-saved' });
+    expect(await raftLab(['grade', 'forgets', '--single', '--part', '3c', '--out', 'by-harm'])).toMatchObject(
+      { exitCode: 0 },
+    );
+    const { jobs } = await readGradedFolder(at('by-harm'), () => undefined);
+    expect(jobs.map(({ job }) => job)).toEqual(['prepare', 'counterexamples', 'rules', 'aimed']);
+    const { score, output } = JSON.parse(
+      await readFile(at('by-harm/submissions/forgets/results.json'), 'utf8'),
+    ) as { score: number; output: string };
+    expect(score).toBe(16);
+    expect(output).toMatch(/counterexample: [^]*restarts[^]*also check: [^]*election\.go:\d+/);
+    const [, headline, command = ''] = /seen: (.*)\n +replay: raft-lab (.*)/.exec(output) ?? [];
+
+    const file = 'by-harm/submissions/forgets/scenarios/persistence-granted-vote/failed.scenario';
+    for (const args of [command.split(' '), ['verify', 'forgets', '--part', '3c'], ['replay', file]]) {
+      const { exitCode, stdout } = await raftLab([...args, '--json']);
+      expect([exitCode, JSON.parse(stdout)]).toMatchObject([1, { failure: { headline } }]);
+    }
+    expect(await raftLab(['replay', file, '--course', 'class/right'])).toMatchObject({ exitCode: 0 });
+  });
+
+  test('a key-value service is graded only by the rubric of its API, and its failure repeats', async () => {
+    await writeService(at('service'), 'kvraft', 'forgets-retries');
+    const grade = (part: string) =>
+      raftLab(['grade', 'service', '--single', '--part', part, '--out', `kv-${part}`]);
+    expect(await grade('4c')).toMatchObject({ exitCode: 3 });
+    expect(await grade('4b')).toMatchObject({ exitCode: 0 });
+    const { score, output } = JSON.parse(
+      await readFile(at('kv-4b/submissions/service/results.json'), 'utf8'),
+    ) as { score: number; output: string };
+    expect(score).toBe(32);
+    expect(output).toContain(faultOfLayer.service);
+    const [, headline, command = ''] = /seen: (.*)\n +replay: raft-lab (.*)/.exec(output) ?? [];
+    const file = 'kv-4b/submissions/service/scenarios/kv-snapshots-retry-after-restart/failed.scenario';
+    for (const args of [command.split(' '), ['replay', file]]) {
+      const { exitCode, stdout } = await raftLab([...args, '--json']);
+      expect([exitCode, JSON.parse(stdout)]).toMatchObject([1, { failure: { headline } }]);
+    }
+  });
+});

@@ -1,0 +1,50 @@
+/** Every way to install the lab, with every version of Node.js. Needs access to an npm registry. */
+import { existsSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from '@jest/globals';
+import {
+  directory,
+  checkout,
+  oldestNode,
+  createCheckout,
+  tarball,
+  sources,
+  describeInstalled,
+  root,
+} from '../testdata/installed-tests.ts';
+import { nodes } from '../testdata/nodes.ts';
+import { succeed, userEnvironment } from '../testdata/user-shell.ts';
+import { expectPlayground } from '../testdata/visit-playground.ts';
+
+beforeAll(() => createCheckout('checker-branch package-branch'));
+
+test('a checkout runs the lab without the tools for tests, checks and the site', async () => {
+  succeed('./raft-lab verify --reference --only one-vote', { cwd: checkout, node: oldestNode });
+  await expectPlayground('./raft-lab', { cwd: checkout, env: userEnvironment(oldestNode) });
+  succeed('make playground', { cwd: checkout, node: oldestNode });
+  const tools = ['jest', '@jest', 'eslint', 'vitepress'];
+  expect(tools.filter((name) => existsSync(join(checkout, 'node_modules', name)))).toEqual([]);
+});
+
+test('the branch "package" installs the same files as the tarball', () => {
+  const cwd = join(directory, 'from-branch');
+  mkdirSync(cwd);
+  succeed(`npm install --prefix . 'git+file://${checkout}#package'`, { cwd });
+  const packed = succeed(`tar -tzf '${tarball('raft-lab')}'`, { cwd })
+    .trim()
+    .split('\n');
+  const isInstalled = (file: string): boolean =>
+    existsSync(join(cwd, file.replace(/^package/, 'node_modules/raft-lab')));
+  expect(packed.filter((file) => !isInstalled(file))).toEqual([]);
+  succeed('npx raft-lab verify --reference --only one-vote', { cwd });
+});
+
+describeInstalled(sources, nodes);
+
+test('installing only the runtime removes no tools', () => {
+  const commands = succeed('make --dry-run --always-make node_modules/.installed-runtime', { cwd: root });
+  const install = commands.split('\n').find((line) => line.startsWith('npm '));
+  const output = succeed(`${install} --dry-run --json`, { cwd: root });
+  // npm lists the planned changes as text before the JSON.
+  expect(JSON.parse(output.slice(output.indexOf('{')))).toMatchObject({ remove: [] });
+});

@@ -1,0 +1,78 @@
+/**
+ * Runs the lab's commands as a non-root user. Power cuts then use the recorder, and must
+ * expose a node that never flushes. Without the recorder, a check that needs a power cut must not pass.
+ */
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { referenceCommand } from '../../hosts/reference-node.ts';
+import { inconclusiveExitCode } from '../exit-codes.ts';
+import { user, rules } from '../testdata/ordinary-user-tests.ts';
+
+const diskSkip = expect.objectContaining({
+  reason: expect.stringContaining('power'),
+  remedy: expect.stringContaining('root'),
+});
+
+// This test comes first, because the recorder must not have been built yet.
+test('without a C compiler, rules skips the test cases that need a power cut, and passes others', async () => {
+  const links =
+    'mkdir ~/bin && ln -s /usr/bin/* ~/bin && ln -sf /usr/local/bin/* ~/bin && rm -f ~/bin/cc ~/bin/gcc ~/bin/clang';
+  expect(await user.run(links)).toMatchObject({ exitCode: 0 });
+  const skipped = {
+    reason: expect.stringContaining('compiler'),
+    remedy: expect.stringContaining('compiler'),
+  };
+  expect(await rules('--mutant never-flushes --only vote-survives-restart', 'PATH=~/bin')).toMatchObject({
+    exitCode: 3,
+    answers: [{ outcome: 'not-asked', skipped }],
+  });
+  expect(await rules('--mutant never-flushes --only one-vote', 'PATH=~/bin')).toMatchObject({
+    exitCode: 0,
+    answers: [{ outcome: 'kept' }],
+  });
+});
+
+test('rules fails a node that never flushes', async () => {
+  expect(await rules('--mutant never-flushes --only log-survives-restart')).toMatchObject({
+    exitCode: 1,
+    answers: [{ outcome: 'broken' }],
+  });
+});
+
+test('verify gives a starter in a read-only folder its first task, and writes nothing there', async () => {
+  await user.run('./raft-lab new typescript mine && chmod a-w mine');
+  const before = readdirSync(join(user.checkout, 'mine'));
+  const verify = 'PATH="$PWD/node_modules/.bin:$PATH" && cd mine && TMPDIR=~ ../raft-lab verify --json';
+  const { exitCode, stdout } = await user.run(verify).finally(() => user.run('chmod u+w mine'));
+  expect(exitCode).toBe(inconclusiveExitCode);
+  expect(JSON.parse(stdout)).toMatchObject({
+    stages: [{ name: 'part 1.1a' }],
+    failure: { verdict: 'unfinished' },
+  });
+  expect(readdirSync(join(user.checkout, 'mine'))).toEqual(before);
+});
+
+test('test fails a node that never flushes', async () => {
+  const { exitCode, stdout } = await user.run(
+    './raft-lab test --cluster process --mutant never-flushes --nodes 3 --rate 100 --seed 1 --time 6 --nemesis power-cut --no-shrink --json',
+  );
+  expect({ exitCode, results: JSON.parse(stdout) as unknown }).toMatchObject({
+    exitCode: 1,
+    results: { verdict: 'fail' },
+  });
+});
+
+test('a node whose file operations the recorder cannot follow neither passes nor fails', async () => {
+  const [node, ...words] = referenceCommand(
+    join(user.checkout, 'node_modules/.bin/node'),
+    join(user.checkout, '.cache/reference-node'),
+    'never-flushes',
+  );
+  const script = `touch "$RAFT_DATA/../moved" && mv "$RAFT_DATA/../moved" "$RAFT_DATA" && exec ${node} ${words.join(' ')}`;
+  writeFileSync(join(user.checkout, 'moves-a-file.sh'), script);
+  expect(await rules("--cmd 'sh moves-a-file.sh' --only log-survives-restart")).toMatchObject({
+    exitCode: 3,
+    answers: [{ outcome: 'not-asked', skipped: diskSkip }],
+  });
+});

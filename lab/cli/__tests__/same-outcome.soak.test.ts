@@ -1,0 +1,92 @@
+/** Every entry point with the other kinds of node, and the evidence of further kinds of lost points. */
+import { readFile, appendFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test, expect } from '@jest/globals';
+import { writeSolution } from '../../../examples/mit/write-solution.ts';
+import { testWith } from '../../support/testing/test-with.ts';
+import { raftLab } from '../testdata/command-line.ts';
+import { LabFixture, outcomeIn } from '../testdata/lab-fixture.ts';
+import { expectSameOutcome, lineOf, rubric, rubricFor, gradedCases } from '../testdata/same-outcome-tests.ts';
+
+testWith('go')('course code', async () => {
+  const lab = await LabFixture.create({ 'rubric.yaml': rubric });
+  const changes = [[' || rf.votedFor != nobody && rf.votedFor != args.CandidateId', '']] as const;
+  const folder = await writeSolution(lab.node, { patches: [{ file: 'election.go', changes }] });
+  await expectSameOutcome(
+    lab,
+    { folder },
+    lineOf(await readFile(join(folder, 'election.go'), 'utf8'), 'rf.votedFor = args.CandidateId'),
+  );
+});
+
+test('the reference node', async () => {
+  // Grading starts a real cluster first. There, a node that votes twice sometimes elects two leaders.
+  const mutant = 'compares-logs-by-length';
+  const bug = { testCase: 'newer-last-term-wins', rule: 'votes-for-newer-logs' };
+  const lab = await LabFixture.create({
+    'rubric.yaml': rubricFor(bug),
+    'node/raft-lab.json': { name: 'Mutant', mutant },
+  });
+  await expectSameOutcome(lab, { mutant }, undefined, [], bug);
+});
+
+test('a step that loses points for advice, or for a missing feature, has evidence that is no pass', async () => {
+  const lab = await LabFixture.create();
+  await lab.writeStarter('4.1');
+  expect(await lab.grade('--step', '4.2,6.1')).toMatchObject({ score: 0, replays: [3, 3] });
+  expect(await lab.read(`${gradedCases}/summary.md`)).toMatch(/^## UNDECIDED/);
+  expect(await lab.read(`${gradedCases}/rules.html`)).toContain('leader-without-majority-steps-down');
+  expect(outcomeIn(await lab.read(`${gradedCases}/rules.json`)).exitCode).toBe(3);
+});
+
+test("a starter's plan is simulated in the lab's plumbing, and a loss after a replaced edit is marked", async () => {
+  const plan = join(import.meta.dirname, '../../teach/grade/rubric/default/power-cut.yaml');
+  const part = {
+    name: 'raft',
+    says: 'Raft.',
+    items: [{ name: 'cut', points: 1, says: 'Flushes.', plan, seeds: [1] }],
+  };
+  const lab = await LabFixture.create({ 'rubric.yaml': { ...rubric, parts: [part] } });
+  await lab.writeStarter(
+    '4.4',
+    'self.journal = Journal()',
+    'self.journal = Journal()\n        self.journal.flush = lambda: None',
+  );
+  await appendFile(join(lab.node, 'simulation/node.py'), 'del SimulatedJournal.append\n');
+  expect(await lab.grade('--rubric', 'rubric.yaml')).toMatchObject({ score: 0, replays: [1] });
+  expect(JSON.parse(await lab.read('graded/submissions/node/runs/raft-cut-1/node.json'))).toHaveProperty(
+    'simulated',
+  );
+  expect(await lab.read('graded/grades.csv')).toMatch(/,needed,.*simulation\/node\.py/);
+});
+
+test('an advisory test case does not excuse a leader without a majority', async () => {
+  const lab = await LabFixture.create();
+  await lab.writeStarter(
+    '1.4',
+    'self.voted_for = None\n            self.become_follower()',
+    'self.voted_for = None',
+  );
+  const outcome = await lab.run('verify', 'node', '--only', 'deposed-leader-waits');
+  expect(outcome).toMatchObject({ exitCode: 1, rule: 'elected-by-quorum', severity: 'data' });
+  expect(await lab.grade('--step', '1.3')).toMatchObject({
+    score: 0,
+    replays: [1],
+    feedback: expect.not.stringContaining('cap: no failure'),
+  });
+  expect(outcomeIn(await lab.read(`${gradedCases}/rules.json`))).toEqual(outcome);
+});
+
+test('grading a lab runs its search', async () => {
+  const lab = await LabFixture.create();
+  // Only the search runs n2 for several terms.
+  await lab.writeStarter('1.4', '"""Called every 10 ms."""', 'assert ME != "n2" or self.current_term < 5');
+  const line = lineOf(await lab.read('node/raft.py'), 'assert ME');
+  const { score, feedback, replays } = await lab.grade('--step', '1.4');
+  expect(score).toBeLessThan(5);
+  expect(feedback).toContain(`raft.py:${line}`);
+  expect(replays).toEqual([1]);
+  expect((await raftLab(['sim', 'node', '--seeds', '1', '--no-shrink'], lab.cwd)).stdout).toContain(
+    `raft.py:${line}`,
+  );
+});

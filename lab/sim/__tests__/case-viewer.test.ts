@@ -1,0 +1,84 @@
+/** The step-by-step view of test cases that mutants fail in virtual time. */
+import { fileURLToPath } from 'node:url';
+import { expect, test } from '@jest/globals';
+import { build } from 'esbuild';
+import { selectCases } from '../../conformance/cases/all-cases.ts';
+import { caseLandmarks } from '../../conformance/report/case-landmarks.ts';
+import { caseViewerPage } from '../../conformance/report/case-viewer.ts';
+import { toStoredCaseResult } from '../../conformance/runner/stored-result.ts';
+import type { TestResult } from '../../conformance/runner/test-result.ts';
+import { mutantNamed } from '../../support/mutants.ts';
+import { runCasesInVirtualTime } from '../conformance.ts';
+
+async function resultOf(name: string, mutant?: string): Promise<TestResult> {
+  const options = { seed: 1, cases: selectCases(name) };
+  const [result] = await runCasesInVirtualTime(
+    mutant ? { ...options, mutant: mutantNamed(mutant) } : options,
+  );
+  if (result === undefined) throw new Error(`${name} has no result`);
+  return result;
+}
+
+test('the node has only the fields that its messages show, and none after a restart', async () => {
+  const { transcript } = await resultOf('vote-survives-restart', 'forgets-vote');
+  const states = caseLandmarks(transcript).map(({ nodes }) => nodes?.[0]);
+  const restart = states.findIndex((node) => node?.state === 'starting');
+  expect([restart - 1, restart, -1].map((at) => states.at(at)?.fields)).toEqual([
+    { term: 20, vote: 'n2' },
+    {},
+    { term: 20, vote: 'n3' },
+  ]);
+});
+
+test('a fake leader has a log, but an acknowledgement gives the node none', async () => {
+  const { transcript } = await resultOf('late-append-deletes-nothing');
+  const { nodes = [] } = transcript.find(({ topic }) => topic === 'answer') ?? {};
+  expect(nodes.map(({ log }) => log?.map(({ command }) => command))).toEqual([
+    undefined,
+    ['x = one', 'x = two', 'x = three'],
+  ]);
+});
+
+test.each(['follower-led-back', 'write-waits-for-majority', 'commits-known-entries-only'])(
+  'in %s, every response follows a request that has arrived',
+  async (name) => {
+    const { transcript } = await resultOf(name);
+    const unprompted = transcript.filter(
+      (line, at) =>
+        line.kind === 'answer' &&
+        !transcript.slice(0, at).some(({ from, to }) => from === line.to && to === line.from),
+    );
+    expect(unprompted).toEqual([]);
+    expect(transcript.length).toBeGreaterThan(10);
+  },
+);
+
+test('the restart between two votes is a key event', async () => {
+  const { transcript } = await resultOf('vote-survives-restart', 'forgets-vote');
+  const keys = transcript.filter(({ isKey }) => isKey === true);
+  expect(keys.slice(-3).map(({ kind }) => kind)).toEqual(['event', 'call', 'answer']);
+});
+
+test('a stored transcript has no states, and is shown without any', async () => {
+  const result = await resultOf('one-vote', 'votes-twice');
+  const transcript = toStoredCaseResult(result).conversation;
+  expect(caseLandmarks(transcript).flatMap(({ nodes = [] }) => nodes)).toEqual([]);
+  expect(caseViewerPage({ ...result, transcript })).toContain('n1 → n3  term 20, vote granted');
+});
+
+test('apart from its scripts and style sheets, the viewer can be bundled for a browser', async () => {
+  const { errors } = await build({
+    entryPoints: ['../../conformance/report/case-viewer.ts', '../../results/report/run-viewer.ts'].map(
+      (path) => fileURLToPath(new URL(path, import.meta.url)),
+    ),
+    external: ['*-assets.ts'],
+    bundle: true,
+    platform: 'browser',
+    format: 'esm',
+    conditions: ['raft-lab:source'],
+    outdir: 'unused',
+    write: false,
+    logLevel: 'silent',
+  });
+  expect(errors).toEqual([]);
+});

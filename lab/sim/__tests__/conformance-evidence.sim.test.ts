@@ -1,0 +1,125 @@
+/**
+ * Checks that a conformance test case passes only after observing correct behaviour. No test case may pass
+ * for a node that does nothing. Nor may a test case pass if the machine cannot inject the faults that it
+ * needs.
+ */
+import { describe, expect, test } from '@jest/globals';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { withoutDiskFaults } from '../../support/check-outcome.ts';
+import { LabError } from '../../support/lab-error.ts';
+import { mutantNamed } from '../../support/mutants.ts';
+import { exitCodeOfCases } from '../../conformance/runner/suite-result.ts';
+import { needsDiskFaults, type TestCase } from '../../conformance/harness/test-case.ts';
+import { selectCases, casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
+import { withoutRoot } from '../testdata/without-root.ts';
+import {
+  run,
+  namesOf,
+  type Defect,
+  runWithDefect,
+  describeUselessNodes,
+} from '../testdata/conformance-evidence-tests.ts';
+
+const named = (...names: readonly string[]): TestCase[] => names.flatMap((name) => selectCases(name));
+
+describeUselessNodes(casesWithoutCrashPoints.filter((_, at) => at % 4 === 0));
+
+test.each<[string, Defect, readonly string[]]>([
+  [
+    'hangs on a message of an earlier term',
+    { hangsAt: (message, term) => 'term' in message && message.term < term },
+    [
+      'old-leader-refused',
+      'no-vote-for-older-term',
+      'candidate-ignores-earlier-leader',
+      'snapshot-of-old-leader-refused',
+    ],
+  ],
+  [
+    'never votes',
+    { sends: (message) => (message.kind === 'vote' ? { ...message, granted: false } : message) },
+    [
+      ...['vote-waits-for-disk', 'leader-defended', 'pre-vote-for-newer-logs'],
+      ...['candidate-votes-for-itself-only', 'own-vote-remembered-under-a-leader'],
+    ],
+  ],
+  [
+    'acknowledges no entry',
+    { sends: (message) => (message.kind === 'append-ack' && message.matched > 0 ? null : message) },
+    ['acknowledgement-waits-for-disk', 'refused-write-not-acknowledged'],
+  ],
+  [
+    'serves no reads',
+    { rejects: ({ method, path }) => method === 'GET' && path.startsWith('/registers/') },
+    [
+      ...['read-confirms-leadership', 'old-answers-confirm-nothing', 'old-answers-end-with-leadership'],
+      ...['sleeper-reads-nothing-old', 'learners-confirm-nothing', 'no-read-before-own-entry'],
+      'later-reads-wait-for-themselves',
+    ],
+  ],
+  [
+    'rejects every membership change',
+    { rejects: ({ method, path }) => method === 'PUT' && path === '/membership' },
+    ['change-needs-own-entry', 'newcomer-catches-up-first', 'serves-after-successor-left'],
+  ],
+  [
+    'rejects every leadership transfer',
+    { rejects: ({ path }) => path === '/leader' },
+    ['hands-over-whole-log', 'hands-over-to-voter'],
+  ],
+])('a node that %s passes no test case that depends on it', async (_, defect, names) => {
+  const cases = casesWithoutCrashPoints.filter(({ name }) => names.includes(name));
+  expect(cases).toHaveLength(names.length);
+  expect(namesOf(await runWithDefect(cases, defect), 'passed')).toEqual([]);
+});
+
+test('a node that takes no snapshot passes no test case about its own snapshots', async () => {
+  const cases = named(
+    ...['lagging-follower-brought-back', 'snapshot-keeps-configuration', 'own-snapshot-keeps-sessions'],
+    ...['followers-at-snapshot-end-go-on', 'entries-behind-own-snapshot-stay'],
+    'own-snapshot-and-log-make-state',
+  ).map((testCase) => ({ ...testCase, cluster: { ...testCase.cluster, snapshotEntries: 1_000 } }));
+  const results = await runWithDefect(cases, { rejects: ({ path }) => path === '/snapshot' });
+  expect(namesOf(results, 'skipped')).toEqual(cases.map(({ name }) => name).toSorted());
+});
+
+describe('on a machine without disk faults', () => {
+  const withDisks = casesWithoutCrashPoints.filter(({ cluster }) => cluster?.powerCuts === true);
+  const needing = (labSyncsWrites: boolean): string[] =>
+    casesWithoutCrashPoints
+      .flatMap((each) => (needsDiskFaults(each, labSyncsWrites) ? each.name : []))
+      .toSorted();
+
+  test('a node that never flushes passes no test case that needs one', async () => {
+    const results = await run(withDisks, { mutant: mutantNamed('never-flushes'), change: withoutRoot });
+    expect(namesOf(results, 'skipped')).toEqual(needing(false));
+    expect(namesOf(results, 'passed')).toEqual([]);
+    for (const result of results)
+      expect(result).toMatchObject({
+        skipCause: 'disk-faults',
+        skipped: withoutDiskFaults('no root'),
+      });
+    expect(exitCodeOfCases(results)).toBe(3);
+  });
+
+  test('a node that loses its vote in a kill still fails', async () => {
+    const setup = { mutant: mutantNamed('forgets-vote'), change: withoutRoot };
+    expect(await run(named('vote-survives-restart'), setup)).toMatchObject([{ outcome: 'failed' }]);
+  });
+
+  test('a kill replaces a power cut if the lab flushes for the node, but never a disk stall', async () => {
+    const results = await run(withDisks, { change: withoutRoot, labSyncsWrites: true });
+    expect(namesOf(results, 'skipped')).toEqual(needing(true));
+    expect(results.find(({ testCase }) => testCase.name === 'log-survives-restart')).toMatchObject({
+      outcome: 'passed',
+      examined: { kills: 1 },
+    });
+  });
+});
+
+test('a failure to start the fake peers is an error of the lab', async () => {
+  const error = new LabError('environment', 'the peers cannot listen');
+  const change = (cluster: Cluster): Cluster =>
+    Object.assign(cluster, { playPeers: () => Promise.reject(error) });
+  await expect(run(named('one-vote'), { change })).rejects.toBe(error);
+});

@@ -1,0 +1,89 @@
+/**
+ * A test case first brings the node into a required state, its precondition. These tests cover nodes that
+ * never reach that state. If a correct node would have reached it, the result must be "failed", not
+ * "inconclusive".
+ */
+import { expect, test } from '@jest/globals';
+import type { Message } from '@raft-lab/node/core/messages.ts';
+import type { Mutation } from '@raft-lab/node/mutants/mutant.ts';
+import { rewriteIncoming, rewriteOutgoing } from '@raft-lab/node/mutants/interceptors.ts';
+import { exitCodeOfCases } from '../../conformance/runner/suite-result.ts';
+import type { TestResult } from '../../conformance/runner/test-result.ts';
+import { allCases } from '../../conformance/cases/all-cases.ts';
+import { runCasesInVirtualTime } from '../conformance.ts';
+
+const ignoresLargeEntries: Mutation = {
+  parts: rewriteIncoming((message) => (isLarge(message) ? null : message)),
+};
+const sendsNoLargeEntries: Mutation = {
+  parts: rewriteOutgoing((outgoing) => (isLarge(outgoing.message) ? null : outgoing)),
+};
+const neverCampaigns: Mutation = {
+  parts: rewriteOutgoing((outgoing) => (outgoing.message.kind === 'vote-request' ? null : outgoing)),
+};
+
+function isLarge(message: Message): boolean {
+  if (message.kind !== 'append') return false;
+  return message.entries.some(({ payload }) => payload.kind === 'command' && payload.command.length > 10_000);
+}
+
+function run(
+  mutation: Mutation,
+  names: readonly string[],
+  isOverloaded = false,
+): Promise<readonly TestResult[]> {
+  return runCasesInVirtualTime({
+    seed: 1,
+    mutant: { name: 'faulty', ...mutation },
+    cases: allCases.filter(({ name }) => names.includes(name)),
+    wrapCluster: (cluster) =>
+      isOverloaded ? Object.assign(cluster, { processorWaitMs: () => cluster.clock.nowNs() / 1e6 }) : cluster,
+  });
+}
+
+const summarize = (result: TestResult): unknown => [
+  result.testCase.name,
+  result.outcome === 'failed' ? result.rule : result.outcome,
+];
+
+test('a follower that ignores large entries fails, and the report quotes its last message', async () => {
+  const [result] = await run(ignoresLargeEntries, ['long-log-survives-restart']);
+  const last = result?.transcript.at(-1)?.lastMessage;
+  expect(last).toContain('refused');
+  expect(result).toMatchObject({
+    outcome: 'failed',
+    rule: 'takes-entries',
+    expected: expect.stringContaining('n2'),
+    seen: expect.stringContaining(`"${last}"`),
+  });
+});
+
+test('on an overloaded machine the same follower is inconclusive', async () => {
+  const [result] = await run(ignoresLargeEntries, ['long-log-survives-restart'], true);
+  expect(result).toMatchObject({ outcome: 'inconclusive', wasOverloaded: true });
+});
+
+test('if a command cannot be learned, the first test case fails and those that do not need the command still run', async () => {
+  const names = ['leads-and-commits', 'long-log-survives-restart', 'log-survives-restart'];
+  expect((await run(sendsNoLargeEntries, names)).map(summarize)).toEqual([
+    ['leads-and-commits', 'leader-serves'],
+    ['long-log-survives-restart', 'inconclusive'],
+    ['log-survives-restart', 'passed'],
+  ]);
+});
+
+test('a node that never becomes leader is still tested on votes', async () => {
+  const results = await run(neverCampaigns, ['one-vote', 'applied-in-order', 'leads-and-commits']);
+  expect(results.map(summarize)).toEqual([
+    ['leads-and-commits', 'voters-campaign'],
+    ['one-vote', 'passed'],
+    ['applied-in-order', 'inconclusive'],
+  ]);
+  expect(exitCodeOfCases(results)).toBe(2);
+});
+
+test('a candidate that ignores its votes fails a liveness rule, not the rule about majorities', async () => {
+  const parts = rewriteIncoming((message) => (message.kind === 'vote' && !message.pre ? null : message));
+  const name = 'own-vote-elects-nobody';
+  expect((await run({ parts }, [name])).map(summarize)).toEqual([[name, 'leader-serves']]);
+});

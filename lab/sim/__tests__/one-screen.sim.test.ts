@@ -1,0 +1,104 @@
+/** Real failures of mutants, found in virtual time, fit a terminal of 24 lines and 100 columns. */
+import { expect, test } from '@jest/globals';
+import { selectCases } from '../../conformance/cases/all-cases.ts';
+import { suiteFailure } from '../../conformance/report/suite-failure.ts';
+import type { FailureScreen } from '../../results/report/failure-screen.ts';
+import { renderFailure } from '../../results/report/render-failure.ts';
+import { runFailure } from '../../results/report/run-failure.ts';
+import { smallRunInfo } from '../../results/report/testdata/small-run.ts';
+import { recorded } from '../../explain/story/testdata/recorded.ts';
+import { mutantNamed } from '../../support/mutants.ts';
+import { runCasesInVirtualTime } from '../conformance.ts';
+import { simDefaults } from '../sim-plan.ts';
+import { simulate } from '../sim-run.ts';
+import { briefScreen, failureLinesMax } from '../../results/report/brief-screen.ts';
+
+function expectOneScreen(failure: FailureScreen | undefined): void {
+  if (failure === undefined) throw new Error('the mutant did not fail');
+  const text = renderFailure(briefScreen(failure), { lines: failureLinesMax });
+  const lines = text.split('\n');
+  expect(lines.length).toBeLessThanOrEqual(21);
+  expect(lines.filter((line) => line.length > 100 || line.includes('{"raft"'))).toEqual([]);
+  expect(lines.flatMap((line, at) => (/^\S|\bFAIL\b/.test(line) ? at : []))).toEqual([0]);
+  expect(text).toMatch(
+    /^ [ ⋮]+\d+\.\d+ s {2}\S[^]*^ {2}(?:rule|test|expected) {2}[^]*^ {2}replay {2}[^]*\.html$/m,
+  );
+}
+
+test.each([
+  ['votes-twice', 'one-vote'],
+  ['compares-logs-by-length', '5.4.1'],
+  ['always-truncates', 'late-append-deletes-nothing'],
+  ['commits-earlier-terms', 'earlier-terms-not-counted'],
+  ['forgets-log', 'log-survives-restart'],
+  ['applies-twice', 'repeated-request-once'],
+  ['installs-old-snapshots', 'old-snapshot-changes-nothing'],
+  ['changes-too-early', 'change-needs-own-entry'],
+])('%s in the conformance tests of %s', async (name, only) => {
+  const results = await runCasesInVirtualTime({
+    seed: 1,
+    mutant: mutantNamed(name),
+    cases: selectCases(only),
+  });
+  expectOneScreen(suiteFailure({ results, command: 'raft-lab rules', report: 'store/rules/rules.html' }));
+});
+
+test.each([
+  [
+    'commits-beyond-what-it-knows',
+    'commits-known-entries-only',
+    [/n3 → n1 .* after 0 .* no entries, commit 2/, /n2 → n1 .*\[x = one, x = two\]/],
+  ],
+  ['votes-twice', 'one-vote', [/n2 → n1 +RequestVote/, /n3 → n1 +RequestVote/]],
+  ['commits-all-that-follows', 'acknowledgement-covers-its-append', [/→ n1 .*\(delayed\)/, /PUT y = two/]],
+])('%s in %s: the messages that caused the failure stay on a small screen', async (name, only, causes) => {
+  const results = await runCasesInVirtualTime({
+    seed: 1,
+    mutant: mutantNamed(name),
+    cases: selectCases(only),
+  });
+  const lines = 15;
+  const screen = suiteFailure({ results, command: 'verify' });
+  const text = screen === undefined ? '' : renderFailure(screen, { lines, columns: 100 });
+  for (const cause of causes) expect(text).toMatch(cause);
+  expect(text.split('\n').length).toBeLessThanOrEqual(lines);
+  expect(text.match(/^ {2}(?:expected|rule|test) /gm)).toHaveLength(1);
+});
+
+test.each([
+  ['stale-reads', {}],
+  ['elected-by-half', { blackBox: true, traced: true }],
+])('%s in a simulated cluster', async (name, evidence) => {
+  const { judgement } = await simulate({ ...simDefaults, seed: 1, ...evidence }, mutantNamed(name));
+  expectOneScreen(runFailure(judgement, smallRunInfo));
+});
+
+test('early-ack in a recorded run of real processes', async () => {
+  expectOneScreen(runFailure(await recorded('real-early-ack'), smallRunInfo));
+});
+
+test('a failure with too much of everything still fits, in every budget and width', () => {
+  const long = 'word '.repeat(200);
+  const many = Array.from({ length: 50 }, () => long);
+  const rows = many.map((text) => ['label', text] as const);
+  const failure: FailureScreen = {
+    headline: long,
+    output: many,
+    others: many,
+    facts: rows,
+    counts: rows,
+    notes: rows,
+    steps: many.map((text, at) => ({ label: `${at}.`, text, isKey: at === 7, quote: () => [long] })),
+    links: [['replay', 'raft-lab replay x']],
+  };
+  for (const [lines, columns] of [
+    [20, 40],
+    [29, 80],
+    [38, 100],
+  ] as const) {
+    const rendered = renderFailure(failure, { lines, columns }).split('\n');
+    expect(rendered.length).toBeLessThanOrEqual(lines);
+    expect(rendered.filter(({ length }) => length > columns)).toEqual([]);
+    expect(rendered.at(-1)).toContain('raft-lab replay x');
+  }
+});

@@ -1,7 +1,0 @@
-/**
- * Runs the conformance suite in virtual time on a simulated overloaded machine, which delays the lab's
- * timers, the network and the disk.
- */
-import { testOverload } from './testdata/conformance-overload-tests.ts';
-
-testOverload([1]);
