@@ -18,7 +18,7 @@ import { writeSolution } from '../examples/mit/write-solution.ts';
 import { nodeSpec } from '../lab/cluster/node-spec.ts';
 import type { Simulator } from '../lab/sim/simulator/simulator.ts';
 import type { Simulation } from '../lab/stages/search/simulated-run.ts';
-import { buildVirtualTestbed } from '../lab/stages/testbed/build-testbed.ts';
+import { buildVirtualTestbed } from '../lab/prepare/build-testbed.ts';
 import { searchForCpuTime } from './cpu-search.ts';
 import { median } from './session.ts';
 

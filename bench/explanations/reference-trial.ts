@@ -2,7 +2,7 @@
 import { casesWithoutCrashPoints } from '../../lab/conformance/cases/all-cases.ts';
 import { referenceSimulator } from '../../lab/sim/simulator/reference-simulator.ts';
 import { conformanceStage } from '../../lab/stages/conformance-stage.ts';
-import { memoryTestbed } from '../../lab/stages/testbed/memory-testbed.ts';
+import { memoryTestbed } from '../../lab/teach/stages/memory-testbed.ts';
 import { cpuSeconds } from '../cpu-search.ts';
 import { readScreen, type Explanation } from './explanation.ts';
 

@@ -1,5 +1,5 @@
 /** Runs the checkpoints on one mutant of a lab's solution. */
-import { functionAt, sourcesOf } from '../../lab/sim/incarnation/source-lines.ts';
+import { functionAt, sourcesOf } from '../../lab/explain/marks/source-lines.ts';
 import type { Step } from '../../lab/teach/tutorial/steps.ts';
 import { firstUnmet, type Unmet } from '../../lab/teach/tutorial/testing/first-unmet.ts';
 import { threadGuest } from '../../lab/teach/web/runtime/testing/thread-guest.ts';

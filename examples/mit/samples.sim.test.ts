@@ -12,13 +12,13 @@ import type { BuiltNode } from '../../lab/hosts/choose-cluster.ts';
 import { buildCourseWasm } from '../../lab/teach/raftgo/build-wasm.ts';
 import { temporaryFolder } from '../../lab/support/temporary-folder.ts';
 import { describeWithWasm } from '../../lab/teach/raftgo/testing/test-with-wasm.ts';
-import { locateCaseFailure } from '../../lab/teach/sim/locate/locate-case.ts';
+import { locateCaseFailure } from '../../lab/teach/sim/simulator/locate-case.ts';
 import { testProgram } from '../../lab/teach/sim/simulator/program-cases.ts';
 import { loadGoProgram, type GoProgram } from '../../lab/teach/sim/go/go-program.ts';
 import { simulateProgram } from '../../lab/teach/sim/program/simulate-program.ts';
 import { coursePlanLimits, goSimulator } from '../../lab/teach/sim/simulator/go-simulator.ts';
 import { SuiteWork } from '../../lab/teach/sim/simulator/suite-work.ts';
-import { testbedOf } from '../../lab/stages/testbed/build-testbed.ts';
+import { testbedOf } from '../../lab/prepare/build-testbed.ts';
 import { samples } from './samples.ts';
 import { writeSolution } from './write-solution.ts';
 

@@ -1,7 +1,7 @@
 /** `replay` and `test --plan` for a scenario with separate clocks. Only such a file loads the stages, which is slow. */
 import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
-import { openStore } from '../prepare/own-folders.ts';
+import { openStore } from '../hosts/project/own-folders.ts';
 import { parseScenario } from '../scenario/parse-scenario.ts';
 import { hasSeparateClocks } from '../scenario/read-lines.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -30,7 +30,7 @@ export async function readClocked(file: string): Promise<Scenario | undefined> {
 
 /** @throws LabError if the node runs only in real time */
 export async function clockedTestbed(spec: NodeSpec, file: string): Promise<Testbed> {
-  const { buildVirtualTestbed } = await import('../stages/testbed/build-testbed.ts');
+  const { buildVirtualTestbed } = await import('../prepare/build-testbed.ts');
   const { reason, remedy } = noSeparateClocks;
   using interrupt = interruptSignal('stopping');
   const course = spec.program.kind === 'course' ? await serviceAt(spec.program.folder) : undefined;

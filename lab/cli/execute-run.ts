@@ -5,7 +5,7 @@ import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { requireSize } from '../hosts/cluster-size.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { buildNode } from '../prepare/build-node.ts';
-import { openStore } from '../prepare/own-folders.ts';
+import { openStore } from '../hosts/project/own-folders.ts';
 import type { ManualDriver } from '../run/manual-driver.ts';
 import { Progress } from '../run/progress.ts';
 import type { RunOutcome } from '../run/run.ts';

@@ -14,7 +14,7 @@ import { verifyStages, withOneReport, type Subject } from '../stages/verify.ts';
 import { logLine, printerFor, printLine } from './log-line.ts';
 import { failureText, printOutcome, printFailure, terminalOptions } from './print-failure.ts';
 import { progressLine } from './progress-line.ts';
-import { reportBuilt } from './watch.ts';
+import { reportBuilt } from './watch/watch.ts';
 
 interface Presentation {
   readonly title: string;

@@ -27,7 +27,7 @@ import { numberedSteps } from '../results/report/failure-screen.ts';
 import { nodeRecord, nodeRecordSchema, type NodeRecord } from '../results/run-store/node-record.ts';
 import { readStoredResults } from '../results/run-store/stored-results.ts';
 import { judgeStored } from '../results/run-store/stored-run.ts';
-import { nodeOfRun, recordedNotice, recordOfRun } from '../stages/recorded-node.ts';
+import { nodeOfRun, recordedNotice, recordOfRun } from '../prepare/recorded-node.ts';
 import { requireFakePeers } from '../stages/run-cases.ts';
 import { whyNoFakePeers } from '../stages/testbed/fake-peers.ts';
 import { replayCommand } from '../support/lab-command.ts';

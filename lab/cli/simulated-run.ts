@@ -11,7 +11,7 @@ import {
   type Simulation,
 } from '../stages/search/simulated-run.ts';
 import type { StageContext } from '../stages/stage.ts';
-import { buildVirtualTestbed } from '../stages/testbed/build-testbed.ts';
+import { buildVirtualTestbed } from '../prepare/build-testbed.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { commandFor, describeNode, isCoursework, isStarter, type NodeSpec } from '../cluster/node-spec.ts';
 import { findNode } from '../prepare/find-node.ts';
-import { openStore } from '../prepare/own-folders.ts';
+import { openStore } from '../hosts/project/own-folders.ts';
 import type { Row } from '../results/report/failure-screen.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
 import { laterLabAdvice, laterLabStages } from '../teach/stages/later-lab.ts';
@@ -11,7 +11,7 @@ import type { StageGroups } from '../stages/run-stages.ts';
 import { removeStageReports } from '../stages/stage-reports.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { isExact, resolveStages, standardStages, type StageRequest } from '../stages/standard-stages.ts';
-import { buildRealTestbed, buildTestbed, loadGuestModules } from '../stages/testbed/build-testbed.ts';
+import { buildRealTestbed, buildTestbed, loadGuestModules } from '../prepare/build-testbed.ts';
 import type { Subject } from '../stages/verify.ts';
 import { flag } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
@@ -21,7 +21,7 @@ import { listCases } from './list-cases.ts';
 import { logLine } from './log-line.ts';
 import { showStages } from './show-stages.ts';
 import { addVerifyOptions, rejectUnusedFlags, selectingFlags, type VerifyOptions } from './verify-options.ts';
-import { rerunOnChange, untilChanged } from './watch.ts';
+import { rerunOnChange, untilChanged } from './watch/watch.ts';
 
 export function defineVerify(command: Command, finish: (exitCode: number) => void): void {
   addVerifyOptions(command).action(async (folder: string | undefined, options: VerifyOptions) =>

@@ -8,7 +8,7 @@ import { withSavedReproducers } from '../stages/last-failure.ts';
 import { probeDisks } from '../stages/probe-disks.ts';
 import { readRubricProgress, type Progress } from '../stages/progress.ts';
 import type { StageContext } from '../stages/stage.ts';
-import { buildTestbed } from '../stages/testbed/build-testbed.ts';
+import { buildTestbed } from '../prepare/build-testbed.ts';
 import { clockFor, type LocalTestbed } from '../stages/testbed/testbed.ts';
 import type { Subject } from '../stages/verify.ts';
 import type { Skip } from '../support/check-outcome.ts';

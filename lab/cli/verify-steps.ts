@@ -4,7 +4,7 @@ import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { readProgress, type Progress } from '../stages/progress.ts';
 import type { Verdict } from '../stages/run-stages.ts';
 import type { StageContext } from '../stages/stage.ts';
-import { buildTestbed } from '../stages/testbed/build-testbed.ts';
+import { buildTestbed } from '../prepare/build-testbed.ts';
 import { flag } from '../support/lab-command.ts';
 import { checkpointsOf, withWaivers } from '../teach/tutorial/checkpoint.ts';
 import { stepLinks } from '../teach/tutorial/step-links.ts';

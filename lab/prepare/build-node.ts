@@ -17,7 +17,7 @@ import { Watchdog } from '../os/watchdog/watchdog.ts';
 import { buildCourse } from '../teach/raftgo/build-course.ts';
 import { describeMapping, readHints, readMapping } from '../teach/raftgo/mapping.ts';
 import { reportProgress, type LogLine } from '../support/report-progress.ts';
-import { buildProject } from './build-project.ts';
+import { buildProject } from '../hosts/project/build-project.ts';
 
 export interface BuildOptions extends Omit<ClusterPreferences, 'logLine'> {
   /** Receives progress messages and warnings. */

@@ -9,9 +9,9 @@ import { describeNode, type NodeOptions, type NodeSpec } from '../cluster/node-s
 import { messageOf } from '../support/lab-error.ts';
 import { labRoot } from '../support/lab-root.ts';
 import { buildNode } from './build-node.ts';
-import { buildProject } from './build-project.ts';
+import { buildProject } from '../hosts/project/build-project.ts';
 import { findNode } from './find-node.ts';
-import { isPackage, standInFor } from './own-folders.ts';
+import { isPackage, standInFor } from '../hosts/project/own-folders.ts';
 
 let folder: string;
 beforeEach(async () => {

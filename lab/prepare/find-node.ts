@@ -16,9 +16,9 @@ import { labRoot } from '../support/lab-root.ts';
 import type { FolderEntry } from '../support/read-folder.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { nodeOfAdapter } from './adapter-program.ts';
-import { findCandidates, type Candidate } from './candidates.ts';
-import { isArchive, isClutter, manifestName } from './file-names.ts';
-import { readManifest } from './read-manifest.ts';
+import { findCandidates, type Candidate } from '../teach/sources/candidates.ts';
+import { isArchive, isClutter, manifestName } from '../hosts/project/file-names.ts';
+import { readManifest } from '../hosts/project/read-manifest.ts';
 
 interface Search {
   /** The command that the user called, for the advice in an error. */

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { clusterKindOf } from '../hosts/choose-cluster.ts';
-import { olderPythonRemark, pythonProgram, pythonVersionIn } from '../prepare/older-python.ts';
+import { olderPythonRemark, pythonProgram, pythonVersionIn } from '../hosts/project/older-python.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 
 const timeoutMs = 10_000;

@@ -7,7 +7,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
-import { imageOf } from '../prepare/run-build.ts';
+import { imageOf } from '../hosts/project/run-build.ts';
 import { nodeRecordSchema, type NodeRecord } from '../results/run-store/node-record.ts';
 import { storedStageName } from '../support/former-names.ts';
 import { parseJson } from '../support/parse-json.ts';

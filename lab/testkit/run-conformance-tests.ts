@@ -9,7 +9,7 @@ import type { CaseRun } from '../stages/evidence.ts';
 import { asRequired, exitCodeOf, outcomeOf, skippedChecks, type StageResult } from '../stages/result.ts';
 import { requireFakePeers } from '../stages/run-cases.ts';
 import type { StageContext } from '../stages/stage.ts';
-import { buildTestbed } from '../stages/testbed/build-testbed.ts';
+import { buildTestbed } from '../prepare/build-testbed.ts';
 import type { LocalTestbed } from '../stages/testbed/testbed.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { usage } from '../support/lab-error.ts';

@@ -4,7 +4,7 @@ import type { NodeSpec, SpellOption } from '../cluster/node-spec.ts';
 import { readExpectedFailures } from '../conformance/expected/read-file.ts';
 import { defaultSizeOf } from '../hosts/cluster-size.ts';
 import { findNode } from '../prepare/find-node.ts';
-import { isWritable, openStore } from '../prepare/own-folders.ts';
+import { isWritable, openStore } from '../hosts/project/own-folders.ts';
 import type { StageContext } from '../stages/stage.ts';
 
 /**

@@ -8,7 +8,7 @@ import type { StageGroups, Verdict } from '../stages/run-stages.ts';
 import { stageLine } from '../stages/stage-lines.ts';
 import { verifyFile } from '../stages/stage-reports.ts';
 import { stageNamed, standardStages, type AcceptedStageName } from '../stages/standard-stages.ts';
-import { buildTestbed } from '../stages/testbed/build-testbed.ts';
+import { buildTestbed } from '../prepare/build-testbed.ts';
 import type { Testbed } from '../stages/testbed/testbed.ts';
 import { passScreen } from '../stages/verdict-screen.ts';
 import { verifyStages } from '../stages/verify.ts';

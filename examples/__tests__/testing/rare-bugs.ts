@@ -4,7 +4,7 @@ import { searchPlan } from '../../../lab/formats/plan/generate/plan-shape.ts';
 import { buildCourseWasm } from '../../../lab/teach/raftgo/build-wasm.ts';
 import { describeWithWasm } from '../../../lab/teach/raftgo/testing/test-with-wasm.ts';
 import { loadGoProgram } from '../../../lab/teach/sim/go/go-program.ts';
-import { explainFailure } from '../../../lab/teach/sim/locate/explain-failure.ts';
+import { explainFailure } from '../../../lab/teach/sim/simulator/explain-failure.ts';
 import { simulateProgram } from '../../../lab/teach/sim/program/simulate-program.ts';
 import { coursePlanLimits } from '../../../lab/teach/sim/simulator/go-simulator.ts';
 import { leadsToLine, type RareBugName } from '../../mit/bugs.ts';

@@ -13,7 +13,7 @@ import { describeWithEngine } from '../../hosts/docker/testing/test-engine.ts';
 import { livingProcesses } from '../../os/proc.ts';
 import { describeAsRoot } from '../../hosts/testdata/as-root.ts';
 import { eventually } from '../../support/testing/eventually.ts';
-import { limitedCommand } from '../../prepare/limited-command.ts';
+import { limitedCommand } from '../../hosts/project/limited-command.ts';
 import { smallRubric } from '../../teach/grade/testdata/small-class.ts';
 import { noEvidence } from '../../teach/grade/work/job.ts';
 import { Journal } from '../../teach/grade/work/journal.ts';

@@ -15,7 +15,7 @@ import { failedCases } from '../../conformance/runner/suite-result.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { casesOf } from '../../sim/campaign/variant-campaign.ts';
 import { requireFakePeers, runCases } from '../../stages/run-cases.ts';
-import { testbedOf } from '../../stages/testbed/build-testbed.ts';
+import { testbedOf } from '../../prepare/build-testbed.ts';
 import { usage } from '../../support/lab-error.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { randomVariants } from '../../support/variants.ts';

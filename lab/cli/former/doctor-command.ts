@@ -10,10 +10,10 @@ import {
 } from '../../conformance/api/doctor.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { findNode } from '../../prepare/find-node.ts';
-import { openStore } from '../../prepare/own-folders.ts';
+import { openStore } from '../../hosts/project/own-folders.ts';
 import { apiStage } from '../../stages/api-stage.ts';
 import { asRequired, exitCodeOf } from '../../stages/result.ts';
-import { testbedOf } from '../../stages/testbed/build-testbed.ts';
+import { testbedOf } from '../../prepare/build-testbed.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { logLine, printerFor, printLine } from '../log-line.ts';
 import { clusterOption } from '../option-values.ts';

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import type { NodeOptions } from '../../cluster/node-spec.ts';
 import { findNode } from '../../prepare/find-node.ts';
-import { openStore } from '../../prepare/own-folders.ts';
+import { openStore } from '../../hosts/project/own-folders.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { logLine } from '../log-line.ts';
 import { clusterOption } from '../option-values.ts';

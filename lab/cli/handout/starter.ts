@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { listed } from '../../check/format.ts';
 import { defaultRubric, readRubric } from '../../teach/grade/rubric/read-rubric.ts';
 import { partsNamed } from '../../teach/grade/rubric/rubric.ts';
-import { startersFolder } from '../../prepare/starters.ts';
+import { startersFolder } from '../../teach/sources/starters.ts';
 import { flag } from '../../support/lab-command.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import { copyOwnFiles } from '../../support/own-files.ts';

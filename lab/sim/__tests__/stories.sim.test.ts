@@ -11,7 +11,7 @@ import { expectGolden } from '../../support/testing/golden.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { valueAt } from '../../formats/recording/fields.ts';
-import { entriesOf } from '../../results/report/values.ts';
+import { entriesOf } from '../../formats/recording/values.ts';
 import { reportedFields } from '../../explain/story/reported-fields.ts';
 import { markSigns, type StoryStep, type Story } from '../../explain/story/story.ts';
 import { storyLines } from '../../explain/story/story-lines.ts';

@@ -7,7 +7,7 @@ import { numberedNodes } from '../../formats/plan/plan.ts';
 import { clockedTimes, type Scenario } from '../../scenario/scenario.ts';
 import { Usage } from '../incarnation/limits.ts';
 import { noObservations } from '../incarnation/program-context.ts';
-import { nameOf } from '../incarnation/source-lines.ts';
+import { nameOf } from '../../explain/marks/source-lines.ts';
 import { reliableConditions } from '../world/reliable-conditions.ts';
 import { ClockedNetwork } from './clocked-network.ts';
 import { ClockedNode, type Write } from './clocked-node.ts';

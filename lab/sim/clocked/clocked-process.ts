@@ -3,7 +3,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { ProgramContext } from '../incarnation/program-context.ts';
 import type { NodeEvents, ProgramNode } from '../../teach/sim/program/program-node.ts';
 import type { Scheduler } from '../world/virtual-time.ts';
-import type { ServiceApi } from '../../teach/raftgo/source-map.ts';
+import type { ServiceApi } from '../../formats/recording/source-map.ts';
 
 export interface ClockedProcess
   extends

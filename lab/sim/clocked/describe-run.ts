@@ -3,7 +3,7 @@ import { listed } from '../../check/format.ts';
 import type { ActionOf, Interference } from '../../scenario/scenario.ts';
 import type { ClockedRun, PerformedAction } from './run-clocked.ts';
 import { backgroundKey, describeCall, describeResult } from './clerks/clerk-call.ts';
-import { nameOf } from '../incarnation/source-lines.ts';
+import { nameOf } from '../../explain/marks/source-lines.ts';
 
 export function describeRun(run: ClockedRun): string[] {
   const { nodes, clerks, compactEvery } = run.scenario;

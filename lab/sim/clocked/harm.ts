@@ -9,7 +9,7 @@ import {
   wrongResult,
 } from '../../check/rules/impacts.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { AppliedState, Crash, SourceLine, ExceededLimit } from '../incarnation/program-run.ts';
+import type { AppliedState, Crash, SourceLine, ExceededLimit } from '../../formats/recording/program-run.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 
 export const impactOfHarm = {

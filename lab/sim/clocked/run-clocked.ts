@@ -2,7 +2,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { ScenarioLine, Scenario } from '../../scenario/scenario.ts';
 import { topicOf, hasSnapshots } from '../../scenario/topics.ts';
-import type { SourceTrace } from '../incarnation/program-run.ts';
+import type { SourceTrace } from '../../formats/recording/program-run.ts';
 import { nextTurn } from '../world/virtual-time.ts';
 import { ClockedCluster, type ClockedOptions } from './clocked-cluster.ts';
 import type { ClockedProgram } from './clocked-process.ts';

@@ -2,9 +2,9 @@
 import type { Caused, Mark, RecordedEvent, Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Harm } from '../clocked/harm.ts';
-import type { Deadlock } from '../incarnation/program-run.ts';
-import { sourcesOf } from '../incarnation/source-lines.ts';
-import { locationOf } from '../../teach/sim/locate/action.ts';
+import type { Deadlock } from '../../formats/recording/program-run.ts';
+import { sourcesOf } from '../../explain/marks/source-lines.ts';
+import { locationOf } from '../../explain/marks/action.ts';
 
 type Found = { readonly event: RecordedEvent | undefined } & Pick<Mark, 'at' | 'position'>;
 

@@ -3,7 +3,7 @@ import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { HttpReply } from '../world/sim-endpoint.ts';
 import type { ProgramContext } from './program-context.ts';
-import type { ExceededLimit, SourceStack, SourceLine } from './program-run.ts';
+import type { ExceededLimit, SourceStack, SourceLine } from '../../formats/recording/program-run.ts';
 import type { MemoryDisk } from './memory-disk.ts';
 import type { NodeOutput } from './node-output.ts';
 import type { Recorder } from './recorder.ts';

@@ -3,7 +3,7 @@
  * on every machine. For course code, its unit is one call or backward jump of the WebAssembly code, and a typical
  * cluster needs two million per virtual second. A guest is charged for its events and effects, and needs a third of that.
  */
-import type { ExceededLimit } from './program-run.ts';
+import type { ExceededLimit } from '../../formats/recording/program-run.ts';
 
 export const memoryMebibytesMax = 256;
 /** The simulator's own effort, in units of work. Each byte of a frame adds one. */

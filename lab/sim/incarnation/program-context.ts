@@ -17,7 +17,7 @@ import type {
   ReachedLine,
   SentRequest,
   Stall,
-} from './program-run.ts';
+} from '../../formats/recording/program-run.ts';
 import type { Usage, WorkBudget } from './limits.ts';
 import type { ActionOf } from '../../scenario/scenario.ts';
 

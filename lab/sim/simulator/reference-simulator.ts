@@ -13,7 +13,7 @@ import { MessageTranslator } from '../reference/message-translator.ts';
 import { generateSimRun, searchSetup, simDefaults } from '../sim-plan.ts';
 import { simulateReference, type SimOutcome } from '../sim-run.ts';
 import { generateConditions } from '../world/conditions.ts';
-import { runInTurn, runWithProfile } from '../../teach/sim/simulator/separate-cases.ts';
+import { runInTurn, runWithProfile } from './separate-cases.ts';
 import type { Reference, SimulationRequest, Simulator } from './simulator.ts';
 
 /** @throws LabError `usage` for an unknown mutant or variant */

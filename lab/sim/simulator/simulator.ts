@@ -13,7 +13,7 @@ import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { ClockedOptions } from '../clocked/clocked-cluster.ts';
 import type { ClockedRun } from '../clocked/run-clocked.ts';
-import type { JudgedRun } from '../../teach/sim/locate/identify-failure.ts';
+import type { JudgedRun } from '../../explain/marks/identify-failure.ts';
 import type { GoProgram } from '../../teach/sim/go/go-program.ts';
 import type { ExaminedGuest } from '../../teach/sim/simulator/examine-guest.ts';
 import type { SimulatedProgram } from '../../teach/sim/program/simulated-program.ts';

@@ -7,7 +7,7 @@ import { findNode } from '../../prepare/find-node.ts';
 import { testWithWasm } from '../../teach/raftgo/testing/test-with-wasm.ts';
 import { writeSolution } from '../../teach/tutorial/testing/solution.ts';
 import { outcomeOf } from '../result.ts';
-import { buildVirtualTestbed } from '../testbed/build-testbed.ts';
+import { buildVirtualTestbed } from '../../prepare/build-testbed.ts';
 import { counterexampleStage } from './counterexample-stage.ts';
 import { testsNamed, usualTests } from './select-tests.ts';
 

@@ -6,7 +6,7 @@ import { nodeSpec } from '../../cluster/node-spec.ts';
 import { readNodeRecord } from '../../results/run-store/node-record.ts';
 import { countExpected, exitCodeOf, skippedChecks } from '../result.ts';
 import type { StageContext } from '../stage.ts';
-import { buildTestbed } from '../testbed/build-testbed.ts';
+import { buildTestbed } from '../../prepare/build-testbed.ts';
 import { campaignStage } from './campaign-stage.ts';
 import { searchStage } from './search-stage.ts';
 import { addRun, concludeSearch, emptyTally, type SearchResult } from './tally.ts';

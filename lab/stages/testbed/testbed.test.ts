@@ -5,7 +5,7 @@ import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { guestPlanLimits, guestSimulator } from '../../teach/sim/simulator/guest-simulator.ts';
 import { referenceSimulator } from '../../sim/simulator/reference-simulator.ts';
-import { testbedOf } from './build-testbed.ts';
+import { testbedOf } from '../../prepare/build-testbed.ts';
 import type { Test } from './host.ts';
 import { clockFor } from './testbed.ts';
 

@@ -1,7 +1,7 @@
 /** Reads a class by the rules with which its output folder was started, so that an upgrade changes no grade. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { someNames } from '../../prepare/file-names.ts';
+import { someNames } from '../../hosts/project/file-names.ts';
 import { gradedSoFar, type ClassRubricOptions } from './class-rubric.ts';
 import { readClass, type ClassOptions, type FoundClass } from './submission/find-submissions.ts';
 import type { SubmissionRecord } from './submission/submission.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { loadPlan } from '../../legacy/graded-plans/load-plan.ts';
-import { readStarter } from '../../prepare/starters.ts';
+import { readStarter } from '../sources/starters.ts';
 import { clusterPlan } from '../../legacy/graded-plans/cluster-plan.ts';
 import { taskOf } from './job-task.ts';
 import { defaultRubric, readRubric } from './rubric/read-rubric.ts';

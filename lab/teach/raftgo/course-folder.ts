@@ -6,7 +6,7 @@ import { usage } from '../../support/lab-error.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import { isWithin, readModule, readWorkspace, type GoModule } from './go-mod.ts';
 import { importsOf, hasEmptyBody, packageOf } from './go-source.ts';
-import type { ServiceApi } from './source-map.ts';
+import type { ServiceApi } from '../../formats/recording/source-map.ts';
 
 export interface CourseFolder {
   readonly skeleton: 'mit' | 'tinykv';

@@ -6,7 +6,7 @@ import { basename } from 'node:path';
 import type { SourceFile } from './course-folder.ts';
 import { withImports, withoutComments } from './go-source.ts';
 import { endsOperand, parseGo, type Statement, type Token } from './go-statements.ts';
-import type { SourceMap } from './source-map.ts';
+import type { SourceMap } from '../../formats/recording/source-map.ts';
 
 interface Instrumented extends Pick<SourceMap, 'sites' | 'blocks'> {
   readonly files: readonly SourceFile[];

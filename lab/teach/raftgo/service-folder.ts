@@ -9,7 +9,7 @@ import {
   withOwnPackages,
 } from './course-folder.ts';
 import { importsOf, namesDeclaredIn } from './go-source.ts';
-import type { ServiceApi } from './source-map.ts';
+import type { ServiceApi } from '../../formats/recording/source-map.ts';
 
 export type ServiceCourse = CourseFolder & { readonly service: Service };
 

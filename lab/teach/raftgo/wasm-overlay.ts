@@ -12,7 +12,7 @@ import {
   ownFilesOf,
 } from './overlay.ts';
 import type { RuntimeEdit } from './runtime-edits.ts';
-import type { SourceMap } from './source-map.ts';
+import type { SourceMap } from '../../formats/recording/source-map.ts';
 import { serviceOverlayFor } from './service-overlay.ts';
 
 export const wasmSettings = { GOOS: 'wasip1', GOARCH: 'wasm' };

@@ -16,7 +16,7 @@ import {
   type StageName,
 } from '../../stages/standard-stages.ts';
 import type { Subject } from '../../stages/verify.ts';
-import type { ServiceApi } from '../raftgo/source-map.ts';
+import type { ServiceApi } from '../../formats/recording/source-map.ts';
 import { type ServiceCourse, serviceAt } from '../raftgo/service-folder.ts';
 import { type Topic, serviceTopics } from '../../scenario/topics.ts';
 import { asRequired } from '../../stages/result.ts';

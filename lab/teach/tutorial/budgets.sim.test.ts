@@ -8,7 +8,7 @@ import { guestSimulator } from '../sim/simulator/guest-simulator.ts';
 import { outcomeOf } from '../../stages/result.ts';
 import { runCases } from '../../stages/run-cases.ts';
 import { casesNamed, selectionNamed, selectionOf } from '../../stages/selection/selection.ts';
-import { memoryTestbed } from '../../stages/testbed/memory-testbed.ts';
+import { memoryTestbed } from '../stages/memory-testbed.ts';
 import type { Testbed } from '../../stages/testbed/testbed.ts';
 import { threadGuest } from '../web/runtime/testing/thread-guest.ts';
 import { checkpointsOf } from './checkpoint.ts';

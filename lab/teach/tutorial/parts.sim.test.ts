@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { guestSimulator } from '../sim/simulator/guest-simulator.ts';
 import { selectionOf } from '../../stages/selection/selection.ts';
-import { memoryTestbed } from '../../stages/testbed/memory-testbed.ts';
+import { memoryTestbed } from '../stages/memory-testbed.ts';
 import { threadGuest } from '../web/runtime/testing/thread-guest.ts';
 import { checkpointsOf } from './checkpoint.ts';
 import { readSteps } from './steps.ts';

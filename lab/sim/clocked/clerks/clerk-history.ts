@@ -10,7 +10,7 @@ import {
 import { type ClerkCall, type ClerkResult, clerksId, describeResult } from './clerk-call.ts';
 import type { ClerkOperation } from '../../../scenario/scenario.ts';
 import type { Ending, Harm } from '../harm.ts';
-import type { ServiceApi } from '../../../teach/raftgo/source-map.ts';
+import type { ServiceApi } from '../../../formats/recording/source-map.ts';
 
 /** What `Clerk.Put` may return. */
 const putResults = new Map<string | undefined, NonNullable<VersionedKvOutput['result']>>([

@@ -4,7 +4,7 @@ import { ClerkHistory } from './clerk-history.ts';
 import type { ClerkOperation, Settings } from '../../../scenario/scenario.ts';
 import { ClockedNetwork, type Delivery, type Message } from '../clocked-network.ts';
 import { ClockedNode } from '../clocked-node.ts';
-import type { ServiceApi } from '../../../teach/raftgo/source-map.ts';
+import type { ServiceApi } from '../../../formats/recording/source-map.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 
 /** The `maxraftstate` of the course's tests. A correct service may never get below a smaller one. */

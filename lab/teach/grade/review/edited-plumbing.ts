@@ -1,5 +1,5 @@
 /** Marks a starter that may have lost points because the lab replaced plumbing that its code needs. */
-import { someNames } from '../../../prepare/file-names.ts';
+import { someNames } from '../../../hosts/project/file-names.ts';
 import type { Grade } from '../score/grade.ts';
 import { plumbingIn, type SubmissionProgress } from '../work/job.ts';
 import type { Doubt } from './doubt.ts';

@@ -1,4 +1,4 @@
-import { olderPythonRemark } from '../../../prepare/older-python.ts';
+import { olderPythonRemark } from '../../../hosts/project/older-python.ts';
 import type { Grade } from '../score/grade.ts';
 import { finalOutcome, type SubmissionProgress } from '../work/job.ts';
 import type { Doubt } from './doubt.ts';

@@ -7,7 +7,7 @@ import type { ItemGrade } from '../score/grade.ts';
 import type { ItemEvidence, ItemFinding } from '../score/item-status.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import type { GradingCluster } from '../work/task.ts';
-import type { ServiceApi } from '../../raftgo/source-map.ts';
+import type { ServiceApi } from '../../../formats/recording/source-map.ts';
 import { serviceFolders } from '../../raftgo/service-folder.ts';
 
 interface ReplayCommands {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { allCases } from '../../../conformance/cases/all-cases.ts';
 import { buildNode } from '../../../prepare/build-node.ts';
-import { testbedOf } from '../../../stages/testbed/build-testbed.ts';
+import { testbedOf } from '../../../prepare/build-testbed.ts';
 import { retryIf, retryTest } from '../../../support/testing/retry-test.ts';
 import { variants } from '../../../support/variants.ts';
 import { edited, writePythonSolution } from '../../tutorial/testing/solution.ts';

@@ -9,7 +9,7 @@ import { courseParts } from '../../../conformance/harness/test-case.ts';
 import { severities } from '../../../check/rules/impacts.ts';
 import { propertyNames } from '../../../check/verdict.ts';
 import { propertySchema } from '../../../stages/selection/selected-plan.ts';
-import { serviceApis } from '../../raftgo/source-map.ts';
+import { serviceApis } from '../../../formats/recording/source-map.ts';
 
 const name = z
   .string()

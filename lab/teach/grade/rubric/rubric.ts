@@ -5,7 +5,7 @@ import { planSchema } from '../../../formats/plan/plan.ts';
 import { usage } from '../../../support/lab-error.ts';
 import { capsSchema, deductionsSchema, searchSchema } from './rubric-file.ts';
 import * as z from 'zod';
-import { serviceApis } from '../../raftgo/source-map.ts';
+import { serviceApis } from '../../../formats/recording/source-map.ts';
 
 export type Caps = z.infer<typeof capsSchema>;
 export type Deductions = z.infer<typeof deductionsSchema>;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { findNode } from '../../../prepare/find-node.ts';
-import { buildVirtualTestbed } from '../../../stages/testbed/build-testbed.ts';
+import { buildVirtualTestbed } from '../../../prepare/build-testbed.ts';
 import { edited, writeSolution } from '../../tutorial/testing/solution.ts';
 import { classWaivers } from '../class-rubric.ts';
 import { chosenRubric } from '../rubric/chosen-rubric.ts';

@@ -1,8 +1,8 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, extname, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { readPlumbing } from '../../../prepare/plumbing.ts';
-import { readStarters } from '../../../prepare/starters.ts';
+import { readPlumbing } from '../../sources/plumbing.ts';
+import { readStarters } from '../../sources/starters.ts';
 import handedOut from './handed-out.json' with { type: 'json' };
 import { stubDigest } from './starter-files.ts';
 import { classFolder, raftGo, skeletonGo, zipOf, type Files } from './testdata/class-folder.ts';

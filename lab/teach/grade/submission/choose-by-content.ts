@@ -1,7 +1,7 @@
 /** Chooses among the candidates in one folder. Content decides; names only give the order in which work is tried. */
 import { basename, dirname, relative } from 'node:path';
-import { byRank, type Candidate } from '../../../prepare/candidates.ts';
-import { downloadNumber, isCalledOld } from '../../../prepare/file-names.ts';
+import { byRank, type Candidate } from '../../sources/candidates.ts';
+import { downloadNumber, isCalledOld } from '../../../hosts/project/file-names.ts';
 import type { Selection } from './selection.ts';
 import { hasWork, haveSameCode } from './student-work.ts';
 import type { VersionOf } from './versions.ts';

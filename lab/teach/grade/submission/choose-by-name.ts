@@ -1,6 +1,6 @@
 /** The choice of releases up to 0.7.0. It is frozen, because the classes that they graded keep their grades. */
-import type { Candidate } from '../../../prepare/candidates.ts';
-import { someNames } from '../../../prepare/file-names.ts';
+import type { Candidate } from '../../sources/candidates.ts';
+import { someNames } from '../../../hosts/project/file-names.ts';
 import type { Selection } from './selection.ts';
 import type { ManifestProblem } from './submission.ts';
 

@@ -8,9 +8,9 @@ import { basename, dirname, join } from 'node:path';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 import { printableName } from '../../../support/printable-name.ts';
 import type { FolderEntry } from '../../../support/read-folder.ts';
-import { isArchive, isClutter, isManifest, stemOf } from '../../../prepare/file-names.ts';
+import { isArchive, isClutter, isManifest, stemOf } from '../../../hosts/project/file-names.ts';
 import { uploadsAmong, type Upload } from './lms-names.ts';
-import { isGoFile, isRaftFile, readGoFile } from '../../../prepare/raft-sources.ts';
+import { isGoFile, isRaftFile, readGoFile } from '../../sources/raft-sources.ts';
 import type { Reading } from './selection.ts';
 import { hasStarterExtension, starterLanguageOf } from './starter-files.ts';
 

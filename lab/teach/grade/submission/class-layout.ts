@@ -24,9 +24,9 @@ import {
   isManifest,
   manifestName,
   someNames,
-} from '../../../prepare/file-names.ts';
+} from '../../../hosts/project/file-names.ts';
 import { studentsAmong } from './lms-names.ts';
-import { raftName } from '../../../prepare/raft-sources.ts';
+import { raftName } from '../../sources/raft-sources.ts';
 import { readRoster } from './roster.ts';
 import type { Reading } from './selection.ts';
 import { isNamedRaft } from './starter-files.ts';

@@ -4,7 +4,7 @@ import { giveToSandboxUser, isRoot } from '../../../os/sandbox-user.ts';
 import { repairPrograms } from '../../../hosts/process/repair-programs.ts';
 import { makeWorkFolder } from '../../../os/work-folder.ts';
 import { makeFoldersWritable } from '../../../support/make-folder.ts';
-import { isLeftOut } from '../../../prepare/file-names.ts';
+import { isLeftOut } from '../../../hosts/project/file-names.ts';
 
 /**
  * Copies a submission, so that it can be built and run without changing the original. When grading as root,

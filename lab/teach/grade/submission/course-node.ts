@@ -3,8 +3,8 @@ import { hash } from 'node:crypto';
 import { basename, dirname, join } from 'node:path';
 import { readFolder, type FolderEntry } from '../../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
-import { intendedName, isCalledOld } from '../../../prepare/file-names.ts';
-import { hasTinyKvModule, type Candidate } from '../../../prepare/candidates.ts';
+import { intendedName, isCalledOld } from '../../../hosts/project/file-names.ts';
+import { hasTinyKvModule, type Candidate } from '../../sources/candidates.ts';
 import {
   areVersions,
   isGoFile,
@@ -12,7 +12,7 @@ import {
   raftName,
   readPackage,
   type GoFile,
-} from '../../../prepare/raft-sources.ts';
+} from '../../sources/raft-sources.ts';
 import { stageFiles } from './staging.ts';
 import { codeDigest } from './student-work.ts';
 import { submissionLimits, type ManifestProblem } from './submission.ts';

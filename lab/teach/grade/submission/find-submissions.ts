@@ -4,7 +4,7 @@ import { usage } from '../../../support/lab-error.ts';
 import { inParallel } from '../../../network/in-parallel.ts';
 import { outputFolders, type StudentEntries, type IgnoredEntry } from './class-entries.ts';
 import { layoutOf } from './class-layout.ts';
-import { looseKey } from '../../../prepare/file-names.ts';
+import { looseKey } from '../../../hosts/project/file-names.ts';
 import { idOf, readSubmission, type ReadSubmission } from './read-submission.ts';
 import { readRoster, studentsOf } from './roster.ts';
 import { shareOf, type Share } from './share.ts';

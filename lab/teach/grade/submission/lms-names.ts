@@ -1,6 +1,6 @@
 /** Parses the file names that learning management systems (LMS) use when they export students' uploads. */
-import { isArchive, isManifest, looseKey, stemOf } from '../../../prepare/file-names.ts';
-import { isGoFile, raftName } from '../../../prepare/raft-sources.ts';
+import { isArchive, isManifest, looseKey, stemOf } from '../../../hosts/project/file-names.ts';
+import { isGoFile, raftName } from '../../sources/raft-sources.ts';
 import { sortableTime } from './brightspace-time.ts';
 import { isNamedRaft } from './starter-files.ts';
 import type { Student } from './submission.ts';

@@ -1,8 +1,8 @@
 /** Collects the loose files of one student into a folder, under their original names. */
 import { fileOf, type ClassEntry } from './class-entries.ts';
-import { isManifest } from '../../../prepare/file-names.ts';
+import { isManifest } from '../../../hosts/project/file-names.ts';
 import { areOrdered, nameBeforeResubmission } from './lms-names.ts';
-import { areVersions, isGoFile, readGoFile, type GoFile } from '../../../prepare/raft-sources.ts';
+import { areVersions, isGoFile, readGoFile, type GoFile } from '../../sources/raft-sources.ts';
 import type { Reading } from './selection.ts';
 import { hasStarterExtension, isHandedOut, starterLanguageOf } from './starter-files.ts';
 import { stageFiles, type StagedFile } from './staging.ts';

@@ -17,20 +17,20 @@ import {
   manifestName,
   someNames,
   stemOf,
-} from '../../../prepare/file-names.ts';
+} from '../../../hosts/project/file-names.ts';
 import { gatherFiles } from './loose-files.ts';
-import { raftName } from '../../../prepare/raft-sources.ts';
+import { raftName } from '../../sources/raft-sources.ts';
 import { haveSameFiles } from './same-files.ts';
 import { selectNode, unreadable, within } from './select-node.ts';
 import type { Reading, Selection } from './selection.ts';
 import { withoutWork } from './choose-by-content.ts';
 import { areOrdered, nameBeforeResubmission } from './lms-names.ts';
 import { hasWork, haveSameCode } from './student-work.ts';
-import { sourceFile } from '../../../prepare/own-folders.ts';
+import { sourceFile } from '../../../hosts/project/own-folders.ts';
 import { nameMax } from '../../../formats/manifest.ts';
 import type { Submission } from './submission.ts';
 
-export { isLeftOut, leftOut } from '../../../prepare/file-names.ts';
+export { isLeftOut, leftOut } from '../../../hosts/project/file-names.ts';
 
 export interface ReadSubmission extends Submission {
   /**

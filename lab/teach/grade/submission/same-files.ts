@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { readFolder } from '../../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
-import { isClutter } from '../../../prepare/file-names.ts';
+import { isClutter } from '../../../hosts/project/file-names.ts';
 import { submissionLimits } from './submission.ts';
 
 /**

@@ -4,8 +4,8 @@
  */
 import { hash } from 'node:crypto';
 import { basename, extname } from 'node:path';
-import { intendedName } from '../../../prepare/file-names.ts';
-import { isSkeleton } from '../../../prepare/raft-sources.ts';
+import { intendedName } from '../../../hosts/project/file-names.ts';
+import { isSkeleton } from '../../sources/raft-sources.ts';
 import handedOut from './handed-out.json' with { type: 'json' };
 
 const languages = [

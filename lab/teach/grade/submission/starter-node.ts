@@ -2,10 +2,10 @@
 import { hash } from 'node:crypto';
 import { cp } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
-import { ownEntries } from '../../../prepare/candidates.ts';
-import { isArchive, isManifest } from '../../../prepare/file-names.ts';
-import { readPlumbing, starterProject } from '../../../prepare/plumbing.ts';
-import { readSource, readStarter, type Starter } from '../../../prepare/starters.ts';
+import { ownEntries } from '../../sources/candidates.ts';
+import { isArchive, isManifest } from '../../../hosts/project/file-names.ts';
+import { readPlumbing, starterProject } from '../../sources/plumbing.ts';
+import { readSource, readStarter, type Starter } from '../../sources/starters.ts';
 import { readFolder, type FolderEntry } from '../../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
 import type { Selection } from './selection.ts';

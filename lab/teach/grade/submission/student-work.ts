@@ -1,12 +1,12 @@
 /** Summarizes what a student wrote in a node, so that nodes can be compared whatever their names and plumbing. */
 import { hash } from 'node:crypto';
 import { dirname, join } from 'node:path';
-import { ownEntries } from '../../../prepare/candidates.ts';
-import { isLeftOut } from '../../../prepare/file-names.ts';
-import { sourceFile } from '../../../prepare/own-folders.ts';
-import { readPlumbing } from '../../../prepare/plumbing.ts';
-import { raftName } from '../../../prepare/raft-sources.ts';
-import { readSource, starterOf } from '../../../prepare/starters.ts';
+import { ownEntries } from '../../sources/candidates.ts';
+import { isLeftOut } from '../../../hosts/project/file-names.ts';
+import { sourceFile } from '../../../hosts/project/own-folders.ts';
+import { readPlumbing } from '../../sources/plumbing.ts';
+import { raftName } from '../../sources/raft-sources.ts';
+import { readSource, starterOf } from '../../sources/starters.ts';
 import { readFolder } from '../../../support/read-folder.ts';
 import type { Selection, Work } from './selection.ts';
 import { formerSources, isHandedOut } from './starter-files.ts';

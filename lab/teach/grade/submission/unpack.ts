@@ -10,7 +10,7 @@ import { diskUseOf } from '../../../os/disk-bytes.ts';
 import { LabError } from '../../../support/lab-error.ts';
 import { FolderError, type FolderEntry } from '../../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
-import { stemOf } from '../../../prepare/file-names.ts';
+import { stemOf } from '../../../hosts/project/file-names.ts';
 import { withUsableNames } from './legacy-names.ts';
 import { stageOnce } from './staging.ts';
 import { submissionLimits } from './submission.ts';

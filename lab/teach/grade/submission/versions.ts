@@ -1,8 +1,8 @@
 /** Recognizes the numbered versions of a submission. */
 import { basename, dirname, join, relative } from 'node:path';
 import * as z from 'zod';
-import { stemOf } from '../../../prepare/file-names.ts';
-import { readSource } from '../../../prepare/starters.ts';
+import { stemOf } from '../../../hosts/project/file-names.ts';
+import { readSource } from '../../sources/starters.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import type { FolderEntry } from '../../../support/read-folder.ts';
 

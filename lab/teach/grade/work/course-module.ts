@@ -8,8 +8,8 @@ import { loadGoProgram, type GoProgram } from '../../sim/go/go-program.ts';
 import { LabError } from '../../../support/lab-error.ts';
 import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
 import { makeFoldersWritable } from '../../../support/make-folder.ts';
-import { runBuild } from '../../../prepare/run-build.ts';
-import { limitedCommand } from '../../../prepare/limited-command.ts';
+import { runBuild } from '../../../hosts/project/run-build.ts';
+import { limitedCommand } from '../../../hosts/project/limited-command.ts';
 import type { GradingCluster, TaskFolders } from './task.ts';
 
 /** The module's path in the built copy of a submission. */

@@ -8,7 +8,7 @@ import { findNode } from '../../../prepare/find-node.ts';
 import { viewIn } from '../../../results/report/testdata/views.ts';
 import { apiStage } from '../../../stages/api-stage.ts';
 import { verdictToJson } from '../../../stages/stage-reports.ts';
-import { buildVirtualTestbed } from '../../../stages/testbed/build-testbed.ts';
+import { buildVirtualTestbed } from '../../../prepare/build-testbed.ts';
 import { verifyStages } from '../../../stages/verify.ts';
 import { edited, writeSolution } from '../../tutorial/testing/solution.ts';
 import { runCounterexampleJob } from './counterexample-job.ts';

@@ -5,7 +5,7 @@
  */
 import { join } from 'node:path';
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
-import type { StarterProject } from '../../../prepare/plumbing.ts';
+import type { StarterProject } from '../../sources/plumbing.ts';
 import { readCourseFolder, type SourceFile } from '../../raftgo/course-folder.ts';
 import { loadSandboxedGuest } from '../../sim/guest/sandboxed-guest.ts';
 import { exitsEarly, requireDeterministic } from '../../sim/simulator/examine-guest.ts';
@@ -14,7 +14,7 @@ import { goSimulator } from '../../sim/simulator/go-simulator.ts';
 import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
 import { referenceSimulator } from '../../../sim/simulator/reference-simulator.ts';
 import type { Simulator } from '../../../sim/simulator/simulator.ts';
-import { testbedOf } from '../../../stages/testbed/build-testbed.ts';
+import { testbedOf } from '../../../prepare/build-testbed.ts';
 import type { LocalTestbed } from '../../../stages/testbed/testbed.ts';
 import type { Skip } from '../../../support/check-outcome.ts';
 import { LabError } from '../../../support/lab-error.ts';

@@ -6,7 +6,7 @@ import { type CourseBuild, addModule, compileModule, loadModule } from './course
 import type { CourseFolder } from '../../raftgo/course-folder.ts';
 import { type JobOutcome, beyondBridge, inconclusiveOutcome, noEvidence } from './job.ts';
 import type { Manifest } from '../../../formats/manifest.ts';
-import type { ServiceApi } from '../../raftgo/source-map.ts';
+import type { ServiceApi } from '../../../formats/recording/source-map.ts';
 import { type ServiceCourse, serviceFolders, serviceOn } from '../../raftgo/service-folder.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import { type Task, type TaskFolders, buildLogOf } from './task.ts';

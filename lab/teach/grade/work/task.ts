@@ -9,7 +9,7 @@ import type { SubmissionRecord } from '../submission/submission.ts';
 import type { Calibration, Widening } from './calibration.ts';
 import type { Job, JobOutcome } from './job.ts';
 import type { Aim } from '../../../sim/counterexamples/aimed-search.ts';
-import type { ServiceApi } from '../../raftgo/source-map.ts';
+import type { ServiceApi } from '../../../formats/recording/source-map.ts';
 
 export type GradingCluster = Exclude<ClusterKind, 'sim'>;
 

@@ -2,7 +2,7 @@ import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { runBuild } from '../../../prepare/run-build.ts';
+import { runBuild } from '../../../hosts/project/run-build.ts';
 import { testWith } from '../../../support/testing/test-with.ts';
 import { withVariables } from '../../../support/testing/with-variables.ts';
 import { programFile, runTest, type RunOptions } from './run-test.ts';

@@ -1,7 +1,7 @@
 /** Turns the blocks of course code that have begun into their lines. */
 import type { ExecutedLine, SourceLine } from '../../../formats/recording/recording.ts';
-import type { SourceMap } from '../../raftgo/source-map.ts';
-import { codeAt, sourcesOf } from '../../../sim/incarnation/source-lines.ts';
+import type { SourceMap } from '../../../formats/recording/source-map.ts';
+import { codeAt, sourcesOf } from '../../../explain/marks/source-lines.ts';
 
 export type Block = SourceMap['blocks'][number];
 

@@ -1,7 +1,7 @@
 /** Runs a student's Go module as a node: translates between the simulator and the module's frames. */
 import type { EndpointRequest, EndpointResponse } from '../../../adapters/endpoint.ts';
 import { traitsPath, type GoProgram } from './go-program.ts';
-import type { ExceededLimit, SourceLine } from '../../../sim/incarnation/program-run.ts';
+import type { ExceededLimit, SourceLine } from '../../../formats/recording/program-run.ts';
 import type { Block } from './block-lines.ts';
 import { Frame } from './frames.ts';
 import { GoInstance } from './go-instance.ts';
@@ -13,7 +13,7 @@ import {
 } from '../../../sim/incarnation/incarnation.ts';
 import { ProgramExit } from '../../../sim/incarnation/program-exit.ts';
 import { LimitExceeded, outOfMemory, workOf } from '../../../sim/incarnation/limits.ts';
-import { nameOf } from '../../../sim/incarnation/source-lines.ts';
+import { nameOf } from '../../../explain/marks/source-lines.ts';
 import { GoObserver } from './go-observer.ts';
 import { GoRecorder } from './go-recorder.ts';
 import { Hang, HangWatch } from './hang-watch.ts';

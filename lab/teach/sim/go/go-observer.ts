@@ -5,14 +5,19 @@ import { parseJson } from '../../../support/parse-json.ts';
 import { nsPerMs } from '../../../sim/world/virtual-time.ts';
 import type { ProgramContext } from '../../../sim/incarnation/program-context.ts';
 import type { GoProgram } from './go-program.ts';
-import type { SourceStack, NodeStep, SourceLine, StateChange } from '../../../sim/incarnation/program-run.ts';
+import type {
+  SourceStack,
+  NodeStep,
+  SourceLine,
+  StateChange,
+} from '../../../formats/recording/program-run.ts';
 import type { Block } from './block-lines.ts';
 import { Frame } from './frames.ts';
 import type { GoInstance } from './go-instance.ts';
 import { readStacks } from './go-stacks.ts';
 import type { IncarnationHost } from '../../../sim/incarnation/incarnation.ts';
 import type { LockCounts } from './hang-watch.ts';
-import { busiestBlock } from '../../../sim/incarnation/source-lines.ts';
+import { busiestBlock } from '../../../explain/marks/source-lines.ts';
 import { StallSchedule } from './stall-schedule.ts';
 
 /** Stalls are shortened to this while a node starts, so that they cannot make it miss its time limit. */

@@ -1,7 +1,7 @@
 /** Prepares a built module for any number of runs. */
 import { quotedLine } from '../../../formats/history/free-form-lines.ts';
 import { doesNotStart, type NotSimulated } from '../../raftgo/not-simulated.ts';
-import { sourceMapSchema, type SourceMap } from '../../raftgo/source-map.ts';
+import { sourceMapSchema, type SourceMap } from '../../../formats/recording/source-map.ts';
 import { memberTrials } from '../../raftgo/trial-start.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 import { Frame } from './frames.ts';

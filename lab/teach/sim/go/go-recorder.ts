@@ -1,11 +1,11 @@
 /** Translates the inputs and frames of one incarnation of course code for its node's recorder. */
 import * as z from 'zod';
 import type { Fields, Input, SourceLine, Value } from '../../../formats/recording/recording.ts';
-import type { SourceMap } from '../../raftgo/source-map.ts';
+import type { SourceMap } from '../../../formats/recording/source-map.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import { clientEvent } from '../guest/protocol.ts';
 import type { NodeInput } from '../../../sim/incarnation/incarnation.ts';
-import type { Crash } from '../../../sim/incarnation/program-run.ts';
+import type { Crash } from '../../../formats/recording/program-run.ts';
 import type { Recorder } from '../../../sim/incarnation/recorder.ts';
 import { linesOf, type Block } from './block-lines.ts';
 import { Frame } from './frames.ts';

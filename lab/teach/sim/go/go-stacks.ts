@@ -1,6 +1,6 @@
 /** Reads Go's stack traces, and keeps the frames that are in the student's packages. */
-import type { SourceMap } from '../../raftgo/source-map.ts';
-import type { SourceStack, SourceLine } from '../../../sim/incarnation/program-run.ts';
+import type { SourceMap } from '../../../formats/recording/source-map.ts';
+import type { SourceStack, SourceLine } from '../../../formats/recording/program-run.ts';
 
 /** Returns the stacks of all goroutines in the text. */
 export function readStacks(text: string, { packagePath, files }: SourceMap): SourceStack[] {

@@ -3,7 +3,7 @@
  * that site has been passed. Leaving out one stall therefore does not move the others.
  */
 import { nsPerMs } from '../../../sim/world/virtual-time.ts';
-import type { Stall } from '../../../sim/incarnation/program-run.ts';
+import type { Stall } from '../../../formats/recording/program-run.ts';
 
 /** At most sites, a goroutine now and then yields briefly, which reorders the goroutines of one instant. */
 const usual = { chance: 0.02, longestNs: 0.1 * nsPerMs };

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { findAssignment } from './find-assignment.ts';
-import { sourcesOf, stuckLine } from '../../../sim/incarnation/source-lines.ts';
+import { sourcesOf, stuckLine } from '../../../explain/marks/source-lines.ts';
 
 const text = `impl Raft {
     fn on_vote_response(&mut self) {

@@ -3,14 +3,14 @@
  * for the assignment in the code between them. It only chooses the line to show, and never decides a verdict.
  */
 import type { GuestEvent } from './protocol.ts';
-import type { SourceLine } from '../../../sim/incarnation/program-run.ts';
+import type { SourceLine } from '../../../formats/recording/program-run.ts';
 import {
   codeAt,
   declarationOf,
   functionAt,
   nameOf,
   type Sources,
-} from '../../../sim/incarnation/source-lines.ts';
+} from '../../../explain/marks/source-lines.ts';
 
 /** The innermost frame comes first. */
 type Frames = readonly SourceLine[];

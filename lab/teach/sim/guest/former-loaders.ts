@@ -1,7 +1,7 @@
 /** Recognizes the starters of earlier releases that do not load all of a student's files again for each node. */
 import type { Manifest } from '../../../formats/manifest.ts';
-import { readHelpers } from '../../../prepare/helper-files.ts';
-import { readSource, readStarter } from '../../../prepare/starters.ts';
+import { readHelpers } from '../../sources/helper-files.ts';
+import { readSource, readStarter } from '../../sources/starters.ts';
 
 const loaders = [
   { language: 'python', path: 'simulation/loader.py', missed: /\// },

@@ -11,14 +11,14 @@ import { tracedScripts } from './typescript/traced-scripts.ts';
 import type { HttpReply } from '../../../sim/world/sim-endpoint.ts';
 import { InputQueue, type InputOrder } from '../../../sim/world/input-queue.ts';
 import { nsPerMs } from '../../../sim/world/virtual-time.ts';
-import type { SourceLine } from '../../../sim/incarnation/program-run.ts';
+import type { SourceLine } from '../../../formats/recording/program-run.ts';
 import { GuestObserver } from './guest-observer.ts';
 import { GuestRecorder, type PeerRequest } from './guest-recorder.ts';
 import type { Incarnation, IncarnationHost, NodeInput } from '../../../sim/incarnation/incarnation.ts';
 import { ProgramExit } from '../../../sim/incarnation/program-exit.ts';
 import { LimitExceeded } from '../../../sim/incarnation/limits.ts';
 import { dataFolder, type DiskFile } from '../../../sim/incarnation/memory-disk.ts';
-import { sourcesOf, stuckLine } from '../../../sim/incarnation/source-lines.ts';
+import { sourcesOf, stuckLine } from '../../../explain/marks/source-lines.ts';
 
 const tickNs = 10 * nsPerMs;
 /** How many times longer an event may take if the guest also reports its statements or its state. */

@@ -3,10 +3,10 @@ import { rpcRequestSchema, rpcResponseSchema } from '../../../formats/history/rp
 import type { GuestProgram } from './guest.ts';
 import type { Effect, GuestEvent, GuestResponse } from './protocol.ts';
 import { linesIn } from './stack-lines.ts';
-import type { SourceStack, NodeStep, StateChange } from '../../../sim/incarnation/program-run.ts';
+import type { SourceStack, NodeStep, StateChange } from '../../../formats/recording/program-run.ts';
 import { findAssignment } from './find-assignment.ts';
 import type { IncarnationHost } from '../../../sim/incarnation/incarnation.ts';
-import { nameOf, sourcesOf, type Sources } from '../../../sim/incarnation/source-lines.ts';
+import { nameOf, sourcesOf, type Sources } from '../../../explain/marks/source-lines.ts';
 
 const routineEvents = new Set(['tick', 'status', 'membership', 'timeout']);
 const eventsWithoutProgress = new Set(['start', 'status', 'membership']);

@@ -6,7 +6,7 @@ import { withTypeScriptNode } from '../../../hosts/process/typescript-command.ts
 import { killMarked } from '../../../os/kill-all.ts';
 import { boundedCommand, runAs, sandboxUserOf, submissionEnvironment } from '../../../os/sandbox-user.ts';
 import { Watchdog } from '../../../os/watchdog/watchdog.ts';
-import { readSource } from '../../../prepare/starters.ts';
+import { readSource } from '../../sources/starters.ts';
 import { usage } from '../../../support/lab-error.ts';
 import type { GuestProgram } from './guest.ts';
 

@@ -2,9 +2,9 @@
 import type { RecordedEvent } from '../../../formats/recording/recording.ts';
 import { findForbiddenCall } from '../guest/forbidden-calls.ts';
 import { GuestError, isGuest, type GuestProgram, type StoppedTest } from '../guest/guest.ts';
-import type { ExceededLimit, SourceLine } from '../../../sim/incarnation/program-run.ts';
+import type { ExceededLimit, SourceLine } from '../../../formats/recording/program-run.ts';
 import type { SimulatedProgram } from './simulated-program.ts';
-import { excerptOf, functionAt, sourcesOf } from '../../../sim/incarnation/source-lines.ts';
+import { excerptOf, functionAt, sourcesOf } from '../../../explain/marks/source-lines.ts';
 
 export function errorAt(
   program: Pick<GuestProgram, 'sources'>,

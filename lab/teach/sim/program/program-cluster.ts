@@ -22,10 +22,10 @@ import {
 import { ProgramNetwork } from './program-network.ts';
 import { ProgramNode, type NodeEvents } from './program-node.ts';
 import { ProgramPeers } from './program-peers.ts';
-import type { ExceededLimit } from '../../../sim/incarnation/program-run.ts';
+import type { ExceededLimit } from '../../../formats/recording/program-run.ts';
 import { clusterToken } from '../../../sim/incarnation/incarnation.ts';
 import { guestLimits, Usage } from '../../../sim/incarnation/limits.ts';
-import { nameOf } from '../../../sim/incarnation/source-lines.ts';
+import { nameOf } from '../../../explain/marks/source-lines.ts';
 import type { SimulatedProgram } from './simulated-program.ts';
 
 const readyTimeoutMs = 10_000;

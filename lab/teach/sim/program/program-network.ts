@@ -14,7 +14,7 @@ import type { SimLinks } from '../../../sim/world/sim-links.ts';
 import { nsPerMs } from '../../../sim/world/virtual-time.ts';
 import type { ProgramContext } from '../../../sim/incarnation/program-context.ts';
 import type { ProgramNode } from './program-node.ts';
-import type { SourceStack } from '../../../sim/incarnation/program-run.ts';
+import type { SourceStack } from '../../../formats/recording/program-run.ts';
 
 /** `Call` returns false after this long without a response, as it does over TCP. */
 export const responseTimeoutMs = 2_200;

@@ -9,7 +9,7 @@ import type { InputOrder } from '../../../sim/world/input-queue.ts';
 import type { HttpReply } from '../../../sim/world/sim-endpoint.ts';
 import type { ProcessState } from '../../../sim/world/world-event.ts';
 import type { ProgramContext } from '../../../sim/incarnation/program-context.ts';
-import type { ExceededLimit, SourceLine, SourceStack } from '../../../sim/incarnation/program-run.ts';
+import type { ExceededLimit, SourceLine, SourceStack } from '../../../formats/recording/program-run.ts';
 import { GoIncarnation } from '../go/go-incarnation.ts';
 import { GuestIncarnation } from '../guest/guest-incarnation.ts';
 import type { Incarnation, IncarnationHost, NodeInput } from '../../../sim/incarnation/incarnation.ts';
@@ -18,7 +18,7 @@ import { MemoryDisk } from '../../../sim/incarnation/memory-disk.ts';
 import { NodeOutput } from '../../../sim/incarnation/node-output.ts';
 import { ProgramExit } from '../../../sim/incarnation/program-exit.ts';
 import { Recorder } from '../../../sim/incarnation/recorder.ts';
-import { nameOf } from '../../../sim/incarnation/source-lines.ts';
+import { nameOf } from '../../../explain/marks/source-lines.ts';
 import { readStacks } from '../go/go-stacks.ts';
 import type { SimulatedProgram } from './simulated-program.ts';
 

@@ -16,7 +16,7 @@ import { describeWith } from '../../../support/testing/test-with.ts';
 import { coursePlanLimits } from '../simulator/go-simulator.ts';
 import { realConditions } from '../../../sim/world/conditions.ts';
 import { loadGoProgram, type GoProgram } from '../go/go-program.ts';
-import type { ProgramRunOptions, SourceLine } from '../../../sim/incarnation/program-run.ts';
+import type { ProgramRunOptions, SourceLine } from '../../../formats/recording/program-run.ts';
 import { simulateProgram } from './simulate-program.ts';
 import { addPrints } from '../go/testdata/with-prints.ts';
 

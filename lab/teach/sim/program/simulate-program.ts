@@ -5,7 +5,7 @@ import { hasFreeFormLines } from '../../../formats/history/free-form-lines.ts';
 import { run } from '../../../run/run.ts';
 import { generateConditions } from '../../../sim/world/conditions.ts';
 import { ProgramCluster } from './program-cluster.ts';
-import type { ProgramRun, ProgramRunOptions } from '../../../sim/incarnation/program-run.ts';
+import type { ProgramRun, ProgramRunOptions } from '../../../formats/recording/program-run.ts';
 import type { SimulatedProgram } from './simulated-program.ts';
 
 export async function simulateProgram(

@@ -6,11 +6,11 @@ import type { ProbedProfile, Starter } from '../../../conformance/runner/node-pr
 import type { TestResult } from '../../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../../conformance/runner/test-runner.ts';
 import { isGuest, type StoppedTest } from '../guest/guest.ts';
-import type { ExceededLimit, SourceTrace } from '../../../sim/incarnation/program-run.ts';
+import type { ExceededLimit, SourceTrace } from '../../../formats/recording/program-run.ts';
 import { programSingleNode, type ProgramCluster } from '../program/program-cluster.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
-import { runWithProfile } from './separate-cases.ts';
+import { runWithProfile } from '../../../sim/simulator/separate-cases.ts';
 import { beyondLimit } from './stuck-cases.ts';
 import type { SuiteWork } from './suite-work.ts';
 import { requireWithinLimits } from '../program/guest-errors.ts';

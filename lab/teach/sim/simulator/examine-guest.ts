@@ -8,7 +8,7 @@ import type { NodeLogs } from '../../../formats/history/free-form-lines.ts';
 import type { GuestProgram } from '../guest/guest.ts';
 import { realConditions } from '../../../sim/world/conditions.ts';
 import { ProgramCluster } from '../program/program-cluster.ts';
-import type { SourceTrace } from '../../../sim/incarnation/program-run.ts';
+import type { SourceTrace } from '../../../formats/recording/program-run.ts';
 import { nondeterminism, requireNoForbiddenCall } from '../program/guest-errors.ts';
 import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
 

@@ -7,7 +7,7 @@ import type { GuestProgram } from '../guest/guest.ts';
 import { describeUnboundCallback, describeUnreadField } from '../guest/source-hints.ts';
 import { ProgramNode } from '../program/program-node.ts';
 import { examineAndLocate } from './locate-api.ts';
-import { locateCaseFailure } from '../locate/locate-case.ts';
+import { locateCaseFailure } from './locate-case.ts';
 import { testProgram } from './program-cases.ts';
 import { requireDeterministic } from './examine-guest.ts';
 import { nondeterminism, requireWithinLimits } from '../program/guest-errors.ts';

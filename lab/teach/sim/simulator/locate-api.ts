@@ -4,14 +4,14 @@ import { nodesElectLeader } from '../../../conformance/api/checks/start.ts';
 import type { FailedCheck } from '../../../conformance/api/finding.ts';
 import type { SourceLocation } from '../../../formats/source-location.ts';
 import type { GuestProgram } from '../guest/guest.ts';
-import type { SourceTrace } from '../../../sim/incarnation/program-run.ts';
+import type { SourceTrace } from '../../../formats/recording/program-run.ts';
 import { examineGuest, type ExaminedGuest } from './examine-guest.ts';
-import { sourcesOf, type Sources } from '../../../sim/incarnation/source-lines.ts';
-import { locationOf, type Action } from '../locate/action.ts';
-import { furthestLine, lastClientRequest } from '../locate/guest-progress.ts';
-import { crashActions } from '../locate/locate-failure.ts';
-import { locate } from '../locate/locate.ts';
-import { actionOf, changeBehind, changesOf, firstOf } from '../locate/state-changes.ts';
+import { sourcesOf, type Sources } from '../../../explain/marks/source-lines.ts';
+import { locationOf, type Action } from '../../../explain/marks/action.ts';
+import { furthestLine, lastClientRequest } from '../../../explain/marks/furthest-line.ts';
+import { crashActions } from '../../../explain/marks/locate-failure.ts';
+import { locate } from '../../../explain/marks/locate.ts';
+import { actionOf, changeBehind, changesOf, firstOf } from '../../../explain/marks/state-changes.ts';
 
 /** @throws GuestError */
 export async function examineAndLocate(

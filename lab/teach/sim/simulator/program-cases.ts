@@ -11,13 +11,13 @@ import { withShortStall } from '../../../conformance/runner/short-stall.ts';
 import { isUnmetCase, type TestResult, type UnmetResult } from '../../../conformance/runner/test-result.ts';
 import { needsSnapshot, resultIfNotRunnable } from '../../../conformance/runner/test-runner.ts';
 import { isGuest } from '../guest/guest.ts';
-import type { SourceTrace } from '../../../sim/incarnation/program-run.ts';
-import { locate } from '../locate/locate.ts';
+import type { SourceTrace } from '../../../formats/recording/program-run.ts';
+import { locate } from '../../../explain/marks/locate.ts';
 import { requireNoForbiddenCall } from '../program/guest-errors.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { runAlone, withNewRunner, type Ended, type RunCase } from './case-runner.ts';
 import { locateCase, located, traceOf, traceOfProbe, type Locate } from './replay-case.ts';
-import { runInTurn } from './separate-cases.ts';
+import { runInTurn } from '../../../sim/simulator/separate-cases.ts';
 import { beyondLimit, failIfHung, prolonged } from './stuck-cases.ts';
 import { SuiteWork, workMaxOf } from './suite-work.ts';
 

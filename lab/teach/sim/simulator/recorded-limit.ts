@@ -1,7 +1,7 @@
 import type { RecordedEvent } from '../../../formats/recording/recording.ts';
 import { GuestError, type StoppedTest } from '../guest/guest.ts';
-import type { ExceededLimit } from '../../../sim/incarnation/program-run.ts';
-import { locate } from '../locate/locate.ts';
+import type { ExceededLimit } from '../../../formats/recording/program-run.ts';
+import { locate } from '../../../explain/marks/locate.ts';
 import { limitError } from '../program/guest-errors.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 

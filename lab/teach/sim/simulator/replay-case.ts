@@ -6,8 +6,8 @@ import { NodeNotTestable } from '../../../conformance/runner/node-not-testable.t
 import { endedInStall } from '../../../conformance/runner/short-stall.ts';
 import { isDeviation, type TestResult, type UnmetResult } from '../../../conformance/runner/test-result.ts';
 import { isGuest } from '../guest/guest.ts';
-import type { SourceTrace } from '../../../sim/incarnation/program-run.ts';
-import { locate, type Located } from '../locate/locate.ts';
+import type { SourceTrace } from '../../../formats/recording/program-run.ts';
+import { locate, type Located } from '../../../explain/marks/locate.ts';
 import { nondeterminism } from '../program/guest-errors.ts';
 import { ProgramCluster } from '../program/program-cluster.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';

@@ -1,8 +1,8 @@
 /** Limits the work of a node in each test case, and in all test cases together. */
 import { isGuest } from '../guest/guest.ts';
 import { describeWork, type WorkBudget } from '../../../sim/incarnation/limits.ts';
-import type { ExceededLimit, SourceLine } from '../../../sim/incarnation/program-run.ts';
-import { busiestBlock, nameOf } from '../../../sim/incarnation/source-lines.ts';
+import type { ExceededLimit, SourceLine } from '../../../formats/recording/program-run.ts';
+import { busiestBlock, nameOf } from '../../../explain/marks/source-lines.ts';
 import type { ProgramCluster } from '../program/program-cluster.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 

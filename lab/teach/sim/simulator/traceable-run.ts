@@ -2,9 +2,9 @@
 import { withExpectedFailures } from '../../../check/expected/compare-run.ts';
 import type { SourceStory } from '../../../explain/story/source-story.ts';
 import { isGuest } from '../guest/guest.ts';
-import { explainFailure } from '../locate/explain-failure.ts';
-import { identifyFailure, type JudgedRun } from '../locate/identify-failure.ts';
-import type { ProgramRunOptions } from '../../../sim/incarnation/program-run.ts';
+import { explainFailure } from './explain-failure.ts';
+import { identifyFailure, type JudgedRun } from '../../../explain/marks/identify-failure.ts';
+import type { ProgramRunOptions } from '../../../formats/recording/program-run.ts';
 import { generateConditions } from '../../../sim/world/conditions.ts';
 import { reliableConditions } from '../../../sim/world/reliable-conditions.ts';
 import { simulateProgram } from '../program/simulate-program.ts';

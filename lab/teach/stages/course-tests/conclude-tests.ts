@@ -7,7 +7,7 @@ import { crashed, type Impact } from '../../../check/rules/impacts.ts';
 import type { Problem, Tally } from '../../raftgo/go-test/search-seeds.ts';
 import { whyOptional, type TestSuite } from '../../raftgo/go-test/test-suite.ts';
 import type { FailureScreen } from '../../../results/report/failure-screen.ts';
-import { excerptOf, functionAt, sourcesOf } from '../../../sim/incarnation/source-lines.ts';
+import { excerptOf, functionAt, sourcesOf } from '../../../explain/marks/source-lines.ts';
 import { shellWord } from '../../../support/shell-word.ts';
 import { screenOfAll } from '../../../stages/findings.ts';
 import { countOf, type CheckResult, type Finding, type StageResult } from '../../../stages/result.ts';

@@ -7,7 +7,7 @@ import { buildTests } from '../../raftgo/go-test/build-tests.ts';
 import { listTests, type RunOptions, type TestProgram } from '../../raftgo/go-test/run-test.ts';
 import { testLimits } from '../../raftgo/go-test/test-limits.ts';
 import type { TestSuite } from '../../raftgo/go-test/test-suite.ts';
-import { runBuild } from '../../../prepare/run-build.ts';
+import { runBuild } from '../../../hosts/project/run-build.ts';
 import { LabError, usage } from '../../../support/lab-error.ts';
 
 /** For code that is not the user's own. Each test runs like a submission's build. */

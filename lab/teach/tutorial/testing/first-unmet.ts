@@ -4,7 +4,7 @@ import type { GuestProgram } from '../../sim/guest/guest.ts';
 import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
 import { isUnmet } from '../../../stages/result.ts';
 import { selectionOf } from '../../../stages/selection/selection.ts';
-import { memoryTestbed } from '../../../stages/testbed/memory-testbed.ts';
+import { memoryTestbed } from '../../stages/memory-testbed.ts';
 import { checkpointsOf, type CheckpointResult } from '../checkpoint.ts';
 import { simulatedPart } from '../lab-end.ts';
 import { readSteps, type Step } from '../steps.ts';

@@ -3,7 +3,7 @@ import type { GuestProgram } from '../../sim/guest/guest.ts';
 import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
 import type { Progress } from '../../../stages/progress.ts';
 import { runStages, type EndedStage } from '../../../stages/run-stages.ts';
-import { memoryTestbed } from '../../../stages/testbed/memory-testbed.ts';
+import { memoryTestbed } from '../../stages/memory-testbed.ts';
 import { checkpointsOf, withWaivers } from '../checkpoint.ts';
 import { StepStages } from '../step-stages.ts';
 import type { Step } from '../steps.ts';

@@ -1,7 +1,7 @@
 /** Lines up logs whose indexes are unknown. Behind different snapshots, equal positions are different indexes. */
 import { valueAt } from '../../../../formats/recording/fields.ts';
 import type { FieldPath, Fields, Value } from '../../../../formats/recording/recording.ts';
-import { entriesOf, isEqual, isList } from '../../values.ts';
+import { entriesOf, isEqual, isList } from '../../../../formats/recording/values.ts';
 import { commandOf } from './logs.ts';
 
 interface Placement {

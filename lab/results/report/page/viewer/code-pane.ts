@@ -10,7 +10,7 @@ import type { Quote } from '../../view-data.ts';
 import { subjectOf } from './describe-event.ts';
 import { classes, runsOf, type PaneContext } from './pane.ts';
 import type { Session } from './session.ts';
-import { formatPath, formatValue } from '../../values.ts';
+import { formatPath, formatValue } from '../../../../formats/recording/values.ts';
 
 type Listing = Pick<Quote, 'file' | 'excerpt'>;
 

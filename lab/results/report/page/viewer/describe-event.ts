@@ -1,7 +1,7 @@
 /** Short descriptions of what a node received and sent. */
 import type { Fields, Input, Output, RecordedEvent, Value } from '../../../../formats/recording/recording.ts';
 import type { Texts } from './texts.ts';
-import { formatValue, isList } from '../../values.ts';
+import { formatValue, isList } from '../../../../formats/recording/values.ts';
 
 const nameLengthMax = 24;
 

@@ -11,7 +11,7 @@ import { joined, markup, nothing, type Content, type Markup } from '../../../../
 import { formatContent, subjectOf } from './describe-event.ts';
 import { classes, valueLink, type PaneContext } from './pane.ts';
 import type { Texts } from './texts.ts';
-import { formatPath, formatValue, isList } from '../../values.ts';
+import { formatPath, formatValue, isList } from '../../../../formats/recording/values.ts';
 
 interface Item extends Caused {
   readonly label: keyof Texts['labels'];

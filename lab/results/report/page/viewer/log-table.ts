@@ -7,7 +7,7 @@ import { alignLogs } from './align-logs.ts';
 import { commandOf, indexesOf, termOf } from './logs.ts';
 import type { NodeColumn } from './node-columns.ts';
 import { classes, runsOf, valueLink, type PaneContext } from './pane.ts';
-import { entriesOf, formatPath, formatValue, isEqual } from '../../values.ts';
+import { entriesOf, formatPath, formatValue, isEqual } from '../../../../formats/recording/values.ts';
 
 interface Cell {
   readonly key: string;

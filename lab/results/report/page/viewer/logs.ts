@@ -1,7 +1,7 @@
 /** Finds the fields that look like a log, and the indexes of their entries. */
 import { isContainer, valueAt } from '../../../../formats/recording/fields.ts';
 import type { FieldPath, Fields, Value } from '../../../../formats/recording/recording.ts';
-import { entriesOf, formatValue, isEqual, isList } from '../../values.ts';
+import { entriesOf, formatValue, isEqual, isList } from '../../../../formats/recording/values.ts';
 import type { NodeColumn } from './node-columns.ts';
 
 const depthMax = 3;

@@ -6,7 +6,7 @@ import { logTable } from './log-table.ts';
 import { logPathsIn } from './logs.ts';
 import { nodeColumns, type NodeColumn } from './node-columns.ts';
 import { classes, valueLink, type PaneContext } from './pane.ts';
-import { entriesOf, formatPath, formatValue, isEqual, isList } from '../../values.ts';
+import { entriesOf, formatPath, formatValue, isEqual, isList } from '../../../../formats/recording/values.ts';
 
 const cellLengthMax = 80;
 const tooltipLengthMax = 600;

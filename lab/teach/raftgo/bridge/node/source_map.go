@@ -3,5 +3,5 @@
 
 package main
 
-// sourceMap is the JSON of lab/teach/raftgo/source-map.ts. The build generates this file.
+// sourceMap is the JSON of lab/formats/recording/source-map.ts. The build generates this file.
 const sourceMap = "{}"

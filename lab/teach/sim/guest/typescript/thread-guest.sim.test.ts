@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { manifestSchema } from '../../../../formats/manifest.ts';
-import { startersFolder } from '../../../../prepare/starters.ts';
+import { startersFolder } from '../../../sources/starters.ts';
 import { buildGuest, writeSolution } from '../../../tutorial/testing/solution.ts';
 import { ProgramCluster } from '../../program/program-cluster.ts';
 import { realConditions } from '../../../../sim/world/conditions.ts';

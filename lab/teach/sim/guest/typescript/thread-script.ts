@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Manifest } from '../../../../formats/manifest.ts';
-import { starterProject } from '../../../../prepare/plumbing.ts';
-import { readStarter } from '../../../../prepare/starters.ts';
+import { starterProject } from '../../../sources/plumbing.ts';
+import { readStarter } from '../../../sources/starters.ts';
 import type { GuestCommand } from '../guest.ts';
 import { parseScript } from './script-edits.ts';
 import { compileScript } from './script-node.ts';

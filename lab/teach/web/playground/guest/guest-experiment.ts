@@ -10,7 +10,7 @@ import type { GuestProgram } from '../../../sim/guest/guest.ts';
 import { ProgramCluster } from '../../../sim/program/program-cluster.ts';
 import type { ProgramEvent } from '../../../../sim/incarnation/program-context.ts';
 import { requireNoForbiddenCall, requireWithinLimits } from '../../../sim/program/guest-errors.ts';
-import { excerptOf, sourcesOf } from '../../../../sim/incarnation/source-lines.ts';
+import { excerptOf, sourcesOf } from '../../../../explain/marks/source-lines.ts';
 import type { Setup, TimedAction } from '../actions.ts';
 import { conditions, ManualRun, planOf } from '../manual-run.ts';
 import { GuestWatcher } from './guest-watcher.ts';

@@ -8,11 +8,11 @@ import type { Plan } from '../../../../formats/plan/plan.ts';
 import { logEntrySchema, rpcResponseSchema } from '../../../../formats/history/rpc.ts';
 import type { Fields, Value } from '../../../../formats/recording/recording.ts';
 import { unknownTerm, type NodeMoment } from '../../../../explain/diagram/moment.ts';
-import { formatValue, isList } from '../../../../results/report/values.ts';
+import { formatValue, isList } from '../../../../formats/recording/values.ts';
 import { parseJson } from '../../../../support/parse-json.ts';
 import type { MomentEvent } from '../../../../sim/moments.ts';
 import type { ProgramEvent } from '../../../../sim/incarnation/program-context.ts';
-import type { Print } from '../../../../sim/incarnation/program-run.ts';
+import type { Print } from '../../../../formats/recording/program-run.ts';
 import { inNs } from '../setup.ts';
 import { DeadlineFinder, logIn, registersIn } from './read-fields.ts';
 

@@ -3,7 +3,7 @@ import type { HistoryEvent, NodeId } from '../../../../formats/history/history.t
 import type { Mark } from '../../../../explain/diagram/moment.ts';
 import type { SourceStep } from '../../../../explain/story/source-story.ts';
 import type { MomentEvent } from '../../../../sim/moments.ts';
-import type { Print } from '../../../../sim/incarnation/program-run.ts';
+import type { Print } from '../../../../formats/recording/program-run.ts';
 import type { Action, Setup, TimedAction } from '../actions.ts';
 import type { Alerts } from '../manual-run.ts';
 

@@ -1,7 +1,7 @@
 /** The page's copy of a `GuestExperiment` that runs in a worker. The page uses it like an `Experiment`. */
 import type { HistoryEvent } from '../../../../formats/history/history.ts';
 import { Moments } from '../../../../sim/moments.ts';
-import type { Print } from '../../../../sim/incarnation/program-run.ts';
+import type { Print } from '../../../../formats/recording/program-run.ts';
 import { nsPerMs } from '../../../../sim/world/virtual-time.ts';
 import type { Action, Setup, TimedAction } from '../actions.ts';
 import type { Alerts } from '../manual-run.ts';

@@ -7,7 +7,7 @@ import { guestSimulator } from '../../../sim/simulator/guest-simulator.ts';
 import type { Progress } from '../../../../stages/progress.ts';
 import { outcomeOf, skippedChecks, type StageResult } from '../../../../stages/result.ts';
 import { runStages, type StageObserver } from '../../../../stages/run-stages.ts';
-import { memoryTestbed } from '../../../../stages/testbed/memory-testbed.ts';
+import { memoryTestbed } from '../../../stages/memory-testbed.ts';
 import { checkpointsOf, withWaivers, type CheckpointResult } from '../../../tutorial/checkpoint.ts';
 import { StepStages } from '../../../tutorial/step-stages.ts';
 import { parseSteps } from '../../../tutorial/steps.ts';

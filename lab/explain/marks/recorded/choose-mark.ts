@@ -1,0 +1,119 @@
+/** Chooses where a reader should start in a recording that has each statement. No verdict depends on it. */
+import type { RaftRuleName } from '../../../check/rules/rules.ts';
+import { writesUntil } from '../../../formats/recording/fields.ts';
+import type { FieldPath, Mark, Recording } from '../../../formats/recording/recording.ts';
+import type { ExceededLimit } from '../../../formats/recording/program-run.ts';
+import type { Sources } from '../source-lines.ts';
+import { stackOf, type Line } from './branches.ts';
+import { Code } from './code.ts';
+import { focusLine } from './focus-line.ts';
+import { firstIgnoredEvent } from './ignored-events.ts';
+import { leadsOf } from './leads.ts';
+import { suspectOf } from './suspects.ts';
+import { turnsOf, type Suspect, type Turn } from './turns.ts';
+import { namesBehind, pathOf, writesNamed } from './values.ts';
+
+/** What the failure itself says. */
+export interface Symptom {
+  readonly node?: string | undefined;
+  readonly rule?: RaftRuleName | undefined;
+  /** The time of the message that proves a violation, if the test went on after it. */
+  readonly atNs?: number | undefined;
+  /** Set for an endless loop, or for a flood of requests. */
+  readonly limit?: Pick<ExceededLimit, 'kind' | 'at'>;
+}
+
+const valuesMax = 3;
+
+/** `action` says what the node did there. */
+export function chooseMark(
+  recording: Recording,
+  sources: Sources,
+  { node, rule, atNs = Infinity, limit }: Symptom,
+): { readonly mark: Mark; readonly action: string } | undefined {
+  const code = new Code(sources);
+  const names = node === undefined ? new Set(recording.events.map((event) => event.node)) : [node];
+  const nodes = [...names].map((name) => turnsOf(recording, name));
+  const earliest = (find: (turns: Turn[]) => Suspect | undefined): Suspect | undefined =>
+    nodes.flatMap((turns) => find(turns) ?? []).toSorted((a, b) => a.turn.index - b.turn.index)[0];
+  const suspect =
+    earliest((turns) => limit && repetition(turns, limit)) ??
+    earliest(crash) ??
+    earliest(firstIgnoredEvent) ??
+    nodes
+      .flatMap(
+        (turns) =>
+          suspectOf(
+            turns.filter((turn) => turn.atNs <= atNs),
+            code,
+            rule,
+          ) ?? [],
+      )
+      .toSorted((a, b) => a.rank - b.rank || b.turn.index - a.turn.index)[0];
+  if (suspect === undefined) return undefined;
+  const { turn, did, value } = suspect;
+  const line = focusLine(suspect, code);
+  const at = turn.exception?.at ?? (line && { file: line.file, line: line.line });
+  const branch = line?.held === undefined || turn.exception ? '' : `; this condition was ${line.held}`;
+  const read = line === undefined ? [] : valuesOf(recording, code, turn, line);
+  const values = (value === undefined ? read : [value, ...read.filter(([name]) => name !== value[0])]).slice(
+    0,
+    valuesMax,
+  );
+  return {
+    mark: {
+      event: turn.index,
+      position: line?.position,
+      at,
+      values,
+      leads: line && leadsOf(recording, code, turn, line),
+    },
+    action: `${turn.node} ${did}${branch}`,
+  };
+}
+
+/** Returns what the line read, what its callers read, and what the event had changed. Each value leads to another function. */
+function valuesOf(recording: Recording, code: Code, { node, index, lines }: Turn, line: Line): FieldPath[] {
+  const past = writesUntil(recording, node, { event: index, position: line.position });
+  const writes = stackOf(lines, line).flatMap((each) => writesNamed(namesBehind(code, lines, each), past));
+  const byFunction = Map.groupBy(
+    [...writes, ...past.filter(({ event }) => event === index).toReversed()],
+    ({ at }) => code.functionName(at),
+  );
+  // The reader already sees the line's own function.
+  const own = code.functionName(line);
+  return [...byFunction]
+    .toSorted(([a], [b]) => Number(a === own) - Number(b === own))
+    .map(([, same]) => same)
+    .flatMap((same) => same.slice(0, 1).map(pathOf));
+}
+
+function repetition(
+  turns: readonly Turn[],
+  { kind, at }: NonNullable<Symptom['limit']>,
+): Suspect | undefined {
+  if (kind === 'messages') {
+    const turn = turns.findLast(({ sent, received }) => sent.length > 0 && received !== undefined);
+    return (
+      turn && {
+        turn,
+        did: 'kept sending requests without a pause',
+        focus: { decided: turn.sent[0]?.position },
+      }
+    );
+  }
+  const turn = turns.findLast(({ input }) => input.kind !== 'stop');
+  const position = turn?.lines.findLastIndex(({ file, line }) => file === at?.file && line === at.line);
+  return turn && { turn, did: 'ran this line again and again', focus: { computed: position } };
+}
+
+function crash(turns: readonly Turn[]): Suspect | undefined {
+  const turn = turns.find(({ exception }) => exception !== undefined);
+  if (turn?.exception === undefined) return undefined;
+  const {
+    message,
+    at,
+    position = turn.lines.findLastIndex(({ line }) => line === at?.line),
+  } = turn.exception;
+  return { turn, did: `exited: ${message}`, focus: { computed: position } };
+}

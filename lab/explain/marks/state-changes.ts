@@ -1,0 +1,166 @@
+/** Finds the assignment that led to a violation. The message that proves a violation often comes much later. */
+import type { RaftRuleName } from '../../check/rules/rules.ts';
+import type { NodeStep, StateChange } from '../../formats/recording/program-run.ts';
+import { actionAt, type Action } from './action.ts';
+import { codeAt, functionAt, type Sources } from './source-lines.ts';
+
+type Change = StateChange & { readonly step: NodeStep };
+export type Finder = (steps: readonly NodeStep[], sources: Sources) => Action[];
+
+/** Returns the assignments to a variable, in order. */
+export function changesOf(variable: string, steps: readonly NodeStep[]): Change[] {
+  return steps.flatMap((step) =>
+    step.changes
+      .filter((change) => change.variable === variable && change.from !== undefined)
+      .map((change) => ({ ...change, step })),
+  );
+}
+
+export const nouns: Readonly<Record<string, string>> = {
+  log: 'log',
+  snapshot: 'snapshot',
+  vote: 'vote',
+  commit: 'commit index',
+  term: 'term',
+  role: 'role',
+};
+
+export function actionOf(change: Change | undefined, did: string, decision?: RegExp): Action[] {
+  if (change === undefined) return [];
+  const { request, atNs } = change.step;
+  const cause = request === undefined ? '' : `handled ${request.type} from ${request.from}, and `;
+  return actionAt(change.stack, atNs, cause + did, decision);
+}
+
+export function firstOf(...candidates: readonly Action[][]): Action[] {
+  return candidates.find(({ length }) => length > 0) ?? [];
+}
+
+const isStart = ({ changes }: NodeStep): boolean => changes.some(({ from }) => from === undefined);
+const changesTerm = (step: NodeStep): boolean => changesOf('term', [step]).length > 0;
+
+/** Finds the last assignment before a restart, if the node came back with another value. */
+function lostInRestart(variable: string, steps: readonly NodeStep[]): Action[] {
+  const losses = steps.flatMap((step, at) => {
+    const restored = step.changes.find((change) => change.variable === variable && change.from === undefined);
+    if (restored === undefined) return [];
+    const earlier = steps.slice(0, at);
+    const last = changesOf(variable, earlier.slice(earlier.findLastIndex(isStart))).at(-1);
+    return last?.to === restored.to
+      ? []
+      : actionOf(last, `made a change to its ${nouns[variable]} that the next restart lost`);
+  });
+  return losses.slice(-1);
+}
+
+/** Finds an assignment that cleared the vote between the last two votes of a term. */
+const clearedVote: Finder = (steps) => {
+  const inTerm = steps.slice(Math.max(0, steps.findLastIndex(changesTerm)));
+  const [initial] = steps.flatMap(({ changes }) => changes.filter(({ variable }) => variable === 'vote'));
+  const cleared = changesOf('vote', inTerm).findLast(
+    ({ to, step }) => to === initial?.to && !changesTerm(step),
+  );
+  return actionOf(cleared, 'cleared its vote without moving to a new term');
+};
+
+const loweredTerm: Finder = (steps) => {
+  const change = changesOf('term', steps).findLast(({ from, to }) => Number(to) < Number(from));
+  return actionOf(change, `lowered its term from ${change?.from} to ${change?.to}`);
+};
+
+/** Only the source says which value of the role means "leader". */
+export const becameLeader: Finder = (steps, sources) => {
+  const change = changesOf('role', steps.slice(Math.max(0, steps.findLastIndex(changesTerm)))).at(-1);
+  const named = change?.stack?.frames
+    .map((frame) => codeAt(sources, frame))
+    .find((code) => /lead|follow|candidate/i.test(code));
+  return named === undefined || /follow|false/i.test(named) || !/lead/i.test(named)
+    ? []
+    : actionOf(change, 'became leader', /\/ ?2|2 ?\*|\* ?2|>> ?1|major|quorum|grant/i);
+};
+
+const leaderCommit = /leader_?commit/i;
+
+const advancedCommit: Finder = (steps) => {
+  const change = changesOf('commit', steps).at(-1);
+  const decision = change?.step.request === undefined ? /match/i : leaderCommit;
+  return actionOf(change, `moved its commit index from ${change?.from} to ${change?.to}`, decision);
+};
+
+const committedUnknownEntries: Finder = (steps) => {
+  const change = changesOf('commit', steps).find(
+    ({ to, step: { request } }) =>
+      request?.type === 'AppendEntries' && Number(to) > request.prevLogIndex + request.entries.length,
+  );
+  return actionOf(
+    change,
+    `moved its commit index to ${change?.to}, beyond the entries of that request`,
+    leaderCommit,
+  );
+};
+
+const lengthOf = (log = ''): number => Number.parseInt(log);
+
+/** Returns the changes of the log, without the node's own compactions. */
+export function logChanges(steps: readonly NodeStep[], sources: Sources): Change[] {
+  return changesOf('log', steps).filter(
+    ({ stack }) =>
+      stack?.frames.some((frame) => /^(?:Snapshot|Advance)$/.test(functionAt(sources, frame)?.name ?? '')) !==
+      true,
+  );
+}
+
+/** Finds the first cut in the last step that left the log shorter. */
+export const shortenedLog: Finder = (steps, sources) => {
+  const changes = [...Map.groupBy(logChanges(steps, sources), ({ step }) => step).values()].findLast(
+    (inStep) => lengthOf(inStep.at(-1)?.to) < lengthOf(inStep[0]?.from),
+  );
+  return actionOf(
+    changes?.find(({ from, to }) => lengthOf(to) < lengthOf(from)),
+    'removed entries from its log',
+  );
+};
+
+/** Only a guest replies to clients itself. */
+const lastReply =
+  (request: 'read' | 'write' | 'change', status?: number): Finder =>
+  (steps) => {
+    const replies = steps.flatMap(({ atNs, replies: all = [] }) => all.map((reply) => ({ ...reply, atNs })));
+    const reply = replies.findLast((each) => each.to === request && each.status === (status ?? each.status));
+    if (reply === undefined) return [];
+    const did = `responded to a ${request} with the status ${reply.status}`;
+    return actionAt(reply.stack, reply.atNs, did);
+  };
+
+const lost =
+  (variable: string): Finder =>
+  (steps) =>
+    lostInRestart(variable, steps);
+
+/** For each rule, the assignments that can lead to its violation, the likeliest first. */
+const finders: Readonly<Partial<Record<RaftRuleName, readonly Finder[]>>> = {
+  'term-remembered': [loweredTerm, lost('term')],
+  'terms-grow': [loweredTerm],
+  'votes-remembered': [clearedVote, lost('vote'), lost('term')],
+  'one-vote-a-term': [clearedVote],
+  'log-remembered': [lost('log')],
+  'snapshot-remembered': [lost('snapshot'), lost('log')],
+  'elected-by-quorum': [becameLeader],
+  'one-leader-a-term': [becameLeader],
+  'committed-on-quorum': [advancedCommit],
+  'commits-own-term': [advancedCommit],
+  'answered-when-committed': [advancedCommit, lastReply('write', 200)],
+  'reads-need-round': [lastReply('read', 200), advancedCommit],
+  'reads-need-own-term': [lastReply('read', 200), advancedCommit],
+  'reads-wait-for-applying': [lastReply('read', 200)],
+  'no-means-never': [lastReply('write', 503)],
+  'retries-once': [lastReply('write', 200)],
+  'follower-commit': [committedUnknownEntries, advancedCommit],
+  'truncates-conflicts-only': [shortenedLog],
+  'leader-appends-only': [shortenedLog],
+};
+
+/** @param steps those of the node that violated the rule, up to the violation */
+export function changeBehind(rule: RaftRuleName, steps: readonly NodeStep[], sources: Sources): Action[] {
+  return firstOf(...(finders[rule] ?? []).map((find) => find(steps, sources)));
+}

@@ -1,0 +1,129 @@
+/** Builds a node for all hosts that can run it. The simulator is imported lazily, because it is slow to load. */
+import { commandFor, describeNode, isStarter, type NodeSpec } from '../cluster/node-spec.ts';
+import type { BuiltNode } from '../hosts/choose-cluster.ts';
+import { buildNode, type BuildOptions } from './build-node.ts';
+import { CannotSimulate, type NotSimulated } from '../teach/raftgo/not-simulated.ts';
+import type { Simulator } from '../sim/simulator/simulator.ts';
+import type { Skip } from '../support/check-outcome.ts';
+import { usage } from '../support/lab-error.ts';
+import type { Simulation } from '../stages/search/simulated-run.ts';
+import { whyNoFakePeers } from '../stages/testbed/fake-peers.ts';
+import { fileStore } from '../stages/testbed/file-store.ts';
+import { realHost, searchRemedy } from '../stages/testbed/real-host.ts';
+import type { LocalTestbed, Testbed, TestedNode } from '../stages/testbed/testbed.ts';
+import type * as guestLoader from '../teach/sim/guest/load-guest.ts';
+import type * as guestSimulation from '../teach/sim/simulator/guest-simulator.ts';
+
+const notSimulated = (reason: string): Skip => ({ reason, remedy: searchRemedy });
+
+export const noSimulation = notSimulated(
+  "the simulator runs only a raft.go of MIT's course or TinyKV, or a node that implements docs/reference/simulation-protocol.md",
+);
+
+/** @throws LabError `usage` if the node does not build */
+export async function buildTestbed(spec: NodeSpec, options: BuildOptions): Promise<LocalTestbed> {
+  const building = buildNode(spec, options);
+  const [node, simulator] = await Promise.allSettled([
+    building,
+    buildSimulator(spec, { signal: options.signal }, () => building),
+  ]);
+  if (node.status === 'rejected') throw node.reason;
+  if (simulator.status === 'rejected') throw simulator.reason;
+  if ('cause' in simulator.value)
+    options.logLine?.(`The tests take minutes of real time, because ${simulator.value.reason}.`);
+  return testbedOf(node.value, simulator.value);
+}
+
+/** For tests that never run in virtual time. It saves course code its second build. */
+export async function buildRealTestbed(spec: NodeSpec, options: BuildOptions): Promise<LocalTestbed> {
+  return testbedOf(await buildNode(spec, options), notSimulated('the node was built only for real time'));
+}
+
+/** @param hasThreads whether a search may use all cores */
+export async function testbedOf(
+  node: BuiltNode,
+  simulator: Simulator | Skip = noSimulation,
+  { hasThreads = true } = {},
+): Promise<LocalTestbed> {
+  const testbed = await withoutRealHost(node, simulator, hasThreads);
+  const { unmapped } = 'unmapped' in simulator ? simulator : node;
+  return { ...testbed, node, real: realHost(node), noFakePeers: await whyNoFakePeers({ ...node, unmapped }) };
+}
+
+/**
+ * Builds only what the simulator needs, for a user who asks for virtual time.
+ * @throws LabError if the node cannot be simulated
+ */
+export async function buildVirtualTestbed(
+  spec: NodeSpec,
+  options: BuildOptions,
+  remedy = `To test it in real time: ${commandFor('test', spec)}`,
+): Promise<Testbed & Simulation> {
+  const { program } = spec;
+  let building: Promise<BuiltNode> | undefined;
+  const built = (): Promise<BuiltNode> => (building ??= buildNode(spec, options));
+  const simulator = await buildSimulator(spec, options, built);
+  if ('cause' in simulator && 'folder' in program) throw new CannotSimulate(program.folder, simulator);
+  if ('reason' in simulator)
+    throw usage(`${describeNode(spec)} cannot be simulated: ${simulator.reason}. ${remedy}`);
+  if (simulator.forbiddenCall !== undefined) throw usage(simulator.forbiddenCall);
+  const node: TestedNode = program.kind === 'project' ? await built() : { spec, program, kind: 'process' };
+  return { ...(await withoutRealHost(node, simulator, true)), simulator };
+}
+
+async function withoutRealHost(
+  node: TestedNode,
+  simulator: Simulator | Skip,
+  hasThreads: boolean,
+): Promise<Testbed> {
+  const store = fileStore(node);
+  const real = { reason: 'the node was built only for virtual time', remedy: 'Use verify.' };
+  const common = { node, store, real, isStarter: isStarter(node.spec) };
+  if ('reason' in simulator) return { ...common, virtual: simulator };
+  const { virtualHost } = await import('../stages/testbed/virtual-host.ts');
+  const { threadPool } = await import('../stages/search/thread-pool.ts');
+  return { ...common, virtual: virtualHost({ simulator, store }, hasThreads ? threadPool : undefined) };
+}
+
+/** The only place in the stages that knows the kinds of simulated node. */
+async function buildSimulator(
+  spec: NodeSpec,
+  { signal, logLine }: BuildOptions,
+  built: () => Promise<BuiltNode>,
+): Promise<Simulator | NotSimulated | Skip> {
+  const { program, env } = spec;
+  // A project's manifest may name the reference node too.
+  const started = program.kind === 'project' ? (await built()).program : program;
+  if (started.kind === 'reference') {
+    if (Object.keys(env).length > 0)
+      return notSimulated('the simulated reference node has no environment variables');
+    return (await import('../sim/simulator/reference-simulator.ts')).referenceSimulator(started);
+  }
+  if (program.kind === 'course') {
+    const { buildForSimulator } = await import('../teach/sim/go/build-for-simulator.ts');
+    const { goSimulator } = await import('../teach/sim/simulator/go-simulator.ts');
+    const onProgress = (text: string): void => logLine?.(text, 'progress');
+    const course = await buildForSimulator(
+      { course: program.folder, hint: program.hint, env },
+      { signal, onProgress },
+    );
+    return 'reason' in course
+      ? course
+      : goSimulator(course.program, { spec, folder: course.folder, hints: course.hints });
+  }
+  if (program.kind !== 'project' || program.manifest.simulation === undefined) return noSimulation;
+  const [{ loadGuest }, { guestSimulator }] = await loadGuestModules();
+  const guest = await loadGuest(await built());
+  return guest === undefined
+    ? notSimulated('a node in containers, or with an adapter, does not run in virtual time')
+    : guestSimulator(guest.program, { isStarter: isStarter(spec) });
+}
+
+/** `verify --watch` calls this ahead of time. */
+export function loadGuestModules(): Promise<[typeof guestLoader, typeof guestSimulation, unknown]> {
+  return Promise.all([
+    import('../teach/sim/guest/load-guest.ts'),
+    import('../teach/sim/simulator/guest-simulator.ts'),
+    import('../stages/testbed/virtual-host.ts'),
+  ]);
+}

@@ -1,0 +1,45 @@
+/** A testbed that needs no files, threads or real node, and so also works in a browser. */
+import type { Language } from '../../explain/story/text.ts';
+import type { Simulator } from '../../sim/simulator/simulator.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { runResult } from '../../stages/run-result.ts';
+import type { Store } from '../../stages/testbed/store.ts';
+import type { Testbed } from '../../stages/testbed/testbed.ts';
+import { virtualHost } from '../../stages/testbed/virtual-host.ts';
+
+const noRealHost: Skip = {
+  reason: 'it needs real sockets and disks',
+  remedy: 'Run raft-lab verify on the command line.',
+};
+
+/** @param simulator that of a starter */
+export function memoryTestbed(simulator: Simulator, language: Language): Testbed {
+  const program = { kind: 'command', argv: ['node'], directory: '' } as const;
+  const store = memoryStore(language);
+  return {
+    node: { spec: { program, cluster: 'auto', env: {} }, program, kind: 'process' },
+    real: noRealHost,
+    virtual: virtualHost({ simulator, store }),
+    store,
+    isStarter: true,
+  };
+}
+
+function memoryStore(language: Language): Store {
+  return {
+    verifyCommand: () => '',
+    saveApiLogs: (_, logs) => Promise.resolve({ logs }),
+    saveApi: () => Promise.resolve(undefined),
+    saveCases: () => Promise.resolve({}),
+    saveCaseVerdict: () => Promise.resolve(),
+    saveRun(_, { judgement, logs, digest }, { details }) {
+      const about = { runId: '', node: '', directory: '', command: '', cluster: 'sim' } as const;
+      const result = runResult(
+        judgement,
+        { ...about, ...details, durationsMs: { start: 0, run: 0, check: 0 } },
+        language,
+      );
+      return Promise.resolve({ ...result, evidence: { ...result.evidence, inMemory: { logs, digest } } });
+    },
+  };
+}
