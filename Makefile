@@ -213,7 +213,7 @@ variants: $(RUNTIME) ## check in virtual time that the conformance tests and the
 
 .PHONY: correct-nodes right-nodes
 correct-nodes: $(RUNTIME) ## check that the conformance tests never fail a correct node, with and without CPU load; ROUNDS= ONLY= CORRECT= COMBINATIONS= SAMPLE= FIRST_SEED= RESUME=1
-	@node --conditions=raft-lab:source lab/cli/correct-nodes/main.ts --rounds $(or $(ROUNDS),10) $(if $(ONLY),--only $(ONLY)) $(if $(CORRECT),--nodes $(CORRECT)) $(if $(COMBINATIONS),--combinations $(COMBINATIONS)) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(RESUME),--resume)
+	@node --conditions=raft-lab:source bench/soundness/correct-nodes.ts --rounds $(or $(ROUNDS),10) $(if $(ONLY),--only $(ONLY)) $(if $(CORRECT),--nodes $(CORRECT)) $(if $(COMBINATIONS),--combinations $(COMBINATIONS)) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(RESUME),--resume)
 right-nodes: correct-nodes ## # former name; ROUNDS= RESUME=1
 
 .PHONY: mine
@@ -232,29 +232,29 @@ bench-node: $(RUNTIME) ## benchmark the reference node against etcd (Debian's et
 
 .PHONY: bench-course bench-course-determinism
 bench-course: $(RUNTIME) ## measure the speed of course code in virtual time (needs Go 1.24); FOLDERS= lists the solutions; OPTIONS=
-	node --conditions=raft-lab:source bench/course-speed.ts $(OPTIONS) $(or $(FOLDERS),examples/mit)
+	node --conditions=raft-lab:source bench/speed/course-speed.ts $(OPTIONS) $(or $(FOLDERS),examples/mit)
 bench-course-determinism: $(RUNTIME) ## check that 100 seeds of course code repeat, also beside a busy loop and with prints added; OPTIONS=
-	node --conditions=raft-lab:source bench/course-determinism.ts $(OPTIONS)
+	node --conditions=raft-lab:source bench/soundness/course-determinism.ts $(OPTIONS)
 
 .PHONY: bench-disks
 bench-disks: $(RUNTIME) ## compare a cluster's throughput on recorded disks and on loop disks (needs root and Docker); TURNS= CLUSTER=
-	node --conditions=raft-lab:source bench/disks.ts $(or $(TURNS),12) $(filter process docker,$(CLUSTER))
+	node --conditions=raft-lab:source bench/throughput/disks.ts $(or $(TURNS),12) $(filter process docker,$(CLUSTER))
 
 .PHONY: bench-links
 bench-links: $(RUNTIME) ## compare a cluster's throughput on transparent and on assigned links; fails below 0.9; TURNS= CLUSTER=
-	node --conditions=raft-lab:source bench/links.ts $(or $(TURNS),12) $(filter process docker,$(CLUSTER))
+	node --conditions=raft-lab:source bench/throughput/links.ts $(or $(TURNS),12) $(filter process docker,$(CLUSTER))
 
 .PHONY: bench-containers
 bench-containers: $(RUNTIME) ## run one plan in processes and in containers; fails below 0.9 of the throughput, or if over 5 % of the steps lose their order; SEED= lists the seeds
-	node --conditions=raft-lab:source bench/containers.ts $(SEED)
+	node --conditions=raft-lab:source bench/throughput/containers.ts $(SEED)
 
 .PHONY: bench-logs
 bench-logs: $(RUNTIME) ## measure how the time to check a run grows with its nodes' logs; fails if 10 times the size takes over 12 times as long
-	node --conditions=raft-lab:source bench/logs.ts
+	node --conditions=raft-lab:source bench/speed/logs.ts
 
 .PHONY: bench-long-runs
 bench-long-runs: $(RUNTIME) ## measure how the time and memory to check a run grow with its length; fails if 10 times the length costs over 12 times as much
-	node --conditions=raft-lab:source bench/long-runs.ts
+	node --conditions=raft-lab:source bench/speed/long-runs.ts
 
 .PHONY: bench-student-bugs
 bench-student-bugs: $(RUNTIME) ## time ten typical bugs from the save to the failure under verify --watch; STEPS= OPTIONS=
@@ -262,23 +262,23 @@ bench-student-bugs: $(RUNTIME) ## time ten typical bugs from the save to the fai
 
 .PHONY: bench-starter-seeds
 bench-starter-seeds: $(RUNTIME) ## run seeds on each starter's solution in virtual time, and repeat some in a second process; OPTIONS=
-	node --conditions=raft-lab:source bench/starter-seeds.ts $(OPTIONS)
+	node --conditions=raft-lab:source bench/soundness/starter-seeds.ts $(OPTIONS)
 
 .PHONY: bench-search-speed
 bench-search-speed: $(RUNTIME) ## compare a starter's seeds per CPU second with an earlier commit or checkout (needs Linux); BASE= OPTIONS=
-	node --conditions=raft-lab:source bench/search-speed.ts $(if $(BASE),--base $(BASE)) $(OPTIONS)
+	node --conditions=raft-lab:source bench/speed/search-speed.ts $(if $(BASE),--base $(BASE)) $(OPTIONS)
 
 .PHONY: bench-browser
 bench-browser: $(TOOLS) ## time each lab from an edit to its failure in the tutorial's page (needs Chromium); fails above 1.5 s for TypeScript or 3 s for Python; ROUNDS= OPTIONS=
-	node --conditions=raft-lab:source bench/browser.ts $(ROUNDS) $(OPTIONS)
+	node --conditions=raft-lab:source bench/speed/browser.ts $(ROUNDS) $(OPTIONS)
 
 .PHONY: bench-verify
 bench-verify: $(RUNTIME) ## time verify at an earlier commit and at HEAD; BASE= ROUNDS= PARTS=failure,pass,python,mutants OPTIONS=
-	node --conditions=raft-lab:source bench/verify.ts $(if $(BASE),--base $(BASE)) $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(PARTS),--parts $(PARTS)) -- $(OPTIONS)
+	node --conditions=raft-lab:source bench/speed/verify.ts $(if $(BASE),--base $(BASE)) $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(PARTS),--parts $(PARTS)) -- $(OPTIONS)
 
 .PHONY: bench-command bench-install bench-sim
 bench-command: $(RUNTIME) ## time a shell command at an earlier commit and at HEAD; COMMAND= BASE= ROUNDS=
-	node --conditions=raft-lab:source bench/command.ts $(or $(BASE),HEAD~) $(or $(ROUNDS),3) '$(subst ','\'',$(COMMAND))'
+	node --conditions=raft-lab:source bench/speed/command.ts $(or $(BASE),HEAD~) $(or $(ROUNDS),3) '$(subst ','\'',$(COMMAND))'
 bench-install bench-sim: BASE ?= b3c47a54
 bench-install: COMMAND = rm -rf node_modules && ./raft-lab --help
 bench-install: bench-command ## # former benchmark; BASE= ROUNDS=
@@ -287,12 +287,12 @@ bench-sim: bench-command ## # former benchmark; BASE= ROUNDS= ROUND_SEEDS=
 
 .PHONY: bench-reproducers bench-small-tests
 bench-reproducers: $(RUNTIME) ## shrink failed runs of mutants, and replay each reproducer ten times; resumes where it stopped
-	node --conditions=raft-lab:source bench/reproducers.ts
+	node --conditions=raft-lab:source bench/detection/reproducers.ts
 bench-small-tests: bench-reproducers ## # former name
 
 .PHONY: bench-seed-search
 bench-seed-search: $(RUNTIME) ## search ten times for each rare bug of examples/mit (needs Go); resumes where it stopped
-	node --conditions=raft-lab:source bench/seed-search.ts
+	node --conditions=raft-lab:source bench/detection/seed-search.ts
 
 .PHONY: bench-mutation
 bench-mutation: $(TOOLS) ## count the mechanical mutants that verify kills (needs Go 1.24); resumes where it stopped; HALF= SUBJECT= IDS= STAGES= BASE= OPTIONS=
@@ -304,7 +304,7 @@ bench-tutorial-mutation: $(TOOLS) ## count the mechanical mutants of the tutoria
 
 .PHONY: bench-scenarios
 bench-scenarios: $(RUNTIME) ## run each ready-made scenario 20 times against its mutant and the reference node; resumes where it stopped
-	node --conditions=raft-lab:source bench/scenarios.ts
+	node --conditions=raft-lab:source bench/detection/scenarios.ts
 
 .PHONY: bench-yaml-power
 bench-yaml-power: $(RUNTIME) ## compare the membership and snapshot mutants caught through YAML and natively; resumes where it stopped; OPTIONS=

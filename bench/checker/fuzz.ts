@@ -17,7 +17,7 @@ import { simulate, withFalseMismatch } from '../../checker/testing/simulated-his
 import { initialNumber, type RegisterOperation } from '../../checker/testing/small-history.ts';
 import { smallObjects } from '../../checker/testing/small-objects.ts';
 import { watchHistory } from '../../checker/monitor/watch-history.ts';
-import { run, temporaryDirectory } from '../session.ts';
+import { run, temporaryDirectory } from '../support/session.ts';
 import { forBothSides } from './objects.ts';
 
 const { values } = parseArgs({

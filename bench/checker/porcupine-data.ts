@@ -7,7 +7,7 @@ import { join, parse } from 'node:path';
 import { catalogue } from '../../checker/formats/catalogue.ts';
 import { EventReader, type Format, type ReadEvent } from '../../checker/formats/event-reader.ts';
 import { Pairing } from '../../checker/formats/event.ts';
-import { run } from '../session.ts';
+import { run } from '../support/session.ts';
 import type { Cell } from './cells.ts';
 import { markOf } from './objects.ts';
 

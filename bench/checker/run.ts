@@ -15,7 +15,7 @@ import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
-import { home, machine, run, temporaryDirectory, writeResults } from '../session.ts';
+import { home, machine, run, temporaryDirectory, writeResults } from '../support/session.ts';
 import { type Cell, families, type Peer } from './cells.ts';
 import { lineOf } from './history-file.ts';
 import { forBothSides } from './objects.ts';

@@ -3,7 +3,7 @@ import { casesWithoutCrashPoints } from '../../lab/conformance/cases/all-cases.t
 import { referenceSimulator } from '../../lab/sim/simulator/reference-simulator.ts';
 import { conformanceStage } from '../../lab/stages/conformance-stage.ts';
 import { memoryTestbed } from '../../lab/teach/stages/memory-testbed.ts';
-import { cpuSeconds } from '../cpu-search.ts';
+import { cpuSeconds } from '../support/cpu-search.ts';
 import { readScreen, type Explanation } from './explanation.ts';
 
 const { screen, failed } = await conformanceStage(

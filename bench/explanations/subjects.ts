@@ -3,7 +3,7 @@ import { readSteps, type Step } from '../../lab/teach/tutorial/steps.ts';
 import { applyEdit } from '../mutation/edit.ts';
 import { describeMutant, mutantsOf, type Mutant } from '../mutation/mutants.ts';
 import { TrialRunner } from '../mutation/trial-runner.ts';
-import { home } from '../session.ts';
+import { home } from '../support/session.ts';
 import { mutatedLabs, type Lab, type StepMutant } from '../tutorial-mutation/mutants.ts';
 import { checkLab, describeInLab, methodAt } from '../tutorial-mutation/trial.ts';
 import { readScreen, type Explanation } from './explanation.ts';

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { home, run } from '../session.ts';
+import { home, run } from '../support/session.ts';
 import type { Edit } from './edit.ts';
 import { typescriptEdits } from './typescript-edits.ts';
 

@@ -1,5 +1,5 @@
 /** Reduces trials to a mutation score. */
-import { median } from '../session.ts';
+import { median } from '../support/session.ts';
 import type { LabelledMutant } from './labels.ts';
 import { describeMutant } from './mutants.ts';
 import { stages, type Trial } from './trial.ts';

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { writeSolution } from '../../examples/mit/write-solution.ts';
 import { shellWord } from '../../lab/support/shell-word.ts';
-import { temporaryDirectory } from '../session.ts';
+import { temporaryDirectory } from '../support/session.ts';
 import { selectMutant, writeJoinedSolution } from './course-module.ts';
 import { applyEdit } from './edit.ts';
 import type * as buildWasm from '../../lab/teach/raftgo/build-wasm.ts';

@@ -7,7 +7,7 @@ import { loadGoProgram } from '../../lab/teach/sim/go/go-program.ts';
 import { simulate } from '../../lab/sim/sim-run.ts';
 import { goSimulator } from '../../lab/teach/sim/simulator/go-simulator.ts';
 import { referenceSimulator } from '../../lab/sim/simulator/reference-simulator.ts';
-import { cpuSeconds, searchForCpuTime } from '../cpu-search.ts';
+import { cpuSeconds, searchForCpuTime } from '../support/cpu-search.ts';
 import type { Outcome, VirtualTask } from './trial.ts';
 
 const { stage, wasm, searchSeconds } = JSON.parse(process.argv[2] ?? '') as VirtualTask;

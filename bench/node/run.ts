@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { loadavg } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { home, machine, median, temporaryDirectory, writeResults } from '../session.ts';
+import { home, machine, median, temporaryDirectory, writeResults } from '../support/session.ts';
 import { Cluster, workload, type Figures, type Operation } from './cluster.ts';
 import { etcd, referenceNode, snapshotEntries, timing } from './systems.ts';
 

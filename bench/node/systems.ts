@@ -1,6 +1,6 @@
 /** The two benchmarked systems: how to start a member of each, and the requests that clients send. */
 import { join } from 'node:path';
-import { home } from '../session.ts';
+import { home } from '../support/session.ts';
 
 /** etcd's defaults, used for both systems. The election timeout is between `electionMs` and twice that. */
 export const timing = { heartbeatMs: 100, electionMs: 1_000 } as const;

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { cache, pipPackage, type Install } from '../../examples/released/install.ts';
 import { shellWord } from '../../lab/support/shell-word.ts';
-import { run } from '../session.ts';
+import { run } from '../support/session.ts';
 
 /** Builds the store, and returns the lab's flags for it. It may write an adapter into the folder. */
 export type Build = (folder: string) => string[];

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Results } from '../../lab/results/report/results.ts';
-import { home, writeResults } from '../session.ts';
+import { home, writeResults } from '../support/session.ts';
 import type { Case } from './cases.ts';
 
 const commandTimeoutMs = 30 * 60_000;

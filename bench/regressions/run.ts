@@ -3,7 +3,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../lab/support/lab-error.ts';
-import { home, machine, median, writeResults } from '../session.ts';
+import { home, machine, median, writeResults } from '../support/session.ts';
 import type { Build } from './builds.ts';
 import { cases, type Case } from './cases.ts';
 import { findingsOf, hasFailed, runLab, type Command, type Finding } from './measure.ts';

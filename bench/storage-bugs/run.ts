@@ -7,7 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { home } from '../session.ts';
+import { home } from '../support/session.ts';
 
 const bugCount = 12;
 const { values: options, positionals: rulesOptions } = parseArgs({

@@ -15,8 +15,8 @@ import { readProgress } from '../../lab/stages/progress.ts';
 import { readSteps } from '../../lab/teach/tutorial/steps.ts';
 import { edited, writeSolution } from '../../lab/teach/tutorial/testing/solution.ts';
 import { labRoot } from '../../lab/support/lab-root.ts';
-import { print } from '../commits.ts';
-import { median } from '../session.ts';
+import { print } from '../support/commits.ts';
+import { median } from '../support/session.ts';
 import { studentBugs, type StudentBug } from './bugs.ts';
 
 const { values, positionals: only } = parseArgs({

@@ -6,7 +6,7 @@ import type { Step } from '../../lab/teach/tutorial/steps.ts';
 import { writeSolution } from '../../lab/teach/tutorial/testing/solution.ts';
 import { identify, type Mutant } from '../mutation/mutants.ts';
 import { typescriptEdits } from '../mutation/typescript-edits.ts';
-import { home, temporaryDirectory } from '../session.ts';
+import { home, temporaryDirectory } from '../support/session.ts';
 import { wrongValues } from './wrong-values.ts';
 
 export interface StepMutant extends Mutant {

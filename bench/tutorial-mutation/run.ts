@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { readSteps } from '../../lab/teach/tutorial/steps.ts';
 import type { Unmet } from '../../lab/teach/tutorial/testing/first-unmet.ts';
-import { print } from '../commits.ts';
+import { print } from '../support/commits.ts';
 import { applyEdit } from '../mutation/edit.ts';
 import { withLabels } from '../mutation/labels.ts';
 import { halves } from '../mutation/mutants.ts';
-import { home, machine, refuse, run, writeResults } from '../session.ts';
+import { home, machine, refuse, run, writeResults } from '../support/session.ts';
 import { mutatedLabs, type StepMutant } from './mutants.ts';
 import { checkLab, describeInLab, methodAt } from './trial.ts';
 

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { readSteps } from '../../lab/teach/tutorial/steps.ts';
 import { writeSolution } from '../../lab/teach/tutorial/testing/solution.ts';
-import { print } from '../commits.ts';
+import { print } from '../support/commits.ts';
 import { applyEdit } from '../mutation/edit.ts';
-import { home, temporaryDirectory } from '../session.ts';
+import { home, temporaryDirectory } from '../support/session.ts';
 import { mutatedLabs } from './mutants.ts';
 
 const allowedSeconds = 30;

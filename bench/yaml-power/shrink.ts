@@ -16,7 +16,7 @@ import { parseArgs } from 'node:util';
 import { referenceCommand, referenceNodeDirectory } from '../../lab/hosts/reference-node.ts';
 import { failedScenarioFile, lengthOf } from '../../lab/results/report/failed-scenario.ts';
 import type { Results } from '../../lab/results/report/results.ts';
-import { home, writeResults } from '../session.ts';
+import { home, writeResults } from '../support/session.ts';
 
 /**
  * The first by the SHA-256 of their names, among those that bench/results/power.md (seed 93101) lists as caught in the

@@ -1,4 +1,4 @@
-/** `bench/small-clusters.ts` runs any number of further seeds. */
+/** `bench/soundness/small-clusters.ts` runs any number of further seeds. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';

@@ -1,4 +1,4 @@
-/** Tests the scenarios with separate clocks on the reference node. `bench/separate-clocks.ts` has all mutants, and more seeds. */
+/** Tests the scenarios with separate clocks on the reference node. `bench/soundness/separate-clocks.ts` has all mutants, and more seeds. */
 import { expect, test } from '@jest/globals';
 import { builtInText } from '../../scenario/catalogue.ts';
 import { parseScenario } from '../../scenario/parse-scenario.ts';

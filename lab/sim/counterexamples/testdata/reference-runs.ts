@@ -1,4 +1,4 @@
-/** What the tests of the reference node with separate clocks share with `bench/separate-clocks.ts`. */
+/** What the tests of the reference node with separate clocks share with `bench/soundness/separate-clocks.ts`. */
 import { isServiceTopic, raftTopics } from '../../../scenario/topics.ts';
 import { randomVariants } from '../../../support/variants.ts';
 import type { ClockedRun } from '../../clocked/run-clocked.ts';

@@ -3,7 +3,7 @@
  * replays the reproducer ten times against the mutant and against correct nodes. Each mutant has its own
  * folder, so an interrupted benchmark resumes where it stopped.
  *
- *     node --conditions=raft-lab:source bench/reproducers.ts [OPTIONS]
+ *     node --conditions=raft-lab:source bench/detection/reproducers.ts [OPTIONS]
  *
  *     --out DIR           where reproducers and results are stored
  *     --runs DIR          where runs are stored, and reused if present (default: --out)
@@ -16,14 +16,14 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { nodeSpec, type NodeOptions } from '../lab/cluster/node-spec.ts';
-import { testCaseOf } from '../lab/conformance/reproducer/replay.ts';
-import { readReproducer, type Reproducer } from '../lab/conformance/reproducer/reproducer.ts';
-import { NodeLauncher } from '../lab/conformance/runner/node-launcher.ts';
-import { isHandwritten } from '../lab/conformance/steps/steps.ts';
-import { TestRunner } from '../lab/conformance/runner/test-runner.ts';
-import { buildNode } from '../lab/prepare/build-node.ts';
-import { home, median, writeResults } from './session.ts';
+import { nodeSpec, type NodeOptions } from '../../lab/cluster/node-spec.ts';
+import { testCaseOf } from '../../lab/conformance/reproducer/replay.ts';
+import { readReproducer, type Reproducer } from '../../lab/conformance/reproducer/reproducer.ts';
+import { NodeLauncher } from '../../lab/conformance/runner/node-launcher.ts';
+import { isHandwritten } from '../../lab/conformance/steps/steps.ts';
+import { TestRunner } from '../../lab/conformance/runner/test-runner.ts';
+import { buildNode } from '../../lab/prepare/build-node.ts';
+import { home, median, writeResults } from '../support/session.ts';
 
 /**
  * The mutants that `raft-lab test` can catch with its default options (bench/results/power.md). The shrinker was

@@ -7,13 +7,13 @@
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { searchPlan } from '../lab/formats/plan/generate/plan-shape.ts';
-import { buildCourseWasm } from '../lab/teach/raftgo/build-wasm.ts';
-import { loadGoProgram } from '../lab/teach/sim/go/go-program.ts';
-import { simulateProgram } from '../lab/teach/sim/program/simulate-program.ts';
-import { coursePlanLimits } from '../lab/teach/sim/simulator/go-simulator.ts';
-import { LabError } from '../lab/support/lab-error.ts';
-import { home, machine, median, writeResults } from './session.ts';
+import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
+import { buildCourseWasm } from '../../lab/teach/raftgo/build-wasm.ts';
+import { loadGoProgram } from '../../lab/teach/sim/go/go-program.ts';
+import { simulateProgram } from '../../lab/teach/sim/program/simulate-program.ts';
+import { coursePlanLimits } from '../../lab/teach/sim/simulator/go-simulator.ts';
+import { LabError } from '../../lab/support/lab-error.ts';
+import { home, machine, median, writeResults } from '../support/session.ts';
 
 const target = 20;
 const { values, positionals: folders } = parseArgs({

@@ -10,10 +10,10 @@ import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
-import { cpuMsOf, livingProcesses } from '../lab/os/proc.ts';
-import { writeSolution } from '../lab/teach/tutorial/testing/solution.ts';
-import { cloneCommit, countOf, print } from './commits.ts';
-import { home, median, temporaryDirectory } from './session.ts';
+import { cpuMsOf, livingProcesses } from '../../lab/os/proc.ts';
+import { writeSolution } from '../../lab/teach/tutorial/testing/solution.ts';
+import { cloneCommit, countOf, print } from '../support/commits.ts';
+import { home, median, temporaryDirectory } from '../support/session.ts';
 
 const { values } = parseArgs({
   options: {

@@ -1,10 +1,10 @@
 /** Searches seeds in this thread for a given CPU time, which a busy machine does not change. */
-import type { Simulator } from '../lab/sim/simulator/simulator.ts';
-import { searchRuns } from '../lab/stages/search/search-runs.ts';
-import type { Searcher } from '../lab/stages/search/search.ts';
-import type { SearchResult } from '../lab/stages/search/tally.ts';
-import { memoryTestbed } from '../lab/teach/stages/memory-testbed.ts';
-import { requireHost } from '../lab/stages/testbed/testbed.ts';
+import type { Simulator } from '../../lab/sim/simulator/simulator.ts';
+import { searchRuns } from '../../lab/stages/search/search-runs.ts';
+import type { Searcher } from '../../lab/stages/search/search.ts';
+import type { SearchResult } from '../../lab/stages/search/tally.ts';
+import { memoryTestbed } from '../../lab/teach/stages/memory-testbed.ts';
+import { requireHost } from '../../lab/stages/testbed/testbed.ts';
 
 export function cpuSeconds(): number {
   const { user, system } = process.cpuUsage();

@@ -1,10 +1,10 @@
 /** Checks a stored run, writes its reports, and prints the `Cost` as JSON, excluding module loading. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { storedInfo } from '../lab/cli/report.ts';
-import { readHistory } from '../lab/formats/history/read-history.ts';
-import { readStoredPlan } from '../lab/formats/plan/read-plan-file.ts';
-import { checkRun } from '../lab/stages/check-run.ts';
+import { storedInfo } from '../../lab/cli/report.ts';
+import { readHistory } from '../../lab/formats/history/read-history.ts';
+import { readStoredPlan } from '../../lab/formats/plan/read-plan-file.ts';
+import { checkRun } from '../../lab/stages/check-run.ts';
 
 const [directory = ''] = process.argv.slice(2);
 const [before, bytesBefore] = [process.cpuUsage(), process.memoryUsage.rss()];

@@ -6,13 +6,13 @@
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { requestedPlan } from '../lab/formats/plan/generate/requested-plan.ts';
-import { generatedKinds } from '../lab/formats/plan/plan.ts';
-import { simulateReference } from '../lab/sim/sim-run.ts';
-import { realConditions } from '../lab/sim/world/conditions.ts';
-import { writeSimulatedRun } from '../lab/stages/testbed/write-simulated-run.ts';
+import { requestedPlan } from '../../lab/formats/plan/generate/requested-plan.ts';
+import { generatedKinds } from '../../lab/formats/plan/plan.ts';
+import { simulateReference } from '../../lab/sim/sim-run.ts';
+import { realConditions } from '../../lab/sim/world/conditions.ts';
+import { writeSimulatedRun } from '../../lab/stages/testbed/write-simulated-run.ts';
 import { costOfCheck, printRow, type Cost } from './cost-of-check.ts';
-import { temporaryDirectory } from './session.ts';
+import { temporaryDirectory } from '../support/session.ts';
 
 const [rate = '100', folder = temporaryDirectory('raft-lab-bench-long-runs')] = process.argv.slice(2);
 const ratioMax = 12;

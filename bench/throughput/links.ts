@@ -2,8 +2,8 @@
  * `make bench-links`: compares the throughput of three reference nodes on transparent and on assigned links, as
  * processes and in containers. The arguments are the number of turns and the kinds of cluster.
  */
-import type { Adapter, AdapterStatus, NodeHandle } from '../lab/adapters/adapter.ts';
-import { launchByContract } from '../lab/adapters/contract.ts';
+import type { Adapter, AdapterStatus, NodeHandle } from '../../lab/adapters/adapter.ts';
+import { launchByContract } from '../../lab/adapters/contract.ts';
 import { compare, printHeading, startCluster } from './throughput.ts';
 
 const [turns = '12', kinds = 'process,docker'] = process.argv.slice(2);

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { run } from './session.ts';
+import { run } from '../support/session.ts';
 
 export interface Cost {
   /** CPU time. */
@@ -10,7 +10,7 @@ export interface Cost {
 
 /** Checks a stored run in a new process. */
 export function costOfCheck(directory: string): Cost {
-  const script = fileURLToPath(new URL('judge-run.ts', import.meta.url));
+  const script = fileURLToPath(new URL('./judge-run.ts', import.meta.url));
   return JSON.parse(run(process.execPath, [...process.execArgv, script, directory])) as Cost;
 }
 

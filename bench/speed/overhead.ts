@@ -2,14 +2,14 @@
  * Compares the CPU time of the lab with that of its nodes, and prints the peak memory of both. It needs Linux, and
  * nodes that run as processes:
  *
- *   node bench/overhead.ts ./raft-lab verify --adapter store.yaml
+ *   node bench/speed/overhead.ts ./raft-lab verify --adapter store.yaml
  *
  * Processes are sampled, but the kernel adds a child's whole time to its parent's. So short-lived tools count for the
  * lab, and so do the last moments of a node.
  */
 import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cpuMsOf, fileLockLimitOf, livingProcesses, readProc } from '../lab/os/proc.ts';
+import { cpuMsOf, fileLockLimitOf, livingProcesses, readProc } from '../../lab/os/proc.ts';
 
 const sampleMs = 250;
 /** Reading the memory of a process walks its page tables. */
@@ -24,7 +24,7 @@ const fieldOf = (pid: number, file: string, name: string): number =>
 
 const [program, ...args] = process.argv.slice(2);
 if (program === undefined) {
-  process.stderr.write('Name the command, as in: node bench/overhead.ts ./raft-lab verify\n');
+  process.stderr.write('Name the command, as in: node bench/speed/overhead.ts ./raft-lab verify\n');
   process.exit(64);
 }
 const command = spawn(program, args, { stdio: 'inherit' });

@@ -2,13 +2,13 @@
  * Looks for false accusations by the default plan and workload, in virtual time. Each seed runs a few seconds of its
  * plan at a low request rate, on a random combination of variants. Consecutive seeds take consecutive excerpts.
  *
- *     node --conditions=raft-lab:source bench/default-plan-variants.ts [FIRST_SEED] [SEEDS]
+ *     node --conditions=raft-lab:source bench/soundness/default-plan-variants.ts [FIRST_SEED] [SEEDS]
  */
-import { scenarioOutcomes } from '../lab/check/facts/scenarios.ts';
-import { withVariants } from '../lab/sim/reference/changed-node.ts';
-import { generateSimRun, simDefaults } from '../lab/sim/sim-plan.ts';
-import { simulateReference } from '../lab/sim/sim-run.ts';
-import { randomVariants } from '../lab/support/variants.ts';
+import { scenarioOutcomes } from '../../lab/check/facts/scenarios.ts';
+import { withVariants } from '../../lab/sim/reference/changed-node.ts';
+import { generateSimRun, simDefaults } from '../../lab/sim/sim-plan.ts';
+import { simulateReference } from '../../lab/sim/sim-run.ts';
+import { randomVariants } from '../../lab/support/variants.ts';
 
 const rate = 30;
 const roundsPerRun = 2;

@@ -3,7 +3,7 @@
  * mutant and 20 times against the reference node. Every second round has a busy loop beside it. Each result is
  * appended to a file, so an interrupted benchmark resumes where it stopped.
  *
- *     node --conditions=raft-lab:source bench/scenarios.ts [OPTIONS]
+ *     node --conditions=raft-lab:source bench/detection/scenarios.ts [OPTIONS]
  *
  *     --out DIR      where the results and the runs are stored
  *     --only NAMES   the scenarios, separated by commas
@@ -15,8 +15,8 @@ import { appendFileSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { runScenario, scenarios, type Scenario, type ScenarioResult } from '../lab/testkit/index.ts';
-import { median } from './session.ts';
+import { runScenario, scenarios, type Scenario, type ScenarioResult } from '../../lab/testkit/index.ts';
+import { median } from '../support/session.ts';
 
 const secondsMax = 10;
 /** The busy loop ends by itself after this time, even if the benchmark is killed. */

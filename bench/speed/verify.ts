@@ -11,9 +11,9 @@
  */
 import { hash } from 'node:crypto';
 import { parseArgs } from 'node:util';
-import { mutants } from '../lab/support/mutants.ts';
-import { shellWord } from '../lab/support/shell-word.ts';
-import { Comparison, countOf, print, printMedians, type Pair } from './commits.ts';
+import { mutants } from '../../lab/support/mutants.ts';
+import { shellWord } from '../../lab/support/shell-word.ts';
+import { Comparison, countOf, print, printMedians, type Pair } from '../support/commits.ts';
 
 const mutantCount = 10;
 const passed = 0;

@@ -2,9 +2,9 @@
  * Looks for false accusations of the reference node and its variants, in virtual time, on one to four voters that
  * shrink and grow.
  *
- *     node --conditions=raft-lab:source bench/small-clusters.ts [FIRST_SEED] [SEEDS]
+ *     node --conditions=raft-lab:source bench/soundness/small-clusters.ts [FIRST_SEED] [SEEDS]
  */
-import { simulateSmallCluster } from '../lab/sim/testdata/small-clusters.ts';
+import { simulateSmallCluster } from '../../lab/sim/testdata/small-clusters.ts';
 
 const [firstSeed = 1, seeds = 2_000] = process.argv.slice(2).map(Number);
 const verdicts = { pass: 0, fail: 0, undecided: 0, error: 0 };

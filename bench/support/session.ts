@@ -5,7 +5,7 @@ import { cpus, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 
 /** The repository root. */
-export const home = resolve(import.meta.dirname, '..');
+export const home = resolve(import.meta.dirname, '../..');
 
 export const machine = {
   cpu: cpus()[0]?.model ?? 'unknown',

@@ -4,12 +4,12 @@
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { factsOf } from '../lab/check/facts/facts.ts';
-import { readHistory } from '../lab/formats/history/read-history.ts';
-import { randomSeed } from '../lab/formats/plan/generate/generate-plan.ts';
-import { restartsNodes, type Plan } from '../lab/formats/plan/plan.ts';
-import type { Results } from '../lab/results/report/results.ts';
-import { median, run, temporaryDirectory } from './session.ts';
+import { factsOf } from '../../lab/check/facts/facts.ts';
+import { readHistory } from '../../lab/formats/history/read-history.ts';
+import { randomSeed } from '../../lab/formats/plan/generate/generate-plan.ts';
+import { restartsNodes, type Plan } from '../../lab/formats/plan/plan.ts';
+import type { Results } from '../../lab/results/report/results.ts';
+import { median, run, temporaryDirectory } from '../support/session.ts';
 
 const throughputRatioMin = 0.9;
 const seeds = process.argv.length > 2 ? process.argv.slice(2) : [`${randomSeed()}`];

@@ -1,12 +1,12 @@
 /** Compares the throughput of two clusters. They take turns under the same load, so they share the machine's noise. */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Endpoint } from '../lab/adapters/endpoint.ts';
-import type { Cluster, ClusterOptions } from '../lab/cluster/cluster.ts';
-import { nodeSpec } from '../lab/cluster/node-spec.ts';
-import { buildNode } from '../lab/prepare/build-node.ts';
-import { makeFolder } from '../lab/support/make-folder.ts';
-import { median, temporaryDirectory } from './session.ts';
+import type { Endpoint } from '../../lab/adapters/endpoint.ts';
+import type { Cluster, ClusterOptions } from '../../lab/cluster/cluster.ts';
+import { nodeSpec } from '../../lab/cluster/node-spec.ts';
+import { buildNode } from '../../lab/prepare/build-node.ts';
+import { makeFolder } from '../../lab/support/make-folder.ts';
+import { median, temporaryDirectory } from '../support/session.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 const clients = 15;

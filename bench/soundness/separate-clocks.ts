@@ -1,16 +1,16 @@
 /**
  * Tests the scenarios with separate clocks on the reference node.
  *
- *     node --conditions=raft-lab:source bench/separate-clocks.ts variants [FIRST_SEED] [SEEDS]
- *     node --conditions=raft-lab:source bench/separate-clocks.ts mutants
+ *     node --conditions=raft-lab:source bench/soundness/separate-clocks.ts variants [FIRST_SEED] [SEEDS]
+ *     node --conditions=raft-lab:source bench/soundness/separate-clocks.ts mutants
  *
  * `variants` looks for false accusations. `mutants` prints the first test of the stage `scenarios` that catches each.
  */
-import { variantRuns } from '../lab/sim/counterexamples/testdata/reference-runs.ts';
-import { scenarioOf } from '../lab/sim/counterexamples/tests.ts';
-import { mutantImplementations } from '../lab/sim/reference/mutant-implementations.ts';
-import { referenceSimulator } from '../lab/sim/simulator/reference-simulator.ts';
-import { usualTests } from '../lab/stages/counterexamples/select-tests.ts';
+import { variantRuns } from '../../lab/sim/counterexamples/testdata/reference-runs.ts';
+import { scenarioOf } from '../../lab/sim/counterexamples/tests.ts';
+import { mutantImplementations } from '../../lab/sim/reference/mutant-implementations.ts';
+import { referenceSimulator } from '../../lab/sim/simulator/reference-simulator.ts';
+import { usualTests } from '../../lab/stages/counterexamples/select-tests.ts';
 
 async function checkVariants(firstSeed = 1, seeds = 1_000): Promise<void> {
   const counts = { reached: 0, missed: 0, limited: 0, accused: 0 };

@@ -6,9 +6,9 @@
  */
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { largeLogs } from '../lab/formats/history/testdata/large-logs.ts';
+import { largeLogs } from '../../lab/formats/history/testdata/large-logs.ts';
 import { costOfCheck, printRow } from './cost-of-check.ts';
-import { home, median, temporaryDirectory } from './session.ts';
+import { home, median, temporaryDirectory } from '../support/session.ts';
 
 const [mebibytes = '64', only = ''] = process.argv.slice(2);
 const sizeRatio = 10;

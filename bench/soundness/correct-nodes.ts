@@ -6,22 +6,22 @@
 import { spawn } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { nodeSpec } from '../../cluster/node-spec.ts';
-import { selectCases } from '../../conformance/cases/all-cases.ts';
-import type { TestCase } from '../../conformance/harness/test-case.ts';
-import { renderSuiteResult } from '../../conformance/report/render-results.ts';
-import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
-import { failedCases } from '../../conformance/runner/suite-result.ts';
-import { buildNode } from '../../prepare/build-node.ts';
-import { casesOf } from '../../sim/campaign/variant-campaign.ts';
-import { requireFakePeers, runCases } from '../../stages/run-cases.ts';
-import { testbedOf } from '../../prepare/build-testbed.ts';
-import { usage } from '../../support/lab-error.ts';
-import { replaceFile } from '../../support/replace-file.ts';
-import { randomVariants } from '../../support/variants.ts';
-import { interruptSignal } from '../interrupt.ts';
-import { logLine } from '../log-line.ts';
-import { readResults } from '../former/read-results.ts';
+import { nodeSpec } from '../../lab/cluster/node-spec.ts';
+import { selectCases } from '../../lab/conformance/cases/all-cases.ts';
+import type { TestCase } from '../../lab/conformance/harness/test-case.ts';
+import { renderSuiteResult } from '../../lab/conformance/report/render-results.ts';
+import { NodeNotTestable } from '../../lab/conformance/runner/node-not-testable.ts';
+import { failedCases } from '../../lab/conformance/runner/suite-result.ts';
+import { buildNode } from '../../lab/prepare/build-node.ts';
+import { casesOf } from '../../lab/sim/campaign/variant-campaign.ts';
+import { requireFakePeers, runCases } from '../../lab/stages/run-cases.ts';
+import { testbedOf } from '../../lab/prepare/build-testbed.ts';
+import { usage } from '../../lab/support/lab-error.ts';
+import { replaceFile } from '../../lab/support/replace-file.ts';
+import { randomVariants } from '../../lab/support/variants.ts';
+import { interruptSignal } from '../../lab/cli/interrupt.ts';
+import { logLine } from '../../lab/cli/log-line.ts';
+import { readResults } from '../../lab/cli/former/read-results.ts';
 
 interface Round {
   readonly node: string;
@@ -44,7 +44,7 @@ interface CorrectNode {
   readonly cases: readonly TestCase[];
 }
 
-const root = join(import.meta.dirname, '../../..');
+const root = join(import.meta.dirname, '../..');
 const file = join(root, 'store/correct-nodes.json');
 const busyLoops = 2;
 /** A script that loads one CPU. It exits after ten minutes, in case this process dies without killing it. */

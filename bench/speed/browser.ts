@@ -5,17 +5,17 @@
  */
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
-import { laptop, solutionOf, TutorialPage } from '../lab/teach/web/tutorial/testing/tutorial-page.ts';
-import { loadTutorialSite } from '../lab/cli/handout/tutorial-site.ts';
-import { launchBrowser } from '../lab/results/report/testdata/chromium.ts';
-import { servePlayground, tutorialPath } from '../lab/results/serve/playground-server.ts';
-import { isLanguage, type Language } from '../lab/teach/web/runtime/languages.ts';
-import { findPyodide } from '../lab/teach/web/runtime/pyodide-files.ts';
-import { readSteps } from '../lab/teach/tutorial/steps.ts';
-import { edited } from '../lab/teach/tutorial/testing/solution.ts';
-import { print } from './commits.ts';
-import { median } from './session.ts';
-import { studentBugs } from './student-bugs/bugs.ts';
+import { laptop, solutionOf, TutorialPage } from '../../lab/teach/web/tutorial/testing/tutorial-page.ts';
+import { loadTutorialSite } from '../../lab/cli/handout/tutorial-site.ts';
+import { launchBrowser } from '../../lab/results/report/testdata/chromium.ts';
+import { servePlayground, tutorialPath } from '../../lab/results/serve/playground-server.ts';
+import { isLanguage, type Language } from '../../lab/teach/web/runtime/languages.ts';
+import { findPyodide } from '../../lab/teach/web/runtime/pyodide-files.ts';
+import { readSteps } from '../../lab/teach/tutorial/steps.ts';
+import { edited } from '../../lab/teach/tutorial/testing/solution.ts';
+import { print } from '../support/commits.ts';
+import { median } from '../support/session.ts';
+import { studentBugs } from '../student-bugs/bugs.ts';
 
 interface Edit {
   readonly step: string;

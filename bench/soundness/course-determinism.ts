@@ -4,14 +4,14 @@
  * Exits with code 1 if a digest differs. The argument is the duration of the faults in seconds.
  */
 import { Worker } from 'node:worker_threads';
-import { writeSolution } from '../examples/mit/write-solution.ts';
-import { searchPlan } from '../lab/formats/plan/generate/plan-shape.ts';
-import { buildCourseWasm } from '../lab/teach/raftgo/build-wasm.ts';
-import { loadGoProgram } from '../lab/teach/sim/go/go-program.ts';
-import { simulateProgram } from '../lab/teach/sim/program/simulate-program.ts';
-import { addPrints } from '../lab/teach/sim/go/testdata/with-prints.ts';
-import { coursePlanLimits } from '../lab/teach/sim/simulator/go-simulator.ts';
-import { temporaryDirectory } from './session.ts';
+import { writeSolution } from '../../examples/mit/write-solution.ts';
+import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
+import { buildCourseWasm } from '../../lab/teach/raftgo/build-wasm.ts';
+import { loadGoProgram } from '../../lab/teach/sim/go/go-program.ts';
+import { simulateProgram } from '../../lab/teach/sim/program/simulate-program.ts';
+import { addPrints } from '../../lab/teach/sim/go/testdata/with-prints.ts';
+import { coursePlanLimits } from '../../lab/teach/sim/simulator/go-simulator.ts';
+import { temporaryDirectory } from '../support/session.ts';
 
 const durationMs = 1_000 * Number(process.argv[2] ?? 20);
 const folder = await writeSolution(temporaryDirectory('raft-lab-bench-course'));

@@ -4,7 +4,7 @@
  * counted. Exits with 1 unless nine in ten searches succeed for each bug. Each result is appended to a file, so
  * an interrupted benchmark resumes where it stopped.
  *
- *     node --conditions=raft-lab:source bench/seed-search.ts [OPTIONS]
+ *     node --conditions=raft-lab:source bench/detection/seed-search.ts [OPTIONS]
  *
  *     --out DIR       where the results are stored
  *     --only NAMES    the bugs, separated by commas
@@ -13,14 +13,14 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { leadsToLine, rareBugs, type RareBugName } from '../examples/mit/bugs.ts';
-import { writeSolution } from '../examples/mit/write-solution.ts';
-import { nodeSpec } from '../lab/cluster/node-spec.ts';
-import type { Simulator } from '../lab/sim/simulator/simulator.ts';
-import type { Simulation } from '../lab/stages/search/simulated-run.ts';
-import { buildVirtualTestbed } from '../lab/prepare/build-testbed.ts';
-import { searchForCpuTime } from './cpu-search.ts';
-import { median } from './session.ts';
+import { leadsToLine, rareBugs, type RareBugName } from '../../examples/mit/bugs.ts';
+import { writeSolution } from '../../examples/mit/write-solution.ts';
+import { nodeSpec } from '../../lab/cluster/node-spec.ts';
+import type { Simulator } from '../../lab/sim/simulator/simulator.ts';
+import type { Simulation } from '../../lab/stages/search/simulated-run.ts';
+import { buildVirtualTestbed } from '../../lab/prepare/build-testbed.ts';
+import { searchForCpuTime } from '../support/cpu-search.ts';
+import { median } from '../support/session.ts';
 
 const cpuSecondsMax = 120;
 /** The searches start far above the seeds that tests and development use, and far enough apart not to overlap. */

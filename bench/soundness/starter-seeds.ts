@@ -7,12 +7,12 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { languages } from '../lab/cli/handout/starter.ts';
-import { searchPlan } from '../lab/formats/plan/generate/plan-shape.ts';
-import { guestPlanLimits, guestSimulator } from '../lab/teach/sim/simulator/guest-simulator.ts';
-import { seedResult, type SeedResult } from '../lab/sim/simulator/seed-result.ts';
-import { buildGuest, writeSolution } from '../lab/teach/tutorial/testing/solution.ts';
-import { print } from './commits.ts';
+import { languages } from '../../lab/cli/handout/starter.ts';
+import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
+import { guestPlanLimits, guestSimulator } from '../../lab/teach/sim/simulator/guest-simulator.ts';
+import { seedResult, type SeedResult } from '../../lab/sim/simulator/seed-result.ts';
+import { buildGuest, writeSolution } from '../../lab/teach/tutorial/testing/solution.ts';
+import { print } from '../support/commits.ts';
 
 const { values } = parseArgs({
   options: {
