@@ -21,17 +21,16 @@ test('make help fits 24 rows of 80 columns, with the command and the next prompt
 test('make bench lists every benchmark, and NAME= runs its target with the same variables', () => {
   const names = listedBy('bench');
   expect(names).toContain('checker');
-  expect(names.map((name) => `bench-${name}`)).toEqual([
-    ...listedBy('help', 'ALL=1').filter((target) => target.startsWith('bench-')),
-    'bench-explanations',
-  ]);
+  expect(names.map((name) => `bench-${name}`)).toEqual(
+    listedBy('help', 'ALL=1').filter((target) => target.startsWith('bench-')),
+  );
   expect(make('--dry-run', 'bench', 'NAME=node', 'QUICK=1').stdout).toContain('bench/node/run.ts --quick');
 });
 
-test('an unknown benchmark is an error', () => {
-  expect(make('bench', 'NAME=chequer')).toMatchObject({
+test.each(['bench NAME=chequer', 'bench-chequer'])('make %s is an error that names the typo', (words) => {
+  expect(make(...words.split(' '))).toMatchObject({
     status: 2,
-    stderr: expect.stringContaining('"chequer"'),
+    stderr: expect.stringMatching(/no benchmark "chequer"|No rule to make target .bench-chequer/),
   });
 });
 

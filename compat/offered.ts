@@ -163,7 +163,7 @@ const internalTargets =
  * A target is such an alias if its help text starts with `# `.
  */
 function makeTargets(): string[] {
-  const described = read('Makefile').matchAll(/^([a-z-]+):.*?## (.*)$/gm);
+  const described = (read('Makefile') + read('bench/targets.mk')).matchAll(/^([a-z-]+):.*?## (.*)$/gm);
   return [...described]
     .filter(([, target = '', help = '']) => help.startsWith('# ') || !internalTargets.test(target))
     .flatMap(([, target, help = '']) => [

@@ -1,6 +1,6 @@
 /** Prepares a mutant, and runs one stage of a lab on it in a child process. */
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
@@ -95,8 +95,10 @@ export class TrialRunner {
   }
 
   async #writeWasm(mutant: Mutant | undefined): Promise<string> {
+    // Versions before 0.9 have no folder for teaching.
+    const teach = existsSync(join(this.#lab, 'lab/teach')) ? 'lab/teach' : 'lab';
     const { buildCourseWasm } = (await import(
-      join(this.#lab, 'lab/teach/raftgo/build-wasm.ts')
+      join(this.#lab, teach, 'raftgo/build-wasm.ts')
     )) as typeof buildWasm;
     this.#joined ??= await buildCourseWasm(
       await writeJoinedSolution(join(this.#work, 'joined'), mutantsOf('course')),

@@ -22,6 +22,7 @@ import { randomVariants } from '../../lab/support/variants.ts';
 import { interruptSignal } from '../../lab/cli/interrupt.ts';
 import { logLine } from '../../lab/cli/log-line.ts';
 import { readResults } from '../../lab/cli/former/read-results.ts';
+import { home } from '../support/session.ts';
 
 interface Round {
   readonly node: string;
@@ -44,15 +45,14 @@ interface CorrectNode {
   readonly cases: readonly TestCase[];
 }
 
-const root = join(import.meta.dirname, '../..');
-const file = join(root, 'store/correct-nodes.json');
+const file = join(home, 'store/correct-nodes.json');
 const busyLoops = 2;
 /** A script that loads one CPU. It exits after ten minutes, in case this process dies without killing it. */
 const busyLoop = 'const end = Date.now() + 600_000; while (Date.now() < end);';
 
 const otherDesign = (variant: string): Omit<CorrectNode, 'cases'> => ({
   name: `other-design ${variant}`.trimEnd(),
-  cmd: `python3 ${join(root, 'lab/conformance/testdata/other-design.py')} ${variant}`,
+  cmd: `python3 ${join(home, 'lab/conformance/testdata/other-design.py')} ${variant}`,
 });
 
 const { values } = parseArgs({
@@ -79,8 +79,8 @@ const combinations = Array.from({ length: Number(values.combinations) }, (_, at)
 const nodes = [
   { name: 'reference', rounds: 3 * rounds },
   ...['', 'takes-one-entry', 'votes-in-the-old-term', 'commits-to-its-end'].map(otherDesign),
-  { name: 'course', course: join(root, 'examples/mit') },
-  { name: 'python', cmd: `python3 ${join(root, 'examples/python/node.py')}` },
+  { name: 'course', course: join(home, 'examples/mit') },
+  { name: 'python', cmd: `python3 ${join(home, 'examples/python/node.py')}` },
   ...combinations,
 ]
   .map((node) => ({ rounds, cases: selected, ...node }))

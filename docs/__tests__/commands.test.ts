@@ -125,10 +125,9 @@ test('one table names every former command, and only flags that exist', () => {
 });
 
 test('every make target exists', () => {
-  const makefile = readPage('../Makefile');
+  const makefile = readPage('../Makefile') + readPage('../bench/targets.mk');
   const targets = [...fenced, ...inline].flatMap(
-    ({ code }) =>
-      /^(?:\$ )?make ([a-z-]+)/.exec(code.replace(/bench NAME=(?!explanations\b)/, 'bench-'))?.[1] ?? [],
+    ({ code }) => /^(?:\$ )?make ([a-z-]+)/.exec(code.replace('bench NAME=', 'bench-'))?.[1] ?? [],
   );
   expect(targets).toContain('jepsen');
   expect(

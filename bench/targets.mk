@@ -1,0 +1,137 @@
+# The targets that measure the lab. The Makefile includes this file, so run them from the repository's root.
+
+# The number of runs per mutant in `make sim-mutants`, `make power` and `make mine`.
+MUTANT_SEEDS ?= 2000
+POWER_SEEDS ?= 5
+MINE_SEEDS ?= 10
+
+##@ Detection rates and false positives
+
+.PHONY: sim-mutants
+sim-mutants: $(RUNTIME) ## run each mutant in the simulator until it is caught, and write bench/results/mutants.md; MUTANT_SEEDS= RESUME=1
+	@$(RAFT_LAB) sim --mutants --seeds $(MUTANT_SEEDS) --table bench/results/mutants.md --figures bench/results/mutants.json $(if $(RESUME),--resume)
+
+.PHONY: power
+power: $(RUNTIME) ## measure which mutants a default black-box run catches, and write bench/results/power.md; POWER_SEEDS= FIRST_SEED= RESUME=1
+	@$(RAFT_LAB) sim --power --seeds $(POWER_SEEDS) --first-seed $(or $(FIRST_SEED),2001) --table bench/results/power.md $(if $(RESUME),--resume)
+
+.PHONY: rules-power
+rules-power: $(RUNTIME) ## run the conformance tests against every mutant, and write bench/results/rules-power.md
+	@$(RAFT_LAB) sim --rules --table bench/results/rules-power.md --figures bench/results/rules-power.json
+
+.PHONY: variants
+variants: $(RUNTIME) ## check in virtual time that the conformance tests and the search fail no combination of variants; COMBINATIONS= SAMPLE= FIRST_SEED= RESUME=1
+	@$(RAFT_LAB) sim --variants --seeds $(or $(COMBINATIONS),2000) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(RESUME),--resume)
+
+.PHONY: correct-nodes right-nodes
+correct-nodes: $(RUNTIME) ## check that the conformance tests never fail a correct node, with and without CPU load; ROUNDS= ONLY= CORRECT= COMBINATIONS= SAMPLE= FIRST_SEED= RESUME=1
+	@$(RUN_TS) bench/soundness/correct-nodes.ts --rounds $(or $(ROUNDS),10) $(if $(ONLY),--only $(ONLY)) $(if $(CORRECT),--nodes $(CORRECT)) $(if $(COMBINATIONS),--combinations $(COMBINATIONS)) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(RESUME),--resume)
+right-nodes: correct-nodes ## # former name; ROUNDS= RESUME=1
+
+.PHONY: mine
+mine: $(RUNTIME) ## search for faults that make a mutant's bug visible to clients, and save them as plans; MUTANT= MINE_SEEDS= FIRST_SEED=
+	@$(RAFT_LAB) sim --mine --time 12 --seeds $(MINE_SEEDS) $(if $(MUTANT),--mutant $(MUTANT)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED))
+
+.PHONY: fuzz-checker
+fuzz-checker: $(RUNTIME) ## compare the checker's engines, brute force and Porcupine (needs Go); COUNT= short and LONG= long histories; MODEL= selects one model
+	@mkdir -p .cache/bin
+	go build -C bench/peers/porcupine -o $(CURDIR)/.cache/bin/porcupine .
+	$(RUN_TS) bench/checker/fuzz.ts --small $(or $(COUNT),1000000) --model '$(MODEL)' --long $(or $(LONG),2000) --porcupine .cache/bin/porcupine
+
+##@ Benchmarks
+
+.PHONY: bench-checker
+bench-checker: $(RUNTIME) ## benchmark the checker against others (needs Go and g++), into bench/results; QUICK=1 is a smoke test
+	$(RUN_TS) bench/checker/run.ts $(if $(QUICK),--seeds 1 --scale 0.05 --seconds 2 --out .cache/bench-checker)
+
+.PHONY: bench-node
+bench-node: $(RUNTIME) ## benchmark the reference node against etcd (Debian's etcd-server); QUICK=1 is a smoke test
+	$(RUN_TS) bench/node/run.ts $(if $(QUICK),--quick)
+
+.PHONY: bench-course bench-course-determinism
+bench-course: $(RUNTIME) ## measure the speed of course code in virtual time (needs Go 1.24); FOLDERS= lists the solutions; OPTIONS=
+	$(RUN_TS) bench/speed/course-speed.ts $(OPTIONS) $(or $(FOLDERS),examples/mit)
+bench-course-determinism: $(RUNTIME) ## check that 100 seeds of course code repeat, also beside a busy loop and with prints added; OPTIONS=
+	$(RUN_TS) bench/soundness/course-determinism.ts $(OPTIONS)
+
+.PHONY: bench-disks
+bench-disks: $(RUNTIME) ## compare a cluster's throughput on recorded disks and on loop disks (needs root and Docker); TURNS= CLUSTER=
+	$(RUN_TS) bench/throughput/disks.ts $(or $(TURNS),12) $(filter process docker,$(CLUSTER))
+
+.PHONY: bench-links
+bench-links: $(RUNTIME) ## compare a cluster's throughput on transparent and on assigned links; fails below 0.9; TURNS= CLUSTER=
+	$(RUN_TS) bench/throughput/links.ts $(or $(TURNS),12) $(filter process docker,$(CLUSTER))
+
+.PHONY: bench-containers
+bench-containers: $(RUNTIME) ## run one plan in processes and in containers; fails below 0.9 of the throughput, or if over 5 % of the steps lose their order; SEED= lists the seeds
+	$(RUN_TS) bench/throughput/containers.ts $(SEED)
+
+.PHONY: bench-logs
+bench-logs: $(RUNTIME) ## measure how the time to check a run grows with its nodes' logs; fails if 10 times the size takes over 12 times as long
+	$(RUN_TS) bench/speed/logs.ts
+
+.PHONY: bench-long-runs
+bench-long-runs: $(RUNTIME) ## measure how the time and memory to check a run grow with its length; fails if 10 times the length costs over 12 times as much
+	$(RUN_TS) bench/speed/long-runs.ts
+
+.PHONY: bench-student-bugs
+bench-student-bugs: $(RUNTIME) ## time ten typical bugs from the save to the failure under verify --watch; STEPS= OPTIONS=
+	$(RUN_TS) bench/student-bugs/run.ts $(OPTIONS) $(STEPS)
+
+.PHONY: bench-starter-seeds
+bench-starter-seeds: $(RUNTIME) ## run seeds on each starter's solution in virtual time, and repeat some in a second process; OPTIONS=
+	$(RUN_TS) bench/soundness/starter-seeds.ts $(OPTIONS)
+
+.PHONY: bench-search-speed
+bench-search-speed: $(RUNTIME) ## compare a starter's seeds per CPU second with an earlier commit or checkout (needs Linux); BASE= OPTIONS=
+	$(RUN_TS) bench/speed/search-speed.ts $(if $(BASE),--base $(BASE)) $(OPTIONS)
+
+.PHONY: bench-browser
+bench-browser: $(TOOLS) ## time each lab from an edit to its failure in the tutorial's page (needs Chromium); fails above 1.5 s for TypeScript or 3 s for Python; ROUNDS= OPTIONS=
+	$(RUN_TS) bench/speed/browser.ts $(ROUNDS) $(OPTIONS)
+
+.PHONY: bench-verify
+bench-verify: $(RUNTIME) ## time verify at an earlier commit and at HEAD; BASE= ROUNDS= PARTS=failure,pass,python,mutants OPTIONS=
+	$(RUN_TS) bench/speed/verify.ts $(if $(BASE),--base $(BASE)) $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(PARTS),--parts $(PARTS)) -- $(OPTIONS)
+
+.PHONY: bench-command bench-install bench-sim
+bench-command: $(RUNTIME) ## time a shell command at an earlier commit and at HEAD; COMMAND= BASE= ROUNDS=
+	$(RUN_TS) bench/speed/command.ts $(or $(BASE),HEAD~) $(or $(ROUNDS),3) '$(subst ','\'',$(COMMAND))'
+bench-install bench-sim: BASE ?= b3c47a54
+bench-install: COMMAND = rm -rf node_modules && ./raft-lab --help
+bench-install: bench-command ## # former benchmark; BASE= ROUNDS=
+bench-sim: COMMAND = make sim SEEDS=$(or $(ROUND_SEEDS),300) FIRST_SEED=10001
+bench-sim: bench-command ## # former benchmark; BASE= ROUNDS= ROUND_SEEDS=
+
+.PHONY: bench-reproducers bench-small-tests
+bench-reproducers: $(RUNTIME) ## shrink failed runs of mutants, and replay each reproducer ten times; resumes where it stopped
+	$(RUN_TS) bench/detection/reproducers.ts
+bench-small-tests: bench-reproducers ## # former name
+
+.PHONY: bench-seed-search
+bench-seed-search: $(RUNTIME) ## search ten times for each rare bug of examples/mit (needs Go); resumes where it stopped
+	$(RUN_TS) bench/detection/seed-search.ts
+
+.PHONY: bench-mutation
+bench-mutation: $(TOOLS) ## count the mechanical mutants that verify kills (needs Go 1.24); resumes where it stopped; HALF= SUBJECT= IDS= STAGES= BASE= OPTIONS=
+	$(RUN_TS) bench/mutation/run.ts $(if $(HALF),--half $(HALF)) $(if $(SUBJECT),--subject $(SUBJECT)) $(if $(IDS),--ids $(IDS)) $(if $(STAGES),--stages $(STAGES)) $(if $(BASE),--base $(BASE)) $(OPTIONS)
+
+.PHONY: bench-tutorial-mutation
+bench-tutorial-mutation: $(TOOLS) ## count the mechanical mutants of the tutorial's solution that its checkpoints kill; HALF= IDS= OPTIONS=
+	$(RUN_TS) bench/tutorial-mutation/run.ts $(if $(HALF),--half $(HALF)) $(if $(IDS),--ids $(IDS)) $(OPTIONS)
+
+.PHONY: bench-scenarios
+bench-scenarios: $(RUNTIME) ## run each ready-made scenario 20 times against its mutant and the reference node; resumes where it stopped
+	$(RUN_TS) bench/detection/scenarios.ts
+
+.PHONY: bench-yaml-power
+bench-yaml-power: $(RUNTIME) ## compare the membership and snapshot mutants caught through YAML and natively; resumes where it stopped; OPTIONS=
+	$(RUN_TS) bench/yaml-power/run.ts $(OPTIONS)
+
+.PHONY: bench-storage-bugs
+bench-storage-bugs: $(RUNTIME) ## count how many of twelve storage bugs the conformance tests find (needs python3); BUGS= OPTIONS=
+	node bench/storage-bugs/run.ts $(if $(BUGS),--bugs $(BUGS)) -- $(OPTIONS)
+
+.PHONY: bench-explanations
+bench-explanations: $(TOOLS) ## score the rules, links and marks of failures; OPTIONS=
+	$(RUN_TS) bench/explanations/run.ts $(OPTIONS)
