@@ -1,5 +1,5 @@
 /** The mutants whose failures are scored, and how each is run. */
-import { readSteps, type Step } from '../../lab/teach/tutorial/steps.ts';
+import { readSteps, type TutorialStep } from '../../lab/teach/tutorial/steps.ts';
 import { applyEdit } from '../mutation/edit.ts';
 import { describeMutant, mutantsOf, type Mutant } from '../mutation/mutants.ts';
 import { TrialRunner } from '../mutation/trial-runner.ts';
@@ -40,7 +40,7 @@ export async function studentMutants(node: string | undefined): Promise<Candidat
   );
 }
 
-async function explain(steps: readonly Step[], lab: Lab, mutant: StepMutant): Promise<Outcome> {
+async function explain(steps: readonly TutorialStep[], lab: Lab, mutant: StepMutant): Promise<Outcome> {
   const source = applyEdit(lab.source, mutant);
   const unmet = await checkLab(steps, lab, source, { first: mutant.step });
   if (unmet === undefined) return 'survived';

@@ -9,7 +9,7 @@ import { laptop, solutionOf, TutorialPage } from '../../lab/teach/web/tutorial/t
 import { loadTutorialSite } from '../../lab/cli/handout/tutorial-site.ts';
 import { launchBrowser } from '../../lab/results/report/testdata/chromium.ts';
 import { servePlayground, tutorialPath } from '../../lab/results/serve/playground-server.ts';
-import { isLanguage, type Language } from '../../lab/teach/web/runtime/languages.ts';
+import { isLanguage, type ProgrammingLanguage } from '../../lab/teach/web/runtime/languages.ts';
 import { findPyodide } from '../../lab/teach/web/runtime/pyodide-files.ts';
 import { readSteps } from '../../lab/teach/tutorial/steps.ts';
 import { edited } from '../../lab/teach/tutorial/testing/solution.ts';
@@ -56,7 +56,7 @@ const stopwatch = `void (window.timed = new Promise((resolve, reject) => addEven
   });
 }, { capture: true, once: true })))`;
 
-async function editsIn(language: Language, lab: number): Promise<Edit[]> {
+async function editsIn(language: ProgrammingLanguage, lab: number): Promise<Edit[]> {
   const edits: Edit[] = [];
   for (const [at, { id: step }] of steps.entries()) {
     if (steps[at]?.lab !== lab) continue;
@@ -74,7 +74,11 @@ async function editsIn(language: Language, lab: number): Promise<Edit[]> {
   return edits;
 }
 
-async function measure(tab: TutorialPage, language: Language, { step, name, source }: Edit): Promise<number> {
+async function measure(
+  tab: TutorialPage,
+  language: ProgrammingLanguage,
+  { step, name, source }: Edit,
+): Promise<number> {
   const { page } = tab;
   const earlier = steps.slice(
     0,

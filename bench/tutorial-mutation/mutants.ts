@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Step } from '../../lab/teach/tutorial/steps.ts';
+import type { TutorialStep } from '../../lab/teach/tutorial/steps.ts';
 import { writeSolution } from '../../lab/teach/tutorial/testing/solution.ts';
 import { identify, type Mutant } from '../mutation/mutants.ts';
 import { typescriptEdits } from '../mutation/typescript-edits.ts';
@@ -10,11 +10,11 @@ import { home, temporaryDirectory } from '../support/session.ts';
 import { wrongValues } from './wrong-values.ts';
 
 export interface StepMutant extends Mutant {
-  readonly step: Step;
+  readonly step: TutorialStep;
 }
 
 export interface Lab {
-  readonly end: Step;
+  readonly end: TutorialStep;
   /** The solution after the step `end`. */
   readonly source: string;
   readonly mutants: readonly StepMutant[];
@@ -24,11 +24,11 @@ export interface Lab {
  * An optional step counts as a lab of its own.
  * @param node a folder with another solution than the tutorial's, in files such as `2.6.ts`
  */
-export async function mutatedLabs(steps: readonly Step[], node?: string): Promise<Lab[]> {
+export async function mutatedLabs(steps: readonly TutorialStep[], node?: string): Promise<Lab[]> {
   const folder = temporaryDirectory('raft-lab-tutorial-mutation');
   const labs: Lab[] = [];
   /** For each line, the step of the current lab that last added or changed it. */
-  let teachers: (Step | undefined)[] = [];
+  let teachers: (TutorialStep | undefined)[] = [];
   let previous = join(home, 'examples/starters/typescript/raft.ts');
   for (const step of steps) {
     const file =
@@ -62,11 +62,11 @@ function hunksBetween(before: string, after: string): string[] {
 }
 
 function afterPatch(
-  before: readonly (Step | undefined)[],
-  step: Step,
+  before: readonly (TutorialStep | undefined)[],
+  step: TutorialStep,
   hunks: readonly string[],
-): (Step | undefined)[] {
-  const after: (Step | undefined)[] = [];
+): (TutorialStep | undefined)[] {
+  const after: (TutorialStep | undefined)[] = [];
   let at = 0;
   for (const line of hunks) {
     const [, hunkStart] = /^@@ -(\d+)/.exec(line) ?? [];

@@ -1,6 +1,6 @@
 /** Runs the checkpoints on one mutant of a lab's solution. */
 import { functionAt, sourcesOf } from '../../lab/explain/marks/source-lines.ts';
-import type { Step } from '../../lab/teach/tutorial/steps.ts';
+import type { TutorialStep } from '../../lab/teach/tutorial/steps.ts';
 import { firstUnmet, type Unmet } from '../../lab/teach/tutorial/testing/first-unmet.ts';
 import { threadGuest } from '../../lab/teach/web/runtime/testing/thread-guest.ts';
 import { applyEdit } from '../mutation/edit.ts';
@@ -17,7 +17,7 @@ export function describeInLab({ source }: Lab, mutant: StepMutant): string {
 
 /** Runs the step `first`, then the other steps up to the lab's end, and then its search. */
 export function checkLab(
-  steps: readonly Step[],
+  steps: readonly TutorialStep[],
   { end }: Lab,
   source: string,
   { first = end, searches = true } = {},

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import { barriersOn, describeInBrowser, launchBrowser } from '../../lab/results/report/testdata/browser.ts';
 import { pyodideFiles } from '../../lab/teach/web/runtime/pyodide-files.ts';
-import type { Content } from '../../lab/teach/web/tutorial/content.ts';
+import type { TutorialContent } from '../../lab/teach/web/tutorial/content.ts';
 
 const playground = 'docs/playground/index.html';
 /** The test intercepts all requests, so this host is never contacted. */
@@ -150,7 +150,7 @@ describeInBrowser('the site', () => {
     await open(home);
     await page.getByText('Open the tutorial').click();
     await page.locator('#chapter-text').waitFor();
-    const { sections, urls } = JSON.parse((await page.textContent('#content')) ?? '') as Content;
+    const { sections, urls } = JSON.parse((await page.textContent('#content')) ?? '') as TutorialContent;
     const links = Object.values(sections)
       .flat()
       .flatMap(({ html }) =>

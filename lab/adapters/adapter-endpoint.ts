@@ -22,7 +22,7 @@ import { DurableTerm } from './durable-term.ts';
 import { statusOfProblem } from './problem-types.ts';
 import { Refusal } from './refusal.ts';
 import { requireListener } from './require-listener.ts';
-import { Transcript } from './transcript.ts';
+import { ExchangeLog } from './transcript.ts';
 import { withinLimit } from './within-limit.ts';
 
 /** A store may ask its leader for the members, which must not hold up the status. */
@@ -247,7 +247,7 @@ export function createHandle(
       exec(this: NodeHandle, argv) {
         hasSent = true;
         const result = exec(argv, this.leftMs);
-        Transcript.current?.add(
+        ExchangeLog.current?.add(
           argv.join(' '),
           result.then(({ code, stdout, stderr }) => ({ body: `exit code ${code} ${stdout} ${stderr}` })),
         );

@@ -172,7 +172,7 @@ export interface FullMembers extends Members {
 export type AdapterStatus = Partial<Omit<Status, 'id' | 'features'>>;
 export type StatusWithRole = AdapterStatus & Pick<Status, 'role' | 'leader'>;
 
-export interface Mismatch {
+export interface CasMismatch {
   readonly found: string | null;
 }
 
@@ -239,7 +239,12 @@ export interface Adapter {
    * If the key's value is `from`, writes `to` and returns `true`. Otherwise returns `{ found }` with the
    * current value, or `false` if the system does not report that value.
    */
-  compareAndSet?(node: NodeHandle, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
+  compareAndSet?(
+    node: NodeHandle,
+    key: string,
+    from: string | null,
+    to: string,
+  ): Promise<boolean | CasMismatch>;
   /** Returns the node's role and term from its local state. This must also work while there is no leader. */
   status?(node: NodeHandle): Promise<AdapterStatus>;
   /** Transfers leadership to the node `to`, whose handle is `subject`. */
@@ -271,7 +276,12 @@ export interface Adapter {
 
 /** An adapter that has a compare-and-set and a status. The package exports this type as `Adapter`. */
 export interface FullAdapter extends Adapter {
-  compareAndSet(node: NodeHandle, key: string, from: string | null, to: string): Promise<boolean | Mismatch>;
+  compareAndSet(
+    node: NodeHandle,
+    key: string,
+    from: string | null,
+    to: string,
+  ): Promise<boolean | CasMismatch>;
   status(node: NodeHandle): Promise<StatusWithRole>;
   readonly members?: FullMembers;
 }

@@ -10,7 +10,7 @@ import {
   type EndpointRequest,
   type TlsOptions,
 } from './endpoint.ts';
-import { Transcript } from './transcript.ts';
+import { ExchangeLog } from './transcript.ts';
 
 /** The maximum number of connections to one node. Further requests wait for a free connection. */
 const connectionsMax = 256;
@@ -70,7 +70,7 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
   send(request: EndpointRequest): Promise<EndpointResponse> {
     const { method, path, headers, body = null, timeoutMs } = request;
     const call = new Call(`${method} ${this.origin}${path}`, timeoutMs);
-    Transcript.current?.add(`${method} ${path} ${body ?? ''}`, call.response.promise);
+    ExchangeLog.current?.add(`${method} ${path} ${body ?? ''}`, call.response.promise);
     const hasHost = Object.keys(headers ?? {}).some((name) => name.toLowerCase() === 'host');
     const host = hasHost || this.#host === undefined ? {} : { host: this.#host };
     try {

@@ -12,14 +12,14 @@ export interface RawExchange {
 }
 
 const exchangesMax = 3;
-const current = new AsyncLocalStorage<Transcript>();
+const current = new AsyncLocalStorage<ExchangeLog>();
 
-export class Transcript {
+export class ExchangeLog {
   #exchanges: RawExchange[] = [];
   #isOpen = true;
 
   /** The transcript of the `record` call that the caller runs in, if any. */
-  static get current(): Transcript | undefined {
+  static get current(): ExchangeLog | undefined {
     const transcript = current.getStore();
     return transcript !== undefined && transcript.#isOpen ? transcript : undefined;
   }

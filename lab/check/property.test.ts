@@ -7,7 +7,7 @@ import {
   property,
   requiredProperty,
   violation,
-  type Finding,
+  type PropertyFinding,
 } from './property.ts';
 import { RunBuilder } from './testdata/run-builder.ts';
 import { mentioning } from './testdata/evidence.ts';
@@ -16,7 +16,7 @@ const facts = new RunBuilder().build();
 const second = 1e9;
 const evidence = (summary: string) => ({ summary, events: [] });
 const skip = { reason: 'nothing happened', remedy: 'Run longer.' };
-const judged = (...findings: Finding[]) =>
+const judged = (...findings: PropertyFinding[]) =>
   requiredProperty('p', 'safety', () => ({ findings, ...conclude({ operations: 2 }, skip) }))(facts);
 
 describe('the most severe findings of a property determine its verdict and evidence', () => {

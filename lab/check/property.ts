@@ -85,18 +85,18 @@ export interface UnjudgedProperty {
 }
 
 /** Evidence of a failure, or the reason why a check is inconclusive. */
-export interface Finding {
+export interface PropertyFinding {
   readonly verdict: 'fail' | 'undecided';
   readonly concern: Concern;
   readonly evidence: Evidence;
 }
 
 /** The result of one check: its findings, and an outcome that says whether it had anything to examine. */
-export type Check = CheckOutcome & { readonly findings: readonly Finding[] };
+export type Check = CheckOutcome & { readonly findings: readonly PropertyFinding[] };
 
 interface OutcomeFields {
   /** If there are any findings, the most severe ones determine the verdict. */
-  readonly findings?: readonly Finding[];
+  readonly findings?: readonly PropertyFinding[];
   /** The sentence that the report shows if the property passes. */
   readonly holds?: string;
   readonly events?: readonly number[];
@@ -109,7 +109,9 @@ interface OutcomeFields {
  * What a property's check returns: either at least one finding, or a `CheckOutcome`. An empty list of
  * findings is not enough for a pass, because a pass must also count what was examined.
  */
-export type PropertyOutcome = readonly [Finding, ...Finding[]] | (CheckOutcome & OutcomeFields);
+export type PropertyOutcome =
+  | readonly [PropertyFinding, ...PropertyFinding[]]
+  | (CheckOutcome & OutcomeFields);
 
 export type Property = (facts: Facts) => PropertyResult | UnjudgedProperty;
 
@@ -136,7 +138,8 @@ export function property(name: string, concern: Concern, check: (facts: Facts) =
 /** Removes the failures that the user has accepted, before they can displace other findings. */
 function withoutAccepted(name: string, outcome: PropertyOutcome, { accepts }: Facts): PropertyOutcome {
   if (accepts === undefined) return outcome;
-  const isLeft = ({ verdict, evidence }: Finding): boolean => verdict !== 'fail' || !accepts(name, evidence);
+  const isLeft = ({ verdict, evidence }: PropertyFinding): boolean =>
+    verdict !== 'fail' || !accepts(name, evidence);
   if ('examined' in outcome || 'skipped' in outcome)
     return { ...outcome, findings: (outcome.findings ?? []).filter(isLeft) };
   const nothing = { reason: 'there was no finding', remedy: '' };
@@ -190,7 +193,7 @@ export function allOf(checks: Readonly<Record<string, Check>>, ifNothing: Skip):
   };
 }
 
-function worstOf(name: string, first: Finding, findings: readonly Finding[]): PropertyResult {
+function worstOf(name: string, first: PropertyFinding, findings: readonly PropertyFinding[]): PropertyResult {
   const worst = findings.reduce((a, b) => (rank(b) < rank(a) ? b : a), first);
   const evidence = findings
     .filter((finding) => rank(finding) === rank(worst))
@@ -202,7 +205,7 @@ function worstOf(name: string, first: Finding, findings: readonly Finding[]): Pr
  * Ranks a finding by severity, with 0 as the most severe. A safety violation comes first because it often
  * causes a liveness failure, and either one can cause an inconclusive result.
  */
-function rank({ verdict, concern }: Finding): number {
+function rank({ verdict, concern }: PropertyFinding): number {
   if (verdict === 'undecided') return 2;
   return concern === 'liveness' ? 1 : 0;
 }
@@ -222,7 +225,7 @@ function shown(verdict: Verdict, evidence: readonly Evidence[]): readonly Eviden
   ];
 }
 
-export function violation(evidence: Evidence): Finding {
+export function violation(evidence: Evidence): PropertyFinding {
   return { verdict: 'fail', concern: 'safety', evidence };
 }
 
@@ -230,12 +233,20 @@ export function violation(evidence: Evidence): Finding {
  * Returns an inconclusive finding.
  * @param summary what is inconclusive, and how to get a conclusive run
  */
-export function inconclusive(concern: Concern, summary: string, events: readonly number[] = []): Finding {
+export function inconclusive(
+  concern: Concern,
+  summary: string,
+  events: readonly number[] = [],
+): PropertyFinding {
   return { verdict: 'undecided', concern, evidence: { summary, events } };
 }
 
 /** Returns a finding that is inconclusive because the machine was overloaded. */
-export function overloaded(concern: Concern, summary: string, events: readonly number[] = []): Finding {
+export function overloaded(
+  concern: Concern,
+  summary: string,
+  events: readonly number[] = [],
+): PropertyFinding {
   return { verdict: 'undecided', concern, evidence: { summary, events, overloaded: true } };
 }
 
@@ -245,7 +256,7 @@ export function overloaded(concern: Concern, summary: string, events: readonly n
  *
  * @param measured the interval from the start of the time limit until the node was seen to be late
  */
-export function late(facts: Facts, measured: Span, limitNs: number, evidence: Evidence): Finding {
+export function late(facts: Facts, measured: Span, limitNs: number, evidence: Evidence): PropertyFinding {
   if (exceededLimit(facts, measured, limitNs / nsPerMs))
     return { verdict: 'fail', concern: 'liveness', evidence: withSpinning(facts, measured, evidence) };
   const why =

@@ -12,7 +12,7 @@ import { graceNs } from './facts/fault-free.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import { injectedSteps } from './facts/steps.ts';
-import { inconclusive, overloaded, type Finding } from './property.ts';
+import { inconclusive, overloaded, type PropertyFinding } from './property.ts';
 import { seconds } from './format.ts';
 
 /**
@@ -36,7 +36,7 @@ export function responseTimesDuringFaults({ operations, phases }: Facts): number
     .toSorted((a, b) => a - b);
 }
 
-export function starvation(facts: Facts): Finding | undefined {
+export function starvation(facts: Facts): PropertyFinding | undefined {
   const phase = workloadSpan(facts);
   if (phase === undefined) return undefined;
   const shortfall = shortfallIn(facts, phase);

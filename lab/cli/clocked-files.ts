@@ -5,7 +5,7 @@ import { openStore } from '../hosts/project/own-folders.ts';
 import { parseScenario } from '../scenario/parse-scenario.ts';
 import { hasSeparateClocks } from '../scenario/read-lines.ts';
 import type { Scenario } from '../scenario/scenario.ts';
-import type { Verdict } from '../stages/run-stages.ts';
+import type { VerifyOutcome } from '../stages/run-stages.ts';
 import type { Stage } from '../stages/stage.ts';
 import { noSeparateClocks } from '../stages/testbed/host.ts';
 import type { Testbed } from '../stages/testbed/testbed.ts';
@@ -13,7 +13,7 @@ import { readText } from '../support/read-text.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
-import type { RunOptions } from './run-options.ts';
+import type { RunFlags } from './run-options.ts';
 import { serviceAt } from '../teach/raftgo/service-folder.ts';
 
 export interface ClockedFile {
@@ -47,9 +47,9 @@ export async function clockedTestbed(spec: NodeSpec, file: string): Promise<Test
 
 export async function runClockedFile(
   { file, scenario, testbed }: ClockedFile,
-  { out, json }: RunOptions,
+  { out, json }: RunFlags,
   onInterrupt?: () => void,
-): Promise<Verdict> {
+): Promise<VerifyOutcome> {
   const { scenarioFileStage } = await import('../stages/counterexamples/counterexample-stage.ts');
   const { showStages } = await import('./show-stages.ts');
   const { node } = testbed;

@@ -23,12 +23,12 @@ import { openExpectedFailures, type ExpectedFailuresOptions } from './expected-f
 import { interruptSignal } from './interrupt.ts';
 import { eraseProgress, logLine } from './log-line.ts';
 import { printRun } from './report.ts';
-import type { RunOptions } from './run-options.ts';
+import type { RunFlags } from './run-options.ts';
 import { openScreen } from './screen.ts';
 
 export interface ExecuteOptions
   extends
-    RunOptions,
+    RunFlags,
     ExpectedFailuresOptions,
     Pick<StageOptions, 'plan' | 'replayed' | 'diskFaultsOptional' | 'notes'> {
   /**

@@ -32,10 +32,10 @@ import {
 import { clusterKinds, durationOption } from './option-values.ts';
 import { optionsNamed, rejectFlags } from './reject-flags.ts';
 import { addReproducerOptions, replayReproducers } from './replay-reproducers.ts';
-import { addRunOptions, type RunOptions } from './run-options.ts';
+import { addRunOptions, type RunFlags } from './run-options.ts';
 import { shrink, shrinkDefaults } from './shrink.ts';
 
-interface ReplayOptions extends RunOptions, ExpectedFailuresOptions {
+interface ReplayOptions extends RunFlags, ExpectedFailuresOptions {
   readonly times: number;
   readonly junit?: string;
   readonly verbose: boolean;

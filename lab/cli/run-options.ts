@@ -5,7 +5,7 @@ import type { NodeOptions } from '../cluster/node-spec.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { environmentEntry, numberOption } from './option-values.ts';
 
-export interface RunOptions extends NodeOptions {
+export interface RunFlags extends NodeOptions {
   readonly out?: string;
   readonly firstPort?: number;
   readonly keepGoing: boolean;

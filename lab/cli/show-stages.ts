@@ -5,7 +5,7 @@ import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import { interruptLines, passLines } from '../results/report/outcome-screen.ts';
 import { withPythonNote } from '../stages/python-note.ts';
 import { exitCodeOf, isUnmet, outcomeOf } from '../stages/result.ts';
-import type { EndedStage, StageSource, Verdict } from '../stages/run-stages.ts';
+import type { EndedStage, StageSource, VerifyOutcome } from '../stages/run-stages.ts';
 import { formatLine, notTestedLines, stageLine } from '../stages/stage-lines.ts';
 import { verdictToJson, verifyFile } from '../stages/stage-reports.ts';
 import type { Stage, StageContext } from '../stages/stage.ts';
@@ -40,7 +40,7 @@ export async function showStages(
   groups: StageSource,
   context: StageContext,
   presentation: Presentation,
-): Promise<Verdict> {
+): Promise<VerifyOutcome> {
   const { title, json, afterPass, afterFailure = [], listsSkipsAtFailure = false } = presentation;
   const print = printerFor(json);
   const node = built.description ?? describeNode(built.node.spec);
@@ -85,7 +85,7 @@ async function withProgress(
   groups: StageSource,
   context: StageContext,
   { json, screenSoFar }: Presentation,
-): Promise<Verdict> {
+): Promise<VerifyOutcome> {
   const print = printerFor(json);
   let first: FailureScreen | undefined;
   let preview: string[] | undefined;

@@ -31,9 +31,9 @@ import { testManually } from './test-manually.ts';
 import { separateFolder, testPlans, type PlanFile } from './test-plans.ts';
 import { givenOptions, rejectFlags } from './reject-flags.ts';
 import { printRun } from './report.ts';
-import { addFolderArgument, addRunOptions, type RunOptions } from './run-options.ts';
+import { addFolderArgument, addRunOptions, type RunFlags } from './run-options.ts';
 
-interface TestOptions extends RunOptions {
+interface TestOptions extends RunFlags {
   readonly nodes?: number;
   readonly time: number;
   readonly rate: number;

@@ -8,9 +8,9 @@ import { ManualDriver } from '../run/manual-driver.ts';
 import { selectWorkload } from '../run/workload/custom-workload.ts';
 import { usage } from '../support/lab-error.ts';
 import { executeRun } from './execute-run.ts';
-import type { RunOptions } from './run-options.ts';
+import type { RunFlags } from './run-options.ts';
 
-export interface ManualOptions extends RunOptions {
+export interface ManualOptions extends RunFlags {
   readonly nodes?: number;
   readonly workload?: string;
   readonly rate: number | undefined;

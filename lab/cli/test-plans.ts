@@ -5,7 +5,7 @@ import type { Plan } from '../formats/plan/plan.ts';
 import { totalMs } from '../results/report/run-info.ts';
 import { exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
 import type { CheckedRun } from '../stages/run-result.ts';
-import { verdictOf, type EndedStage, type Verdict } from '../stages/run-stages.ts';
+import { verdictOf, type EndedStage, type VerifyOutcome } from '../stages/run-stages.ts';
 import { asOneCheck } from '../stages/selection/one-check.ts';
 import { verdictWords } from '../stages/stage-lines.ts';
 import { summaryFile, writeCiReports } from '../stages/stage-reports.ts';
@@ -22,7 +22,7 @@ interface PlanRunner<File> {
   /** Gets `junit.xml` and `summary.md` for all files. */
   readonly out: string;
   logLine(line: string): void;
-  run(planFile: File, onInterrupt: () => void): Promise<StageResult<CheckedRun> | Verdict>;
+  run(planFile: File, onInterrupt: () => void): Promise<StageResult<CheckedRun> | VerifyOutcome>;
 }
 
 const namesNode = (path: string): boolean =>
@@ -80,7 +80,7 @@ function notRun(name: string): EndedStage {
   return { name, ms: 0, summary: 'not run', checks: [check], evidence: undefined };
 }
 
-function ended(name: string, result: StageResult<CheckedRun> | Verdict): EndedStage {
+function ended(name: string, result: StageResult<CheckedRun> | VerifyOutcome): EndedStage {
   if ('stages' in result) {
     const [stage = notRun(name)] = result.stages;
     return { ...stage, name, checks: [asOneCheck(name, stage.checks)] };

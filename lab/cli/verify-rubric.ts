@@ -6,7 +6,7 @@ import { partsLeft, partStages, rubricFor } from '../teach/grade/rubric/part-sta
 import { partsNamed, type Part } from '../teach/grade/rubric/rubric.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
 import { probeDisks } from '../stages/probe-disks.ts';
-import { readRubricProgress, type Progress } from '../stages/progress.ts';
+import { readRubricProgress, type SavedProgress } from '../stages/progress.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';
 import { clockFor, type LocalTestbed } from '../stages/testbed/testbed.ts';
@@ -64,7 +64,7 @@ async function progressOf(
   spec: NodeSpec,
   store: string,
   { rubric, out, fromStart }: RubricOptions,
-): Promise<Progress | undefined> {
+): Promise<SavedProgress | undefined> {
   if (rubric === undefined) return undefined;
   // Defaults are left out, as in the keys that earlier releases stored.
   const key = [

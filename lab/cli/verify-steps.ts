@@ -1,15 +1,15 @@
 /** `raft-lab verify` in a starter, and `verify --step`: runs checkpoints of the tutorial, and shows the progress. */
 import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
-import { readProgress, type Progress } from '../stages/progress.ts';
-import type { Verdict } from '../stages/run-stages.ts';
+import { readProgress, type SavedProgress } from '../stages/progress.ts';
+import type { VerifyOutcome } from '../stages/run-stages.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';
 import { flag } from '../support/lab-command.ts';
 import { checkpointsOf, withWaivers } from '../teach/tutorial/checkpoint.ts';
 import { stepLinks } from '../teach/tutorial/step-links.ts';
 import { describeSteps, StepStages } from '../teach/tutorial/step-stages.ts';
-import { readSteps, stepsNamed, waiversNamed, type Step } from '../teach/tutorial/steps.ts';
+import { readSteps, stepsNamed, waiversNamed, type TutorialStep } from '../teach/tutorial/steps.ts';
 import { waivedIn, waiverKey } from '../teach/tutorial/waivers.ts';
 import { printerFor } from './log-line.ts';
 import { showStages } from './show-stages.ts';
@@ -46,7 +46,7 @@ export async function verifySteps(
     if (screen === undefined || name === undefined) return screen;
     return { ...screen, links: [...screen.links, ['to go on', `${rerun()} --waive ${name}`]] };
   };
-  const subject = { node: testbed.node, explain: ({ screen }: Verdict) => explain() ?? screen };
+  const subject = { node: testbed.node, explain: ({ screen }: VerifyOutcome) => explain() ?? screen };
   const resumed = earlier.length === 0 ? '' : `\nPassed earlier: ${describeSteps(earlier, steps)}`;
   const { exitCode, screen } = await showStages(subject, groups, context, {
     title: `Verifying ${describeNode(spec)}${resumed}`,
@@ -63,7 +63,11 @@ export async function verifySteps(
   return exitCode;
 }
 
-async function saveWaivers(list: string, steps: readonly Step[], progress: Progress): Promise<void> {
+async function saveWaivers(
+  list: string,
+  steps: readonly TutorialStep[],
+  progress: SavedProgress,
+): Promise<void> {
   const { outcomes } = progress;
   if (list === 'none') for (const name of waivedIn(outcomes.keys())) outcomes.delete(waiverKey(name));
   for (const name of waiversNamed(list, steps)) outcomes.set(waiverKey(name), 'skipped');

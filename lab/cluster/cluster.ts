@@ -7,7 +7,7 @@ import type { Adapter } from '../adapters/adapter.ts';
 import type { Endpoint } from '../adapters/endpoint.ts';
 import type { PeerEvents, PeerSimulator } from '../adapters/peers/peer-simulator.ts';
 import type { StoredData } from '../disks/file-damage.ts';
-import type { Recording } from '../disks/recording.ts';
+import type { DiskRecording } from '../disks/recording.ts';
 import type { Damage, ExitExcuse, NodeId } from '../formats/history/history.ts';
 import type { MessageLine } from '../formats/history/messages.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
@@ -233,7 +233,7 @@ export interface Cluster extends AsyncDisposable {
    */
   failDisk(node: NodeId, how: DiskFailure): Promise<void>;
   /** Returns the record of a node's file operations. Undefined unless the node runs on a recorded disk. */
-  recording?(node: NodeId): Recording | undefined;
+  recording?(node: NodeId): DiskRecording | undefined;
   /** Why no cluster of this node has a recording, if the recorder keeps the node from starting. */
   readonly recordingSkipped?: Skip | undefined;
   /** Suspends the node, with SIGSTOP to all its processes or with the cgroup freezer. */

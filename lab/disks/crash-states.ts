@@ -3,7 +3,14 @@
  * a record. `crash-states.system.test.ts` compares the model with a real ext4.
  */
 import type { DirectoryState } from './record/directory-state.ts';
-import { carries, isChange, pageBytes, remainsOfLost, type Change, type Write } from './record/operation.ts';
+import {
+  carries,
+  isChange,
+  pageBytes,
+  remainsOfLost,
+  type Change,
+  type FileWrite,
+} from './record/operation.ts';
 import type { FileRecord } from './recording.ts';
 
 export interface CrashState {
@@ -19,7 +26,7 @@ export interface CrashState {
 
 /** A write that reached the disk in part. */
 interface TornWrite {
-  readonly write: Write;
+  readonly write: FileWrite;
   /** How many of its first bytes survive. */
   readonly keptBytes: number;
   /** True if the file still grows to its full length, and holds zeros instead of the other bytes. */
@@ -97,8 +104,8 @@ function* ext4Losses(done: readonly Change[], point: number): Generator<Loss> {
  * Returns the writes that cannot survive if the end of the journal is lost. A write that extends a file needs
  * the journal itself. Once a write is lost, the model loses all later writes to its file too.
  */
-function writesLostWith(journal: readonly Change[], writes: readonly Write[]): Write[] {
-  const files = new Set<Write['file']>();
+function writesLostWith(journal: readonly Change[], writes: readonly FileWrite[]): FileWrite[] {
+  const files = new Set<FileWrite['file']>();
   return writes.filter(({ index, file, isOverwrite }) => {
     const dependsOn = (change: Change): boolean =>
       change.index < index && (!isOverwrite || (change.kind === 'truncate' && change.file === file));
@@ -107,7 +114,7 @@ function writesLostWith(journal: readonly Change[], writes: readonly Write[]): W
   });
 }
 
-function* tears(write: Write, before: DirectoryState | undefined): Generator<Loss> {
+function* tears(write: FileWrite, before: DirectoryState | undefined): Generator<Loss> {
   const { file, offset, bytes, isOverwrite } = write;
   const tear = (isPosixOnly: boolean, keptBytes: number, hasZeros = false): Loss => ({
     isPosixOnly,
@@ -123,7 +130,7 @@ function* tears(write: Write, before: DirectoryState | undefined): Generator<Los
   if (toFileEnd < bytes.length) yield tear(true, toFileEnd, true);
 }
 
-function remainsOf({ write, keptBytes, hasZeros }: TornWrite): Write {
+function remainsOf({ write, keptBytes, hasZeros }: TornWrite): FileWrite {
   const kept = write.bytes.subarray(0, keptBytes);
   return { ...write, bytes: hasZeros ? Buffer.concat([kept], write.bytes.length) : kept };
 }

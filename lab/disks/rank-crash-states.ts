@@ -1,10 +1,10 @@
 /** Removes duplicates from crash states, and sorts the rest so that those most likely to expose a bug come first. */
 import type { CrashState } from './crash-states.ts';
-import { isChange, type Change, type Operation } from './record/operation.ts';
+import { isChange, type Change, type FileOperation } from './record/operation.ts';
 
 /** What was happening around the crash points. */
 interface CrashContext {
-  readonly operations: readonly Operation[];
+  readonly operations: readonly FileOperation[];
   /** The positions in the record at which the node acknowledged something. */
   readonly acknowledgements: readonly number[];
 }
@@ -78,7 +78,7 @@ export function firstOfEachKind<Item>(items: readonly Item[], kindOf: (item: Ite
 }
 
 /** Describes an operation without the numbers in its path, which often count segments or snapshots. */
-export function shapeOf({ kind, path }: Operation): string {
+export function shapeOf({ kind, path }: FileOperation): string {
   return `${kind} ${path.replaceAll(/[\da-f]*\d[\da-f]*/g, '0')}`;
 }
 

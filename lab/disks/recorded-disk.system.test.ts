@@ -18,7 +18,7 @@ import { messageOf } from '../support/lab-error.ts';
 import { describeAsRoot } from '../hosts/testdata/as-root.ts';
 import { eventually } from '../support/testing/eventually.ts';
 import { recordedDisk, runRecorded } from '../hosts/testdata/recorded.ts';
-import type { Operation } from './record/operation.ts';
+import type { FileOperation } from './record/operation.ts';
 import { IncompleteRecord, type CallFault } from './recording.ts';
 
 const { ENOSPC, EIO } = constants.errno;
@@ -53,7 +53,7 @@ function files(): Record<string, string> {
   return Object.fromEntries(regular.map((path) => [path, readFileSync(join(directory, path), 'utf8')]));
 }
 
-const callOf = (operation: Operation): string =>
+const callOf = (operation: FileOperation): string =>
   operation.kind === 'flush' ? operation.call : operation.kind;
 
 describe('a power cut keeps only what was flushed', () => {

@@ -11,7 +11,7 @@ import type { Disk } from './disk.ts';
 import { DirectoryState } from './record/directory-state.ts';
 import { EventParser } from './record/event-parser.ts';
 import { RecordedDirectory } from './recorded-directory.ts';
-import type { CallFault, FileRecord, InjectedFault, Recording } from './recording.ts';
+import type { CallFault, FileRecord, InjectedDiskFault, DiskRecording } from './recording.ts';
 
 const pollIntervalMs = 10;
 /** While nothing waits for an event, the pipe only has to keep from filling up. The smallest pipe holds a page. */
@@ -43,7 +43,7 @@ interface Incarnation {
   ending?: Promise<void>;
 }
 
-export class RecordedDisk implements Disk, Recording {
+export class RecordedDisk implements Disk, DiskRecording {
   readonly options: RecordedDiskOptions;
   readonly #directory: RecordedDirectory;
   #isBypassed = false;
@@ -51,7 +51,7 @@ export class RecordedDisk implements Disk, Recording {
   #mountedChannel: Channel | undefined;
   #incarnation: Incarnation | undefined;
   #stallTimer: NodeJS.Timeout | undefined;
-  #keepers = 0;
+  #holders = 0;
   #faults = 0;
   #isFaultSpent = false;
   #fault: (CallFault & { readonly id: number; readonly onHit: () => void }) | undefined;
@@ -166,8 +166,8 @@ export class RecordedDisk implements Disk, Recording {
   }
 
   keepOperations(): Disposable {
-    this.#keepers += 1;
-    return { [Symbol.dispose]: () => void (this.#keepers -= 1) };
+    this.#holders += 1;
+    return { [Symbol.dispose]: () => void (this.#holders -= 1) };
   }
 
   holdFlushes(ms: number): Disposable {
@@ -175,7 +175,7 @@ export class RecordedDisk implements Disk, Recording {
     return { [Symbol.dispose]: () => this.#channel.holdFlushes(0) };
   }
 
-  inject(fault: CallFault): InjectedFault {
+  inject(fault: CallFault): InjectedDiskFault {
     this.#poll();
     const id = (this.#faults += 1);
     this.#isFaultSpent = false;
@@ -237,7 +237,7 @@ export class RecordedDisk implements Disk, Recording {
           fault.onHit();
         }
       }
-      if (this.#keepers === 0 && interpreter.log.isMergeDue) interpreter.merge();
+      if (this.#holders === 0 && interpreter.log.isMergeDue) interpreter.merge();
     });
     return true;
   }

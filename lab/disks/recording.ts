@@ -2,14 +2,14 @@
 import { describeSkip, type Skip } from '../support/check-outcome.ts';
 import { LabError } from '../support/lab-error.ts';
 import type { DirectoryState } from './record/directory-state.ts';
-import type { Operation } from './record/operation.ts';
+import type { FileOperation } from './record/operation.ts';
 
 /** The directory's contents are `base.after(operations)`. */
 export interface FileRecord {
   /** The state before the first of `operations`. All of it is durable. */
   readonly base: DirectoryState;
   /** In order, with consecutive indexes. A wipe, a power cut and `restore` empty this list; a kill does not. */
-  readonly operations: readonly Operation[];
+  readonly operations: readonly FileOperation[];
 }
 
 /** A fault that affects one call. */
@@ -32,13 +32,13 @@ export type CallFault = {
 );
 
 /** Disposing of it cancels the fault, and lets a blocked call continue. */
-export interface InjectedFault extends Disposable {
+export interface InjectedDiskFault extends Disposable {
   /** Resolves when the fault has affected a call. It never rejects, and may never resolve. */
   readonly hit: Promise<void>;
 }
 
 /** Each setting lasts until its result is disposed of, across restarts, power cuts and wipes. */
-export interface Recording {
+export interface DiskRecording {
   /**
    * Returns the index that the next operation will get. Every call that has returned to the node so far has a
    * lower index.
@@ -49,7 +49,7 @@ export interface Recording {
   /** Makes each flush take this long, so that a response that does not wait for its flush arrives first. */
   holdFlushes(ms: number): Disposable;
   /** Replaces any earlier fault. */
-  inject(fault: CallFault): InjectedFault;
+  inject(fault: CallFault): InjectedDiskFault;
   /**
    * Returns the record of a node that is down. Later operations do not change the result.
    * @throws IncompleteRecord if the record does not explain the real directory

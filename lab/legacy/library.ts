@@ -2,10 +2,10 @@
 import type { Run } from '../check/facts/facts.ts';
 import { judge as judgeRun, type Judgement } from '../check/verdict.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
-import { run as execute, type RunOutcome, type RunSettings as Settings } from '../run/run.ts';
+import { run as execute, type RunOutcome, type RunnerSettings } from '../run/run.ts';
 import { withFormerLimits } from './time-limits/former-limits.ts';
 
-export interface RunSettings extends Settings {
+export interface RunSettings extends RunnerSettings {
   /** @deprecated Use `stopsAtStall`, which this turns on. */
   readonly isStuck?: (history: readonly HistoryEvent[]) => boolean;
   /** @deprecated Use `stopsAtStall`, which this turns on. */

@@ -9,7 +9,7 @@ import {
   type RegisterRequest,
   type Route,
 } from '@raft-lab/workloads';
-import { isUnsupported, type Outcome } from './client/outcome.ts';
+import { isUnsupported, type ClientOutcome } from './client/outcome.ts';
 import {
   registerClient,
   type RetryPolicy,
@@ -119,7 +119,7 @@ export class Clients implements ClientControl {
   }
 
   /** Sends a request that the history omits, so no recorded operation may use its key. */
-  async sendUnrecorded(request: RegisterRequest, node: NodeId, timeoutMs?: number): Promise<Outcome> {
+  async sendUnrecorded(request: RegisterRequest, node: NodeId, timeoutMs?: number): Promise<ClientOutcome> {
     return (await this.#send(request, { ...this.#once(node), ...(timeoutMs !== undefined && { timeoutMs }) }))
       .outcome;
   }
@@ -184,13 +184,13 @@ export class Clients implements ClientControl {
    * Performs an operation that a user's test chose. It is sent once, and only to `node`. Calls may overlap,
    * because each operation in flight has its own process number.
    */
-  performScripted(request: RegisterRequest, node: NodeId, timeoutMs: number): Promise<Outcome> {
+  performScripted(request: RegisterRequest, node: NodeId, timeoutMs: number): Promise<ClientOutcome> {
     this.#scriptedKeys.add(request.key);
     return this.#performExtra(request, { ...this.#once(node), timeoutMs }, { scripted: true });
   }
 
   /** Performs an operation of a round, once. Before the workload has started, only a user's test can run a round. */
-  performChosen(request: RegisterRequest, node: NodeId): Promise<Outcome> {
+  performChosen(request: RegisterRequest, node: NodeId): Promise<ClientOutcome> {
     if (!this.#isWorking) return this.performScripted(request, node, scriptedRoundMs);
     // With `registers`, the final reads must include every key of the history.
     if (request.f !== 'read' || this.#context.plan.workload.name === 'registers')
@@ -202,7 +202,7 @@ export class Clients implements ClientControl {
     request: RegisterRequest,
     policy: RetryPolicy,
     origin?: { readonly scripted: true },
-  ): Promise<Outcome> {
+  ): Promise<ClientOutcome> {
     const process = this.#idleProcesses.pop() ?? this.#newProcess();
     const performing = this.#perform(process, request, policy, origin);
     this.#extraOperations.push(performing);
@@ -277,7 +277,7 @@ export class Clients implements ClientControl {
     n: number,
     random: Random,
   ): RetryPolicy {
-    const { observer, keeper } = this.#context;
+    const { observer, controller } = this.#context;
     const hasIdempotency = (): boolean => observer.everyNodeLists('idempotency');
     const retries = random.chance(retryShare);
     // A session hides a command that the node itself appends twice.
@@ -290,7 +290,7 @@ export class Clients implements ClientControl {
       next: (previous, leader) => {
         // A node that was started since the first attempt may not support idempotency keys.
         if (!retries || !hasIdempotency()) return undefined;
-        if (route.kind === 'pinned') return keeper.state(previous) === 'up' ? previous : undefined;
+        if (route.kind === 'pinned') return controller.state(previous) === 'up' ? previous : undefined;
         return this.#isThere(leader) ? leader : this.#nodeFor(route, random);
       },
     };
@@ -298,8 +298,8 @@ export class Clients implements ClientControl {
 
   /** Returns the node for a client's next request, or undefined if no suitable node is available. */
   #nodeFor(route: Route, random: Random): NodeId | undefined {
-    const { keeper, observer } = this.#context;
-    const available = keeper.nodes.filter((node) => this.#isThere(node));
+    const { controller, observer } = this.#context;
+    const available = controller.nodes.filter((node) => this.#isThere(node));
     if (route.kind === 'pinned') return available.find((node) => node === route.node);
     const { leader } = observer;
     if (this.#isThere(leader)) return leader;
@@ -307,9 +307,9 @@ export class Clients implements ClientControl {
   }
 
   #isThere(node: NodeId | null | undefined): node is NodeId {
-    const { keeper } = this.#context;
+    const { controller } = this.#context;
     if (node === null || node === undefined || this.#avoided.includes(node)) return false;
-    return keeper.nodes.includes(node) && keeper.isThere(node);
+    return controller.nodes.includes(node) && controller.isThere(node);
   }
 
   async #perform(

@@ -25,14 +25,14 @@ export async function guardedDamage(
   { clients, random }: Pick<Context, 'clients' | 'random'>,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const { plan, keeper, observer, recoveryLimitMs } = context;
-  const damaged = [...new Set([...keeper.damaged, ...nodes])];
+  const { plan, controller, observer, recoveryLimitMs } = context;
+  const damaged = [...new Set([...controller.damaged, ...nodes])];
   if (damaged.length > largestMinority(plan.voters.length))
     return `${damaged.join(', ')} would be damaged, which is not a minority of the voters`;
-  const isKilled = (node: NodeId): boolean => keeper.state(node) === 'down' && keeper.life(node) > 0;
-  if (!nodes.every((node) => keeper.isThere(node) || isKilled(node))) return 'a target is not running';
-  const lives = nodes.map((node) => keeper.life(node));
-  await Promise.all(nodes.map((node) => keeper.kill(node)));
+  const isKilled = (node: NodeId): boolean => controller.state(node) === 'down' && controller.life(node) > 0;
+  if (!nodes.every((node) => controller.isThere(node) || isKilled(node))) return 'a target is not running';
+  const lives = nodes.map((node) => controller.life(node));
+  await Promise.all(nodes.map((node) => controller.kill(node)));
 
   const since = watchFromNow(context, step, nodes);
   const calmMs = electionsWaited * plan.electionMs[1];
@@ -42,13 +42,14 @@ export async function guardedDamage(
     if (!hasTime())
       return since.hasWrite() ? 'another fault was active' : 'the other nodes acknowledged no write';
     // A test may have no random clients.
-    const writer = observer.leader ?? keeper.running[n % keeper.running.length];
+    const writer = observer.leader ?? controller.running[n % controller.running.length];
     if (!since.hasWrite() && writer !== undefined) await clients.write(writer, `${step}-${writer}-${n}`);
     await context.sleep(pollIntervalMs, signal);
   }
-  if (nodes.some((node, at) => keeper.life(node) !== lives[at])) return 'another fault restarted a target';
+  if (nodes.some((node, at) => controller.life(node) !== lives[at]))
+    return 'another fault restarted a target';
   const reasons = await Promise.all(
-    nodes.map((node) => keeper.damage(node, (data) => damageFiles(data, fault, random))),
+    nodes.map((node) => controller.damage(node, (data) => damageFiles(data, fault, random))),
   );
   return reasons.includes(undefined) ? undefined : reasons[0];
 }

@@ -11,12 +11,12 @@ const retryEveryMs = 250;
  * compared, and a write of unknown outcome may still commit. So the voters are asked until their indexes agree.
  */
 export async function recordDigests(context: RunContext): Promise<void> {
-  const { cluster, configurations, keeper, recorder, signal } = context;
+  const { cluster, configurations, controller, recorder, signal } = context;
   if (cluster.hasDigests !== true) return;
   const client = clusterClient(cluster.token, requestTimeoutMs);
   const hasTime = context.fairTime(withinMs, 2 * withinMs);
   while (hasTime() && !signal.aborted) {
-    const voters = certainVoters(configurations.possible).filter((node) => keeper.isThere(node));
+    const voters = certainVoters(configurations.possible).filter((node) => controller.isThere(node));
     const indexes = await Promise.all(
       voters.map(async (node) => {
         const value = await client.digest(cluster.endpoint(node, 'observer'));

@@ -19,8 +19,8 @@ export async function forceFailovers(
   nemesis: NemesisRunner,
   lacking: () => readonly string[],
 ): Promise<void> {
-  const { observer, configurations, keeper } = nemesis.context;
-  if (keeper.damaged.size > 0) return;
+  const { observer, configurations, controller } = nemesis.context;
+  if (controller.damaged.size > 0) return;
   for (let round = 1; round <= roundsMax; round += 1) {
     const isNeeded =
       (round === 1 && !observer.hasSeen.leaderTerm) || lacking().some((name) => helped.includes(name));
@@ -32,13 +32,13 @@ export async function forceFailovers(
 
 async function servesWithout(voter: NodeId, id: string, nemesis: NemesisRunner): Promise<boolean> {
   const { context } = nemesis;
-  const { plan, keeper, recorder, clock, configurations } = context;
+  const { plan, controller, recorder, clock, configurations } = context;
   const fault = failoverFault(plan, voter);
-  if (fault === undefined || keeper.started.some((node) => !keeper.isThere(node))) return false;
-  const others = keeper.running.filter((node) => node !== voter);
+  if (fault === undefined || controller.started.some((node) => !controller.isThere(node))) return false;
+  const others = controller.running.filter((node) => node !== voter);
   // Membership changes may have left too few voters.
   if (!mustServe(configurations.possible, others, true)) return false;
-  if (!(await context.untilWritten(keeper.running))) return false;
+  if (!(await context.untilWritten(controller.running))) return false;
   const injected = Promise.withResolvers<undefined>();
   recorder.onEvent((event) => {
     if (event.process === 'nemesis' && event.value.step === id && event.value.stage === 'in-force')

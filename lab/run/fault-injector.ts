@@ -7,7 +7,13 @@ import { leaveBehind } from './leave-behind.ts';
 import { viewOf } from './nemesis-view.ts';
 import { fallbackFor, fallbackId } from './nemesis/disks.ts';
 import { nemesisFor } from './nemesis/nemeses.ts';
-import { skipped, type Context, type Resolution, type ResolvedFault, type View } from './nemesis/nemesis.ts';
+import {
+  skipped,
+  type Context,
+  type Resolution,
+  type ResolvedFault,
+  type NemesisView,
+} from './nemesis/nemesis.ts';
 import { pinnedFault, pinnedRemark, resolvePinned, turnOf, type Pins } from './nemesis/pins.ts';
 import { notCaptured } from './rounds/waits.ts';
 import type { RunContext } from './run-context.ts';
@@ -129,10 +135,10 @@ export class FaultInjector {
     random: Random,
     signal: AbortSignal,
   ): Promise<void> {
-    const { cluster, keeper, plan, progress } = this.#context;
+    const { cluster, controller, plan, progress } = this.#context;
     const tools: Context = {
       links: cluster.links,
-      control: keeper,
+      control: controller,
       ...this.#actors,
       view: () => this.#view(),
       damage: (resolved) => guardedDamage(this.#context, resolved, tools, signal),
@@ -258,7 +264,7 @@ export class FaultInjector {
     }
   }
 
-  #view(): View {
+  #view(): NemesisView {
     return viewOf(this.#context, this.#targets);
   }
 

@@ -18,7 +18,7 @@ import {
 import { contradictions, stepNeeds } from '../formats/plan/read-plan.ts';
 import { describeSkip } from '../support/check-outcome.ts';
 import { LabError, usage } from '../support/lab-error.ts';
-import type { Outcome } from './client/outcome.ts';
+import type { ClientOutcome } from './client/outcome.ts';
 import type { Clients } from './clients.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import type { NemesisRunner } from './nemesis-runner.ts';
@@ -140,7 +140,11 @@ export class ManualDriver implements RunDriver {
   }
 
   /** Sends one operation to `node`, and records it. The first such operation starts the fault phase. */
-  perform(request: RegisterRequest, node: NodeId, timeoutMs = this.#plan.requestTimeoutMs): Promise<Outcome> {
+  perform(
+    request: RegisterRequest,
+    node: NodeId,
+    timeoutMs = this.#plan.requestTimeoutMs,
+  ): Promise<ClientOutcome> {
     const { clock, recorder } = this.context;
     this.#phaseNs ??= { from: clock.nowNs() };
     recorder.enter('faults');

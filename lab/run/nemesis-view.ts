@@ -1,7 +1,7 @@
 import { possibleVoters } from '../formats/history/configurations.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import type { Step } from '../formats/plan/plan.ts';
-import type { View } from './nemesis/nemesis.ts';
+import type { NemesisView } from './nemesis/nemesis.ts';
 import type { RunContext } from './run-context.ts';
 
 function addsForGood({ round, fault }: Step): boolean {
@@ -13,13 +13,13 @@ function addsForGood({ round, fault }: Step): boolean {
  * @param targets the target nodes of each plan step that has started, by step id
  */
 export function viewOf(
-  { plan, cluster: { memberLimits, takesSnapshots }, keeper, observer, configurations }: RunContext,
+  { plan, cluster: { memberLimits, takesSnapshots }, controller, observer, configurations }: RunContext,
   targets: ReadonlyMap<string, readonly NodeId[]>,
-): View {
+): NemesisView {
   const { possible } = configurations;
   const isMember = (node: NodeId): boolean =>
     possible.some(({ voters, learners }) => voters.includes(node) || learners.includes(node));
-  const { started, running } = keeper;
+  const { started, running } = controller;
   // The lab has stopped a store's removed nodes, so a fault there would be counted without having an effect.
   const isStopped = (node: NodeId): boolean =>
     memberLimits !== undefined &&

@@ -13,8 +13,8 @@ test('a run that stops because one node failed does not wait for another that is
   const recorded: string[] = [];
   const recorder = { observe: ({ node }: { node: string }) => recorded.push(node) } as unknown as Recorder;
   const over = new AbortController();
-  const keeper = new NodeController(cluster, recorder, ['n1', 'n2'], () => over.abort(), over.signal);
-  await Promise.all(keeper.nodes.map((node) => keeper.start(node)));
+  const controller = new NodeController(cluster, recorder, ['n1', 'n2'], () => over.abort(), over.signal);
+  await Promise.all(controller.nodes.map((node) => controller.start(node)));
   // Tearing down the cluster kills n1 while it is still starting. This must not be recorded as a failure of
   // n1.
   hanging.reject(lost('n1'));

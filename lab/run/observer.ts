@@ -47,7 +47,7 @@ export class Observer {
   /** What the statuses have contained so far. `leaderTerm` is the role of a leader together with its term. */
   readonly hasSeen = { status: false, role: false, leader: false, leaderTerm: false };
   readonly #cluster: Cluster;
-  readonly #keeper: NodeController;
+  readonly #controller: NodeController;
   readonly #recorder: Recorder;
   readonly #latest = new Map<NodeId, StatusPoll>();
   /**
@@ -64,9 +64,9 @@ export class Observer {
   readonly #demand: PollDemand | undefined;
   #isObserving = false;
 
-  constructor(cluster: Cluster, keeper: NodeController, recorder: Recorder, isPooled = false) {
+  constructor(cluster: Cluster, controller: NodeController, recorder: Recorder, isPooled = false) {
     this.#cluster = cluster;
-    this.#keeper = keeper;
+    this.#controller = controller;
     this.#recorder = recorder;
     if (isPooled) {
       this.#demand = new PollDemand();
@@ -84,7 +84,7 @@ export class Observer {
     this.#isObserving = true;
     const polling =
       this.#demand === undefined
-        ? this.#keeper.nodes.map((node) => this.#pollSteadily(node, signal))
+        ? this.#controller.nodes.map((node) => this.#pollSteadily(node, signal))
         : [this.#pollOnDemand(this.#demand, signal)];
     await Promise.all([
       ...polling,
@@ -102,7 +102,7 @@ export class Observer {
   /** Returns the latest status of the node's current incarnation. */
   status(node: NodeId): Status | undefined {
     this.#demand?.onRead(node);
-    return this.#keeper.isThere(node) ? this.#latest.get(node)?.status : undefined;
+    return this.#controller.isThere(node) ? this.#latest.get(node)?.status : undefined;
   }
 
   /**
@@ -122,7 +122,7 @@ export class Observer {
    * has not reported a status yet.
    */
   everyNodeLists(feature: Feature): boolean {
-    return this.#keeper.started.every((node) => this.#features.get(node)?.includes(feature) === true);
+    return this.#controller.started.every((node) => this.#features.get(node)?.includes(feature) === true);
   }
 
   /** The nodes that have reported installing a snapshot, most recent first. */
@@ -147,14 +147,16 @@ export class Observer {
       const poll = this.#latest.get(node);
       return poll?.reported.term ?? poll?.sinceNs ?? 0;
     };
-    return this.#keeper.running
+    return this.#controller.running
       .filter((node) => this.status(node)?.role === 'leader')
       .sort((a, b) => rank(b) - rank(a));
   }
 
   /** The first of `leaders`. If no node with an adapter has ever claimed to be leader, this is a guess. */
   get leader(): NodeId | null {
-    return (this.hasSeen.leader ? this.leaders[0] : this.writes.likelyLeader(this.#keeper.running)) ?? null;
+    return (
+      (this.hasSeen.leader ? this.leaders[0] : this.writes.likelyLeader(this.#controller.running)) ?? null
+    );
   }
 
   async #pollSteadily(node: NodeId, signal: AbortSignal): Promise<void> {
@@ -169,9 +171,9 @@ export class Observer {
     const pending = new Map<NodeId, Promise<unknown>>();
     const errors: unknown[] = [];
     while (!signal.aborted && errors.length === 0) {
-      for (const node of this.#keeper.nodes) {
+      for (const node of this.#controller.nodes) {
         const isKnown =
-          this.#keeper.isThere(node) && this.#latest.get(node)?.life === this.#keeper.life(node);
+          this.#controller.isThere(node) && this.#latest.get(node)?.life === this.#controller.life(node);
         if (pending.has(node) || (!demand.takeTurn(node) && isKnown)) continue;
         pending.set(
           node,
@@ -191,11 +193,11 @@ export class Observer {
   async #poll(node: NodeId): Promise<void> {
     // Nodes that are down are not polled. Paused nodes are still polled, to capture the first status that
     // they report after resuming.
-    if (!this.#keeper.isThere(node)) {
+    if (!this.#controller.isThere(node)) {
       this.#latest.delete(node);
       return;
     }
-    const life = this.#keeper.life(node);
+    const life = this.#controller.life(node);
     const latest = this.#latest.get(node);
     if (latest?.life === life && latest.reported.hasStatus === false && latest.status.role !== 'idle') return;
     const sentNs = this.#recorder.timeNs();
@@ -237,7 +239,7 @@ export class Observer {
     if (latest?.status.role !== status.role || latest.status.leader !== status.leader)
       this.#demand?.wantAll();
     const sinceNs = latest?.status.role === status.role ? latest.sinceNs : sentNs;
-    if (life === this.#keeper.life(node))
+    if (life === this.#controller.life(node))
       this.#latest.set(node, { sentNs, body, life, reported, status, sinceNs });
     const value = { life, asked: sentNs, status };
     if (isComplete(reported))

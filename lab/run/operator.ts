@@ -8,9 +8,9 @@ import {
 import { isSameMembership, possibleVoters } from '../formats/history/configurations.ts';
 import type { Membership, NodeId } from '../formats/history/history.ts';
 import { adapterLimitMs, storeChangeMs } from '../formats/history/limits.ts';
-import { edited, editOf, type Edit } from './nemesis/edit.ts';
+import { edited, editOf, type MembershipEdit } from './nemesis/edit.ts';
 import type { RequestOutcome, ClusterOperator } from './nemesis/nemesis.ts';
-import type { RecordedEvent, Without } from './recorder.ts';
+import type { UnstampedEvent, Without } from './recorder.ts';
 import type { RunContext } from './run-context.ts';
 import { isFaultFree } from '../check/facts/fault-free.ts';
 
@@ -32,7 +32,10 @@ export const settling = 'settle';
 export const revertWithinMs = 10_000;
 
 /** An administrative request, and the node that it is sent to. */
-type OperatorRequest = Without<Extract<RecordedEvent, { process: 'operator' }>, 'process' | 'type' | 'error'>;
+type OperatorRequest = Without<
+  Extract<UnstampedEvent, { process: 'operator' }>,
+  'process' | 'type' | 'error'
+>;
 
 /** The lab itself holds a change back if the leader's configuration is unknown, or if the change is impossible. */
 type Attempt = ClusterOutcome | { readonly type: 'unsent' | 'impossible'; readonly error: string };
@@ -64,8 +67,8 @@ export class Operator implements ClusterOperator {
 
   change(
     step: string,
-    choose: (leader: NodeId, isFree: boolean) => Edit,
-    owed?: Edit,
+    choose: (leader: NodeId, isFree: boolean) => MembershipEdit,
+    owed?: MembershipEdit,
   ): Promise<RequestOutcome> {
     return this.#inTurn(() => {
       if (owed !== undefined) this.#wanted = edited(this.#wanted, owed);
@@ -78,7 +81,7 @@ export class Operator implements ClusterOperator {
     });
   }
 
-  changeOnce(step: string, edit: Edit): Promise<RequestOutcome> {
+  changeOnce(step: string, edit: MembershipEdit): Promise<RequestOutcome> {
     return this.#inTurn(async () => {
       const { leader } = this.#context.observer;
       if (leader === null) return { kind: 'given-up', reason: noLeader };
@@ -157,10 +160,10 @@ export class Operator implements ClusterOperator {
   async #changeWithRetries(
     step: string,
     forMs: number,
-    choose: (leader: NodeId, isFree: boolean) => Edit,
+    choose: (leader: NodeId, isFree: boolean) => MembershipEdit,
   ): Promise<RequestOutcome> {
     const goal = this.#newGoal();
-    let edit: Edit = new Map();
+    let edit: MembershipEdit = new Map();
     const attempts: Attempt['type'][] = [];
     const attempt = async (leader: NodeId): Promise<Attempt> => {
       const isFree = !attempts.includes('info');
@@ -200,7 +203,7 @@ export class Operator implements ClusterOperator {
     step: string,
     goal: number,
     node: NodeId,
-    choose: (now: Membership) => Edit,
+    choose: (now: Membership) => MembershipEdit,
   ): Promise<Attempt> {
     const now = await this.#client.membership(this.#context.endpoint(node, 'observer'));
     if (typeof now === 'string') return { type: 'unsent', error: now };

@@ -173,13 +173,13 @@ export async function runPhases(
 
 /** Waits until a store with an adapter reports a leader, or else accepts a write. */
 async function awaitStore(context: RunContext, clients: Clients): Promise<void> {
-  const { observer, keeper, recoveryLimitMs } = context;
+  const { observer, controller, recoveryLimitMs } = context;
   const hasTime = context.fairTime(recoveryLimitMs, waitFactorMax * recoveryLimitMs);
   const hasLeader = (): boolean => observer.leader !== null;
   await context.until(hasLeader, pollIntervalMs);
   if (observer.hasSeen.role) await context.until(hasLeader, firstLeaderWithinMs);
   while (!hasLeader() && hasTime() && !isOver(context)) {
-    await clients.probe(keeper.running);
+    await clients.probe(controller.running);
     await context.until(hasLeader, pollIntervalMs);
   }
 }
@@ -200,11 +200,17 @@ async function retrySteps(
  * Sends SIGQUIT to nodes that have stopped responding, to get their stack dumps. The resulting exits are not
  * counted as crashes.
  */
-async function dumpStalledNodes({ cluster, keeper, observer, recorder, failure }: RunContext): Promise<void> {
+async function dumpStalledNodes({
+  cluster,
+  controller,
+  observer,
+  recorder,
+  failure,
+}: RunContext): Promise<void> {
   if (cluster.quit === undefined || failure !== undefined) return;
   // Without a status, a follower that rejects all requests would look stalled.
   if (cluster.hasAdapter === true && !observer.hasSeen.status) return;
-  const stalled = stalledNodes(recorder.events, keeper.running, recorder.timeNs());
+  const stalled = stalledNodes(recorder.events, controller.running, recorder.timeNs());
   // Errors are ignored. A node that survives SIGQUIT is killed when the cluster is torn down, and any failure
   // is reported then.
   await Promise.allSettled(stalled.map(async (node) => cluster.quit?.(node)));
@@ -215,10 +221,10 @@ function isOver({ signal }: RunContext): boolean {
 }
 
 /** Heals all links and, unless the run is stopping, resumes or restarts every node. */
-async function heal({ cluster, keeper, signal }: RunContext): Promise<void> {
+async function heal({ cluster, controller, signal }: RunContext): Promise<void> {
   await cluster.links.reset();
   if (signal.aborted) return;
-  await keeper.revive(keeper.started);
+  await controller.revive(controller.started);
   await cluster.atRest?.();
 }
 
@@ -250,11 +256,11 @@ async function awaitRecovery(context: RunContext, writer: Clients | undefined): 
 
 /** Waits until every member has applied all that is committed, so that their final statuses can be compared. */
 async function awaitApplied(context: RunContext): Promise<void> {
-  const { progress, configurations, keeper, observer } = context;
+  const { progress, configurations, controller, observer } = context;
   const restNs = context.recorder.timeNs();
   const hasApplied = (): boolean => {
     const statuses = certainMembers(configurations.possible)
-      .filter((member) => keeper.isThere(member) && !keeper.damaged.has(member))
+      .filter((member) => controller.isThere(member) && !controller.damaged.has(member))
       .map((member) => observer.statusSince(member, restNs));
     const highest = Math.max(...statuses.map((status) => status?.commitIndex ?? status?.appliedIndex ?? 0));
     // A node that does not report `appliedIndex` counts as caught up.
@@ -274,6 +280,6 @@ async function watchOutsiders(context: RunContext): Promise<void> {
   const isMember = (node: string): boolean =>
     possible.some(({ voters, learners }) => voters.includes(node) || learners.includes(node));
   // With an adapter, the lab has stopped the removed nodes.
-  if (context.cluster.hasAdapter !== true && !context.keeper.running.every(isMember))
+  if (context.cluster.hasAdapter !== true && !context.controller.running.every(isMember))
     await context.sleep(watchMs);
 }

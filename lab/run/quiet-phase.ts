@@ -40,14 +40,14 @@ export class QuietRunner {
   /** See `NemesisRunner.quiet`. */
   async run(step: QuietStep, signal: AbortSignal, heal?: () => Promise<void>): Promise<boolean> {
     const context = this.#context;
-    const { cluster, keeper, progress } = context;
+    const { cluster, controller, progress } = context;
     const { electionMs, recoverWithinMs } = context.plan;
     // While the caller's faults are active, a long wait may be in vain.
     const waitMs = heal === undefined ? recoverWithinMs : 2 * electionMs[1];
     if (this.#needsRemovedNode()) await context.until(() => !this.#needsRemovedNode(), waitMs, signal);
     if (progress.current !== undefined) await progress.current;
     const nodes = this.#majority(step);
-    const rules = keeper.started.flatMap((node) => (nodes.includes(node) ? [] : isolating(node, nodes)));
+    const rules = controller.started.flatMap((node) => (nodes.includes(node) ? [] : isolating(node, nodes)));
     const resolved = { step: step.id, fault: step.fault, nodes, rules };
     const reason = signal.aborted ? 'the run is stopping' : this.#whySkipped(nodes);
     if (reason !== undefined) {
@@ -56,11 +56,11 @@ export class QuietRunner {
       return !this.#hasTimedOut;
     }
     this.#record('begins', resolved);
-    for (const node of keeper.nodes) this.#clients.avoid(node);
+    for (const node of controller.nodes) this.#clients.avoid(node);
     cluster.freezeFaults?.(true);
     if (rules.length > 0) await context.unlessFailed(cluster.links.impose(step.id, rules));
     await heal?.();
-    await context.unlessFailed(keeper.revive(nodes));
+    await context.unlessFailed(controller.revive(nodes));
     this.#record('in-force', resolved);
     const stableMs = (step.fault.kind === 'quiet' ? step.fault.stableMs : undefined) ?? 2 * electionMs[1];
     this.#hasTimedOut = isUnmet(
@@ -69,7 +69,7 @@ export class QuietRunner {
     this.#record('ends', resolved);
     if (rules.length > 0) await context.unlessFailed(cluster.links.lift(step.id));
     cluster.freezeFaults?.(false);
-    for (const node of keeper.nodes) this.#clients.stopAvoiding(node);
+    for (const node of controller.nodes) this.#clients.stopAvoiding(node);
     this.#record('over', resolved);
     return !this.#hasTimedOut;
   }
@@ -84,12 +84,12 @@ export class QuietRunner {
 
   /** Returns the nodes to connect. Removed nodes are never among them, because they may disrupt a correct leader. */
   #majority({ id, fault }: QuietStep): NodeId[] {
-    const { plan, cluster, keeper, observer, configurations } = this.#context;
+    const { plan, cluster, controller, observer, configurations } = this.#context;
     const { possible } = configurations;
-    const members = keeper.started.filter(
+    const members = controller.started.filter(
       (node) =>
-        keeper.state(node) !== 'lost' &&
-        !keeper.damaged.has(node) &&
+        controller.state(node) !== 'lost' &&
+        !controller.damaged.has(node) &&
         possible.some(({ voters, learners }) => voters.includes(node) || learners.includes(node)),
     );
     if (fault.target === 'all') return members;
@@ -121,9 +121,9 @@ export class QuietRunner {
 
   /** Until a majority knows that a removal is committed, an election may need the vote of the removed node. */
   #needsRemovedNode(): boolean {
-    const { keeper, observer, configurations, cluster } = this.#context;
+    const { controller, observer, configurations, cluster } = this.#context;
     const voters = possibleVoters(configurations.possible);
-    if (!this.#hasChangedMembers || keeper.started.every((node) => voters.includes(node))) return false;
+    if (!this.#hasChangedMembers || controller.started.every((node) => voters.includes(node))) return false;
     const isUnreported = (node: NodeId): boolean =>
       cluster.hasAdapter === true && observer.status(node)?.configIndex === undefined;
     return !isQuorum(configurations.possible, (node) => isUnreported(node) || this.#knowsConfiguration(node));

@@ -6,8 +6,8 @@ import type { StoredHistory } from '../formats/history/read-history.ts';
 import type { HistoryEvent, Phase } from '../formats/history/history.ts';
 
 export type Without<E, K extends PropertyKey> = E extends unknown ? Omit<E, K> : never;
-export type RecordedEvent = Without<HistoryEvent, 'index' | 'time'>;
-type Observation = Without<Extract<RecordedEvent, { process: 'observer' }>, 'process' | 'type'>;
+export type UnstampedEvent = Without<HistoryEvent, 'index' | 'time'>;
+type Observation = Without<Extract<UnstampedEvent, { process: 'observer' }>, 'process' | 'type'>;
 
 /** Receives the lines of the history, in order. */
 export interface HistorySink {
@@ -65,7 +65,7 @@ export class Recorder {
     return Math.round(this.#clockNs() - this.#beganNs);
   }
 
-  record(event: RecordedEvent): HistoryEvent {
+  record(event: UnstampedEvent): HistoryEvent {
     const stamped = { index: this.#count, time: this.timeNs(), ...event };
     if (typeof stamped.process === 'number') this.#openOperations += stamped.type === 'invoke' ? 1 : -1;
     this.#count += 1;

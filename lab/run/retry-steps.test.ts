@@ -32,7 +32,7 @@ async function ranWithLateLeader(demanded: readonly string[]): Promise<string[]>
   });
   Object.defineProperty(context.observer, 'leader', { get: () => (nowMs < 15_000 ? null : 'n1') });
   for (const nodes of ['started', 'running'])
-    Object.defineProperty(context.keeper, nodes, { value: plan.voters });
+    Object.defineProperty(context.controller, nodes, { value: plan.voters });
   const over = (): string[] =>
     recorder.events
       .filter((event): event is NemesisEvent => event.process === 'nemesis')

@@ -45,7 +45,7 @@ export async function retryForCoverage(
   lacking: () => readonly string[],
   signal: AbortSignal,
 ): Promise<void> {
-  const { clock, cluster, keeper, plan, recoveryLimitMs } = runner.context;
+  const { clock, cluster, controller, plan, recoveryLimitMs } = runner.context;
   const hasAdapter = cluster.hasAdapter === true;
   const untilNs = clock.nowNs() + (hasAdapter ? recoveryLimitMs : retryWithinMs) * 1e6;
   let wanted = lacking();
@@ -53,7 +53,7 @@ export async function retryForCoverage(
     if (signal.aborted || clock.nowNs() > untilNs) return;
     if (isTriggered(step) || !needsOfFault(step.fault).some((name) => wanted.includes(name))) continue;
     // A store may need longer to recover from the previous fault than a step waits for its target.
-    if (hasAdapter && !(await runner.context.untilWritten(keeper.running))) return;
+    if (hasAdapter && !(await runner.context.untilWritten(controller.running))) return;
     const fault = followsFormerVoter(runner, step.fault)
       ? { ...step.fault, target: 'followers:1' }
       : step.fault;

@@ -39,7 +39,7 @@ export class RunContext implements Parts {
   readonly recorder: Recorder;
   readonly signal: AbortSignal;
   readonly stopWith: Parts['stopWith'];
-  readonly keeper: NodeController;
+  readonly controller: NodeController;
   readonly observer: Observer;
   /** The cluster configurations that could currently be in effect, according to the history. */
   readonly configurations: Configurations;
@@ -61,8 +61,14 @@ export class RunContext implements Parts {
     this.stopWith = stopWith;
     this.progress = new ProgressChecker(this);
     this.configurations = this.progress.tracker.cluster.configurations;
-    this.keeper = new NodeController(cluster, recorder, plan.nodes, (node) => this.#onNodeLost(node), signal);
-    this.observer = new Observer(cluster, this.keeper, recorder, pool !== undefined);
+    this.controller = new NodeController(
+      cluster,
+      recorder,
+      plan.nodes,
+      (node) => this.#onNodeLost(node),
+      signal,
+    );
+    this.observer = new Observer(cluster, this.controller, recorder, pool !== undefined);
     signal.addEventListener('abort', this.#onAbort, { once: true });
     recorder.onEvent((event) => {
       if (event.f === 'limit') stopWith(`${event.node} reached a limit of the lab`);
@@ -116,7 +122,7 @@ export class RunContext implements Parts {
 
   /** Starts the voters. */
   async start(): Promise<void> {
-    await Promise.all(this.plan.voters.map((node) => this.keeper.start(node)));
+    await Promise.all(this.plan.voters.map((node) => this.controller.start(node)));
     this.#isUp = true;
   }
 
@@ -171,7 +177,7 @@ export class RunContext implements Parts {
    * run continues while a majority of the voters remains, to find further violations.
    */
   #onNodeLost(node: string): void {
-    const isLeft = (voter: string): boolean => this.keeper.state(voter) !== 'lost';
+    const isLeft = (voter: string): boolean => this.controller.state(voter) !== 'lost';
     if (!this.#isUp || !isQuorum(this.configurations.possible, isLeft))
       this.stopWith(`${node} crashed or failed to start`);
   }

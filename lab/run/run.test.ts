@@ -2,9 +2,9 @@ import { expect, test } from '@jest/globals';
 import type { CustomCluster } from '../cluster/custom-cluster.ts';
 import { LabError } from '../support/lab-error.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
-import { run, type RunSettings } from './run.ts';
+import { run, type RunnerSettings } from './run.ts';
 
-const settings: Omit<RunSettings, 'createCluster'> = {
+const settings: Omit<RunnerSettings, 'createCluster'> = {
   plan: generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 1 }),
   clusterOptions: {
     runId: 'run',

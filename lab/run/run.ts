@@ -22,7 +22,7 @@ import { Recorder, type HistorySink } from './recorder.ts';
 import { RunContext } from './run-context.ts';
 import { adapterLimitMs } from '../formats/history/limits.ts';
 
-export interface RunSettings extends PhaseSettings {
+export interface RunnerSettings extends PhaseSettings {
   readonly plan: Plan;
   readonly createCluster: CreateCustomCluster;
   /** The cluster options that the plan does not determine. */
@@ -101,7 +101,7 @@ const lastResponsesMs = 250;
 /** After a violation of these properties, all keys are read to count the lost writes. */
 const showingDataLoss = new Set<string | undefined>(['linearizable', 'status-promises']);
 
-export async function run(settings: RunSettings): Promise<RunOutcome> {
+export async function run(settings: RunnerSettings): Promise<RunOutcome> {
   const { virtualClock } = settings;
   const plan = upgradePlan(settings.plan);
   // Aborts when the run must stop early. The reason is a `LabError` if the lab is the cause, and a string
@@ -245,7 +245,7 @@ function startRecorder(
 }
 
 /** Records the set-up. The returned function records it again if the cluster has given up its disk faults since. */
-function trackSetup(recorder: Recorder, cluster: Cluster, settings: RunSettings): () => void {
+function trackSetup(recorder: Recorder, cluster: Cluster, settings: RunnerSettings): () => void {
   let recorded = cluster.diskFaultsSkipped;
   recordSetup(recorder, cluster, settings);
   return () => {
@@ -266,7 +266,7 @@ function recordSetup(
     diskFaultsSkipped,
     onSnapshotInstall,
   }: Cluster,
-  { plan, diskFaultsOptional = false }: RunSettings,
+  { plan, diskFaultsOptional = false }: RunnerSettings,
 ): void {
   const skipsDiskFaults = diskFaultsSkipped !== undefined && plannedFaults(plan).some(affectsDisks);
   const value = {

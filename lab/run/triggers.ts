@@ -9,7 +9,7 @@ import {
   type ProtocolEvent,
   type Step,
 } from '../formats/plan/plan.ts';
-import type { ResolvedFault, View } from './nemesis/nemesis.ts';
+import type { ResolvedFault, NemesisView } from './nemesis/nemesis.ts';
 import { ProtocolEvents } from './protocol-events.ts';
 import type { RunContext } from './run-context.ts';
 
@@ -18,7 +18,7 @@ export interface Trigger {
   /** Undefined if the step's time ran out, or if it waited for no event. */
   readonly event: ProtocolEvent | undefined;
   /** What the messages add to the statuses, which can be a poll behind. */
-  readonly view: Pick<View, 'event' | 'leader'> & Partial<View>;
+  readonly view: Pick<NemesisView, 'event' | 'leader'> & Partial<NemesisView>;
 }
 
 /** The methods of `NemesisRunner` that carry out a step. */
@@ -83,7 +83,7 @@ export class Triggers {
     const steps = plan.schedule.filter(isTriggered);
     const endNs = clock.nowNs() + plan.durationMs * 1e6;
     await this.listen();
-    let ends: View['event'];
+    let ends: NemesisView['event'];
     for (const step of steps) {
       const { events = [], withinMs, heals } = step.on;
       const isQuiet = step.fault.kind === 'quiet';
@@ -171,14 +171,17 @@ export class Triggers {
   }
 
   #leader(): NodeId | null {
-    const { keeper, observer } = this.#context;
-    return keeper.running.find((node) => node === this.#events.leader) ?? observer.leader;
+    const { controller, observer } = this.#context;
+    return controller.running.find((node) => node === this.#events.leader) ?? observer.leader;
   }
 
   /** Without an event, the leader and a random peer take the places of its nodes. */
-  defaultEnds({ id }: Step): View['event'] {
-    const { keeper, plan } = this.#context;
-    const order = seededRandom(forkSeed(plan.seed, `ends-${id}`)).sample(keeper.started, plan.nodes.length);
+  defaultEnds({ id }: Step): NemesisView['event'] {
+    const { controller, plan } = this.#context;
+    const order = seededRandom(forkSeed(plan.seed, `ends-${id}`)).sample(
+      controller.started,
+      plan.nodes.length,
+    );
     const node = this.#leader() ?? order[0];
     const peer = order.find((other) => other !== node);
     return node === undefined ? undefined : { node, peer: peer ?? node };

@@ -5,7 +5,7 @@ import { race, type RaceOptions } from './race.ts';
  * Runs a candidate. If it has the failure, resolves with the candidate, which may be cut to the part that ran. Must
  * resolve promptly once `cancelled` is aborted.
  */
-export type Attempt<Candidate> = (
+export type TryCandidate<Candidate> = (
   candidate: Candidate,
   cancelled: AbortSignal,
 ) => Promise<Candidate | undefined>;
@@ -25,12 +25,12 @@ export class Shrinker<Candidate> {
   /** Whether the budget or the signal has kept a candidate from running to its end. */
   wasStopped = false;
   readonly #first: Candidate;
-  readonly #attempt: Attempt<Candidate>;
+  readonly #attempt: TryCandidate<Candidate>;
   readonly #options: ShrinkerOptions<Candidate>;
   readonly #rejected = new Set<string>();
   #tried = 0;
 
-  constructor(first: Candidate, attempt: Attempt<Candidate>, options: ShrinkerOptions<Candidate> = {}) {
+  constructor(first: Candidate, attempt: TryCandidate<Candidate>, options: ShrinkerOptions<Candidate> = {}) {
     this.#first = first;
     this.#attempt = attempt;
     this.#options = options;

@@ -2,10 +2,10 @@
 import type { Entry } from '@raft-lab/node/core/entry.ts';
 import type { Message } from '@raft-lab/node/core/messages.ts';
 import { decodeCommand } from '@raft-lab/node/registers/command.ts';
-import type { Topic } from '../explain/diagram/moment.ts';
+import type { MessageCategory } from '../explain/diagram/moment.ts';
 
 export interface MessageLabel {
-  readonly topic: Topic;
+  readonly topic: MessageCategory;
   readonly says: string;
 }
 

@@ -10,7 +10,7 @@ import {
   initialNode,
   type LinkCut,
   type LoggedEntry,
-  type Mark,
+  type DiagramMark,
   type Moment,
   type NodeMoment,
   type NodeRole,
@@ -70,7 +70,7 @@ export class Moments {
   /** All messages in the order of sending. The message with id `n` is at index `n - 1`. */
   readonly #transmissions: Transmission[] = [];
   readonly #roleSpans = new RoleSpans();
-  readonly #marks: Mark[] = [];
+  readonly #marks: DiagramMark[] = [];
   readonly #stepsToHeartbeats: boolean;
 
   constructor(nodes: readonly string[], { stepsToHeartbeats = false } = {}) {
@@ -93,11 +93,11 @@ export class Moments {
     if (node !== undefined) this.#roleSpans.take(node.id, node, atNs);
   }
 
-  mark(mark: Mark): void {
+  mark(mark: DiagramMark): void {
     this.#marks.push(mark);
   }
 
-  get marks(): readonly Mark[] {
+  get marks(): readonly DiagramMark[] {
     return this.#marks;
   }
 

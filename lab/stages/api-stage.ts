@@ -1,7 +1,7 @@
 /** The stage `api`: single requests that check the node contract. */
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { catalogue, checksOfSystems } from '../conformance/api/catalogue.ts';
-import type { Check } from '../conformance/api/check.ts';
+import type { ApiCheck } from '../conformance/api/check.ts';
 import { isExpectedFinding } from '../conformance/api/expected-findings.ts';
 import { withNodeOutput, type NodeOutput } from '../results/report/node-output.ts';
 import { apiResult } from './api-result.ts';
@@ -13,7 +13,7 @@ import { expectedFlag, interrupted, withNode, type StageContext } from './stage.
 import type { ApiOptions } from './testbed/host.ts';
 import { requireHost, type Testbed } from './testbed/testbed.ts';
 
-export function applicableChecks({ adapter }: NodeSpec): readonly Check[] {
+export function applicableChecks({ adapter }: NodeSpec): readonly ApiCheck[] {
   return adapter === undefined ? catalogue : checksOfSystems;
 }
 
@@ -55,7 +55,7 @@ function overloaded(output: NodeOutput): Omit<StageResult, 'evidence'> {
 }
 
 /** A check may depend on the requests of earlier ones, so a replay runs the same checks. */
-function selectingFlag(spec: NodeSpec, selected: readonly Check[]): string {
+function selectingFlag(spec: NodeSpec, selected: readonly ApiCheck[]): string {
   const others = applicableChecks(spec).filter((check) => !selected.includes(check));
   const names = selected.map(({ name, section }) =>
     others.some((other) => other.section === section) ? name : section,

@@ -12,7 +12,7 @@ import { judgeStored, type UnjudgedInfo } from '../results/run-store/stored-run.
 import { LabError } from '../support/lab-error.ts';
 import type { CheckResult, StageResult } from './result.ts';
 import { runResult, type CheckedRun } from './run-result.ts';
-import { verdictOf, type Verdict } from './run-stages.ts';
+import { verdictOf, type VerifyOutcome } from './run-stages.ts';
 import { asOneCheck } from './selection/one-check.ts';
 import type { JunitFormat } from './stage-junit.ts';
 import { writeCiReports } from './stage-reports.ts';
@@ -64,7 +64,7 @@ export async function reportRun(
 }
 
 /** Returns the verdict and the format of a run's own `junit.xml` and `summary.md`. */
-export function runReport(stage: StageResult<CheckedRun>): readonly [Verdict, JunitFormat] {
+export function runReport(stage: StageResult<CheckedRun>): readonly [VerifyOutcome, JunitFormat] {
   const { judgement, results } = stage.evidence;
   const { run, verdict, seed, cluster, proxy, nodes, node, notes, durationsMs } = results;
   const endedEarly = judgement.verdict === 'fail' && !judgement.facts.phases.has('recover');

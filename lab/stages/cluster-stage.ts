@@ -20,7 +20,7 @@ import { createRunDirectory, fillRunDirectory, writePlanFile } from '../results/
 import { runInto } from '../results/run-store/run-into.ts';
 import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import type { RunDriver } from '../run/phases.ts';
-import type { RunOutcome, RunSettings } from '../run/run.ts';
+import type { RunOutcome, RunnerSettings } from '../run/run.ts';
 import { loadWorkload } from '../run/workload/custom-workload.ts';
 import { flag, labCommand, replayCommand } from '../support/lab-command.ts';
 import { adapterAdditions } from './adapter-additions.ts';
@@ -65,7 +65,7 @@ export interface OpenRun {
   /** The plan, with only the data that the node can take. */
   readonly plan: Plan;
   /** Resolves when the run is over and its cluster is removed. After an abort, the partial history counts. */
-  start(signal: AbortSignal, driver?: RunDriver, onEvent?: RunSettings['onEvent']): Promise<RunOutcome>;
+  start(signal: AbortSignal, driver?: RunDriver, onEvent?: RunnerSettings['onEvent']): Promise<RunOutcome>;
   /** @param executed the plan with the faults that a driver chose */
   finish(outcome: RunOutcome, executed?: Plan): Promise<StageResult<ClusterEvidence>>;
 }
@@ -75,7 +75,7 @@ const removalTimeoutMs = 30_000;
 export async function clusterStage(
   node: BuiltNode,
   context: StageContext,
-  options: RunOptions & Pick<RunSettings, 'onEvent'>,
+  options: RunOptions & Pick<RunnerSettings, 'onEvent'>,
 ): Promise<StageResult<ClusterEvidence>> {
   const run = await openRun(node, context, options);
   return run.finish(await run.start(context.signal, undefined, options.onEvent));

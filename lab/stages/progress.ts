@@ -5,7 +5,7 @@ import * as z from 'zod';
 import { parseJson } from '../support/parse-json.ts';
 import { replaceFile } from '../support/replace-file.ts';
 
-export interface Progress {
+export interface SavedProgress {
   /** By the id of a step, or by `part/item`. */
   readonly outcomes: Map<string, 'passed' | 'skipped'>;
   save(): Promise<void>;
@@ -16,12 +16,12 @@ const fileSchema = z.record(z.string(), z.record(z.string(), z.enum(['passed', '
 const formerSchema = z.record(z.string(), z.array(z.string())).catch({});
 
 /** Reads the progress of the starter in `folder`. */
-export function readProgress(out: string, folder: string): Promise<Progress> {
+export function readProgress(out: string, folder: string): Promise<SavedProgress> {
   return open(out, relative(out, folder), {});
 }
 
 /** @param flags the arguments that name the node and the rubric */
-export async function readRubricProgress(out: string, flags: string): Promise<Progress> {
+export async function readRubricProgress(out: string, flags: string): Promise<SavedProgress> {
   const marks = formerSchema.parse(await readJson(join(out, 'drill.json')))[flags] ?? [];
   const former = marks.map(
     (mark) => [mark.replace(/^skipped:/, ''), mark.startsWith('skipped:') ? 'skipped' : 'passed'] as const,
@@ -38,7 +38,7 @@ async function open(
   out: string,
   key: string,
   initial: z.infer<typeof fileSchema>[string],
-): Promise<Progress> {
+): Promise<SavedProgress> {
   const file = join(out, 'steps.json');
   const nodes = fileSchema.parse(await readJson(file));
   const outcomes = new Map(Object.entries(nodes[key] ?? initial));

@@ -18,7 +18,7 @@ import {
   type Finding,
   type StageResult,
 } from './result.ts';
-import { runStages, type Verdict } from './run-stages.ts';
+import { runStages, type VerifyOutcome } from './run-stages.ts';
 import { toJunit } from './stage-junit.ts';
 import { stageLine } from './stage-lines.ts';
 import { verdictToJson, writeCiReports } from './stage-reports.ts';
@@ -47,7 +47,8 @@ beforeEach(async () => {
 });
 afterEach(() => rm(out, { recursive: true }));
 
-const run = (...groups: Stage[][]): Promise<Verdict> => runStages(groups, { out, signal: interrupt.signal });
+const run = (...groups: Stage[][]): Promise<VerifyOutcome> =>
+  runStages(groups, { out, signal: interrupt.signal });
 const returning = (result: StageResult, name = 'stage'): Stage => ({
   name,
   run: () => Promise.resolve(result),

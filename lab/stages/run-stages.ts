@@ -36,7 +36,7 @@ export interface StageObserver {
   onEnd?(stage: Stage, result: EndedStage | undefined): void;
 }
 
-export interface Verdict {
+export interface VerifyOutcome {
   readonly exitCode: ExitCode;
   /** The stages that have a result, in the order of the groups. */
   readonly stages: readonly EndedStage[];
@@ -63,7 +63,7 @@ export async function runStages(
   groups: StageSource,
   context: StageContext,
   observer: StageObserver = {},
-): Promise<Verdict> {
+): Promise<VerifyOutcome> {
   const stages: EndedStage[] = [];
   let isComplete = true;
   const stopped: StoppedStage[] = [];
@@ -109,7 +109,7 @@ function interruptedScreen(
   };
 }
 
-export function verdictOf(stages: readonly EndedStage[]): Verdict {
+export function verdictOf(stages: readonly EndedStage[]): VerifyOutcome {
   const exitCode = exitCodeOf(asRequired({ checks: stages.flatMap(({ checks }) => checks) }));
   const worst = stages.find((stage) => exitCodeOf(stage) === exitCode && stage.screen !== undefined);
   const findings = distinctFindings(stages);

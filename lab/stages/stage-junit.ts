@@ -1,17 +1,17 @@
 /** Renders the checks of stages as JUnit XML, with one suite for each stage. */
 import { comparisonLines } from '../results/report/comparison.ts';
-import { junitXml, type JunitCase, type TestSuite } from '../results/report/junit-xml.ts';
+import { junitXml, type JunitCase, type JunitSuite } from '../results/report/junit-xml.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
 import { describeSkip } from '../support/check-outcome.ts';
 import { storedStageName } from '../support/former-names.ts';
 import { reportedNotes, type CheckResult } from './result.ts';
-import { verdictOf, type EndedStage, type Verdict } from './run-stages.ts';
+import { verdictOf, type EndedStage, type VerifyOutcome } from './run-stages.ts';
 
 /** CI systems track a test by its suite and its name, so each report keeps those that it was released with. */
 export interface JunitFormat {
   /** Names the document and its only suite. */
   readonly suite?: string;
-  readonly properties?: TestSuite['properties'];
+  readonly properties?: JunitSuite['properties'];
   /** Whether the type of a failure is its rule instead of its concern. */
   readonly namesRules?: boolean;
   readonly inconclusiveType?: string;
@@ -27,7 +27,7 @@ export const reproducersFormat: JunitFormat = { suite: 'raft-lab again', namesRu
 /** A file has room for more of a failure than a terminal. */
 export const failureLines = 120;
 
-export function toJunit({ stages, exitCode, screen }: Verdict, format: JunitFormat = {}): string {
+export function toJunit({ stages, exitCode, screen }: VerifyOutcome, format: JunitFormat = {}): string {
   const { suite, properties = {} } = format;
   const suites = stages.map((stage) => {
     const cases = stage.checks.map((check) => junitCase(check, stage, format));

@@ -1,7 +1,7 @@
 /** Formats the line of a stage, and the sentences about a verdict that the terminal and the reports share. */
 import { terminalStyle, type TerminalOptions } from '../results/report/terminal-style.ts';
 import { countExpected, countOf, outcomeOf, skippedChecks, type Outcome } from './result.ts';
-import type { EndedStage, Verdict } from './run-stages.ts';
+import type { EndedStage, VerifyOutcome } from './run-stages.ts';
 
 /** By exit code. */
 export const verdictWords = ['PASS', 'FAIL', 'FAIL', 'UNDECIDED', 'ERROR'] as const;
@@ -46,7 +46,7 @@ export function formatLine(
 }
 
 /** Returns the headline that the terminal and all reports give a verdict. */
-export function verdictHeadline({ exitCode, stages, screen, headline }: Verdict): string {
+export function verdictHeadline({ exitCode, stages, screen, headline }: VerifyOutcome): string {
   const expected = countExpected({ checks: stages.flatMap(({ checks }) => checks) });
   const besides = expected === 0 ? '' : ` besides ${countOf(expected, 'expected failure')}`;
   const but = exitCode === 0 ? '' : ', but some stages that you asked for were skipped';
@@ -59,7 +59,7 @@ export function shownBy(stage: EndedStage): string {
 }
 
 /** The plans of other stages, such as the steps of the tutorial, leave faults out on purpose. */
-export function untestedOf({ stages, headline }: Verdict): EndedStage['untested'] {
+export function untestedOf({ stages, headline }: VerifyOutcome): EndedStage['untested'] {
   const isSingle = headline !== undefined;
   const searched = stages.find(({ name }) => name === 'search')?.untested;
   const ofRun = stages.find(({ name }) => isSingle || name === 'cluster')?.untested;
@@ -67,13 +67,13 @@ export function untestedOf({ stages, headline }: Verdict): EndedStage['untested'
   return { ...ofRun, topics: ofRun.topics.filter((topic) => searched.topics.includes(topic)) };
 }
 
-export function untestedSentence(verdict: Verdict): string {
+export function untestedSentence(verdict: VerifyOutcome): string {
   const topics = untestedTopics(verdict);
   return topics === '' ? '' : `Not tested: ${topics}.`;
 }
 
 /** Names the large gaps of a pass. Empty if it has none. */
-export function untestedTopics(verdict: Verdict): string {
+export function untestedTopics(verdict: VerifyOutcome): string {
   const conformance = verdict.stages.find(({ name }) => name === 'conformance');
   const isSkipped = conformance !== undefined && outcomeOf(conformance) === 'skipped';
   const topics = [

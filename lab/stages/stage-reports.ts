@@ -18,7 +18,7 @@ import {
   skippedChecks,
   type Finding,
 } from './result.ts';
-import { type Verdict } from './run-stages.ts';
+import { type VerifyOutcome } from './run-stages.ts';
 import { failureLines, toJunit, type JunitFormat } from './stage-junit.ts';
 import { notTestedLines, shownBy, untestedSentence, verdictHeadline, verdictWords } from './stage-lines.ts';
 
@@ -48,7 +48,7 @@ export async function writeFailurePage(folder: string, page: string): Promise<st
 export async function writeCiReports(
   folder: string,
   node: string,
-  verdict: Verdict,
+  verdict: VerifyOutcome,
   format?: JunitFormat,
 ): Promise<void> {
   const properties = { ...(format?.properties ?? { node }), headline: verdictHeadline(verdict) };
@@ -56,7 +56,7 @@ export async function writeCiReports(
   await replaceFile(join(folder, summaryFile), toMarkdown(node, verdict));
 }
 
-export function toMarkdown(node: string, verdict: Verdict): string {
+export function toMarkdown(node: string, verdict: VerifyOutcome): string {
   const { stages, findings, exitCode, screen } = verdict;
   const rows = stages.map(
     (stage) =>
@@ -92,7 +92,7 @@ export function toMarkdown(node: string, verdict: Verdict): string {
 }
 
 /** Formats the output of `--json`. */
-export function verdictToJson(node: string, { exitCode, stages, findings, screen }: Verdict): string {
+export function verdictToJson(node: string, { exitCode, stages, findings, screen }: VerifyOutcome): string {
   const listed = stages.map((stage) => ({
     name: storedStageName(stage.name),
     outcome: outcomeOf(stage),

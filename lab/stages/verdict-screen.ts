@@ -7,11 +7,11 @@ import type { Row } from '../results/report/failure-screen.ts';
 import type { OutcomeScreen } from '../results/report/outcome-screen.ts';
 import { hasRemedy } from '../results/report/skips.ts';
 import { countOf, exitCodeOf, outcomeOf, skippedChecks } from './result.ts';
-import type { EndedStage, Verdict } from './run-stages.ts';
+import type { EndedStage, VerifyOutcome } from './run-stages.ts';
 import { notTestedIn, shownBy, untestedOf, untestedTopics, verdictHeadline } from './stage-lines.ts';
 
 /** For a verdict without a screen of its own. That is no pass if a stage that the user asked for was skipped. */
-export function passScreen(verdict: Verdict, links: readonly Row[] = []): OutcomeScreen {
+export function passScreen(verdict: VerifyOutcome, links: readonly Row[] = []): OutcomeScreen {
   const { exitCode, stages } = verdict;
   const [first, ...others] = stages.flatMap(({ survived }) => survived?.counts ?? []);
   const unmet = stages.filter((stage) => exitCodeOf(stage) !== 0);
@@ -32,7 +32,7 @@ export function passScreen(verdict: Verdict, links: readonly Row[] = []): Outcom
   };
 }
 
-export function interruptScreen(verdict: Verdict, links: readonly Row[]): OutcomeScreen {
+export function interruptScreen(verdict: VerifyOutcome, links: readonly Row[]): OutcomeScreen {
   const rows = (verdict.stopped ?? []).map(({ name, ms, position }): Row => [
     name,
     `stopped after ${Math.round(ms / 1_000)} s${position === '' ? '' : `: ${position}`}`,

@@ -7,7 +7,7 @@ import { screenViewerPage } from '../results/report/screen-viewer.ts';
 import { withPythonNote } from './python-note.ts';
 import { EvidenceCopies } from './report/evidence-copies.ts';
 import { writeVerifyReport } from './report/write-verify-report.ts';
-import { runStages, type StageObserver, type StageSource, type Verdict } from './run-stages.ts';
+import { runStages, type StageObserver, type StageSource, type VerifyOutcome } from './run-stages.ts';
 import {
   findingsFile,
   removeStageReports,
@@ -23,7 +23,7 @@ export interface Subject {
   /** Replaces the description of the node. */
   readonly description?: string;
   /** Replaces the verdict's screen. */
-  readonly explain?: ((verdict: Verdict) => FailureScreen | undefined) | undefined;
+  readonly explain?: ((verdict: VerifyOutcome) => FailureScreen | undefined) | undefined;
 }
 
 /** Runs the stages, and writes the overall reports into the context's folder. */
@@ -32,7 +32,7 @@ export async function verifyStages(
   groups: StageSource,
   context: StageContext,
   observer?: StageObserver,
-): Promise<Verdict> {
+): Promise<VerifyOutcome> {
   const { out } = context;
   await removeStageReports(out);
   const copies = new EvidenceCopies();

@@ -7,7 +7,7 @@ import {
   checkLinearizable,
   checkOneLeaderPerTerm,
   checkRecoversWithin,
-  type TestOutcome,
+  type AssertionOutcome,
 } from './history-checks.ts';
 import type { ReproducerResult } from './replay-reproducer.ts';
 import type { ConformanceResults } from './run-conformance-tests.ts';
@@ -40,6 +40,6 @@ export function assertPassed(
   requirePassed(result);
 }
 
-function requirePassed(result: TestOutcome): void {
+function requirePassed(result: AssertionOutcome): void {
   if (result.outcome !== 'passed') throw new AssertionError({ message: result.toString(), operator: 'fail' });
 }

@@ -12,20 +12,20 @@ import { isScripted } from '../formats/history/operations.ts';
 import { describeRun, type RunHistory } from './run-history.ts';
 
 /** The result of a check. `toString` returns the message for a test that expected another outcome. */
-export interface TestOutcome {
+export interface AssertionOutcome {
   readonly outcome: 'passed' | 'failed' | 'inconclusive' | 'skipped';
   toString(): string;
 }
 
-export function checkLinearizable(history: RunHistory): TestOutcome {
+export function checkLinearizable(history: RunHistory): AssertionOutcome {
   return checkProperty(history, linearizableIn);
 }
 
-export function checkOneLeaderPerTerm(history: RunHistory): TestOutcome {
+export function checkOneLeaderPerTerm(history: RunHistory): AssertionOutcome {
   return checkProperty(history, ({ judgement }) => oneLeaderPerTerm(judgement.facts));
 }
 
-export function checkRecoversWithin(history: RunHistory, ms: number): TestOutcome {
+export function checkRecoversWithin(history: RunHistory, ms: number): AssertionOutcome {
   return checkProperty(history, ({ judgement }) => recoversWithin(ms)(judgement.facts));
 }
 
@@ -39,14 +39,17 @@ const preconditions = ['lab', 'alive', 'coverage'] as const;
  * Checks one property of a run. A violation of the property is always reported. A pass counts only if the
  * `preconditions` passed too. Otherwise the result is inconclusive.
  */
-function checkProperty(history: RunHistory, propertyOf: (run: RunHistory) => PropertyResult): TestOutcome {
+function checkProperty(
+  history: RunHistory,
+  propertyOf: (run: RunHistory) => PropertyResult,
+): AssertionOutcome {
   const run = history.withoutExpectedFailures();
   const property = propertyOf(run);
   const result = (
-    outcome: TestOutcome['outcome'],
+    outcome: AssertionOutcome['outcome'],
     prefix: string,
     properties: readonly PropertyResult[],
-  ): TestOutcome => ({
+  ): AssertionOutcome => ({
     outcome,
     toString: () => `${prefix}${describeRun(run, properties)}`,
   });

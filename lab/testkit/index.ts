@@ -26,7 +26,7 @@ export type { ConformanceResults, ConformanceSettings } from './run-conformance-
 export type { ReproducerResult } from './replay-reproducer.ts';
 export type { ActiveFault } from '../run/manual-driver.ts';
 export type { ScenarioResult } from './run-scenario.ts';
-export { PreconditionError, type Scenario } from './scenario.ts';
+export { PreconditionError, type ScriptedScenario as Scenario } from './scenario.ts';
 export { scenarios } from './scenarios/index.ts';
 export type { CasResult, ClientOptions, ReadResult, TestClient, WriteResult } from './test-client.ts';
 export type { WaitOptions } from './wait-for.ts';

@@ -7,7 +7,7 @@ import {
   checkLinearizable,
   checkOneLeaderPerTerm,
   checkRecoversWithin,
-  type TestOutcome,
+  type AssertionOutcome,
 } from './history-checks.ts';
 import { ReproducerResult } from './replay-reproducer.ts';
 import { ConformanceResults } from './run-conformance-tests.ts';
@@ -54,7 +54,7 @@ type Matcher = (this: MatcherContext, received: unknown, ...values: unknown[]) =
 function matcher(
   name: keyof RunMatchers<unknown>,
   parameters: Signature['parameters'],
-  check: (...values: never[]) => TestOutcome,
+  check: (...values: never[]) => AssertionOutcome,
   example = '',
 ): Matcher {
   const [subject = ''] = Object.keys(parameters);
@@ -72,10 +72,10 @@ function matcher(
 function resultMatcher(
   name: keyof RunMatchers<unknown>,
   source: string,
-  kind: abstract new (...values: never[]) => TestOutcome,
+  kind: abstract new (...values: never[]) => AssertionOutcome,
 ): Matcher {
   const result = matching(`the result of ${source}`, (value) => value instanceof kind);
-  return matcher(name, { result }, (value: TestOutcome) => value);
+  return matcher(name, { result }, (value: AssertionOutcome) => value);
 }
 
 const toPassConformanceTests = resultMatcher(

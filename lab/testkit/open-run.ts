@@ -12,7 +12,7 @@ import { RunHistory } from './run-history.ts';
 import { runningTest } from './running-test.ts';
 import { contextFrom, specFrom, type NodeSettings } from './settings.ts';
 
-export interface OpenRun {
+export interface TestkitRun {
   /** The run's folder, relative to the working directory. */
   readonly directory: string;
   start(signal: AbortSignal, driver?: RunDriver): Promise<RunOutcome>;
@@ -24,7 +24,7 @@ export async function openRun(
   settings: NodeSettings,
   plan: Plan,
   workload?: RunOptions['workload'],
-): Promise<OpenRun> {
+): Promise<TestkitRun> {
   const run = await openStage(...(await prepare(settings, plan, workload, new AbortController().signal)));
   return {
     directory: run.directory,

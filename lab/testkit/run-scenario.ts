@@ -5,7 +5,7 @@ import { RunOver } from '../run/run-over.ts';
 import { describeSkip, type Skip } from '../support/check-outcome.ts';
 import { describeRun, type RunHistory } from './run-history.ts';
 import { runPlan } from './run-plan.ts';
-import type { Scenario } from './scenario.ts';
+import type { ScriptedScenario } from './scenario.ts';
 import type { NodeSettings } from './settings.ts';
 import { startCluster, type ClusterSettings } from './start-cluster.ts';
 import type { TestCluster } from './test-cluster.ts';
@@ -35,7 +35,7 @@ export class ScenarioResult {
  * @param scenario an object, or the path of a scenario file (docs/reference/scenario-files.md)
  */
 export async function runScenario(
-  scenario: Scenario | string,
+  scenario: ScriptedScenario | string,
   settings: NodeSettings = {},
 ): Promise<ScenarioResult> {
   if (typeof scenario === 'string') return resultOf(scenario, await runPlan(scenario, settings));
@@ -46,7 +46,10 @@ export async function runScenario(
   return await runScenarioOn(cluster, scenario);
 }
 
-export async function runScenarioOn(cluster: TestCluster, scenario: Scenario): Promise<ScenarioResult> {
+export async function runScenarioOn(
+  cluster: TestCluster,
+  scenario: ScriptedScenario,
+): Promise<ScenarioResult> {
   const { name } = scenario;
   let unreached: Error | undefined;
   try {
@@ -78,7 +81,7 @@ function resultOf(name: string, history: RunHistory, unreached?: Error): Scenari
   );
 }
 
-async function skipOf(cluster: TestCluster, { features = [] }: Scenario): Promise<Skip | undefined> {
+async function skipOf(cluster: TestCluster, { features = [] }: ScriptedScenario): Promise<Skip | undefined> {
   if (features.length === 0) return undefined;
   const status = await cluster.waitFor('the status of the leader', async () =>
     cluster.status(await cluster.leader()),

@@ -4,7 +4,7 @@ import type { TestCluster } from './test-cluster.ts';
 export { PreconditionError } from '../run/precondition-error.ts';
 
 /** A scripted test of a cluster, for `runScenario`. */
-export interface Scenario {
+export interface ScriptedScenario {
   readonly name: string;
   /** The number of nodes. */
   readonly nodes: number;

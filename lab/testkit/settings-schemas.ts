@@ -9,7 +9,7 @@ import { describeIssue } from './check-arguments.ts';
 import type { ConformanceSettings } from './run-conformance-tests.ts';
 import type { PlanSettings } from './run-plan.ts';
 import type { WorkloadSettings } from './run-workload.ts';
-import type { Scenario } from './scenario.ts';
+import type { ScriptedScenario } from './scenario.ts';
 import type { ClusterSettings } from './start-cluster.ts';
 
 /** A schema for every field of an interface, so that the compiler reports a setting that lacks one. */
@@ -93,7 +93,7 @@ const scenarioFields = {
   features: z.array(z.enum(features)).optional(),
   catches: z.string().optional(),
   run: callback,
-} satisfies Fields<Scenario>;
+} satisfies Fields<ScriptedScenario>;
 
 /** A scenario may be an object with further fields of its own, unless one looks like a misspelled field. */
 const scenarioObject = z.looseObject(scenarioFields).superRefine((value, context) => {

@@ -1,6 +1,6 @@
 import type { RegisterRequest } from '@raft-lab/workloads';
 import type { NodeId } from '../formats/history/history.ts';
-import type { Outcome, RegisterResult } from '../run/client/outcome.ts';
+import type { ClientOutcome, RegisterResult } from '../run/client/outcome.ts';
 import { clientSignatures } from './cluster-signatures.ts';
 import { guardMethods } from './guard.ts';
 import type { TestRun } from './test-run.ts';
@@ -60,17 +60,17 @@ export class TestClient {
       : unsuccessful(outcome);
   }
 
-  #perform(request: RegisterRequest): Promise<Outcome> {
+  #perform(request: RegisterRequest): Promise<ClientOutcome> {
     return this.#run.act((driver) => driver.perform(request, this.#node, this.#timeoutMs));
   }
 }
 
 /** Narrows the type of a response. A response always has the same `f` as its request. */
-function resultOf<F extends RegisterResult['f']>(outcome: Extract<Outcome, { type: 'ok' }>, _f: F) {
+function resultOf<F extends RegisterResult['f']>(outcome: Extract<ClientOutcome, { type: 'ok' }>, _f: F) {
   return outcome.answer as Extract<RegisterResult, { f: F }>;
 }
 
-function unsuccessful(outcome: Exclude<Outcome, { type: 'ok' }>): Unsuccessful {
+function unsuccessful(outcome: Exclude<ClientOutcome, { type: 'ok' }>): Unsuccessful {
   const { error } = outcome;
   if (outcome.type === 'info') return { outcome: 'unknown', error };
   return { outcome: 'refused', error, ...(outcome.leader !== undefined && { leader: outcome.leader }) };

@@ -6,7 +6,7 @@ import type { RunOutcome } from '../run/run.ts';
 import { RunOver } from '../run/run-over.ts';
 import { messageOf, usage, type LabError } from '../support/lab-error.ts';
 import { StartError } from './guard.ts';
-import type { OpenRun } from './open-run.ts';
+import type { TestkitRun } from './open-run.ts';
 import { checkTimers, endWithRealTimers, watchTimers } from './real-timers.ts';
 import { ReportNotice } from './report-notice.ts';
 import { describeRun, type RunHistory } from './run-history.ts';
@@ -24,7 +24,7 @@ export class TestRun {
   readonly plan: Plan;
   readonly directory: string;
   readonly driver: ManualDriver;
-  readonly #opened: OpenRun;
+  readonly #opened: TestkitRun;
   readonly #stopping = new AbortController();
   readonly #outcome: Promise<RunOutcome>;
   /** Set when the workload starts, or when a test without one asks for its history. */
@@ -42,7 +42,7 @@ export class TestRun {
   });
   #hasStarted = false;
 
-  constructor(plan: Plan, opened: OpenRun) {
+  constructor(plan: Plan, opened: TestkitRun) {
     this.plan = plan;
     this.directory = opened.directory;
     this.driver = new ManualDriver(plan);

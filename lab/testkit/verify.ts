@@ -4,7 +4,7 @@ import { describeNode } from '../cluster/node-spec.ts';
 import { outcomeLines, passLines } from '../results/report/outcome-screen.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
 import { outcomeOf, type Outcome } from '../stages/result.ts';
-import type { StageGroups, Verdict } from '../stages/run-stages.ts';
+import type { StageGroups, VerifyOutcome } from '../stages/run-stages.ts';
 import { stageLine } from '../stages/stage-lines.ts';
 import { verifyFile } from '../stages/stage-reports.ts';
 import { stageNamed, standardStages, type AcceptedStageName } from '../stages/standard-stages.ts';
@@ -32,13 +32,13 @@ export interface VerifySettings extends Omit<NodeSettings, 'seed' | 'keepGoing'>
 /** The result of `verify`, for `assertPassed`. */
 export class VerifyResult {
   /** The exit code that `raft-lab verify` would have (docs/reference/results.md). */
-  readonly exitCode: Verdict['exitCode'];
+  readonly exitCode: VerifyOutcome['exitCode'];
   readonly outcome: 'passed' | 'failed' | 'inconclusive';
   /** The stages that ran to their end. */
   readonly stages: readonly { readonly name: string; readonly outcome: Outcome; readonly summary: string }[];
   readonly #report: string;
 
-  constructor(node: string, verdict: Verdict, report = '') {
+  constructor(node: string, verdict: VerifyOutcome, report = '') {
     const { exitCode, stages, screen } = verdict;
     this.exitCode = exitCode;
     this.outcome = (['passed', 'failed', 'failed', 'inconclusive', 'inconclusive'] as const)[exitCode];

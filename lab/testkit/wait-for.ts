@@ -56,15 +56,15 @@ export async function waitFor<Value>(
  * supply it, because the checks of the history assume that a node's polls do not overlap.
  */
 export async function nextStatus(context: RunContext, node: NodeId): Promise<Status | undefined> {
-  const { observer, keeper, recorder } = context;
+  const { observer, controller, recorder } = context;
   const sinceNs = recorder.timeNs();
   const status = (): Status | undefined => observer.statusSince(node, sinceNs);
-  await context.until(() => status() !== undefined || keeper.state(node) !== 'up', statusWithinMs);
+  await context.until(() => status() !== undefined || controller.state(node) !== 'up', statusWithinMs);
   return status();
 }
 
-function describeNode({ keeper, observer }: RunContext, node: NodeId): string {
-  const state = keeper.state(node);
+function describeNode({ controller, observer }: RunContext, node: NodeId): string {
+  const state = controller.state(node);
   if (state !== 'up') return state === 'lost' ? 'crashed or failed to start' : state;
   const status = observer.status(node);
   if (status === undefined) return 'does not respond';

@@ -4,7 +4,7 @@ import { LabError, messageOf } from '../../support/lab-error.ts';
 import { Watchdog } from '../../os/watchdog/watchdog.ts';
 import type { Adapter, MemberChange, Members, NodeHandle } from '../adapter.ts';
 import { EndpointError } from '../endpoint.ts';
-import { Transcript } from '../transcript.ts';
+import { ExchangeLog } from '../transcript.ts';
 import { clientListeners } from './client-events.ts';
 import { ClientPool, type ClientLimits } from './client-pool.ts';
 import type { ChangeRequest, ClientOperation, ClientRequest, ClientResponse, ResultOf } from './protocol.ts';
@@ -43,7 +43,7 @@ export function clientProgram(options: ClientProgramOptions, limits = defaultLim
     request: Request,
   ): Promise<ResultOf<Request['op']>> {
     const pending = clientsOf(node.token).send(node, request);
-    Transcript.current?.add(
+    ExchangeLog.current?.add(
       JSON.stringify(request),
       pending.then(({ line }) => ({ body: line })),
     );

@@ -6,7 +6,7 @@ import { expect, test } from '@jest/globals';
 import type { Call } from '../../formats/history/rpc.ts';
 import { frameOf } from '../protocols/etcd/framings.ts';
 import { types } from '../protocols/etcd/messages.ts';
-import { readMessage, writeMessage, type Message } from '../protocols/etcd/raftpb.ts';
+import { readMessage, writeMessage, type RaftpbMessage } from '../protocols/etcd/raftpb.ts';
 import { openEtcdPeers } from './etcd-peers.ts';
 
 /**
@@ -15,7 +15,7 @@ import { openEtcdPeers } from './etcd-peers.ts';
  */
 async function openFakePeer() {
   const stream = Promise.withResolvers<ServerResponse>();
-  const posted = Promise.withResolvers<Message>();
+  const posted = Promise.withResolvers<RaftpbMessage>();
   const member = createServer((request, response) => {
     if (request.method === 'GET') stream.resolve(response);
     else
@@ -36,7 +36,7 @@ async function openFakePeer() {
     { voters, names: new Map(voters.map((name) => [name, `${name}:7000`])), token: 't' },
   );
   const toPeer = await stream.promise;
-  const send = (message: Partial<Message>) =>
+  const send = (message: Partial<RaftpbMessage>) =>
     toPeer.write(frameOf(writeMessage({ from: '1', to: '2', ...message })));
   return {
     call: (call: Call) => peers.call('n2', call),

@@ -11,7 +11,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { frameAt, frameOf, keepAliveSender } from '../protocols/etcd/framings.ts';
 import { readResponse, readCall, types, writeResponse, writeCall } from '../protocols/etcd/messages.ts';
 import { FakeMembers } from '../protocols/etcd/fake-members.ts';
-import { readMessage, writeMessage, type Message } from '../protocols/etcd/raftpb.ts';
+import { readMessage, writeMessage, type RaftpbMessage } from '../protocols/etcd/raftpb.ts';
 import {
   openEach,
   type PeerAddresses,
@@ -57,7 +57,7 @@ interface OpenCall {
 }
 
 /** Whether the message has the term and the index with which etcd normally responds to this RPC. */
-function isExactResponse({ type, term, index, reject }: Message, call: Call): boolean {
+function isExactResponse({ type, term, index, reject }: RaftpbMessage, call: Call): boolean {
   if (type !== types.appResp || term !== call.term || index === 0) return false;
   if (call.type === 'InstallSnapshot') return !reject && index === call.lastIncludedIndex;
   return call.type === 'AppendEntries' && index === call.prevLogIndex + (reject ? 0 : call.entries.length);
@@ -77,7 +77,7 @@ class EtcdPeer implements FakePeer {
   readonly #agent = new Agent({ keepAlive: true, maxSockets: 1 });
   #fromMember: ReturnType<typeof get> | undefined;
   /** The proposal in which the member has published its client URL, until this peer has forwarded it. */
-  #publication: Message['entries'] | undefined;
+  #publication: RaftpbMessage['entries'] | undefined;
   #isOver = false;
 
   constructor(name: NodeId, link: PeerLink, events: PeerEvents) {
@@ -112,7 +112,7 @@ class EtcdPeer implements FakePeer {
     this.#abandonCalls();
   }
 
-  get #ends(): Pick<Message, 'from' | 'to'> {
+  get #ends(): Pick<RaftpbMessage, 'from' | 'to'> {
     const { members, to } = this.#link;
     return { from: members.idOf(this.#name), to: members.idOf(to) };
   }
@@ -211,7 +211,7 @@ class EtcdPeer implements FakePeer {
    * appends no proposals, and the member would repeat it only after more than five seconds. So this peer treats
    * the proposal as delayed until the member leads, and then forwards it, as every etcd follower does.
    */
-  #forwardPublication({ type, entries }: Message): void {
+  #forwardPublication({ type, entries }: RaftpbMessage): void {
     if (type === types.prop && entries.some(({ data }) => data.includes(`http://${this.#link.to}:`)))
       this.#publication = entries;
     if (type !== types.app || this.#publication === undefined) return;
@@ -219,7 +219,7 @@ class EtcdPeer implements FakePeer {
     this.#publication = undefined;
   }
 
-  #matchResponse(message: Message): void {
+  #matchResponse(message: RaftpbMessage): void {
     // A member drops messages while it installs a snapshot. If the oldest RPC always came first, a dropped one
     // would take the response to its successor, and so would every later RPC.
     const exact = this.#open.filter(({ call }) => isExactResponse(message, call));
@@ -243,13 +243,13 @@ class EtcdPeer implements FakePeer {
     for (const { resolve } of closed) resolve(response);
   }
 
-  #send(message: Partial<Message>): void {
+  #send(message: Partial<RaftpbMessage>): void {
     const bytes = writeMessage({ ...this.#ends, ...message });
     if (this.#toMember === undefined) this.#post('/raft', bytes);
     else this.#toMember.write(frameOf(bytes));
   }
 
-  #sendSnapshot(message: Partial<Message>, database: string): void {
+  #sendSnapshot(message: Partial<RaftpbMessage>, database: string): void {
     const frame = frameOf(writeMessage({ ...this.#ends, ...message }));
     this.#post('/raft/snapshot', Buffer.concat([frame, Buffer.from(database, 'latin1')]));
   }

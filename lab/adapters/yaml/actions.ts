@@ -3,15 +3,15 @@ import type { Digest } from '../../formats/history/history.ts';
 import { rememberSecret } from '../../support/secrets.ts';
 import type { Adapter, LaunchSettings, NodeHandle } from '../adapter.ts';
 import type { Clusters, ClusterScope } from './clusters.ts';
-import { exchange, type Exchange } from './exchange.ts';
+import { exchange, type StoreExchange } from './exchange.ts';
 import { isSuccess } from './responses.ts';
-import type { Action, Store } from './schema.ts';
+import type { MutatingCall, Store } from './schema.ts';
 
 export interface ActionOptions {
   /** The node that receives an action with `to: member`. */
   readonly member?: NodeHandle | undefined;
   /** The actions that have succeeded, which a retry leaves out. */
-  readonly done?: Set<Action>;
+  readonly done?: Set<MutatingCall>;
   /** Whether the kept values belong to the cluster instead of the scope's node. */
   readonly isShared?: boolean;
   /** Whether the lab relies on a success, as it does for a membership change. Otherwise any 2xx will do. */
@@ -21,7 +21,7 @@ export interface ActionOptions {
 /** Performs the actions in order, and rejects at the first that fails. */
 export async function perform(
   node: NodeHandle,
-  actions: readonly Action[],
+  actions: readonly MutatingCall[],
   scope: ClusterScope,
   { member = node, done = new Set(), isShared = false, isEvidence = false }: ActionOptions = {},
 ): Promise<void> {
@@ -58,8 +58,8 @@ export function nodeActions(
   { setup, afterStart, snapshot, maintain, digest }: Store,
   clusters: Clusters,
 ): NodeActions {
-  const doneSinceStart = new WeakMap<LaunchSettings, Set<Action>>();
-  const performOnce = async (node: NodeHandle, actions: readonly Action[]): Promise<void> =>
+  const doneSinceStart = new WeakMap<LaunchSettings, Set<MutatingCall>>();
+  const performOnce = async (node: NodeHandle, actions: readonly MutatingCall[]): Promise<void> =>
     perform(node, actions, clusters.scopeOf(node), { done: clusters.of(node).done, isShared: true });
   return {
     ...(setup && { prepareCluster: (node) => performOnce(node, setup) }),
@@ -81,7 +81,7 @@ export function nodeActions(
   };
 }
 
-function digestIn(sent: Exchange, fields: NonNullable<Store['digest']>): Digest {
+function digestIn(sent: StoreExchange, fields: NonNullable<Store['digest']>): Digest {
   const [hash = '', index = ''] = [sent.select(fields.hash), sent.select(fields.index)];
   if (isSuccess(sent.status) && hash !== '' && /^\d+$/.test(index))
     return { appliedHash: hash, appliedIndex: Number(index) };

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { LaunchSettings, NodeHandle } from '../adapter.ts';
 import { EndpointError } from '../endpoint.ts';
-import type { Action, Store } from './schema.ts';
+import type { MutatingCall, Store } from './schema.ts';
 import type { Scope } from './scope.ts';
 
 interface RunningCluster {
@@ -13,9 +13,12 @@ interface RunningCluster {
   /** The nodes whose copies of the user's files have been compared with the originals. */
   readonly compared: Set<NodeId>;
   /** The actions of `setup`, and those with `once`, that have succeeded. */
-  readonly done: Set<Action>;
+  readonly done: Set<MutatingCall>;
   /** Each node's unfinished membership change, and its actions that have succeeded. */
-  readonly changes: Map<NodeId, { readonly actions: readonly Action[]; readonly done: Set<Action> }>;
+  readonly changes: Map<
+    NodeId,
+    { readonly actions: readonly MutatingCall[]; readonly done: Set<MutatingCall> }
+  >;
 }
 
 export type ClusterScope = Scope & Pick<RunningCluster, 'kept'>;

@@ -4,7 +4,10 @@
  */
 import type { Adapter, NodeHandle } from '../adapter.ts';
 
-export type Operations = Pick<Adapter, 'read' | 'write' | 'compareAndSet' | 'status' | 'members' | 'dispose'>;
+export type AdapterOperations = Pick<
+  Adapter,
+  'read' | 'write' | 'compareAndSet' | 'status' | 'members' | 'dispose'
+>;
 
 /** The store would never see any other unusual data. */
 export const unencodedData = ['case-keys', 'prefix-keys', 'long-keys'] as const;
@@ -37,7 +40,10 @@ export function isValue(stored: string): boolean {
 }
 
 /** @param prefixOf returns the start of all keys in the node's cluster */
-export function withEncoding(raw: Operations, prefixOf: (node: NodeHandle) => string): Operations {
+export function withEncoding(
+  raw: AdapterOperations,
+  prefixOf: (node: NodeHandle) => string,
+): AdapterOperations {
   const keyOf = (node: NodeHandle, key: string): string => `${prefixOf(node)}${escape(key)}`;
   const decoded = (key: string, stored: string | null): string | null => {
     const value = stored === null ? null : decodeValue(stored);

@@ -4,18 +4,18 @@ import { usage } from '../../support/lab-error.ts';
 import { rememberCredentials } from '../../support/secrets.ts';
 import type { HttpResponse, NodeHandle } from '../adapter.ts';
 import { exactJson, isCompleted, matches, select } from './responses.ts';
-import type { Call, Condition } from './schema.ts';
+import type { StoreCall, ResponseCondition } from './schema.ts';
 import { fill, fillArguments, fillIfKnown, type Scope } from './scope.ts';
 import { partsOfRequest } from './template.ts';
 
 /** A command's output counts as a body, with the status 200 if its exit code is 0, and otherwise 500. */
-export interface Exchange extends HttpResponse {
+export interface StoreExchange extends HttpResponse {
   /** Quotes the request and the response. */
   describe(): string;
   /** @param statuses those besides a completed 2xx that a condition accepts without naming them */
-  matches(conditions: readonly Condition[], statuses?: readonly number[] | 'any'): boolean;
+  matches(conditions: readonly ResponseCondition[], statuses?: readonly number[] | 'any'): boolean;
   /** Whether the response promises that the request has taken effect. */
-  confirms(ok: readonly Condition[] | undefined): boolean;
+  confirms(ok: readonly ResponseCondition[] | undefined): boolean;
   select(selector: string): string | undefined;
   /** Returns an error, which leaves the outcome unknown. */
   unrecognised(advice: string): Error;
@@ -26,9 +26,9 @@ const acceptedAdvice =
 /** Any other body could be an error message. */
 const plainSuccess = ['/^("?ok"?|true)?$/i'];
 
-type Described = HttpResponse & Pick<Exchange, 'describe'>;
+type Described = HttpResponse & Pick<StoreExchange, 'describe'>;
 
-export async function exchange(node: NodeHandle, call: Call, scope: Scope): Promise<Exchange> {
+export async function exchange(node: NodeHandle, call: StoreCall, scope: Scope): Promise<StoreExchange> {
   const filled = (text: string): string => fill(text, scope);
   const response = await (call.command === undefined
     ? send(node, call, scope)
@@ -49,7 +49,7 @@ export async function exchange(node: NodeHandle, call: Call, scope: Scope): Prom
   };
 }
 
-async function send(node: NodeHandle, call: Call, scope: Scope): Promise<Described> {
+async function send(node: NodeHandle, call: StoreCall, scope: Scope): Promise<Described> {
   const { method, ...parts } = partsOfRequest(call.request ?? '');
   const headers: Record<string, string> =
     parts.body === undefined ? {} : { 'content-type': typeOf(parts.body) };

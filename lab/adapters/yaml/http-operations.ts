@@ -1,8 +1,8 @@
 /** The operations of a YAML adapter with HTTP requests. Only a recognised response has a definite outcome. */
 import type { AdapterStatus, NodeHandle } from '../adapter.ts';
 import { statusCounts } from '../client-program/protocol.ts';
-import { isValue, type Operations } from './encoding.ts';
-import { exchange, type Exchange } from './exchange.ts';
+import { isValue, type AdapterOperations } from './encoding.ts';
+import { exchange, type StoreExchange } from './exchange.ts';
 import { isSuccess } from './responses.ts';
 import type { RequestTemplate, Store } from './schema.ts';
 import { nodeNamed, type Scope } from './scope.ts';
@@ -10,14 +10,14 @@ import { nodeNamed, type Scope } from './scope.ts';
 /** Any other body could be an error message. */
 const plainMissing = ['404 /^$/'];
 
-export function httpOperations(store: Store, scopeOf: (node: NodeHandle) => Scope): Operations {
+export function httpOperations(store: Store, scopeOf: (node: NodeHandle) => Scope): AdapterOperations {
   const { read, write, cas, status, refused = [] } = store;
   if (read === undefined || write === undefined) throw new TypeError('the store has no requests');
   async function send(
     node: NodeHandle,
     template: RequestTemplate,
     data: Readonly<Record<string, string>>,
-  ): Promise<Exchange> {
+  ): Promise<StoreExchange> {
     const sent = await exchange(node, template, { ...scopeOf(node), data });
     if (sent.matches(refused, 'any')) node.refuse('not-leader', sent.describe());
     return sent;
@@ -73,7 +73,7 @@ async function statusOf(node: NodeHandle, fields: StatusFields, scope: Scope): P
   throw sent.unrecognised('Make status.term point to a number');
 }
 
-function roleOf(sent: Exchange, { role, isLeader }: StatusFields): AdapterStatus['role'] {
+function roleOf(sent: StoreExchange, { role, isLeader }: StatusFields): AdapterStatus['role'] {
   if (isLeader !== undefined) return sent.confirms(isLeader) ? 'leader' : 'follower';
   if (role === undefined) return undefined;
   const text = sent.select(role) ?? '';
@@ -89,7 +89,7 @@ function roleOf(sent: Exchange, { role, isLeader }: StatusFields): AdapterStatus
 }
 
 /** Many stores omit these fields until their first entry or snapshot. */
-function countsOf(sent: Exchange, fields: StatusFields): AdapterStatus {
+function countsOf(sent: StoreExchange, fields: StatusFields): AdapterStatus {
   return Object.fromEntries(
     statusCounts.flatMap((name) => {
       const text = fields[name] === undefined ? '' : (sent.select(fields[name]) ?? '');

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { NodeHandle } from '../adapter.ts';
 import { exchange } from './exchange.ts';
-import { isSuccess, matches, select, selectAll, type Entry } from './responses.ts';
+import { isSuccess, matches, select, selectAll, type ResponseItem } from './responses.ts';
 import type { Store } from './schema.ts';
 import { fill, nodeNamed, type Scope } from './scope.ts';
 
@@ -22,7 +22,7 @@ export async function listMembers(
   if (!isSuccess(sent.status)) throw new Error(sent.describe());
   const filled = (text: string): string => fill(text, scope);
   const members = new Map<NodeId, ListedMember>();
-  const add = (entry: Entry, isLearner: boolean): void => {
+  const add = (entry: ResponseItem, isLearner: boolean): void => {
     const textAt = (selector?: string): string | undefined =>
       selector === undefined ? (entry.key ?? entry.body) : select(entry, filled(selector));
     const id = nodeNamed(textAt(list.node), list.name, scope);

@@ -6,7 +6,7 @@ import type { Adapter, MemberChange, Members, NodeHandle } from '../adapter.ts';
 import { perform, type ActionOptions } from './actions.ts';
 import type { Clusters, ClusterScope } from './clusters.ts';
 import { listMembers } from './member-list.ts';
-import type { Action, Store } from './schema.ts';
+import type { MutatingCall, Store } from './schema.ts';
 import { fillArguments } from './scope.ts';
 
 /** @param ofClient the changes that the client program implements */
@@ -22,20 +22,20 @@ export function membership(
   /** Continues at the action that failed, if the member's previous change was the same one. */
   async function resume(
     node: NodeHandle,
-    actions: readonly Action[],
+    actions: readonly MutatingCall[],
     scope: ClusterScope,
     options: ActionOptions,
   ): Promise<void> {
     const { changes } = clusters.of(node);
     const previous = changes.get(scope.id);
-    const done = previous?.actions === actions ? previous.done : new Set<Action>();
+    const done = previous?.actions === actions ? previous.done : new Set<MutatingCall>();
     changes.set(scope.id, { actions, done });
     await perform(node, actions, await withMember(node, actions, scope), { ...options, done });
   }
 
   async function withMember(
     node: NodeHandle,
-    actions: readonly Action[],
+    actions: readonly MutatingCall[],
     own: ClusterScope,
   ): Promise<ClusterScope> {
     const scope = { ...own, leader: node.id };
@@ -58,7 +58,7 @@ export function membership(
 
   async function change(
     node: NodeHandle,
-    actions: readonly Action[],
+    actions: readonly MutatingCall[],
     { settings, subject, voters, learners }: MemberChange,
   ): Promise<void> {
     const scope = {

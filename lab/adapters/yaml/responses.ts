@@ -1,7 +1,7 @@
 /** Applies a YAML adapter's conditions, JSON paths and patterns to a response. */
 import { parseJson } from '../../support/parse-json.ts';
 import type { HttpResponse } from '../adapter.ts';
-import type { Condition } from './schema.ts';
+import type { ResponseCondition } from './schema.ts';
 
 /** Fills in the placeholders of a condition or a path. */
 type Fill = (template: string) => string;
@@ -37,7 +37,7 @@ export function partsOfCondition(text: string): { readonly status?: number; read
  */
 export function matches(
   response: HttpResponse,
-  conditions: readonly Condition[],
+  conditions: readonly ResponseCondition[],
   isImplied: (status: number) => boolean,
   fill: Fill,
   isPromise = false,
@@ -51,7 +51,7 @@ export function matches(
   });
 }
 
-function hasFields(json: unknown, fields: Exclude<Condition, string>, fill: Fill): boolean {
+function hasFields(json: unknown, fields: Exclude<ResponseCondition, string>, fill: Fill): boolean {
   if (typeof json !== 'object' || json === null) return false;
   return Object.entries(fields).every(([path, expected]) => {
     const found = fieldAt(json, fill(path)) ?? null;
@@ -100,14 +100,14 @@ export function select({ body, json, headers }: HttpResponse, selector: string):
 }
 
 /** One item of a list in a response. Conditions and selectors apply to it as to a whole response. */
-export interface Entry extends HttpResponse {
+export interface ResponseItem extends HttpResponse {
   /** Its name, if the list is a JSON object. */
   readonly key?: string;
 }
 
 /** Returns the items of the array or object at a JSON path, a pattern's matches, or the lines of a plain text. */
-export function selectAll(response: HttpResponse, selector: string): Entry[] {
-  const entryOf = (json: unknown): Entry => ({
+export function selectAll(response: HttpResponse, selector: string): ResponseItem[] {
+  const entryOf = (json: unknown): ResponseItem => ({
     ...response,
     json,
     body: textOf(json) ?? JSON.stringify(json),

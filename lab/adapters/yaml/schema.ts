@@ -79,7 +79,7 @@ const conditions = oneOrMore(
   condition,
   'expected a status, a text, a /pattern/, JSON fields such as { error.code: 5 }, or a list of these',
 ).meta({ id: 'conditions' });
-export type Condition = z.infer<typeof condition>;
+export type ResponseCondition = z.infer<typeof condition>;
 
 const headers = mappingOf(scalar, z.string().regex(/^[\w-]+$/)).optional();
 const request = fieldsOf({ request: name.describe('METHOD /path, and optionally a body'), headers });
@@ -107,8 +107,8 @@ const call = fieldsOf({
   headers,
 });
 /** A request or a command. */
-export type Call = z.infer<typeof call>;
-const isOneCall = z.refine<Call>(
+export type StoreCall = z.infer<typeof call>;
+const isOneCall = z.refine<StoreCall>(
   (fields) => (fields.request === undefined) !== (fields.command === undefined),
   'needs either request or command',
 );
@@ -127,9 +127,9 @@ const startAction = fieldsOf({
   once: z.boolean().optional().describe('Whether it follows only the first start of n1'),
 });
 /** A call that changes something. */
-export type Action = z.infer<typeof memberAction> & z.infer<typeof startAction>;
+export type MutatingCall = z.infer<typeof memberAction> & z.infer<typeof startAction>;
 
-function listOf(item: z.ZodType<Action>, id: string): z.ZodType<Action[]> {
+function listOf(item: z.ZodType<MutatingCall>, id: string): z.ZodType<MutatingCall[]> {
   return oneOrMore(orLine(item.check(isOneCall)), `${expectedRequest}, or { command: … }`).meta({ id });
 }
 const requests = listOf(action, 'requests');

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { linesOf, Transcript } from '../invariants/messages/testing/transcript.ts';
+import { linesOf, MonitorScript } from '../invariants/messages/testing/transcript.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { catchingUpIn } from './backlog.ts';
 
@@ -28,7 +28,7 @@ test.each([
   ['backs up', 8, 'n2'],
   ['repeats its request', 9, undefined],
 ])('a leader that %s after a rejection', (_, index, expected) => {
-  const { messages } = new Transcript(
+  const { messages } = new MonitorScript(
     linesOf(`n1 > n2 append term=2 after=9@1 commit=0
 n2 > n1 rejected term=2
 n1 > n2 append term=2 after=${index}@1 commit=0 at=3000ms

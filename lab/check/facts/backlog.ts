@@ -1,7 +1,7 @@
 /** Finds the nodes that were still working through old entries, which takes more traffic than new ones. */
 import type { NodeId } from '../../formats/history/history.ts';
 import { nsPerMs } from '../format.ts';
-import { MessageIndex, rejectedAt, type Exchange } from '../invariants/messages/message-index.ts';
+import { MessageIndex, rejectedAt, type RpcExchange } from '../invariants/messages/message-index.ts';
 import type { Facts } from './facts.ts';
 import type { Span } from './periods.ts';
 import type { Poll } from './polls.ts';
@@ -44,15 +44,15 @@ function probedFollower(facts: Facts, nodes: readonly NodeId[], { fromNs, toNs }
 }
 
 /** Whether one leader's requests to one follower were rejected at a lower index from `sinceNs` on than before. */
-export function hasBackedUp(exchanges: readonly Exchange[], sinceNs: number): boolean {
-  const lowest = (some: readonly Exchange[]): number =>
+export function hasBackedUp(exchanges: readonly RpcExchange[], sinceNs: number): boolean {
+  const lowest = (some: readonly RpcExchange[]): number =>
     some.reduce((index, exchange) => Math.min(index, rejectedAt(exchange) ?? Infinity), Infinity);
   return lowest(exchanges) < lowest(exchanges.filter(({ timeNs }) => timeNs < sinceNs));
 }
 
-const rejectedByRun = new WeakMap<Facts, readonly Exchange[]>();
+const rejectedByRun = new WeakMap<Facts, readonly RpcExchange[]>();
 
-function rejectedAppends(facts: Facts): readonly Exchange[] {
+function rejectedAppends(facts: Facts): readonly RpcExchange[] {
   const rejected =
     rejectedByRun.get(facts) ??
     MessageIndex.of(facts.messages ?? []).exchanges.filter(({ responses }) =>

@@ -5,7 +5,7 @@ import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
 import { listed, seconds } from '../format.ts';
 import type { RaftRuleName } from '../rules/rules.ts';
-import { MessageIndex, type Exchange } from '../invariants/messages/message-index.ts';
+import { MessageIndex, type RpcExchange } from '../invariants/messages/message-index.ts';
 import type { Evidence } from '../property.ts';
 import { silentNs } from './promptness.ts';
 
@@ -16,16 +16,16 @@ export interface CheckView {
   /** The voters that had stopped responding when the phase ended. */
   readonly silent: readonly NodeId[];
   /** Returns the RPCs from the start of the run to the end of the phase, or none if the capture has a gap. */
-  readonly exchanges: () => readonly Exchange[];
+  readonly exchanges: () => readonly RpcExchange[];
 }
 
 export function viewOf(facts: Facts, phase: ProgressState): CheckView {
   const span = { fromNs: phase.start.time, toNs: phase.end?.time ?? facts.endNs };
-  const capture = (): readonly Exchange[] => {
+  const capture = (): readonly RpcExchange[] => {
     const index = MessageIndex.of(facts.messages?.filter(({ time }) => time <= span.toNs) ?? []);
     return index.hasGap ? [] : index.exchanges;
   };
-  let exchanges: readonly Exchange[] | undefined;
+  let exchanges: readonly RpcExchange[] | undefined;
   return {
     facts,
     phase,

@@ -3,7 +3,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { promptPollGapMs } from '../../support/overload.ts';
 import { lostElections } from '../diagnosis/lost-elections.ts';
 import { listed, nsPerMs, seconds } from '../format.ts';
-import { overloaded, type Evidence, type Finding } from '../property.ts';
+import { overloaded, type Evidence, type PropertyFinding } from '../property.ts';
 import { evidenceOf, type Diagnosis, type Explanation, type CheckView } from './check-view.ts';
 import type { Poll } from '../facts/polls.ts';
 import { configurationsBetween } from '../facts/facts.ts';
@@ -59,7 +59,7 @@ export function explainUnstableLeader(view: CheckView): Explanation {
  * With PreVote, followers that keep timing out do not change the term, so only their messages show it. All nodes run
  * the same code, so every follower must have done so repeatedly, and have followed the leader in between.
  */
-export function needlessPreVotes(view: CheckView): Finding | undefined {
+export function needlessPreVotes(view: CheckView): PropertyFinding | undefined {
   const { facts, phase, span } = view;
   const { leader, writtenNs = span.toNs } = phase;
   // A node that may have been removed can make the followers campaign.
@@ -142,7 +142,7 @@ export function wasPrompt({ facts, phase }: CheckView, atNs: number): boolean {
   });
 }
 
-export function excused({ summary, events }: Evidence): Finding {
+export function excused({ summary, events }: Evidence): PropertyFinding {
   const why =
     'However, the nodes or the lab were stalled at those times, which can cause elections. Run again on a machine with less load.';
   return overloaded('liveness', `${summary} ${why}`, events);

@@ -3,7 +3,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { Call } from '../../formats/history/rpc.ts';
 import { describeResult } from '../describe-operation.ts';
 import { counted, listed, seconds } from '../format.ts';
-import { rejectedAt, type Exchange } from '../invariants/messages/message-index.ts';
+import { rejectedAt, type RpcExchange } from '../invariants/messages/message-index.ts';
 import type { Diagnosis, Explanation, CheckView } from './check-view.ts';
 
 export function explainStall(view: CheckView): Explanation {
@@ -52,7 +52,7 @@ function diagnose(view: CheckView): Diagnosis {
 function diagnoseFollower(
   leader: NodeId,
   follower: NodeId,
-  sent: readonly Exchange[],
+  sent: readonly RpcExchange[],
   needed: number,
 ): Diagnosis | undefined {
   const own = sent.filter(({ to }) => to === follower);
@@ -75,7 +75,7 @@ function diagnoseFollower(
   return { rule: 'followers-catch-up', node: leader, details };
 }
 
-export function sentByLeader({ phase: { leader, term }, exchanges }: CheckView): Exchange[] {
+export function sentByLeader({ phase: { leader, term }, exchanges }: CheckView): RpcExchange[] {
   return exchanges().filter(
     ({ from, request }) => from === leader && request.term === term && endOf(request) >= 0,
   );
@@ -87,13 +87,16 @@ export function endOf(request: Call): number {
   return request.type === 'InstallSnapshot' ? request.lastIncludedIndex : -1;
 }
 
-export function acknowledged({ request, responses }: Exchange): number {
+export function acknowledged({ request, responses }: RpcExchange): number {
   const response = responses.at(-1)?.response;
   const isAccepted =
     request.type === 'InstallSnapshot' ? request.done && response?.success !== false : response?.success;
   return isAccepted === true && response?.term === request.term ? (response.matchIndex ?? endOf(request)) : 0;
 }
 
-export function highest(exchanges: readonly Exchange[], measure: (exchange: Exchange) => number): number {
+export function highest(
+  exchanges: readonly RpcExchange[],
+  measure: (exchange: RpcExchange) => number,
+): number {
   return exchanges.reduce((most, exchange) => Math.max(most, measure(exchange)), -Infinity);
 }

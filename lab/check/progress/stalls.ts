@@ -1,7 +1,7 @@
 /** Turns the progress checks of a run into the findings of the properties that they were made for. */
 import type { ProgressDemand } from '../../formats/history/history.ts';
 import type { Facts } from '../facts/facts.ts';
-import { inconclusive, overloaded, withSpinning, type Evidence, type Finding } from '../property.ts';
+import { inconclusive, overloaded, withSpinning, type Evidence, type PropertyFinding } from '../property.ts';
 import { evidenceOf, viewOf, type CheckView, type Explanation } from './check-view.ts';
 import { explainNoLeader, explainUnstableLeader } from './explain-elections.ts';
 import { explainStall } from './explain-replication.ts';
@@ -25,8 +25,8 @@ export function checksFor(facts: Facts, property: ProgressDemand['property']): P
 }
 
 /** Returns a failure for each stall, and an inconclusive finding for each check that ended without a result. */
-export function stallsOf(facts: Facts, property: ProgressDemand['property']): Finding[] {
-  return checksFor(facts, property).flatMap((check): Finding | [] => {
+export function stallsOf(facts: Facts, property: ProgressDemand['property']): PropertyFinding[] {
+  return checksFor(facts, property).flatMap((check): PropertyFinding | [] => {
     if (!isUnmet(check.outcome)) return [];
     const view = viewOf(facts, check);
     if (check.outcome === 'open') return unfinished(check, view);
@@ -88,7 +88,7 @@ function explainChange({ facts, span }: CheckView): Explanation {
   };
 }
 
-function unfinished({ start, nodes, uncountedMs }: ProgressCheck, { span }: CheckView): Finding {
+function unfinished({ start, nodes, uncountedMs }: ProgressCheck, { span }: CheckView): PropertyFinding {
   const lengthNs = span.toNs - span.fromNs;
   const seen = `After ${seconds(lengthNs)} without faults or load, ${listed(nodes)} had neither recovered nor certainly stalled.`;
   return wasOverloaded({ ms: lengthNs / nsPerMs, cpuWaitMs: uncountedMs, stalledMs: 0 })

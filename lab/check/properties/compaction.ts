@@ -15,7 +15,7 @@ import {
   property,
   violation,
   type Check,
-  type Finding,
+  type PropertyFinding,
 } from '../property.ts';
 import { notBoundByContract, withoutFeature } from './skips.ts';
 import { listed, seconds } from '../format.ts';
@@ -86,7 +86,7 @@ export const compaction = property('compaction', 'safety', (facts) => {
   };
 });
 
-function longLogs({ plan: { snapshotEntries } }: Facts, polls: readonly Poll[]): Finding[] {
+function longLogs({ plan: { snapshotEntries } }: Facts, polls: readonly Poll[]): PropertyFinding[] {
   return polls.flatMap(({ node, index, answeredNs, status: { appliedIndex = 0, snapshotIndex } }) => {
     const isShort = appliedIndex - (snapshotIndex ?? appliedIndex) <= snapshotEntries * toleratedThresholds;
     if (isShort) return [];

@@ -31,7 +31,13 @@ import type { Span } from '../facts/periods.ts';
 import { describeOutcome, scenarioOutcomes, type ScenarioOutcome } from '../facts/scenarios.ts';
 import { injectedSteps, type StepTimes } from '../facts/steps.ts';
 import { listed } from '../format.ts';
-import { inconclusive, notApplicable, property, type Finding, type SkippedCheck } from '../property.ts';
+import {
+  inconclusive,
+  notApplicable,
+  property,
+  type PropertyFinding,
+  type SkippedCheck,
+} from '../property.ts';
 import { starvation } from '../starvation.ts';
 import {
   adviceOn,
@@ -88,7 +94,7 @@ export const coverage = property('coverage', 'coverage', (facts) => {
 });
 
 /** A default run may miss the states of some scenarios, but it must try them all, and get through half of them. */
-function abandonedScenarios(facts: Facts): Finding[] {
+function abandonedScenarios(facts: Facts): PropertyFinding[] {
   const tried = scenarioOutcomes(facts).filter(({ outcome }) => outcome !== 'skipped');
   const open = tried.filter(({ outcome }) => outcome === 'missed' || outcome === 'unfinished');
   return 2 * open.length > tried.length || open.some(({ outcome }) => outcome === 'unfinished')
@@ -96,7 +102,7 @@ function abandonedScenarios(facts: Facts): Finding[] {
     : [];
 }
 
-function unreached(open: readonly ScenarioOutcome[]): Finding {
+function unreached(open: readonly ScenarioOutcome[]): PropertyFinding {
   const subject =
     open.length === 1
       ? 'A scenario was not seen to reach its state'
@@ -108,7 +114,7 @@ function unreached(open: readonly ScenarioOutcome[]): Finding {
  * Returns an inconclusive finding if the user explicitly requested disk faults and they could not be
  * injected.
  */
-function uninjectedFaults(facts: Facts): Finding[] {
+function uninjectedFaults(facts: Facts): PropertyFinding[] {
   const { skippedDiskFaults } = facts;
   if (skippedDiskFaults?.required !== true) return [];
   const names = listed(skippedDiskRequirements(facts).map(({ name }) => name));

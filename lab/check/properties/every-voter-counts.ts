@@ -10,7 +10,13 @@ import { isQuorum, mustServe, needsDamaged, possibleVoters } from '../../formats
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
-import { inconclusive, notApplicable, property, type Finding, type PropertyOutcome } from '../property.ts';
+import {
+  inconclusive,
+  notApplicable,
+  property,
+  type PropertyFinding,
+  type PropertyOutcome,
+} from '../property.ts';
 import { runToTheEnd } from './skips.ts';
 import { listed, seconds } from '../format.ts';
 import { stallsOf } from '../progress/stalls.ts';
@@ -34,7 +40,7 @@ export interface UnreadRound {
   readonly seen: string;
 }
 
-type ExplainUnread = (facts: Facts, unread: UnreadRound) => Finding[];
+type ExplainUnread = (facts: Facts, unread: UnreadRound) => PropertyFinding[];
 
 export const everyVoterCounts = property('every-voter-counts', 'liveness', (facts) => {
   const [stall, ...others] = stallsOf(facts, 'every-voter-counts');
@@ -96,7 +102,12 @@ function roundsOf({ history, phases, endNs }: Facts): Round[] {
     .filter(({ cut }) => cut.length > 0);
 }
 
-function checkRound(facts: Facts, round: Round, keys: readonly string[], explain: ExplainUnread): Finding[] {
+function checkRound(
+  facts: Facts,
+  round: Round,
+  keys: readonly string[],
+  explain: ExplainUnread,
+): PropertyFinding[] {
   const { lives, finalConfigurations } = facts;
   const { index, cut, fromNs, toNs } = round;
   const reads = facts.operations.filter(
@@ -115,7 +126,7 @@ function checkRound(facts: Facts, round: Round, keys: readonly string[], explain
     (node) =>
       !cut.includes(node) && lives.get(node)?.some((life) => life.fromNs <= fromNs && life.toNs >= toNs),
   );
-  const inconclusiveBecause = (why: string): Finding[] => [
+  const inconclusiveBecause = (why: string): PropertyFinding[] => [
     inconclusive('liveness', `${seen}, but ${why}.`, [index]),
   ];
   if (!isQuorum(finalConfigurations, (node) => rest.includes(node)))

@@ -1,7 +1,7 @@
 /** Failures of the lab or its environment. They are always reported, and never blamed on a node. */
 import { conclude } from '../../support/check-outcome.ts';
 import type { Facts } from '../facts/facts.ts';
-import { inconclusive, property, type Finding } from '../property.ts';
+import { inconclusive, property, type PropertyFinding } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
 import { seconds } from '../format.ts';
 
@@ -10,10 +10,10 @@ export const labFailure = property('lab', 'lab', (facts) => ({
   ...conclude({ events: facts.history.length }, { reason: 'the history is empty', remedy: runToTheEnd }),
 }));
 
-function failuresIn({ history, unread = [], rest }: Facts): Finding[] {
+function failuresIn({ history, unread = [], rest }: Facts): PropertyFinding[] {
   return [
-    ...history.flatMap((event): Finding[] => {
-      const failed = (summary: string): Finding[] => [
+    ...history.flatMap((event): PropertyFinding[] => {
+      const failed = (summary: string): PropertyFinding[] => [
         { verdict: 'fail', concern: 'lab', evidence: { summary, events: [event.index] } },
       ];
       if (event.f === 'lab-failure')

@@ -1,7 +1,7 @@
 /** Checks messages of hashicorp/raft whose responses do not state the responder's term. */
 import { expect, test } from '@jest/globals';
 import { hashicorpRaft } from '../../adapters/protocols/hashicorp-raft/hashicorp-raft.ts';
-import { pack, type Fields } from '../../adapters/protocols/hashicorp-raft/msgpack.ts';
+import { pack, type PackedFields } from '../../adapters/protocols/hashicorp-raft/msgpack.ts';
 import { compactResponse, type MessageLine } from '../../formats/history/messages.ts';
 import type { Call } from '../../formats/history/rpc.ts';
 import { checkCapture, type NodeEvent } from '../invariants/messages/check-capture.ts';
@@ -11,7 +11,10 @@ const preVote = (term: number): Call => ({ type: 'RequestVote', term, ...log, pr
 const vote = (term: number): Call => ({ type: 'RequestVote', term, ...log });
 
 /** Returns the rules that n1 violates if it responds to these RPCs from n2 with these fields. */
-function violatedRules(exchanges: readonly (readonly [Call, Fields])[], events: readonly NodeEvent[] = []) {
+function violatedRules(
+  exchanges: readonly (readonly [Call, PackedFields])[],
+  events: readonly NodeEvent[] = [],
+) {
   const ends = { from: 'n2', to: 'n1' };
   const codec = hashicorpRaft(new Map(), { library: 'hashicorp-raft' }).open(ends);
   const lines = exchanges.flatMap(([call, fields], id): MessageLine[] => {

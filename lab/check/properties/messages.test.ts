@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import type { Call } from '../../formats/history/rpc.ts';
 import { factsOf } from '../facts/facts.ts';
-import { linesOf, Transcript } from '../invariants/messages/testing/transcript.ts';
+import { linesOf, MonitorScript } from '../invariants/messages/testing/transcript.ts';
 import { messages } from './messages.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 
@@ -112,7 +112,9 @@ test.each([
     n1 > n2 append term=1 after=0@0 [1@1] commit=0
     n2 > n1 accepted term=1
     at=6ms n1 > n2 append term=1 after=1@1 commit=1`);
-  expect(messages({ ...run.build(), messages: new Transcript(lines).messages })).toMatchObject({ verdict });
+  expect(messages({ ...run.build(), messages: new MonitorScript(lines).messages })).toMatchObject({
+    verdict,
+  });
 });
 
 test.each([

@@ -21,7 +21,7 @@ import type { MessageIndex } from '../invariants/messages/message-index.ts';
 import type { VoterConfig } from '../invariants/quorums.ts';
 import type { VoterSets } from '../invariants/messages/timeline.ts';
 import { isSameMembership } from '../../formats/history/configurations.ts';
-import { allOf, notApplicable, property, violation, type Finding } from '../property.ts';
+import { allOf, notApplicable, property, violation, type PropertyFinding } from '../property.ts';
 import type { Violation } from '../invariants/violation.ts';
 import { isPlain } from '../invariants/traces/applied-writes.ts';
 import { unknownProtocol, withoutFeature } from './skips.ts';
@@ -41,7 +41,7 @@ export const messages = property('messages', 'safety', (whole) => {
   const events = hasMessages ? nodeEventsOf(facts) : [];
   const { index, violations: ofRules } = checkCapture(captured, initialConfigOf(facts), events);
   const { violations, compared } = compareResponses(facts, index, hasMessages ? responsesOf(facts) : []);
-  const findingsOf = (all: readonly Violation[]): Finding[] =>
+  const findingsOf = (all: readonly Violation[]): PropertyFinding[] =>
     all.filter(({ node }) => !fakePeers.includes(node)).map(findingOf);
   const calls = captured.filter((line) => 'call' in line).length;
   const uncaptured = {
@@ -63,7 +63,7 @@ export const messages = property('messages', 'safety', (whole) => {
     uncaptured,
   );
   // Reports explain the first violation, which must not be a harmless one beside a worse one.
-  const rank = ({ evidence }: Finding): number => Number(evidence.impact?.severity === 'harmless');
+  const rank = ({ evidence }: PropertyFinding): number => Number(evidence.impact?.severity === 'harmless');
   const findings = checks.findings.toSorted((a, b) => rank(a) - rank(b));
   const gap = captureGap(facts);
   if (gap !== undefined) return { findings, skipped: gap };
@@ -136,7 +136,7 @@ function outdatedVoters({ history }: Facts): VoterSets {
 const useRpc =
   'Use the RPCs of docs/reference/rpc.md between the nodes, or an adapter that names their peer protocol.';
 
-function findingOf(found: Violation): Finding {
+function findingOf(found: Violation): PropertyFinding {
   const { rule, atNs = 0, message, impact } = found;
   return violation({
     summary: `At ${seconds(atNs)}, ${message}.`,

@@ -30,7 +30,7 @@ import {
   violation,
   type Check,
   type Evidence,
-  type Finding,
+  type PropertyFinding,
 } from '../property.ts';
 import { voterSetUnknown, withoutChange } from './skips.ts';
 import { listed, seconds } from '../format.ts';
@@ -83,7 +83,7 @@ function unlessBypassed(
   connectivity: Connectivity,
   nodes: ReadonlySet<NodeId>,
   evidence: Evidence,
-): Finding {
+): PropertyFinding {
   const followers = unrefutedBypass(facts, connectivity, nodes);
   const mayHaveStored = (node: NodeId): boolean => nodes.has(node) || followers.includes(node);
   if (followers.length === 0 || !connectivity.possible.some((one) => isQuorum([one], mayHaveStored)))

@@ -2,7 +2,7 @@
 import { conclude } from '../../support/check-outcome.ts';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import { lacksTerms, type Facts } from '../facts/facts.ts';
-import { allOf, property, violation, type Finding } from '../property.ts';
+import { allOf, property, violation, type PropertyFinding } from '../property.ts';
 import { nsPerMs, seconds } from '../format.ts';
 import { withoutTerms } from './skips.ts';
 
@@ -35,7 +35,7 @@ export const responseFormat = property('answers', 'safety', (facts) => {
   );
 });
 
-function malformed(facts: Facts, kind: BadResponse['f']): Finding[] {
+function malformed(facts: Facts, kind: BadResponse['f']): PropertyFinding[] {
   return facts.history
     .filter((event): event is BadResponse => event.f === kind)
     .filter((event) => !mayBeTruncated(event, facts))

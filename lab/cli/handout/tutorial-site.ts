@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import type { Site } from '../../teach/web/tutorial/build-site.ts';
-import type { StarterFile } from '../../teach/web/tutorial/content.ts';
+import type { BundledFile } from '../../teach/web/tutorial/content.ts';
 import type { Neighbours } from '../../teach/web/tutorial/chapters.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { labRoot } from '../../support/lab-root.ts';
@@ -42,7 +42,7 @@ export async function writeSite(site: Site, folder: string): Promise<void> {
   }
 }
 
-async function starterFiles(language: string): Promise<StarterFile[]> {
+async function starterFiles(language: string): Promise<BundledFile[]> {
   const folder = await mkdtemp(join(tmpdir(), 'raft-lab-starter-'));
   try {
     await writeStarter(language, folder, {});
@@ -52,7 +52,7 @@ async function starterFiles(language: string): Promise<StarterFile[]> {
   }
 }
 
-async function filesIn(folder: string): Promise<StarterFile[]> {
+async function filesIn(folder: string): Promise<BundledFile[]> {
   const paths = (await readdir(folder, { recursive: true, withFileTypes: true }))
     .filter((entry) => entry.isFile())
     .map((entry) => relative(folder, join(entry.parentPath, entry.name)));

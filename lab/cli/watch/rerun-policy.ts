@@ -3,7 +3,7 @@
  * So a doubtful change restarts the run once, and a file that changes again in the restarted run counts as output.
  */
 import { sourceFile } from '../../hosts/project/own-folders.ts';
-import type { Sources } from './watch-sources.ts';
+import type { SourceDigests } from './watch-sources.ts';
 
 /** `built` and `ended` are the moments after the build and after the run. */
 export type RunPhase = 'building' | 'built' | 'testing' | 'ended' | 'idle';
@@ -23,12 +23,12 @@ export class RerunPolicy {
   readonly #restarts = new Map<string, number>();
 
   /** Accepts the files as they are when a run starts. */
-  startRun(sources: Sources): void {
+  startRun(sources: SourceDigests): void {
     this.ignored.clear();
     this.#baseline = new Map(sources);
   }
 
-  needsRerun(sources: Sources, phase: RunPhase): boolean {
+  needsRerun(sources: SourceDigests, phase: RunPhase): boolean {
     // Letting the second build finish reveals all files that it writes.
     if (phase === 'building' && this.#restarts.size > 0) return false;
     const changed = this.#takeChanges(sources, phase);
@@ -56,7 +56,7 @@ export class RerunPolicy {
     return false;
   }
 
-  #takeChanges(sources: Sources, phase: RunPhase): string[] {
+  #takeChanges(sources: SourceDigests, phase: RunPhase): string[] {
     const changed = [...new Set([...this.#baseline.keys(), ...sources.keys()])]
       .filter((path) => this.#baseline.get(path) !== sources.get(path))
       // A build may delete files, and then write the same ones again.

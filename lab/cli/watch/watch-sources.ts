@@ -13,7 +13,7 @@ const textBytesMax = 4 * 2 ** 20;
 const ignoredErrors = ['ENOENT', 'ENOTDIR', 'EACCES', 'ELOOP'];
 
 /** The digest of each file, by its path. */
-export type Sources = ReadonlyMap<string, string>;
+export type SourceDigests = ReadonlyMap<string, string>;
 
 interface ScannedFile {
   readonly version: string;
@@ -26,7 +26,7 @@ interface ScannedFile {
  * outside: Windows drives in WSL, network shares, and the shared folders of containers and virtual machines.
  * @param out the folder for the lab's output
  */
-export function sourceScanner(root: string, out: string): () => Sources {
+export function sourceScanner(root: string, out: string): () => SourceDigests {
   let known = new Map<string, ScannedFile>();
 
   function read(path: string): ScannedFile {

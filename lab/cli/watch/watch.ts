@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { someNames } from '../../hosts/project/file-names.ts';
 import { RerunPolicy, type RunPhase } from './rerun-policy.ts';
-import { sourceScanner, type Sources } from './watch-sources.ts';
+import { sourceScanner, type SourceDigests } from './watch-sources.ts';
 import { logLine } from '../log-line.ts';
 
 /** A cancelled run is killed after this time. Its watchdog then removes the nodes. */
@@ -81,7 +81,7 @@ function* phasesOf(run: Run, folder: string, { ignored }: RerunPolicy): Generato
 
 async function untilOutdated(
   phases: Iterable<RunPhase>,
-  scan: () => Sources,
+  scan: () => SourceDigests,
   policy: RerunPolicy,
   interrupt: AbortSignal,
 ): Promise<void> {

@@ -3,7 +3,7 @@
  * and the checks that kill nodes come near the end.
  */
 import type { Feature } from '../../formats/plan/features.ts';
-import type { Check } from './check.ts';
+import type { ApiCheck } from './check.ts';
 import { rpcCheck } from './checks/rpc.ts';
 import { adminChecks, newVotersCatchUp } from './checks/admin.ts';
 import { connectionChecks } from './checks/connections.ts';
@@ -18,7 +18,7 @@ import { monotonicChecks, statusChecks } from './checks/status.ts';
 import { traceChecks } from './checks/trace.ts';
 import { valueChecks } from './checks/values.ts';
 
-export const catalogue: readonly Check[] = [
+export const catalogue: readonly ApiCheck[] = [
   nodesStart,
   ...statusChecks,
   nodesElectLeader,
@@ -49,7 +49,7 @@ export const contractSections: readonly string[] = [
   ),
 ];
 
-export function checksIn(sections: readonly string[]): readonly Check[] {
+export function checksIn(sections: readonly string[]): readonly ApiCheck[] {
   return catalogue.filter(({ section }) => sections.includes(section));
 }
 
@@ -57,7 +57,7 @@ export function checksIn(sections: readonly string[]): readonly Check[] {
  * The checks for a system with its own client API, which the lab tests through an adapter. Checks of the HTTP
  * request and response format do not apply to such a system.
  */
-export const checksOfSystems: readonly Check[] = checksIn([
+export const checksOfSystems: readonly ApiCheck[] = checksIn([
   ...['readiness', 'status', 'promises', 'registers', 'compare-and-set', 'reading', 'outcomes'],
   ...['asking-a-node-that-does-not-lead', 'leadership-transfer', 'ends', 'the-cluster-as-a-whole'],
 ]);

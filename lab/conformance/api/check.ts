@@ -2,10 +2,10 @@ import type { Feature } from '../../formats/plan/features.ts';
 import type { ApiRequest } from './requests.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
 import type { Exchange } from './exchange.ts';
-import type { Expectation } from './expectations.ts';
+import type { ResponseExpectation } from './expectations.ts';
 
 /** One requirement of the contract, and the code that tests it. */
-export interface Check {
+export interface ApiCheck {
   readonly name: string;
   /** The requirement, in one sentence. */
   readonly says: string;
@@ -22,11 +22,11 @@ export interface Check {
    * return counts of what the check examined. By default, the responses received during the check are
    * counted.
    */
-  readonly run: (nodes: ExaminedNodes) => Promise<Evidence> | Promise<void> | Evidence;
+  readonly run: (nodes: ExaminedNodes) => Promise<ExaminedCounts> | Promise<void> | ExaminedCounts;
 }
 
 /** Counts of what a check examined. If all counts are zero, the check is skipped instead of passed. */
-export interface Evidence {
+export interface ExaminedCounts {
   readonly counts: Readonly<Record<string, number>>;
   /** The skip reason to report if all counts are zero. */
   readonly skipReason?: string;
@@ -34,14 +34,14 @@ export interface Evidence {
 
 /** Adds the contract section and other shared fields to each check. */
 export function inSection(
-  shared: Pick<Check, 'section' | 'feature' | 'runsWithNodesDown'>,
-  checks: readonly Omit<Check, 'section'>[],
-): readonly Check[] {
+  shared: Pick<ApiCheck, 'section' | 'feature' | 'runsWithNodesDown'>,
+  checks: readonly Omit<ApiCheck, 'section'>[],
+): readonly ApiCheck[] {
   return checks.map((check) => ({ ...shared, ...check }));
 }
 
 /** A request to the leader, and the expected response. */
-export type Probe = readonly [request: ApiRequest, expected: Expectation];
+export type Probe = readonly [request: ApiRequest, expected: ResponseExpectation];
 
 /**
  * Builds a check that sends requests to the leader one after another. If a response is wrong, the report also
@@ -50,7 +50,7 @@ export type Probe = readonly [request: ApiRequest, expected: Expectation];
  * suffix to that key.
  */
 export const sequence =
-  (probes: (key: string) => readonly Probe[]): Check['run'] =>
+  (probes: (key: string) => readonly Probe[]): ApiCheck['run'] =>
   async (nodes) => {
     let earlier: readonly Exchange[] = [];
     for (const [request, expected] of probes(nodes.freshKey()))

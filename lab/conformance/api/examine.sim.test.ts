@@ -5,7 +5,7 @@ import { describe, expect, test } from '@jest/globals';
 import { exitCodeOfFindings } from '../../stages/testdata/exit-codes.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import { catalogue } from './catalogue.ts';
-import type { Check } from './check.ts';
+import type { ApiCheck } from './check.ts';
 import { connectionChecks } from './checks/connections.ts';
 import { followerChecks } from './checks/followers.ts';
 import { examine, type ExamineOptions } from './examine.ts';
@@ -214,7 +214,7 @@ describe('an examination', () => {
     await using cluster = new FaultyCluster();
     const interrupt = new AbortController();
     let polls = 0;
-    const waiting: Check = {
+    const waiting: ApiCheck = {
       name: 'waits',
       says: '',
       section: 'status',

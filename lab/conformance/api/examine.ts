@@ -10,7 +10,7 @@ import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { NodeOutput } from '../../results/report/node-output.ts';
 import { killOnAbort } from '../kill-on-abort.ts';
 import { catalogue } from './catalogue.ts';
-import type { Check } from './check.ts';
+import type { ApiCheck } from './check.ts';
 import { ExaminedNodes } from './examined-nodes.ts';
 import { exchange, featuresIn, jsonObjectOf } from './exchange.ts';
 import type { CheckFinding } from './finding.ts';
@@ -81,7 +81,7 @@ export interface ExamineOptions {
   /** On abort, the nodes are killed, and the current and the remaining checks are reported as skipped. */
   readonly signal?: AbortSignal;
   /** The checks to run. The default is all checks. */
-  readonly checks?: readonly Check[] | undefined;
+  readonly checks?: readonly ApiCheck[] | undefined;
 }
 
 /**

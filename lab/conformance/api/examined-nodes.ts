@@ -8,7 +8,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { describeStartCrash } from '../describe-crash.ts';
 import { write, type ApiRequest } from './requests.ts';
 import { exchange, exchangeWithStore, jsonObjectOf, responseOf, type Exchange } from './exchange.ts';
-import { isMaybe, problemTypeOf, type Expectation } from './expectations.ts';
+import { isMaybe, problemTypeOf, type ResponseExpectation } from './expectations.ts';
 import type { DoctorLimits } from './limits.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import { Records } from './records.ts';
@@ -130,7 +130,7 @@ export class ExaminedNodes {
   /** Sends a request to the leader, checks the response, and returns the exchange. */
   async expect(
     request: ApiRequest,
-    expected: Expectation,
+    expected: ResponseExpectation,
     earlier: readonly Exchange[] = [],
   ): Promise<Exchange> {
     const response = await this.sendToLeader(request);

@@ -7,7 +7,7 @@ import {
   type EndpointErrorCode,
   type EndpointRequest,
 } from '../../adapters/endpoint.ts';
-import { Transcript, type RawExchange } from '../../adapters/transcript.ts';
+import { ExchangeLog, type RawExchange } from '../../adapters/transcript.ts';
 import { features, type Feature } from '../../formats/plan/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { excerpt } from '../../support/excerpt.ts';
@@ -45,7 +45,7 @@ export async function exchange(
 
 /** Like `exchange`, for the endpoint of an adapter. */
 export async function exchangeWithStore(...call: Parameters<typeof exchange>): Promise<Exchange> {
-  const transcript = new Transcript();
+  const transcript = new ExchangeLog();
   const result = await transcript.record(() => exchange(...call));
   return { ...result, translated: transcript.exchanges };
 }

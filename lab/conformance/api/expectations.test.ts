@@ -1,7 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { expectGolden } from '../../support/testing/golden.ts';
 import type { Exchange } from './exchange.ts';
-import { holds, notSwapped, problemTypeOf, refused, swapped, type Expectation } from './expectations.ts';
+import {
+  holds,
+  notSwapped,
+  problemTypeOf,
+  refused,
+  swapped,
+  type ResponseExpectation,
+} from './expectations.ts';
 import { Mismatch } from './mismatch.ts';
 
 const respondedWith = (status: number, body: string): Exchange => ({
@@ -12,7 +19,7 @@ const respondedWith = (status: number, body: string): Exchange => ({
 const closed: Exchange = { ...respondedWith(0, ''), outcome: { kind: 'none', code: 'closed', message: '' } };
 
 const longValue = 'a'.repeat(100);
-const mismatches: Readonly<Record<string, readonly [Expectation, Exchange]>> = {
+const mismatches: Readonly<Record<string, readonly [ResponseExpectation, Exchange]>> = {
   'different value': [holds('one'), respondedWith(200, '{"value":"two"}')],
   'long value': [holds(longValue), respondedWith(200, JSON.stringify({ value: `${longValue.slice(1)}b` }))],
   'different status': [swapped, respondedWith(409, '{"swapped":true}')],

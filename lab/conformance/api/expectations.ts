@@ -12,7 +12,7 @@ import { describeValue, summarizeExchange } from './summarize-exchange.ts';
 import { isProblemType, statusOfProblem, type ProblemType } from '../../adapters/problem-types.ts';
 
 /** @param earlier exchanges that led to this one, for the report */
-export type Expectation = (exchange: Exchange, earlier?: readonly Exchange[]) => void;
+export type ResponseExpectation = (exchange: Exchange, earlier?: readonly Exchange[]) => void;
 
 /** @param wanted `expected` in plain words */
 function fail(
@@ -33,7 +33,7 @@ export function worded({ translated }: Exchange, ofContract: string, ofStore: st
 
 /** Expects this HTTP status, with any body. */
 export const hasStatus =
-  (status: number): Expectation =>
+  (status: number): ResponseExpectation =>
   (exchange, earlier) => {
     if (responseOf(exchange)?.status !== status)
       fail(worded(exchange, `${status}`, 'a success'), `the status ${status}`, exchange, earlier);
@@ -51,7 +51,7 @@ export function expectObject(
 
 /** Expects a read to return `value`. */
 export const holds =
-  (value: string | null): Expectation =>
+  (value: string | null): ResponseExpectation =>
   (exchange, earlier = []) => {
     const json = forReport(JSON.stringify(value));
     const expected = worded(exchange, `200 {"value":${json}}`, value === null ? 'no value' : json);
@@ -81,11 +81,11 @@ function differenceOf(wanted: string, text: string): string | undefined {
 }
 
 /** Expects a write to succeed. */
-export const written: Expectation = (exchange, earlier) =>
+export const written: ResponseExpectation = (exchange, earlier) =>
   void expectObject(exchange, worded(exchange, '200 {}', 'an acknowledged write'), earlier);
 
 /** Expects a compare-and-set to swap. */
-export const swapped: Expectation = (exchange, earlier) => {
+export const swapped: ResponseExpectation = (exchange, earlier) => {
   const expected = worded(exchange, '200 {"swapped":true}', 'a successful compare-and-set');
   if (expectObject(exchange, expected, earlier).swapped !== true)
     fail(expected, 'it to report a swap', exchange, earlier);
@@ -93,7 +93,7 @@ export const swapped: Expectation = (exchange, earlier) => {
 
 /** Expects a compare-and-set not to swap, and to report `value` as the current value. */
 export const notSwapped =
-  (value: string | null): Expectation =>
+  (value: string | null): ResponseExpectation =>
   (exchange, earlier) => {
     const json = forReport(JSON.stringify(value));
     const expected = worded(
@@ -131,7 +131,7 @@ export function isUnknown(exchange: Exchange): boolean {
 
 /** Expects an error response with one of these problem types, and the matching HTTP status. */
 export const refused =
-  (...allowed: readonly [ProblemType, ...ProblemType[]]): Expectation =>
+  (...allowed: readonly [ProblemType, ...ProblemType[]]): ResponseExpectation =>
   (exchange, earlier) => {
     const type = problemTypeOf(exchange);
     if (type !== undefined && allowed.includes(type)) return;

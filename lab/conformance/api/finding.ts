@@ -64,11 +64,11 @@ export type CheckSkipCause =
   | 'unmapped'
   | 'lab';
 
-export interface SkippedCheck extends CheckInfo {
+export interface SkippedApiCheck extends CheckInfo {
   readonly outcome: 'skipped';
   readonly cause: CheckSkipCause;
   readonly reason: string;
   readonly remedy: string;
 }
 
-export type CheckFinding = PassedCheck | FailedCheck | SkippedCheck;
+export type CheckFinding = PassedCheck | FailedCheck | SkippedApiCheck;

@@ -2,10 +2,10 @@
 import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
 import { conclude, nothingToFix } from '../../support/check-outcome.ts';
 import { describeCrash } from '../describe-crash.ts';
-import type { Check, Evidence } from './check.ts';
+import type { ApiCheck, ExaminedCounts } from './check.ts';
 import { featuresIn, isFromAdapter } from './exchange.ts';
 import { isUnknown, problemTypeOf } from './expectations.ts';
-import type { FailedCheck, CheckFinding, CheckSkipCause, SkippedCheck } from './finding.ts';
+import type { FailedCheck, CheckFinding, CheckSkipCause, SkippedApiCheck } from './finding.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
 import { wordedForStores } from './store-wording.ts';
@@ -15,7 +15,7 @@ import { ruleOfExchange } from './proven-rule.ts';
 const exitNoticeMs = 1_000;
 
 /** Runs a check. The check also fails if a node exits or stops responding while it runs. */
-export async function runCheck(nodes: ExaminedNodes, check: Check): Promise<CheckFinding> {
+export async function runCheck(nodes: ExaminedNodes, check: ApiCheck): Promise<CheckFinding> {
   const finding = await checkAndWatchNodes(nodes, nodes.hasAdapter ? wordedForStores(check) : check);
   if (nodes.hasAdapter && finding.outcome === 'failed') return { ...finding, hasAdapter: true };
   if (
@@ -29,7 +29,7 @@ export async function runCheck(nodes: ExaminedNodes, check: Check): Promise<Chec
   return { ...skippedFinding(check, new SkipError('unmapped', design.message)), remedy: design.remedy };
 }
 
-async function checkAndWatchNodes(nodes: ExaminedNodes, check: Check): Promise<CheckFinding> {
+async function checkAndWatchNodes(nodes: ExaminedNodes, check: ApiCheck): Promise<CheckFinding> {
   const { records } = nodes;
   const finding = await attemptCheck(nodes, check);
   if (finding.outcome === 'skipped' && finding.cause === 'lab' && records.newExit === undefined)
@@ -72,7 +72,7 @@ const remedies: Readonly<Record<CheckSkipCause, string>> = {
   lab: 'This is not a problem with the node. Run the checks again.',
 };
 
-export function skippedFinding(check: Check, { skipCause, message, remedy }: SkipError): SkippedCheck {
+export function skippedFinding(check: ApiCheck, { skipCause, message, remedy }: SkipError): SkippedApiCheck {
   return {
     ...checkInfo(check),
     outcome: 'skipped',
@@ -90,7 +90,7 @@ const triesMax = 3;
 
 async function attemptCheck(
   nodes: ExaminedNodes,
-  check: Check,
+  check: ApiCheck,
   tries = 1,
   since = nodes.cluster.peerTraffic?.().messages.length,
 ): Promise<CheckFinding> {
@@ -139,7 +139,7 @@ async function attemptCheck(
  * Runs a check with an overall timeout. This is only a safety net, since every wait in a check has its own
  * timeout.
  */
-async function withinLimit(nodes: ExaminedNodes, check: Check): Promise<Evidence | undefined> {
+async function withinLimit(nodes: ExaminedNodes, check: ApiCheck): Promise<ExaminedCounts | undefined> {
   const { checkMs } = nodes.limits;
   const finished = new AbortController();
   const limit = nodes.cluster.clock.sleep(checkMs, finished.signal).then(
@@ -161,7 +161,7 @@ async function withinLimit(nodes: ExaminedNodes, check: Check): Promise<Evidence
  * causes are reported.
  */
 function nodeFailure(
-  check: Check,
+  check: ApiCheck,
   finding: CheckFinding,
   nodes: ExaminedNodes,
   event: string,
@@ -182,7 +182,7 @@ function nodeFailure(
   return failed(check, new Mismatch(expected, seen, nodes.records.latestOfCheck, { hint, output }));
 }
 
-function failed(check: Check, { expected, seen, exchanges, overrides }: Mismatch): FailedCheck {
+function failed(check: ApiCheck, { expected, seen, exchanges, overrides }: Mismatch): FailedCheck {
   return {
     ...checkInfo(check),
     outcome: 'failed',
@@ -194,7 +194,7 @@ function failed(check: Check, { expected, seen, exchanges, overrides }: Mismatch
   };
 }
 
-const checkInfo = ({ name, says, section }: Check) => ({
+const checkInfo = ({ name, says, section }: ApiCheck) => ({
   check: name,
   says,
   link: `docs/reference/contract.md#${section}`,

@@ -1,5 +1,5 @@
 /** The texts of the checks for a store with an adapter, where the usual ones assume the lab's HTTP API. */
-import type { Check } from './check.ts';
+import type { ApiCheck } from './check.ts';
 
 const lostWrite =
   'A store must persist an entry before it acknowledges it, and apply it again before it serves reads. Also check that the adapter passes the data directory to the node.';
@@ -8,7 +8,7 @@ const comparison =
 const forwarding = 'A follower must not acknowledge a request before the leader has committed it.';
 const status = 'Check which fields of the store’s status the adapter reads.';
 
-const wording: Readonly<Partial<Record<string, Partial<Pick<Check, 'says' | 'hint'>>>>> = {
+const wording: Readonly<Partial<Record<string, Partial<Pick<ApiCheck, 'says' | 'hint'>>>>> = {
   starts: {
     says: 'A node starts, and serves its client port.',
     hint: 'Check the node’s output, and that the adapter passes the client address to its command.',
@@ -47,6 +47,6 @@ const wording: Readonly<Partial<Record<string, Partial<Pick<Check, 'says' | 'hin
   'kill-keeps-data': { hint: lostWrite },
 };
 
-export function wordedForStores(check: Check): Check {
+export function wordedForStores(check: ApiCheck): ApiCheck {
   return { ...check, ...wording[check.name] };
 }

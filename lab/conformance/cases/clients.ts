@@ -1,5 +1,5 @@
 /** Responses to client writes, and exactly-once semantics (Raft §8, thesis §6.3). */
-import type { Outcome } from '../../run/client/outcome.ts';
+import type { ClientOutcome } from '../../run/client/outcome.ts';
 import type { Call } from '../../formats/history/rpc.ts';
 import { prematureWaitMs } from '../harness/actions.ts';
 import { carriesEntries, isAppend } from '../harness/calls.ts';
@@ -15,7 +15,7 @@ import type { Harness } from '../harness/harness.ts';
  * Elects the node and starts a write that reaches only n2. The acknowledgement from n2 is held back. Returns
  * the unfinished write.
  */
-async function loseLeadership(harness: Harness): Promise<{ readonly write: Promise<Outcome> }> {
+async function loseLeadership(harness: Harness): Promise<{ readonly write: Promise<ClientOutcome> }> {
   await harness.electNodeAndCommit();
   harness.peers.deliveryFilter = (to, call) =>
     !carriesEntries(call) ? 'delivered' : to === 'n2' ? 'held' : 'lost';

@@ -1,5 +1,5 @@
 /** Nodes that are not voters, or have only just become voters (thesis §4.2). */
-import type { Outcome } from '../../run/client/outcome.ts';
+import type { ClientOutcome } from '../../run/client/outcome.ts';
 import { isAppend, isVoteRequest } from '../harness/calls.ts';
 import { wasSent } from '../harness/client.ts';
 import { fiveVoters, replicateConfiguration } from '../harness/members.ts';
@@ -12,7 +12,7 @@ import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts
 const observedTimeouts = 4;
 
 /** Skips a test case without initial voters if the outcome of a request shows that the node is not running yet. */
-export function requireStarted(outcome: Outcome): void {
+export function requireStarted(outcome: ClientOutcome): void {
   if (!wasSent(outcome))
     throw notApplicable('this system starts a node only after it has been added to the cluster');
 }

@@ -1,6 +1,6 @@
 /** When a node may serve a linearizable read (Raft §8, thesis §6.4). */
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Outcome } from '../../run/client/outcome.ts';
+import type { ClientOutcome } from '../../run/client/outcome.ts';
 import { carriesEntries, isAppend, isHeartbeat } from '../harness/calls.ts';
 import { servesReads } from '../harness/controls.ts';
 import { allDelivered, onlyAppendsTo } from '../harness/delivery.ts';
@@ -177,7 +177,7 @@ export const reads: CaseDefinitions = {
       const term = await harness.electNodeAndCommit('x', 'one');
       const since = harness.peers.received.length;
       harness.peers.deliveryFilter = (_, call) => (carriesEntries(call) ? 'delivered' : 'held');
-      const read = async (): Promise<{ readonly response: Promise<Outcome> }> => {
+      const read = async (): Promise<{ readonly response: Promise<ClientOutcome> }> => {
         const response = harness.client.read('x');
         await harness.time.wait(harness.heartbeatMs / 4);
         return { response };

@@ -1,5 +1,5 @@
 /** That no client waits longer than it has to. Raft promises no response, so all this is advice. */
-import type { Outcome } from '../../run/client/outcome.ts';
+import type { ClientOutcome } from '../../run/client/outcome.ts';
 import { followLeader } from '../harness/actions.ts';
 import { describeOutcome, isServed } from '../harness/client.ts';
 import { allDelivered, allLost, lostTo } from '../harness/delivery.ts';
@@ -12,7 +12,7 @@ import { proving } from '../harness/proven-rule.ts';
 
 const changeMs = 2_000;
 
-const isAnswered = (outcome: Outcome): boolean => outcome.type === 'ok' || outcome.error !== 'timeout';
+const isAnswered = (outcome: ClientOutcome): boolean => outcome.type === 'ok' || outcome.error !== 'timeout';
 
 /** Isolates the node as leader, sends a request, and deposes the node. `request` tells whether a response came. */
 async function mustRespondWhenDeposed(harness: Harness, request: () => Promise<boolean>): Promise<void> {

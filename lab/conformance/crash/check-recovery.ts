@@ -1,5 +1,5 @@
 /** Starts the node on the directory that a power cut has left, and checks that it has kept what it acknowledged. */
-import type { Exchange } from '../../check/invariants/messages/message-index.ts';
+import type { RpcExchange } from '../../check/invariants/messages/message-index.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import type { Configuration } from '../../formats/history/rpc.ts';
 import { clearLog, prematureWaitMs, requestVote, restartWithoutLeader } from '../harness/actions.ts';
@@ -11,7 +11,7 @@ import { crashViolation, type Harness } from '../harness/harness.ts';
 import * as must from '../harness/must.ts';
 import { completes, ignoreNoResponse, violation } from '../harness/outcome.ts';
 import { install } from '../harness/send-snapshot.ts';
-import type { Crash } from './choose-crashes.ts';
+import type { ChosenCrash } from './choose-crashes.ts';
 import type { RecordedRun } from './record-run.ts';
 import { recordingOf } from './recording-of.ts';
 import { appendFiller } from './scripts.ts';
@@ -19,7 +19,7 @@ import { appendFiller } from './scripts.ts';
 const afterCrash = 'after the power cut';
 
 /** The harness must not have been started. */
-export async function checkRecovery(harness: Harness, run: RecordedRun, crash: Crash): Promise<void> {
+export async function checkRecovery(harness: Harness, run: RecordedRun, crash: ChosenCrash): Promise<void> {
   await recordingOf(harness.cluster).restore(crash.directory);
   try {
     await (run.actions.length === 0 ? checkFirstStart(harness) : checkRestart(harness, run, crash));
@@ -35,7 +35,11 @@ async function checkFirstStart(harness: Harness): Promise<void> {
   await harness.electNodeAndCommit();
 }
 
-async function checkRestart(harness: Harness, run: RecordedRun, { moment, torn }: Crash): Promise<void> {
+async function checkRestart(
+  harness: Harness,
+  run: RecordedRun,
+  { moment, torn }: ChosenCrash,
+): Promise<void> {
   const { log, acknowledged = new FakeLog(harness.commands.first).last } = moment;
   const terms = restoreJudge(harness, run, moment.messageCount);
   harness.peers.elect('n2', Math.max(0, ...terms), log);
@@ -64,7 +68,7 @@ async function checkRestart(harness: Harness, run: RecordedRun, { moment, torn }
 
 /** Shows the judge the messages before the power cut, and returns their terms. */
 function restoreJudge({ judge }: Harness, { messages }: RecordedRun, count: number): number[] {
-  const copies = new Map<Exchange, Exchange>();
+  const copies = new Map<RpcExchange, RpcExchange>();
   const before = messages.slice(0, count);
   for (const { exchange, response } of before) {
     const copy = copies.get(exchange) ?? judge.index.addRequest({ ...exchange, timeNs: 0 }).exchange;

@@ -3,11 +3,11 @@ import type { Position } from '../../check/invariants/term-log.ts';
 import { RecordBuilder } from '../../disks/testdata/record-builder.ts';
 import { FakeLog } from '../harness/fake-log.ts';
 import { crashesOf, faultsOf, sampleEveryClass } from './choose-crashes.ts';
-import type { Moment } from './moments.ts';
+import type { CrashMoment } from './moments.ts';
 
 /** Returns, for each crash in which the log still has its first content, the entry that the node must keep. */
 async function owedWithOldLog(record: RecordBuilder, from: number, ...acks: [number, Position][]) {
-  const moments = acks.map(([position, acknowledged], at): Moment => {
+  const moments = acks.map(([position, acknowledged], at): CrashMoment => {
     return { position, acknowledged, atMs: at, messageCount: at, log: new FakeLog(), grant: undefined };
   });
   const crashes = await crashesOf({ record, moments, points: { from, to: record.end } }, () =>

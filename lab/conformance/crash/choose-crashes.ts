@@ -1,25 +1,25 @@
 /** Lists the faults and the crashes that a recorded run allows, the likeliest to expose a bug first. */
 import { CrashModel, type CrashState } from '../../disks/crash-states.ts';
 import { firstOfEachKind, rankCrashStates, shapeOf, type Classified } from '../../disks/rank-crash-states.ts';
-import type { Operation } from '../../disks/record/operation.ts';
-import type { FaultKind } from '../harness/crash-plan.ts';
-import { periodsOf, type Moment } from './moments.ts';
-import { callFaults, type Fault, type RecordedRun } from './record-run.ts';
+import type { FileOperation } from '../../disks/record/operation.ts';
+import type { CallFaultKind } from '../harness/crash-plan.ts';
+import { periodsOf, type CrashMoment } from './moments.ts';
+import { callFaults, type ScriptedFault, type RecordedRun } from './record-run.ts';
 
 /** A state of the disk, and the last message before the power cut. */
-export interface Crash extends CrashState {
-  readonly moment: Moment;
+export interface ChosenCrash extends CrashState {
+  readonly moment: CrashMoment;
 }
 
 /** @param pause lets other test cases run, because they would take a long computation for a stall of the lab */
 export async function crashesOf(
   { record, points, moments }: Pick<RecordedRun, 'record' | 'points' | 'moments'>,
   pause: () => Promise<void>,
-): Promise<(Crash & Classified)[]> {
+): Promise<(ChosenCrash & Classified)[]> {
   if (points === undefined) return [];
   const model = new CrashModel(record);
   const periods = periodsOf(moments);
-  const crashes: (Crash & { readonly key: string })[] = [];
+  const crashes: (ChosenCrash & { readonly key: string })[] = [];
   for (const [at, period] of periods.entries()) {
     const to = Math.min(points.to, periods[at + 1]?.[0]?.position ?? Infinity);
     for (let point = points.from; point <= to; point += 1) {
@@ -48,8 +48,8 @@ export function sampleEveryClass<Item>(
 /** Lists one fault of each kind for every call of the scripts' actions, in a run without a fault. */
 export function faultsOf(
   { record: { operations }, actions }: Pick<RecordedRun, 'record' | 'actions'>,
-  kinds: readonly FaultKind[],
-): Fault[] {
+  kinds: readonly CallFaultKind[],
+): ScriptedFault[] {
   const start = actions[0]?.from ?? 0;
   const usual = new Set(operations.filter(({ index }) => index < start).map(shapeOf));
   const faults = [...actions.entries()]
@@ -74,6 +74,6 @@ export function faultsOf(
   }));
 }
 
-function isAffected(operation: Operation, kind: FaultKind): boolean {
+function isAffected(operation: FileOperation, kind: CallFaultKind): boolean {
   return operation.kind === callFaults[kind].call && (operation.kind !== 'write' || operation.isCall);
 }

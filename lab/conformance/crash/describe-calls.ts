@@ -1,6 +1,6 @@
 /** Describes the file operations that led to a crash state, and says which of them were lost. */
-import type { Change, Flush, Injection, Operation } from '../../disks/record/operation.ts';
-import type { Crash } from './choose-crashes.ts';
+import type { Change, Flush, Injection, FileOperation } from '../../disks/record/operation.ts';
+import type { ChosenCrash } from './choose-crashes.ts';
 import type { RecordedRun } from './record-run.ts';
 
 interface Line {
@@ -23,7 +23,7 @@ const [lastLinesShown, contextLines, causesShown] = [5, 1, 2];
 
 export function describeCalls(
   { record, moments }: Pick<RecordedRun, 'record' | 'moments'>,
-  crash: Omit<Crash, 'directory'>,
+  crash: Omit<ChosenCrash, 'directory'>,
 ): DescribedCalls {
   const done = mergeWrites(
     record.operations.filter(({ index }) => index < crash.point),
@@ -46,11 +46,14 @@ export function describeCalls(
 
 /** An operation, or consecutive writes to one file that are all lost or all kept. */
 interface Run {
-  readonly last: Operation;
+  readonly last: FileOperation;
   readonly bytes: number;
 }
 
-function mergeWrites(operations: readonly Operation[], { lost, torn }: Omit<Crash, 'directory'>): Run[] {
+function mergeWrites(
+  operations: readonly FileOperation[],
+  { lost, torn }: Omit<ChosenCrash, 'directory'>,
+): Run[] {
   const runs: Run[] = [];
   for (const last of operations) {
     const previous = runs.at(-1);
@@ -66,7 +69,11 @@ function mergeWrites(operations: readonly Operation[], { lost, torn }: Omit<Cras
   return runs;
 }
 
-function describeRun(run: Run, { lost, torn }: Omit<Crash, 'directory'>, all: readonly Operation[]): Line {
+function describeRun(
+  run: Run,
+  { lost, torn }: Omit<ChosenCrash, 'directory'>,
+  all: readonly FileOperation[],
+): Line {
   const { last } = run;
   const text = describeOperation(run);
   const change = lost.find((candidate) => candidate === last);
@@ -81,7 +88,7 @@ function describeRun(run: Run, { lost, torn }: Omit<Crash, 'directory'>, all: re
 }
 
 /** Whether this writes to a file that has been replaced or removed, and that may be back after the power cut. */
-function isRevived({ kind, path }: Operation, lost: readonly Change[]): boolean {
+function isRevived({ kind, path }: FileOperation, lost: readonly Change[]): boolean {
   return (
     kind === 'write' &&
     path.endsWith(' (deleted)') &&
@@ -89,7 +96,7 @@ function isRevived({ kind, path }: Operation, lost: readonly Change[]): boolean 
   );
 }
 
-function whyLost({ kind, file, index }: Change, all: readonly Operation[]): string {
+function whyLost({ kind, file, index }: Change, all: readonly FileOperation[]): string {
   if (kind !== 'write' && kind !== 'truncate' && kind !== 'attributes')
     return 'the directory was not flushed';
   const next = all.find((other) => other.index > index && other.file === file && other.kind !== 'write');

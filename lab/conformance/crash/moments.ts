@@ -2,14 +2,14 @@
 import type { IndexedMessage } from '../../check/invariants/messages/message-index.ts';
 import { isBindingVoteRequest, matchIndexIn } from '../../check/invariants/messages/rpc-facts.ts';
 import { isUpToDate, type Position } from '../../check/invariants/term-log.ts';
-import type { Recording } from '../../disks/recording.ts';
+import type { DiskRecording } from '../../disks/recording.ts';
 import { carriesEntries } from '../harness/calls.ts';
 import type { FakeLog } from '../harness/fake-log.ts';
 import type { Harness } from '../harness/harness.ts';
 import { realNode } from '../harness/settings.ts';
 
 /** What the lab knew just after one message. */
-export interface Moment {
+export interface CrashMoment {
   /** The position in the record. The node had sent the message by then, and could not have received it earlier. */
   readonly position: number;
   readonly atMs: number;
@@ -30,8 +30,11 @@ interface Grant {
 }
 
 /** Returns a list that grows by one moment with each message. */
-export function watchMoments({ judge, peers, time }: Harness, recording: Recording): readonly Moment[] {
-  const moments: Moment[] = [];
+export function watchMoments(
+  { judge, peers, time }: Harness,
+  recording: DiskRecording,
+): readonly CrashMoment[] {
+  const moments: CrashMoment[] = [];
   // The judge forgets all entries when a leader may replace any of them, so the earlier ones are kept here.
   const acknowledged = new Set<Position>();
   const note = (message?: IndexedMessage): void => {
@@ -72,9 +75,9 @@ function grantIn({ exchange: { from, to, request }, response }: IndexedMessage):
  * Splits the moments wherever a new leader allows the node to discard acknowledged entries. Within one period,
  * the node must keep more and more.
  */
-export function periodsOf(moments: readonly Moment[]): (readonly Moment[])[] {
+export function periodsOf(moments: readonly CrashMoment[]): (readonly CrashMoment[])[] {
   const nothing = { index: 0, term: 0 };
-  const periods: Moment[][] = [[]];
+  const periods: CrashMoment[][] = [[]];
   let before = nothing;
   for (const moment of moments) {
     const { acknowledged = nothing } = moment;

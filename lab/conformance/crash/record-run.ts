@@ -1,14 +1,14 @@
 /** Runs the scripts of a crash-point test case, with at most one fault, and records the node's file operations. */
 import type { IndexedMessage } from '../../check/invariants/messages/message-index.ts';
-import type { CallFault, FileRecord, Recording } from '../../disks/recording.ts';
+import type { CallFault, FileRecord, DiskRecording } from '../../disks/recording.ts';
 import type { Commands } from '../harness/commands.ts';
-import type { CrashScript, FaultKind } from '../harness/crash-plan.ts';
+import type { CrashScript, CallFaultKind } from '../harness/crash-plan.ts';
 import { allLost } from '../harness/delivery.ts';
 import type { Harness } from '../harness/harness.ts';
 import { ignoreTestEnd, Inconclusive, isNoResponse, Skipped } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
-import { watchMoments, type Moment } from './moments.ts';
+import { watchMoments, type CrashMoment } from './moments.ts';
 import { recordingOf } from './recording-of.ts';
 
 /** The positions in the record from `from` to `to`. */
@@ -23,15 +23,15 @@ export interface RecordedRun {
   readonly points: Span | undefined;
   /** The operations of each script's action. */
   readonly actions: readonly Span[];
-  readonly moments: readonly Moment[];
+  readonly moments: readonly CrashMoment[];
   readonly messages: readonly IndexedMessage[];
   readonly transcript: readonly TranscriptEntry[];
   /** The harness's commands at the end, which include the entries that the node appended at startup. */
   readonly commands: Commands;
 }
 
-export interface Fault {
-  readonly kind: FaultKind;
+export interface ScriptedFault {
+  readonly kind: CallFaultKind;
   /** The index of the script whose action the fault affects. The other scripts do not run. */
   readonly script: number;
   /** Which of the action's writes or flushes it affects, from 1. */
@@ -44,7 +44,7 @@ export const callFaults = {
   'short-write': { call: 'write', effect: 'shorten' },
   'partial-write': { call: 'write', effect: 'shorten-then-fail' },
   'failed-flush': { call: 'flush', effect: 'fail' },
-} as const satisfies Record<FaultKind, Omit<CallFault, 'nth'>>;
+} as const satisfies Record<CallFaultKind, Omit<CallFault, 'nth'>>;
 
 /** Each flush takes this long, so that a response that does not wait for the flush reaches the lab first. */
 const flushMs = 15;
@@ -59,7 +59,7 @@ const afterFaultMs = 2_500;
 export async function recordRun(
   harness: Harness,
   scripts: readonly CrashScript[],
-  fault?: Fault,
+  fault?: ScriptedFault,
 ): Promise<RecordedRun> {
   const recording = recordingOf(harness.cluster);
   using _kept = recording.keepOperations();
@@ -108,9 +108,9 @@ export async function recordRun(
 
 async function runWithFault(
   harness: Harness,
-  recording: Recording,
+  recording: DiskRecording,
   { action, followUp }: Awaited<ReturnType<CrashScript>>,
-  { kind, nth }: Fault,
+  { kind, nth }: ScriptedFault,
 ): Promise<void> {
   const { time, cluster } = harness;
   using injected = recording.inject({ ...callFaults[kind], nth });
@@ -136,7 +136,7 @@ function ignoreUnfinished(error: unknown): void {
 }
 
 /** Returns the position at which the node has stopped writing. */
-async function untilQuiet({ time }: Harness, recording: Recording): Promise<number> {
+async function untilQuiet({ time }: Harness, recording: DiskRecording): Promise<number> {
   for (let waits = 0; waits < quietWaitsMax; waits += 1) {
     const before = recording.position();
     await time.wait(quietMs);

@@ -1,10 +1,10 @@
 import type { Cluster } from '../../cluster/cluster.ts';
-import type { Recording } from '../../disks/recording.ts';
+import type { DiskRecording } from '../../disks/recording.ts';
 import { Skipped } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
 
 /** @throws Skipped if the cluster does not record the node's file operations */
-export function recordingOf(cluster: Cluster): Recording {
+export function recordingOf(cluster: Cluster): DiskRecording {
   const recording = cluster.recording?.(realNode);
   if (recording !== undefined) return recording;
   const skip = cluster.recordingSkipped ?? cluster.diskFaultsSkipped;

@@ -11,7 +11,7 @@ import { completes, errorFor, ignoreNoResponse, Inconclusive } from './outcome.t
 import { realNode } from './settings.ts';
 import type { FakeLeader } from './fake-leader.ts';
 import type { FakeLog } from './fake-log.ts';
-import type { CallMatcher } from './peers.ts';
+import type { CallPredicate } from './peers.ts';
 import type { Harness } from './harness.ts';
 import { isGrant } from './witness.ts';
 import { proving } from './proven-rule.ts';
@@ -326,7 +326,7 @@ export async function waitOutLeader(harness: Harness): Promise<void> {
 export async function waitForTimeoutNow(harness: Harness, successor: NodeId): Promise<void> {
   const since = harness.peers.received.length;
   void harness.client.requestTransfer(successor);
-  const isTimeoutNow: CallMatcher = (call, to) => to === successor && call.type === 'TimeoutNow';
+  const isTimeoutNow: CallPredicate = (call, to) => to === successor && call.type === 'TimeoutNow';
   // A leader abandons a transfer after an election timeout (thesis §3.10), so a longer wait would be wasted.
   const withinMs = transferRequestMs + harness.settings.electionMs[1];
   await harness.peers.waitForRpc(`n1 sends TimeoutNow to ${successor}`, isTimeoutNow, { since, withinMs });

@@ -3,7 +3,7 @@
  */
 import type { RegisterRequest } from '@raft-lab/workloads';
 import { statusSchema, type NodeId, type Status } from '../../formats/history/history.ts';
-import type { Outcome } from '../../run/client/outcome.ts';
+import type { ClientOutcome } from '../../run/client/outcome.ts';
 import { registerClient, type RegisterClient } from '../../run/client/register-client.ts';
 import type { EndpointResponse } from '../../adapters/endpoint.ts';
 import { afterStatus } from './known-state.ts';
@@ -13,7 +13,7 @@ import { realNode } from './settings.ts';
 
 const limitMs = 2_000;
 const bodyShown = 200;
-const unknownOutcome: Outcome = { type: 'info', error: 'maybe' };
+const unknownOutcome: ClientOutcome = { type: 'info', error: 'maybe' };
 
 interface OperatorRequest {
   readonly body?: unknown;
@@ -41,18 +41,18 @@ export class HarnessClient {
   }
 
   /** @param id the `Idempotency-Key`, which identifies the client and its request */
-  write(key: string, value: string, id?: string): Promise<Outcome> {
+  write(key: string, value: string, id?: string): Promise<ClientOutcome> {
     return this.#perform(`PUT ${key} = ${value.slice(0, bodyShown)}`, { f: 'write', key, value }, id);
   }
 
   /** Compare-and-set: writes `to` if the register holds `from`. */
-  swap(key: string, from: string | null, to: string, id?: string): Promise<Outcome> {
+  swap(key: string, from: string | null, to: string, id?: string): Promise<ClientOutcome> {
     this.hasSwapped = true;
     if (from !== null) this.#harness.judge.responses.comparedValues.add(from);
     return this.#perform(`CAS ${key} from ${from} to ${to}`, { f: 'cas', key, from, to }, id);
   }
 
-  read(key: string): Promise<Outcome> {
+  read(key: string): Promise<ClientOutcome> {
     return this.#perform(`GET ${key}`, { f: 'read', key });
   }
 
@@ -119,7 +119,7 @@ export class HarnessClient {
    * Sends a register request and waits at most `limitMs` for its outcome. If the response to a write arrives
    * later, it is still recorded and checked against the node's RPCs.
    */
-  async #perform(description: string, request: RegisterRequest, id?: string): Promise<Outcome> {
+  async #perform(description: string, request: RegisterRequest, id?: string): Promise<ClientOutcome> {
     const { time, judge, evidence, replayed } = this.#harness;
     judge.record(
       'client',
@@ -129,7 +129,7 @@ export class HarnessClient {
     );
     const approach = { first: realNode, next: () => undefined, idempotencyKey: id };
     const countResponse = evidence.clientCalls();
-    const recordOutcome = (outcome: Outcome): Outcome => {
+    const recordOutcome = (outcome: ClientOutcome): ClientOutcome => {
       if (isResponse(outcome)) countResponse(outcome.type === 'ok');
       judge.record(realNode, 'client', 'answer', describeOutcome(outcome), outcome);
       return outcome;
@@ -168,23 +168,23 @@ function statusIn({ body }: EndpointResponse): Status | undefined {
   }
 }
 
-export const isServed = ({ type }: Outcome): boolean => type === 'ok';
+export const isServed = ({ type }: ClientOutcome): boolean => type === 'ok';
 
 /** Returns false if the request never reached the node. */
-export function wasSent(outcome: Outcome | undefined): boolean {
+export function wasSent(outcome: ClientOutcome | undefined): boolean {
   return outcome?.type !== 'fail' || outcome.error !== 'not-sent';
 }
 
-function isResponse(outcome: Outcome): boolean {
+function isResponse(outcome: ClientOutcome): boolean {
   return outcome.type === 'ok' || (wasSent(outcome) && !['timeout', 'closed'].includes(outcome.error));
 }
 
 /** Returns the value that a read returned, or undefined if it did not succeed. */
-export function valueIn(outcome: Outcome | undefined): string | null | undefined {
+export function valueIn(outcome: ClientOutcome | undefined): string | null | undefined {
   return outcome?.type === 'ok' && outcome.answer.f === 'read' ? outcome.answer.value : undefined;
 }
 
-export function describeOutcome(outcome: Outcome): string {
+export function describeOutcome(outcome: ClientOutcome): string {
   if (outcome.type !== 'ok') return outcome.error;
   const value = valueIn(outcome);
   return value === undefined ? '200' : `200, ${JSON.stringify(value)}`;

@@ -12,7 +12,7 @@ interface CrashStep {
 }
 
 /** A fault that affects a single call of the node. */
-export type FaultKind =
+export type CallFaultKind =
   | 'kill-before-flush'
   | 'failed-write'
   | 'short-write'
@@ -23,7 +23,7 @@ export interface CrashPlan {
   /** They run in this order on one node. Without scripts, the test case interrupts the node's first start. */
   readonly scripts: readonly CrashScript[];
   /** If set, a script also runs alone for each call that such a fault can affect. The power fails after the fault. */
-  readonly faults?: readonly FaultKind[];
+  readonly faults?: readonly CallFaultKind[];
 }
 
 /** Identifies a crash of a test case by its ranks, from 0, in the order in which the lab tries them. */

@@ -9,7 +9,7 @@ import { NodeStartError, type Cluster, type InputKind, type NodeExit } from '../
 import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
 import type { Feature } from '../../formats/plan/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Outcome } from '../../run/client/outcome.ts';
+import type { ClientOutcome } from '../../run/client/outcome.ts';
 import { describeCrash } from '../describe-crash.ts';
 import { attemptLog } from './attempt-log.ts';
 import { isAppend, isCampaign, isPreVote, logEndIn, showsLeader } from './calls.ts';
@@ -290,7 +290,7 @@ export class Harness implements AsyncDisposable {
   }
 
   /** Reconnects all peers, then repeats the request until it succeeds or the liveness timeout expires. */
-  retryUntilServed(request: () => Promise<Outcome>): Promise<Outcome> {
+  retryUntilServed(request: () => Promise<ClientOutcome>): Promise<ClientOutcome> {
     this.peers.deliveryFilter = allDelivered;
     return this.time.retryUntil(request, isServed);
   }

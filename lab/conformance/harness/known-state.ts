@@ -5,13 +5,13 @@
 import type { NodeId, Status } from '../../formats/history/history.ts';
 import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
 import type { Fields } from '../../formats/recording/recording.ts';
-import type { NodeRole, NodeState } from '../../explain/diagram/moment.ts';
+import type { NodeRole, NodeLifecycle } from '../../explain/diagram/moment.ts';
 import { isPreVote, logEndIn } from './calls.ts';
 
 /** A field that is undefined is unknown. */
 export interface KnownState {
   readonly id: NodeId;
-  readonly state: NodeState;
+  readonly state: NodeLifecycle;
   readonly role?: NodeRole | undefined;
   readonly term?: number | undefined;
   readonly vote?: NodeId | null | undefined;
@@ -22,7 +22,7 @@ export interface KnownState {
   readonly log?: readonly Fields[] | undefined;
 }
 
-export const unknownState = (id: NodeId, state: NodeState): KnownState => ({ id, state });
+export const unknownState = (id: NodeId, state: NodeLifecycle): KnownState => ({ id, state });
 
 export function afterRequest(before: KnownState, call: Call): KnownState {
   const node = isPreVote(call) ? { ...before, state: 'up' as const } : inTerm(before, call.term);

@@ -6,7 +6,7 @@
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import type { NodeId, Status } from '../../formats/history/history.ts';
 import { hasSameVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
-import type { Outcome } from '../../run/client/outcome.ts';
+import type { ClientOutcome } from '../../run/client/outcome.ts';
 import { lateRepair } from '../../check/rules/impacts.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { isUpToDate, type Position } from '../../check/invariants/term-log.ts';
@@ -31,7 +31,7 @@ import {
 } from './outcome.ts';
 import type { FakeLeader } from './fake-leader.ts';
 import { describeOutcome, isServed, valueIn } from './client.ts';
-import type { CallMatcher } from './peers.ts';
+import type { CallPredicate } from './peers.ts';
 import { heartbeatMs } from './settings.ts';
 import type { Harness } from './harness.ts';
 import { isDefinite, isGrant } from './witness.ts';
@@ -70,7 +70,7 @@ export function notAccept(response: RpcResponse | undefined, index: number, why:
 }
 
 /** Asserts that a client write was not acknowledged. The response does not show whether the node committed it. */
-export function notAcknowledge(outcome: Outcome | undefined, why: string, rule?: RaftRuleName): void {
+export function notAcknowledge(outcome: ClientOutcome | undefined, why: string, rule?: RaftRuleName): void {
   if (outcome?.type === 'ok')
     throw proving(
       'answered-when-committed',
@@ -82,7 +82,7 @@ export function notAcknowledge(outcome: Outcome | undefined, why: string, rule?:
  * Asserts that a client write was not acknowledged. Skips the test case if the node rejected the write
  * outright, because the test case needs a pending write.
  */
-export function leavePending(outcome: Outcome | undefined, why: string): void {
+export function leavePending(outcome: ClientOutcome | undefined, why: string): void {
   notAcknowledge(outcome, why);
   if (outcome?.type === 'fail') throw noEvidence(`n1 rejected the write (${outcome.error})`);
 }
@@ -225,7 +225,7 @@ export async function succeed(
 export function sendRpc(
   harness: Harness,
   expected: string,
-  matches: CallMatcher,
+  matches: CallPredicate,
   since = harness.peers.received.length,
 ): Promise<void> {
   const seen = `n1 sent none for ${harness.time.livenessTimeoutMs} ms`;

@@ -20,9 +20,9 @@ import type { HarnessJudge } from './judge.ts';
 import type { ReplayedWrites } from './replayed-writes.ts';
 import { RetainedCalls, tooMuchTraffic } from './retained-calls.ts';
 import { realNode, type HarnessSettings } from './settings.ts';
-import type { HarnessTime, WaitOptions } from './time.ts';
+import type { HarnessTime, HarnessWaitOptions } from './time.ts';
 
-export type CallMatcher = (call: Call, to: NodeId) => boolean;
+export type CallPredicate = (call: Call, to: NodeId) => boolean;
 
 /** The parts of a `Harness` that its components need. */
 export interface HarnessContext {
@@ -164,8 +164,8 @@ export class FakePeers {
    */
   waitForRpc(
     precondition: string,
-    matches: CallMatcher,
-    { since = this.received.length, ...options }: WaitOptions & { readonly since?: number } = {},
+    matches: CallPredicate,
+    { since = this.received.length, ...options }: HarnessWaitOptions & { readonly since?: number } = {},
   ): Promise<Call> {
     const poll = (): Call | undefined =>
       this.received.slice(since).find(({ to, call }) => matches(call, to))?.call;

@@ -22,7 +22,7 @@ const attemptsMin = 2;
 
 export type StallCounter = Pick<StallDetector, 'stalledMs'>;
 
-export interface WaitOptions {
+export interface HarnessWaitOptions {
   readonly withinMs?: number;
   /**
    * Called if the wait times out. If a Raft rule requires the awaited event to happen, returns that rule, so
@@ -109,7 +109,7 @@ export class HarnessTime {
   async until<T>(
     precondition: string,
     poll: () => T | false | undefined,
-    { withinMs = this.livenessTimeoutMs, requiredBy }: WaitOptions = {},
+    { withinMs = this.livenessTimeoutMs, requiredBy }: HarnessWaitOptions = {},
   ): Promise<T> {
     const endMs = this.nowMs + withinMs;
     const isIdle = (): boolean => {

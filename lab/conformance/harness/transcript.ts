@@ -1,5 +1,5 @@
 /** The record of all messages and events in a test case, which is shown as the evidence for a failure. */
-import type { Topic } from '../../explain/diagram/moment.ts';
+import type { MessageCategory } from '../../explain/diagram/moment.ts';
 import type { RpcResponse, Call, LogEntry } from '../../formats/history/rpc.ts';
 import { isHeartbeat, isPreVote } from './calls.ts';
 import { describeCommand, noCommands, type Commands } from './commands.ts';
@@ -16,7 +16,7 @@ export interface TranscriptEntry {
   readonly says: string;
   /** `call` is an RPC, `request` comes from a client, and `'answer'` is the response to either. */
   readonly kind: 'call' | 'answer' | 'request' | 'event';
-  readonly topic: Topic;
+  readonly topic: MessageCategory;
   /** True for a pre-vote request or its response. */
   readonly isPreVote?: true;
   /** True if the harness dropped the message. */
@@ -310,7 +310,7 @@ function describeEntries(entries: readonly LogEntry[], commands: Commands): stri
   return `[${shown.join(', ')}] of term ${terms.join(', ')}`;
 }
 
-function topicOf(call: Call, response?: RpcResponse): Topic {
+function topicOf(call: Call, response?: RpcResponse): MessageCategory {
   if (isHeartbeat(call)) return 'heartbeat';
   if (response?.voteGranted === false || response?.success === false) return 'refusal';
   if (response !== undefined && response.voteGranted === undefined) return 'answer';

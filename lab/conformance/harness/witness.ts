@@ -4,7 +4,7 @@
  * reject or ignore any single request. The types in this file therefore have no way to express one.
  */
 import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
-import type { Outcome } from '../../run/client/outcome.ts';
+import type { ClientOutcome } from '../../run/client/outcome.ts';
 import type { VoterConfig } from '../../check/invariants/quorums.ts';
 
 /** A response in which the node grants a vote, accepts entries, or returns a read index. */
@@ -16,9 +16,9 @@ export function isGrant(response: RpcResponse | undefined): response is Grant {
 }
 
 /** A response that promises a client that its request took effect (`ok`), or that it never will (`fail`). */
-type DefiniteOutcome = Outcome & { readonly type: 'ok' | 'fail' };
+type DefiniteOutcome = ClientOutcome & { readonly type: 'ok' | 'fail' };
 
-export function isDefinite(outcome: Outcome | undefined): outcome is DefiniteOutcome {
+export function isDefinite(outcome: ClientOutcome | undefined): outcome is DefiniteOutcome {
   return outcome !== undefined && outcome.type !== 'info';
 }
 

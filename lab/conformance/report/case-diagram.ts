@@ -3,15 +3,15 @@ import { unknownTerm, type TimeWindow } from '../../explain/diagram/moment.ts';
 import { labelledMessages } from '../../results/report/labelled-messages.ts';
 import { nothing, type Markup } from '../../support/escape.ts';
 import { realNode } from '../harness/settings.ts';
-import { describeLine, type Line } from './transcript-lines.ts';
+import { describeLine, type MergedLine } from './transcript-lines.ts';
 
-type NumberedLine = Line & { readonly number: number | undefined };
+type NumberedLine = MergedLine & { readonly number: number | undefined };
 
 const slots = 6;
 const earlierKeysMax = 3;
 
 /** Shows the last of the first `count` lines, after the earlier key messages and as many recent lines as fit. */
-export function caseDiagram(all: readonly Line[], count = all.length): Markup {
+export function caseDiagram(all: readonly MergedLine[], count = all.length): Markup {
   if (count === 0) return nothing;
   let messages = 0;
   const past = all

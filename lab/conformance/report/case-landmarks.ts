@@ -8,10 +8,10 @@ import { untranslated } from '../../explain/story/text.ts';
 import { realNode } from '../harness/settings.ts';
 import { describeResponse, isSetup, transcriptEntryOf, type TranscriptEntry } from '../harness/transcript.ts';
 import { caseDiagram } from './case-diagram.ts';
-import { describeLine, mergedLines, type Line } from './transcript-lines.ts';
+import { describeLine, mergedLines, type MergedLine } from './transcript-lines.ts';
 
 /** How a test case that did not pass ends. */
-export interface Ending {
+export interface CaseEnding {
   readonly mark: StepMark;
   /** Whether the last key message of the node shows the failure. If none does, the ending is a landmark of its own. */
   readonly isMessage: boolean;
@@ -30,7 +30,7 @@ const delayNsMax = 5e6;
 
 export function caseLandmarks(
   transcript: readonly TranscriptEntry[],
-  ending?: Ending,
+  ending?: CaseEnding,
   recording?: Recording,
 ): Landmark[] {
   const lines = mergedLines(transcript, recording === undefined ? broadcastMs : undefined);
@@ -75,7 +75,7 @@ export function caseLandmarks(
 }
 
 /** Finds the nearest event in which the node received or sent a line's message. */
-function eventOf(line: Line, { events }: Recording): number | undefined {
+function eventOf(line: MergedLine, { events }: Recording): number | undefined {
   const lineNs = Math.round(line.atMs * nsPerMs);
   if (line.kind === 'event' || lineNs < (events[0]?.atNs ?? 0) - nsPerMs) return undefined;
   const found = line.from.has(realNode)
@@ -86,7 +86,7 @@ function eventOf(line: Line, { events }: Recording): number | undefined {
   return Math.abs((events[found]?.atNs ?? Infinity) - lineNs) < delayNsMax ? found : undefined;
 }
 
-function describes({ kind, from, to, says }: Line, each: Input | Output): boolean {
+function describes({ kind, from, to, says }: MergedLine, each: Input | Output): boolean {
   const [other] = from.has(realNode) ? to : from;
   if (each.kind === 'reply') return other === 'client' && says.startsWith(String(each.status));
   if (each.kind === 'client')

@@ -7,8 +7,8 @@ import {
   folded,
   headlineOf,
   renderViewer,
-  type Side,
-  type View,
+  type ViewerNote,
+  type ViewerContent,
   type ViewerLink,
 } from '../../results/report/viewer.ts';
 import { untranslated, type Text } from '../../explain/story/text.ts';
@@ -17,7 +17,7 @@ import type { CheckName } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
 import { isDeviation, type CrashReport, type TestResult } from '../runner/test-result.ts';
 import { exceptionUnlessQuoted } from './case-exception.ts';
-import { caseLandmarks, type Ending } from './case-landmarks.ts';
+import { caseLandmarks, type CaseEnding } from './case-landmarks.ts';
 import { failureHeadline, ruleRows, stuckHeadline } from './describe-failure.ts';
 import { renderTranscript } from './transcript-lines.ts';
 
@@ -83,7 +83,7 @@ function describeOutcome(result: TestResult<CheckName>): string {
   }
 }
 
-function caseView(result: TestResult<CheckName>): View {
+function caseView(result: TestResult<CheckName>): ViewerContent {
   const recording = 'recording' in result ? result.recording : undefined;
   return {
     landmarks: caseLandmarks(result.transcript, endingOf(result), recording),
@@ -101,7 +101,7 @@ function locationOf(result: TestResult<CheckName>): SourceLocation | undefined {
   return location?.excerpt.length === 0 ? undefined : location;
 }
 
-function endingOf(result: TestResult<CheckName>): Ending | undefined {
+function endingOf(result: TestResult<CheckName>): CaseEnding | undefined {
   const atMs = result.ms;
   if (result.outcome === 'inconclusive') {
     const sentence = `The test case stops waiting for "${result.precondition}".`;
@@ -115,7 +115,7 @@ function endingOf(result: TestResult<CheckName>): Ending | undefined {
   return { mark, isMessage: isTimeout !== true, atMs, sentence };
 }
 
-function sidesOf(result: TestResult<CheckName>): Side[] {
+function sidesOf(result: TestResult<CheckName>): ViewerNote[] {
   return ruleRows(result).map(([label, text]) => ({
     style: 'pass',
     heading: label === 'rule' ? texts.rule : texts.test,

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { expectGolden } from '../../support/testing/golden.ts';
-import { stepSchema, type Step } from '../steps/steps.ts';
+import { stepSchema, type ReproducerStep } from '../steps/steps.ts';
 import { renderSteps } from './render-reproducer.ts';
 
-const steps: readonly Step[] = [
+const steps: readonly ReproducerStep[] = [
   { do: 'behind' },
   { do: 'append', writes: 1, peers: 'none' },
   { do: 'ask', peer: 'n3' },

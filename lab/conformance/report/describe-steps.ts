@@ -2,7 +2,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import { listed } from '../../check/format.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
-import type { Step, StepOf } from '../steps/steps.ts';
+import type { ReproducerStep, StepOf } from '../steps/steps.ts';
 
 /** The state of the cluster after the steps so far. It is needed to describe the next step. */
 interface Situation {
@@ -12,7 +12,7 @@ interface Situation {
   candidate: NodeId | undefined;
 }
 
-export function describeSteps(steps: readonly Step[]): readonly string[] {
+export function describeSteps(steps: readonly ReproducerStep[]): readonly string[] {
   const situation: Situation = { leader: undefined, connected: undefined, candidate: undefined };
   return steps.map((step) => {
     // If there is no leader, an `append` step first makes n2 the leader.
@@ -24,7 +24,7 @@ export function describeSteps(steps: readonly Step[]): readonly string[] {
   });
 }
 
-function update(situation: Situation, step: Step): void {
+function update(situation: Situation, step: ReproducerStep): void {
   if (step.do === 'lead') situation.leader = step.peer;
   if (step.do === 'connect') situation.connected = [...step.to, ...(step.hears ?? [])];
   if (step.do === 'ask') situation.candidate = step.peer;
@@ -32,7 +32,10 @@ function update(situation: Situation, step: Step): void {
     situation.leader = undefined;
 }
 
-function describeStep(step: Step, { leader = 'the leader', connected, candidate }: Situation): string {
+function describeStep(
+  step: ReproducerStep,
+  { leader = 'the leader', connected, candidate }: Situation,
+): string {
   switch (step.do) {
     case 'behind':
       return 'The peers have compacted their logs into a snapshot, and n1 starts empty.';

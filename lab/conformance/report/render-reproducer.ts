@@ -4,7 +4,7 @@ import { describeExamined } from '../../support/check-outcome.ts';
 import { replayCommand } from '../../support/lab-command.ts';
 import { describeInconclusive, type CheckName } from '../harness/outcome.ts';
 import { isDeviation, type TestResult } from '../runner/test-result.ts';
-import type { Scenario } from '../steps/steps.ts';
+import type { ReproducerScript } from '../steps/steps.ts';
 import { withCaseOutput } from './case-output.ts';
 import { failureHeadline, ruleRows } from './describe-failure.ts';
 import { describeSteps } from './describe-steps.ts';
@@ -13,7 +13,7 @@ import { renderSkip } from './render-results.ts';
 
 const msPerSecond = 1_000;
 
-export function renderSteps({ steps }: Pick<Scenario, 'steps'>): string {
+export function renderSteps({ steps }: Pick<ReproducerScript, 'steps'>): string {
   return describeSteps(steps)
     .map((line, at) => `${String(at + 1).padStart(3)}. ${line}`)
     .join('\n');
@@ -25,7 +25,7 @@ export function renderSteps({ steps }: Pick<Scenario, 'steps'>): string {
  * @param outputPath the file to which `saveOutput` wrote the node's output
  */
 export function replayFailure(
-  { steps }: Pick<Scenario, 'steps'>,
+  { steps }: Pick<ReproducerScript, 'steps'>,
   result: TestResult<CheckName>,
   file?: string,
   outputPath?: string,

@@ -9,7 +9,7 @@ const timeWidth = 9;
 const msPerSecond = 1_000;
 
 /** One message or event, or the same message to or from several nodes. */
-export interface Line extends Omit<TranscriptEntry, 'from' | 'to' | 'nodes'> {
+export interface MergedLine extends Omit<TranscriptEntry, 'from' | 'to' | 'nodes'> {
   readonly from: ReadonlySet<string>;
   readonly to: ReadonlySet<string>;
   /** The position of the line's last entry in the transcript. */
@@ -19,8 +19,8 @@ export interface Line extends Omit<TranscriptEntry, 'from' | 'to' | 'nodes'> {
 const mergeWindowMs = 2;
 
 /** Merges identical messages to or from several nodes, if they are less than `windowMs` apart. */
-export function mergedLines(transcript: readonly TranscriptEntry[], windowMs = mergeWindowMs): Line[] {
-  const lines: Line[] = [];
+export function mergedLines(transcript: readonly TranscriptEntry[], windowMs = mergeWindowMs): MergedLine[] {
+  const lines: MergedLine[] = [];
   for (const [position, entry] of transcript.entries()) {
     const { from, to, kind, says, atMs, isLost, isKey } = entry;
     // Merge only into lines after the receiver's last message, so that a response never appears before its
@@ -38,7 +38,7 @@ export function mergedLines(transcript: readonly TranscriptEntry[], windowMs = m
   return lines;
 }
 
-export function describeLine({ from, to, kind, says, isLost }: Line): string {
+export function describeLine({ from, to, kind, says, isLost }: MergedLine): string {
   if (kind === 'event') return says;
   return `${[...from].join(', ')} → ${[...to].join(', ')}  ${says}${isLost === true ? ' (lost)' : ''}`;
 }

@@ -9,7 +9,7 @@ import { NodeLauncher } from '../runner/node-launcher.ts';
 import { isDeviation, type TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
 import { stepsCase } from '../steps/steps-case.ts';
-import { crashPointOf, isHandwritten, missingFeature, type Scenario } from '../steps/steps.ts';
+import { crashPointOf, isHandwritten, missingFeature, type ReproducerScript } from '../steps/steps.ts';
 import { caseNamed } from './replay-case.ts';
 import { defaultReplays } from './reproducer.ts';
 
@@ -28,7 +28,7 @@ interface ReplayOptions {
  * Returns the test case to run for a reproducer. If the reproducer names a handwritten test case, returns
  * that test case. Any other reproducer lists steps, from which a new test case is built.
  */
-export function testCaseOf(scenario: Scenario): TestCase<CheckName> {
+export function testCaseOf(scenario: ReproducerScript): TestCase<CheckName> {
   const [first] = scenario.steps;
   return first?.do === 'question' ? caseNamed(first.name) : stepsCase(scenario);
 }
@@ -38,7 +38,7 @@ export function testCaseOf(scenario: Scenario): TestCase<CheckName> {
  * errors.
  */
 export async function replayReproducer(
-  scenario: Scenario,
+  scenario: ReproducerScript,
   node: BuiltNode,
   options: ReplayOptions = {},
 ): Promise<TestResult<CheckName>> {
@@ -54,7 +54,7 @@ export async function replayReproducer(
  */
 export async function replayOn(
   target: TestTarget,
-  scenario: Scenario,
+  scenario: ReproducerScript,
   { times = defaultReplays, signal, expected }: ReplayOptions = {},
 ): Promise<TestResult<CheckName>> {
   const testCase = testCaseOf(scenario);

@@ -19,7 +19,7 @@ import type { TestCase } from '../harness/test-case.ts';
 import { absentPeers } from '../steps/absent-peers.ts';
 import { jsonProblem } from './json-problem.ts';
 import { referencedRun } from './run-reference.ts';
-import { stepSchema, type Scenario, type Step } from '../steps/steps.ts';
+import { stepSchema, type ReproducerScript, type ReproducerStep } from '../steps/steps.ts';
 
 const format = 'raft-lab small test';
 const version = 1;
@@ -96,7 +96,7 @@ function requireFormat(path: string, value: unknown): void {
 }
 
 export function createReproducer(
-  fields: Omit<Reproducer, 'format' | 'version' | 'steps'> & Scenario,
+  fields: Omit<Reproducer, 'format' | 'version' | 'steps'> & ReproducerScript,
 ): Reproducer {
   const { mistake, seen, voters, snapshotEntries, node } = fields;
   const steps = withoutVoidSteps(fields);
@@ -106,13 +106,13 @@ export function createReproducer(
 /**
  * Returns the scenario's steps, omitting any step that does nothing because its peer is not in the cluster.
  */
-export function withoutVoidSteps({ voters, steps }: Scenario): Step[] {
+export function withoutVoidSteps({ voters, steps }: ReproducerScript): ReproducerStep[] {
   const voided = absentPeers(voters, steps).flatMap(({ at, voidsStep }) => (voidsStep ? at : []));
   return steps.filter((_, at) => !voided.includes(at));
 }
 
 /** Wraps a handwritten test case in a scenario. The scenario has a single step, which runs the test case. */
-export function scenarioOfCase({ name, cluster }: TestCase, crashPoint?: CrashPoint): Scenario {
+export function scenarioOfCase({ name, cluster }: TestCase, crashPoint?: CrashPoint): ReproducerScript {
   const { snapshotEntries, voters } = { ...defaultHarnessSettings, ...cluster };
   // The file format needs at least `votersMin` voters. Rounding up is harmless, because a handwritten test
   // case sets up its own cluster.

@@ -18,7 +18,7 @@ export type OpenCluster = (
  */
 const sparesMax = 8;
 
-export class ClusterPool implements AsyncDisposable {
+export class CaseClusterPool implements AsyncDisposable {
   readonly #open: OpenCluster;
   readonly #idle: { readonly cluster: Cluster; readonly settings: string }[] = [];
   readonly #uses = new Set<Promise<unknown>>();

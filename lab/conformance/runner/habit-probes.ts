@@ -8,7 +8,7 @@ import { Harness, type HarnessOptions } from '../harness/harness.ts';
 import { Inconclusive, isNoResponse, type CheckName } from '../harness/outcome.ts';
 import type { NodeHabits, NodeProfile } from '../harness/profile.ts';
 import { defaultHarnessSettings } from '../harness/settings.ts';
-import type { ClusterPool } from './cluster-pool.ts';
+import type { CaseClusterPool } from './cluster-pool.ts';
 import { noSnapshotEntries } from './node-profiles.ts';
 import { isDeviation, type TestResult } from './test-result.ts';
 
@@ -17,12 +17,15 @@ type Result = TestResult<CheckName>;
 export class HabitProbes {
   /** The habits that the probes have shown so far. */
   known: NodeHabits = {};
-  readonly #clusters: ClusterPool;
+  readonly #clusters: CaseClusterPool;
   readonly #options: Pick<HarnessOptions, 'stalls' | 'signal' | 'labSyncsWrites'>;
   #timeouts: Promise<NodeHabits['electionMs']> | undefined;
   #commitsBeyond: Promise<boolean | undefined> | undefined;
 
-  constructor(clusters: ClusterPool, options: Pick<HarnessOptions, 'stalls' | 'signal' | 'labSyncsWrites'>) {
+  constructor(
+    clusters: CaseClusterPool,
+    options: Pick<HarnessOptions, 'stalls' | 'signal' | 'labSyncsWrites'>,
+  ) {
     this.#clusters = clusters;
     this.#options = options;
   }

@@ -19,7 +19,7 @@ import { learnProfile, paceMsMin } from '../harness/learn.ts';
 import { isNoResponse, Inconclusive } from '../harness/outcome.ts';
 import type { NodeProfile, ProfileRequest, Supply } from '../harness/profile.ts';
 import { defaultHarnessSettings, type HarnessSettings } from '../harness/settings.ts';
-import type { ClusterPool } from './cluster-pool.ts';
+import type { CaseClusterPool } from './cluster-pool.ts';
 import { NodeNotTestable, NoPeerProtocol } from './node-not-testable.ts';
 
 export interface ProbedProfile extends NodeProfile {
@@ -66,14 +66,14 @@ const keyOf = ({ voters, wantsSnapshot, supply }: ProfileRequest): string =>
   JSON.stringify([voters, wantsSnapshot, supply?.pairs, supply?.requests]);
 
 export class NodeProfiles {
-  readonly #clusters: ClusterPool;
+  readonly #clusters: CaseClusterPool;
   readonly #options: Pick<HarnessOptions, 'stalls' | 'signal'>;
   readonly #isUnfinished: boolean;
   readonly #byRequest = new Map<string, Promise<ProbedProfile>>();
   readonly #byCluster = new WeakMap<Cluster, Promise<NodeProfile | NodeNotTestable>>();
 
   constructor(
-    clusters: ClusterPool,
+    clusters: CaseClusterPool,
     options: Pick<HarnessOptions, 'stalls' | 'signal'>,
     isUnfinished = false,
   ) {

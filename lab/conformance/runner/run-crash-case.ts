@@ -6,9 +6,9 @@ import { nsPerMs } from '../../check/format.ts';
 import { isRaftRule, raftRules } from '../../check/rules/rules.ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { checkRecovery } from '../crash/check-recovery.ts';
-import { crashesOf, faultsOf, sampleEveryClass, type Crash } from '../crash/choose-crashes.ts';
+import { crashesOf, faultsOf, sampleEveryClass, type ChosenCrash } from '../crash/choose-crashes.ts';
 import { describeCalls } from '../crash/describe-calls.ts';
-import { recordRun, type Fault, type RecordedRun } from '../crash/record-run.ts';
+import { recordRun, type ScriptedFault, type RecordedRun } from '../crash/record-run.ts';
 import type { CrashPlan, CrashPoint } from '../harness/crash-plan.ts';
 import type { Harness, HarnessOptions } from '../harness/harness.ts';
 import { notApplicable, type CheckName } from '../harness/outcome.ts';
@@ -80,7 +80,7 @@ export class CrashCaseRun<Rule extends CheckName> {
   }
 
   /** Returns the first result that is neither a pass nor a hint. */
-  async #tryFaults(faults: readonly Fault[]): Promise<TestResult<Rule> | undefined> {
+  async #tryFaults(faults: readonly ScriptedFault[]): Promise<TestResult<Rule> | undefined> {
     this.#counts.diskFaults = faults.length;
     for (const [rank, fault] of this.#choose(
       [...faults.entries()],
@@ -105,7 +105,7 @@ export class CrashCaseRun<Rule extends CheckName> {
     const isWanted = crashPoint !== undefined && crashPoint.fault === fault;
     const { ext4, posix } =
       fault === undefined || isWanted ? defaultCounts : { ext4: defaultCounts.afterFault, posix: 0 };
-    const choose = (isPosixOnly: boolean, count: number): Iterable<Ranked<Crash>> =>
+    const choose = (isPosixOnly: boolean, count: number): Iterable<Ranked<ChosenCrash>> =>
       this.#choose(
         crashes.filter(([, crash]) => crash.isPosixOnly === isPosixOnly),
         count,
@@ -148,7 +148,9 @@ export class CrashCaseRun<Rule extends CheckName> {
       }
   }
 
-  async #record(fault?: Fault): Promise<{ readonly result: TestResult<Rule>; readonly run?: RecordedRun }> {
+  async #record(
+    fault?: ScriptedFault,
+  ): Promise<{ readonly result: TestResult<Rule>; readonly run?: RecordedRun }> {
     const recorded: { run?: RecordedRun } = {};
     const result = await this.#runPart(this.#harness, async (harness) => {
       recorded.run = await recordRun(harness, this.#plan.scripts, fault);
@@ -156,7 +158,7 @@ export class CrashCaseRun<Rule extends CheckName> {
     return { result, ...recorded };
   }
 
-  async #restartAfter(run: RecordedRun, crash: Crash, point: CrashPoint): Promise<TestResult<Rule>> {
+  async #restartAfter(run: RecordedRun, crash: ChosenCrash, point: CrashPoint): Promise<TestResult<Rule>> {
     const isFirstStart = this.#plan.scripts.length === 0;
     const { profile } = this.#harness;
     const options = {
@@ -197,7 +199,7 @@ export class CrashCaseRun<Rule extends CheckName> {
 /** Returns the recorded messages before the power cut, followed by those of the restarted node. */
 function joinTranscripts(
   run: RecordedRun,
-  { moment }: Crash,
+  { moment }: ChosenCrash,
   after: readonly TranscriptEntry[],
 ): TranscriptEntry[] {
   const { atMs } = moment;

@@ -7,7 +7,7 @@ import { unmappedMessage, withoutFeatures, type CheckName } from '../harness/out
 import type { NodeHabits } from '../harness/profile.ts';
 import { defaultHarnessSettings } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { ClusterPool, type OpenCluster } from './cluster-pool.ts';
+import { CaseClusterPool, type OpenCluster } from './cluster-pool.ts';
 import { HabitProbes, needsRerun, withOwnTimeouts } from './habit-probes.ts';
 import { earlySnapshotEntries, NodeProfiles, type ProbedProfile } from './node-profiles.ts';
 import { hasTimedOut, type RepeatOptions } from './run-case.ts';
@@ -20,7 +20,7 @@ export interface TestTarget extends Pick<HarnessOptions, 'labSyncsWrites' | 'sta
   readonly open: OpenCluster;
 }
 
-export interface RunOptions extends RepeatOptions, CrashOptions {
+export interface TestRunOptions extends RepeatOptions, CrashOptions {
   /** Aborts the test case. Its result is then inconclusive. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -33,13 +33,13 @@ export class TestRunner implements AsyncDisposable {
   /** See `RepeatOptions`. */
   readonly isUnfinished: boolean;
   readonly #target: TestTarget;
-  readonly #clusters: ClusterPool;
+  readonly #clusters: CaseClusterPool;
   readonly #habits: HabitProbes;
 
   constructor(target: TestTarget, { isUnfinished = false } = {}) {
     this.isUnfinished = isUnfinished;
     this.#target = target;
-    this.#clusters = new ClusterPool((settings) => target.open(settings));
+    this.#clusters = new CaseClusterPool((settings) => target.open(settings));
     const options = { stalls: target.stalls, signal: this.#clusters.signal };
     this.profiles = new NodeProfiles(this.#clusters, options, isUnfinished);
     this.#habits = new HabitProbes(this.#clusters, { ...options, labSyncsWrites: target.labSyncsWrites });
@@ -51,7 +51,7 @@ export class TestRunner implements AsyncDisposable {
    */
   async run<Rule extends CheckName>(
     testCase: TestCase<Rule>,
-    { signal: own, ...repeat }: RunOptions = {},
+    { signal: own, ...repeat }: TestRunOptions = {},
   ): Promise<TestResult<Rule>> {
     const signal = AbortSignal.any([this.#clusters.signal, own ?? this.#clusters.signal]);
     const profile = await unlessAborted(() => this.profileFor(testCase), signal);

@@ -4,12 +4,12 @@ import type { CheckName } from '../harness/outcome.ts';
 import { harnessNodes } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { scenarioOfCase, votersMin } from '../reproducer/reproducer.ts';
-import { missingFeature, type Scenario, type Step } from '../steps/steps.ts';
+import { missingFeature, type ReproducerScript, type ReproducerStep } from '../steps/steps.ts';
 import type { FailedRun } from './failed-run.ts';
 import { areRelated } from './same-violation.ts';
 import { stepsOfRun } from './steps-of-run.ts';
 
-export interface Candidate extends Scenario {
+export interface ReproducerCandidate extends ReproducerScript {
   /**
    * The number of steps in the whole failed run, as one node saw it. This scenario is an excerpt of those
    * steps. Undefined for a handwritten test case.
@@ -29,7 +29,7 @@ const earlyCasesMax = 50;
  * groups yield no reproducer. Handwritten test cases come first, because each takes about a second and needs
  * no shrinking.
  */
-export function candidatesOf(run: FailedRun): readonly (readonly Candidate[])[] {
+export function candidatesOf(run: FailedRun): readonly (readonly ReproducerCandidate[])[] {
   // Crash-point test cases are too slow for a search that replays each candidate many times.
   const cases = casesWithoutCrashPoints.filter(
     ({ isAdvice, needs = [] }) => isAdvice !== true && needs.every((need) => run.facts.features.has(need)),
@@ -60,12 +60,12 @@ export function candidatesOf(run: FailedRun): readonly (readonly Candidate[])[] 
  * learners, snapshots or another optional feature would suggest that the bug lies there, so it is tried only if
  * the bug does not show without them.
  */
-function simplestFirst(cases: readonly TestCase[]): Scenario[][] {
+function simplestFirst(cases: readonly TestCase[]): ReproducerScript[][] {
   const isPlain = ({ needs = [] }: TestCase): boolean => needs.length === 0;
   return [cases.filter(isPlain), cases.filter((testCase) => !isPlain(testCase))].map(scenariosOf);
 }
 
-const scenariosOf = (cases: readonly TestCase[]): Scenario[] =>
+const scenariosOf = (cases: readonly TestCase[]): ReproducerScript[] =>
   cases.map((testCase) => scenarioOfCase(testCase));
 
 /**
@@ -117,15 +117,16 @@ const snapshotEntries = 8;
  * one list of steps per node. Each entry of `rounds` then takes excerpts from those lists, working backwards
  * from the end of the run. At each position, the nodes in `run.suspects` come first.
  */
-export function stepCandidatesOf(run: FailedRun): readonly Candidate[] {
+export function stepCandidatesOf(run: FailedRun): readonly ReproducerCandidate[] {
   const { voters } = run.facts.plan;
   const nodes = [...new Set([...run.suspects.filter((node) => voters.includes(node)), ...voters])];
   // Drop steps that need a feature that the nodes do not have. Such steps cannot have caused the failure.
-  const isSupported = (step: Step): boolean => missingFeature(step, run.facts.features) === undefined;
+  const isSupported = (step: ReproducerStep): boolean =>
+    missingFeature(step, run.facts.features) === undefined;
   const sparse = nodes.map((node) => stepsOfRun(node, run, true).filter(isSupported));
   const full = nodes.map((node) => stepsOfRun(node, run).filter(isSupported));
   const seen = new Set<string>();
-  function* candidatesIn({ length, isSparse, removedVoters }: Round): Generator<Candidate> {
+  function* candidatesIn({ length, isSparse, removedVoters }: Round): Generator<ReproducerCandidate> {
     const voterCount = Math.min(voters.length, harnessNodes.length) - (removedVoters ?? 0);
     if (voterCount < votersMin) return;
     const stepsByNode = isSparse ? sparse : full;
@@ -142,7 +143,11 @@ export function stepCandidatesOf(run: FailedRun): readonly Candidate[] {
   return rounds.flatMap((round) => [...candidatesIn(round).take(candidatesPerRoundMax)]);
 }
 
-function* variantsOfWindow(steps: readonly Step[], end: number, length: number): Iterable<readonly Step[]> {
+function* variantsOfWindow(
+  steps: readonly ReproducerStep[],
+  end: number,
+  length: number,
+): Iterable<readonly ReproducerStep[]> {
   const start = Math.max(0, end - length);
   const window = steps.slice(start, Math.max(0, end));
   const plain = [...lastingSteps(steps.slice(0, start)), ...window.filter(isNotBehind)];
@@ -156,7 +161,7 @@ function* variantsOfWindow(steps: readonly Step[], end: number, length: number):
   if (behind >= 0) yield window.slice(behind).filter((step, at) => at === 0 || isNotBehind(step));
 }
 
-function endsJoint(step: Step, previous: Step | undefined): boolean {
+function endsJoint(step: ReproducerStep, previous: ReproducerStep | undefined): boolean {
   return step.do === 'members' && step.half !== true && previous?.do === 'members' && previous.half === true;
 }
 
@@ -165,12 +170,12 @@ function endsJoint(step: Step, previous: Step | undefined): boolean {
  * the node is leader, and which peers it can reach.
  * @param steps all steps of the run that precede the excerpt
  */
-function lastingSteps(steps: readonly Step[]): readonly Step[] {
-  const last = (...names: readonly Step['do'][]): readonly Step[] =>
+function lastingSteps(steps: readonly ReproducerStep[]): readonly ReproducerStep[] {
+  const last = (...names: readonly ReproducerStep['do'][]): readonly ReproducerStep[] =>
     steps.filter((step) => names.includes(step.do)).slice(-1);
   const [role] = last('elect', 'lead', 'restart');
-  const leads: readonly Step[] = role?.do === 'elect' ? [role, { do: 'write', key: 'x' }] : [];
+  const leads: readonly ReproducerStep[] = role?.do === 'elect' ? [role, { do: 'write', key: 'x' }] : [];
   return [...last('members'), ...leads, ...last('connect')];
 }
 
-const isNotBehind = (step: Step): boolean => step.do !== 'behind';
+const isNotBehind = (step: ReproducerStep): boolean => step.do !== 'behind';

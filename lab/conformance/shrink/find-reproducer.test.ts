@@ -4,9 +4,9 @@ import { expect, test } from '@jest/globals';
 import type { CheckName } from '../harness/outcome.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import { asAdvice, type TestResult } from '../runner/test-result.ts';
-import type { Step } from '../steps/steps.ts';
+import type { ReproducerStep } from '../steps/steps.ts';
 import { examinedOf } from '../testdata/examined.ts';
-import type { Candidate } from './candidates.ts';
+import type { ReproducerCandidate } from './candidates.ts';
 import { findReproducer } from './find-reproducer.ts';
 import { confirmingReplays } from './shrink.ts';
 
@@ -32,10 +32,15 @@ const inconclusive = (wasOverloaded: boolean): Result => ({
   wasOverloaded,
 });
 
-const candidateOf = (steps: readonly Step[]): Candidate => ({ voters: 3, snapshotEntries: 8, steps });
-const scenario = (...names: Step['do'][]) => candidateOf(names.map((name) => ({ do: name }) as Step));
+const candidateOf = (steps: readonly ReproducerStep[]): ReproducerCandidate => ({
+  voters: 3,
+  snapshotEntries: 8,
+  steps,
+});
+const scenario = (...names: ReproducerStep['do'][]) =>
+  candidateOf(names.map((name) => ({ do: name }) as ReproducerStep));
 const testCase = (name: string) => candidateOf([{ do: 'question', name }]);
-const namesOf = (steps: readonly Step[]) =>
+const namesOf = (steps: readonly ReproducerStep[]) =>
   steps.map((step) => (step.do === 'question' ? step.name : step.do));
 
 /**
@@ -43,7 +48,7 @@ const namesOf = (steps: readonly Step[]) =>
  * reproducer.
  */
 async function search(
-  groups: Candidate[][],
+  groups: ReproducerCandidate[][],
   node: FakeNode,
   stop = new AbortController().signal,
   graceMs = 60_000,
@@ -84,7 +89,7 @@ test('shrinks to no steps if the violation needs none', async () => {
 });
 
 test('removes every optional field that the violation does not need', async () => {
-  const steps: Step[] = [{ do: 'connect', to: [], beats: ['n2'], late: ['n3'], open: true }];
+  const steps: ReproducerStep[] = [{ do: 'connect', to: [], beats: ['n2'], late: ['n3'], open: true }];
   const outcome = await findReproducer([[candidateOf(steps)]], {
     violations: ['log-remembered'],
     concurrency: 4,

@@ -6,13 +6,13 @@ import { race } from '../../search/race.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestResult } from '../runner/test-result.ts';
-import type { Candidate } from './candidates.ts';
+import type { ReproducerCandidate } from './candidates.ts';
 import { reproduces, type FailingScenario, type SearchOptions } from './search.ts';
 import { shrink } from './shrink.ts';
 
 export interface Found extends FailingScenario {
   /** The scenario that first reproduced the failure, before it was shrunk. */
-  readonly candidate: Candidate;
+  readonly candidate: ReproducerCandidate;
 }
 
 /** Statistics of a search that found no reproducer. */
@@ -37,7 +37,7 @@ export interface NotFound {
  * reproducer.
  */
 export async function findReproducer(
-  groups: readonly (readonly Candidate[])[],
+  groups: readonly (readonly ReproducerCandidate[])[],
   given: SearchOptions,
 ): Promise<Found | NotFound> {
   const { concurrency, stop } = given;
@@ -48,8 +48,11 @@ export async function findReproducer(
     return result;
   };
   const options = { ...given, replay };
-  const results = new Map<Candidate, TestResult<CheckName>>();
-  const attempt = async (candidate: Candidate, cancelled: AbortSignal): Promise<Found | undefined> => {
+  const results = new Map<ReproducerCandidate, TestResult<CheckName>>();
+  const attempt = async (
+    candidate: ReproducerCandidate,
+    cancelled: AbortSignal,
+  ): Promise<Found | undefined> => {
     const result = await replay(candidate, cancelled, 'search');
     if (reproduces(result, options)) return { candidate, scenario: candidate, result };
     // A replay is cancelled when another scenario reproduces the failure first. Leave the cancelled scenario

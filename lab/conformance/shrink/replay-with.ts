@@ -4,7 +4,7 @@ import { testCaseOf } from '../reproducer/replay.ts';
 import { failIfRequired } from '../runner/run-case.ts';
 import type { TestRunner } from '../runner/test-runner.ts';
 import { stepsCase, supplyFor } from '../steps/steps-case.ts';
-import { crashPointOf, isHandwritten, type Scenario } from '../steps/steps.ts';
+import { crashPointOf, isHandwritten, type ReproducerScript } from '../steps/steps.ts';
 import type { SearchOptions } from './search.ts';
 import { throttled } from './throttle.ts';
 
@@ -19,7 +19,7 @@ const pairsMax = 40;
  * many log entries the lab records from the node before replaying. With the same bounds for every scenario,
  * the lab records only once.
  */
-export function commonSupply(scenarios: readonly Scenario[]): Supply {
+export function commonSupply(scenarios: readonly ReproducerScript[]): Supply {
   const supplies = scenarios.map(({ steps }) => supplyFor(steps));
   return {
     pairs: Math.min(pairsMax, Math.max(0, ...supplies.map(({ pairs }) => pairs))),

@@ -1,12 +1,12 @@
 /** The types that all phases of the search for a reproducer share. */
 import type { CheckName } from '../harness/outcome.ts';
 import type { FailedResult, TestResult } from '../runner/test-result.ts';
-import type { Scenario } from '../steps/steps.ts';
+import type { ReproducerScript } from '../steps/steps.ts';
 
 export interface SearchOptions {
   /** Runs a scenario against a fresh node. Must resolve promptly once `cancelled` is aborted. */
   readonly replay: (
-    scenario: Scenario,
+    scenario: ReproducerScript,
     cancelled: AbortSignal,
     purpose: 'search' | 'confirm',
   ) => Promise<TestResult<CheckName>>;
@@ -25,7 +25,7 @@ export interface SearchOptions {
 
 /** A scenario with the result of its latest replay. */
 export interface FailingScenario {
-  readonly scenario: Scenario;
+  readonly scenario: ReproducerScript;
   readonly result: FailedResult<CheckName>;
 }
 

@@ -9,7 +9,7 @@ import { scenarioOfCase, createReproducer, type Reproducer } from '../reproducer
 import { NodeLauncher } from '../runner/node-launcher.ts';
 import { nodesAtATime } from '../runner/test-node.ts';
 import { TestRunner } from '../runner/test-runner.ts';
-import { candidatesOf, type Candidate } from './candidates.ts';
+import { candidatesOf, type ReproducerCandidate } from './candidates.ts';
 import type { FailedRun, Unshrinkable } from './failed-run.ts';
 import { findReproducer } from './find-reproducer.ts';
 import type { NoReproducer } from './no-reproducer.ts';
@@ -78,7 +78,7 @@ export function labelled(reproducer: Reproducer, { observed }: Pick<FailedRun, '
  * cooperate
  */
 export async function shrinkCandidates(
-  groups: readonly (readonly Candidate[])[],
+  groups: readonly (readonly ReproducerCandidate[])[],
   violations: readonly CheckName[],
   node: BuiltNode,
   { record, signal, timeLimitMs }: ShrinkRunOptions,

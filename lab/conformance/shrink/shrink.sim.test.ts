@@ -5,7 +5,7 @@ import { simulate } from '../../sim/sim-run.ts';
 import { timedScheduleOf } from '../../sim/testdata/timed-schedule.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { TestRunner } from '../runner/test-runner.ts';
-import { candidatesOf, stepCandidatesOf, type Candidate } from './candidates.ts';
+import { candidatesOf, stepCandidatesOf, type ReproducerCandidate } from './candidates.ts';
 import { failedRun, type FailedRun } from './failed-run.ts';
 import { findReproducer } from './find-reproducer.ts';
 import { commonSupply, replayWith } from './replay-with.ts';
@@ -20,7 +20,11 @@ async function failedRunOf(mutant: string, load = {}): Promise<FailedRun> {
   return run;
 }
 
-async function search(groups: readonly (readonly Candidate[])[], { violations }: FailedRun, mutant: string) {
+async function search(
+  groups: readonly (readonly ReproducerCandidate[])[],
+  { violations }: FailedRun,
+  mutant: string,
+) {
   await using runner = new TestRunner({
     open: simulatedSingleNode({ seed: 2, mutant: mutantNamed(mutant) }),
   });

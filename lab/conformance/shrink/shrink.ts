@@ -1,11 +1,11 @@
 /** Shrinks the actions of a reproducer on a single node. */
 import { firstReliable } from '../../search/confirm.ts';
-import { Shrinker, type Attempt } from '../../search/shrinker.ts';
+import { Shrinker, type TryCandidate } from '../../search/shrinker.ts';
 import { withoutVoidSteps } from '../reproducer/reproducer.ts';
-import { isHandwritten, type Step, type StepOf } from '../steps/steps.ts';
+import { isHandwritten, type ReproducerStep, type StepOf } from '../steps/steps.ts';
 import { reproduces, type FailingScenario, type SearchOptions } from './search.ts';
 
-type Steps = readonly Step[];
+type Steps = readonly ReproducerStep[];
 
 /**
  * How many replays in a row must fail before a scenario is accepted as a reproducer. A reproducer should
@@ -51,7 +51,7 @@ export async function shrink(
 async function smallerVersions(first: FailingScenario, options: SearchOptions): Promise<FailingScenario[]> {
   const stepsOf = ({ scenario }: FailingScenario): Steps => scenario.steps;
   const withSteps = (steps: Steps): FailingScenario => ({ ...first, scenario: { ...first.scenario, steps } });
-  const attempt: Attempt<FailingScenario> = async ({ scenario }, cancelled) => {
+  const attempt: TryCandidate<FailingScenario> = async ({ scenario }, cancelled) => {
     const result = await options.replay(scenario, cancelled, 'search');
     return reproduces(result, options) ? trimmed({ scenario, result }) : undefined;
   };
@@ -79,7 +79,7 @@ function trimmed({ scenario, result }: FailingScenario): FailingScenario {
 }
 
 /** The optional fields of each step. Shrinking tries to remove them one at a time. */
-const optionalFields: { readonly [Name in Step['do']]?: readonly (keyof StepOf<Name>)[] } = {
+const optionalFields: { readonly [Name in ReproducerStep['do']]?: readonly (keyof StepOf<Name>)[] } = {
   ask: ['term'],
   lead: ['term'],
   restart: ['power'],
@@ -92,7 +92,7 @@ const optionalFields: { readonly [Name in Step['do']]?: readonly (keyof StepOf<N
   transfer: ['open'],
 };
 
-function simplerThan(step: Step): readonly Step[] {
+function simplerThan(step: ReproducerStep): readonly ReproducerStep[] {
   const fields: Readonly<Record<string, unknown>> = step;
   const present = (optionalFields[step.do] ?? []).filter((field) => fields[field] !== undefined);
   const withoutOneField = present.map((field) => ({ ...step, [field]: undefined }));

@@ -1,18 +1,21 @@
 /** Converts the captured messages of a cluster run into scenario steps, from the viewpoint of one node. */
-import type { Exchange } from '../../check/invariants/messages/message-index.ts';
+import type { RpcExchange } from '../../check/invariants/messages/message-index.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { RpcResponse, AppendEntries } from '../../formats/history/rpc.ts';
 import { lastIndexIn, isPreVote, isVoteRequest } from '../harness/calls.ts';
-import type { Receivers, Step } from '../steps/steps.ts';
+import type { Receivers, ReproducerStep } from '../steps/steps.ts';
 
-export type CapturedExchange = Pick<Exchange, 'from' | 'to' | 'request' | 'timeNs' | 'isLost' | 'responses'>;
+export type CapturedExchange = Pick<
+  RpcExchange,
+  'from' | 'to' | 'request' | 'timeNs' | 'isLost' | 'responses'
+>;
 type Exchanges = readonly CapturedExchange[];
 type Append = CapturedExchange & { readonly request: AppendEntries };
 
 /** A group of steps that must stay together. `atNs` is the time of the corresponding event in the run. */
 export interface StepGroup {
   readonly atNs: number;
-  readonly steps: readonly Step[];
+  readonly steps: readonly ReproducerStep[];
 }
 
 /** Maps the node names of a cluster run to the names in the single-node harness. `node` becomes n1. */
@@ -25,7 +28,7 @@ export interface NodeMapping {
 
 const writesMax = 4;
 const repeatedMax = 5;
-export const twoWrites: readonly Step[] = [
+export const twoWrites: readonly ReproducerStep[] = [
   { do: 'write', key: 'y' },
   { do: 'write', key: 'x' },
 ];
@@ -83,7 +86,7 @@ function* elections(exchanges: Exchanges, { node, peers, nameOf }: NodeMapping):
     const preVotes = (byTerm.get(term - 1) ?? []).filter(({ request }) => isPreVote(request));
     const late = receiversOf([...beyondMajority(preVotes, peers.length), ...lateVotes]);
     const isElected = leaderSinceNs < Infinity;
-    const step: Step = {
+    const step: ReproducerStep = {
       do: 'elect',
       by,
       ...(against.length > 0 && { against }),

@@ -6,7 +6,7 @@ import type { Operation } from '../../formats/history/operations.ts';
 import { harnessNodes } from '../harness/settings.ts';
 import type { FailedRun } from './failed-run.ts';
 import { stepsOfMessages, twoWrites, type NodeMapping, type StepGroup } from './steps-of-messages.ts';
-import type { Step } from '../steps/steps.ts';
+import type { ReproducerStep } from '../steps/steps.ts';
 import { killsNodes, pausesNodes } from '../../formats/plan/plan.ts';
 
 /**
@@ -28,7 +28,7 @@ const blockingEffects = new Set(['close', 'black-hole', 'hold']);
  * @param isSparse if true, omits the client requests that are not part of the evidence for the failure, and
  * adds one write after each election
  */
-export function stepsOfRun(node: NodeId, run: FailedRun, isSparse = false): readonly Step[] {
+export function stepsOfRun(node: NodeId, run: FailedRun, isSparse = false): readonly ReproducerStep[] {
   const { voters } = run.facts.plan;
   const spares = new Set(run.exchanges.map(({ to }) => to).filter((name) => !voters.includes(name)));
   const others = [...voters, ...spares].filter((other) => other !== node).slice(0, peerNames.length);
@@ -40,7 +40,7 @@ export function stepsOfRun(node: NodeId, run: FailedRun, isSparse = false): read
     ...requestSteps(run, node, isSparse),
     ...(run.rule === 'answered-when-committed' ? [{ atNs: run.untilNs, steps: partitionedWrites }] : []),
   ];
-  const steps: Step[] = [];
+  const steps: ReproducerStep[] = [];
   for (const { atNs, steps: groupSteps } of groups.toSorted((a, b) => a.atNs - b.atNs)) {
     if (atNs > run.untilNs + slackNs) break;
     for (const step of groupSteps) {
@@ -52,7 +52,7 @@ export function stepsOfRun(node: NodeId, run: FailedRun, isSparse = false): read
 }
 
 /** Appends `step` to `steps`. If an earlier step has the same effect, the two are merged into one. */
-function add(steps: Step[], step: Step): void {
+function add(steps: ReproducerStep[], step: ReproducerStep): void {
   const last = steps.at(-1);
   const isSame = step.do !== 'ask' && JSON.stringify(last) === JSON.stringify(step);
   if (step.do === 'append' && last?.do === 'append' && last.peers === step.peers) {
@@ -82,7 +82,7 @@ function add(steps: Step[], step: Step): void {
  * log after a duplicate AppendEntries. A step that reaches the end leaves nothing to truncate, so it cannot
  * expose that bug.
  */
-function reachesEnd(step: Step | undefined): boolean {
+function reachesEnd(step: ReproducerStep | undefined): boolean {
   return step?.do === 'repeat' && step.count === step.back;
 }
 
@@ -130,7 +130,7 @@ function* faultSteps(
  * AppendEntries and a vote request. A faulty node responds to both before its state is on disk. Finally the
  * power is cut.
  */
-const powerCut: readonly Step[] = [
+const powerCut: readonly ReproducerStep[] = [
   { do: 'stall' },
   { do: 'append', writes: 1, peers: 'one' },
   { do: 'ask', peer: 'n3' },
@@ -140,13 +140,13 @@ const powerCut: readonly Step[] = [
 /**
  * Isolates the node and sends it two writes. No follower receives them, so the node must not report success.
  */
-const partitionedWrites: readonly Step[] = [{ do: 'connect', to: [] }, ...twoWrites];
+const partitionedWrites: readonly ReproducerStep[] = [{ do: 'connect', to: [] }, ...twoWrites];
 
 /**
  * Returns steps that provoke a stale read: the node is partitioned, misses two writes, and receives a read.
  * The partition ensures that the node is behind, even if in the original run it was behind only briefly.
  */
-const staleRead = (key: 'x' | 'y'): readonly Step[] => [
+const staleRead = (key: 'x' | 'y'): readonly ReproducerStep[] => [
   { do: 'connect', to: [] },
   { do: 'append', writes: 2, peers: 'all' },
   { do: 'read', key },
@@ -174,7 +174,7 @@ function* requestSteps({ facts, proof }: FailedRun, node: NodeId, isSparse: bool
  * newer write to the same key. If the node wrongly applies the second retry, the final read returns the older
  * value.
  */
-function retriedWrite(key: 'x' | 'y'): readonly Step[] {
+function retriedWrite(key: 'x' | 'y'): readonly ReproducerStep[] {
   return [
     { do: 'write', key, client: 2 },
     { do: 'retry', back: 0 },

@@ -1,7 +1,7 @@
 /** Finds steps that name a peer outside the cluster. Such a step does not test what it appears to test. */
 import type { NodeId } from '../../formats/history/history.ts';
 import { harnessNodes } from '../harness/settings.ts';
-import type { Step } from './steps.ts';
+import type { ReproducerStep } from './steps.ts';
 
 interface AbsentPeer {
   /** The index of the step. */
@@ -11,7 +11,7 @@ interface AbsentPeer {
   readonly voidsStep: boolean;
 }
 
-export function absentPeers(voters: number, steps: readonly Step[]): readonly AbsentPeer[] {
+export function absentPeers(voters: number, steps: readonly ReproducerStep[]): readonly AbsentPeer[] {
   const members = new Set(harnessNodes.slice(0, voters));
   return steps.flatMap((step, at) => {
     if (step.do === 'members')
@@ -25,7 +25,7 @@ export function absentPeers(voters: number, steps: readonly Step[]): readonly Ab
   });
 }
 
-function peersIn(step: Step): readonly NodeId[] {
+function peersIn(step: ReproducerStep): readonly NodeId[] {
   if ('peer' in step) return [step.peer];
   if (step.do === 'elect') return [step.by, step.against ?? [], step.late ?? []].flat();
   if (step.do === 'connect') return [step.to, step.beats ?? [], step.hears ?? [], step.late ?? []].flat();

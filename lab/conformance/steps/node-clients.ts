@@ -6,7 +6,7 @@ import { largeValue } from '../harness/commands.ts';
 import { ignoreNoResponse } from '../harness/outcome.ts';
 import { valueIn } from '../harness/client.ts';
 import { realNode } from '../harness/settings.ts';
-import type { Outcome } from '../../run/client/outcome.ts';
+import type { ClientOutcome } from '../../run/client/outcome.ts';
 import type { ClientHistory } from './client-history.ts';
 import type { CorrectPeers } from './correct-peers.ts';
 import type { StepOf } from './steps.ts';
@@ -59,7 +59,7 @@ export class NodeClients {
   }
 
   /** Resolves with the type of the outcome, or with undefined if no response came in time. */
-  write({ key, client, large, open }: WriteStep): Promise<Outcome['type'] | undefined> {
+  write({ key, client, large, open }: WriteStep): Promise<ClientOutcome['type'] | undefined> {
     const number = this.#writes.length + 1;
     // These client names must differ from the names that the lab used when it probed the node. The snapshot
     // from that probe may still contain sessions of the earlier clients.
@@ -73,7 +73,7 @@ export class NodeClients {
     return this.#send(write, { open });
   }
 
-  async retry({ back, open }: Omit<StepOf<'retry'>, 'do'>): Promise<Outcome['type'] | undefined> {
+  async retry({ back, open }: Omit<StepOf<'retry'>, 'do'>): Promise<ClientOutcome['type'] | undefined> {
     const write = this.#writes.at(-1 - back);
     return write && this.#send(write, { open });
   }
@@ -114,7 +114,7 @@ export class NodeClients {
     await this.#peers.harness.time.within(Promise.all(this.#requests), lateResponsesMs);
   }
 
-  #send(write: ClientWrite, how: OpenFlag): Promise<Outcome['type'] | undefined> {
+  #send(write: ClientWrite, how: OpenFlag): Promise<ClientOutcome['type'] | undefined> {
     const { history, harness } = this.#peers;
     const { key, value } = write;
     if (write.isRefused) write.end = history.invoke(realNode, { f: 'write', key, value });

@@ -13,10 +13,10 @@ import type { CheckName } from '../harness/outcome.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
 import { stepsCase } from './steps-case.ts';
-import type { Step } from './steps.ts';
+import type { ReproducerStep } from './steps.ts';
 
-const append: Step = { do: 'append', writes: 1, peers: 'all' };
-const powerCut: readonly Step[] = [append, { do: 'restart', power: true }];
+const append: ReproducerStep = { do: 'append', writes: 1, peers: 'all' };
+const powerCut: readonly ReproducerStep[] = [append, { do: 'restart', power: true }];
 
 function targetWithoutRoot(mutant?: string, labSyncsWrites = false): TestTarget {
   const open = simulatedSingleNode({
@@ -26,12 +26,12 @@ function targetWithoutRoot(mutant?: string, labSyncsWrites = false): TestTarget 
   return { open: (settings) => open(settings).then(withoutRoot), labSyncsWrites };
 }
 
-async function run(steps: readonly Step[], target: TestTarget): Promise<TestResult<CheckName>> {
+async function run(steps: readonly ReproducerStep[], target: TestTarget): Promise<TestResult<CheckName>> {
   await using runner = new TestRunner(target);
   return await runner.run(stepsCase({ voters: 5, snapshotEntries: 8, steps }));
 }
 
-test.each<[string, readonly Step[]]>([
+test.each<[string, readonly ReproducerStep[]]>([
   ['a power cut', powerCut],
   ['a stalled disk', [{ do: 'stall' }, append]],
 ])('a reproducer with %s is skipped, with the remedy in every output', async (_, steps) => {

@@ -14,12 +14,16 @@ import { replayOn } from '../reproducer/replay.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { TestRunner } from '../runner/test-runner.ts';
 import { stepsCase } from './steps-case.ts';
-import type { Step } from './steps.ts';
+import type { ReproducerStep } from './steps.ts';
 
 const all = ['n2', 'n3', 'n4', 'n5'];
-const write = (peers: 'all' | 'most' | 'one' | 'none', writes = 1): Step => ({ do: 'append', writes, peers });
+const write = (peers: 'all' | 'most' | 'one' | 'none', writes = 1): ReproducerStep => ({
+  do: 'append',
+  writes,
+  peers,
+});
 
-const bugs: readonly [mutant: string, rule: CheckName, steps: readonly Step[]][] = [
+const bugs: readonly [mutant: string, rule: CheckName, steps: readonly ReproducerStep[]][] = [
   ['votes-for-any-log', 'votes-for-newer-logs', [write('most'), { do: 'ask', peer: 'n5' }]],
   [
     'votes-twice',
@@ -167,9 +171,9 @@ const bugs: readonly [mutant: string, rule: CheckName, steps: readonly Step[]][]
   ],
 ];
 
-const scenarioOf = (steps: readonly Step[]) => ({ voters: 5, snapshotEntries: 8, steps });
+const scenarioOf = (steps: readonly ReproducerStep[]) => ({ voters: 5, snapshotEntries: 8, steps });
 
-async function run(steps: readonly Step[], mutant?: string): Promise<TestResult<CheckName>> {
+async function run(steps: readonly ReproducerStep[], mutant?: string): Promise<TestResult<CheckName>> {
   const parts = mutant === undefined ? {} : (bugReports[mutant] ?? mutantNamed(mutant));
   const node = { seed: 1, mutant: mutant === undefined ? undefined : { ...parts, name: mutant } };
   await using runner = new TestRunner({ open: simulatedSingleNode(node) });
@@ -182,7 +186,7 @@ test.each(bugs)('%s violates %s', async (mutant, rule, steps) => {
 });
 
 test('a follower that rejects a conflicting entry forever fails, although its log is intact', async () => {
-  const steps: Step[] = [write('none'), { do: 'lead', peer: 'n3' }, write('all')];
+  const steps: ReproducerStep[] = [write('none'), { do: 'lead', peer: 'n3' }, write('all')];
   await using runner = new TestRunner({
     open: simulatedSingleNode({ seed: 1, mutant: { name: 'stuck', parts: rejectsConflicts } }),
   });
@@ -201,7 +205,7 @@ test('the transcript ends with the stale read', async () => {
 const randomSteps = readFileSync(new URL('testdata/random-steps.jsonl', import.meta.url), 'utf8');
 
 test.each(randomSteps.trim().split('\n'))('a correct node passes the random sequence %#', async (line) => {
-  expect(await run(JSON.parse(line) as Step[])).toMatchObject({ outcome: 'passed' });
+  expect(await run(JSON.parse(line) as ReproducerStep[])).toMatchObject({ outcome: 'passed' });
 });
 
 test('a step that needs a missing feature is skipped by the runner, and is a usage error in a replay', async () => {

@@ -9,11 +9,18 @@ import { CorrectPeers } from './correct-peers.ts';
 import { NodeClients } from './node-clients.ts';
 import { NodeElections } from './node-elections.ts';
 import { sendHeartbeat } from './replicator.ts';
-import type { Step, StepOf } from './steps.ts';
+import type { ReproducerStep, StepOf } from './steps.ts';
 
 const keys = ['x', 'y'] as const;
 /** A paused node stays paused during these steps. Any other step resumes it. */
-const stepsWhilePaused: readonly Step['do'][] = ['lead', 'append', 'write', 'retry', 'read', 'swap'];
+const stepsWhilePaused: readonly ReproducerStep['do'][] = [
+  'lead',
+  'append',
+  'write',
+  'retry',
+  'read',
+  'swap',
+];
 
 export class StepExecutor {
   readonly harness: Harness;
@@ -32,7 +39,7 @@ export class StepExecutor {
   }
 
   /** Executes one step, and throws `ViolationError` if the node has violated an invariant by then. */
-  async execute(step: Step): Promise<void> {
+  async execute(step: ReproducerStep): Promise<void> {
     this.peers.history.step = `step ${this.harness.stepNumber}`;
     if (!stepsWhilePaused.includes(step.do)) await this.resumeNode();
     await this.#dispatch(step);
@@ -69,7 +76,7 @@ export class StepExecutor {
     if (isStalled) await this.harness.cluster.resumeDisk(realNode);
   }
 
-  #dispatch(step: Step): Promise<unknown> | undefined {
+  #dispatch(step: ReproducerStep): Promise<unknown> | undefined {
     switch (step.do) {
       case 'behind':
         this.#startBehind();

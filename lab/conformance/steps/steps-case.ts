@@ -4,7 +4,7 @@ import type { Supply } from '../harness/profile.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { checkLiveness } from './check-liveness.ts';
 import { StepExecutor } from './step-executor.ts';
-import { missingFeature, needsPowerCuts, type Scenario, type Step } from './steps.ts';
+import { missingFeature, needsPowerCuts, type ReproducerScript, type ReproducerStep } from './steps.ts';
 
 /** The name of every test case that consists of steps, from a failed run or from a reproducer. */
 export const stepsCaseName = 'steps';
@@ -17,7 +17,7 @@ const finalRequests = 6;
  * entries the lab records from the node beforehand. Test cases with equal bounds share one recording.
  */
 export function stepsCase(
-  { voters, snapshotEntries, steps }: Scenario,
+  { voters, snapshotEntries, steps }: ReproducerScript,
   supply = supplyFor(steps),
 ): TestCase<CheckName> {
   return {
@@ -47,8 +47,8 @@ export function stepsCase(
   };
 }
 
-export function supplyFor(steps: readonly Step[]): Supply {
-  const count = (...names: readonly Step['do'][]): number =>
+export function supplyFor(steps: readonly ReproducerStep[]): Supply {
+  const count = (...names: readonly ReproducerStep['do'][]): number =>
     steps.filter((step) => names.includes(step.do)).length;
   const appended = steps.reduce((sum, step) => sum + (step.do === 'append' ? step.writes : 0), 0);
   return {

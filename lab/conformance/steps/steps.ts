@@ -138,28 +138,28 @@ export const stepSchema = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('question'), name: z.string(), crashPoint: crashPointSchema.optional() }),
 ]);
 
-export type Step = z.infer<typeof stepSchema>;
-export type StepOf<Name extends Step['do']> = Extract<Step, { do: Name }>;
+export type ReproducerStep = z.infer<typeof stepSchema>;
+export type StepOf<Name extends ReproducerStep['do']> = Extract<ReproducerStep, { do: Name }>;
 /** How many of the other fake peers receive a fake leader's entries. */
 export type Receivers = z.infer<typeof holders>;
 
 /** A sequence of steps, and the cluster in which it runs. */
-export interface Scenario {
+export interface ReproducerScript {
   readonly voters: number;
   readonly snapshotEntries: number;
-  readonly steps: readonly Step[];
+  readonly steps: readonly ReproducerStep[];
 }
 
 /** Returns whether the scenario names a handwritten test case, instead of listing steps. */
-export function isHandwritten({ steps }: Scenario): boolean {
+export function isHandwritten({ steps }: ReproducerScript): boolean {
   return steps[0]?.do === 'question';
 }
 
-export function crashPointOf({ steps: [first] }: Scenario): CrashPoint | undefined {
+export function crashPointOf({ steps: [first] }: ReproducerScript): CrashPoint | undefined {
   return first?.do === 'question' ? first.crashPoint : undefined;
 }
 
-const needs: Partial<Record<Step['do'], Feature>> = {
+const needs: Partial<Record<ReproducerStep['do'], Feature>> = {
   behind: 'snapshot',
   snapshot: 'snapshot',
   install: 'snapshot',
@@ -172,12 +172,12 @@ const needs: Partial<Record<Step['do'], Feature>> = {
  * Returns the feature that the step needs, if it is missing from `features`. Returns undefined if nothing is
  * missing.
  */
-export function missingFeature(step: Step, features: Iterable<string>): Feature | undefined {
+export function missingFeature(step: ReproducerStep, features: Iterable<string>): Feature | undefined {
   const feature = step.do === 'members' && step.half === true ? 'joint' : needs[step.do];
   return feature === undefined || [...features].includes(feature) ? undefined : feature;
 }
 
 /** Returns whether the steps stall the node's disk or cut its power. */
-export function needsPowerCuts(steps: readonly Step[]): boolean {
+export function needsPowerCuts(steps: readonly ReproducerStep[]): boolean {
   return steps.some((step) => step.do === 'stall' || (step.do === 'restart' && step.power === true));
 }

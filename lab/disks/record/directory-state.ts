@@ -10,9 +10,9 @@ import {
   type FileId,
   type FileType,
   type NameChange,
-  type Operation,
+  type FileOperation,
   type Truncate,
-  type Write,
+  type FileWrite,
 } from './operation.ts';
 
 export interface FileState extends Attributes {
@@ -59,7 +59,7 @@ export class DirectoryState {
    * which changes survive, and may pass a copy of a write with fewer or other bytes. Changes to a file whose
    * creation is left out have no effect.
    */
-  after(operations: Iterable<Operation>): DirectoryState {
+  after(operations: Iterable<FileOperation>): DirectoryState {
     const draft = new Draft(this.files);
     for (const operation of operations) if (isChange(operation)) draft.apply(operation);
     return new DirectoryState(draft.files);
@@ -140,7 +140,7 @@ class Draft {
     directory.modifiedUs = created?.modifiedUs ?? directory.modifiedUs;
   }
 
-  #write(write: Write): void {
+  #write(write: FileWrite): void {
     const file = this.#file(write.file);
     if (file === undefined || write.bytes.length === 0) return;
     for (const page of pagesOf(write)) {

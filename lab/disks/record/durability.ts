@@ -20,7 +20,7 @@ import {
   type Flush,
   type JournalChange,
   type Range,
-  type Write,
+  type FileWrite,
 } from './operation.ts';
 
 interface FileStatus {
@@ -30,9 +30,9 @@ interface FileStatus {
   reshapedAt?: number | undefined;
   flushedLength: number;
   readonly flushedPages: Set<number>;
-  unflushed: Write[];
+  unflushed: FileWrite[];
   /** The writes whose flush has failed. */
-  abandoned: Write[];
+  abandoned: FileWrite[];
 }
 
 export class Durability {
@@ -53,7 +53,7 @@ export class Durability {
       });
   }
 
-  isOverwrite(write: Pick<Write, 'file' | 'offset' | 'bytes'>): boolean {
+  isOverwrite(write: Pick<FileWrite, 'file' | 'offset' | 'bytes'>): boolean {
     const { flushedLength, flushedPages } = this.#status(write.file);
     return (
       write.offset + write.bytes.length <= flushedLength &&
@@ -173,12 +173,12 @@ function flushesAttributes(call: Flush['call']): boolean {
   return call === 'fsync' || call === 'sync' || call === 'O_SYNC';
 }
 
-function overlaps({ offset, bytes }: Write, { from, to }: Range): boolean {
+function overlaps({ offset, bytes }: FileWrite, { from, to }: Range): boolean {
   return offset < to && from < offset + bytes.length;
 }
 
 /** Marks the part of a write that is in `range` as durable, and the write itself once all its pages are. */
-function markFlushed(write: Write, range: Range, flush: number): void {
+function markFlushed(write: FileWrite, range: Range, flush: number): void {
   const parts = [...(write.flushedParts ?? []), { ...range, at: flush }];
   const isFlushed = (page: number): boolean =>
     parts.some(({ from, to }) => from <= page * pageBytes && page * pageBytes < to);

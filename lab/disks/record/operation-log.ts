@@ -13,9 +13,9 @@ import {
   type Flush,
   type Injection,
   type NameChange,
-  type Operation,
+  type FileOperation,
   type Truncate,
-  type Write,
+  type FileWrite,
 } from './operation.ts';
 
 const mebibyte = 2 ** 20;
@@ -38,7 +38,7 @@ export class OperationLog {
   /** The memory that the log takes, roughly. It includes the base as of the last merge. */
   bytes: number;
   #base: DirectoryState;
-  #operations: Operation[] = [];
+  #operations: FileOperation[] = [];
   #position: number;
   #mergeAtBytes: number;
   readonly #durability: Durability;
@@ -74,13 +74,13 @@ export class OperationLog {
   /** Returns the state after a power cut that loses everything that can be lost. */
   durable(): DirectoryState {
     return this.#base.after(
-      this.#operations.flatMap((operation): Operation[] =>
+      this.#operations.flatMap((operation): FileOperation[] =>
         isAtRisk(operation) ? remainsOfLost(operation, Infinity) : [operation],
       ),
     );
   }
 
-  change(change: Fresh<NameChange> | Fresh<AttributeChange> | Fresh<Truncate> | Fresh<Write>): void {
+  change(change: Fresh<NameChange> | Fresh<AttributeChange> | Fresh<Truncate> | Fresh<FileWrite>): void {
     const common = { index: this.#position, durableAt: Infinity, portablyDurableAt: Infinity };
     const whole =
       change.kind === 'write'
@@ -129,18 +129,18 @@ export class OperationLog {
     return kept;
   }
 
-  #push(operation: Operation): void {
+  #push(operation: FileOperation): void {
     this.#operations.push(operation);
     this.#position += 1;
     this.bytes += bytesOfOperations([operation]);
   }
 }
 
-function isAtRisk(operation: Operation): operation is Change {
+function isAtRisk(operation: FileOperation): operation is Change {
   return isChange(operation) && operation.durableAt === Infinity;
 }
 
-function bytesOfOperations(operations: readonly Operation[]): number {
+function bytesOfOperations(operations: readonly FileOperation[]): number {
   return operations.reduce(
     (sum, operation) =>
       sum + overheadBytes + operation.path.length + (operation.kind === 'write' ? operation.bytes.length : 0),

@@ -79,7 +79,7 @@ export interface Truncate extends Common, Durability, Pick<Attributes, 'modified
   readonly length: number;
 }
 
-export interface Write extends Common, Durability, Pick<Attributes, 'modifiedUs'> {
+export interface FileWrite extends Common, Durability, Pick<Attributes, 'modifiedUs'> {
   readonly kind: 'write';
   readonly offset: number;
   readonly bytes: Buffer;
@@ -111,10 +111,10 @@ export interface Injection extends Common {
 }
 
 export type JournalChange = NameChange | AttributeChange | Truncate;
-export type Change = JournalChange | Write;
-export type Operation = Change | Flush | Injection;
+export type Change = JournalChange | FileWrite;
+export type FileOperation = Change | Flush | Injection;
 
-export function isChange(operation: Operation): operation is Change {
+export function isChange(operation: FileOperation): operation is Change {
   return operation.kind !== 'flush' && operation.kind !== 'injection';
 }
 
@@ -129,20 +129,20 @@ export function carries(change: Change, write: Change): boolean {
 }
 
 /** Returns the part of a write that is in `range`. It may have no bytes. */
-export function partOf(write: Write, { from, to }: Range): Write {
+export function partOf(write: FileWrite, { from, to }: Range): FileWrite {
   const { offset, bytes } = write;
   const part = bytes.subarray(Math.max(0, from - offset), Math.max(0, to - offset));
   return { ...write, offset: Math.max(offset, from), bytes: part };
 }
 
 /** Returns what is left of a change that a power cut at `point` loses. */
-export function remainsOfLost(change: Change, point: number): Write[] {
+export function remainsOfLost(change: Change, point: number): FileWrite[] {
   if (change.kind !== 'write') return [];
   return (change.flushedParts ?? []).filter(({ at }) => at < point).map((range) => partOf(change, range));
 }
 
 /** Returns the numbers of the pages that a write touches. */
-export function pagesOf({ offset, bytes }: Pick<Write, 'offset' | 'bytes'>): number[] {
+export function pagesOf({ offset, bytes }: Pick<FileWrite, 'offset' | 'bytes'>): number[] {
   const first = Math.floor(offset / pageBytes);
   const count = Math.ceil((offset + bytes.length) / pageBytes) - first;
   return Array.from({ length: count }, (_, page) => first + page);

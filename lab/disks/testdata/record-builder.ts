@@ -7,13 +7,13 @@ import {
   type FileId,
   type Flush,
   type Injection,
-  type Operation,
+  type FileOperation,
 } from '../record/operation.ts';
 import type { FileRecord } from '../recording.ts';
 
 export class RecordBuilder implements FileRecord {
   readonly base = DirectoryState.empty;
-  readonly operations: Operation[] = [];
+  readonly operations: FileOperation[] = [];
   readonly #durability = new Durability(this.base);
   readonly #files = new Map<string, FileId>([['.', rootDirectory]]);
 

@@ -1,6 +1,6 @@
 import type { Markup } from '../../support/escape.ts';
 import { paletteCss } from './palette.ts';
-import type { Topic } from './moment.ts';
+import type { MessageCategory } from './moment.ts';
 
 /**
  * Consecutive terms are 137.5° (the golden angle) apart on the colour wheel, so that they look clearly
@@ -18,7 +18,7 @@ export function termHue(term: number): number {
 
 export const termColour = (term: number): string => `hsl(${termHue(term)} 62% var(--node-lightness))`;
 
-const topicColours: Readonly<Record<Topic, string>> = {
+const topicColours: Readonly<Record<MessageCategory, string>> = {
   election: 'vote',
   entries: 'write',
   answer: 'ok',

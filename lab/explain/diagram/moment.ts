@@ -3,7 +3,7 @@
  * limited to what the nodes report.
  */
 
-export type NodeState = 'down' | 'starting' | 'up' | 'paused';
+export type NodeLifecycle = 'down' | 'starting' | 'up' | 'paused';
 /** A `pre-candidate` is in the pre-vote phase (thesis §9.6). Real nodes do not report this role. */
 export type NodeRole = 'leader' | 'follower' | 'pre-candidate' | 'candidate' | 'learner' | 'idle' | 'unknown';
 
@@ -31,7 +31,7 @@ export interface LoggedEntry {
 
 export interface NodeMoment {
   readonly id: string;
-  readonly state: NodeState;
+  readonly state: NodeLifecycle;
   readonly role: NodeRole;
   readonly term: number;
   readonly votedFor: string | null;
@@ -86,14 +86,14 @@ export function describeRole({ state, role }: Pick<NodeMoment, 'state' | 'role'>
 }
 
 /** The message categories that the diagrams distinguish by colour. */
-export type Topic = 'election' | 'entries' | 'answer' | 'refusal' | 'heartbeat' | 'snapshot';
+export type MessageCategory = 'election' | 'entries' | 'answer' | 'refusal' | 'heartbeat' | 'snapshot';
 
 /** One message, from when it is sent until it arrives or is lost. */
 export interface Transmission {
   readonly id: number;
   readonly from: string;
   readonly to: string;
-  readonly topic: Topic;
+  readonly topic: MessageCategory;
   /** A short description of the message. */
   readonly says: string;
   /** The number on the arrow, by which a legend refers to it. */
@@ -123,7 +123,7 @@ export interface RoleSpan {
   readonly node: string;
   readonly fromNs: number;
   readonly toNs: number;
-  readonly state: NodeState;
+  readonly state: NodeLifecycle;
   readonly role: NodeRole;
   readonly term: number;
   /** The text next to the start of the span. */
@@ -134,7 +134,7 @@ export interface RoleSpan {
  * A violation to mark in the diagram. `kind` is `rule` for a violated Raft rule, and `client` for a
  * non-linearizable response.
  */
-export interface Mark {
+export interface DiagramMark {
   readonly node: string;
   readonly atNs: number;
   readonly kind: 'rule' | 'client';
@@ -147,7 +147,7 @@ export interface TimeWindow {
   readonly nodes: readonly string[];
   readonly roleSpans: readonly RoleSpan[];
   readonly transmissions: readonly Transmission[];
-  readonly marks: readonly Mark[];
+  readonly marks: readonly DiagramMark[];
   /** Set if the times give only the order of events. The diagram then has no time axis, and is more compact. */
   readonly isOrderOnly?: boolean;
 }

@@ -4,11 +4,11 @@ import { termColour } from './colours.ts';
 import {
   describeRole,
   unknownTerm,
-  type Mark,
+  type DiagramMark,
   type Transmission,
   type RoleSpan,
   type TimeWindow,
-  type Topic,
+  type MessageCategory,
 } from './moment.ts';
 import { round } from './ring.ts';
 
@@ -114,11 +114,11 @@ function renderNumber(
   return [renderBadge(number, topic, x(sentNs + part * (endNs - sentNs)), round(down))];
 }
 
-export function renderBadge(number: number, topic: Topic, x: number, y: number): Markup {
+export function renderBadge(number: number, topic: MessageCategory, x: number, y: number): Markup {
   return markup`<circle class="${topic}" cx="${x}" cy="${y}" r="8"/><text class="badge"${number < 100 ? '' : markup` style="font-size:7.5px"`} x="${x}" y="${y + (number < 100 ? 4 : 3)}">${number}</text>`;
 }
 
-function renderMark({ node, atNs, kind }: Mark, x: Across, y: Down): Markup {
+function renderMark({ node, atNs, kind }: DiagramMark, x: Across, y: Down): Markup {
   const at = { x: x(atNs), y: y(node) };
   const title = kind === 'rule' ? 'Raft rule violated' : 'linearizability violated';
   return markup`<path class="mark" d="M${at.x} ${at.y - 7}l6 11h-12z"><title>${title}</title></path>`;

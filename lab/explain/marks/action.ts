@@ -3,7 +3,7 @@ import type { SourceLocation } from '../../formats/source-location.ts';
 import type { SourceStack, SourceLine } from '../../formats/recording/program-run.ts';
 import { excerptOf, functionAt, nameOf, type Sources } from './source-lines.ts';
 
-export interface Action {
+export interface SourceAction {
   readonly atNs: number;
   readonly at: SourceLine;
   /** A predicate whose subject is the node: "sent AppendEntries in term 2". */
@@ -20,7 +20,7 @@ export function actionAt(
   atNs: number,
   did: string,
   decision?: RegExp,
-): Action[] {
+): SourceAction[] {
   const at = stack?.frames[0];
   return at === undefined ? [] : [{ atNs, at, did, stack, decision }];
 }
@@ -31,7 +31,7 @@ const helperName = /^(?:become|convert|change|switch|turn|transit|set|reset|step
 
 /** If the action is inside a helper, such as `sendAppendEntries` or `becomeLeader`, the location is its call. */
 export function locationOf(
-  { at, did, stack, decision }: Action,
+  { at, did, stack, decision }: SourceAction,
   node: string,
   sources: Sources,
 ): SourceLocation {

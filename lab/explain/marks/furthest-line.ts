@@ -4,16 +4,16 @@
  */
 import type { NodeStep, SourceLine, SourceTrace } from '../../formats/recording/program-run.ts';
 import { declarationOf, handlerName, lastLineIn, type Sources } from './source-lines.ts';
-import { actionAt, type Action } from './action.ts';
-import { actionOf, changesOf, firstOf, type Finder } from './state-changes.ts';
+import { actionAt, type SourceAction } from './action.ts';
+import { actionOf, changesOf, firstOf, type ActionFinder } from './state-changes.ts';
 
 /** @param trace that of one node */
-export function furthestLine({ reached = [] }: SourceTrace): Action[] {
+export function furthestLine({ reached = [] }: SourceTrace): SourceAction[] {
   return reached.slice(-1).map(({ atNs, at }) => ({ atNs, at, did: 'got as far as this line' }));
 }
 
 /** Finds where the handler ended, if the node sent nothing when its entries were last rejected. */
-export const ignoredRejection: Finder = (steps, sources) => {
+export const ignoredRejection: ActionFinder = (steps, sources) => {
   const step = steps.findLast(({ received }) => received?.success === false);
   const at = step && lastLineIn(sources, /response|reply/i, step.blocks);
   if (step === undefined || at === undefined || step.sent.length > 0) return [];
@@ -35,12 +35,12 @@ export function replyTo(
  * Shows the reply to the last request of a client, or else how far that request got.
  * @param trace that of one node
  */
-export function lastClientRequest({ steps, reached = [] }: SourceTrace, sources: Sources): Action[] {
+export function lastClientRequest({ steps, reached = [] }: SourceTrace, sources: Sources): SourceAction[] {
   const requests = steps.filter(({ asked }) => asked !== undefined);
   const last = requests.at(-1);
   if (last?.asked === undefined) return [];
   const { kind } = last.asked;
-  const replied = (step: NodeStep): Action[] => {
+  const replied = (step: NodeStep): SourceAction[] => {
     const reply = replyTo(step, steps);
     return actionAt(reply?.stack, step.atNs, `responded to a ${kind} with the status ${reply?.status}`);
   };
@@ -57,10 +57,10 @@ export function lastClientRequest({ steps, reached = [] }: SourceTrace, sources:
 }
 
 /** A write is appended, sent, committed and acknowledged. Finds the first of these that did not happen. */
-function stalledWrite(write: NodeStep, steps: readonly NodeStep[], sources: Sources): Action[] {
+function stalledWrite(write: NodeStep, steps: readonly NodeStep[], sources: Sources): SourceAction[] {
   const known = new Set(steps.flatMap(({ changes }) => changes.map(({ variable }) => variable)));
   if (!known.has('log') || !known.has('commit')) return [];
-  const shown = (at: SourceLine | undefined, did: string): Action[] =>
+  const shown = (at: SourceLine | undefined, did: string): SourceAction[] =>
     at === undefined ? [] : [{ atNs: write.atNs, at, did }];
   const lastInCommit = (some: readonly NodeStep[]): SourceLine | undefined => {
     const lines = some.flatMap(({ blocks }) => blocks);

@@ -7,7 +7,7 @@ import type { Judgement } from '../../check/verdict.ts';
 import type { ProgramRun, Crash, Deadlock } from '../../formats/recording/program-run.ts';
 import { detailsOf } from '../../check/violation-formats.ts';
 
-export type JudgedRun = ProgramRun & { readonly judgement: Judgement };
+export type JudgedProgramRun = ProgramRun & { readonly judgement: Judgement };
 
 /** A message or a response to a client that broke a rule. */
 export interface RuleViolation {
@@ -31,7 +31,7 @@ export function identifyFailure({
   crashes,
   deadlocks,
   messages,
-}: JudgedRun): IdentifiedFailure | undefined {
+}: JudgedProgramRun): IdentifiedFailure | undefined {
   const { verdict, exitCode, cause, properties, facts } = judgement;
   if (verdict !== 'fail') return undefined;
   const failed = properties.filter((property) => property.verdict === 'fail');

@@ -4,7 +4,7 @@ import { expectGolden } from '../../support/testing/golden.ts';
 import { judge, type Judgement } from '../../check/verdict.ts';
 import { smallRun } from '../../results/report/testdata/small-run.ts';
 import type { SourceStack } from '../../formats/recording/program-run.ts';
-import { identifyFailure, type JudgedRun } from './identify-failure.ts';
+import { identifyFailure, type JudgedProgramRun } from './identify-failure.ts';
 import { locateFailure } from './locate-failure.ts';
 import { sourcesOf } from './source-lines.ts';
 
@@ -18,7 +18,7 @@ const sources = sourcesOf([
 const at = (line: number) => ({ file: 'raft.go', line });
 const stack = (line: number, state = 'running'): SourceStack => ({ goroutine: 1, state, frames: [at(line)] });
 
-function runWith(parts: Partial<JudgedRun>): JudgedRun {
+function runWith(parts: Partial<JudgedProgramRun>): JudgedProgramRun {
   const { plan, history } = staleRead.facts;
   return {
     plan,
@@ -70,7 +70,7 @@ const rejected = (count: number, prevLogIndex: (id: number) => number): MessageL
 const lock = { node: 'n1', atNs: 5, lockedAt: at(20), waiters: [stack(30), stack(31)] };
 
 /** Each kind of failure, with the lines to which it must lead. */
-const failures: Readonly<Record<string, readonly [Partial<JudgedRun>, readonly number[]]>> = {
+const failures: Readonly<Record<string, readonly [Partial<JudgedProgramRun>, readonly number[]]>> = {
   request: [
     {
       judgement: violated('elected-by-quorum', 'n1', 8),
@@ -152,7 +152,7 @@ const failures: Readonly<Record<string, readonly [Partial<JudgedRun>, readonly n
   'stale read beside a deadlock': [{ deadlocks: [{ ...lock, holder: 'exited' }] }, []],
 };
 
-function actionsOf(parts: Partial<JudgedRun>) {
+function actionsOf(parts: Partial<JudgedProgramRun>) {
   const run = runWith(parts);
   const failure = identifyFailure(run);
   return failure && locateFailure(failure, run, sources);

@@ -9,7 +9,7 @@ import type {
   SourceLine,
   SourceTrace,
 } from '../../formats/recording/program-run.ts';
-import { actionAt, type Action } from './action.ts';
+import { actionAt, type SourceAction } from './action.ts';
 import type { IdentifiedFailure, RuleViolation } from './identify-failure.ts';
 import { sharedSlice } from './shared-slice.ts';
 import {
@@ -30,7 +30,7 @@ export function locateFailure(
   failure: IdentifiedFailure,
   run: ProgramRun,
   sources: Sources,
-): readonly Action[] {
+): readonly SourceAction[] {
   switch (failure.kind) {
     case 'violation': {
       const steps = run.steps.filter(({ node, atNs }) => node === failure.node && atNs <= failure.atNs);
@@ -56,12 +56,16 @@ export function locateFailure(
   }
 }
 
-function violationActions({ node, atNs, rule }: RuleViolation, run: ProgramRun, sources: Sources): Action[] {
+function violationActions(
+  { node, atNs, rule }: RuleViolation,
+  run: ProgramRun,
+  sources: Sources,
+): SourceAction[] {
   const clause = raftRules[rule].messageClause ?? `, which broke the rule ${rule}`;
   const requests = new Map(run.messages.flatMap((line) => ('call' in line ? [[line.id, line]] : [])));
   // No virtual time passes while a node runs, so several messages can have the time of the violation.
   const sentThen = run.messages.filter(({ time }) => time === atNs);
-  const actions = sentThen.flatMap((line): Action[] => {
+  const actions = sentThen.flatMap((line): SourceAction[] => {
     if ('call' in line && line.from === node) {
       const { stack } = run.sent.find(({ id }) => id === line.id) ?? {};
       return actionAt(stack, atNs, `sent ${line.call.type} in term ${line.call.term}${clause}`);
@@ -109,7 +113,7 @@ export function crashActions(
   { node, atNs, message, stack, isHang }: Crash,
   { applied }: SourceTrace,
   sources: Sources,
-): Action[] {
+): SourceAction[] {
   if (isHang) return actionAt(stack, atNs, `hung in an ${message}`);
   // The lab's service exits if applyCh skips or repeats an entry, or has a bad snapshot. The line is that of the send.
   const isBadSnapshot = message.startsWith(badSnapshotTag);
@@ -127,7 +131,7 @@ export function crashActions(
   return actionAt(stack, atNs, did);
 }
 
-export function deadlockActions({ atNs, lockedAt, holder, waiters }: Deadlock): Action[] {
+export function deadlockActions({ atNs, lockedAt, holder, waiters }: Deadlock): SourceAction[] {
   const blocked = typeof holder === 'object' ? holder : undefined;
   const [blockedAt] = blocked?.frames ?? [];
   const reason =

@@ -1,7 +1,7 @@
 /** Recognizes a request whose entries are a slice of the log, and were overwritten before `Call` encoded them. */
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { NodeStep, SourceLine, Stall } from '../../formats/recording/program-run.ts';
-import { actionAt, type Action } from './action.ts';
+import { actionAt, type SourceAction } from './action.ts';
 import type { RuleViolation } from './identify-failure.ts';
 import { codeAt, functionAt, type Sources } from './source-lines.ts';
 import { changesOf } from './state-changes.ts';
@@ -16,7 +16,7 @@ export function sharedSlice(
   steps: readonly NodeStep[],
   stalls: readonly Stall[],
   sources: Sources,
-): Action[] {
+): SourceAction[] {
   const appends = steps
     .flatMap((step) => (step.atNs === atNs && rules.includes(rule) ? step.sent : []))
     .filter(({ call }) => call.type === 'AppendEntries' && call.entries.length > 0);

@@ -1,11 +1,11 @@
 /** Finds the assignment that led to a violation. The message that proves a violation often comes much later. */
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { NodeStep, StateChange } from '../../formats/recording/program-run.ts';
-import { actionAt, type Action } from './action.ts';
+import { actionAt, type SourceAction } from './action.ts';
 import { codeAt, functionAt, type Sources } from './source-lines.ts';
 
 type Change = StateChange & { readonly step: NodeStep };
-export type Finder = (steps: readonly NodeStep[], sources: Sources) => Action[];
+export type ActionFinder = (steps: readonly NodeStep[], sources: Sources) => SourceAction[];
 
 /** Returns the assignments to a variable, in order. */
 export function changesOf(variable: string, steps: readonly NodeStep[]): Change[] {
@@ -25,14 +25,14 @@ export const nouns: Readonly<Record<string, string>> = {
   role: 'role',
 };
 
-export function actionOf(change: Change | undefined, did: string, decision?: RegExp): Action[] {
+export function actionOf(change: Change | undefined, did: string, decision?: RegExp): SourceAction[] {
   if (change === undefined) return [];
   const { request, atNs } = change.step;
   const cause = request === undefined ? '' : `handled ${request.type} from ${request.from}, and `;
   return actionAt(change.stack, atNs, cause + did, decision);
 }
 
-export function firstOf(...candidates: readonly Action[][]): Action[] {
+export function firstOf(...candidates: readonly SourceAction[][]): SourceAction[] {
   return candidates.find(({ length }) => length > 0) ?? [];
 }
 
@@ -40,7 +40,7 @@ const isStart = ({ changes }: NodeStep): boolean => changes.some(({ from }) => f
 const changesTerm = (step: NodeStep): boolean => changesOf('term', [step]).length > 0;
 
 /** Finds the last assignment before a restart, if the node came back with another value. */
-function lostInRestart(variable: string, steps: readonly NodeStep[]): Action[] {
+function lostInRestart(variable: string, steps: readonly NodeStep[]): SourceAction[] {
   const losses = steps.flatMap((step, at) => {
     const restored = step.changes.find((change) => change.variable === variable && change.from === undefined);
     if (restored === undefined) return [];
@@ -54,7 +54,7 @@ function lostInRestart(variable: string, steps: readonly NodeStep[]): Action[] {
 }
 
 /** Finds an assignment that cleared the vote between the last two votes of a term. */
-const clearedVote: Finder = (steps) => {
+const clearedVote: ActionFinder = (steps) => {
   const inTerm = steps.slice(Math.max(0, steps.findLastIndex(changesTerm)));
   const [initial] = steps.flatMap(({ changes }) => changes.filter(({ variable }) => variable === 'vote'));
   const cleared = changesOf('vote', inTerm).findLast(
@@ -63,13 +63,13 @@ const clearedVote: Finder = (steps) => {
   return actionOf(cleared, 'cleared its vote without moving to a new term');
 };
 
-const loweredTerm: Finder = (steps) => {
+const loweredTerm: ActionFinder = (steps) => {
   const change = changesOf('term', steps).findLast(({ from, to }) => Number(to) < Number(from));
   return actionOf(change, `lowered its term from ${change?.from} to ${change?.to}`);
 };
 
 /** Only the source says which value of the role means "leader". */
-export const becameLeader: Finder = (steps, sources) => {
+export const becameLeader: ActionFinder = (steps, sources) => {
   const change = changesOf('role', steps.slice(Math.max(0, steps.findLastIndex(changesTerm)))).at(-1);
   const named = change?.stack?.frames
     .map((frame) => codeAt(sources, frame))
@@ -81,13 +81,13 @@ export const becameLeader: Finder = (steps, sources) => {
 
 const leaderCommit = /leader_?commit/i;
 
-const advancedCommit: Finder = (steps) => {
+const advancedCommit: ActionFinder = (steps) => {
   const change = changesOf('commit', steps).at(-1);
   const decision = change?.step.request === undefined ? /match/i : leaderCommit;
   return actionOf(change, `moved its commit index from ${change?.from} to ${change?.to}`, decision);
 };
 
-const committedUnknownEntries: Finder = (steps) => {
+const committedUnknownEntries: ActionFinder = (steps) => {
   const change = changesOf('commit', steps).find(
     ({ to, step: { request } }) =>
       request?.type === 'AppendEntries' && Number(to) > request.prevLogIndex + request.entries.length,
@@ -111,7 +111,7 @@ export function logChanges(steps: readonly NodeStep[], sources: Sources): Change
 }
 
 /** Finds the first cut in the last step that left the log shorter. */
-export const shortenedLog: Finder = (steps, sources) => {
+export const shortenedLog: ActionFinder = (steps, sources) => {
   const changes = [...Map.groupBy(logChanges(steps, sources), ({ step }) => step).values()].findLast(
     (inStep) => lengthOf(inStep.at(-1)?.to) < lengthOf(inStep[0]?.from),
   );
@@ -123,7 +123,7 @@ export const shortenedLog: Finder = (steps, sources) => {
 
 /** Only a guest replies to clients itself. */
 const lastReply =
-  (request: 'read' | 'write' | 'change', status?: number): Finder =>
+  (request: 'read' | 'write' | 'change', status?: number): ActionFinder =>
   (steps) => {
     const replies = steps.flatMap(({ atNs, replies: all = [] }) => all.map((reply) => ({ ...reply, atNs })));
     const reply = replies.findLast((each) => each.to === request && each.status === (status ?? each.status));
@@ -133,12 +133,12 @@ const lastReply =
   };
 
 const lost =
-  (variable: string): Finder =>
+  (variable: string): ActionFinder =>
   (steps) =>
     lostInRestart(variable, steps);
 
 /** For each rule, the assignments that can lead to its violation, the likeliest first. */
-const finders: Readonly<Partial<Record<RaftRuleName, readonly Finder[]>>> = {
+const finders: Readonly<Partial<Record<RaftRuleName, readonly ActionFinder[]>>> = {
   'term-remembered': [loweredTerm, lost('term')],
   'terms-grow': [loweredTerm],
   'votes-remembered': [clearedVote, lost('vote'), lost('term')],
@@ -161,6 +161,10 @@ const finders: Readonly<Partial<Record<RaftRuleName, readonly Finder[]>>> = {
 };
 
 /** @param steps those of the node that violated the rule, up to the violation */
-export function changeBehind(rule: RaftRuleName, steps: readonly NodeStep[], sources: Sources): Action[] {
+export function changeBehind(
+  rule: RaftRuleName,
+  steps: readonly NodeStep[],
+  sources: Sources,
+): SourceAction[] {
   return firstOf(...(finders[rule] ?? []).map((find) => find(steps, sources)));
 }

@@ -15,7 +15,7 @@ const crashes = {
 } as const;
 
 /** How a node went down. `exit` is its own doing. */
-export type Crash = keyof typeof crashes | 'exit';
+export type CrashKind = keyof typeof crashes | 'exit';
 
 const templates: Readonly<Partial<Record<FaultKind, Template>>> = {
   latency: ['delays the messages of {}', '延迟 {} 的消息'],
@@ -47,7 +47,7 @@ function filled([en, zh]: Template, nodes: readonly NodeId[], present: readonly 
   return byLab(en.replace('{}', who.en), zh.replace('{}', who.zh));
 }
 
-export function crashText(how: Crash, nodes: readonly NodeId[]): Text {
+export function crashText(how: CrashKind, nodes: readonly NodeId[]): Text {
   if (how !== 'exit') return filled(crashes[how], nodes);
   const { en, zh } = names(nodes);
   return { en: `${en} ${nodes.length === 1 ? 'exits' : 'exit'}`, zh: `${zh} 退出` };

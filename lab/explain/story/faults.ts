@@ -1,6 +1,6 @@
 /** Lists what the lab did to a cluster. A fault and its end are one item, so that no story can omit a heal. */
 import {
-  type Crash,
+  type CrashKind,
   changeOutcome,
   changeText,
   crashText,
@@ -48,7 +48,7 @@ export function faultsIn(facts: Facts, barriers: readonly number[]): InjectedFau
 
 interface Downtime extends Span {
   readonly nodes: readonly NodeId[];
-  readonly how: Crash;
+  readonly how: CrashKind;
 }
 
 /** These come from the nodes' lives, because the simulator also crashes nodes without a nemesis. */
@@ -69,7 +69,7 @@ function downtimesIn({ periods, history }: Facts): Downtime[] {
 }
 
 /** The history records a power cut and a kill alike. */
-function crashOf(node: NodeId, { faults }: Period): Crash {
+function crashOf(node: NodeId, { faults }: Period): CrashKind {
   const own = [...faults.values()].filter(({ nodes }) => nodes.includes(node));
   if (own.some(({ fault }) => fault.kind === 'failing-disk')) return 'power-cut';
   const fault = own.findLast((each) => killsNodes(each.fault))?.fault;

@@ -2,7 +2,7 @@
  * A story explains a failure in a few steps. It is plain data, rendered by the report, the terminal and the
  * Jest matchers.
  */
-import type { Moment, NodeState } from '../diagram/moment.ts';
+import type { Moment, NodeLifecycle } from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Fields } from '../../formats/recording/recording.ts';
 import type { Evidence } from '../../check/property.ts';
@@ -29,7 +29,7 @@ export interface Printout {
 /** What is known about a node. A field that is unknown is absent. */
 export interface NodeFields {
   readonly id: NodeId;
-  readonly state: NodeState;
+  readonly state: NodeLifecycle;
   readonly fields: Fields;
 }
 

@@ -1,5 +1,11 @@
 /** Follows the role and the term of each node, as its trace, its messages and its statuses report them. */
-import { initialNode, unknownTerm, type Moment, type NodeMoment, type NodeState } from '../diagram/moment.ts';
+import {
+  initialNode,
+  unknownTerm,
+  type Moment,
+  type NodeMoment,
+  type NodeLifecycle,
+} from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { TraceEvent, Traces } from '../../formats/history/trace.ts';
 import type { Facts } from '../../check/facts/facts.ts';
@@ -67,7 +73,7 @@ function isPresent(node: NodeId, period: Period | undefined, { plan }: Facts): b
   return plan.voters.includes(node) || period?.up.has(node) === true || period?.down.has(node) === true;
 }
 
-function stateOf(node: NodeId, period: Period | undefined): NodeState {
+function stateOf(node: NodeId, period: Period | undefined): NodeLifecycle {
   if (period?.paused.has(node) === true) return 'paused';
   if (period?.down.has(node) === true) return 'down';
   return period?.up.has(node) === false ? 'starting' : 'up';

@@ -31,7 +31,7 @@ const attempt = z.strictObject({
    */
   result: z.string(),
 });
-export type Attempt = z.infer<typeof attempt>;
+export type RequestAttempt = z.infer<typeof attempt>;
 
 const client = {
   index,

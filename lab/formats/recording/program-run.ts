@@ -5,7 +5,7 @@ import type { MessageLine } from '../../formats/history/messages.ts';
 import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { RecordedEvent, SourceLine } from '../../formats/recording/recording.ts';
-import type { Conditions } from '../../sim/world/conditions.ts';
+import type { SimulatedConditions } from '../../sim/world/conditions.ts';
 
 export type { SourceLine };
 
@@ -143,7 +143,7 @@ export interface ProgramRunOptions {
   /** Its seed also determines the schedule of the goroutines, the network and the nodes' random numbers. */
   readonly plan: Plan;
   /** Defaults to the conditions that are generated from the plan's seed. */
-  readonly conditions?: Conditions | undefined;
+  readonly conditions?: SimulatedConditions | undefined;
   /** Which of the seed's stalls happen: all (the default), none, or those with these IDs. */
   readonly stalls?: 'all' | 'none' | readonly string[] | undefined;
   /** Whether to record stacks. That takes several times longer, and does not change the run. */

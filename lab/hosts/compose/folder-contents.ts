@@ -19,7 +19,7 @@ const stateFolder = /(^|\/)(\w+[-_])?(data|wal|snap(shot)?s?)[-_]?\w?\d*\//i;
 /** Hidden files, dependencies and tests say nothing about a store. */
 const unrelated = /(^|\/)(\.|(node_modules|vendor|venv|target|tests?|testdata|docs?|__\w+__)\/)/;
 
-export interface Entry {
+export interface FileEntry {
   readonly path: string;
   readonly stats: Stats;
 }
@@ -33,8 +33,8 @@ export async function entriesOf(
   root: string,
   isWanted: (path: string) => boolean,
   mayBeUnreadable: (folder: string) => boolean,
-): Promise<Entry[]> {
-  const entries: Entry[] = [{ path: root, stats: await stat(root) }];
+): Promise<FileEntry[]> {
+  const entries: FileEntry[] = [{ path: root, stats: await stat(root) }];
   // The iteration also visits the entries that it adds.
   for (const { path: folder, stats } of entries) {
     if (!stats.isDirectory()) continue;
@@ -80,7 +80,7 @@ interface Mounted {
  * Old data is never copied: a copy of a running store is inconsistent, and the nodes would get the blame.
  * @throws if the folder seems to hold both old data and other things that the nodes need
  */
-export function guessCopied(mounted: Mounted, entries: readonly Entry[]): 'all' | string[] {
+export function guessCopied(mounted: Mounted, entries: readonly FileEntry[]): 'all' | string[] {
   const { source, target, isData, references } = mounted;
   const files = entries
     .filter(({ stats }) => stats.isFile())

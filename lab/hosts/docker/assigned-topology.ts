@@ -5,11 +5,11 @@ import { proxyServersOf } from './docker-links.ts';
 import { isInVirtualMachine, labMachineOf } from './lab-machine.ts';
 import { createNetworks } from './networks.ts';
 import { assignedProxies, clientPort, peerPort, peersOf } from './ports.ts';
-import { nodeNetworkConfig, type Topology, type TopologySetting } from './topology.ts';
+import { nodeNetworkConfig, type DockerTopology, type TopologySetting } from './topology.ts';
 import { startToxiproxy } from './toxiproxy-container.ts';
 import { readTraffic } from './traffic.ts';
 
-export async function assignedTopology(setting: TopologySetting): Promise<Topology> {
+export async function assignedTopology(setting: TopologySetting): Promise<DockerTopology> {
   const { engine, options, system } = setting;
   const networks = await createNetworks(engine, options, {
     isVirtualMachine: isInVirtualMachine(system),

@@ -20,14 +20,14 @@ import { dataDirectory } from './node-volume.ts';
 import { portOf } from './ports.ts';
 import { removeLabelled } from './remove-labelled.ts';
 import { startRoutedContainers, type NodeIdentity } from './routed-containers.ts';
-import type { Topology, TopologySetting } from './topology.ts';
+import type { DockerTopology, TopologySetting } from './topology.ts';
 import { transparentTopology } from './transparent-topology.ts';
 import { needsTransparentLinks } from '../../adapters/addressing.ts';
 
 type EngineInfo = EngineCpus & EngineSystem & { readonly SecurityOptions?: string[] };
 
 interface Surroundings extends Pick<TopologySetting, 'resources'> {
-  readonly topology: Topology;
+  readonly topology: DockerTopology;
   readonly info: EngineInfo;
 }
 
@@ -132,7 +132,7 @@ export async function createContainerCluster(
 async function chooseTopology(
   setting: TopologySetting,
   identities: ReadonlyMap<NodeId, NodeIdentity> | undefined,
-): Promise<Topology> {
+): Promise<DockerTopology> {
   const { options, proxyLog } = setting;
   if (!prefersTransparentLinks(options)) return assignedTopology(setting);
   return startRoutedContainers(setting, identities).then(

@@ -7,7 +7,7 @@ import { NodeStartError } from '../../cluster/cluster.ts';
 import type { StoredFile } from '../../disks/file-damage.ts';
 import { LoopDisk } from '../../disks/loop-disk.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
-import type { Incarnation, NodeHost } from '../supervisor/node-host.ts';
+import type { HostedIncarnation, NodeHost } from '../supervisor/node-host.ts';
 import { containerExec } from './container-exec.ts';
 import { incarnationOf, restartContainer } from './container-incarnation.ts';
 import { ContainerInit, type NodeCommand } from './container-init.ts';
@@ -68,7 +68,7 @@ export class ContainerHost implements NodeHost {
     await loopDisk?.mount();
   }
 
-  async start(): Promise<Incarnation> {
+  async start(): Promise<HostedIncarnation> {
     const { engine, log } = this.#options;
     try {
       if (this.#init?.isAlive === false) await this.#abandonInit();
@@ -132,7 +132,7 @@ export class ContainerHost implements NodeHost {
     return engine.getContainer(started.getId());
   }
 
-  async #startAsFirstProcess(command: NodeCommand): Promise<Incarnation> {
+  async #startAsFirstProcess(command: NodeCommand): Promise<HostedIncarnation> {
     this.#command = command;
     const container = containerOfNode(this.#options, command);
     const started = await this.#create(container.withPreparation((created) => this.#prepareDisk(created)));

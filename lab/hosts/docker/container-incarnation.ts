@@ -6,7 +6,7 @@ import type Docker from 'dockerode';
 import { LabError } from '../../support/lab-error.ts';
 import { pauseAttemptsMax } from '../../support/overload.ts';
 import { retry } from '../../support/retry.ts';
-import { stopLimitMs, type Incarnation, type NodeEnd } from '../supervisor/node-host.ts';
+import { stopLimitMs, type HostedIncarnation, type NodeEnd } from '../supervisor/node-host.ts';
 import { captureOutput, type ContainerEnd, type OutputSink } from './container-output.ts';
 import { engineStatus, tolerate } from './engine.ts';
 import { memoryMebibytes } from './limits.ts';
@@ -21,7 +21,7 @@ export function incarnationOf(
   engine: Docker,
   container: Docker.Container,
   ended: Promise<ContainerEnd>,
-): Incarnation {
+): HostedIncarnation {
   let isEndedByLab = false;
   return {
     ended: ended.then(async (end) => ({
@@ -68,7 +68,7 @@ export async function restartContainer(
   engine: Docker,
   stopped: Docker.Container,
   log: OutputSink,
-): Promise<Incarnation> {
+): Promise<HostedIncarnation> {
   const waitForEnd = await captureOutput(engine, stopped, log);
   await stopped.start();
   return incarnationOf(engine, stopped, waitForEnd());

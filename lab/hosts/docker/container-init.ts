@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import type { MountSettings } from 'dockerode';
 import { buildProgram, isStatic } from '../../os/c-program.ts';
-import { stopLimitMs, type Incarnation } from '../supervisor/node-host.ts';
+import { stopLimitMs, type HostedIncarnation } from '../supervisor/node-host.ts';
 import { incarnationOf, nodeEndOf } from './container-incarnation.ts';
 import type { ContainerEnd } from './container-output.ts';
 import { attachInput } from './engine.ts';
@@ -38,7 +38,7 @@ export interface NodeCommand {
 
 export class ContainerInit {
   /** The life of the whole container. */
-  readonly #container: Incarnation;
+  readonly #container: HostedIncarnation;
   readonly #commands: Duplex;
   readonly #output: InitOutput;
   #isAlive = true;
@@ -57,7 +57,7 @@ export class ContainerInit {
     return new ContainerInit(incarnationOf(engine, container, ended), commands, output);
   }
 
-  private constructor(container: Incarnation, commands: Duplex, output: InitOutput) {
+  private constructor(container: HostedIncarnation, commands: Duplex, output: InitOutput) {
     this.#container = container;
     this.#commands = commands;
     this.#output = output;
@@ -72,7 +72,7 @@ export class ContainerInit {
     return this.#isAlive;
   }
 
-  async start({ argv, environment, directory = '.' }: NodeCommand): Promise<Incarnation> {
+  async start({ argv, environment, directory = '.' }: NodeCommand): Promise<HostedIncarnation> {
     // The previous incarnation may have exited just as it was paused.
     await this.#resume();
     const ended = Promise.race([this.#output.nextEnd.then(nodeEndOf), this.#container.ended]);

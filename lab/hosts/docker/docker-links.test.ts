@@ -7,7 +7,7 @@ import { connectToxiproxy } from '../../network/toxiproxy-client.ts';
 import { reservePorts } from '../process/ports.ts';
 import { optionsOf } from '../testdata/options.ts';
 import { proxyServersOf } from './docker-links.ts';
-import { labMachineOf, whyUnreachable, type Route } from './lab-machine.ts';
+import { labMachineOf, whyUnreachable, type MachineRoute } from './lab-machine.ts';
 import type { LabNetwork } from './networks.ts';
 import { assignedProxies, probePort } from './ports.ts';
 
@@ -29,7 +29,7 @@ beforeAll(async () => {
 });
 afterAll(() => proxy[Symbol.asyncDispose]());
 
-function routeVia(gateway: string, probeAddress = `${own}.2:${probePort}`): Route {
+function routeVia(gateway: string, probeAddress = `${own}.2:${probePort}`): MachineRoute {
   const front = network(gateway);
   return {
     networks: { nodes: ['n1', 'n2'], front, isRouted: false, ofNode: new Map([['n1', front]]) },

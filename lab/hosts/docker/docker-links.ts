@@ -15,12 +15,12 @@ import { usesRpc } from '../supervisor/launch.ts';
 import { reservePorts } from '../process/ports.ts';
 import { processGroupOf } from '../../os/process-group.ts';
 import type { Watchdog } from '../../os/watchdog/watchdog.ts';
-import { whyUnreachable, type Route } from './lab-machine.ts';
+import { whyUnreachable, type MachineRoute } from './lab-machine.ts';
 import { returnPortOf, returnProxyOf, type DirectProxies } from './ports.ts';
 
 const remedy = 'Let containers connect to this machine, or run the nodes as processes (--cluster process).';
 
-interface LinkSetting extends Route {
+interface LinkSetting extends MachineRoute {
   readonly options: ClusterOptions;
   readonly watchdog: Pick<Watchdog, 'guard'>;
   /** Resources added to this stack are disposed of together with the cluster. */

@@ -44,7 +44,7 @@ export function labMachineOf(system: EngineSystem, { front }: Pick<LabNetworks, 
   return { host: front.subnet.gateway, name: front.subnet.gateway };
 }
 
-export interface Route {
+export interface MachineRoute {
   readonly machine: LabMachine;
   readonly networks: LabNetworks;
   readonly server: Pick<StartedToxiproxy, 'toxiproxy' | 'urlOf' | 'restart'>;
@@ -56,7 +56,7 @@ export interface Route {
  * @returns the reason why the connection failed, or undefined if it succeeded
  */
 export async function whyUnreachable(
-  { machine: { host, name }, networks, server }: Route,
+  { machine: { host, name }, networks, server }: MachineRoute,
   port: number,
   timeoutMs = probeTimeoutMs,
 ): Promise<string | undefined> {

@@ -10,7 +10,7 @@ import { LabContainer } from './lab-container.ts';
 import { fileLimit, cpuLimit, type EngineCpus } from './limits.ts';
 import type { MountedFolder } from './mounted-folder.ts';
 import { bindOf, dataDirectory, followingMountOf } from './node-volume.ts';
-import type { Topology } from './topology.ts';
+import type { DockerTopology } from './topology.ts';
 import { recorderInContainer } from './volume-disks.ts';
 import type { HostedNode } from '../supervisor/member.ts';
 
@@ -24,7 +24,7 @@ export interface NodeContainerOptions extends HostedNode {
   readonly folder: MountedFolder | undefined;
   readonly name: string;
   readonly labels: Record<string, string>;
-  readonly topology: Pick<Topology, 'connect'>;
+  readonly topology: Pick<DockerTopology, 'connect'>;
   readonly volume: string;
 }
 

@@ -25,7 +25,7 @@ export interface TopologySetting {
   readonly resources: AsyncDisposableStack;
 }
 
-export interface Topology extends Pick<SupervisedClusterOptions, 'links' | 'peerBytesSent'> {
+export interface DockerTopology extends Pick<SupervisedClusterOptions, 'links' | 'peerBytesSent'> {
   readonly networks: LabNetworks;
   readonly server: StartedToxiproxy;
   readonly fakePeers?: ReadonlyMap<NodeId, string>;

@@ -7,13 +7,13 @@ import { proxyServersOf } from './docker-links.ts';
 import { labMachineOf } from './lab-machine.ts';
 import { labProxies } from './ports.ts';
 import type { RoutedContainers } from './routed-containers.ts';
-import type { Topology, TopologySetting } from './topology.ts';
+import type { DockerTopology, TopologySetting } from './topology.ts';
 import { startToxiproxy } from './toxiproxy-container.ts';
 
 export async function transparentTopology(
   setting: TopologySetting,
   network: RoutedContainers,
-): Promise<Topology> {
+): Promise<DockerTopology> {
   const { options, system, resources } = setting;
   const { adapter, alone, nodes } = options;
   const { ips, networks, router } = network;

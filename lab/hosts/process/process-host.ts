@@ -8,7 +8,7 @@ import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { whyNoLinux } from '../../support/linux-facilities.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import { IncompleteRecord } from '../../disks/recording.ts';
-import { stopLimitMs, type Incarnation, type NodeEnd, type NodeHost } from '../supervisor/node-host.ts';
+import { stopLimitMs, type HostedIncarnation, type NodeEnd, type NodeHost } from '../supervisor/node-host.ts';
 import type { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { diskUseOf } from '../../os/disk-bytes.ts';
 import { listenersOn } from './listeners.ts';
@@ -101,7 +101,7 @@ async function writeInitialData({
   if (entries.length > 0) await disk?.flush();
 }
 
-class ProcessIncarnation implements Incarnation {
+class ProcessIncarnation implements HostedIncarnation {
   readonly ended: Promise<NodeEnd>;
   readonly #options: ProcessHostOptions;
   readonly #tree: NodeProcesses;

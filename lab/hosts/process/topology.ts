@@ -7,7 +7,7 @@ import type { LabAccess } from '../supervisor/member.ts';
 type Addresses = ReadonlyMap<NodeId, string>;
 
 /** All addresses of a process cluster with assigned links. */
-export interface Topology {
+export interface ProcessTopology {
   readonly proxyAddress: string;
   /** The address on which each node listens for peers. */
   readonly peerAddresses: Addresses;
@@ -45,7 +45,7 @@ export function createTopology(
   nodes: readonly NodeId[],
   ports: Pick<PortRange, 'host' | 'first'>,
   { isDirect = false, hasAdapter = false }: TopologyOptions = {},
-): Topology {
+): ProcessTopology {
   let next = ports.first;
   const takeAddresses = () => new Map(nodes.map((node) => [node, `${ports.host}:${next++}`]));
   const proxyAddress = `${ports.host}:${next++}`;
@@ -75,7 +75,7 @@ export function createTopology(
  * Returns the addresses at which `node` reaches every node: a proxy for each peer, and its own address for
  * itself.
  */
-export function peersOf(node: NodeId, { peerAddresses, proxies }: Topology): Map<NodeId, string> {
+export function peersOf(node: NodeId, { peerAddresses, proxies }: ProcessTopology): Map<NodeId, string> {
   const links = proxies.filter((link) => link.from === node && link.to !== node);
   return new Map(
     [...peerAddresses].map(([peer, own]) => [peer, links.find(({ to }) => to === peer)?.listen ?? own]),
@@ -85,7 +85,7 @@ export function peersOf(node: NodeId, { peerAddresses, proxies }: Topology): Map
 export function addressFromLab(
   node: NodeId,
   via: LabAccess,
-  { proxies, clientAddresses, peerAddresses }: Topology,
+  { proxies, clientAddresses, peerAddresses }: ProcessTopology,
 ): string {
   const own = addressIn(via === 'clients' || via === 'observer' ? clientAddresses : peerAddresses, node);
   if (via === 'observer' || via === 'peers') return own;

@@ -20,7 +20,7 @@ export type NodeEnd = Pick<NodeExit, 'code' | 'signal' | 'limit'> & {
 };
 
 /** One incarnation of a node, from its start to its exit. */
-export interface Incarnation {
+export interface HostedIncarnation {
   /**
    * Resolves when all the node's processes have exited and their output is in its log file. Never rejects.
    */
@@ -42,7 +42,7 @@ export interface Incarnation {
 
 export interface NodeHost {
   /** Starts the node with the files that are on its disk. */
-  start(): Promise<Incarnation>;
+  start(): Promise<HostedIncarnation>;
   /**
    * Called if the node exits during its first start. If the way in which the host ran the node could be the
    * cause, the host switches to a plainer one, and returns a line for the node's log. It does so at most once.

@@ -5,7 +5,7 @@ import { NodeStartError, type DamageData, type NodeExit } from '../../cluster/cl
 import type { Endpoint } from '../../adapters/endpoint.ts';
 import type { Disk } from '../../disks/disk.ts';
 import { areAsleep } from '../../os/asleep.ts';
-import type { Incarnation, NodeEnd, NodeHost } from './node-host.ts';
+import type { HostedIncarnation, NodeEnd, NodeHost } from './node-host.ts';
 import type { NodeLog } from './node-log.ts';
 import type { NodeStart } from './recorder-control.ts';
 import { untilReady } from './until-ready.ts';
@@ -41,7 +41,7 @@ export interface SupervisorOptions {
 }
 
 interface Running {
-  readonly incarnation: Incarnation;
+  readonly incarnation: HostedIncarnation;
   /**
    * Whether the node's exit is expected, usually because the lab has sent or is about to send it a signal.
    */
@@ -60,7 +60,7 @@ export class NodeSupervisor {
   #running: Running | undefined;
   #starting: Promise<void> | undefined;
   /** Set while the host starts the node, which cannot be killed yet. */
-  #creating: Promise<Incarnation> | undefined;
+  #creating: Promise<HostedIncarnation> | undefined;
   #diskChange: Promise<void> = Promise.resolve();
   #isDiskFailing = false;
   #wasEverReady = false;
@@ -288,7 +288,7 @@ export class NodeSupervisor {
     await this.#end((incarnation) => Promise.all([incarnation.kill(), this.#options.disk?.resume()]));
   }
 
-  async #end(how: (incarnation: Incarnation) => Promise<unknown>): Promise<void> {
+  async #end(how: (incarnation: HostedIncarnation) => Promise<unknown>): Promise<void> {
     const running = this.#running;
     if (running === undefined) return;
     running.isEndedByLab = true;

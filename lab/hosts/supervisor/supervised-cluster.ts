@@ -16,7 +16,7 @@ import { validExcuse } from '../../cluster/exits.ts';
 import { watchDisks } from '../../disks/disk-limit.ts';
 import type { NodeDisks } from '../../disks/disk.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
-import type { Recording } from '../../disks/recording.ts';
+import type { DiskRecording } from '../../disks/recording.ts';
 import type { ExitExcuse, NodeId } from '../../formats/history/history.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import type { Links } from '../../network/links.ts';
@@ -236,7 +236,7 @@ export class SupervisedCluster implements Cluster {
     return this.diskFaultsSkipped?.reason;
   }
 
-  recording(node: NodeId): Recording | undefined {
+  recording(node: NodeId): DiskRecording | undefined {
     const disk = this.#disks.disks.get(node);
     return disk instanceof RecordedDisk && this.#control.skip === undefined ? disk : undefined;
   }

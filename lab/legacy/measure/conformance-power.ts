@@ -8,7 +8,7 @@ import { allCases } from '../../conformance/cases/all-cases.ts';
 import { reportsInMarkdown } from '../../conformance/report/bug-reports.ts';
 import { raftRuleNames, raftRules, describeRule } from '../../check/rules/rules.ts';
 import { runCasesInVirtualTime } from '../../sim/conformance.ts';
-import { markdownPage, markdownTable, type Block } from './markdown-table.ts';
+import { markdownPage, markdownTable, type MarkdownBlock } from './markdown-table.ts';
 import { unobservableMutants } from './out-of-reach.ts';
 import { mutantsOf, logMutantResult, type CampaignOptions } from '../../sim/campaign/workers.ts';
 import { findingsOf } from '../../conformance/runner/findings.ts';
@@ -163,7 +163,7 @@ function pageOf(rows: readonly Row[]): string {
  * Returns Markdown tables of bugs that were publicly reported in other Raft implementations. Each row links a
  * test case, invariant or fault combination to the reported bugs that it targets.
  */
-function reportsTable(): readonly Block[] {
+function reportsTable(): readonly MarkdownBlock[] {
   const invariants = raftRuleNames.map((name) => ({ name, ...raftRules[name] }));
   const reported = [...allCases, ...invariants].flatMap(({ name, says, reports = [] }) =>
     reports.length > 0 ? [[name, says, reportsInMarkdown(reports)]] : [],

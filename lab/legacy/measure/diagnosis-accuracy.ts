@@ -6,7 +6,7 @@
 import { mutants, type NamedMutant } from '../../support/mutants.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { describeRule, raftRules } from '../../check/rules/rules.ts';
-import { markdownTable, type Block } from './markdown-table.ts';
+import { markdownTable, type MarkdownBlock } from './markdown-table.ts';
 import { unobservableMutants } from './out-of-reach.ts';
 import type { SeedSummary } from '../../sim/campaign/seed-summary.ts';
 import { hasFailed, logMutantResult, Workers, type CampaignOptions } from '../../sim/campaign/workers.ts';
@@ -24,7 +24,7 @@ const marks = { correct: '✓', incorrect: '✗', none: '–' };
  * Runs each mutant whose bug is visible to a black-box test, with one seed after another until a run fails.
  * Returns a section for bench/results/mutants.md.
  */
-export async function measureDiagnosis(runs: CampaignOptions): Promise<readonly Block[]> {
+export async function measureDiagnosis(runs: CampaignOptions): Promise<readonly MarkdownBlock[]> {
   const failures = new Map<string, SeedSummary>();
   await using workers = new Workers(runs);
   for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) {
@@ -45,7 +45,7 @@ export async function measureDiagnosis(runs: CampaignOptions): Promise<readonly 
  * Returns the Markdown section on the accuracy of the diagnosis. Some mutants were written without knowledge
  * of how the diagnosis works. These held-out mutants are the fair measure, so they are counted separately.
  */
-function sectionOf(failures: ReadonlyMap<string, SeedSummary>): readonly Block[] {
+function sectionOf(failures: ReadonlyMap<string, SeedSummary>): readonly MarkdownBlock[] {
   const rows = mutants.flatMap((mutant) => {
     const run = failures.get(mutant.name);
     if (run === undefined) return [];

@@ -2,7 +2,7 @@
 type Row = readonly (string | number | undefined)[];
 
 /** A heading, paragraph or table, given as one line or a list of lines. */
-export type Block = string | readonly string[];
+export type MarkdownBlock = string | readonly string[];
 
 /** Returns the lines of a Markdown table, with the columns aligned as the formatter aligns them. */
 export function markdownTable(head: Row, rows: readonly Row[]): string[] {
@@ -14,6 +14,6 @@ export function markdownTable(head: Row, rows: readonly Row[]): string[] {
   return [line(first), `| ${widths.map((width) => '-'.repeat(width)).join(' | ')} |`, ...rest.map(line)];
 }
 
-export function markdownPage(...blocks: readonly Block[]): string {
+export function markdownPage(...blocks: readonly MarkdownBlock[]): string {
   return `${blocks.map((block) => [block].flat().join('\n')).join('\n\n')}\n`;
 }

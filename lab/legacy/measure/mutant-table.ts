@@ -1,6 +1,6 @@
 /** Generates bench/results/mutants.md, which shows the mutants that the simulator catches, and how soon. */
 import type { NamedMutant } from '../../support/mutants.ts';
-import { markdownPage, markdownTable, type Block } from './markdown-table.ts';
+import { markdownPage, markdownTable, type MarkdownBlock } from './markdown-table.ts';
 import type { MutantBank } from './mutant-bank.ts';
 import { outOfReach } from './out-of-reach.ts';
 
@@ -11,7 +11,7 @@ import { outOfReach } from './out-of-reach.ts';
 export function mutantTable(
   mutants: readonly NamedMutant[],
   bank: MutantBank,
-  appendix: readonly Block[],
+  appendix: readonly MarkdownBlock[],
 ): string {
   const caught = [];
   const missed = [];

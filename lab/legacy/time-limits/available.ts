@@ -20,7 +20,7 @@ import {
   property,
   type Check,
   type Evidence,
-  type Finding,
+  type PropertyFinding,
 } from '../../check/property.ts';
 import { voterSetUnknown } from '../../check/properties/skips.ts';
 import { lateUnlessProgressing } from './slow-progress.ts';
@@ -106,7 +106,7 @@ function knowsItsVoters(facts: Facts, { nodes, fromNs, toNs }: ServingInterval):
   return isQuorum(configurationsBetween(facts, sinceNs, fromNs), (node) => nodes.includes(node));
 }
 
-function findingsOn(facts: Facts, service: Service): Finding[] {
+function findingsOn(facts: Facts, service: Service): PropertyFinding[] {
   return service.outages.map((outage) =>
     lateUnlessProgressing(
       facts,

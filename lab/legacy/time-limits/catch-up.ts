@@ -1,5 +1,5 @@
 /** Finds the new voters, and the nodes in need of a snapshot, that did not catch up in a fault-free interval. */
-import { late, type Finding } from '../../check/property.ts';
+import { late, type PropertyFinding } from '../../check/property.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import { graceNs } from '../../check/facts/fault-free.ts';
 import { hasCaughtUp, laggingNodes, pollsSince } from '../../check/properties/compaction.ts';
@@ -7,7 +7,7 @@ import { joinsIn } from '../../check/properties/membership/joiners.ts';
 import { lateUnlessProgressing } from './slow-progress.ts';
 import { seconds } from '../../check/format.ts';
 
-export function idleJoiners(facts: Facts): Finding[] {
+export function idleJoiners(facts: Facts): PropertyFinding[] {
   return joinsIn(facts).flatMap(({ node, atNs, committed }) => {
     const interval = facts.settled.find(
       ({ configuration, nodes, fromNs, toNs }) =>
@@ -34,7 +34,7 @@ export function idleJoiners(facts: Facts): Finding[] {
   });
 }
 
-export function notCaughtUp(facts: Facts): Finding[] {
+export function notCaughtUp(facts: Facts): PropertyFinding[] {
   return laggingNodes(facts).flatMap((lagging) => {
     const { node, healedNs, index, lastLogIndex, compacted } = lagging;
     if (hasCaughtUp(facts, lagging)) return [];

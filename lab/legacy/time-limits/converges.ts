@@ -8,7 +8,7 @@ import { conclude, type Skip } from '../../support/check-outcome.ts';
 import { type Facts, configurationsBetween } from '../../check/facts/facts.ts';
 import { servingMajority } from '../../check/facts/majorities.ts';
 import { nsPerMs, seconds } from '../../check/format.ts';
-import { overloaded, property, type Finding, late } from '../../check/property.ts';
+import { overloaded, property, type PropertyFinding, late } from '../../check/property.ts';
 import { runToTheEnd } from '../../check/properties/skips.ts';
 import {
   explainNoLeader,
@@ -28,7 +28,7 @@ import {
 } from '../../check/progress/explain-replication.ts';
 
 import { withoutTerms } from '../../check/properties/converges.ts';
-import type { Exchange } from '../../check/invariants/messages/message-index.ts';
+import type { RpcExchange } from '../../check/invariants/messages/message-index.ts';
 import { certainVoters } from '../../formats/history/configurations.ts';
 import { hasBackedUp } from '../../check/facts/backlog.ts';
 import { lateUnlessOverloaded, recoveryLimitMs } from './slow-progress.ts';
@@ -69,7 +69,7 @@ function phasesIn({ plan, history }: Facts): Convergence[] {
 }
 
 /** Returns undefined if the phase passed. */
-function checkPhase(facts: Facts, phase: Convergence): Finding | Skip | undefined {
+function checkPhase(facts: Facts, phase: Convergence): PropertyFinding | Skip | undefined {
   const view = viewOf(facts, phase);
   const { span } = view;
   const voters = certainVoters(configurationsBetween(facts, span.fromNs, span.toNs - 1));
@@ -96,7 +96,7 @@ function checkPhase(facts: Facts, phase: Convergence): Finding | Skip | undefine
 }
 
 /** Raft sets no limit for slow progress. */
-function unfinished({ facts, span }: CheckView): Finding | Skip {
+function unfinished({ facts, span }: CheckView): PropertyFinding | Skip {
   const lengthNs = span.toNs - span.fromNs;
   const reason = `the majority may still have been making progress when the quiet phase ended after ${seconds(lengthNs)}`;
   return lengthNs >= recoveryLimitMs(facts) * nsPerMs && wasOverloadedByOthers(facts, span)
@@ -104,7 +104,7 @@ function unfinished({ facts, span }: CheckView): Finding | Skip {
     : { reason, remedy: "Let the run finish, or raise the plan's recoverWithinMs." };
 }
 
-function unstableLeader(view: CheckView, limitNs: number): Finding {
+function unstableLeader(view: CheckView, limitNs: number): PropertyFinding {
   const { facts, span } = view;
   const terms = newTerms(view);
   const evidence = evidenceOf(view, explainUnstableLeader(view));
@@ -123,7 +123,7 @@ function isRepairing(view: CheckView): boolean {
     sent.filter(({ timeNs }) => timeNs <= phase.sinceNs),
     ({ request }) => endOf(request),
   );
-  const measures: readonly ((exchange: Exchange) => number)[] = [
+  const measures: readonly ((exchange: RpcExchange) => number)[] = [
     (exchange) => Math.min(acknowledged(exchange), backlogEnd),
     ({ request }) => (request.type === 'InstallSnapshot' ? request.offset : -Infinity),
   ];

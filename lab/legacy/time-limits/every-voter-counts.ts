@@ -1,6 +1,6 @@
 /** Checks the final reads against the time limit for recovery. */
 import type { Facts } from '../../check/facts/facts.ts';
-import { type Finding, inconclusive, property } from '../../check/property.ts';
+import { type PropertyFinding, inconclusive, property } from '../../check/property.ts';
 import { type UnreadRound, checkFinalReads } from '../../check/properties/every-voter-counts.ts';
 import { describeResult, lastLineOf, requestTargets } from '../../check/describe-operation.ts';
 import { lateUnlessProgressing, recoveryLimitMs } from './slow-progress.ts';
@@ -11,9 +11,9 @@ export const everyVoterCounts = property('every-voter-counts', 'liveness', (fact
   checkFinalReads(facts, explainUnread),
 );
 
-function explainUnread(facts: Facts, { round, reads, unread, rest, seen }: UnreadRound): Finding[] {
+function explainUnread(facts: Facts, { round, reads, unread, rest, seen }: UnreadRound): PropertyFinding[] {
   const { index, fromNs, toNs } = round;
-  const inconclusiveBecause = (why: string): Finding[] => [
+  const inconclusiveBecause = (why: string): PropertyFinding[] => [
     inconclusive('liveness', `${seen}, but ${why}.`, [index]),
   ];
   const limitNs = recoveryLimitMs(facts) * nsPerMs;

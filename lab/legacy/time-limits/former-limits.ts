@@ -5,7 +5,7 @@
 import type { Facts, Run } from '../../check/facts/facts.ts';
 import {
   property,
-  type Finding,
+  type PropertyFinding,
   type PropertyResult,
   type UnjudgedProperty,
   type Property,
@@ -36,7 +36,7 @@ const replaced: Readonly<Record<string, Property>> = {
 };
 
 /** The time limits within other properties. */
-const added: Readonly<Record<string, (facts: Facts) => readonly Finding[]>> = {
+const added: Readonly<Record<string, (facts: Facts) => readonly PropertyFinding[]>> = {
   'status-promises': (facts) => behindCommit(facts).findings,
   membership: (facts) => [...stuckChanges(facts), ...idleJoiners(facts)],
   compaction: notCaughtUp,

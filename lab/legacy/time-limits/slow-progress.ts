@@ -3,7 +3,7 @@ import { catchingUpIn } from '../../check/facts/backlog.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Span } from '../../check/facts/periods.ts';
 import { hadUnluckyElections } from './unlucky-elections.ts';
-import { inconclusive, late, type Evidence, type Finding, overloaded } from '../../check/property.ts';
+import { inconclusive, late, type Evidence, type PropertyFinding, overloaded } from '../../check/property.ts';
 import { longLimit } from '../../support/overload.ts';
 import { wasOverloadedByOthers } from '../../formats/history/delays.ts';
 
@@ -14,7 +14,7 @@ export function lateUnlessProgressing(
   measured: Span,
   limitNs: number,
   evidence: Evidence,
-): Finding {
+): PropertyFinding {
   const finding = late(facts, measured, limitNs, evidence);
   const why = finding.verdict === 'fail' ? progressIn(facts, nodes, measured) : undefined;
   return why === undefined
@@ -40,7 +40,7 @@ export function lateUnlessOverloaded(
   measured: Span,
   limitNs: number,
   evidence: Evidence,
-): Finding {
+): PropertyFinding {
   const isExcused = recoveryLimitMs(facts) < longLimit.msMin && wasOverloadedByOthers(facts, measured);
   if (!isExcused) return late(facts, measured, limitNs, evidence);
   const why = 'However, the machine was overloaded. Run again with less load on it.';

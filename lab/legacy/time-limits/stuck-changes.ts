@@ -4,13 +4,13 @@ import type { RequestedChange } from '../../check/facts/changes.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Span } from '../../check/facts/periods.ts';
 import { hasWritten } from '../../formats/history/operations.ts';
-import { inconclusive, type Evidence, type Finding } from '../../check/property.ts';
+import { inconclusive, type Evidence, type PropertyFinding } from '../../check/property.ts';
 import { counted, listed, nsPerMs, seconds } from '../../check/format.ts';
 import { lateUnlessProgressing } from './slow-progress.ts';
 import { catchUpMs } from '../../formats/history/limits.ts';
 import { storeMayRefuse } from '../../check/progress/stalls.ts';
 
-export function stuckChanges(facts: Facts): Finding[] {
+export function stuckChanges(facts: Facts): PropertyFinding[] {
   const pending = facts.goals.filter(
     ({ tries }) => !tries.some(({ completion }) => completion?.type === 'ok'),
   );

@@ -3,7 +3,7 @@ import type { ScreenStep } from './failure-screen.ts';
 import type { TerminalStyle } from './terminal-style.ts';
 import { truncated, wrapped } from './wrapped.ts';
 
-export interface Layout extends TerminalStyle {
+export interface StepLayout extends TerminalStyle {
   /** Describes what was left out, such as "… 5 more events in the report". */
   readonly omitted: (count: number, noun: string) => string;
 }
@@ -17,14 +17,14 @@ const gapMark = '⋮';
 export function quoted(
   line: string,
   indent: string,
-  { columns, paint }: Pick<Layout, 'columns' | 'paint'>,
+  { columns, paint }: Pick<StepLayout, 'columns' | 'paint'>,
 ): string {
   const shown = truncated(indent + line, columns);
   return line.startsWith('>') ? paint('bold', shown) : shown;
 }
 
 /** Returns how many lines the key steps and the last step need. */
-export function keyStepLines(steps: readonly ScreenStep[], layout: Layout): number {
+export function keyStepLines(steps: readonly ScreenStep[], layout: StepLayout): number {
   const kept = steps.filter((step) => step.isKey === true || step === steps.at(-1));
   return kept.length === 0 ? 0 : stepLines(steps, new Set(kept), 0, layout).length;
 }
@@ -33,7 +33,7 @@ export function keyStepLines(steps: readonly ScreenStep[], layout: Layout): numb
  * Shortens the steps until they fit. The quoted source code gets fewer lines, and steps are left out from the
  * middle: the last step, the key steps, the setup, the inputs and the first step stay longest.
  */
-export function fitSteps(steps: readonly ScreenStep[], room: number, layout: Layout): string[] {
+export function fitSteps(steps: readonly ScreenStep[], room: number, layout: StepLayout): string[] {
   const keys = steps.filter(({ isKey }) => isKey === true);
   const setup = steps.filter(({ isSetup }) => isSetup === true).slice(-setupStepsMax);
   const inputs = steps.filter(({ isInput }) => isInput === true).slice(-inputStepsMax);
@@ -60,7 +60,7 @@ function stepLines(
   steps: readonly ScreenStep[],
   kept: ReadonlySet<ScreenStep>,
   radius: number,
-  { columns, paint, omitted }: Layout,
+  { columns, paint, omitted }: StepLayout,
 ): string[] {
   const width = Math.max(...[...kept].map(({ label }) => label.length));
   const isOmitted = steps.map((step) => !kept.has(step));

@@ -24,7 +24,7 @@ import { coverageTable, faultTable, latencyTable, planDetails, scenarioTable } f
 import { timelineData } from './timeline-data.ts';
 import { timelineSection } from './timeline-section.ts';
 import { viewerCss } from './viewer-assets.ts';
-import { exceptionHeadline, type View } from './viewer.ts';
+import { exceptionHeadline, type ViewerContent } from './viewer.ts';
 
 export function renderHtml(whole: Judgement, results: Results, info: RunInfo): string {
   const judgement = reportedJudgement(whole);
@@ -70,7 +70,12 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
 }
 
 /** A failed run has only its headline here, so that the step-by-step view fits the window. */
-function pageHeading(judgement: Judgement, results: Results, info: RunInfo, view: View | undefined): Heading {
+function pageHeading(
+  judgement: Judgement,
+  results: Results,
+  info: RunInfo,
+  view: ViewerContent | undefined,
+): Heading {
   const { verdict } = judgement;
   if (view !== undefined) {
     const thrown = exceptionHeadline(view.recording);

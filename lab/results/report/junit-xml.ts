@@ -13,7 +13,7 @@ export interface JunitCase {
   readonly text?: string;
 }
 
-export interface TestSuite {
+export interface JunitSuite {
   readonly name: string;
   readonly ms?: number;
   readonly cases: readonly JunitCase[];
@@ -21,7 +21,7 @@ export interface TestSuite {
   readonly output?: readonly string[];
 }
 
-export function junitXml(name: string, ms: number, suites: readonly TestSuite[]): string {
+export function junitXml(name: string, ms: number, suites: readonly JunitSuite[]): string {
   const all = suites.flatMap(({ cases }) => cases);
   return stacked([
     markup`<?xml version="1.0" encoding="UTF-8"?>`,
@@ -32,7 +32,7 @@ export function junitXml(name: string, ms: number, suites: readonly TestSuite[])
   ]).text;
 }
 
-function suiteLines({ name, ms, cases, properties = {}, output = [] }: TestSuite): Markup[] {
+function suiteLines({ name, ms, cases, properties = {}, output = [] }: JunitSuite): Markup[] {
   const facts = Object.entries(properties).map(
     ([fact, value]) => markup`      <property name="${fact}" value="${value}"/>`,
   );

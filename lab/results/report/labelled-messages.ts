@@ -1,13 +1,13 @@
 /** Renders a few messages as numbered arrows, and lists what each one says. */
 import { markup, nothing, type Markup } from '../../support/escape.ts';
-import type { TimeWindow, Topic } from '../../explain/diagram/moment.ts';
+import type { TimeWindow, MessageCategory } from '../../explain/diagram/moment.ts';
 import { renderBadge, renderSpaceTime } from '../../explain/diagram/space-time.ts';
 import { logTimeOf } from '../../explain/story/source-story.ts';
 
 interface MessageLabel {
   /** The number on the arrow. Undefined for an event, such as a restart. */
   readonly number: number | undefined;
-  readonly topic: Topic;
+  readonly topic: MessageCategory;
   readonly atNs: number;
   readonly text: string;
   readonly isKey: boolean;

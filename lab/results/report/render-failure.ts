@@ -10,7 +10,7 @@ import {
   leadRows,
 } from '../../explain/story/source-story.ts';
 import { linkRows, type FailureScreen, type Row } from './failure-screen.ts';
-import { fitSteps, keyStepLines, quoted, type Layout } from './fit-steps.ts';
+import { fitSteps, keyStepLines, quoted, type StepLayout } from './fit-steps.ts';
 import { terminalStyle, type TerminalOptions } from './terminal-style.ts';
 import { rowsOf, truncated, wrapped } from './wrapped.ts';
 
@@ -88,7 +88,7 @@ export function renderFailure(
   { lines = screenLines, ...options }: FailureOptions = {},
 ): string {
   const where = screen.report === undefined ? '' : ' in the report';
-  const layout: Layout = {
+  const layout: StepLayout = {
     ...terminalStyle(options),
     omitted: (count, noun) => `… ${count} more ${noun}${count === 1 ? '' : 's'}${where}`,
   };
@@ -123,7 +123,7 @@ export function renderFailure(
 }
 
 /** Returns, for each part, a function that renders it in at most `room` lines. `room` is at least 1. */
-function fitters(screen: FailureScreen, layout: Layout): Record<Part, (room: number) => string[]> {
+function fitters(screen: FailureScreen, layout: StepLayout): Record<Part, (room: number) => string[]> {
   const { verdict = 'fail', headline, steps = [], output = [], others = [] } = screen;
   const { text, width } = layout.badge(verdict);
   return {
@@ -155,14 +155,14 @@ const labelStyles: Readonly<Partial<Record<string, 'green' | 'yellow' | 'red'>>>
   'also failed': 'red',
 };
 
-function rowHead(label: string, { paint }: Layout): string {
+function rowHead(label: string, { paint }: StepLayout): string {
   // A Chinese character is two columns wide.
   const width = label.replaceAll(/\p{Script=Han}/gu, '..').length;
   return `  ${paint(labelStyles[label] ?? 'dim', label)}${' '.repeat(Math.max(0, labelWidth - width))}  `;
 }
 
 /** Gives every row one line, and then shares the remaining lines evenly among the rows that need more. */
-function fitRows(all: readonly Row[], room: number, layout: Layout): string[] {
+function fitRows(all: readonly Row[], room: number, layout: StepLayout): string[] {
   const rows = all.filter(([, text]) => text !== '').slice(0, room);
   const render = ([label, text]: Row, linesMax: number): string[] =>
     wrapped(rowHead(label, layout), text, layout.columns, rowIndent, linesMax);
@@ -173,7 +173,7 @@ function fitRows(all: readonly Row[], room: number, layout: Layout): string[] {
   return rows.flatMap((row) => render(row, granted.filter((line) => line.row === row).length));
 }
 
-function fitLocation(location: SourceLocation, headline: string, room: number, layout: Layout): string[] {
+function fitLocation(location: SourceLocation, headline: string, room: number, layout: StepLayout): string[] {
   const text = [describeLocation(location), ...actionUnlessQuoted(location, headline)].join(': ');
   const head = fitRows([['shows at', text]], room > 2 ? 2 : 1, layout);
   const code = excerptLines(location, Math.floor((room - head.length - 1) / 2));
@@ -181,7 +181,7 @@ function fitLocation(location: SourceLocation, headline: string, room: number, l
 }
 
 /** Gives each finding the same number of lines, with the most important facts first. A command is never cut. */
-function fitFindings({ bugs: findings = [] }: FailureScreen, room: number, layout: Layout): string[] {
+function fitFindings({ bugs: findings = [] }: FailureScreen, room: number, layout: StepLayout): string[] {
   const listed = findings.length <= room ? findings : findings.slice(0, room - 1);
   const width = layout.columns - rowIndent;
   const lines = listed.flatMap(({ name, headline, severity, consequence, location, replay }, at) => {
@@ -204,7 +204,7 @@ function fitList(
   [label, noun]: readonly [string, string],
   items: readonly string[],
   room: number,
-  layout: Layout,
+  layout: StepLayout,
 ): string[] {
   const listed = items.length <= room ? items : items.slice(0, room - 1);
   const rest = items.length - listed.length;
@@ -214,7 +214,11 @@ function fitList(
 }
 
 /** Keeps the first lines and the last one, because stack traces have their message at either end. */
-function fitOutput(output: readonly string[], room: number, { columns, paint, omitted }: Layout): string[] {
+function fitOutput(
+  output: readonly string[],
+  room: number,
+  { columns, paint, omitted }: StepLayout,
+): string[] {
   const kept = Math.max(0, room - 2);
   const lines =
     output.length <= room || room < 3

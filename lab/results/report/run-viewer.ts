@@ -18,7 +18,7 @@ import { storyHeadline } from './headline.ts';
 import { bilingual } from './html-page.ts';
 import type { Landmark } from './view-data.ts';
 import { viewerPage } from './viewer-page.ts';
-import { headlineOf, renderViewer, type View } from './viewer.ts';
+import { headlineOf, renderViewer, type ViewerContent } from './viewer.ts';
 import { statesIn } from '../../explain/story/harm.ts';
 
 const texts = {
@@ -33,7 +33,7 @@ const texts = {
   },
 } as const;
 
-export function runView(story: Story, facts: Facts, source: SourceStory | undefined): View {
+export function runView(story: Story, facts: Facts, source: SourceStory | undefined): ViewerContent {
   const { recording, location, steps = [] } = source ?? {};
   const marked = [...new Set([...sharedAppliedIndex(story, facts), ...story.marked])];
   const landmarks = [

@@ -4,7 +4,7 @@ import { untranslated, type Text } from '../../explain/story/text.ts';
 import type { FailureScreen } from './failure-screen.ts';
 import { definitions } from './finding-html.ts';
 import { viewerPage } from './viewer-page.ts';
-import { folded, headlineOf, renderViewer, type Side, type View } from './viewer.ts';
+import { folded, headlineOf, renderViewer, type ViewerNote, type ViewerContent } from './viewer.ts';
 
 interface Replay {
   readonly recording?: Recording | undefined;
@@ -20,12 +20,12 @@ const headings = new Map<string, Text>([
 
 export function screenViewerPage(screen: FailureScreen, { recording, positions }: Replay = {}): string {
   const { verdict = 'fail', steps = [], facts = [], exception = [], output = [], replay = '' } = screen;
-  const view: View = {
+  const view: ViewerContent = {
     headline: untranslated(screen.headline),
     recording,
     location: screen.location,
     landmarks: steps.map(({ text }, at) => ({ sentence: untranslated(text), position: positions?.[at] })),
-    sides: facts.flatMap(([label, text]): Side[] => {
+    sides: facts.flatMap(([label, text]): ViewerNote[] => {
       const heading = headings.get(label);
       return heading === undefined || text === ''
         ? []

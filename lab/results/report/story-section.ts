@@ -7,7 +7,7 @@ import { bilingual } from './html-page.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { describeFailureFaults } from './failure-faults.ts';
 import { nextCommand, type RunInfo } from './run-info.ts';
-import { renderViewer, type View } from './viewer.ts';
+import { renderViewer, type ViewerContent } from './viewer.ts';
 
 const texts = {
   play: { en: 'To watch this run:', zh: '观看这次运行：' },
@@ -21,7 +21,7 @@ const texts = {
   afterFix: { en: 'After fixing the bug, run:', zh: '修复之后，运行：' },
 } as const;
 
-export function storySection(story: Story, view: View, info: RunInfo): Markup {
+export function storySection(story: Story, view: ViewerContent, info: RunInfo): Markup {
   const { playground, known, source: { stalls = '' } = {} } = info;
   return renderViewer('story', view, {
     below: [

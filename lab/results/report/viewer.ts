@@ -18,15 +18,15 @@ export interface ViewerLink {
   readonly href: string;
 }
 
-export interface View extends ViewData {
+export interface ViewerContent extends ViewData {
   /** What the check observed. */
   readonly headline: Text;
-  readonly sides: readonly Side[];
+  readonly sides: readonly ViewerNote[];
   readonly link?: ViewerLink | undefined;
 }
 
 /** A paragraph below the panes, about what went wrong (`fail`) or about what is right (`pass`). */
-export interface Side {
+export interface ViewerNote {
   readonly style: 'fail' | 'pass';
   readonly heading: Text;
   readonly sentence: Text;
@@ -55,13 +55,13 @@ export function exceptionHeadline(recording: Recording | undefined): Text | unde
 }
 
 /** Returns what the page says above the view. */
-export function headlineOf({ recording, headline }: Pick<View, 'recording' | 'headline'>): Text {
+export function headlineOf({ recording, headline }: Pick<ViewerContent, 'recording' | 'headline'>): Text {
   return exceptionHeadline(recording) ?? headline;
 }
 
 export function renderViewer(
   id: string,
-  view: View,
+  view: ViewerContent,
   { heading = nothing, below = [] }: Additions = {},
 ): Markup {
   const { headline, sides, link, ...data } = view;
@@ -87,7 +87,7 @@ export function renderViewer(
   ]);
 }
 
-function sideTile({ style, heading, sentence }: Side): Markup {
+function sideTile({ style, heading, sentence }: ViewerNote): Markup {
   return markup`<section class="${style}">${bilingual('h2', heading)}${bilingual('p', sentence)}</section>`;
 }
 

@@ -6,7 +6,7 @@ import { unmetRequirements } from '../../check/properties/coverage.ts';
 import { requireValidPlan } from '../../formats/plan/read-plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { historyFile } from '../../run/history-file.ts';
-import { run, type RunOutcome, type RunSettings } from '../../run/run.ts';
+import { run, type RunOutcome, type RunnerSettings } from '../../run/run.ts';
 import { checkNeeds } from './check-needs.ts';
 import { CheckThread } from './check-thread/check-thread.ts';
 
@@ -19,9 +19,9 @@ type OwnSettings =
   | 'liveCheck'
   | 'openHistory';
 
-interface StoredRunSettings extends Omit<RunSettings, OwnSettings> {
+interface StoredRunSettings extends Omit<RunnerSettings, OwnSettings> {
   /** Overrides of the default cluster options. */
-  readonly clusterOptions?: Partial<RunSettings['clusterOptions']>;
+  readonly clusterOptions?: Partial<RunnerSettings['clusterOptions']>;
   /** Whether a certain violation of any property stops the run, and not only one of linearizability. */
   readonly checksLive?: boolean;
 }
@@ -64,7 +64,7 @@ export async function runInto(
 }
 
 /** The runs of a pool are short, so a check costs far less than the start of a thread. */
-function checkInThisThread(plan: RunSettings['plan']): RunSettings['liveCheck'] {
+function checkInThisThread(plan: RunnerSettings['plan']): RunnerSettings['liveCheck'] {
   const checker = new LiveChecker(plan, []);
   return ({ events }) => {
     checker.add(events);

@@ -7,7 +7,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { faultTraits, killsNodes, pausesNodes, type Fault } from '../../formats/plan/plan.ts';
 
 /** An active fault and the nodes that it affects. */
-export interface ActiveFault {
+export interface ShownFault {
   readonly fault: Fault;
   readonly nodes: readonly NodeId[];
 }
@@ -60,7 +60,7 @@ export function faultInjectedBy(action: ButtonAction): Fault | undefined {
 }
 
 /** Returns whether an action removes the given fault. */
-export function isRemovedBy(action: ButtonAction, { fault, nodes }: ActiveFault): boolean {
+export function isRemovedBy(action: ButtonAction, { fault, nodes }: ShownFault): boolean {
   if ('link' in action) {
     const ends = 'others' in fault ? [fault.target, fault.others] : [];
     return action.do === 'heal' && action.link.every((end) => ends.includes(end));

@@ -5,7 +5,7 @@ import { stateBadge } from './outcome.ts';
 import { servedPage } from './served-page.ts';
 import { skipsOf, type ResultsExcerpt } from './stored-runs.ts';
 
-export interface JudgedRun {
+export interface ComparedRun {
   readonly id: string;
   readonly results: ResultsExcerpt;
 }
@@ -13,10 +13,10 @@ export interface JudgedRun {
 /** A table row: its heading, and the HTML of the cell for each run. */
 type Row = readonly [name: string, first: Markup, second: Markup];
 
-export function comparePage(first: JudgedRun, second: JudgedRun): string {
+export function comparePage(first: ComparedRun, second: ComparedRun): string {
   const isSame = ([, a, b]: Row): boolean => a.text === b.text;
   const rows = rowsOf(first.results, second.results);
-  const head = ({ id }: JudgedRun) => markup`<th><a href="/runs/${encodeURIComponent(id)}/">${id}</a></th>`;
+  const head = ({ id }: ComparedRun) => markup`<th><a href="/runs/${encodeURIComponent(id)}/">${id}</a></th>`;
   const renderRow = ([name, a, b]: Row) => markup`<tr><th>${name}</th><td>${a}</td><td>${b}</td></tr>`;
   const table = (caption: string, some: readonly Row[]) =>
     some.length === 0

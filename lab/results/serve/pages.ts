@@ -6,22 +6,22 @@ import { messageOf } from '../../support/lab-error.ts';
 import { readStoredPlan } from '../../formats/plan/read-plan-file.ts';
 import { readNodeRecord, testedNode } from '../run-store/node-record.ts';
 import { actionSchema, type ButtonAction } from './actions.ts';
-import { comparePage, type JudgedRun } from './compare-page.ts';
+import { comparePage, type ComparedRun } from './compare-page.ts';
 import { onlyLocalNames, onlyWith } from './guard.ts';
 import { livePage } from './live-page.ts';
 import { finding } from './outcome.ts';
 import { messagePage } from './served-page.ts';
 import { runsPage } from './runs-page.ts';
 import { runOf, runsOf, type StoredRun } from './stored-runs.ts';
-import { watchRun, type Watch } from './watch.ts';
+import { watchRun, type Subscribe } from './watch.ts';
 
-export interface DrivenRun {
+export interface ControlledRun {
   readonly run: string;
   /** Performs an action. Rejects with a message to show to the user. */
   readonly perform: (action: ButtonAction) => Promise<void>;
 }
 
-export function pagesOf(store: string, token: string, driven: DrivenRun | undefined): Express {
+export function pagesOf(store: string, token: string, driven: ControlledRun | undefined): Express {
   const app = express();
   app.disable('x-powered-by');
   app.enable('strict routing');
@@ -52,7 +52,7 @@ export function pagesOf(store: string, token: string, driven: DrivenRun | undefi
     else response.send(comparePage(first, second));
   });
 
-  const watches = new Map<string, Watch>();
+  const watches = new Map<string, Subscribe>();
   app.get('/runs/:run/', async ({ params: { run: id } }, response) => {
     const run = await runOf(store, id);
     if (run === undefined) sendUnknownRun(response, id);
@@ -138,7 +138,7 @@ function sendUnknownRun(response: Response, id: string): void {
   sendMessage(response, 404, 'No such run', `The store has no run "${id}". It may have been removed.`);
 }
 
-function judged(run: StoredRun | undefined): JudgedRun[] {
+function judged(run: StoredRun | undefined): ComparedRun[] {
   return run?.state.kind === 'judged' ? [{ id: run.id, results: run.state.results }] : [];
 }
 

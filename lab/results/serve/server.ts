@@ -1,14 +1,14 @@
 /** The HTTP server for the web pages of stored runs. It listens only on the loopback interface. */
 import { newToken } from './guard.ts';
 import { listen, type LocalServer } from './listen.ts';
-import { pagesOf, type DrivenRun } from './pages.ts';
+import { pagesOf, type ControlledRun } from './pages.ts';
 
 export interface ServerSettings {
   readonly store: string;
   /** The port to listen on, or 0 for any free port. */
   readonly port: number;
   /** The run whose cluster can be controlled from its page, if any. */
-  readonly driven?: DrivenRun;
+  readonly driven?: ControlledRun;
 }
 
 export interface PageServer extends LocalServer {

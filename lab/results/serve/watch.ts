@@ -18,13 +18,13 @@ type Viewer = (changed: PageUpdate) => void;
  * Subscribes a browser page to updates, and returns a function that unsubscribes it. The page first receives
  * the HTML of all elements, and after that only the HTML that changed.
  */
-export type Watch = (viewer: Viewer) => () => void;
+export type Subscribe = (viewer: Viewer) => () => void;
 
 /**
  * Follows a run's history file while at least one browser page is open, and sends the changed HTML to each
  * page.
  */
-export function watchRun(store: string, id: string, plan: Plan, isDriven: boolean): Watch {
+export function watchRun(store: string, id: string, plan: Plan, isDriven: boolean): Subscribe {
   const run = new LiveRun(plan);
   const catchUp = followHistory(join(store, id, 'history.jsonl'), (event) => run.see(event));
   const viewers = new Set<Viewer>();

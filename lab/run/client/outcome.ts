@@ -11,7 +11,7 @@ import { isProblemType, statusOfProblem } from '../../adapters/problem-types.ts'
 
 export type { RegisterResult };
 
-export type Outcome =
+export type ClientOutcome =
   /** The operation took effect. */
   | { readonly type: 'ok'; readonly answer: RegisterResult }
   /** The operation did not take effect and never will. */
@@ -37,7 +37,7 @@ function isRefusal(status: number, type: string): boolean {
 const problemSchema = z.compile(z.looseObject({ type: z.string(), leader: z.string().nullish() }));
 const bodyShownMax = 200;
 
-export function outcomeOfResponse(request: RegisterRequest, response: EndpointResponse): Outcome {
+export function outcomeOfResponse(request: RegisterRequest, response: EndpointResponse): ClientOutcome {
   const { status } = response;
   if (status >= 200 && status < 300) return outcomeOfSuccess(request, response, parseJson(response.body));
   return outcomeOfProblem(response);
@@ -48,7 +48,7 @@ export function outcomeOfProblem({
   status,
   headers,
   body,
-}: EndpointResponse): Exclude<Outcome, { type: 'ok' }> {
+}: EndpointResponse): Exclude<ClientOutcome, { type: 'ok' }> {
   const problem = problemSchema.safeParse(parseJson(body));
   if (!problem.success) return { type: 'info', error: `${status} without a problem type` };
   const { type, title, leader } = problem.data;
@@ -61,16 +61,20 @@ export function outcomeOfProblem({
 }
 
 /** Whether the node's API lacks the operation. */
-export function isUnsupported(outcome: Outcome): boolean {
+export function isUnsupported(outcome: ClientOutcome): boolean {
   return outcome.type === 'fail' && outcome.error.startsWith(`${statusOfProblem['method-not-allowed']} `);
 }
 
-export function outcomeOfError(error: EndpointError): Exclude<Outcome, { type: 'ok' }> {
+export function outcomeOfError(error: EndpointError): Exclude<ClientOutcome, { type: 'ok' }> {
   // `not-sent` means that no connection was made, so the request cannot have taken effect.
   return { type: error.code === 'not-sent' ? 'fail' : 'info', error: error.code };
 }
 
-function outcomeOfSuccess(request: RegisterRequest, response: EndpointResponse, body: unknown): Outcome {
+function outcomeOfSuccess(
+  request: RegisterRequest,
+  response: EndpointResponse,
+  body: unknown,
+): ClientOutcome {
   const result = registerOperations.resultIn(request, body);
   if (!('problem' in result)) return { type: 'ok', answer: result };
   return {

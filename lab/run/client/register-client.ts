@@ -1,8 +1,8 @@
 /** Performs one register operation, including its retries. */
 import { registerOperations, type RegisterRequest } from '@raft-lab/workloads';
 import { EndpointError, type Endpoint, type EndpointRequest } from '../../adapters/endpoint.ts';
-import type { Attempt, NodeId } from '../../formats/history/history.ts';
-import { outcomeOfResponse, outcomeOfError, type Outcome } from './outcome.ts';
+import type { RequestAttempt, NodeId } from '../../formats/history/history.ts';
+import { outcomeOfResponse, outcomeOfError, type ClientOutcome } from './outcome.ts';
 
 /** Determines which nodes the attempts of an operation are sent to, and how long each attempt may take. */
 export interface RetryPolicy {
@@ -19,10 +19,10 @@ export interface RetryPolicy {
 }
 
 export interface OperationResult {
-  readonly outcome: Outcome;
+  readonly outcome: ClientOutcome;
   /** The node that the last attempt was sent to. */
   readonly node: NodeId;
-  readonly attempts: readonly Attempt[];
+  readonly attempts: readonly RequestAttempt[];
 }
 
 export interface RegisterClient {
@@ -44,7 +44,7 @@ export function registerClient({ endpoint, timeNs }: RegisterClientOptions): Reg
     node: NodeId,
     key: string | undefined,
     timeoutMs: number,
-  ): Promise<Outcome> => {
+  ): Promise<ClientOutcome> => {
     try {
       return outcomeOfResponse(request, await endpoint(node).send(endpointRequest(request, key, timeoutMs)));
     } catch (error) {
@@ -56,8 +56,8 @@ export function registerClient({ endpoint, timeNs }: RegisterClientOptions): Reg
   return {
     async perform(request, policy) {
       const key = request.f === 'read' ? undefined : policy.idempotencyKey;
-      const attempts: Attempt[] = [];
-      let lost: Outcome | undefined;
+      const attempts: RequestAttempt[] = [];
+      let lost: ClientOutcome | undefined;
       let node = policy.first;
       for (;;) {
         const time = timeNs();

@@ -21,8 +21,8 @@ const installersMax = 3;
  * leader while the largest possible minority is isolated, so that clients read the data from the snapshot.
  */
 export async function finalReads(context: RunContext, operator: Operator, clients: Clients): Promise<void> {
-  const { keeper, observer, configurations, signal } = context;
-  const voters = possibleVoters(configurations.possible).filter((node) => keeper.isThere(node));
+  const { controller, observer, configurations, signal } = context;
+  const voters = possibleVoters(configurations.possible).filter((node) => controller.isThere(node));
   const keys = clients.workload.finalReads();
   const rotation = new LeaderRotation(context, operator, clients, voters);
   if (keys.length > 0 && !(await rotation.readThroughEach(keys))) return;
@@ -31,7 +31,7 @@ export async function finalReads(context: RunContext, operator: Operator, client
     return;
   }
   for (const voter of voters.filter((node) => !rotation.isolated.has(node))) {
-    if (needsDamaged(configurations.possible, keeper.damaged, [voter])) continue;
+    if (needsDamaged(configurations.possible, controller.damaged, [voter])) continue;
     const others = voters.filter((node) => node !== voter);
     const isRead = await readWithout([voter], others, context, clients);
     // With an adapter's long limit, further rounds would take minutes to show the same failure.

@@ -21,16 +21,16 @@ export async function readWithout(
   clients: Clients,
   beforeHeal?: () => Promise<void>,
 ): Promise<boolean> {
-  const { cluster, configurations, keeper, plan, recorder, signal } = context;
+  const { cluster, configurations, controller, plan, recorder, signal } = context;
   if (signal.aborted) return false;
-  const rest = keeper.started.filter((node) => !cut.includes(node));
+  const rest = controller.started.filter((node) => !cut.includes(node));
   await cluster.links.impose(
     cutName,
     cut.flatMap((node) => isolating(node, rest)),
   );
   recorder.observe({ f: 'cut-off', value: { cut: [...cut] } });
   const isOptional =
-    needsDamaged(configurations.possible, keeper.damaged, cut) ||
+    needsDamaged(configurations.possible, controller.damaged, cut) ||
     (cluster.hasAdapter === true && !mustServe(configurations.possible, through, true));
   const isRead = await readAll(
     through,

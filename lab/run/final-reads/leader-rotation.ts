@@ -5,7 +5,7 @@ import type { Operator } from '../operator.ts';
 import type { RunContext } from '../run-context.ts';
 import { readWithout } from './isolated-reads.ts';
 import { ReadBack, writeMarker } from './read-back.ts';
-import type { Entry } from '../workload/unchecked-writes.ts';
+import type { KeyValue } from '../workload/unchecked-writes.ts';
 import { retryUntilStall } from '../progress-checks/retry-until-stall.ts';
 
 /** An election has a random winner, so the rotation may need several for each voter. */
@@ -63,9 +63,9 @@ export class LeaderRotation {
     return this.#isAvailable;
   }
 
-  async #writeMarker(): Promise<Entry | undefined> {
+  async #writeMarker(): Promise<KeyValue | undefined> {
     const context = this.#context;
-    let marker: Entry | undefined;
+    let marker: KeyValue | undefined;
     await retryUntilStall(context, { property: 'recovers', requests: ['write'] }, async () => {
       const untilNs = context.clock.nowNs() + context.progress.suspicionMs * 1e6;
       marker = await writeMarker(
@@ -73,15 +73,15 @@ export class LeaderRotation {
         this.#clients,
         () => context.clock.nowNs() < untilNs && !context.signal.aborted,
       );
-      return marker !== undefined || context.keeper.running.length === 0;
+      return marker !== undefined || context.controller.running.length === 0;
     });
     return marker;
   }
 
   /** Returns the one of the nodes that leads, or undefined if the lab has to give up. */
   async #electOneOf(wanted: readonly NodeId[]): Promise<NodeId | undefined> {
-    const { observer, keeper, clock, plan, signal } = this.#context;
-    const damaged = wanted.filter((node) => keeper.damaged.has(node));
+    const { observer, controller, clock, plan, signal } = this.#context;
+    const damaged = wanted.filter((node) => controller.damaged.has(node));
     while (!signal.aborted && this.#isAvailable) {
       const beganNs = clock.nowNs();
       await this.#awaitLeader(this.#voters, plan.recoverWithinMs);
@@ -93,7 +93,7 @@ export class LeaderRotation {
       const isSpent =
         this.#spent.elections >= electionsPerVoter * this.#voters.length ||
         this.#spent.ns >= electionTimeFactor * plan.recoverWithinMs * 1e6;
-      if (leader === null || isSpent || !wanted.some((node) => keeper.isThere(node))) break;
+      if (leader === null || isSpent || !wanted.some((node) => controller.isThere(node))) break;
       if (!(await this.#transfer(leader, wanted)) && !(await this.#depose(leader, wanted))) break;
       this.#spent.elections += 1;
       this.#spent.ns += clock.nowNs() - beganNs;
@@ -106,9 +106,9 @@ export class LeaderRotation {
    * Returns whether it sent a request.
    */
   async #transfer(leader: NodeId, wanted: readonly NodeId[]): Promise<boolean> {
-    const { observer, keeper, plan } = this.#context;
+    const { observer, controller, plan } = this.#context;
     const sent = (node: NodeId): number => this.#transfers.get(node) ?? 0;
-    const to = wanted.find((node) => sent(node) < (keeper.damaged.has(node) ? 2 : 1));
+    const to = wanted.find((node) => sent(node) < (controller.damaged.has(node) ? 2 : 1));
     if (to === undefined || observer.status(leader)?.features.includes('transfer') !== true) return false;
     this.#transfers.set(to, sent(to) + 1);
     await this.#operator.transferLeadership('final-reads', to);

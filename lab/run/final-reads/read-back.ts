@@ -3,7 +3,7 @@ import { isQuorum, possibleVoters } from '../../formats/history/configurations.t
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Clients } from '../clients.ts';
 import type { RunContext } from '../run-context.ts';
-import { isVisible, writeUnchecked, type Entry } from '../workload/unchecked-writes.ts';
+import { isVisible, writeUnchecked, type KeyValue } from '../workload/unchecked-writes.ts';
 
 /** The workload gives a slow store few keys, so this also keeps that store's queue short. */
 const keysPerReader = 25;
@@ -38,7 +38,7 @@ export class ReadBack {
    * Reads the remaining keys, unless the node refuses reads. A node that returns `marker` has caught up, so
    * an older write that it misses is lost, and not merely late.
    */
-  async read(marker: Entry, mayGoOn: () => boolean): Promise<void> {
+  async read(marker: KeyValue, mayGoOn: () => boolean): Promise<void> {
     const { clock, plan, signal } = this.#context;
     if (!(await isVisible(this.#context, this.#clients, marker, this.node, mayGoOn))) {
       if (signal.aborted || !mayGoOn()) return;
@@ -82,7 +82,7 @@ export async function writeMarker(
   context: RunContext,
   clients: Clients,
   mayGoOn: () => boolean,
-): Promise<Entry | undefined> {
+): Promise<KeyValue | undefined> {
   const marker = { key: 'raft-lab-marker', value: `m${Math.round(context.recorder.timeNs() / 1e6)}` };
   return (await writeUnchecked(context, clients, marker, mayGoOn)) === undefined ? undefined : marker;
 }
@@ -93,9 +93,9 @@ export async function readAfterViolation(
   clients: Clients,
   interrupt: AbortSignal,
 ): Promise<void> {
-  const { clock, keeper, configurations } = context;
+  const { clock, controller, configurations } = context;
   const keys = clients.workload.finalReads();
-  const voters = possibleVoters(configurations.possible).filter((node) => keeper.running.includes(node));
+  const voters = possibleVoters(configurations.possible).filter((node) => controller.running.includes(node));
   if (keys.length === 0 || !isQuorum(configurations.possible, (node) => voters.includes(node))) return;
   const beganNs = clock.nowNs();
   const within = (ms: number) => (): boolean => clock.nowNs() - beganNs < ms * 1e6 && !interrupt.aborted;

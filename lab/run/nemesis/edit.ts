@@ -2,9 +2,9 @@
 import type { Membership, NodeId } from '../../formats/history/history.ts';
 
 export type Role = 'voter' | 'learner' | 'outside';
-export type Edit = ReadonlyMap<NodeId, Role>;
+export type MembershipEdit = ReadonlyMap<NodeId, Role>;
 
-export function edited({ voters, learners }: Membership, edit: Edit): Membership {
+export function edited({ voters, learners }: Membership, edit: MembershipEdit): Membership {
   const others = (nodes: readonly NodeId[]): NodeId[] => nodes.filter((node) => !edit.has(node));
   const withRole = (wanted: Role): NodeId[] =>
     [...edit].filter(([, role]) => role === wanted).map(([node]) => node);
@@ -14,6 +14,6 @@ export function edited({ voters, learners }: Membership, edit: Edit): Membership
   };
 }
 
-export function editOf(nodes: readonly NodeId[], role: Role): Edit {
+export function editOf(nodes: readonly NodeId[], role: Role): MembershipEdit {
   return new Map(nodes.map((node) => [node, role]));
 }

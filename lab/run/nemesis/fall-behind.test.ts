@@ -2,13 +2,13 @@ import { describe, expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
 import type { Status } from '../../formats/history/history.ts';
 import { fallBehind } from './fall-behind.ts';
-import type { Context, View } from './nemesis.ts';
+import type { Context, NemesisView } from './nemesis.ts';
 import { viewOf } from './testdata/view.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 const fault = { kind: 'fall-behind', target: 'n3', cut: 'close' } as const;
 
-function view(snapshots: Readonly<Record<string, number>>, features = ['snapshot']): View {
+function view(snapshots: Readonly<Record<string, number>>, features = ['snapshot']): NemesisView {
   const status = (node: string): Status => ({
     id: node,
     role: 'follower',

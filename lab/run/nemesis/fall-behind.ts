@@ -1,6 +1,6 @@
 import type { Fault } from '../../formats/plan/plan.ts';
 import { linkFault } from './link-fault.ts';
-import type { Nemesis, View } from './nemesis.ts';
+import type { Nemesis, NemesisView } from './nemesis.ts';
 import { bothWays } from './partition.ts';
 import { missingFeature, resolveTarget } from './targets.ts';
 
@@ -28,7 +28,7 @@ export const fallBehind: Nemesis<FallBehind> = {
 };
 
 /** Returns whether every other voter has discarded the log entries that the isolated `nodes` need next. */
-export function hasCompacted(view: View, nodes: readonly string[], snapshotEntries: number): boolean {
+export function hasCompacted(view: NemesisView, nodes: readonly string[], snapshotEntries: number): boolean {
   const ends = nodes.map((node) => view.status(node)?.lastLogIndex ?? Infinity);
   const needed = Math.max(...ends) + thresholdsKept * snapshotEntries;
   const others = view.voters.filter((node) => !nodes.includes(node));

@@ -2,13 +2,17 @@ import type { Random } from '@raft-lab/workloads';
 import type { Flow, LinkEffect } from '../../network/links.ts';
 import type { LinkRule, NodeId } from '../../formats/history/history.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
-import type { Context, Nemesis, Onset, ResolvedFault, Skip, View } from './nemesis.ts';
+import type { Context, Nemesis, Onset, ResolvedFault, FaultSkip, NemesisView } from './nemesis.ts';
 
 interface LinkFaultRules<F extends Fault> {
   /**
    * Returns the target nodes and the directed links (`flows`) to disrupt, or the reason to skip the fault.
    */
-  resolve(fault: F, view: View, random: Random): { nodes: readonly NodeId[]; flows: readonly Flow[] } | Skip;
+  resolve(
+    fault: F,
+    view: NemesisView,
+    random: Random,
+  ): { nodes: readonly NodeId[]; flows: readonly Flow[] } | FaultSkip;
   effect(fault: F): LinkEffect;
 }
 

@@ -4,7 +4,7 @@ import type { Membership, Status } from '../../formats/history/history.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
 import { edited } from './edit.ts';
 import { membership } from './membership.ts';
-import type { Context, ResolvedFault, View } from './nemesis.ts';
+import type { Context, ResolvedFault, NemesisView } from './nemesis.ts';
 import { viewOf } from './testdata/view.ts';
 
 type Change = Extract<Fault, { kind: 'membership' }>;
@@ -13,7 +13,7 @@ const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const whole: Membership = { voters: five, learners: [] };
 const everything = ['membership', 'joint', 'snapshot'];
 
-function view(features: readonly string[], more: Partial<View> = {}): View {
+function view(features: readonly string[], more: Partial<NemesisView> = {}): NemesisView {
   const status: Status = {
     id: 'n1',
     role: 'leader',
@@ -32,7 +32,7 @@ const change = (kind: Change['change'], target: string, stays?: true): Change =>
   ...(stays === undefined ? {} : { stays }),
 });
 
-const resolve = (fault: Change, of: View) => membership.resolve(fault, of, seededRandom(3));
+const resolve = (fault: Change, of: NemesisView) => membership.resolve(fault, of, seededRandom(3));
 
 describe('the targets of a membership change', () => {
   test('are the leaving nodes, followed by the joining spare', () => {
@@ -55,7 +55,7 @@ describe('the targets of a membership change', () => {
     reason: expect.stringMatching(`^n1 .*"${feature}"`),
   });
 
-  test.each<[string, Change, View, object]>([
+  test.each<[string, Change, NemesisView, object]>([
     ['without the membership feature', change('remove', 'n2'), view([]), missing('membership')],
     [
       'of several voters without joint consensus',

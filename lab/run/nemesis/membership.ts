@@ -1,6 +1,6 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
-import { editOf, type Edit } from './edit.ts';
+import { editOf, type MembershipEdit } from './edit.ts';
 import {
   noLeader,
   noSpare,
@@ -9,7 +9,7 @@ import {
   type Nemesis,
   type RequestOutcome,
   type Resolution,
-  type View,
+  type NemesisView,
 } from './nemesis.ts';
 import { missingFeature, resolveTarget } from './targets.ts';
 
@@ -114,7 +114,7 @@ export const membership: Nemesis<Change> = {
  * such a voter, because it would add the voter back when it ends. By then, the other step may have removed
  * that voter for good.
  */
-function withoutTemporaryMembers(view: View): View {
+function withoutTemporaryMembers(view: NemesisView): NemesisView {
   return { ...view, voters: view.voters.filter((node) => !view.temporaryMembers.includes(node)) };
 }
 
@@ -135,7 +135,11 @@ export function splitTargets({ change }: Change, nodes: readonly NodeId[]): Chan
   }
 }
 
-function editFor({ change, learner }: Change, leaving: readonly NodeId[], joining: readonly NodeId[]): Edit {
+function editFor(
+  { change, learner }: Change,
+  leaving: readonly NodeId[],
+  joining: readonly NodeId[],
+): MembershipEdit {
   const role = change === 'demote' ? 'learner' : 'outside';
   return new Map([...editOf(leaving, role), ...editOf(joining, learner === true ? 'learner' : 'voter')]);
 }

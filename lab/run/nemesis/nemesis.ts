@@ -7,10 +7,10 @@ import type { MemberLimits } from '../../cluster/cluster.ts';
 import type { Membership, NodeId, Status } from '../../formats/history/history.ts';
 import type { CorruptFault, DiskFailure, Fault, ProtocolEvent } from '../../formats/plan/plan.ts';
 import type { LinkRule, Links } from '../../network/links.ts';
-import type { Edit } from './edit.ts';
+import type { MembershipEdit } from './edit.ts';
 
 /** The state of the cluster, from which a nemesis chooses its target nodes. */
-export interface View {
+export interface NemesisView {
   /** Every node that the lab has started, in plan order, including those that are down now. */
   readonly nodes: readonly NodeId[];
   /** The nodes that are running and not paused. */
@@ -78,11 +78,11 @@ export interface ClusterOperator {
    */
   change(
     step: string,
-    choose: (leader: NodeId, isFree: boolean) => Edit,
-    owed?: Edit,
+    choose: (leader: NodeId, isFree: boolean) => MembershipEdit,
+    owed?: MembershipEdit,
   ): Promise<RequestOutcome>;
   /** Requests a change in its turn, and abandons it if that fails. */
-  changeOnce(step: string, edit: Edit): Promise<RequestOutcome>;
+  changeOnce(step: string, edit: MembershipEdit): Promise<RequestOutcome>;
   takeSnapshot(step: string, node: NodeId): Promise<void>;
   /** Calls the adapter's `maintain` once. */
   maintain(step: string, node: NodeId): Promise<{ readonly tookMs: number } | { readonly error: string }>;
@@ -111,7 +111,7 @@ export interface Context {
   readonly control: NodeControl;
   readonly operator: ClusterOperator;
   readonly clients: ClientControl;
-  readonly view: () => View;
+  readonly view: () => NemesisView;
   /** Whether the faults keep a node from a majority, for which a store may wait before it is ready. */
   readonly lacksMajority?: (node: NodeId) => boolean;
   /** Kills the targets, and damages their files once that is safe. Returns the reason if it did not. */
@@ -139,7 +139,7 @@ export type SkipCode =
   | 'skipped-in-recording';
 
 /** Why a fault cannot be injected now. */
-export interface Skip {
+export interface FaultSkip {
   readonly kind: 'skipped';
   readonly code?: SkipCode;
   readonly reason: string;
@@ -147,7 +147,7 @@ export interface Skip {
   readonly isFinal?: true;
 }
 
-export const skipped = (code: SkipCode, reason: string): Skip => ({ kind: 'skipped', code, reason });
+export const skipped = (code: SkipCode, reason: string): FaultSkip => ({ kind: 'skipped', code, reason });
 
 export const noLeader = skipped('no-leader', 'there is no leader');
 export const noSpare = skipped('no-spare', 'there is no spare node outside the configuration');
@@ -162,7 +162,7 @@ export type Resolution =
       /** Set if these are not the nodes that the target asked for. */
       readonly remark?: string;
     }
-  | Skip;
+  | FaultSkip;
 
 export interface ResolvedFault<F extends Fault = Fault> {
   readonly step: string;
@@ -182,7 +182,7 @@ export interface Onset {
 }
 
 export interface Nemesis<F extends Fault = Fault> {
-  resolve(fault: F, view: View, random: Random): Resolution;
+  resolve(fault: F, view: NemesisView, random: Random): Resolution;
   begin(resolved: ResolvedFault<F>, context: Context): Promise<Onset | undefined>;
   /** Returns whether the fault has had its intended effect, so that it can be healed early. */
   isDone?(resolved: ResolvedFault<F>, context: Context): boolean;

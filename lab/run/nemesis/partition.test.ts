@@ -2,18 +2,18 @@ import { describe, expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
 import fc from 'fast-check';
 import type { Fault } from '../../formats/plan/plan.ts';
-import type { View } from './nemesis.ts';
+import type { NemesisView } from './nemesis.ts';
 import { partition } from './partition.ts';
 import { viewOf } from './testdata/view.ts';
 
 type Partition = Extract<Fault, { kind: 'partition' }>;
 
-function view(size: number, leader: string | null = 'n1'): View {
+function view(size: number, leader: string | null = 'n1'): NemesisView {
   const nodes = Array.from({ length: size }, (_, i) => `n${i + 1}`);
   return viewOf(nodes, { leader });
 }
 
-function cuts(fault: Partition, of: View, seed = 1): Set<string> {
+function cuts(fault: Partition, of: NemesisView, seed = 1): Set<string> {
   const resolution = partition.resolve(fault, of, seededRandom(seed));
   if (resolution.kind === 'skipped') throw new Error(resolution.reason);
   return new Set(resolution.rules.map(({ flow }) => `${flow.from}>${flow.to}`));
@@ -23,7 +23,7 @@ const isolate: Partition = { kind: 'partition', shape: 'isolate', target: 'leade
 const seeds = fc.integer({ min: 0, max: 2 ** 32 - 1 });
 
 /** Returns, for each node, the number of nodes that it can reach in both directions, including itself. */
-function seen(of: View, cut: Set<string>): number[] {
+function seen(of: NemesisView, cut: Set<string>): number[] {
   return of.nodes.map(
     (a) => of.nodes.filter((b) => a === b || (!cut.has(`${a}>${b}`) && !cut.has(`${b}>${a}`))).length,
   );
@@ -93,7 +93,7 @@ describe('partitions', () => {
 
   const noQuorum: Partition = { kind: 'partition', shape: 'no-quorum', target: 'all', cut: 'close' };
   /** Returns the nodes on the leader's side. */
-  const leadersSide = (of: View, seed: number): string[] => {
+  const leadersSide = (of: NemesisView, seed: number): string[] => {
     const cut = cuts(noQuorum, of, seed);
     return of.nodes.filter((node) => !cut.has(`n1>${node}`));
   };

@@ -6,7 +6,7 @@ import type { Fault } from '../../formats/plan/plan.ts';
 import { largestMinority } from '../../scenario/node-ids.ts';
 import { linkFault } from './link-fault.ts';
 import { resolveEnds } from './targets.ts';
-import { noOtherSide, skipped, type Nemesis, type View } from './nemesis.ts';
+import { noOtherSide, skipped, type Nemesis, type NemesisView } from './nemesis.ts';
 
 /**
  * `shortOfQuorum` searches for the largest set of nodes that is not a quorum. It tries this many random
@@ -47,7 +47,11 @@ export const partition: Nemesis<Partition> = linkFault({
   effect: (fault): LinkEffect => ({ kind: fault.cut }),
 });
 
-function randomShape(shape: 'halves' | 'bridge' | 'majorities-ring', view: View, random: Random): Flow[] {
+function randomShape(
+  shape: 'halves' | 'bridge' | 'majorities-ring',
+  view: NemesisView,
+  random: Random,
+): Flow[] {
   const order = random.sample(view.nodes, view.nodes.length);
   const size = order.length;
   switch (shape) {
@@ -78,7 +82,7 @@ function randomShape(shape: 'halves' | 'bridge' | 'majorities-ring', view: View,
  * majority in every configuration that could be in effect. The set exposes a leader that miscounts, for
  * example by counting learners or by merging the two halves of a joint configuration.
  */
-function shortOfQuorum({ nodes, leader, possible }: View, random: Random): readonly NodeId[] {
+function shortOfQuorum({ nodes, leader, possible }: NemesisView, random: Random): readonly NodeId[] {
   if (leader === null || isQuorum(possible, (node) => node === leader)) return [];
   let side: readonly NodeId[] = [leader];
   // Add nodes greedily in random order. One order may miss the largest set, so keep the best of several

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Fault } from '../../formats/plan/plan.ts';
 import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
-import type { View } from './nemesis.ts';
+import type { NemesisView } from './nemesis.ts';
 import { viewOf } from './testdata/view.ts';
 import { pinnedFault, pinsOf, hasReplayableFaults, resolvePinned } from './pins.ts';
 
@@ -10,7 +10,7 @@ const kill: Fault = { kind: 'kill', target: 'leader' };
 const rules = cutBetween(['n2'], ['n1', 'n3']);
 const reason = 'no leader';
 const nodes = ['n1', 'n2', 'n3'];
-const view = (...running: string[]): View => viewOf(nodes, { running, spares: ['n4'] });
+const view = (...running: string[]): NemesisView => viewOf(nodes, { running, spares: ['n4'] });
 
 describe('the pins of a history', () => {
   test('are the targets of each injected step, and the reason for each skipped one', () => {

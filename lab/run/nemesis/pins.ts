@@ -5,7 +5,7 @@
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import { affectsDisks, type Fault } from '../../formats/plan/plan.ts';
 import { fallbackId } from './disks.ts';
-import { skipped, type Resolution, type ResolvedFault, type View } from './nemesis.ts';
+import { skipped, type Resolution, type ResolvedFault, type NemesisView } from './nemesis.ts';
 
 /** The targets that each plan step had in a recorded run, by step id. Steps that never started are absent. */
 export type Pins = ReadonlyMap<string, Resolution>;
@@ -51,7 +51,7 @@ export function hasReplayableFaults(pins: Pins): boolean {
 }
 
 /** Returns the targets from the recorded run, or the reason why the replay cannot use them now. */
-export function resolvePinned(fault: Fault, pin: Resolution, { running, spares }: View): Resolution {
+export function resolvePinned(fault: Fault, pin: Resolution, { running, spares }: NemesisView): Resolution {
   if (pin.kind === 'skipped')
     return {
       ...skipped('skipped-in-recording', `it was skipped in the recorded run too: ${pin.reason}`),
@@ -78,7 +78,11 @@ export function pinnedFault(fault: Fault, pin: Resolution): Fault {
  * Returns a remark for the history if a fault was meant for the leader, but hits a node that is not the
  * leader now. This can happen because a replay targets the node that was leader in the recorded run.
  */
-export function pinnedRemark(fault: Fault, { nodes }: ResolvedFault, { leader }: View): string | undefined {
+export function pinnedRemark(
+  fault: Fault,
+  { nodes }: ResolvedFault,
+  { leader }: NemesisView,
+): string | undefined {
   if (fault.target !== 'leader' || leader === nodes[0]) return undefined;
   return `${nodes.join()} was the leader in the recorded run; now ${leader ?? 'no node'} is`;
 }

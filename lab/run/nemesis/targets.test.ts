@@ -3,11 +3,11 @@ import { seededRandom } from '@raft-lab/workloads';
 import type { Status } from '../../formats/history/history.ts';
 import { largestMinority } from '../../scenario/node-ids.ts';
 import { resolveTarget } from './targets.ts';
-import type { View } from './nemesis.ts';
+import type { NemesisView } from './nemesis.ts';
 import { viewOf } from './testdata/view.ts';
 
 const view = viewOf(['n1', 'n2', 'n3', 'n4', 'n5'], { running: ['n1', 'n2', 'n3', 'n4'], leader: 'n2' });
-const resolve = (target: string, of: View = view) => resolveTarget(target, of, seededRandom(4));
+const resolve = (target: string, of: NemesisView = view) => resolveTarget(target, of, seededRandom(4));
 
 describe('targets', () => {
   test('resolves the leader, all running nodes, and node names', () => {

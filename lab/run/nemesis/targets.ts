@@ -3,13 +3,17 @@ import type { Feature } from '../../formats/plan/features.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { stepNamed, type Fault, type Target } from '../../formats/plan/plan.ts';
 import { largestMinority } from '../../scenario/node-ids.ts';
-import { noLeader, noSpare, skipped, type Resolution, type Skip, type View } from './nemesis.ts';
+import { noLeader, noSpare, skipped, type Resolution, type FaultSkip, type NemesisView } from './nemesis.ts';
 
 /**
  * Returns the nodes that a target such as `leader` or `minority` refers to, or the reason why there are none.
  * Random choices are made among running nodes only.
  */
-export function resolveTarget(target: Target, view: View, random: Random): readonly NodeId[] | Skip {
+export function resolveTarget(
+  target: Target,
+  view: NemesisView,
+  random: Random,
+): readonly NodeId[] | FaultSkip {
   const { running, leader } = view;
   const voting = running.filter((node) => view.voters.includes(node));
   const size = view.voters.length;
@@ -71,7 +75,7 @@ export function resolveTarget(target: Target, view: View, random: Random): reado
  * Sorts the nodes by their last reported commit index, highest first. Among nodes with the same index, the
  * leader comes first and the others are in random order.
  */
-function byCommitIndex(nodes: readonly NodeId[], view: View, random: Random): NodeId[] {
+function byCommitIndex(nodes: readonly NodeId[], view: NemesisView, random: Random): NodeId[] {
   const end = (node: NodeId): number => view.status(node)?.commitIndex ?? 0;
   const leads = (node: NodeId): number => Number(node === view.leader);
   return random.sample(nodes, nodes.length).sort((a, b) => end(b) - end(a) || leads(b) - leads(a));
@@ -83,9 +87,9 @@ function byCommitIndex(nodes: readonly NodeId[], view: View, random: Random): No
  */
 export function resolveEnds(
   fault: { readonly target: Target; readonly others?: Target | undefined },
-  view: View,
+  view: NemesisView,
   random: Random,
-): Readonly<Record<'nodes' | 'others', readonly NodeId[]>> | Skip {
+): Readonly<Record<'nodes' | 'others', readonly NodeId[]>> | FaultSkip {
   const nodes = resolveTarget(fault.target, view, random);
   if ('reason' in nodes) return nodes;
   const others = fault.others === undefined ? view.nodes : resolveTarget(fault.others, view, random);
@@ -93,7 +97,11 @@ export function resolveEnds(
 }
 
 /** Resolves the target of a fault that affects nodes rather than links. */
-export function resolveNodes({ target }: Pick<Fault, 'target'>, view: View, random: Random): Resolution {
+export function resolveNodes(
+  { target }: Pick<Fault, 'target'>,
+  view: NemesisView,
+  random: Random,
+): Resolution {
   const nodes = resolveTarget(target, view, random);
   return 'reason' in nodes ? nodes : { kind: 'resolved', nodes, rules: [] };
 }
@@ -102,7 +110,11 @@ export function resolveNodes({ target }: Pick<Fault, 'target'>, view: View, rand
  * Returns the reason to skip a fault that needs `feature`, or undefined if all `nodes` list that feature in
  * their status.
  */
-export function missingFeature(view: View, nodes: readonly NodeId[], feature: Feature): Skip | undefined {
+export function missingFeature(
+  view: NemesisView,
+  nodes: readonly NodeId[],
+  feature: Feature,
+): FaultSkip | undefined {
   const withoutStatus = nodes.filter((node) => view.status(node) === undefined);
   const without = nodes.filter((node) => view.status(node)?.features.includes(feature) === false);
   if (without.length > 0)

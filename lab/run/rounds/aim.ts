@@ -17,13 +17,13 @@ export interface AimedFault {
  * @param writes how many writes a node must miss to need a snapshot
  */
 export function aimByName(
-  { keeper, observer, cluster }: RunContext,
+  { controller, observer, cluster }: RunContext,
   names: Names,
   planned: Fault,
   nodes: readonly NodeId[],
   writes: number,
 ): AimedFault | Miss {
-  const known = [...new Set([...keeper.started, ...names.named])];
+  const known = [...new Set([...controller.started, ...names.named])];
   const others =
     'others' in planned && planned.others !== undefined ? names.resolve(planned.others) : undefined;
   if (others?.length === 0 || (others !== undefined && new Set([...nodes, ...others]).size === 1))

@@ -117,16 +117,18 @@ export class RoundFaults {
    * cannot reach a majority, and the call that brings the majority back waits for it again.
    */
   async end(ids: readonly string[]): Promise<Miss | undefined> {
-    const { keeper } = this.#context;
+    const { controller } = this.#context;
     const own = this.all.filter(({ step }) => ids.includes(step.id));
     for (const { healing } of own) healing.abort('healed');
     const ending = this.all.filter(isEnding);
     const due = ending.filter((fault) => restartedBy(fault).every((node) => this.#reachesMajority(node)));
     await this.#watch.until(() => !due.some(isEnding), Infinity);
     await this.#watch.until(() => !own.some(isEnding), nodeWaitMsMax);
-    const lost = ending.flatMap(restartedBy).find((node) => keeper.state(node) === 'lost');
+    const lost = ending.flatMap(restartedBy).find((node) => controller.state(node) === 'lost');
     if (lost === undefined) return undefined;
-    const advice = keeper.damaged.has(lost) ? ', which a wiped node need not; "try restart" allows that' : '';
+    const advice = controller.damaged.has(lost)
+      ? ', which a wiped node need not; "try restart" allows that'
+      : '';
     return missed(`${lost} did not start${advice}`);
   }
 

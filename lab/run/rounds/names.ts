@@ -34,16 +34,16 @@ export class Names extends ScenarioNames {
 
   /** The nodes that can join. Those that have never run come first. */
   get spares(): NodeId[] {
-    const { plan, cluster, keeper } = this.#context;
+    const { plan, cluster, controller } = this.#context;
     const members = this.resolve('all');
     return plan.nodes
       .filter(
         (node) =>
           !members.includes(node) &&
-          keeper.state(node) !== 'lost' &&
+          controller.state(node) !== 'lost' &&
           cluster.memberLimits?.mayJoin(node) !== false,
       )
-      .toSorted((a, b) => Math.sign(keeper.life(a)) - Math.sign(keeper.life(b)));
+      .toSorted((a, b) => Math.sign(controller.life(a)) - Math.sign(controller.life(b)));
   }
 
   protected override nodesOf(name: string): NodeId[] {

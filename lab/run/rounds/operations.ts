@@ -105,7 +105,7 @@ export class RoundOperations {
   }
 
   #start(operation: Operation, node: NodeId, batch: { open: number }, onServed?: () => void): void {
-    if (!this.#context.keeper.isThere(node)) return;
+    if (!this.#context.controller.isThere(node)) return;
     batch.open += 1;
     this.#clients.performChosen(this.#requestOf(operation), node).then(
       ({ type }) => {

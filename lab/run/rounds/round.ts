@@ -11,10 +11,10 @@ import {
 } from '../../scenario/scenario.ts';
 import { missed, noNodes, stalled, type Miss } from './miss.ts';
 import { Names } from './names.ts';
-import { ScenarioFaults, type Attempt } from './scenario-faults.ts';
+import { ScenarioFaults, type ScenarioAttempt } from './scenario-faults.ts';
 import { noRoles, waitFor, type RoundTools } from './waits.ts';
 
-export interface RoundOptions extends Attempt {
+export interface RoundOptions extends ScenarioAttempt {
   readonly converge: (names: Names) => Promise<Miss | undefined>;
   readonly quiet: (phase: ActionOf<'quiet'>, heal: () => Promise<void>) => Promise<boolean>;
 }

@@ -142,8 +142,8 @@ export class Rounds {
   }
 
   #whySkipped(features: readonly Feature[], fallsBehind: boolean): string | undefined {
-    const { observer, cluster, configurations, keeper } = this.#tools.context;
-    const listed = keeper.running.flatMap((node) => observer.status(node)?.features ?? []);
+    const { observer, cluster, configurations, controller } = this.#tools.context;
+    const listed = controller.running.flatMap((node) => observer.status(node)?.features ?? []);
     if (features.includes('rpc') && !this.#tools.triggers.seesMessages) return notCaptured;
     // A store may compact its log without reporting it.
     const missing = features.find(
@@ -197,12 +197,12 @@ export class Rounds {
   /** Waits until the leader accepts a write, and the members follow it. An election would hide one that is stuck. */
   async #converge(names: Names): Promise<Miss | undefined> {
     const { context, operations, watch, faults } = this.#tools;
-    const { observer, keeper, plan, configurations } = context;
+    const { observer, controller, plan, configurations } = context;
     if (plan.workload.readOnly === true) return missed('the clients may not write');
     const unwritten = await operations.perform({ f: 'write', at: 'leader' }, names);
     if (unwritten?.kind === 'stalled') return unwritten;
     const members = certainMembers(configurations.possible).filter(
-      (node) => keeper.isThere(node) && !keeper.damaged.has(node),
+      (node) => controller.isThere(node) && !controller.damaged.has(node),
     );
     const hasCaughtUp = caughtUp(context, members);
     const hasOneTerm = (): boolean => new Set(members.map((node) => observer.status(node)?.term)).size === 1;

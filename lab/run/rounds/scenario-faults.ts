@@ -8,7 +8,7 @@ import { missed, noNodes, type Miss } from './miss.ts';
 import type { Names } from './names.ts';
 import type { RoundTools } from './waits.ts';
 
-export interface Attempt {
+export interface ScenarioAttempt {
   readonly scenario: PlayableScenario;
   /** How many writes a node must miss to need a snapshot. */
   readonly writesBehind: number;
@@ -30,11 +30,11 @@ interface OpenFault {
 export class ScenarioFaults {
   readonly #tools: RoundTools;
   readonly #names: Names;
-  readonly #attempt: Attempt;
+  readonly #attempt: ScenarioAttempt;
   readonly #open = new Set<OpenFault>();
   #begun = 0;
 
-  constructor(tools: RoundTools, names: Names, attempt: Attempt) {
+  constructor(tools: RoundTools, names: Names, attempt: ScenarioAttempt) {
     this.#tools = tools;
     this.#names = names;
     this.#attempt = attempt;
@@ -63,11 +63,12 @@ export class ScenarioFaults {
   }
 
   async endOn({ kind, nodes }: ActionOf<Exclude<Ending, 'end'>>): Promise<Miss | undefined> {
-    const { keeper } = this.#tools.context;
+    const { controller } = this.#tools.context;
     const { faults, unaffected } = this.#select(kind, nodes);
     if (kind === 'restart' && nodes !== undefined) return this.#restart(nodes, faults, unaffected);
     const affected = faults.flatMap((fault) => fault.nodes);
-    const isLate = kind === 'resume' && affected.length > 0 && !affected.some((node) => keeper.isThere(node));
+    const isLate =
+      kind === 'resume' && affected.length > 0 && !affected.some((node) => controller.isThere(node));
     const miss = await this.#end(faults);
     const left = this.#named(kind, undefined).find((fault) =>
       fault.nodes.some((node) => unaffected.includes(node)),
@@ -111,14 +112,14 @@ export class ScenarioFaults {
     faults: readonly OpenFault[],
     unaffected: readonly NodeId[],
   ): Promise<Miss | undefined> {
-    const { keeper } = this.#tools.context;
-    const stuck = unaffected.find((node) => !keeper.isThere(node));
+    const { controller } = this.#tools.context;
+    const stuck = unaffected.find((node) => !controller.isThere(node));
     if (stuck !== undefined) return missed(`${stuck} is not running, and no line has stopped only it`);
     // A name may also stand for nodes that an earlier line has restarted.
     const lasting = given.split('+').filter((word) => !dependsOnLeader(word));
     const running = this.#names
       .resolve([...unaffected, ...lasting].join('+'))
-      .filter((node) => keeper.isThere(node) && !faults.some(({ nodes }) => nodes.includes(node)));
+      .filter((node) => controller.isThere(node) && !faults.some(({ nodes }) => nodes.includes(node)));
     if (running.length === 0) return this.#end(faults);
     const target = running.join('+');
     const miss = await this.#begin({ kind: 'kill', target }, running, undefined);
@@ -147,14 +148,14 @@ export class ScenarioFaults {
 
   #nodesOf({ kind, target }: Fault): readonly NodeId[] {
     return kind === 'rest' && target === 'all'
-      ? this.#tools.context.keeper.nodes
+      ? this.#tools.context.controller.nodes
       : this.#names.resolve(target);
   }
 
   #canSuffer(fault: Fault, node: NodeId): boolean {
-    const { keeper } = this.#tools.context;
-    if (fault.kind === 'pause') return keeper.state(node) === 'up';
-    return !affectsProcesses(fault) || fault.kind === 'corrupt' || keeper.isThere(node);
+    const { controller } = this.#tools.context;
+    if (fault.kind === 'pause') return controller.state(node) === 'up';
+    return !affectsProcesses(fault) || fault.kind === 'corrupt' || controller.isThere(node);
   }
 
   /** Returns a miss for a membership change that would change nothing. */

@@ -3,7 +3,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { Flow } from '../../network/links.ts';
 import type { RunContext } from '../run-context.ts';
 import { unconfirmed, type Miss } from './miss.ts';
-import { polled, pushed, type Scope } from './wait-scope.ts';
+import { polled, pushed, type WaitScope } from './wait-scope.ts';
 
 type Matches = (node: NodeId, line: string) => boolean;
 type Printed = readonly [node: NodeId, line: string];
@@ -18,7 +18,7 @@ const kindCharactersMax = 400;
  */
 export async function untilPrinted(
   context: RunContext,
-  scope: Scope,
+  scope: WaitScope,
   pattern: string | undefined,
 ): Promise<Flow | false | Miss> {
   if (pattern === undefined && context.cluster.printListeners === undefined)
@@ -32,7 +32,7 @@ export async function untilPrinted(
   return { from, to: named ?? from };
 }
 
-function matching(context: RunContext, scope: Scope, pattern: RegExp): Promise<Printed | false> {
+function matching(context: RunContext, scope: WaitScope, pattern: RegExp): Promise<Printed | false> {
   const matches: Matches = (node, line) => scope.nodes.includes(node) && pattern.test(line);
   const search = async (): Promise<Printed | false> =>
     (await linesOf(context, scope.nodes, scope.sinceNs)).find((printed) => matches(...printed)) ?? false;
@@ -44,7 +44,7 @@ function matching(context: RunContext, scope: Scope, pattern: RegExp): Promise<P
   });
 }
 
-async function newKind(context: RunContext, scope: Scope): Promise<Printed | false> {
+async function newKind(context: RunContext, scope: WaitScope): Promise<Printed | false> {
   const kinds = new Set((await linesOf(context, context.plan.nodes, 0)).map(([, line]) => kindOf(line)));
   const isNew: Matches = (node, line) => {
     const { size } = kinds;

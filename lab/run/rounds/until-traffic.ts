@@ -4,12 +4,12 @@ import type { ActionOf } from '../../scenario/scenario.ts';
 import { between } from '../nemesis/partition.ts';
 import type { RunContext } from '../run-context.ts';
 import { missed, unconfirmed, type Miss } from './miss.ts';
-import { polled, pushed, type Scope } from './wait-scope.ts';
+import { polled, pushed, type WaitScope } from './wait-scope.ts';
 
 /** Performs `wait traffic`. Without the built-in proxy, only the total is known, and no flow is returned. */
 export async function untilTraffic(
   context: RunContext,
-  scope: Scope,
+  scope: WaitScope,
   receivers: readonly NodeId[],
   { nodes, to, bytes = 1, chunks = 1 }: ActionOf<'wait'>,
 ): Promise<Flow | boolean | Miss> {

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { RunContext } from '../run-context.ts';
 
-export interface Scope {
+export interface WaitScope {
   readonly nodes: readonly NodeId[];
   readonly sinceNs: number;
   readonly withinMs: number;
@@ -13,7 +13,7 @@ const pollIntervalMs = 50;
 /** Returns the result of `listen`, or false if the time runs out. Its signal aborts in either case. */
 export async function pushed<Seen>(
   context: RunContext,
-  { withinMs }: Scope,
+  { withinMs }: WaitScope,
   listen: (signal: AbortSignal) => Promise<Seen | undefined>,
 ): Promise<Seen | false> {
   const over = new AbortController();
@@ -30,7 +30,7 @@ export async function pushed<Seen>(
 /** Returns the first result of `look` that is not false, or false if the time runs out. */
 export async function polled<Seen>(
   context: RunContext,
-  { withinMs }: Scope,
+  { withinMs }: WaitScope,
   look: () => Promise<Seen | false>,
 ): Promise<Seen | false> {
   const untilNs = context.clock.nowNs() + withinMs * 1e6;

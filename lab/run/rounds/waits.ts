@@ -10,7 +10,7 @@ import type { RoundOperations } from './operations.ts';
 import { untilPrinted } from './until-printed.ts';
 import { untilProgress } from './until-progress.ts';
 import { untilTraffic } from './until-traffic.ts';
-import type { Scope } from './wait-scope.ts';
+import type { WaitScope } from './wait-scope.ts';
 import type { Watch } from './watch.ts';
 
 export interface RoundTools {
@@ -61,7 +61,7 @@ async function observe(
   tools: RoundTools,
   names: Names,
   wait: Wait & { until: Exclude<Wait['until'], 'done' | 'progress'> },
-  scope: Scope,
+  scope: WaitScope,
 ): Promise<boolean | Miss> {
   const { context, watch, triggers, operations } = tools;
   const { observer, configurations, signal } = context;
@@ -127,7 +127,7 @@ const installsUnseen = 'neither snapshotInstallLine nor snapshotsInstalled shows
 
 async function untilInstalled(
   { context, watch }: RoundTools,
-  { nodes, sinceNs, withinMs }: Scope,
+  { nodes, sinceNs, withinMs }: WaitScope,
 ): Promise<boolean | Miss> {
   const hasInstalled = (): boolean => nodes.some((node) => context.observer.hasInstalled(node, sinceNs));
   const hasCaughtUp =

@@ -14,7 +14,7 @@ import {
 import { isClientEvent } from '../../formats/history/operations.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { usage } from '../../support/lab-error.ts';
-import type { Outcome } from '../client/outcome.ts';
+import type { ClientOutcome } from '../client/outcome.ts';
 import type { RunContext } from '../run-context.ts';
 
 /** The longest value that the node contract allows. */
@@ -69,7 +69,7 @@ export class ActiveWorkload {
     return this.#run;
   }
 
-  completed(request: RegisterRequest, outcome: Outcome): void {
+  completed(request: RegisterRequest, outcome: ClientOutcome): void {
     const { type } = outcome;
     try {
       this.#run?.completed?.(

@@ -12,7 +12,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Clients } from '../clients.ts';
 import type { RunContext } from '../run-context.ts';
-import { isVisible, writeUnchecked, type Entry } from './unchecked-writes.ts';
+import { isVisible, writeUnchecked, type KeyValue } from './unchecked-writes.ts';
 
 /** The first length is assumed to work. */
 const valueLengths = [8, 32, 200, 800, 3_000, 16_384] as const;
@@ -55,7 +55,7 @@ export async function probeData(
   recorder.observe({ f: 'workload-data', value: { accepted, refused, valueBytesMax } });
 }
 
-function samplesOf(kind: DataKind): Entry[] {
+function samplesOf(kind: DataKind): KeyValue[] {
   const stem = `raft-lab-d${dataKinds.indexOf(kind)}`;
   return [
     ...unusualKeys(kind, stem).map((key, at) => ({ key, value: `sample0${at}` })),
@@ -64,7 +64,7 @@ function samplesOf(kind: DataKind): Entry[] {
 }
 
 /** All writes precede all reads, so that two keys which the store takes for one are noticed. */
-async function returnsAll(leader: NodeId, clients: Clients, entries: readonly Entry[]): Promise<boolean> {
+async function returnsAll(leader: NodeId, clients: Clients, entries: readonly KeyValue[]): Promise<boolean> {
   const writes = await Promise.all(
     entries.map((entry) => clients.sendUnrecorded({ f: 'write', ...entry }, leader, requestTimeoutMs)),
   );

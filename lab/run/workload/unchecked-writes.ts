@@ -37,7 +37,7 @@ export async function writeBallast(context: RunContext, clients: Clients, bytes:
   );
 }
 
-export interface Entry {
+export interface KeyValue {
   readonly key: string;
   readonly value: string;
 }
@@ -46,13 +46,14 @@ export interface Entry {
 export async function writeUnchecked(
   context: RunContext,
   clients: Clients,
-  entry: Entry,
+  entry: KeyValue,
   mayGoOn: () => boolean,
 ): Promise<NodeId | undefined> {
-  const { observer, keeper, clock } = context;
+  const { observer, controller, clock } = context;
   for (let turn = 0; mayGoOn(); turn += 1) {
     const node =
-      (turn % 2 === 0 ? observer.leader : null) ?? keeper.running[(turn >> 1) % keeper.running.length];
+      (turn % 2 === 0 ? observer.leader : null) ??
+      controller.running[(turn >> 1) % controller.running.length];
     if (node === undefined) break;
     if ((await clients.sendUnrecorded({ f: 'write', ...entry }, node)).type === 'ok') return node;
     await clock.sleep(retryEveryMs);
@@ -64,7 +65,7 @@ export async function writeUnchecked(
 export async function isVisible(
   { clock }: RunContext,
   clients: Clients,
-  { key, value }: Entry,
+  { key, value }: KeyValue,
   node: NodeId,
   mayGoOn: () => boolean,
 ): Promise<boolean> {

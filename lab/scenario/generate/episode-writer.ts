@@ -3,7 +3,7 @@ import { largestMinority } from '../node-ids.ts';
 import { type EpisodeLimits, type Prerequisites, allows } from './limits.ts';
 import type { Profile } from './profile.ts';
 
-export interface ActiveFault {
+export interface UnhealedFault {
   readonly target: string;
   readonly endedBy: string;
   /** How many voters it takes from the majority. */
@@ -25,7 +25,7 @@ export class EpisodeWriter {
   /** The node that was last hit or added. A bug would show there, so later moves return to it. */
   focus: string | undefined;
   readonly keys: string[] = [];
-  #active: readonly ActiveFault[] = [];
+  #active: readonly UnhealedFault[] = [];
   #names = 0;
   #leader: string | undefined;
 
@@ -37,7 +37,7 @@ export class EpisodeWriter {
   }
 
   /** Oldest first. */
-  get active(): readonly ActiveFault[] {
+  get active(): readonly UnhealedFault[] {
     return this.#active;
   }
 
@@ -97,21 +97,21 @@ export class EpisodeWriter {
   }
 
   /** Counts a fault that has begun as active. */
-  track(fault: ActiveFault): void {
+  track(fault: UnhealedFault): void {
     this.#active = [...this.#active, fault];
   }
 
   /** Leaves it to the caller to end these faults. */
-  untrack(faults: readonly ActiveFault[]): void {
+  untrack(faults: readonly UnhealedFault[]): void {
     this.#active = this.#active.filter((fault) => !faults.includes(fault));
   }
 
-  inject(line: string, fault: ActiveFault): void {
+  inject(line: string, fault: UnhealedFault): void {
     this.add(line);
     this.track(fault);
   }
 
-  end(faults: readonly ActiveFault[]): void {
+  end(faults: readonly UnhealedFault[]): void {
     const endings = new Set(faults.map(({ endedBy }) => endedBy));
     this.add(...endings);
     this.untrack(this.active.filter(({ endedBy }) => endings.has(endedBy)));

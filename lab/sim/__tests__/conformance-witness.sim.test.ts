@@ -8,7 +8,7 @@ import { ignoreTestEnd } from '../../conformance/harness/outcome.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import { stepsCase } from '../../conformance/steps/steps-case.ts';
-import type { Receivers, Step } from '../../conformance/steps/steps.ts';
+import type { Receivers, ReproducerStep } from '../../conformance/steps/steps.ts';
 import { stallMsMax } from '../../formats/plan/plan.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { withVariants } from '../reference/changed-node.ts';
@@ -134,8 +134,8 @@ test('a node with long timeouts is not blamed for what it sends after a disk sta
 });
 
 describe('in a scenario', () => {
-  const append = (peers: Receivers): Step => ({ do: 'append', writes: 2, peers });
-  const outcomeOf = async (node: Node, steps: readonly Step[]): Promise<string> => {
+  const append = (peers: Receivers): ReproducerStep => ({ do: 'append', writes: 2, peers });
+  const outcomeOf = async (node: Node, steps: readonly ReproducerStep[]): Promise<string> => {
     const open = simulatedSingleNode({ seed: 1, mutant: { name: 'changed', ...node } });
     await using runner = new TestRunner({ open });
     return (await runner.run(stepsCase({ voters: 5, snapshotEntries: 8, steps }))).outcome;
@@ -143,12 +143,17 @@ describe('in a scenario', () => {
 
   test('a new leader catches up a follower that rejects most requests', async () => {
     const node = withVariants(['refuses-below-commit', 'heartbeats-never-succeed']);
-    const steps: Step[] = [{ do: 'echo' }, append('all'), append('all'), { do: 'lead', peer: 'n3' }];
+    const steps: ReproducerStep[] = [
+      { do: 'echo' },
+      append('all'),
+      append('all'),
+      { do: 'lead', peer: 'n3' },
+    ];
     expect(await outcomeOf(node, steps)).toBe('passed');
   });
 
   test('a follower may commit to the end of its log only if its own leader makes that safe', async () => {
-    const steps: Step[] = [
+    const steps: ReproducerStep[] = [
       append('none'),
       { do: 'connect', to: [] },
       { do: 'lead', peer: 'n3' },

@@ -10,7 +10,7 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import { stepNeeds } from '../../formats/plan/read-plan.ts';
 import { timelineData } from '../../results/report/timeline-data.ts';
 import { ManualDriver } from '../../run/manual-driver.ts';
-import { run, type RunSettings } from '../../run/run.ts';
+import { run, type RunnerSettings } from '../../run/run.ts';
 import { judge } from '../../check/verdict.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { realConditions } from '../world/conditions.ts';
@@ -26,7 +26,10 @@ const plan: Plan = { ...base, schedule, coverage: stepNeeds(schedule) };
 const diskFaults = ['fault:failing-disk', 'fault:power-cut', 'fault:stalled-disk'];
 const noRoot = 'the lab does not run as root';
 
-async function historyOf(settings: Partial<RunSettings>, hasDisks = false): Promise<readonly HistoryEvent[]> {
+async function historyOf(
+  settings: Partial<RunnerSettings>,
+  hasDisks = false,
+): Promise<readonly HistoryEvent[]> {
   await using cluster = new ReferenceCluster({ ...plan, conditions: realConditions, checksInvariants: true });
   if (!hasDisks) Object.assign(cluster, { diskFaultsSkipped: withoutDiskFaults(noRoot) });
   const { history } = await run({

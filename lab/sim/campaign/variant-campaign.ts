@@ -9,7 +9,7 @@ import {
   addResult,
   describeAccusation,
   emptyTally,
-  type Selection,
+  type CampaignFilter,
   type VariantTally,
 } from './variant-tally.ts';
 import { Workers, type CampaignOptions, type ResultFile } from './workers.ts';
@@ -20,7 +20,7 @@ const saveEvery = 20;
 /** @throws LabError `usage` for an unknown test case, or if the earlier results are of another selection */
 export async function runVariantCampaign(
   runs: CampaignOptions,
-  { sample, only }: Omit<Selection, 'variant'>,
+  { sample, only }: Omit<CampaignFilter, 'variant'>,
   file: ResultFile<VariantTally | null>,
 ): Promise<VariantTally> {
   const { firstSeed, seeds, variant, logLine } = runs;
@@ -61,7 +61,7 @@ export async function runVariantCampaign(
 /** Returns the test cases for one seed. Consecutive seeds get consecutive samples, so all cases take turns. */
 export function casesOf(
   seed: number,
-  { sample = Infinity, only }: Omit<Selection, 'variant'>,
+  { sample = Infinity, only }: Omit<CampaignFilter, 'variant'>,
 ): readonly string[] {
   // The search has replaced the generated steps, whose name is released.
   if (only !== undefined) return [only === stepsCaseName ? searchCaseName : only];

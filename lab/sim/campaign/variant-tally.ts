@@ -4,7 +4,7 @@ import type { Accusation, CaseOutcome, CombinationResult } from './check-combina
 import type { CampaignOptions } from './workers.ts';
 
 /** The flags that narrow a campaign. */
-export interface Selection {
+export interface CampaignFilter {
   readonly variant?: string | undefined;
   readonly sample?: number | undefined;
   readonly only?: string | undefined;
@@ -13,7 +13,7 @@ export interface Selection {
 type Outcomes = Record<CaseOutcome, number>;
 
 export interface VariantTally {
-  readonly selection: Selection;
+  readonly selection: CampaignFilter;
   /** The seeds of the finished combinations. */
   readonly seeds: number[];
   readonly accusedSeeds: number[];
@@ -25,7 +25,7 @@ export interface VariantTally {
   readonly accusations: Accusation[];
 }
 
-export function emptyTally(selection: Selection): VariantTally {
+export function emptyTally(selection: CampaignFilter): VariantTally {
   return {
     selection,
     seeds: [],
@@ -77,7 +77,7 @@ export function exitCodeOfTally(
 /** Describes an accusation, with the command that replays it. */
 export function describeAccusation(
   { testCase, rule, seen, seed, variants, failsAlone }: Accusation,
-  selection: Selection,
+  selection: CampaignFilter,
 ): string {
   const replay = [
     `${labCommand} sim --variants --first-seed ${seed} --seeds 1`,

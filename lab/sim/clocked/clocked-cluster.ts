@@ -10,9 +10,9 @@ import { noObservations } from '../incarnation/program-context.ts';
 import { nameOf } from '../../explain/marks/source-lines.ts';
 import { reliableConditions } from '../world/reliable-conditions.ts';
 import { ClockedNetwork } from './clocked-network.ts';
-import { ClockedNode, type Write } from './clocked-node.ts';
+import { ClockedNode, type ClockedWrite } from './clocked-node.ts';
 import type { ClockedProgram, ProcessEvents } from './clocked-process.ts';
-import { crashHarm, SafetyMonitor, type Ending } from './harm.ts';
+import { crashHarm, SafetyMonitor, type EarlyEnd } from './harm.ts';
 import { NodeClock } from './node-clock.ts';
 import { Clerks } from './clerks/clerks.ts';
 import { clerksId } from './clerks/clerk-call.ts';
@@ -48,14 +48,14 @@ export class ClockedCluster {
   });
   readonly observed = noObservations(0);
   readonly usage = new Usage(() => Math.max(...this.nodes.map(({ clock }) => clock.nowNs())));
-  readonly writes: Write[] = [];
+  readonly writes: ClockedWrite[] = [];
   /** Whether any node has reported a snapshot. */
   hasCompacted = false;
   features: readonly string[] = [];
   /** The highest term in which a node was seen to lead. */
   ledTerm = 0;
   readonly #monitor = new SafetyMonitor();
-  #ending: Ending | undefined;
+  #ending: EarlyEnd | undefined;
 
   constructor(
     program: ClockedProgram,
@@ -130,7 +130,7 @@ export class ClockedCluster {
   }
 
   /** Returns why the run must end, after all that the nodes have done so far. */
-  ending(): Ending | undefined {
+  ending(): EarlyEnd | undefined {
     const { states, crashes } = this.observed;
     for (const state of states.splice(0)) {
       const harm = this.#monitor.seeState(state);
@@ -147,7 +147,7 @@ export class ClockedCluster {
     return this.#ending;
   }
 
-  end(ending: Ending): void {
+  end(ending: EarlyEnd): void {
     this.#ending = this.ending() ?? ending;
   }
 
@@ -182,12 +182,15 @@ export class ClockedCluster {
     this.network.drop(({ caller }) => caller === node);
   }
 
-  writesOf(key: string): Write[] {
+  writesOf(key: string): ClockedWrite[] {
     return this.writes.filter((write) => write.key === key);
   }
 
   /** By default, a write has a new key and a new value. */
-  async write(node: ClockedNode, chosen: Partial<Pick<Write, 'key' | 'value'>> = {}): Promise<Write> {
+  async write(
+    node: ClockedNode,
+    chosen: Partial<Pick<ClockedWrite, 'key' | 'value'>> = {},
+  ): Promise<ClockedWrite> {
     const unique = `k${this.writes.length + 1}`;
     const { key = unique, value = unique } = chosen;
     const replaces = this.writesOf(key).filter(({ outcome }) => outcome === 'acknowledged');

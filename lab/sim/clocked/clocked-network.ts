@@ -11,7 +11,7 @@ import type { ScheduledEvent } from '../world/event-queue.ts';
 /** A call whose request or response is lost fails after this time on the caller's clock. */
 const failsAfterMs = 30;
 
-export interface Message {
+export interface ClockedMessage {
   readonly what: 'requests' | 'responses';
   readonly caller: ClockedNode;
   readonly callee: ClockedNode;
@@ -23,22 +23,22 @@ export interface Message {
 }
 
 /** A message that waits stays open. */
-export type Delivery = 'deliver' | 'hold' | 'drop' | 'wait';
+export type ClockedDelivery = 'deliver' | 'hold' | 'drop' | 'wait';
 
 interface Rules {
   /** Whether the message is lost, whatever a line says. */
-  readonly isCut: (message: Message) => boolean;
+  readonly isCut: (message: ClockedMessage) => boolean;
   /** Whether the call fails if its handler takes long. */
-  readonly timesOut: (request: Message) => boolean;
+  readonly timesOut: (request: ClockedMessage) => boolean;
 }
 
 export class ClockedNetwork {
   /** The number of responses that have arrived. */
   responses = 0;
-  #sent: Message[] = [];
-  readonly #held: Message[] = [];
+  #sent: ClockedMessage[] = [];
+  readonly #held: ClockedMessage[] = [];
   /** The requests whose handlers have not returned. */
-  readonly #handled = new Set<Message>();
+  readonly #handled = new Set<ClockedMessage>();
 
   readonly #rules: Rules;
 
@@ -47,7 +47,7 @@ export class ClockedNetwork {
   }
 
   /** The messages whose delivery is open. */
-  get sent(): readonly Message[] {
+  get sent(): readonly ClockedMessage[] {
     return this.#sent;
   }
 
@@ -75,18 +75,18 @@ export class ClockedNetwork {
   }
 
   /** Decides the delivery of all requests, and then of all responses. What the nodes send in turn stays open. */
-  async roundTrip(deliveryOf: (message: Message) => Delivery): Promise<void> {
+  async roundTrip(deliveryOf: (message: ClockedMessage) => ClockedDelivery): Promise<void> {
     for (const what of ['requests', 'responses'])
       for (const message of this.#take((each) => each.what === what))
         await this.#settle(message, deliveryOf(message));
   }
 
-  drop(isLost: (message: Message) => boolean): void {
+  drop(isLost: (message: ClockedMessage) => boolean): void {
     for (const message of this.#take(isLost)) fail(message);
   }
 
   /** Fails open calls, as a partition does. A held request still arrives, like one whose handler starts late. */
-  disconnect(matches: (request: Message) => boolean): void {
+  disconnect(matches: (request: ClockedMessage) => boolean): void {
     for (const request of [...this.#handled, ...this.#held].filter(matches)) {
       this.#handled.delete(request);
       request.complete();
@@ -94,19 +94,19 @@ export class ClockedNetwork {
   }
 
   /** Delivers the held messages, and returns them. */
-  async release(): Promise<Message[]> {
+  async release(): Promise<ClockedMessage[]> {
     const held = this.#held.splice(0);
     for (const message of held) await this.#settle(message, 'deliver');
     return held;
   }
 
-  #take(matches: (message: Message) => boolean): Message[] {
+  #take(matches: (message: ClockedMessage) => boolean): ClockedMessage[] {
     const taken = this.#sent.filter(matches);
     this.#sent = this.#sent.filter((message) => !matches(message));
     return taken;
   }
 
-  async #settle(message: Message, delivery: Delivery): Promise<void> {
+  async #settle(message: ClockedMessage, delivery: ClockedDelivery): Promise<void> {
     const { what, caller, callee, line, complete } = message;
     if (delivery === 'wait') this.#sent.push(message);
     else if (delivery === 'hold') this.#held.push(message);
@@ -124,7 +124,7 @@ export class ClockedNetwork {
     await (what === 'requests' ? callee : caller).clock.drain();
   }
 
-  #handle(request: Message): void {
+  #handle(request: ClockedMessage): void {
     const { caller, callee, line } = request;
     this.#handled.add(request);
     const startTimer = (): ScheduledEvent =>
@@ -142,6 +142,6 @@ export class ClockedNetwork {
   }
 }
 
-function fail({ caller, complete }: Message): void {
+function fail({ caller, complete }: ClockedMessage): void {
   caller.clock.after(failsAfterMs * nsPerMs, complete);
 }

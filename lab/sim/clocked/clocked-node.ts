@@ -12,7 +12,7 @@ import { Stalls } from './stalls.ts';
 const refreshMsMax = 30;
 const headers = { 'content-type': 'application/json', authorization: `Bearer ${clusterToken}` };
 
-export interface Write extends RecordedWrite {
+export interface ClockedWrite extends RecordedWrite {
   readonly node: ClockedNode;
   /** An applied index that includes the write. The first poll after its acknowledgement sets it. */
   appliedBy?: number;
@@ -27,7 +27,7 @@ export class ClockedNode {
   /** The latest response to `poll`. */
   #status: Status | undefined;
   #polledNs: number | undefined;
-  readonly #acknowledged: Write[] = [];
+  readonly #acknowledged: ClockedWrite[] = [];
 
   constructor(process: ClockedProcess, clock: NodeClock, onStatus: (status: Status) => void) {
     this.id = process.id;
@@ -78,8 +78,12 @@ export class ClockedNode {
     while (this.#polledNs !== undefined && this.blockedMs < refreshMsMax) await this.clock.advance(1);
   }
 
-  async write({ key, value, replaces }: Pick<Write, 'key' | 'value' | 'replaces'>): Promise<Write> {
-    const write: Write = { key, value, replaces, node: this, outcome: 'open' };
+  async write({
+    key,
+    value,
+    replaces,
+  }: Pick<ClockedWrite, 'key' | 'value' | 'replaces'>): Promise<ClockedWrite> {
+    const write: ClockedWrite = { key, value, replaces, node: this, outcome: 'open' };
     const body = JSON.stringify({ value });
     await this.#request({ method: 'PUT', path: `/registers/${key}`, headers, body }, (response) => {
       if (response?.status === 200) write.outcome = 'acknowledged';

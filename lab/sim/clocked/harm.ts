@@ -34,7 +34,7 @@ export interface Harm {
 }
 
 /** Why a run ended early. At most one field is set. */
-export interface Ending {
+export interface EarlyEnd {
   readonly harm?: Harm;
   readonly limit?: ExceededLimit;
   /** The lab cannot run or judge this design. */

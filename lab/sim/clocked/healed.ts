@@ -13,7 +13,7 @@ const limitsMs = { usual: 15_000, unstable: 60_000, busy: 3_000 };
 const busyResponses = 3_000;
 
 /** Gets the time that has passed. Returns what the nodes have yet to do, or undefined once the goal is reached. */
-export type Goal = (ms: number) => Promise<string | undefined> | string | undefined;
+export type HealedGoal = (ms: number) => Promise<string | undefined> | string | undefined;
 
 /** Waits for what a correct Raft need not do. Returns whether it has happened. */
 export async function runUntil(
@@ -37,7 +37,7 @@ export async function runUntil(
 }
 
 /** Waits for what a majority must do, as long as the nodes advance. A stall ends the run with harm. */
-export async function demand(cluster: ClockedCluster, goal: Goal): Promise<boolean> {
+export async function demand(cluster: ClockedCluster, goal: HealedGoal): Promise<boolean> {
   if (!cluster.hasMajority) return false;
   const watch = new StallWatch(cluster);
   const isDone = async (ms: number): Promise<boolean> => {

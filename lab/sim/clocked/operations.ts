@@ -2,7 +2,7 @@
 import { listed } from '../../check/format.ts';
 import type { ActionOf } from '../../scenario/scenario.ts';
 import type { ClockedCluster } from './clocked-cluster.ts';
-import type { ClockedNode, Write } from './clocked-node.ts';
+import type { ClockedNode, ClockedWrite } from './clocked-node.ts';
 import { harmOfRead } from './harm.ts';
 import { demand, runUntil, tick } from './healed.ts';
 
@@ -11,7 +11,7 @@ const readBackMs = 1_000;
 
 /** Sends writes until one is acknowledged, and all connected nodes have applied it. */
 export function converge(cluster: ClockedCluster): Promise<boolean> {
-  const writes: Write[] = [];
+  const writes: ClockedWrite[] = [];
   let dueMs = 0;
   let goal: number | undefined;
   return demand(cluster, async (ms) => {
@@ -40,7 +40,7 @@ export async function performOperation(
 ): Promise<boolean> {
   const { f, key = '', at } = operation;
   if (f === 'read' && !(await converge(cluster))) return false;
-  const writes: Write[] = [];
+  const writes: ClockedWrite[] = [];
   const served = new Set<ClockedNode>();
   const isServed = async (ms: number): Promise<boolean> => {
     for (const { node, outcome } of writes) if (outcome === 'acknowledged') served.add(node);

@@ -7,7 +7,7 @@ import { nextTurn } from '../world/virtual-time.ts';
 import { ClockedCluster, type ClockedOptions } from './clocked-cluster.ts';
 import type { ClockedProgram } from './clocked-process.ts';
 import { LineRunner } from './line-runner.ts';
-import type { Ending } from './harm.ts';
+import type { EarlyEnd } from './harm.ts';
 import type { ClerkCall } from './clerks/clerk-call.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { Place } from '../incarnation/program-context.ts';
@@ -33,7 +33,7 @@ export interface PerformedAction {
   readonly eventsBefore: number;
 }
 
-export interface ClockedRun extends Ending {
+export interface ClockedRun extends EarlyEnd {
   readonly scenario: Scenario;
   /** The actions up to the end of the run. */
   readonly performed: readonly PerformedAction[];

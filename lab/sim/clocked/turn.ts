@@ -1,7 +1,7 @@
 /** The lines that run one node's clock. Each method returns whether its line succeeded. */
 import type { Interference } from '../../scenario/scenario.ts';
 import { tickMs, type ClockedCluster } from './clocked-cluster.ts';
-import type { Delivery, Message } from './clocked-network.ts';
+import type { ClockedDelivery, ClockedMessage } from './clocked-network.ts';
 import type { ClockedNode } from './clocked-node.ts';
 
 /** MIT's course allows this long for an election, so every timeout is shorter. */
@@ -136,7 +136,7 @@ export class Turn {
     return isDone();
   }
 
-  async #tick(deliveryOf: (message: Message) => Delivery = () => 'deliver'): Promise<void> {
+  async #tick(deliveryOf: (message: ClockedMessage) => ClockedDelivery = () => 'deliver'): Promise<void> {
     const [node, peers, { network }] = [this.#node, this.#peers, this.#cluster];
     await network.roundTrip((message) => {
       const { what, caller, callee } = message;

@@ -3,7 +3,7 @@ import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { Topic } from '../../scenario/topics.ts';
-import type { Harm, Ending } from '../clocked/harm.ts';
+import type { Harm, EarlyEnd } from '../clocked/harm.ts';
 import type { SimulatedRun } from '../simulator/simulator.ts';
 import type { Layer } from './layer.ts';
 
@@ -34,7 +34,7 @@ export type Counterexample = HarmOfTopic & {
   );
 
 /** The first run of a test. */
-export interface Trial extends Ending {
+export interface Trial extends EarlyEnd {
   readonly work: number;
   /** Why the run did not reach the state that its test is about. */
   readonly miss?: string | undefined;

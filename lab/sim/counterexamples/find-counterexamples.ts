@@ -12,7 +12,7 @@ import { scenarioOf, type CounterexampleTest } from './tests.ts';
 import { layerOf, isOfRaft } from './layer.ts';
 
 /** `known`: a generated test has only shown harm that an earlier test has shown. */
-export type TestOutcome =
+export type CounterexampleOutcome =
   | { readonly outcome: 'passed' | 'known' }
   | { readonly outcome: 'failed'; readonly counterexample: Counterexample }
   | ({ readonly outcome: 'skipped'; readonly cause: 'machine' | 'no-evidence' } & Skip);
@@ -24,7 +24,7 @@ export type TestOutcome =
 const workPerTest = { handwritten: 1.5e8, episode: 1.5e7, random: 5e7, search: 1.5e8 };
 
 const lessWork = 'Look for a loop that polls or retries without a pause.';
-const overBudget: TestOutcome = {
+const overBudget: CounterexampleOutcome = {
   outcome: 'skipped',
   cause: 'no-evidence',
   reason: 'earlier tests have used up the budget of work',
@@ -39,7 +39,7 @@ export async function* findCounterexamples(
   simulator: ClockedSimulator,
   tests: readonly CounterexampleTest[],
   signal: AbortSignal,
-): AsyncGenerator<readonly [CounterexampleTest, TestOutcome]> {
+): AsyncGenerator<readonly [CounterexampleTest, CounterexampleOutcome]> {
   const found: HarmOfTopic[] = [];
   for (const group of Map.groupBy(tests, ({ topic, kind }) => `${topic} ${kind}`).values()) {
     const trials = searchLoop(
@@ -68,7 +68,7 @@ async function outcomeOf(
   test: CounterexampleTest,
   trial: Trial,
   found: HarmOfTopic[],
-): Promise<TestOutcome> {
+): Promise<CounterexampleOutcome> {
   const { harm } = trial;
   // An episode has no state that it must reach.
   if (harm === undefined)
@@ -102,7 +102,11 @@ export async function trialOf(
   return searchTrial(simulator.stallable, test.topic, test.seed, signal);
 }
 
-export function outcomeWithoutHarm({ limit, unsupported, miss }: Omit<Trial, 'shrink'>): TestOutcome {
+export function outcomeWithoutHarm({
+  limit,
+  unsupported,
+  miss,
+}: Omit<Trial, 'shrink'>): CounterexampleOutcome {
   if (unsupported !== undefined) return { outcome: 'skipped', cause: 'machine', ...unsupported };
   if (limit !== undefined)
     return {

@@ -7,7 +7,7 @@ import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-sha
 import { faultTraits, restartsNodes, type Plan } from '../../formats/plan/plan.ts';
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import type { Topic } from '../../scenario/topics.ts';
-import { crashHarm, isSameHarm, SafetyMonitor, type Harm, type Ending } from '../clocked/harm.ts';
+import { crashHarm, isSameHarm, SafetyMonitor, type Harm, type EarlyEnd } from '../clocked/harm.ts';
 import type { SimulatedProgram } from '../../teach/sim/program/simulated-program.ts';
 import { coursePlanLimits } from '../../teach/sim/simulator/go-simulator.ts';
 import { traceableRun, type TraceableRun } from '../../teach/sim/simulator/traceable-run.ts';
@@ -83,7 +83,7 @@ function endingOf({
   deadlocks: [deadlock],
   limit,
   judgement,
-}: TraceableRun): Ending {
+}: TraceableRun): EarlyEnd {
   const monitor = new SafetyMonitor();
   const failed = judgement.properties.filter(({ verdict }) => verdict === 'fail');
   const leaders = failed

@@ -5,8 +5,8 @@ import type { HttpReply } from '../world/sim-endpoint.ts';
 import type { ProgramContext } from './program-context.ts';
 import type { ExceededLimit, SourceStack, SourceLine } from '../../formats/recording/program-run.ts';
 import type { MemoryDisk } from './memory-disk.ts';
-import type { NodeOutput } from './node-output.ts';
-import type { Recorder } from './recorder.ts';
+import type { OutputCollector } from './node-output.ts';
+import type { IncarnationRecorder } from './recorder.ts';
 
 /** The `id` of a request identifies it in the host's `respond` or `reply`. That of a response is the node's own. */
 export type NodeInput =
@@ -28,9 +28,9 @@ export interface IncarnationHost {
   readonly seed: number;
   readonly context: ProgramContext;
   readonly disk: MemoryDisk;
-  readonly output: NodeOutput;
+  readonly output: OutputCollector;
   /** Set if stacks are recorded. It gets the node's prints, pauses and stops from the host. */
-  readonly recorder: Recorder | undefined;
+  readonly recorder: IncarnationRecorder | undefined;
   ready(): void;
   /** `stack` is set if stacks are recorded. */
   send(to: NodeId | undefined, line: Buffer, stack: SourceStack | undefined): void;

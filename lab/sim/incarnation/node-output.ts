@@ -10,7 +10,7 @@ const lineOverhead = 50;
 const tailCharactersMax = 16_384;
 const stampWidth = 12;
 
-export class NodeOutput {
+export class OutputCollector {
   readonly #node: NodeId;
   readonly #nowNs: () => number;
   readonly #onPrint: ((text: string) => void) | undefined;

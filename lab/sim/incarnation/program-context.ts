@@ -4,7 +4,7 @@ import type { MessageLine } from '../../formats/history/messages.ts';
 import type { Call } from '../../formats/history/rpc.ts';
 import type { RecordedEvent, SourceLine } from '../../formats/recording/recording.ts';
 import { RunDigest } from '../world/run-digest.ts';
-import type { Conditions } from '../world/conditions.ts';
+import type { SimulatedConditions } from '../world/conditions.ts';
 import type { VirtualTime } from '../world/virtual-time.ts';
 import type { WorldEvent } from '../world/world-event.ts';
 import type {
@@ -43,7 +43,7 @@ export interface ProgramClusterOptions
     Pick<ClusterOptions, 'nodes' | 'voters' | 'heartbeatMs' | 'electionMs' | 'snapshotEntries'>,
     Pick<ProgramRunOptions, 'stalls' | 'recordsStacks'> {
   readonly seed: number;
-  readonly conditions: Conditions;
+  readonly conditions: SimulatedConditions;
   readonly budget?: WorkBudget | undefined;
   readonly watch?: (event: ProgramEvent) => void;
 }

@@ -19,7 +19,7 @@ type Draft = { -readonly [Key in keyof RecordedEvent]: RecordedEvent[Key] } & {
 const printsMax = 50;
 const printLengthMax = 1_000;
 
-export class Recorder {
+export class IncarnationRecorder {
   readonly #node: NodeId;
   readonly #nowNs: () => number;
   readonly #events: RecordedEvent[];

@@ -8,7 +8,7 @@ import { Registers } from '@raft-lab/node/registers/registers.ts';
 import type { NodeExit } from '../../cluster/cluster.ts';
 import type { EndpointResponse, EndpointRequest } from '../../adapters/endpoint.ts';
 import type { CutKind, Flow, LinkRule } from '../../network/links.ts';
-import { generateConditions, type Conditions } from '../world/conditions.ts';
+import { generateConditions, type SimulatedConditions } from '../world/conditions.ts';
 import { ReferenceCluster } from './reference-cluster.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 
@@ -20,7 +20,7 @@ const cutKinds: readonly CutKind[] = ['close', 'black-hole', 'hold'];
 const withinMs = 10_000;
 
 /** Conditions without random faults, so that every effect comes from a fault that the test injects. */
-const faultFree: Conditions = {
+const faultFree: SimulatedConditions = {
   network: {
     delayMs: [0.1, 0.2],
     lost: 0,

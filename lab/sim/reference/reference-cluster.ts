@@ -12,7 +12,7 @@ import { raftRuleNames } from '../../check/rules/rules.ts';
 import type { Leader, ReportViolation } from '../../check/invariants/full-view/cluster-checker.ts';
 import { ViolationError, type SimViolation } from '../../check/invariants/violation.ts';
 import { Churn } from './churn.ts';
-import { randomFraction, type Conditions } from '../world/conditions.ts';
+import { randomFraction, type SimulatedConditions } from '../world/conditions.ts';
 import { zeroCounts, type Counts } from '../world/counters.ts';
 import { SimInvariants } from './invariants/sim-invariants.ts';
 import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
@@ -34,7 +34,7 @@ export interface ReferenceClusterOptions extends Pick<
   'nodes' | 'voters' | 'heartbeatMs' | 'electionMs' | 'snapshotEntries'
 > {
   readonly seed: number;
-  readonly conditions: Conditions;
+  readonly conditions: SimulatedConditions;
   /**
    * The mutant to run instead of the correct node. A built-in mutant needs only its name. A test that defines
    * its own mutant must also supply the replacement rules and components.

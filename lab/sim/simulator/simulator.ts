@@ -1,7 +1,7 @@
 /** What the stages need from a node in virtual time. Each kind of node implements it in a file of its own. */
 import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 import type { Program } from '../../cluster/node-spec.ts';
-import type { Check } from '../../conformance/api/check.ts';
+import type { ApiCheck } from '../../conformance/api/check.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import type { Starter } from '../../conformance/runner/node-profiles.ts';
 import type { SuiteOptions } from '../../conformance/runner/run-suite.ts';
@@ -13,7 +13,7 @@ import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { ClockedOptions } from '../clocked/clocked-cluster.ts';
 import type { ClockedRun } from '../clocked/run-clocked.ts';
-import type { JudgedRun } from '../../explain/marks/identify-failure.ts';
+import type { JudgedProgramRun } from '../../explain/marks/identify-failure.ts';
 import type { GoProgram } from '../../teach/sim/go/go-program.ts';
 import type { ExaminedGuest } from '../../teach/sim/simulator/examine-guest.ts';
 import type { SimulatedProgram } from '../../teach/sim/program/simulated-program.ts';
@@ -39,8 +39,11 @@ export interface SourceOptions {
 
 export interface SimulatedRun
   extends
-    Pick<JudgedRun, 'plan' | 'history' | 'messages' | 'logs' | 'digest' | 'virtualSeconds' | 'judgement'>,
-    Partial<Pick<JudgedRun, 'limit' | 'blockCounts' | 'work'>> {
+    Pick<
+      JudgedProgramRun,
+      'plan' | 'history' | 'messages' | 'logs' | 'digest' | 'virtualSeconds' | 'judgement'
+    >,
+    Partial<Pick<JudgedProgramRun, 'limit' | 'blockCounts' | 'work'>> {
   /** Returns what the report says besides the verdict, such as the source lines of a failure. */
   explain(
     options: SourceOptions,
@@ -85,7 +88,7 @@ export interface Simulator {
    */
   testCases(cases: readonly TestCase[], options: SimulatedCaseOptions): AsyncIterable<TestResult>;
   /** Runs API checks, up to the first failure. The lab stands in for the HTTP server, so they test only Raft. */
-  examine?(checks: readonly Check[], signal: AbortSignal): Promise<Omit<ExaminedGuest, 'trace'>>;
+  examine?(checks: readonly ApiCheck[], signal: AbortSignal): Promise<Omit<ExaminedGuest, 'trace'>>;
   /**
    * Only for a node whose own code can spoil a simulation.
    * @param digest that of an earlier run of the same request

@@ -1,7 +1,7 @@
-import type { RunSettings } from '../../run/run.ts';
+import type { RunnerSettings } from '../../run/run.ts';
 
 /** A simulated cluster exists before its run, and ignores these options. */
-export const simClusterOptions: RunSettings['clusterOptions'] = {
+export const simClusterOptions: RunnerSettings['clusterOptions'] = {
   runId: 'sim',
   source: { kind: 'command', argv: ['sim'] },
   logDirectory: '',

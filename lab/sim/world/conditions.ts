@@ -3,7 +3,7 @@
  */
 import { forkSeed, seededRandom, type Random } from '@raft-lab/workloads';
 
-export interface Conditions {
+export interface SimulatedConditions {
   readonly network: {
     readonly delayMs: readonly [min: number, typical: number];
     /** Probabilities that a message between nodes is dropped, duplicated or reordered. */
@@ -66,7 +66,7 @@ export interface Conditions {
  * Conditions like those of real nodes on one machine: a reliable network and reliable disks with typical
  * latencies.
  */
-export const realConditions: Conditions = {
+export const realConditions: SimulatedConditions = {
   network: {
     delayMs: [0.2, 0.3],
     lost: 0,
@@ -101,7 +101,7 @@ export const realConditions: Conditions = {
  */
 const appendsToLearnLog = 150;
 
-export function generateConditions(seed: number): Conditions {
+export function generateConditions(seed: number): SimulatedConditions {
   const random = seededRandom(forkSeed(seed, 'conditions'));
   /**
    * Returns a random rate, up to `max`, for one kind of fault. In a third of the runs the rate is zero, so

@@ -1,5 +1,5 @@
 import type { Counts } from './counters.ts';
-import type { Conditions } from './conditions.ts';
+import type { SimulatedConditions } from './conditions.ts';
 import type { Scheduler } from './virtual-time.ts';
 import type { WorldEvent } from './world-event.ts';
 
@@ -7,7 +7,7 @@ import type { WorldEvent } from './world-event.ts';
 export interface SimContext {
   readonly seed: number;
   readonly time: Scheduler;
-  readonly conditions: Conditions;
+  readonly conditions: SimulatedConditions;
   readonly counts: Counts;
   /** Emits an event to the listeners, at the current virtual time. */
   readonly emit: (event: WorldEvent) => void;

@@ -3,7 +3,7 @@ import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { adapterLimitMs } from '../../formats/history/limits.ts';
 import { isolating } from '../../run/final-reads/isolated-reads.ts';
-import { Probe, type Call } from './probe.ts';
+import { AdapterProbe, type ProbeCall } from './probe.ts';
 import type { SetupProblem } from './setup-error.ts';
 
 const votersMin = 3;
@@ -19,10 +19,10 @@ export async function checkMembership(
   cluster: Cluster,
   { nodes, voters }: Pick<ClusterOptions, 'nodes' | 'voters'>,
   signal: AbortSignal,
-  onProgress?: Probe['onProgress'],
+  onProgress?: AdapterProbe['onProgress'],
 ): Promise<void> {
   if (voters.length < votersMin) return;
-  const probe = new Probe(cluster, voters, adapterLimitMs, signal, onProgress);
+  const probe = new AdapterProbe(cluster, voters, adapterLimitMs, signal, onProgress);
   const [leader] = await leadersAmong(probe, voters);
   const removed = voters.findLast((node) => node !== leader) ?? '';
   const kept = voters.filter((node) => node !== removed);
@@ -45,7 +45,7 @@ export async function checkMembership(
 }
 
 async function writeWithout(
-  probe: Probe,
+  probe: AdapterProbe,
   cut: readonly NodeId[],
   rest: readonly NodeId[],
   problem: SetupProblem,
@@ -64,7 +64,7 @@ async function writeWithout(
 }
 
 async function change(
-  probe: Probe,
+  probe: AdapterProbe,
   problem: 'add' | 'remove' | 'rejoin',
   subject: NodeId,
   from: readonly NodeId[],
@@ -73,7 +73,7 @@ async function change(
   probe.onProgress?.(
     `checking the adapter's members: waiting for ${subject} to ${problem === 'remove' ? 'leave' : 'join'}`,
   );
-  let first: Call | undefined;
+  let first: ProbeCall | undefined;
   let attempts = 0;
   await probe.eventually(async () => {
     // Some stores remove only followers, and without a status any node may be the leader.
@@ -92,13 +92,13 @@ async function change(
 }
 
 /** Returns the nodes that report being the leader, or else those that accept a write. */
-async function leadersAmong(probe: Probe, nodes: readonly NodeId[]): Promise<NodeId[]> {
+async function leadersAmong(probe: AdapterProbe, nodes: readonly NodeId[]): Promise<NodeId[]> {
   const statuses = await Promise.all(nodes.map((node) => probe.status(node)));
   const leaders = statuses.filter(({ node, body }) => body.leader === node);
   const calls = leaders.length > 0 ? leaders : await Promise.all(nodes.map((node) => write(probe, node)));
   return calls.filter(({ isOk }) => isOk).map(({ node }) => node);
 }
 
-function write(probe: Probe, node: NodeId): Promise<Call> {
+function write(probe: AdapterProbe, node: NodeId): Promise<ProbeCall> {
   return probe.write(node, 'labcheckchange0', 'change-9');
 }

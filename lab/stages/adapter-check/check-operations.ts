@@ -5,7 +5,7 @@
 import { partialStatusSchema, type NodeId } from '../../formats/history/history.ts';
 import { adapterLimitMs } from '../../formats/history/limits.ts';
 import { isolating } from '../../run/final-reads/isolated-reads.ts';
-import { Probe, type Call, type ProbedCluster, type Setback } from './probe.ts';
+import { AdapterProbe, type ProbeCall, type ProbedCluster, type Setback } from './probe.ts';
 import type { SetupProblem } from './setup-error.ts';
 
 export interface CheckOptions {
@@ -16,7 +16,7 @@ export interface CheckOptions {
   /** Whether the other nodes have joined the first one. */
   readonly hasJoiners: boolean;
   readonly signal: AbortSignal;
-  readonly onProgress?: Probe['onProgress'];
+  readonly onProgress?: AdapterProbe['onProgress'];
 }
 
 const stepMsMin = 10_000;
@@ -39,7 +39,7 @@ const scratchKey = keyNamed('first');
 export async function checkOperations(cluster: ProbedCluster, options: CheckOptions): Promise<void> {
   const { voters, hasStatus, hasCas, signal } = options;
   const stepMs = stepMsOf(options);
-  const probe = new Probe(cluster, voters, stepMs, signal, options.onProgress);
+  const probe = new AdapterProbe(cluster, voters, stepMs, signal, options.onProgress);
   await acceptsWrite(probe, hasStatus, stepMs);
   await readsBack(probe, 'old-1', 'lost-write');
   const missing = await readsMissing(probe);
@@ -63,7 +63,7 @@ export async function checkOperations(cluster: ProbedCluster, options: CheckOpti
 export async function awaitFormation(cluster: ProbedCluster, options: CheckOptions): Promise<void> {
   const { voters, hasStatus, hasJoiners, signal } = options;
   const stepMs = stepMsOf(options);
-  const probe = new Probe(cluster, voters, stepMs, signal, options.onProgress);
+  const probe = new AdapterProbe(cluster, voters, stepMs, signal, options.onProgress);
   await acceptsWrite(probe, hasStatus, stepMs);
   await readsBack(probe, 'old-1', 'lost-write');
   await Promise.all(voters.map((node) => hasJoined(probe, node, hasStatus)));
@@ -74,7 +74,7 @@ function stepMsOf({ electionMs }: CheckOptions): number {
   return Math.max(stepMsMin, electionsInStep * electionMs[1]);
 }
 
-async function acceptsWrite(probe: Probe, hasStatus: boolean, stepMs: number): Promise<void> {
+async function acceptsWrite(probe: AdapterProbe, hasStatus: boolean, stepMs: number): Promise<void> {
   await probe.eventually(async () => {
     // An adapter may finish setting up its cluster during the status polls, as that of NATS does.
     if (hasStatus) await Promise.all(probe.nodes.map((node) => probe.status(node)));
@@ -94,11 +94,11 @@ async function acceptsWrite(probe: Probe, hasStatus: boolean, stepMs: number): P
 }
 
 /** Returns the store's HTTP status, or 503 if there is none or the adapter knows it as a refusal. */
-function unrefusedStatus({ exchanges, body }: Call): number {
+function unrefusedStatus({ exchanges, body }: ProbeCall): number {
   return body.status === 503 ? 503 : (exchanges.at(-1)?.status ?? 503);
 }
 
-async function readsBack(probe: Probe, value: string, problem: SetupProblem): Promise<void> {
+async function readsBack(probe: AdapterProbe, value: string, problem: SetupProblem): Promise<void> {
   await probe.eventually(async () => {
     const writes = await probe.onAnyNode((node) => probe.write(node, mainKey, value));
     const isRejected = problem === 'lost-write' && !writes.some(({ isOk }) => isOk);
@@ -108,12 +108,12 @@ async function readsBack(probe: Probe, value: string, problem: SetupProblem): Pr
 
 /** Returns a setback unless some node returns the value. */
 async function unlessRead(
-  probe: Probe,
+  probe: AdapterProbe,
   key: string,
   value: string,
   setback: Setback,
 ): Promise<Setback | undefined> {
-  const hasValue = ({ body }: Call): boolean => body.value === value;
+  const hasValue = ({ body }: ProbeCall): boolean => body.value === value;
   const reads = await probe.onAnyNode((node) => probe.read(node, key), hasValue);
   if (reads.some(hasValue)) return undefined;
   const found = probe.misread(key, reads) ?? { ...setback, calls: reads };
@@ -123,8 +123,8 @@ async function unlessRead(
 }
 
 /** Returns the store's HTTP response for a missing key. */
-async function readsMissing(probe: Probe): Promise<string | undefined> {
-  let calls: Call[] = [];
+async function readsMissing(probe: AdapterProbe): Promise<string | undefined> {
+  let calls: ProbeCall[] = [];
   await probe.eventually(async () => {
     calls = await probe.onAnyNode((node) => probe.read(node, unwrittenKey));
     if (calls.some(({ body }) => body.value === null)) return undefined;
@@ -135,7 +135,12 @@ async function readsMissing(probe: Probe): Promise<string | undefined> {
   return exchange?.status === undefined ? undefined : exchange.response.replaceAll(unwrittenKey, mainKey);
 }
 
-async function hasJoined(probe: Probe, node: NodeId, hasStatus: boolean, missing?: string): Promise<void> {
+async function hasJoined(
+  probe: AdapterProbe,
+  node: NodeId,
+  hasStatus: boolean,
+  missing?: string,
+): Promise<void> {
   const isPeer = (leader: unknown): boolean => probe.nodes.some((peer) => peer === leader && peer !== node);
   await probe.eventually(async (isLate) => {
     const read = await probe.read(node, mainKey);
@@ -155,7 +160,7 @@ async function hasJoined(probe: Probe, node: NodeId, hasStatus: boolean, missing
 }
 
 /** A node may reject writes, but one that it acknowledges must become visible. */
-async function keepsWrites(probe: Probe, node: NodeId): Promise<void> {
+async function keepsWrites(probe: AdapterProbe, node: NodeId): Promise<void> {
   const [key, value] = [keyNamed(`${node}write`), `${node}-3`];
   await probe.eventually(async () => {
     const write = await probe.write(node, key, value);
@@ -167,10 +172,10 @@ async function keepsWrites(probe: Probe, node: NodeId): Promise<void> {
  * A node may join as a learner. Until its promotion, the first node may commit alone, and a run would report
  * that as a violation. So the others must show that they can elect a leader.
  */
-async function joinersVote(probe: Probe, stepMs: number, signal: AbortSignal): Promise<void> {
+async function joinersVote(probe: AdapterProbe, stepMs: number, signal: AbortSignal): Promise<void> {
   const { links, clock } = probe.cluster;
   const [first = '', ...joiners] = probe.nodes;
-  const write = (node: NodeId): Promise<Call> => probe.write(node, scratchKey, 'first-0');
+  const write = (node: NodeId): Promise<ProbeCall> => probe.write(node, scratchKey, 'first-0');
   const pausesMs = [...promotionPausesMs];
   let elections = 0;
   await probe.eventually(async () => {
@@ -183,7 +188,7 @@ async function joinersVote(probe: Probe, stepMs: number, signal: AbortSignal): P
     // A store with a bug also writes alone, so the first and the last attempt wait for an election anyway.
     const isAlone = pauseMs > 0 && pausesMs.length > 0 && (await write(first)).isOk;
     const untilNs = clock.nowNs() + (isAlone ? 0 : ++elections * stepMs * 1e6);
-    let calls: Call[] = [];
+    let calls: ProbeCall[] = [];
     const isWritten = (): boolean => calls.some(({ isOk }) => isOk);
     while (!isWritten() && clock.nowNs() < untilNs) {
       await clock.sleep(retryMs, signal);
@@ -198,12 +203,12 @@ async function joinersVote(probe: Probe, stepMs: number, signal: AbortSignal): P
 }
 
 /** Each case must succeed on some node, and no node may give a wrong result. */
-async function comparesAndSets(probe: Probe): Promise<void> {
+async function comparesAndSets(probe: AdapterProbe): Promise<void> {
   let attempts = 0;
   await probe.eventually(async () => {
     attempts += 1;
     const byNode = await Promise.all(probe.nodes.map((node) => casCases(probe, node, attempts)));
-    const isUnsupported = ({ body }: Call): boolean => body.type === 'method-not-allowed';
+    const isUnsupported = ({ body }: ProbeCall): boolean => body.type === 'method-not-allowed';
     const cases = byNode.flat();
     const failed = cases.find(
       ({ name, call, isRight }) =>
@@ -222,11 +227,11 @@ async function comparesAndSets(probe: Probe): Promise<void> {
 
 interface CasCase {
   readonly name: string;
-  readonly call: Call;
+  readonly call: ProbeCall;
   readonly isRight: boolean;
 }
 
-async function casCases(probe: Probe, node: NodeId, attempt: number): Promise<CasCase[]> {
+async function casCases(probe: AdapterProbe, node: NodeId, attempt: number): Promise<CasCase[]> {
   const [key, newKey] = [keyNamed(`${node}try${attempt}cas`), keyNamed(`${node}try${attempt}new`)];
   const value = `${node}-4`;
   await probe.onAnyNode((other) => probe.write(other, key, value));
@@ -243,12 +248,12 @@ async function casCases(probe: Probe, node: NodeId, attempt: number): Promise<Ca
   ];
 }
 
-async function reportsLeader(probe: Probe): Promise<void> {
+async function reportsLeader(probe: AdapterProbe): Promise<void> {
   await probe.eventually(async () => {
     const calls = await Promise.all(probe.nodes.map((node) => probe.status(node)));
     const named = new Set(calls.flatMap(({ body }) => body.leader ?? []));
     const hasRoles = calls.some(({ body }) => body.role !== undefined);
-    const isLeader = ({ node, body }: Call): boolean =>
+    const isLeader = ({ node, body }: ProbeCall): boolean =>
       named.has(node) && (!hasRoles || body.role === 'leader');
     const agree = named.size === 0 ? !hasRoles : named.size === 1 && calls.some(isLeader);
     const areValid = calls.every(({ body }) => partialStatusSchema.safeParse(body).success);

@@ -1,6 +1,6 @@
 /** Sends the requests of the adapter check, and keeps what a set-up error shows of them. */
 import { EndpointError, type EndpointRequest } from '../../adapters/endpoint.ts';
-import { Transcript } from '../../adapters/transcript.ts';
+import { ExchangeLog } from '../../adapters/transcript.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { storeChangeMs } from '../../formats/history/limits.ts';
@@ -15,7 +15,7 @@ export type ProbedCluster = Pick<
   'endpoint' | 'clock' | 'links' | 'output' | 'peerBytesSent' | 'processorWaitMs'
 >;
 
-export interface Call extends ShownCall {
+export interface ProbeCall extends ShownCall {
   readonly isOk: boolean;
   /** The adapter's result, as a response body of docs/reference/contract.md. */
   readonly body: Readonly<Record<string, unknown>>;
@@ -24,7 +24,7 @@ export interface Call extends ShownCall {
 /** Why an attempt did not succeed. */
 export interface Setback {
   readonly problem: SetupProblem;
-  readonly calls: readonly Call[];
+  readonly calls: readonly ProbeCall[];
   /** How long after the first attempt this becomes an error. */
   readonly limitMs?: number;
   readonly outputOf?: NodeId | undefined;
@@ -37,7 +37,7 @@ const resultCharactersMax = 800;
 /** One wrong response may be a rare bug of the store, or follow a stall of the machine. An adapter's bug repeats. */
 const attemptsMin = 3;
 
-export class Probe {
+export class AdapterProbe {
   readonly cluster: ProbedCluster;
   readonly nodes: readonly NodeId[];
   /** Receives what the check waits for. */
@@ -53,7 +53,7 @@ export class Probe {
     nodes: readonly NodeId[],
     limitMs: number,
     signal: AbortSignal,
-    onProgress?: Probe['onProgress'],
+    onProgress?: AdapterProbe['onProgress'],
   ) {
     this.onProgress = onProgress;
     this.cluster = cluster;
@@ -62,30 +62,30 @@ export class Probe {
     this.#signal = signal;
   }
 
-  read(node: NodeId, key: string): Promise<Call> {
+  read(node: NodeId, key: string): Promise<ProbeCall> {
     return this.#call(node, `read ${key}`, 'GET', `/registers/${key}`);
   }
 
-  write(node: NodeId, key: string, value: string): Promise<Call> {
+  write(node: NodeId, key: string, value: string): Promise<ProbeCall> {
     this.#keys.set(value, key);
     return this.#call(node, `write ${key} = "${value}"`, 'PUT', `/registers/${key}`, { value });
   }
 
-  cas(node: NodeId, key: string, from: string | null, to: string): Promise<Call> {
+  cas(node: NodeId, key: string, from: string | null, to: string): Promise<ProbeCall> {
     const operation = `compare-and-set ${key} from ${JSON.stringify(from)} to "${to}"`;
     return this.#call(node, operation, 'POST', `/registers/${key}/cas`, { from, to });
   }
 
-  status(node: NodeId): Promise<Call> {
+  status(node: NodeId): Promise<ProbeCall> {
     return this.#call(node, 'status', 'GET', '/status');
   }
 
-  change(node: NodeId, operation: string, voters: readonly NodeId[]): Promise<Call> {
+  change(node: NodeId, operation: string, voters: readonly NodeId[]): Promise<ProbeCall> {
     return this.#call(node, operation, 'PUT', '/membership', { voters, learners: [] });
   }
 
   /** Returns a setback if a read has a result that no delay explains. */
-  misread(key: string, reads: readonly Call[]): Setback | undefined {
+  misread(key: string, reads: readonly ProbeCall[]): Setback | undefined {
     const wrong = reads.find(
       ({ isOk, body }) => isOk && body.value !== null && this.#keys.get(body.value) !== key,
     );
@@ -98,8 +98,11 @@ export class Probe {
   }
 
   /** Tries the nodes in turn, from the last successful one. Returns the first good call alone, or else all calls. */
-  async onAnyNode(send: (node: NodeId) => Promise<Call>, isGood = ({ isOk }: Call) => isOk): Promise<Call[]> {
-    const calls: Call[] = [];
+  async onAnyNode(
+    send: (node: NodeId) => Promise<ProbeCall>,
+    isGood = ({ isOk }: ProbeCall) => isOk,
+  ): Promise<ProbeCall[]> {
+    const calls: ProbeCall[] = [];
     for (const node of new Set([this.#preferred ?? [], this.nodes].flat())) {
       const call = await send(node);
       calls.push(call);
@@ -146,7 +149,7 @@ export class Probe {
     method: EndpointRequest['method'],
     path: string,
     fields?: object,
-  ): Promise<Call> {
+  ): Promise<ProbeCall> {
     this.#signal.throwIfAborted();
     const endpoint = this.cluster.endpoint(node, path === '/status' ? 'observer' : 'clients');
     const request = {
@@ -155,14 +158,14 @@ export class Probe {
       timeoutMs: path === '/membership' ? storeChangeMs : requestTimeoutMs,
       ...(fields && { body: JSON.stringify(fields) }),
     };
-    const transcript = new Transcript();
+    const transcript = new ExchangeLog();
     const response = await transcript
       .record(() => endpoint.send(request))
       .catch((error: unknown) => {
         if (!(error instanceof EndpointError)) throw error;
         return { status: undefined, body: JSON.stringify({ title: error.message }) };
       });
-    const body = parseJson(response.body) as Call['body'];
+    const body = parseJson(response.body) as ProbeCall['body'];
     const isOk = response.status === 200;
     const result = isOk ? `ok ${method === 'PUT' ? '' : response.body}` : `error: ${String(body.title)}`;
     return {

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { AdapterEndpoint } from '../../adapters/adapter-endpoint.ts';
 import type { Adapter, NodeHandle } from '../../adapters/adapter.ts';
 import { clientListeners } from '../../adapters/client-program/client-events.ts';
-import { Transcript } from '../../adapters/transcript.ts';
+import { ExchangeLog } from '../../adapters/transcript.ts';
 import { NodeStartError, type Cluster, type ClusterOptions, type NodeExit } from '../../cluster/cluster.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { LabError } from '../../support/lab-error.ts';
@@ -60,7 +60,7 @@ const startAll = (cluster: Cluster) => Promise.all(voters.map((node) => cluster.
 
 /** Records an HTTP response, and returns `result` or throws it. */
 function respond<T>(status: number, body: string, result: T | Error): Promise<T> {
-  Transcript.current?.add('GET /path', Promise.resolve({ status, body }));
+  ExchangeLog.current?.add('GET /path', Promise.resolve({ status, body }));
   return result instanceof Error ? Promise.reject(result) : Promise.resolve(result);
 }
 

@@ -5,7 +5,7 @@ import type { Adapter } from '../../adapters/adapter.ts';
 import { clientListeners, type ClientListener } from '../../adapters/client-program/client-events.ts';
 import { adapterFor } from '../../adapters/load-adapter.ts';
 import { allowsAnyChange } from '../../adapters/membership/steps.ts';
-import { Transcript } from '../../adapters/transcript.ts';
+import { ExchangeLog } from '../../adapters/transcript.ts';
 import { NodeStartError, type Cluster, type ClusterOptions, type NodeExit } from '../../cluster/cluster.ts';
 import { isCrash } from '../../cluster/exits.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -202,7 +202,7 @@ function checked(
 }
 
 async function firstStart(start: () => Promise<void>): Promise<void> {
-  const transcript = new Transcript();
+  const transcript = new ExchangeLog();
   try {
     await transcript.record(start);
   } catch (error) {

@@ -5,7 +5,7 @@ import { type Aim, type AimedOutcome, aimedSearch } from '../../sim/counterexamp
 import { type CheckResult, type StageResult, countOf, skippedStage } from '../result.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { StageContext } from '../stage.ts';
-import { type TestResult, resultsOf } from './counterexample-stage.ts';
+import { type CounterexampleResult, resultsOf } from './counterexample-stage.ts';
 import { type Testbed, clockedSimulator } from '../testbed/testbed.ts';
 import { aimedStageName } from './select-tests.ts';
 import { hasSnapshots } from '../../scenario/topics.ts';
@@ -13,7 +13,7 @@ import { screenOfAll } from '../findings.ts';
 import { worstFirst } from '../../check/rules/impacts.ts';
 import { featuresOf } from '../../sim/counterexamples/features.ts';
 
-export interface AimedResult extends TestResult {
+export interface AimedResult extends CounterexampleResult {
   readonly rule: RaftRuleName;
   readonly isHarmShown: boolean;
   /** What the search has found, as a sentence. */

@@ -7,7 +7,7 @@ import type { Scenario } from '../../scenario/scenario.ts';
 import {
   findCounterexamples,
   outcomeWithoutHarm,
-  type TestOutcome,
+  type CounterexampleOutcome,
 } from '../../sim/counterexamples/find-counterexamples.ts';
 import { counterexampleOf } from '../../sim/counterexamples/scenario-trial.ts';
 import type { CounterexampleTest } from '../../sim/counterexamples/tests.ts';
@@ -21,14 +21,14 @@ import { featuresOf, takesNoSnapshots } from '../../sim/counterexamples/features
 import { hasSnapshots } from '../../scenario/topics.ts';
 import { layerOf } from '../../sim/counterexamples/layer.ts';
 
-export interface TestResult {
+export interface CounterexampleResult {
   readonly check: CheckResult;
   readonly finding?: CounterexampleFinding;
 }
 
 export interface CounterexampleEvidence {
   readonly features: readonly string[];
-  readonly results: readonly TestResult[];
+  readonly results: readonly CounterexampleResult[];
 }
 
 export async function counterexampleStage(
@@ -46,7 +46,7 @@ export async function counterexampleStage(
   const tests = selected.filter(
     (test) => !lacksFeature(test) && (test.kind !== 'search' || simulator.stallable !== undefined),
   );
-  const results: TestResult[] = [];
+  const results: CounterexampleResult[] = [];
   for await (const [test, outcome] of findCounterexamples(simulator, tests, context.signal)) {
     context.onProgress?.(`${tests.indexOf(test) + 1} of ${countOf(tests.length, 'test')}`);
     const replay = testbed.store.verifyCommand(`--only ${test.name}`);
@@ -77,7 +77,7 @@ export async function scenarioFileStage(
   if ('reason' in simulator) return skippedStage(file, 'feature', simulator);
   const run = await simulator.runClocked(scenario, { signal: context.signal });
   if (context.signal.aborted) throw interrupted(`while running ${file}`);
-  const outcome: TestOutcome =
+  const outcome: CounterexampleOutcome =
     run.harm === undefined
       ? outcomeWithoutHarm(run)
       : {
@@ -96,8 +96,8 @@ export async function resultsOf(
   testbed: Testbed,
   context: StageContext,
   test: Reported,
-  ended: TestOutcome,
-): Promise<TestResult[]> {
+  ended: CounterexampleOutcome,
+): Promise<CounterexampleResult[]> {
   const { name } = test;
   if (ended.outcome === 'skipped') return [{ check: { name, ...ended } }];
   if (ended.outcome !== 'failed')
@@ -108,7 +108,7 @@ export async function resultsOf(
   return [{ finding, check: { name, outcome: 'failed', concern, seen, details: finding.events } }];
 }
 
-function conclude(results: readonly TestResult[]): StageResult<undefined> {
+function conclude(results: readonly CounterexampleResult[]): StageResult<undefined> {
   const checks = results.map(({ check }) => check);
   const findings = results
     .flatMap(({ finding }) => (finding?.isRepeat === false ? finding : []))

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Admission, type Reading } from './admission.ts';
+import { Admission, type LoadSample } from './admission.ts';
 
 const gibibyte = 2 ** 30;
 const idle = {
@@ -12,7 +12,7 @@ const idle = {
 };
 
 /** Returns how many clusters run in each second of two minutes, if each lasts 15 s. */
-function sizes(machine: (running: number, second: number) => Partial<Reading>): number[] {
+function sizes(machine: (running: number, second: number) => Partial<LoadSample>): number[] {
   const admission = new Admission(64);
   let ends: number[] = [];
   return Array.from({ length: 1_200 }, (_, tick) => {

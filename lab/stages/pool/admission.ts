@@ -4,7 +4,7 @@
  */
 
 /** The pool and its machine since the previous reading. */
-export interface Reading {
+export interface LoadSample {
   readonly ms: number;
   readonly running: number;
   /** The clusters whose nodes are not up yet, so that the other fields do not show their cost. */
@@ -48,7 +48,7 @@ export class Admission {
   }
 
   /** Returns whether one more cluster may start. */
-  admits(reading: Reading): boolean {
+  admits(reading: LoadSample): boolean {
     const { ms, running, starting, hasSuspect, lateShare, busyShare } = reading;
     const weight = Math.min(1, ms / smoothingMs);
     this.#lateShare += weight * (lateShare - this.#lateShare);
@@ -71,7 +71,7 @@ export class Admission {
   }
 
   /** Running clusters grow, so half of what they use now stays free. */
-  #hasMemory({ running, starting, freeBytes }: Reading): boolean {
+  #hasMemory({ running, starting, freeBytes }: LoadSample): boolean {
     this.#freeBytesMax = Math.max(this.#freeBytesMax, freeBytes);
     const usedBytes = this.#freeBytesMax - freeBytes;
     const clusterBytes = usedBytes / Math.max(1, running - starting);

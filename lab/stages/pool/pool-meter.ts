@@ -4,7 +4,7 @@ import { performance } from 'node:perf_hooks';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import { processorWaitMs } from '../../os/proc.ts';
 import { StallDetector } from '../../support/load-meter.ts';
-import type { Reading } from './admission.ts';
+import type { LoadSample } from './admission.ts';
 
 /** A status is late if it takes this much longer than the quickest one. A progress check tolerates as much. */
 const lateNs = 50e6;
@@ -29,7 +29,7 @@ export class PoolMeter implements Disposable {
   }
 
   /** Returns the figures since the previous call. */
-  read(): Omit<Reading, 'running' | 'starting' | 'hasSuspect'> {
+  read(): Omit<LoadSample, 'running' | 'starting' | 'hasSuspect'> {
     const [last, now] = [this.#last, this.#totals()];
     const ms = Math.max(1, now.ms - last.ms);
     const shareOf = (total: keyof typeof now): number => Math.min(1, (now[total] - last[total]) / ms);

@@ -20,7 +20,7 @@ import {
   type Finding,
   type Outcome,
 } from '../result.ts';
-import type { EndedStage, Verdict } from '../run-stages.ts';
+import type { EndedStage, VerifyOutcome } from '../run-stages.ts';
 import { notTestedIn, shownBy, stageWord, untestedOf, untestedSentence } from '../stage-lines.ts';
 
 /** Returns the URL of a page as a stage left it, or undefined if there is none. */
@@ -37,7 +37,7 @@ const styles: Readonly<Record<Outcome, string>> = {
 export function verifyPage(
   id: string,
   { verdict, headline, node }: VerifyRecord,
-  ended: Verdict,
+  ended: VerifyOutcome,
   urlOf: UrlOf,
 ): string {
   const { stages, findings, screen, exitCode } = ended;

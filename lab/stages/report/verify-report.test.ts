@@ -20,7 +20,7 @@ import { replayCommand } from '../../support/lab-command.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { reportRun } from '../check-run.ts';
 import { inconclusiveStage, type StageResult } from '../result.ts';
-import type { Verdict } from '../run-stages.ts';
+import type { VerifyOutcome } from '../run-stages.ts';
 import { interrupted, type Stage } from '../stage.ts';
 import { commandNode } from '../testdata/nodes.ts';
 import { passScreen } from '../verdict-screen.ts';
@@ -43,7 +43,7 @@ const passed: StageResult = {
   evidence: undefined,
 };
 
-function verify(...runs: readonly Stage['run'][]): Promise<Verdict> {
+function verify(...runs: readonly Stage['run'][]): Promise<VerifyOutcome> {
   const groups = runs.map((run) => [{ name: 'earlier steps', run }]);
   return verifyStages({ node: commandNode(node), description: node }, groups, {
     out,

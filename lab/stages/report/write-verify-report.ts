@@ -7,7 +7,7 @@ import {
 } from '../../results/run-store/stored-verify.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { outcomeOf } from '../result.ts';
-import type { Verdict } from '../run-stages.ts';
+import type { VerifyOutcome } from '../run-stages.ts';
 import { verdictHeadline } from '../stage-lines.ts';
 import { findingsFile, verifyFile } from '../stage-reports.ts';
 import type { EvidenceCopies } from './evidence-copies.ts';
@@ -19,7 +19,7 @@ const verdicts = ['pass', 'fail', 'fail', 'undecided', 'error'] as const;
 export async function writeVerifyReport(
   store: string,
   node: string,
-  verdict: Verdict,
+  verdict: VerifyOutcome,
   copies: EvidenceCopies,
 ): Promise<void> {
   const { exitCode, screen, stages, findings } = verdict;

@@ -17,7 +17,7 @@ import { planOfFailedScenario } from '../shrink/failed-scenario-plan.ts';
 import { ShrinkBudget } from '../shrink/shrink-budget.ts';
 import { shrinkInSimulator } from '../shrink/shrink-in-simulator.ts';
 import { interrupted, type StageContext } from '../stage.ts';
-import type { SimulatedInfo, Store } from '../testbed/store.ts';
+import type { SimulatedInfo, EvidenceSink } from '../testbed/store.ts';
 import type { Search } from './search.ts';
 import { failureKind } from '../shrink/failure-kind.ts';
 import { isShrunkPlan } from '../../formats/plan/scenario/shrunk.ts';
@@ -26,7 +26,7 @@ import { withScreenOf } from '../findings.ts';
 
 export interface Simulation {
   readonly simulator: Simulator;
-  readonly store: Store;
+  readonly store: EvidenceSink;
 }
 
 export interface SimulatedRunOptions

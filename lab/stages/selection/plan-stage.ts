@@ -8,7 +8,7 @@ import { asOneCheck } from './one-check.ts';
 import { planOutcome } from './plan-outcome.ts';
 import type { Purpose, SelectedPlan } from './selection.ts';
 
-export interface PlanOptions extends Purpose {
+export interface PlanStageOptions extends Purpose {
   /** Where a failure is saved as a reproducer. Without it, a failed run is not shrunk. */
   readonly reproducerFile?: string;
   /** How often a plan runs if the lab or its machine makes it inconclusive. By default, once. */
@@ -24,7 +24,7 @@ export async function planStage(
   testbed: Testbed,
   context: StageContext,
   selected: SelectedPlan,
-  { attempts = 1, ...options }: PlanOptions,
+  { attempts = 1, ...options }: PlanStageOptions,
 ): Promise<StageResult<PlanEvidence>> {
   const result = await decide(testbed, context, selected, options);
   const ended = planOutcome(result.evidence.judgement);
@@ -55,7 +55,7 @@ async function decide(
   testbed: Testbed,
   context: StageContext,
   selected: SelectedPlan,
-  options: PlanOptions,
+  options: PlanStageOptions,
 ): Promise<StageResult<PlanEvidence>> {
   const test = { ...options, kind: 'plan', plan: selected.plan } as const;
   let whyRealTime = isHost(testbed.virtual) ? testbed.virtual.whyNot(test)?.reason : undefined;

@@ -12,13 +12,13 @@ import { featureSkip, type StageContext } from '../stage.ts';
 import type { ApiOptions } from '../testbed/host.ts';
 import type { Testbed } from '../testbed/testbed.ts';
 import { needsFallback } from './fallback.ts';
-import { planStage, type PlanEvidence, type PlanOptions } from './plan-stage.ts';
+import { planStage, type PlanEvidence, type PlanStageOptions } from './plan-stage.ts';
 import type { Selection } from './selection.ts';
 
 export interface SelectionOptions
   extends
     Omit<ApiOptions, 'checks'>,
-    PlanOptions,
+    PlanStageOptions,
     Pick<ConformanceOptions, 'saveLinked' | 'replayFlags' | 'features'> {
   /** The name under which the selection is listed if it is skipped. */
   readonly name: string;

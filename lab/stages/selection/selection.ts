@@ -1,6 +1,6 @@
 /** What to run. A stage, a part, a step, `--only` and an item of a rubric each resolve to a selection. */
 import { catalogue } from '../../conformance/api/catalogue.ts';
-import type { Check } from '../../conformance/api/check.ts';
+import type { ApiCheck } from '../../conformance/api/check.ts';
 import { knownCases, selectCases } from '../../conformance/cases/all-cases.ts';
 import type { HandwrittenCase, TestCase } from '../../conformance/harness/test-case.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
@@ -16,7 +16,7 @@ export interface Purpose {
 }
 
 export interface Selection extends Purpose {
-  readonly api: readonly Check[];
+  readonly api: readonly ApiCheck[];
   readonly cases: readonly TestCase[];
   readonly search?: Search | undefined;
   readonly plans: readonly SelectedPlan[];
@@ -49,7 +49,7 @@ export function casesNamed(names: readonly string[]): HandwrittenCase[] {
  */
 export function selectionNamed(list: string): Selection {
   const names = list.split(',').map((name) => name.trim());
-  const checksOf = (text: string): Check[] =>
+  const checksOf = (text: string): ApiCheck[] =>
     catalogue.filter(({ name, section }) => text === name || text === section);
   const api = names.flatMap(checksOf);
   const cases = names.filter((name) => checksOf(name).length === 0).flatMap(selectCases);

@@ -4,7 +4,7 @@ import { episodeOf } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
 import { race } from '../../search/race.ts';
-import { Shrinker, type Attempt } from '../../search/shrinker.ts';
+import { Shrinker, type TryCandidate } from '../../search/shrinker.ts';
 import { withTimeLimit } from '../../support/with-time-limit.ts';
 import { countOf } from '../result.ts';
 import {
@@ -77,14 +77,14 @@ export async function shrinkScenario(
   );
   const search = withTimeLimit(signal, Math.max(0, Math.round(ms - measuringMs)));
   const whole = withTimeLimit(signal, ms);
-  const attempt: Attempt<Draft> = async (draft, cancelled) =>
+  const attempt: TryCandidate<Draft> = async (draft, cancelled) =>
     (await trials.fails(draft, cancelled)) ? draft : undefined;
   const isSpent = (): boolean => trials.runs >= runsMax || runner.isSpent?.() === true;
   const options = { lanes, signal: search, isSpent, keyOf: textOf };
   // The failed run was the first trial of its own scenario.
   if (own !== undefined) Object.assign(trials.recordOf(own), { started: 1, runs: 1, failures: 1 });
   // The first draft always runs, because that of an episode fails for certain.
-  const guess: Attempt<Draft> = async (...args) =>
+  const guess: TryCandidate<Draft> = async (...args) =>
     trials.runs > 0 && isSpent() ? undefined : await attempt(...args);
   const first =
     own ?? (await race(startingDrafts(failed, isExact).slice(0, runsMax), guess, { lanes, signal: whole }));

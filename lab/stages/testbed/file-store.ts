@@ -25,7 +25,7 @@ import { withReplayCommand } from '../shrink/replay-command.ts';
 import { casesFormat } from '../stage-junit.ts';
 import { removeStageReports, writeCiReports, writeFailurePage } from '../stage-reports.ts';
 import { expectedFlag, type StageContext } from '../stage.ts';
-import type { CaseFiles, SavedCases, SimulatedInfo, Store } from './store.ts';
+import type { CaseFiles, SavedCases, SimulatedInfo, EvidenceSink } from './store.ts';
 import type { TestedNode } from './testbed.ts';
 import { writeSimulatedRun } from './write-simulated-run.ts';
 
@@ -33,7 +33,7 @@ export function apiLogFolder({ out }: StageContext): string {
   return join(out, 'api', 'nodes');
 }
 
-export function fileStore(node: TestedNode): Store {
+export function fileStore(node: TestedNode): EvidenceSink {
   const description = describeNode(node.spec);
   return {
     verifyCommand: (...flags) => commandFor('verify', node.spec, ...flags),

@@ -1,5 +1,5 @@
 /** A host runs tests on one node: in processes or containers, or in virtual time. */
-import type { Check } from '../../conformance/api/check.ts';
+import type { ApiCheck } from '../../conformance/api/check.ts';
 import type { CheckFinding } from '../../conformance/api/finding.ts';
 import type { CheckName } from '../../conformance/harness/outcome.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
@@ -32,7 +32,7 @@ export const noSeparateClocks: Skip = {
 };
 
 export interface ApiOptions {
-  readonly checks: readonly Check[];
+  readonly checks: readonly ApiCheck[];
   /** Whether the node may be a student's unfinished work, which should fail soon if it elects no leader. */
   readonly isCoursework?: boolean;
   readonly onFinding?: (finding: CheckFinding) => void;

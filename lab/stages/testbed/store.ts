@@ -39,7 +39,7 @@ export interface SimulatedInfo extends Pick<SelectedPlan, 'name' | 'fixed'> {
   >;
 }
 
-export interface Store {
+export interface EvidenceSink {
   /** Returns the command that runs `verify` on the node. Empty where there is no command line. */
   verifyCommand(...flags: readonly string[]): string;
   saveApiLogs(context: StageContext, logs: NodeLogs): Promise<NodeOutput>;

@@ -5,7 +5,7 @@ import type { Skip } from '../../support/check-outcome.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { NoFakePeers } from '../evidence.ts';
 import { noSeparateClocks, type Host, type Test, type VirtualHost } from './host.ts';
-import type { Store } from './store.ts';
+import type { EvidenceSink } from './store.ts';
 
 /** What results and reports say about a node. Every `BuiltNode` has it. */
 export type TestedNode = Pick<BuiltNode, 'spec' | 'program' | 'kind' | 'labSyncsWrites'>;
@@ -16,7 +16,7 @@ export interface Testbed {
   readonly virtual: VirtualHost | Skip;
   /** Set for a key-value service, which has no host, and runs only with separate clocks. */
   readonly service?: ClockedSimulator | Skip;
-  readonly store: Store;
+  readonly store: EvidenceSink;
   /** Whether the node follows the steps of the tutorial. */
   readonly isStarter: boolean;
   /** Set if no host can run test cases on the node. */

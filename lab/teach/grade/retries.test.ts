@@ -21,7 +21,7 @@ import {
   submission,
   undecided,
 } from './testdata/small-class.ts';
-import type { CheckResult, JobOutcome } from './work/job.ts';
+import type { JobCheck, JobOutcome } from './work/job.ts';
 import { circumstancesOf, Journal } from './work/journal.ts';
 import type { Task } from './work/task.ts';
 import type { WorkerPool } from './work/worker-pool.ts';
@@ -50,7 +50,7 @@ interface Machine {
    * rubric items, `cases` for test cases, and `prepare` for the build.
    */
   readonly plans?: Readonly<Record<string, () => JobOutcome>>;
-  readonly cases?: Readonly<Record<string, Partial<CheckResult>>>;
+  readonly cases?: Readonly<Record<string, Partial<JobCheck>>>;
   readonly prepare?: JobOutcome;
 }
 
@@ -67,7 +67,7 @@ function outcomeOn({ hasDisks, plans, cases, prepare = pass }: Machine, task: Ta
   if (task.kind === 'contract') return examined({}, ['rpc']);
   if (task.kind === 'plan')
     return plans?.[nameOf(task)]?.() ?? (nameOf(task) === 'dark' && !hasDisks ? skipped : pass);
-  const checks = ('questions' in task ? task.questions : []).map((check): CheckResult => {
+  const checks = ('questions' in task ? task.questions : []).map((check): JobCheck => {
     const result =
       check === diskCase && !hasDisks ? ({ outcome: 'not-tried', skipped: noDisks } as const) : {};
     return { check, section: '', says: '', text: '', outcome: 'pass', ...result, ...cases?.[check] };

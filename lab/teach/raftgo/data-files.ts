@@ -10,7 +10,7 @@ import { importsOf, token, withImports, withoutComments } from './go-source.ts';
 import { parseGo } from './go-statements.ts';
 
 /** Paths are relative to the root of the unpacked copy. */
-export interface DataFiles {
+export interface CourseDataFiles {
   /** The folder in which `go test` would run the code. */
   readonly workingFolder: string;
   /** A folder has no `bytes`. */
@@ -34,7 +34,7 @@ export async function findDataFiles(
   course: CourseFolder,
   sources: readonly SourceFile[],
   tested = course.folder,
-): Promise<DataFiles | undefined> {
+): Promise<CourseDataFiles | undefined> {
   if (!sources.some(({ text }) => mayUseFiles(text, course))) return undefined;
   const { checkout } = course;
   const words = new Set(sources.flatMap(({ text }) => quotedWords(text)));
@@ -57,7 +57,7 @@ export async function findDataFiles(
   // The course's testers expect to run two levels down, in `src`.
   const above = ['src', 'raft'].slice(0, Math.max(0, 2 - depthOf(relative(checkout, tested))));
   const inCopy = (path: string): string => join(...above, relative(checkout, path));
-  const entries: DataFiles['entries'][number][] = [];
+  const entries: CourseDataFiles['entries'][number][] = [];
   let room = limits.bytes;
   found.sort((a, b) => a.rank - b.rank || (a.size ?? 0) - (b.size ?? 0));
   for (const { origin, size } of found.slice(0, limits.entries)) {
@@ -113,7 +113,7 @@ async function pathsBelow(roots: readonly string[]): Promise<string[]> {
  * Returns the files that `go:embed` may need, by their paths next to the sources. Go would compile or obey those
  * that are left out.
  */
-export function embeddedFiles({ entries, sources }: DataFiles): Record<string, Buffer> {
+export function embeddedFiles({ entries, sources }: CourseDataFiles): Record<string, Buffer> {
   const files: Record<string, Buffer> = {};
   for (const source of sources.filter(({ text }) => text.includes('//go:embed')))
     for (const { path, bytes } of entries)
@@ -126,7 +126,7 @@ export function embeddedFiles({ entries, sources }: DataFiles): Record<string, B
  * Generates bridge/datafiles/contents.go.
  * @param after the import path of a package that must be initialized before the files are unpacked
  */
-export function goContents({ workingFolder, entries, sources }: DataFiles, after?: string): string {
+export function goContents({ workingFolder, entries, sources }: CourseDataFiles, after?: string): string {
   const folders = [
     ...sources.map(({ folder }) => folder),
     ...entries.map(({ path, bytes }) => (bytes === undefined ? path : dirname(path))),

@@ -15,7 +15,7 @@ import {
   type CourseFolder,
   type SourceFile,
 } from './course-folder.ts';
-import { findDataFiles, goContents, withDataFiles, type DataFiles } from './data-files.ts';
+import { findDataFiles, goContents, withDataFiles, type CourseDataFiles } from './data-files.ts';
 import { mergeModules, readModule, withoutUnusedModules, type ModuleFiles } from './go-mod.ts';
 import {
   identifiersIn,
@@ -172,7 +172,7 @@ export async function dataFilesOf(
   course: CourseFolder,
   others: readonly SourceFile[] = [],
   tested = course.folder,
-): Promise<DataFiles | undefined> {
+): Promise<CourseDataFiles | undefined> {
   const code = course.files.filter(({ text }) => !testerCode.test(text));
   return findDataFiles(course, await withOwnPackages(course, [...code, ...others]), tested);
 }
@@ -181,7 +181,7 @@ export async function dataFilesOf(
 export async function addDataFiles(
   overlay: Overlay,
   course: CourseFolder,
-  data: DataFiles | undefined,
+  data: CourseDataFiles | undefined,
   after?: string,
 ): Promise<void> {
   if (data === undefined) return;

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { nodeSpec } from '../../cluster/node-spec.ts';
 import { listTests, type RunOptions } from '../raftgo/go-test/run-test.ts';
-import { searchSeeds, type Problem, type Tally } from '../raftgo/go-test/search-seeds.ts';
+import { searchSeeds, type FailedSeeds, type Tally } from '../raftgo/go-test/search-seeds.ts';
 import { readTestSuite, whyOptional } from '../raftgo/go-test/test-suite.ts';
 import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
 import type { Skip } from '../../support/check-outcome.ts';
@@ -141,7 +141,7 @@ async function runTests(
   });
 
   using controlTime = timeLimit(signal, timeMs ?? budget.controlMs);
-  const rank = (problem: Problem): number =>
+  const rank = (problem: FailedSeeds): number =>
     Number(problem.kind === 'safety' && problem.panic === undefined) +
     Number(isCertain(problem, program, stalls));
   const judged: JudgedProblem[] = [];

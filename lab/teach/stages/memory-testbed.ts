@@ -3,7 +3,7 @@ import type { Language } from '../../explain/story/text.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { runResult } from '../../stages/run-result.ts';
-import type { Store } from '../../stages/testbed/store.ts';
+import type { EvidenceSink } from '../../stages/testbed/store.ts';
 import type { Testbed } from '../../stages/testbed/testbed.ts';
 import { virtualHost } from '../../stages/testbed/virtual-host.ts';
 
@@ -25,7 +25,7 @@ export function memoryTestbed(simulator: Simulator, language: Language): Testbed
   };
 }
 
-function memoryStore(language: Language): Store {
+function memoryStore(language: Language): EvidenceSink {
   return {
     verifyCommand: () => '',
     saveApiLogs: (_, logs) => Promise.resolve({ logs }),

@@ -1,11 +1,11 @@
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { anchorOf } from '../../support/anchor.ts';
-import type { Step } from './steps.ts';
+import type { TutorialStep } from './steps.ts';
 import { commitParts } from '../../conformance/cases/tutorial-parts/commit.ts';
 import { electionParts } from '../../conformance/cases/tutorial-parts/election.ts';
 import type { PartDefinition } from '../../conformance/cases/tutorial-parts/part.ts';
 
-export interface Part extends Pick<Step, 'title' | 'link'> {
+export interface Part extends Pick<TutorialStep, 'title' | 'link'> {
   /** Such as `1.1a`. */
   readonly id: string;
   readonly testCase: TestCase;
@@ -17,7 +17,7 @@ const definitions: Readonly<Partial<Record<string, readonly PartDefinition[]>>> 
   '2.1': commitParts,
 };
 
-export function partsOf(step: Step): Part[] {
+export function partsOf(step: TutorialStep): Part[] {
   return (definitions[step.id] ?? []).map(({ title, run, ...about }, at) => {
     const id = step.id + String.fromCharCode('a'.charCodeAt(0) + at);
     const testCase: TestCase = {

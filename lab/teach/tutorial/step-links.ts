@@ -10,13 +10,13 @@ import type { ViewerLink } from '../../results/report/viewer.ts';
 import { markup } from '../../support/escape.ts';
 import { labRoot } from '../../support/lab-root.ts';
 import { replaceFile } from '../../support/replace-file.ts';
-import { readSteps, type Step } from './steps.ts';
+import { readSteps, type TutorialStep } from './steps.ts';
 import { teachingStep } from './teaching-step.ts';
 
 const css = 'pre{overflow-wrap:anywhere;font-size:14px;white-space:pre-wrap}';
 
-const titleOf = ({ id, title }: Step): string => `Step ${id}: ${title}`;
-const fileOf = ({ id }: Step): string => `step-${id}.html`;
+const titleOf = ({ id, title }: TutorialStep): string => `Step ${id}: ${title}`;
+const fileOf = ({ id }: TutorialStep): string => `step-${id}.html`;
 
 /** Saves the steps of the test cases that did not hold in the report's folder, and returns the links to them. */
 export async function stepLinks(
@@ -25,7 +25,7 @@ export async function stepLinks(
 ): Promise<(result: TestResult) => ViewerLink | undefined> {
   const unmet = results.filter(isUnmetCase);
   const steps = unmet.length === 0 ? [] : await readSteps();
-  const stepOf = (result: TestResult): Step | undefined => {
+  const stepOf = (result: TestResult): TutorialStep | undefined => {
     const rule = isUnmetCase(result) ? result.provenRule : undefined;
     return teachingStep(steps, { name: result.testCase.name, rule });
   };
@@ -37,7 +37,7 @@ export async function stepLinks(
   };
 }
 
-async function stepPage(step: Step): Promise<string> {
+async function stepPage(step: TutorialStep): Promise<string> {
   const path = join(labRoot, step.link.replace(/#.*/, ''));
   const heading = `${titleOf(step)}\n`;
   const sections = (await readFile(path, 'utf8')).split(/^## /m);

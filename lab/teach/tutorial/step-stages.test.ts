@@ -6,7 +6,7 @@ import { expect, test } from '@jest/globals';
 import { inconclusiveStage, skippedStage } from '../../stages/result.ts';
 import { runStages } from '../../stages/run-stages.ts';
 import type { CheckpointResult } from './checkpoint.ts';
-import { readProgress, type Progress } from '../../stages/progress.ts';
+import { readProgress, type SavedProgress } from '../../stages/progress.ts';
 import { describeSteps, StepStages } from './step-stages.ts';
 import { readSteps, stepsNamed } from './steps.ts';
 import { lostWrite } from '../../check/rules/impacts.ts';
@@ -23,7 +23,7 @@ const results = {
   skipped: (name) => skippedStage(name, 'machine', { reason: '', remedy: '' }),
 } satisfies Record<string, (name: string) => CheckpointResult>;
 
-function after(list: string): Progress {
+function after(list: string): SavedProgress {
   return {
     outcomes: new Map(stepsNamed(list, steps).map(({ id }) => [id, 'passed'])),
     save: () => Promise.resolve(),
@@ -32,7 +32,7 @@ function after(list: string): Progress {
 
 /** @param node what the node does in the last test case of a step, and in the `search`. By default it passes. */
 async function verify(
-  progress: Progress,
+  progress: SavedProgress,
   node: Partial<Record<string, keyof typeof results>>,
   isVirtual = false,
 ) {

@@ -1,35 +1,35 @@
 /** Decides which checkpoints `verify` runs, and which step the student works on next. */
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
-import type { Progress } from '../../stages/progress.ts';
+import type { SavedProgress } from '../../stages/progress.ts';
 import { asRequired, countOf, exitCodeOf, isUnmet, outcomeOf, skippedStage } from '../../stages/result.ts';
 import { selectionOf, type Selection } from '../../stages/selection/selection.ts';
 import type { Stage } from '../../stages/stage.ts';
 import type { CheckpointResult, Checkpoints } from './checkpoint.ts';
 import { labEndSelection, simulatedPart } from './lab-end.ts';
 import { partsOf, type Part } from './parts.ts';
-import { stepSelection, type Step } from './steps.ts';
+import { stepSelection, type TutorialStep } from './steps.ts';
 import { stopScreen, type Stop } from './stop-screen.ts';
 import { failureOf, stepListing } from './teaching-step.ts';
 
 /** The stages of one call. Each is chosen when the one before it has ended. */
 export class StepStages {
-  readonly #steps: readonly Step[];
+  readonly #steps: readonly TutorialStep[];
   readonly #checkpoints: Checkpoints;
   /** Starters of earlier releases run in real time. */
   readonly #isVirtual: boolean;
-  readonly #results = new Map<Step, CheckpointResult>();
+  readonly #results = new Map<TutorialStep, CheckpointResult>();
   #stop: Stop | undefined;
   /** The steps whose parts do not apply to the node's design. */
-  readonly #withoutParts = new Set<Step>();
+  readonly #withoutParts = new Set<TutorialStep>();
 
-  constructor(steps: readonly Step[], checkpoints: Checkpoints) {
+  constructor(steps: readonly TutorialStep[], checkpoints: Checkpoints) {
     this.#steps = steps;
     this.#checkpoints = checkpoints;
     this.#isVirtual = checkpoints.clockFor({ kind: 'case' }) === 'virtual';
   }
 
   /** The step that did not pass. */
-  get next(): Step | undefined {
+  get next(): TutorialStep | undefined {
     return this.#stop?.step;
   }
 
@@ -44,7 +44,7 @@ export class StepStages {
   }
 
   /** Runs the given steps until one does not pass. */
-  *only(selected: readonly Step[]): Generator<Stage[]> {
+  *only(selected: readonly TutorialStep[]): Generator<Stage[]> {
     for (const step of selected) {
       if (this.#stop === undefined) yield [this.#stageOf(step)];
       if (this.#endsLab(step)) yield [this.#labEnd(step, selected)];
@@ -52,7 +52,7 @@ export class StepStages {
   }
 
   /** Runs the steps that are left until one does not pass. The last step is always left, so that something runs. */
-  async *resume(progress: Progress): AsyncGenerator<Stage[]> {
+  async *resume(progress: SavedProgress): AsyncGenerator<Stage[]> {
     const { outcomes } = progress;
     const left = this.#steps.filter((step) => !outcomes.has(step.id) || step === this.#steps.at(-1));
     // A step that could not run on this machine or design must not delay every call.
@@ -75,7 +75,7 @@ export class StepStages {
     }
   }
 
-  *#partsAndCheckpoint(step: Step): Generator<Stage[]> {
+  *#partsAndCheckpoint(step: TutorialStep): Generator<Stage[]> {
     for (const part of this.#isVirtual ? partsOf(step) : []) {
       yield [this.#partStage(step, part)];
       if (this.#stop !== undefined) return;
@@ -85,12 +85,12 @@ export class StepStages {
   }
 
   /** In real time, the earlier steps take too long for every call. */
-  #needsRecheck(step: Step, result: CheckpointResult): boolean {
+  #needsRecheck(step: TutorialStep, result: CheckpointResult): boolean {
     if (this.#isVirtual) return result.hasCrashed !== true;
     return isUnmet(result) ? exitCodeOf(result) === 3 && result.lacks === undefined : step.endsLab;
   }
 
-  #endsLab(step: Step): boolean {
+  #endsLab(step: TutorialStep): boolean {
     const result = this.#results.get(step);
     const hasPassed = this.#stop === undefined && result !== undefined && outcomeOf(result) === 'passed';
     return hasPassed && step.endsLab && this.#isVirtual;
@@ -103,7 +103,7 @@ export class StepStages {
     return this.#stop && stopScreen(this.#steps, this.#stop, reached);
   }
 
-  #stageOf(step: Step): Stage {
+  #stageOf(step: TutorialStep): Stage {
     return {
       name: `step ${step.id}`,
       run: async (context) => {
@@ -118,7 +118,7 @@ export class StepStages {
   }
 
   /** A part follows the tutorial's design. So it stops only a node that also fails the step's API checks. */
-  #partStage(step: Step, part: Part): Stage {
+  #partStage(step: TutorialStep, part: Part): Stage {
     const name = `part ${part.id}`;
     return {
       name,
@@ -153,12 +153,12 @@ export class StepStages {
     };
   }
 
-  async #selectionOf(step: Step): Promise<Selection> {
+  async #selectionOf(step: TutorialStep): Promise<Selection> {
     return this.#isVirtual ? simulatedPart(step) : await stepSelection(step);
   }
 
   /** Runs the API checks and test cases of earlier steps in one pool. Their plans would take too long. */
-  #recheck(earlier: readonly Step[], current: Step): Stage {
+  #recheck(earlier: readonly TutorialStep[], current: TutorialStep): Stage {
     return {
       name: 'earlier steps',
       isVirtual: this.#isVirtual,
@@ -188,7 +188,7 @@ export class StepStages {
   }
 
   /** Searches seeds, and then runs what needs real sockets and disks. */
-  #labEnd(step: Step, steps: readonly Step[]): Stage {
+  #labEnd(step: TutorialStep, steps: readonly TutorialStep[]): Stage {
     return {
       name: `lab ${step.lab}`,
       run: async (context) => {
@@ -239,7 +239,7 @@ function describeWaived({ waived }: CheckpointResult): string {
   return waived === undefined ? '' : ` (waived: ${waived.join(', ')})`;
 }
 
-function leftOut({ id, needs, link }: Step): CheckpointResult {
+function leftOut({ id, needs, link }: TutorialStep): CheckpointResult {
   return skippedStage(`step ${id}`, 'feature', {
     reason: 'this step is optional',
     remedy: `To start it, read ${link}. It needs the features ${needs.join(', ')}.`,
@@ -247,7 +247,7 @@ function leftOut({ id, needs, link }: Step): CheckpointResult {
 }
 
 /** Names some of the steps briefly: "1.1 to 2.3, 2.5". */
-export function describeSteps(some: readonly Step[], all: readonly Step[]): string {
+export function describeSteps(some: readonly TutorialStep[], all: readonly TutorialStep[]): string {
   const ranges = Map.groupBy(some, (step, at) => all.indexOf(step) - at);
   return [...ranges.values()]
     .map((range) => [...new Set([range[0]?.id, range.at(-1)?.id])].join(' to '))

@@ -47,7 +47,7 @@ const tutorialSchema = z.strictObject({
   labs: z.array(z.strictObject({ title: z.string(), page: z.string(), steps: z.array(stepSchema).min(1) })),
 });
 
-export interface Step extends Readonly<z.infer<typeof stepSchema>> {
+export interface TutorialStep extends Readonly<z.infer<typeof stepSchema>> {
   /** Such as `2.3`. */
   readonly id: string;
   readonly lab: number;
@@ -57,11 +57,11 @@ export interface Step extends Readonly<z.infer<typeof stepSchema>> {
   readonly endsLab: boolean;
 }
 
-export async function readSteps(file = join(import.meta.dirname, 'steps.yaml')): Promise<Step[]> {
+export async function readSteps(file = join(import.meta.dirname, 'steps.yaml')): Promise<TutorialStep[]> {
   return parseSteps(await readText(file, 'the steps of the tutorial', documentMebibytesMax), file);
 }
 
-export function parseSteps(text: string, file: string): Step[] {
+export function parseSteps(text: string, file: string): TutorialStep[] {
   const parsed = new LocatedDocument(text).parse(tutorialSchema);
   if ('problems' in parsed)
     throw new FileError(file, parsed.problems, 'The fields are described in lab/teach/tutorial/steps.ts.');
@@ -80,12 +80,12 @@ export function parseSteps(text: string, file: string): Step[] {
   );
 }
 
-export function needsOf({ cases, needs }: Step): Selection['needs'] {
+export function needsOf({ cases, needs }: TutorialStep): Selection['needs'] {
   return cases.length > 0 ? [...needs, 'rpc'] : needs;
 }
 
 /** Returns the tests of a step's checkpoint. */
-export async function stepSelection(step: Step): Promise<Selection> {
+export async function stepSelection(step: TutorialStep): Promise<Selection> {
   const { api, cases, plan: file, judgedBy } = step;
   const selection = { api, cases, needs: needsOf(step), plans: [] };
   if (file === undefined) return selection;
@@ -98,7 +98,7 @@ export async function stepSelection(step: Step): Promise<Selection> {
 }
 
 /** Returns the steps that a list such as `1,2.3` names, in the order of the tutorial. */
-export function stepsNamed(list: string, steps: readonly Step[]): Step[] {
+export function stepsNamed(list: string, steps: readonly TutorialStep[]): TutorialStep[] {
   const names = list.split(',').map((name) => name.trim());
   const unknown = names.find((name) => !steps.some(({ id, lab }) => name === id || name === `${lab}`));
   if (unknown !== undefined) {
@@ -116,7 +116,7 @@ export function stepsNamed(list: string, steps: readonly Step[]): Step[] {
  * Resolves the value of `--waive`.
  * @throws LabError `usage` if no step has a test case with one of the names
  */
-export function waiversNamed(list: string, steps: readonly Step[]): string[] {
+export function waiversNamed(list: string, steps: readonly TutorialStep[]): string[] {
   const names = list === 'none' ? [] : list.split(',').map((each) => each.trim());
   const known = new Set(steps.flatMap(({ cases }) => cases.map(({ name }) => name)));
   const unknown = names.find((name) => !known.has(name));

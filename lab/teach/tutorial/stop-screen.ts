@@ -2,18 +2,18 @@
 import type { FailureScreen, Row } from '../../results/report/failure-screen.ts';
 import type { CheckpointResult } from './checkpoint.ts';
 import type { Part } from './parts.ts';
-import type { Step } from './steps.ts';
+import type { TutorialStep } from './steps.ts';
 import { failureOf, stepsUpTo, teachingStep } from './teaching-step.ts';
 
 export interface Stop {
-  readonly step: Step;
+  readonly step: TutorialStep;
   readonly part?: Part | undefined;
   readonly result: CheckpointResult;
 }
 
 /** @param reached the last step that the student has read */
 export function stopScreen(
-  steps: readonly Step[],
+  steps: readonly TutorialStep[],
   { step, part, result }: Stop,
   reached = step,
 ): FailureScreen | undefined {

@@ -4,9 +4,9 @@ import { catalogue } from '../../conformance/api/catalogue.ts';
 import { knownCases } from '../../conformance/cases/all-cases.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { exitCodeOf, failedName, type StageResult } from '../../stages/result.ts';
-import type { Verdict } from '../../stages/run-stages.ts';
+import type { VerifyOutcome } from '../../stages/run-stages.ts';
 import { partsOf } from './parts.ts';
-import type { Step } from './steps.ts';
+import type { TutorialStep } from './steps.ts';
 
 interface Failure {
   /** An API check, a test case or a property. */
@@ -43,11 +43,14 @@ export function failureOf(stage: StageResult): Failure {
   };
 }
 
-export function stepsUpTo(steps: readonly Step[], last: Step): Step[] {
+export function stepsUpTo(steps: readonly TutorialStep[], last: TutorialStep): TutorialStep[] {
   return steps.slice(0, steps.findIndex(({ id }) => id === last.id) + 1);
 }
 
-export function stepListing(steps: readonly Step[], name: string | undefined): Step | undefined {
+export function stepListing(
+  steps: readonly TutorialStep[],
+  name: string | undefined,
+): TutorialStep | undefined {
   return steps.find(({ api, cases }) => [...api, ...cases].some((check) => check.name === name));
 }
 
@@ -55,14 +58,14 @@ export function stepListing(steps: readonly Step[], name: string | undefined): S
  * Returns the step that teaches what a test case checks, if only a later step can run that test case. Any failure but
  * a violation of the test case's own rule has nothing to do with that step.
  */
-function stepCheckedBy(steps: readonly Step[], { name, rule }: Failure): Step | undefined {
+function stepCheckedBy(steps: readonly TutorialStep[], { name, rule }: Failure): TutorialStep | undefined {
   return steps.find(({ checkedLater }) =>
     checkedLater.some((testCase) => testCase.name === name && testCase.rule === rule),
   );
 }
 
 /** Returns the steps that teach a rule. That of the rule table comes before those that have a test case for it. */
-function stepsTeaching(steps: readonly Step[], rule: string | undefined): Step[] {
+function stepsTeaching(steps: readonly TutorialStep[], rule: string | undefined): TutorialStep[] {
   return [
     ...steps.filter(({ id }) => rule !== undefined && isRaftRule(rule) && raftRules[rule].step === id),
     ...steps.filter(({ cases }) => cases.some((testCase) => testCase.rule === rule)),
@@ -74,10 +77,10 @@ function stepsTeaching(steps: readonly Step[], rule: string | undefined): Step[]
  * runs the failed check, because a checkpoint needs nothing from a later step.
  */
 export function teachingStep(
-  all: readonly Step[],
+  all: readonly TutorialStep[],
   { name, rule: proven }: Failure,
   reached = stepListing(all, name),
-): Step | undefined {
+): TutorialStep | undefined {
   const steps = reached === undefined ? all : stepsUpTo(all, reached);
   const testCase = knownCases.find((known) => known.name === name);
   // What the test case is about comes before its consequence.
@@ -87,7 +90,7 @@ export function teachingStep(
   const listing = stepListing(steps.toReversed(), name);
   const teaching = stepsTeaching(steps, rule ?? testCase?.rule);
   // A later lab extends many rules, for example to snapshots.
-  const isInPart = ({ cases }: Step): boolean => cases.some(({ part }) => part === testCase?.part);
+  const isInPart = ({ cases }: TutorialStep): boolean => cases.some(({ part }) => part === testCase?.part);
   return (
     steps.find((step) => partsOf(step).some((part) => part.testCase.name === name)) ??
     stepCheckedBy(steps, { name, rule }) ??
@@ -105,8 +108,8 @@ export function teachingStep(
 
 /** Returns the screen of the ordinary stages or of a part, with a link to the step. */
 export function withTeachingStep(
-  steps: readonly Step[],
-  { exitCode, stages, screen }: Verdict,
+  steps: readonly TutorialStep[],
+  { exitCode, stages, screen }: VerifyOutcome,
 ): FailureScreen | undefined {
   const failed = stages.find((stage) => (exitCode === 1 || exitCode === 2) && exitCodeOf(stage) === exitCode);
   const step = failed && teachingStep(steps, failureOf(failed));

@@ -1,8 +1,8 @@
 import { builtIn } from '../../formats/plan/generate/scenarios/source.ts';
-import type { Scenario } from '../scenario.ts';
+import type { ScriptedScenario } from '../scenario.ts';
 import { runOf } from '../start-cluster.ts';
 
-function scenarioOf(path: string, catches: string, fields: Partial<Scenario> = {}): Scenario {
+function scenarioOf(path: string, catches: string, fields: Partial<ScriptedScenario> = {}): ScriptedScenario {
   const name = path.replace(/.*\//, '');
   return {
     name,
@@ -31,4 +31,4 @@ export const scenarios = {
   ),
   restartAll: scenarioOf('crashes/restart-all', 'forgets-log'),
   staggeredKills: scenarioOf('crashes/staggered-kills', 'votes-for-any-log', { nodes: 4 }),
-} as const satisfies Record<string, Scenario>;
+} as const satisfies Record<string, ScriptedScenario>;

@@ -2,17 +2,17 @@
 import { describe, expect, test } from '@jest/globals';
 import { assertPassed } from '../assertions.ts';
 import { runScenarioOn, type ScenarioResult } from '../run-scenario.ts';
-import type { Scenario } from '../scenario.ts';
+import type { ScriptedScenario } from '../scenario.ts';
 import type { NodeSettings } from '../settings.ts';
 import { simulatedCluster } from '../testdata/simulated-cluster.ts';
 import { scenarios } from './index.ts';
 
-async function simulate(scenario: Scenario, settings: NodeSettings = {}): Promise<ScenarioResult> {
+async function simulate(scenario: ScriptedScenario, settings: NodeSettings = {}): Promise<ScenarioResult> {
   await using cluster = await simulatedCluster({ ...settings, nodes: scenario.nodes });
   return await runScenarioOn(cluster, scenario);
 }
 
-const onlyWrites: Scenario = {
+const onlyWrites: ScriptedScenario = {
   name: 'only-writes',
   nodes: 3,
   async run(cluster) {

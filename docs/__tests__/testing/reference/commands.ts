@@ -2,12 +2,12 @@ import type { Command } from 'commander';
 import { commands } from '../../../../lab/cli/commands.ts';
 import { examples } from '../../../../lab/cli/help.ts';
 import { buildProgram } from '../../../../lab/cli/program.ts';
-import { markdownTable, type Block } from '../../../../lab/legacy/measure/markdown-table.ts';
+import { markdownTable, type MarkdownBlock } from '../../../../lab/legacy/measure/markdown-table.ts';
 import { capitalized, code, prose } from './text.ts';
 
-export async function commandsPage(): Promise<Block[]> {
+export async function commandsPage(): Promise<MarkdownBlock[]> {
   const listed = commands.filter(({ hidden }) => hidden !== true);
-  const blocks: Block[] = [
+  const blocks: MarkdownBlock[] = [
     '# Commands',
     'This page has the same options and examples as `--help`. In a clone of the lab, the program is `./raft-lab`. In a project that has [installed the package](../start/install.md), it is `npx raft-lab`. All commands use the same [exit codes](results.md).',
     'If you repeat a flag that takes a list, such as `--only` or `--plan`, all of its values count. Any other flag that gets two different values is a usage error.',
@@ -24,7 +24,7 @@ export async function commandsPage(): Promise<Block[]> {
   return blocks;
 }
 
-function section(command: Command, name: string): Block[] {
+function section(command: Command, name: string): MarkdownBlock[] {
   const help = command.createHelp();
   const options = help.visibleOptions(command).filter(({ long }) => long !== '--help');
   const groups = Map.groupBy(options, ({ helpGroupHeading = 'Options:' }) => helpGroupHeading);
@@ -44,7 +44,7 @@ function section(command: Command, name: string): Block[] {
   ];
 }
 
-function exampleBlock(name: string): Block {
+function exampleBlock(name: string): MarkdownBlock {
   const lines = (examples[name] ?? []).flatMap(([title, args]) => [
     ...(title === '' ? [] : ['', `# ${title}`]),
     `./raft-lab ${name} ${args}`.trimEnd(),

@@ -1,11 +1,11 @@
 import { raftRuleNames, raftRules, type RaftRuleName } from '../../../../lab/check/rules/rules.ts';
 import { allCases } from '../../../../lab/conformance/cases/all-cases.ts';
 import { reportsInMarkdown, reportsOfRule } from '../../../../lab/conformance/report/bug-reports.ts';
-import type { Block } from '../../../../lab/legacy/measure/markdown-table.ts';
+import type { MarkdownBlock } from '../../../../lab/legacy/measure/markdown-table.ts';
 import { steps } from '../tutorial.ts';
 import { factList, linksTo, partTitles, prose } from './text.ts';
 
-export function rulesPage(): Block[] {
+export function rulesPage(): MarkdownBlock[] {
   return [
     '# Rules',
     `A rule is something that every correct Raft satisfies. When a report names one of these ${raftRuleNames.length} rules, look it up here to see what a correct node does, and why that matters. To run the [test cases](test-cases.md) of one rule, give its name to \`verify --only\`.`,
@@ -17,7 +17,7 @@ export function rulesPage(): Block[] {
   ];
 }
 
-function section(name: RaftRuleName): Block[] {
+function section(name: RaftRuleName): MarkdownBlock[] {
   const { says, source, correct, impact, causes = [], step } = raftRules[name];
   const taughtIn = steps.find(({ id }) => id === step);
   const cases = allCases.filter(({ rule }) => rule === name).map((each) => each.name);

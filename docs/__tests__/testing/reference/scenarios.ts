@@ -7,7 +7,7 @@ import {
 import { allAbilities, type ScenarioSource } from '../../../../lab/formats/plan/generate/scenarios/source.ts';
 import { stateScenarios } from '../../../../lab/formats/plan/generate/scenarios/states.ts';
 import { titleOf } from '../../../../lab/formats/plan/scenario/planned-scenario.ts';
-import { markdownTable, type Block } from '../../../../lab/legacy/measure/markdown-table.ts';
+import { markdownTable, type MarkdownBlock } from '../../../../lab/legacy/measure/markdown-table.ts';
 import { expectedIn, handwrittenScenarios } from '../../../../lab/sim/counterexamples/handwritten.ts';
 import { capitalized, code, linksTo, prose } from './text.ts';
 
@@ -15,7 +15,7 @@ const nodes = 5;
 const timeoutMs = 300;
 const recoverWithinMs = 5_000;
 
-export function scenariosPage(): Block[] {
+export function scenariosPage(): MarkdownBlock[] {
   return [
     '# Built-in scenarios',
     'A scenario brings a cluster into a certain state, injects a fault, and reads the data back. Look up here what a name in a report stands for. [Scenario files](scenario-files.md) describes the language, in which you can also write your own, and how a run chooses its scenarios.',

@@ -2,10 +2,10 @@ import { catalogue } from '../../../../lab/conformance/api/catalogue.ts';
 import { allCases, extendedCases, knownCases } from '../../../../lab/conformance/cases/all-cases.ts';
 import type { HandwrittenCase } from '../../../../lab/conformance/harness/test-case.ts';
 import { reportsInMarkdown } from '../../../../lab/conformance/report/bug-reports.ts';
-import { markdownTable, type Block } from '../../../../lab/legacy/measure/markdown-table.ts';
+import { markdownTable, type MarkdownBlock } from '../../../../lab/legacy/measure/markdown-table.ts';
 import { code, linksTo, partTitles, prose } from './text.ts';
 
-export function testCasesPage(): Block[] {
+export function testCasesPage(): MarkdownBlock[] {
   return [
     '# Test cases',
     `A test case runs one node among fake peers, which send it exactly the messages that put one [rule](rules.md) to the test. This page says what a correct node does in each of the ${allCases.length} test cases, their ${extendedCases.length} variations, and the ${catalogue.length} [API checks](#api-checks). To run one, give its name to \`verify --only\`. [Conformance tests](conformance.md) explains the outcomes.`,
@@ -32,7 +32,7 @@ export function testCasesPage(): Block[] {
   ];
 }
 
-function section(testCase: HandwrittenCase): Block[] {
+function section(testCase: HandwrittenCase): MarkdownBlock[] {
   const { name, says, source, rule, needs = [], reports = [], isAdvice, crashPlan } = testCase;
   const facts = [
     `Rule ${linksTo('rules.md', [rule])}`,

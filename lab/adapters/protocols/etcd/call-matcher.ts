@@ -6,7 +6,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import type { RpcResponse, Call, LogEntry } from '../../../formats/history/rpc.ts';
 import { EtcdConfigurations } from './configurations.ts';
 import { readResponse, readCall, types } from './messages.ts';
-import type { Message } from './raftpb.ts';
+import type { RaftpbMessage } from './raftpb.ts';
 
 interface SentCall {
   readonly id: number;
@@ -35,7 +35,7 @@ export class CallMatcher {
   }
 
   /** Returns the message as an RPC or a response, or undefined if it has no equivalent in the Raft paper. */
-  match(from: NodeId, to: NodeId, message: Message): CallOrResponse | undefined {
+  match(from: NodeId, to: NodeId, message: RaftpbMessage): CallOrResponse | undefined {
     this.#configurations.setName(message.from, from);
     this.#configurations.setName(message.to, to);
     // These frequent messages respond to no recorded RPC, and would each search all RPCs of their link.
@@ -52,7 +52,7 @@ export class CallMatcher {
     return { id, call };
   }
 
-  #callIn(message: Message): Call | undefined {
+  #callIn(message: RaftpbMessage): Call | undefined {
     const call = readCall(message);
     if (call?.type === 'InstallSnapshot') return this.#configurations.ofSnapshot(call);
     if (call?.type !== 'AppendEntries') return call;
@@ -60,7 +60,7 @@ export class CallMatcher {
     return { ...whole, entries: whole.entries.map(readable) };
   }
 
-  #responseIn(from: NodeId, to: NodeId, message: Message): CallOrResponse | undefined {
+  #responseIn(from: NodeId, to: NodeId, message: RaftpbMessage): CallOrResponse | undefined {
     const sent = this.#sentBy(to, from);
     const responseTo = ({ call, isHeartbeat }: SentCall): RpcResponse | undefined =>
       call.type === 'InstallSnapshot' && message.index < call.lastIncludedIndex

@@ -1,6 +1,6 @@
 /** The ways in which etcd frames consecutive messages in an HTTP body. */
 import { types } from './messages.ts';
-import { readEntry, readMessage, type Message } from './raftpb.ts';
+import { readEntry, readMessage, type RaftpbMessage } from './raftpb.ts';
 
 const lengthBytes = 8;
 /** The sender ID of keep-alive messages on a stream. */
@@ -10,7 +10,9 @@ export const keepAliveSender = '0';
  * Parses the first frame in `bytes`, and returns its message and its size in bytes. Returns undefined if the
  * frame is incomplete. For a keep-alive frame, `message` is absent.
  */
-export type Framing = (bytes: Buffer) => { readonly message?: Message; readonly size: number } | undefined;
+export type Framing = (
+  bytes: Buffer,
+) => { readonly message?: RaftpbMessage; readonly size: number } | undefined;
 
 /** The framing in which each message is prefixed with its length. */
 export const lengthPrefixed: Framing = (bytes) => {

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { CallMatcher } from './call-matcher.ts';
 import { MemberConnection } from './member-connection.ts';
-import { writeMessage, type Message } from './raftpb.ts';
+import { writeMessage, type RaftpbMessage } from './raftpb.ts';
 
 const number = (value: number): Buffer => {
   const bytes = Buffer.alloc(8);
@@ -23,7 +23,7 @@ function read(
   side: 'request' | 'response',
   bytes: Buffer,
   size: number,
-): Message[] {
+): RaftpbMessage[] {
   const pieces = Array.from({ length: Math.ceil(bytes.length / size) }, (_, at) =>
     bytes.subarray(at * size, (at + 1) * size),
   );
@@ -82,7 +82,7 @@ test('matches each response to its RPC, and expands membership changes to whole 
   });
 });
 
-const blank: Message = {
+const blank: RaftpbMessage = {
   type: 0,
   to: '0',
   from: '0',

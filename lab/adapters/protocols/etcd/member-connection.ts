@@ -5,7 +5,7 @@
  */
 import { lengthPrefixed, appendsOnly, type Framing } from './framings.ts';
 import { HttpReader, type BodyReader } from './http-reader.ts';
-import { readMessage, type Message } from './raftpb.ts';
+import { readMessage, type RaftpbMessage } from './raftpb.ts';
 
 export class MemberConnection {
   /**
@@ -24,10 +24,10 @@ export class MemberConnection {
       return framing && head.startsWith('HTTP/1.1 200 ') ? this.#bodyReader(framing) : undefined;
     }),
   };
-  #messages: Message[] = [];
+  #messages: RaftpbMessage[] = [];
 
   /** Parses the next bytes of one direction, and returns the Raft messages that are now complete. */
-  read(side: 'request' | 'response', bytes: Buffer): readonly Message[] {
+  read(side: 'request' | 'response', bytes: Buffer): readonly RaftpbMessage[] {
     this.#messages = [];
     this.#readers[side].push(bytes);
     return this.#messages;

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import { readResponse, readCall, writeResponse, writeCall } from './messages.ts';
-import { readMessage, writeMessage, type Message } from './raftpb.ts';
+import { readMessage, writeMessage, type RaftpbMessage } from './raftpb.ts';
 
-const sent = (message: Partial<Message> | undefined) => readMessage(writeMessage(message ?? {}));
+const sent = (message: Partial<RaftpbMessage> | undefined) => readMessage(writeMessage(message ?? {}));
 const position = { prevLogIndex: 5, prevLogTerm: 2, leaderCommit: 4 };
 const append: Call = {
   type: 'AppendEntries',

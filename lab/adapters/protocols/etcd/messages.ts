@@ -3,7 +3,7 @@
  * response is matched to its RPC by message type, term and log index.
  */
 import type { RpcResponse, Call, InstallSnapshot, LogEntry } from '../../../formats/history/rpc.ts';
-import type { Entry, Message } from './raftpb.ts';
+import type { RaftpbEntry, RaftpbMessage } from './raftpb.ts';
 
 /** The values of etcd's `MessageType`. */
 export const types = {
@@ -29,7 +29,7 @@ const logBeginning = { prevLogIndex: 0, prevLogTerm: 0 };
  * Builds a placeholder for the request to which this etcd message responds. Only the RPC type and the term
  * are derived from the response; the other fields are made up.
  */
-export function callInferredFrom({ type, term }: Message): Call | undefined {
+export function callInferredFrom({ type, term }: RaftpbMessage): Call | undefined {
   switch (type) {
     case types.voteResp:
       return { type: 'RequestVote', term, lastLogIndex: 0, lastLogTerm: 0 };
@@ -43,7 +43,7 @@ export function callInferredFrom({ type, term }: Message): Call | undefined {
 }
 
 /** @param isHeartbeat whether to send an AppendEntries as etcd's separate heartbeat message */
-export function writeCall(call: Call, isHeartbeat: boolean): Partial<Message> {
+export function writeCall(call: Call, isHeartbeat: boolean): Partial<RaftpbMessage> {
   const { term } = call;
   switch (call.type) {
     case 'RequestVote': {
@@ -81,7 +81,7 @@ export function writeCall(call: Call, isHeartbeat: boolean): Partial<Message> {
  * equivalent in the Raft paper.
  * @param database the contents of etcd's database file, which follows a snapshot message
  */
-export function readCall(message: Message, database = ''): Call | undefined {
+export function readCall(message: RaftpbMessage, database = ''): Call | undefined {
   const { type, term, index, logTerm, commit, snapshot, context } = message;
   const last = { lastLogIndex: index, lastLogTerm: logTerm };
   switch (type) {
@@ -120,7 +120,10 @@ export function readCall(message: Message, database = ''): Call | undefined {
 }
 
 /** Converts an RPC response to an etcd message. `request` is the etcd message that it responds to. */
-export function writeResponse(request: Message, response: RpcResponse): Partial<Message> | undefined {
+export function writeResponse(
+  request: RaftpbMessage,
+  response: RpcResponse,
+): Partial<RaftpbMessage> | undefined {
   const { type, index, entries, context, snapshot } = request;
   const { term, success, voteGranted, index: readable } = response;
   const reject = voteGranted !== true;
@@ -146,7 +149,11 @@ export function writeResponse(request: Message, response: RpcResponse): Partial<
 }
 
 /** Returns undefined if the message is not a response to this RPC. */
-export function readResponse(message: Message, call: Call, isHeartbeat: boolean): RpcResponse | undefined {
+export function readResponse(
+  message: RaftpbMessage,
+  call: Call,
+  isHeartbeat: boolean,
+): RpcResponse | undefined {
   const { type, term, index, reject } = message;
   switch (call.type) {
     case 'RequestVote': {
@@ -191,12 +198,12 @@ interface Own {
  * Converts an etcd log entry. The data of an entry that is not a command, such as a configuration change, is
  * kept as opaque bytes in the field `own`.
  */
-function readEntry({ type, term, data }: Entry): LogEntry {
+function readEntry({ type, term, data }: RaftpbEntry): LogEntry {
   if (type === 0 && data.length > 0) return { term, command: { data: text(data) } };
   return { term, command: null, kind: type, own: text(data) };
 }
 
-function writeEntry({ term, command, kind = 0, own = '' }: LogEntry, index: number): Entry {
+function writeEntry({ term, command, kind = 0, own = '' }: LogEntry, index: number): RaftpbEntry {
   const data = (command as { readonly data: string } | null | undefined)?.data ?? own;
   return { type: Number(kind), term, index, data: bytes(data as string) };
 }

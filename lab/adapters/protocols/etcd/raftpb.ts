@@ -46,14 +46,14 @@ const { root } = protobuf.parse(`
  * An etcd peer message. Member IDs are strings, because they are 64-bit hashes. Terms and indexes stay small
  * enough for JavaScript numbers.
  */
-export interface Message {
+export interface RaftpbMessage {
   readonly type: number;
   readonly to: string;
   readonly from: string;
   readonly term: number;
   readonly logTerm: number;
   readonly index: number;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly RaftpbEntry[];
   readonly commit: number;
   readonly snapshot: Snapshot | null;
   readonly reject: boolean;
@@ -61,7 +61,7 @@ export interface Message {
   readonly context: Buffer;
 }
 
-export interface Entry {
+export interface RaftpbEntry {
   readonly type: number;
   readonly term: number;
   readonly index: number;
@@ -87,9 +87,9 @@ export interface ConfState {
   readonly learners: readonly string[];
 }
 
-export const { read: readMessage, write: writeMessage } = codecOf<Message>('Message');
+export const { read: readMessage, write: writeMessage } = codecOf<RaftpbMessage>('Message');
 export const { read: readConfChange, write: writeConfChange } = codecOf<ConfChange>('ConfChange');
-export const { read: readEntry } = codecOf<Entry>('Entry');
+export const { read: readEntry } = codecOf<RaftpbEntry>('Entry');
 export const { read: readConfState } = codecOf<ConfState>('ConfState');
 
 function codecOf<Value extends object>(name: string) {

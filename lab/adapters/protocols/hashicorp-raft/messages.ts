@@ -5,7 +5,7 @@
  */
 import type { RpcResponse, Call, Configuration, LogEntry } from '../../../formats/history/rpc.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
-import { pack, Unpacker, type Fields, type PackedValue } from './msgpack.ts';
+import { pack, Unpacker, type PackedFields, type PackedValue } from './msgpack.ts';
 import { readSnapshotData } from './snapshot-data.ts';
 
 /** The RPC types, indexed by the byte that starts an RPC. */
@@ -45,7 +45,7 @@ export class Messages {
         return { type: 'RequestVote', term: term - 1, ...last, preVote: true };
       case 'AppendEntries': {
         this.#termsLed.set(node, Math.max(this.#termsLed.get(node) ?? 0, term));
-        const entries = ((fields.Entries ?? []) as readonly Fields[]).map(readEntry);
+        const entries = ((fields.Entries ?? []) as readonly PackedFields[]).map(readEntry);
         const position = {
           prevLogIndex: number(fields.PrevLogEntry),
           prevLogTerm: number(fields.PrevLogTerm),
@@ -79,7 +79,7 @@ export class Messages {
 
   writeCall(from: NodeId, call: Call, isHeartbeat: boolean): Buffer {
     const { term: Term } = call;
-    const written = (type: (typeof types)[number], fields: Fields = {}): Buffer =>
+    const written = (type: (typeof types)[number], fields: PackedFields = {}): Buffer =>
       Buffer.concat([Buffer.of(types.indexOf(type)), pack({ ...this.#header(from), ...fields })]);
     const Leader = this.#address(from);
     switch (call.type) {
@@ -138,7 +138,7 @@ export class Messages {
   }
 
   /** Returns the term that a response states, or else the last known term of `node`. */
-  #termIn({ Term }: Fields, call: Call, node: NodeId): Pick<RpcResponse, 'term' | 'isTermInferred'> {
+  #termIn({ Term }: PackedFields, call: Call, node: NodeId): Pick<RpcResponse, 'term' | 'isTermInferred'> {
     if (Term === undefined) return { term: this.#termOf(node), isTermInferred: true };
     const term = number(Term);
     // A response to a pre-vote repeats the proposed term if the voter's own term is lower.
@@ -156,7 +156,7 @@ export class Messages {
     this.#terms.set(node, Math.max(this.#termOf(node), term));
   }
 
-  #header(from: NodeId): Fields {
+  #header(from: NodeId): PackedFields {
     return { ProtocolVersion: protocolVersion, ID: Buffer.from(from), Addr: this.#address(from) };
   }
 
@@ -164,7 +164,7 @@ export class Messages {
     return Buffer.from(this.#addresses.get(node) ?? node);
   }
 
-  #writeEntry({ term: Term, command, configuration, kind }: LogEntry, Index: number): Fields {
+  #writeEntry({ term: Term, command, configuration, kind }: LogEntry, Index: number): PackedFields {
     if (configuration !== undefined) {
       const Data = this.#writeConfiguration(configuration);
       return { Index, Term, Type: entryTypes.configuration, Data };
@@ -176,7 +176,7 @@ export class Messages {
   }
 
   #writeConfiguration({ voters, learners }: Configuration): Buffer {
-    const servers = (names: readonly NodeId[], Suffrage: number): Fields[] =>
+    const servers = (names: readonly NodeId[], Suffrage: number): PackedFields[] =>
       names.map((name) => ({ Suffrage, ID: Buffer.from(name), Address: this.#address(name) }));
     return pack({ Servers: [...servers(voters, 0), ...servers(learners, 1)] });
   }
@@ -184,7 +184,7 @@ export class Messages {
 
 const heartbeat = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
 
-function responseFields(call: Call, response: RpcResponse): Fields {
+function responseFields(call: Call, response: RpcResponse): PackedFields {
   const { term: Term, success: Success = false, voteGranted: Granted = false } = response;
   switch (call.type) {
     case 'RequestVote':
@@ -202,7 +202,7 @@ function responseFields(call: Call, response: RpcResponse): Fields {
   }
 }
 
-function readEntry({ Term, Type, Data, Extensions }: Fields): LogEntry {
+function readEntry({ Term, Type, Data, Extensions }: PackedFields): LogEntry {
   const term = number(Term);
   if (Type === entryTypes.configuration) return { term, configuration: readConfiguration(Data) };
   if (Type !== entryTypes.command) return { term, command: null, kind: Type };
@@ -211,7 +211,7 @@ function readEntry({ Term, Type, Data, Extensions }: Fields): LogEntry {
 
 function readConfiguration(data: PackedValue | undefined): Configuration {
   const { Servers } = new Unpacker((data ?? none) as Buffer).fields();
-  const servers = (Servers ?? []) as readonly Fields[];
+  const servers = (Servers ?? []) as readonly PackedFields[];
   const named = (isVoter: boolean): NodeId[] =>
     servers.filter(({ Suffrage }) => (number(Suffrage) === 0) === isVoter).map(({ ID }) => text(ID));
   return { voters: named(true), learners: named(false) };

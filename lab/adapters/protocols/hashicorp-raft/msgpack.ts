@@ -5,9 +5,9 @@
  * https://github.com/msgpack/msgpack/blob/master/spec.md
  */
 
-export type PackedValue = null | boolean | number | Buffer | readonly PackedValue[] | Fields;
+export type PackedValue = null | boolean | number | Buffer | readonly PackedValue[] | PackedFields;
 
-export interface Fields {
+export interface PackedFields {
   readonly [name: string]: PackedValue;
 }
 
@@ -42,7 +42,7 @@ export class Unpacker {
     return length <= 6 ? bytes.readUIntBE(0, length) : Number(bytes.readBigUInt64BE());
   }
 
-  fields(): Fields {
+  fields(): PackedFields {
     const value = this.value() ?? {};
     if (typeof value !== 'object' || Buffer.isBuffer(value) || isList(value))
       throw new Error('a message is not a MessagePack map');
@@ -78,7 +78,7 @@ export class Unpacker {
     return Array.from({ length }, () => this.value());
   }
 
-  #fields(length: number): Fields {
+  #fields(length: number): PackedFields {
     const named = Array.from({ length }, () => [this.text(), this.value()] as const);
     return Object.fromEntries(named);
   }
@@ -118,7 +118,7 @@ export function pack(value: PackedValue): Buffer {
   ]);
 }
 
-const isList = (value: readonly PackedValue[] | Fields): value is readonly PackedValue[] =>
+const isList = (value: readonly PackedValue[] | PackedFields): value is readonly PackedValue[] =>
   Array.isArray(value);
 
 /**

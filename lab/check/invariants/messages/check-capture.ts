@@ -7,7 +7,7 @@ import { needsLaterMessages, withFinalImpact, withObservedImpact } from './harml
 import type { Violation } from '../violation.ts';
 import { checkMessage } from './check-message.ts';
 import { checkReportedCommit, checkReportedLog, checkReportedTerm } from './check-status.ts';
-import { Configurations, UsableConfigurations } from './configurations.ts';
+import { CapturedConfigurations, UsableConfigurations } from './configurations.ts';
 import { MessageIndex, type IndexedMessage } from './message-index.ts';
 
 /** An observation of a node that does not come from its messages. */
@@ -36,7 +36,7 @@ export function checkCapture(
 /** Replays captured messages in batches. It looks ahead only within a batch, so a verdict needs them all in one. */
 export class CaptureReplay {
   readonly index: MessageIndex;
-  readonly #configurations = new Configurations();
+  readonly #configurations = new CapturedConfigurations();
   readonly #usable: UsableConfigurations;
   readonly #inMessages = new Map<string, Violation>();
   readonly #inStatuses = new Map<string, Violation>();

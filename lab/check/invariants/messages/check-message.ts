@@ -17,8 +17,8 @@ import {
 import type { Position } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
 import { assert, assertAtMost } from './assert.ts';
-import { checkRequest, type MessageViolation, type Results } from './check-request.ts';
-import type { Exchange, IndexedMessage, MessageIndex } from './message-index.ts';
+import { checkRequest, type MessageViolation, type RequestViolations } from './check-request.ts';
+import type { RpcExchange, IndexedMessage, MessageIndex } from './message-index.ts';
 import type { Arrival, NodeState } from './node-state.ts';
 import { actsOn, isBindingVoteRequest, showsOwnTerm } from './rpc-facts.ts';
 
@@ -42,14 +42,14 @@ export function checkMessage(
   return violations;
 }
 
-function checkRequestAndOwnVote(index: MessageIndex, exchange: Exchange): Results {
+function checkRequestAndOwnVote(index: MessageIndex, exchange: RpcExchange): RequestViolations {
   const { from, request, news } = exchange;
   assert(news !== undefined, 'a request is recorded before it is checked');
   const ownVote = isBindingVoteRequest(request) ? checkVote(index.node(from), from, request.term) : undefined;
   return [...checkRequest(index, exchange, news), ownVote];
 }
 
-function checkResponse(index: MessageIndex, exchange: Exchange, response: RpcResponse): Results {
+function checkResponse(index: MessageIndex, exchange: RpcExchange, response: RpcResponse): RequestViolations {
   const { from, to, request, receiverBefore: before } = exchange;
   if (before === undefined || response.isTermInferred === true) return [];
   const responder = index.node(to);
@@ -73,7 +73,7 @@ function checkResponse(index: MessageIndex, exchange: Exchange, response: RpcRes
 
 function checkTerm(
   { name, incarnation, snapshot }: NodeState,
-  { from, request }: Exchange,
+  { from, request }: RpcExchange,
   response: RpcResponse,
   before: Arrival,
 ): Violation | undefined {
@@ -101,7 +101,7 @@ function checkTerm(
 
 function checkAcknowledgement(
   messages: MessageIndex,
-  { from: leader, to }: Exchange,
+  { from: leader, to }: RpcExchange,
   { term, prevLogIndex, prevLogTerm, entries }: AppendEntries,
   { matchIndex }: RpcResponse,
 ): Violation | undefined {

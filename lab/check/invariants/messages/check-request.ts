@@ -21,7 +21,7 @@ import type { Violation } from '../violation.ts';
 import type { Commits } from './commits.ts';
 import { sortedVoters } from './configurations.ts';
 import { mayHaveSameCommand, type SentEntry } from './entries.ts';
-import type { Exchange, MessageIndex } from './message-index.ts';
+import type { RpcExchange, MessageIndex } from './message-index.ts';
 import type { NodeState, RequestNews } from './node-state.ts';
 import { entriesShownBy, positionsIn } from './rpc-facts.ts';
 
@@ -30,7 +30,7 @@ export interface MessageViolation extends Violation {
   readonly symptom?: 'lost-entry' | 'unknown-entry' | 'contradicted-commit';
 }
 
-export type Results = readonly (MessageViolation | undefined)[];
+export type RequestViolations = readonly (MessageViolation | undefined)[];
 
 function asSymptom(
   symptom: Required<MessageViolation>['symptom'],
@@ -41,9 +41,9 @@ function asSymptom(
 
 export function checkRequest(
   index: MessageIndex,
-  { from, request, newEntries }: Exchange,
+  { from, request, newEntries }: RpcExchange,
   news: RequestNews,
-): Results {
+): RequestViolations {
   const sender = index.node(from);
   const { type, term } = request;
   const { unknownEntry: entry } = news;
@@ -77,7 +77,7 @@ function checkAppendEntries(
   leader: NodeState,
   request: AppendEntries,
   news: RequestNews,
-): Results {
+): RequestViolations {
   const { name } = leader;
   const { term, leaderCommit } = request;
   // Even a guessed `prevLogTerm` cannot be later than the term in which the request was built.

@@ -12,7 +12,7 @@ import {
 import type { Violation } from '../violation.ts';
 import type { SentEntry } from './entries.ts';
 import type { MessageIndex } from './message-index.ts';
-import type { Timeline, VoterSets } from './timeline.ts';
+import type { TermTimeline, VoterSets } from './timeline.ts';
 
 export interface WriteRequest {
   readonly node: NodeId;
@@ -67,7 +67,7 @@ interface ResponseOptions {
 }
 
 interface Capture {
-  readonly timeline: Timeline;
+  readonly timeline: TermTimeline;
   /** The maximum difference between the clocks of the messages and of the responses. */
   readonly errorNs: number;
 }

@@ -17,7 +17,7 @@ interface SentConfiguration {
   readonly usableFrom: number;
 }
 
-export class Configurations {
+export class CapturedConfigurations {
   /** The distinct configurations, in the order in which they were first sent. */
   readonly sent: SentConfiguration[] = [];
   readonly #seen = new Set<string>();
@@ -43,7 +43,7 @@ export class UsableConfigurations {
   readonly #sent: readonly SentConfiguration[];
   #next = 0;
 
-  constructor(initial: VoterConfig, { sent }: Configurations) {
+  constructor(initial: VoterConfig, { sent }: CapturedConfigurations) {
     this.configs = [{ ...initial, index: 0 }];
     this.#sent = sent;
   }

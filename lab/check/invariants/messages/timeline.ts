@@ -45,7 +45,7 @@ export type VoterSets = readonly {
   readonly untilIndex?: number;
 }[];
 
-export class Timeline {
+export class TermTimeline {
   /** The leadership of each term, keyed by the term. */
   readonly #leaderships = new Map<number, Leadership>();
   /** The highest term in which each node was a candidate or the leader. */

@@ -6,16 +6,16 @@ import { votersChanged } from '../../../formats/history/configurations.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { hasSameVoters, type VoterConfig } from '../quorums.ts';
 import type { Commits } from './commits.ts';
-import type { Configurations } from './configurations.ts';
+import type { CapturedConfigurations } from './configurations.ts';
 
 export class UnsentConfigurations {
   readonly #requests: { readonly from: VoterConfig; readonly to: VoterConfig }[] = [];
   /** What is known to follow each configuration. Every acknowledgement needs that for all of them. */
   #successors = new WeakMap<VoterConfig, readonly VoterConfig[]>();
-  readonly #configurations: Configurations;
+  readonly #configurations: CapturedConfigurations;
   readonly #commits: Commits;
 
-  constructor(configurations: Configurations, commits: Commits) {
+  constructor(configurations: CapturedConfigurations, commits: Commits) {
     this.#configurations = configurations;
     this.#commits = commits;
   }

@@ -5,10 +5,10 @@ import { isQuorum } from '../quorums.ts';
 import { checkPersistedBeforeSent } from '../rules/durability.ts';
 import { checkElectionQuorum, checkElectionRestriction, checkOneLeaderPerTerm } from '../rules/elections.ts';
 import type { NodeTraceEvent, Violation } from '../violation.ts';
-import type { Report } from './report.ts';
+import type { ReportTraceViolation } from './report.ts';
 import type { TracedCluster, TracedLeadership, TracedVote } from './traced-cluster.ts';
 
-export function checkElections(cluster: TracedCluster, report: Report): void {
+export function checkElections(cluster: TracedCluster, report: ReportTraceViolation): void {
   const { votes, leaderships } = cluster;
   const votesByTerm = Map.groupBy(votes, ({ term }) => term);
   for (const termVotes of votesByTerm.values()) {
@@ -69,7 +69,7 @@ export function withoutVotesForWinners<Found extends Violation>(
  * @param candidacy the candidate's first vote for itself in that term. It shows where the candidate's log
  * ended.
  */
-function checkVote(vote: TracedVote, candidacy: TracedVote | undefined, report: Report): void {
+function checkVote(vote: TracedVote, candidacy: TracedVote | undefined, report: ReportTraceViolation): void {
   const { node, term, candidate, last: voterLast, event } = vote;
   if (node === candidate || event.line.raft === 'start' || candidacy === undefined) return;
   const decision = { term, candidate, candidateLast: candidacy.last, voterLast, isGranted: true };

@@ -16,7 +16,7 @@ import {
 import { checkAppliedInOrder, checkSnapshotIsNewer } from '../rules/state-machine.ts';
 import type { TracedNode } from './traced-node.ts';
 import type { Violation } from '../violation.ts';
-import type { Report } from './report.ts';
+import type { ReportTraceViolation } from './report.ts';
 
 type Lines = { readonly [Kind in TraceLine['raft']]: Extract<TraceLine, { raft: Kind }> };
 type LineCheck<Kind extends keyof Lines> = (
@@ -130,7 +130,7 @@ const checkConfiguration: LineCheck<'append'> = (
 };
 
 /** Checks one trace line. Call this before `traced` is updated with that line. */
-export function checkLine(traced: TracedNode, event: TraceEvent, report: Report): void {
+export function checkLine(traced: TracedNode, event: TraceEvent, report: ReportTraceViolation): void {
   const check = checks[event.line.raft] as LineCheck<TraceLine['raft']> | undefined;
   // A node that lost its term in a restart continues in the term that it found on disk.
   const term = event.line.raft === 'start' ? Math.min(traced.term, event.line.term) : traced.term;

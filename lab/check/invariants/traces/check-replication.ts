@@ -16,10 +16,10 @@ import {
   type FollowerEntry,
 } from '../rules/replication.ts';
 import type { Violation } from '../violation.ts';
-import type { Report } from './report.ts';
+import type { ReportTraceViolation } from './report.ts';
 import type { LogMark, TracedCluster, TracedLeadership, TracedPosition } from './traced-cluster.ts';
 
-export function checkReplication(cluster: TracedCluster, report: Report): void {
+export function checkReplication(cluster: TracedCluster, report: ReportTraceViolation): void {
   checkEntries(cluster, report);
   for (const overwrite of cluster.overwrites)
     compareWithLeader(
@@ -59,7 +59,7 @@ function highestCommitsByTerm(commits: readonly LogMark[]): ReadonlyMap<number, 
   return highest;
 }
 
-function checkEntries(cluster: TracedCluster, report: Report): void {
+function checkEntries(cluster: TracedCluster, report: ReportTraceViolation): void {
   for (const [first, copy] of cluster.copies) {
     const { entry } = copy;
     // If one of the two nodes is the leader that created the entry, its version counts as the original.
@@ -93,7 +93,7 @@ function checkEntries(cluster: TracedCluster, report: Report): void {
 function compareWithLeader(
   position: TracedPosition,
   cluster: TracedCluster,
-  report: Report,
+  report: ReportTraceViolation,
   check: (node: NodeId, facts: FollowerEntry) => Violation | undefined,
 ): void {
   const { node, term, index, entryTerm } = position;
@@ -110,7 +110,7 @@ function checkCommitOfLeader(
   mark: LogMark,
   committedInEarlierTerms: number,
   cluster: TracedCluster,
-  report: Report,
+  report: ReportTraceViolation,
 ): void {
   const { node, term, index, entryTerm = 0, voterConfig, previousConfig } = mark;
   const entry = { index, term: entryTerm };
@@ -128,7 +128,7 @@ function checkCommitOfFollower(
   mark: LogMark,
   leadersCommitIndex: number,
   cluster: TracedCluster,
-  report: Report,
+  report: ReportTraceViolation,
 ): void {
   const { node, term, index: commitIndex } = mark;
   // A leader prints its `commit` line before it sends the new commit index to the followers. So every index
@@ -146,7 +146,11 @@ function checkCommitOfFollower(
     );
 }
 
-function checkLogOfLeader(leadership: TracedLeadership, { commits }: TracedCluster, report: Report): void {
+function checkLogOfLeader(
+  leadership: TracedLeadership,
+  { commits }: TracedCluster,
+  report: ReportTraceViolation,
+): void {
   for (const commit of commits) {
     const violation = checkLeaderCompleteness(leadership, commit);
     if (violation === undefined) continue;

@@ -12,7 +12,7 @@ import {
 } from '../rules/client-responses.ts';
 import type { Position, TermLog } from '../term-log.ts';
 import { checkStaleResponses } from './check-stale-responses.ts';
-import type { Report } from './report.ts';
+import type { ReportTraceViolation } from './report.ts';
 import type { AppendedCommand, TracedCluster } from './traced-cluster.ts';
 
 /**
@@ -25,7 +25,7 @@ export function checkResponses(
   operations: readonly Operation[],
   traces: Traces,
   cluster: TracedCluster,
-  report: Report,
+  report: ReportTraceViolation,
 ): void {
   const applied = appliedWritesIn(cluster);
   const writes = operations.filter(
@@ -61,7 +61,7 @@ function checkUnappliedWrite(
   operation: Operation,
   appended: AppendedCommand | undefined,
   cluster: TracedCluster,
-  report: Report,
+  report: ReportTraceViolation,
 ): void {
   const entry = appended?.entry;
   const mayBeCommitted = entry !== undefined && mayHaveBeenCommitted(entry, cluster);

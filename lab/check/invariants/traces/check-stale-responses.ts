@@ -15,7 +15,7 @@ import {
   checkRetryAppliedOnce,
 } from '../rules/client-responses.ts';
 import { checkSnapshotComplete } from '../rules/state-machine.ts';
-import type { Report } from './report.ts';
+import type { ReportTraceViolation } from './report.ts';
 import type { TracedLeadership, TracedCluster } from './traced-cluster.ts';
 
 /** Limits the stale responses examined for each key. A faulty node sends thousands, and the first ones show the cause. */
@@ -36,7 +36,7 @@ export function checkStaleResponses(
   writes: AppliedWrites,
   traces: Traces,
   cluster: TracedCluster,
-  report: Report,
+  report: ReportTraceViolation,
 ): void {
   for (const stale of findStaleResponses(operations, writes)) {
     const { operation, source, missed } = stale;
@@ -132,7 +132,7 @@ function checkFollowerRead(
   { operation, source, missed }: StaleResponse,
   trace: readonly TraceEvent[],
   writes: AppliedWrites,
-  report: Report,
+  report: ReportTraceViolation,
 ): void {
   const { key } = operation;
   const node = nodeOf(operation);
@@ -159,7 +159,7 @@ function checkLeaderRead(
   leadership: TracedLeadership,
   trace: readonly TraceEvent[],
   { leaderships }: TracedCluster,
-  report: Report,
+  report: ReportTraceViolation,
 ): void {
   const { node, term, firstOwnCommit } = leadership;
   const { key, startNs } = operation;

@@ -12,7 +12,7 @@ import { checkElections, withoutVotesForWinners } from './check-elections.ts';
 import { checkLine } from './check-node.ts';
 import { checkReplication } from './check-replication.ts';
 import { checkResponses } from './check-responses.ts';
-import type { Report } from './report.ts';
+import type { ReportTraceViolation } from './report.ts';
 import { TracedCluster } from './traced-cluster.ts';
 
 /**
@@ -25,7 +25,7 @@ export function checkTraces(
   operations: readonly Operation[],
 ): readonly Violation[] {
   const violations: (Violation & { readonly term: number })[] = [];
-  const report: Report = (violation, { term, operation }, proof) => {
+  const report: ReportTraceViolation = (violation, { term, operation }, proof) => {
     if (violation !== undefined) violations.push({ ...violation, term, operation, proof });
   };
   const cluster = new TracedCluster();

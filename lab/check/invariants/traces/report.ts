@@ -1,7 +1,7 @@
 import type { NodeTraceEvent, Violation } from '../violation.ts';
 
 /** Records a violation, if there is one, with its term and the trace lines that prove it. */
-export type Report = (
+export type ReportTraceViolation = (
   violation: Violation | undefined,
   context: Required<Pick<Violation, 'term'>> & Pick<Violation, 'operation'>,
   proof: readonly NodeTraceEvent[],

@@ -7,7 +7,7 @@ import { isSameMembership } from '../../../formats/history/configurations.ts';
 import type { ChangeAttempt } from '../../facts/changes.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { committedConfiguration, type Poll } from '../../facts/polls.ts';
-import { violation, type Check, type Finding } from '../../property.ts';
+import { violation, type Check, type PropertyFinding } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { listed, seconds } from '../../format.ts';
 
@@ -37,7 +37,7 @@ export function wrongConfigurations(facts: Facts): Check {
  */
 export function committedDespiteRejection(facts: Facts): Check {
   const { plan, tries, polls } = facts;
-  const found = new Map<NodeId, Finding>();
+  const found = new Map<NodeId, PropertyFinding>();
   for (const poll of polls) {
     const voters = committedConfiguration(poll.status)?.voters;
     if (voters === undefined || found.has(poll.node) || isSame(voters, plan.voters)) continue;
@@ -56,7 +56,7 @@ function wasRefusedBefore({ completion }: ChangeAttempt, { askedNs }: Poll): boo
   return completion?.type === 'fail' && completion.time < askedNs;
 }
 
-function refused(poll: Poll, voters: Membership['voters'], tries: readonly ChangeAttempt[]): Finding {
+function refused(poll: Poll, voters: Membership['voters'], tries: readonly ChangeAttempt[]): PropertyFinding {
   const refusals = tries.flatMap(({ completion }) => completion ?? []);
   return violation({
     summary:

@@ -6,7 +6,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { successivePolls, type Poll } from '../../facts/polls.ts';
 import { nsPerMs } from '../../format.ts';
-import { MessageIndex, type Exchange } from '../../invariants/messages/message-index.ts';
+import { MessageIndex, type RpcExchange } from '../../invariants/messages/message-index.ts';
 
 export interface DeposedLeader {
   /** The leader's last status in its term. */
@@ -59,7 +59,7 @@ export function wasInContact(
   );
 }
 
-function isAccepted({ request, responses }: Exchange): boolean {
+function isAccepted({ request, responses }: RpcExchange): boolean {
   return (
     request.type === 'AppendEntries' &&
     responses.some(({ response }) => response.success === true && response.term === request.term)

@@ -5,7 +5,14 @@ import type { StableInterval } from '../../facts/fault-free.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { Poll } from '../../facts/polls.ts';
 import { delaysWithin } from '../../../formats/history/delays.ts';
-import { inconclusive, late, overloaded, type Check, type Evidence, type Finding } from '../../property.ts';
+import {
+  inconclusive,
+  late,
+  overloaded,
+  type Check,
+  type Evidence,
+  type PropertyFinding,
+} from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { nsPerMs, seconds } from '../../format.ts';
 import { deposedLeaders, wasInContact } from './deposed-leaders.ts';
@@ -55,7 +62,7 @@ function during({ fromNs, toNs }: StableInterval, polls: readonly Poll[] = []): 
 }
 
 /** Returns a finding if the voters' term keeps rising while the non-member starts elections. */
-function disruption(node: NodeId, interval: StableInterval, facts: Facts): Finding | undefined {
+function disruption(node: NodeId, interval: StableInterval, facts: Facts): PropertyFinding | undefined {
   const { polls, pollsByNode } = facts;
   const ownPolls = during(interval, pollsByNode.get(node));
   const members = during(interval, polls).filter((poll) => interval.configuration.voters.includes(poll.node));
@@ -117,7 +124,7 @@ function campaignsBetween(firstOwn: Poll, lastOwn: Poll): number {
 /**
  * Returns a finding if the non-member still reports being leader in its last two statuses of the interval.
  */
-function leadership(node: NodeId, interval: StableInterval, facts: Facts): Finding | undefined {
+function leadership(node: NodeId, interval: StableInterval, facts: Facts): PropertyFinding | undefined {
   const [before, last] = during(interval, facts.pollsByNode.get(node)).slice(-2);
   if (before?.status.role !== 'leader' || last?.status.role !== 'leader') return undefined;
   const measured = { fromNs: interval.fromNs - settleNs, toNs: last.answeredNs };

@@ -3,7 +3,7 @@ import type { Status } from '../../../formats/history/history.ts';
 import type { Poll } from '../../facts/polls.ts';
 
 /** A status or a digest of a node. */
-export interface Report extends Pick<Poll, 'index' | 'node' | 'answeredNs'> {
+export interface NodeReport extends Pick<Poll, 'index' | 'node' | 'answeredNs'> {
   readonly status: Pick<Status, 'appliedIndex' | 'appliedHash'>;
 }
 
@@ -19,7 +19,7 @@ export interface StatusClaim {
  * @param statementIn returns what a status reports about a committed entry, or undefined if it reports
  * nothing
  */
-export function contradictions<P extends Report>(
+export function contradictions<P extends NodeReport>(
   polls: readonly P[],
   statementIn: (status: P['status']) => StatusClaim | undefined,
 ): (readonly [P, P])[] {
@@ -43,7 +43,7 @@ export function contradictions<P extends Report>(
  * Counts the log indexes that at least two nodes reported something about. Index 0 (the empty log) is
  * excluded.
  */
-export function comparedIndexes<P extends Report>(
+export function comparedIndexes<P extends NodeReport>(
   polls: readonly P[],
   indexIn: (status: P['status']) => number | undefined,
 ): number {

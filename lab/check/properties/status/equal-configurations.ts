@@ -7,7 +7,7 @@ import type { Status } from '../../../formats/history/history.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { overlapsAny } from '../../facts/overlaps.ts';
 import { committedConfiguration, type Poll } from '../../facts/polls.ts';
-import { violation, type Check, type Finding } from '../../property.ts';
+import { violation, type Check, type PropertyFinding } from '../../property.ts';
 import { notBoundByContract, withoutChange, withoutChanges } from '../skips.ts';
 import { listed, seconds } from '../../format.ts';
 import { comparedIndexes, contradictions, type StatusClaim } from './contradictions.ts';
@@ -21,7 +21,7 @@ export function differentConfigurations(facts: Facts): Check {
   return { findings: mismatches(facts), ...conclude({ configurations }, uncompared) };
 }
 
-function mismatches(facts: Facts): Finding[] {
+function mismatches(facts: Facts): PropertyFinding[] {
   const contradicting = contradictions(facts.polls, committed);
   if (contradicting.length === 0) return mismatchesWhenIdle(facts);
   return contradicting.map(([one, other]) =>
@@ -43,7 +43,7 @@ function committed(status: Status): StatusClaim | undefined {
   return configuration && { index: configuration.index, content: nameOf(status) };
 }
 
-function mismatchesWhenIdle(facts: Facts): Finding[] {
+function mismatchesWhenIdle(facts: Facts): PropertyFinding[] {
   // If the outcome of a change is unknown, the nodes may legitimately disagree about it.
   if (facts.finalConfigurations.length > 1) return [];
   const quiet = idlePolls(facts);

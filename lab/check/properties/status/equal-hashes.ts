@@ -4,10 +4,10 @@
 import { conclude, nothingToFix, type Skip } from '../../../support/check-outcome.ts';
 import { ruleOfDifferentHashes } from '../../diagnosis/different-hashes.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { violation, type Check, type Finding } from '../../property.ts';
+import { violation, type Check, type PropertyFinding } from '../../property.ts';
 import { withoutStatusFields } from '../skips.ts';
 import { seconds } from '../../format.ts';
-import { comparedIndexes, contradictions, type Report, type StatusClaim } from './contradictions.ts';
+import { comparedIndexes, contradictions, type NodeReport, type StatusClaim } from './contradictions.ts';
 import type { RaftRuleName } from '../../rules/rules.ts';
 
 export function differentHashes(facts: Facts): Check {
@@ -55,10 +55,10 @@ export function differentDigests({ history, finalVoters, damaged }: Facts): Chec
   };
 }
 
-function mismatches<P extends Report>(
+function mismatches<P extends NodeReport>(
   reports: readonly P[],
   ruleOf: (pair: readonly [P, P]) => RaftRuleName,
-): Finding[] {
+): PropertyFinding[] {
   const found = contradictions(reports, applied);
   const [first] = found;
   if (first === undefined) return [];
@@ -76,7 +76,7 @@ function mismatches<P extends Report>(
   );
 }
 
-function applied({ appliedIndex, appliedHash }: Report['status']): StatusClaim | undefined {
+function applied({ appliedIndex, appliedHash }: NodeReport['status']): StatusClaim | undefined {
   return appliedIndex === undefined || appliedHash === undefined
     ? undefined
     : { index: appliedIndex, content: appliedHash };

@@ -8,7 +8,7 @@
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { committedConfiguration, type Poll } from '../../facts/polls.ts';
-import { violation, type Check, type Finding } from '../../property.ts';
+import { violation, type Check, type PropertyFinding } from '../../property.ts';
 import { notBoundByContract, withoutChange, withoutChanges } from '../skips.ts';
 import { nsPerMs, seconds } from '../../format.ts';
 
@@ -63,7 +63,7 @@ function isRemoved({ node, status }: Poll, grantedIndices: ReadonlySet<number>):
   return !configuration.voters.includes(node) && grantedIndices.has(configuration.index);
 }
 
-function stillLeaderViolation(node: string, first: Poll, last: Poll): Finding {
+function stillLeaderViolation(node: string, first: Poll, last: Poll): PropertyFinding {
   return violation({
     summary:
       `Expected ${node} to step down once its removal is committed, but from ${seconds(first.answeredNs)} to ${seconds(last.answeredNs)} it reported being the leader, ` +

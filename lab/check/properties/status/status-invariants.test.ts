@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Status } from '../../../formats/history/history.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { linesOf, Transcript } from '../../invariants/messages/testing/transcript.ts';
+import { linesOf, MonitorScript } from '../../invariants/messages/testing/transcript.ts';
 import { RunBuilder } from '../../testdata/run-builder.ts';
 import { statusInvariants } from './status-invariants.ts';
 import { mentioning, summaryOf } from '../../testdata/evidence.ts';
@@ -126,7 +126,7 @@ describe('monotonic fields', () => {
     [3, 'snapshot-remembered'],
     [35, 'snapshot-remembered'],
   ])('a return to the snapshot that a leader sent at %i ms violates %s', (ms, rule) => {
-    const { messages } = new Transcript(
+    const { messages } = new MonitorScript(
       linesOf(`n2 > n1 snapshot term=1 last=8@1 at=${ms}ms\nn1 > n2 accepted term=1`),
     );
     const run = restarted({ snapshotIndex: 9 }).status(50, 'n1', { snapshotIndex: 8 }, { life: 2 });

@@ -2,7 +2,7 @@
  * Checks the administrative requests: authentication, membership changes, snapshots and leadership transfer.
  */
 import { write, type ApiRequest } from '../requests.ts';
-import { inSection, type Check } from '../check.ts';
+import { inSection, type ApiCheck } from '../check.ts';
 import type { Feature } from '../../../formats/plan/features.ts';
 import { responseOf, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { hasStatus, expectObject, problemTypeOf, refused } from '../expectations.ts';
@@ -52,7 +52,7 @@ async function configuration(nodes: ExaminedNodes, node: string) {
 }
 
 /** Builds a check that the request is rejected both without a token and with an incorrect one. */
-const requiresToken = (feature: Feature, request: ApiRequest): Check => ({
+const requiresToken = (feature: Feature, request: ApiRequest): ApiCheck => ({
   name: `token-guards-${request.path.slice(1)}`,
   says: `${request.method} ${request.path} returns 401 unauthorized if the cluster token is missing or incorrect.`,
   section: 'calls-that-change-the-cluster',
@@ -172,7 +172,7 @@ async function transferLeadership(nodes: ExaminedNodes, triesLeft: number): Prom
   throw new Mismatch(expected, `its role is ${String(role)}`, [transfer, latest]);
 }
 
-export const adminChecks: readonly Check[] = [
+export const adminChecks: readonly ApiCheck[] = [
   requiresToken('membership', putMembership(['n1'], staleTag)),
   requiresToken('snapshot', { method: 'POST', path: '/snapshot' }),
   requiresToken('transfer', { method: 'POST', path: '/leader', json: { to: 'n1' } }),
@@ -228,7 +228,7 @@ async function changeVoters(nodes: ExaminedNodes, voters: readonly string[]): Pr
   if (done === undefined && response !== undefined) hasStatus(200)(response);
 }
 
-export const newVotersCatchUp: Check = {
+export const newVotersCatchUp: ApiCheck = {
   name: 'new-voters-catch-up',
   says: 'A new server catches up as a learner first, so a node that is down does not become a voter.',
   section: 'membership',

@@ -1,6 +1,6 @@
 /** Checks that a node rejects malformed requests, and that a rejected write has no effect. */
 import { read, write, type ApiRequest } from '../requests.ts';
-import { sequence, type Probe, type Check } from '../check.ts';
+import { sequence, type Probe, type ApiCheck } from '../check.ts';
 import { responseOf, describeOutcome, type Exchange } from '../exchange.ts';
 import { holds, refused, written } from '../expectations.ts';
 import { Mismatch } from '../mismatch.ts';
@@ -9,7 +9,7 @@ import type { ProblemType } from '../../../adapters/problem-types.ts';
 const json = { 'content-type': 'application/json' };
 
 /** Builds a check that each request is rejected with `type`, and leaves the register unchanged. */
-const refuses = (type: ProblemType, requests: (key: string) => readonly ApiRequest[]): Check['run'] =>
+const refuses = (type: ProblemType, requests: (key: string) => readonly ApiRequest[]): ApiCheck['run'] =>
   sequence((key) => [
     [write(key, 'before'), written],
     ...requests(key).flatMap((request): readonly Probe[] => [
@@ -36,7 +36,7 @@ const badBody = {
   hint: 'Validate the whole body before you forward or propose the request, and convert parser exceptions into a JSON error body (application/problem+json).',
 } as const;
 
-export const errorChecks: readonly Check[] = [
+export const errorChecks: readonly ApiCheck[] = [
   {
     ...badBody,
     name: 'body-not-json',
@@ -137,7 +137,7 @@ export const errorChecks: readonly Check[] = [
  * Checks of the `content-type` header. They run late, and examine the responses that all earlier checks
  * received.
  */
-export const contentTypeChecks: readonly Check[] = [
+export const contentTypeChecks: readonly ApiCheck[] = [
   {
     name: 'content-type-of-answers',
     says: 'Successful JSON responses have the content type application/json.',

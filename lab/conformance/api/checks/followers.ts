@@ -1,6 +1,6 @@
 /** Checks that a follower either forwards a request to the leader, or rejects it without any effect. */
 import { cas, read, write } from '../requests.ts';
-import type { Check, Evidence } from '../check.ts';
+import type { ApiCheck, ExaminedCounts } from '../check.ts';
 import { responseOf, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { holds, isMaybe, problemTypeOf, refused, swapped, written } from '../expectations.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
@@ -30,7 +30,7 @@ function forwards(nodes: ExaminedNodes, exchange: Exchange): boolean {
  * Counts the responses other than `maybe` (outcome unknown). A node is always allowed to respond with
  * `maybe`, so that response is no evidence that the node is correct.
  */
-function countDefinite(exchanges: readonly Exchange[]): Evidence {
+function countDefinite(exchanges: readonly Exchange[]): ExaminedCounts {
   const responses = exchanges.filter(isDefinite).length;
   return { counts: { responses }, skipReason: 'the followers only responded with "maybe"' };
 }
@@ -42,7 +42,7 @@ function isDefinite(exchange: Exchange): boolean {
 const hint =
   'Forward the request to the leader and relay its response, or return 503 {"type":"not-leader","leader":"n2"}. Never serve a read from a follower’s local state alone.';
 
-export const followerChecks: readonly Check[] = [
+export const followerChecks: readonly ApiCheck[] = [
   {
     name: 'follower-writes',
     says: 'A follower forwards a write, or rejects it with 503 not-leader and the leader’s name.',

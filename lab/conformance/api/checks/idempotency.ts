@@ -6,7 +6,7 @@ import { cas, read, write, type ApiRequest } from '../requests.ts';
 import { inSection, sequence, type Probe } from '../check.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 import type { Exchange } from '../exchange.ts';
-import { holds, notSwapped, refused, swapped, written, type Expectation } from '../expectations.ts';
+import { holds, notSwapped, refused, swapped, written, type ResponseExpectation } from '../expectations.ts';
 import { Mismatch } from '../mismatch.ts';
 
 const sessionsHint =
@@ -24,7 +24,7 @@ const isOk = ({ outcome }: Exchange): boolean => outcome.kind === 'answer' && ou
 async function repeatEverywhere(
   nodes: ExaminedNodes,
   request: ApiRequest,
-  expected: Expectation,
+  expected: ResponseExpectation,
 ): Promise<void> {
   for (const node of nodes.names) {
     const response = await nodes.send(node, request);

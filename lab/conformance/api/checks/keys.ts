@@ -2,7 +2,7 @@
 import { read, write } from '../requests.ts';
 import { inSection, sequence, type Probe } from '../check.ts';
 import { jsonObjectOf } from '../exchange.ts';
-import { hasStatus, holds, refused, written, type Expectation } from '../expectations.ts';
+import { hasStatus, holds, refused, written, type ResponseExpectation } from '../expectations.ts';
 
 /**
  * Invalid keys, percent-encoded. The first is one character too long, and the others have forbidden
@@ -27,7 +27,7 @@ const rejectsKeys = (
 
 /** Expects a key to be unwritten, or to hold the value that an earlier attempt at the check wrote. */
 const unwrittenOr =
-  (value: string): Expectation =>
+  (value: string): ResponseExpectation =>
   (exchange, earlier) =>
     holds(jsonObjectOf(exchange)?.value === value ? value : null)(exchange, earlier);
 

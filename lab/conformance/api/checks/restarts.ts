@@ -1,7 +1,7 @@
 /** Checks shutdown by SIGTERM, and that data survives SIGTERM and SIGKILL. */
 import type { NodeId } from '../../../formats/history/history.ts';
 import { cas, read, write } from '../requests.ts';
-import type { Check } from '../check.ts';
+import type { ApiCheck } from '../check.ts';
 import { jsonObjectOf, type Exchange } from '../exchange.ts';
 import { holds, swapped, written } from '../expectations.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
@@ -97,7 +97,7 @@ async function stopInTime(nodes: ExaminedNodes, node: NodeId): Promise<void> {
   throw new Mismatch(expected, 'it had to be killed', [], { output: await nodes.cluster.output(node) });
 }
 
-export const restartChecks: readonly Check[] = [
+export const restartChecks: readonly ApiCheck[] = [
   {
     name: 'sigterm-ends-it',
     says: 'A node exits within 5 s of SIGTERM.',

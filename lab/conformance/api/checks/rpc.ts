@@ -3,13 +3,13 @@
  * leader and sends the node a heartbeat.
  */
 import { isUnmapped } from '../../../adapters/protocols/peer-protocol.ts';
-import type { Check } from '../check.ts';
+import type { ApiCheck } from '../check.ts';
 import { jsonObjectOf } from '../exchange.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 
 const termsAhead = 10;
 
-export const rpcCheck: Check = {
+export const rpcCheck: ApiCheck = {
   name: 'calls-are-answered',
   says: 'Nodes communicate with the RPCs of docs/reference/rpc.md, and respond to every request.',
   section: 'calls-between-nodes',

@@ -1,5 +1,5 @@
 /** Checks that the nodes start and elect a leader. Most other checks depend on this. */
-import type { Check } from '../check.ts';
+import type { ApiCheck } from '../check.ts';
 import { describeOutcome, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
@@ -7,7 +7,7 @@ import { summarizeElection } from '../summarize-election.ts';
 import { describeStartCrash } from '../../describe-crash.ts';
 import { ruleOfFailedElection } from '../proven-rule.ts';
 
-export const nodesStart: Check = {
+export const nodesStart: ApiCheck = {
   name: 'starts',
   says: 'GET /status returns 200 within 10 s of a node’s start, whether or not its peers are up.',
   section: 'readiness',
@@ -60,7 +60,7 @@ async function storeElectsLeader(nodes: ExaminedNodes): Promise<void> {
     throw new SkipError('unreported', 'a write succeeded, but the statuses do not show exactly one leader');
 }
 
-export const nodesElectLeader: Check = {
+export const nodesElectLeader: ApiCheck = {
   name: 'one-leader',
   says: 'The nodes elect one leader, and all of them report it in /status.',
   section: 'status',

@@ -1,6 +1,6 @@
 /** Checks each field of `GET /status`, on every node that responds. */
 import * as z from 'zod';
-import { inSection, type Check, type Evidence } from '../check.ts';
+import { inSection, type ApiCheck, type ExaminedCounts } from '../check.ts';
 import type { Comparisons } from '../records.ts';
 import { features } from '../../../formats/plan/features.ts';
 import { statusSchema } from '../../../formats/history/history.ts';
@@ -174,7 +174,7 @@ export const statusChecks = inSection({ section: 'status', runsWithNodesDown: tr
 ]);
 
 /** These run last, and examine the `/status` responses that all earlier checks received. */
-export const monotonicChecks: readonly Check[] = [
+export const monotonicChecks: readonly ApiCheck[] = [
   {
     name: 'status-never-goes-back',
     says: 'term, commitIndex, appliedIndex and snapshotIndex never decrease while a process runs.',
@@ -198,7 +198,7 @@ export const monotonicChecks: readonly Check[] = [
   },
 ];
 
-function requireNoDecrease({ count, firstDecrease }: Comparisons, skipReason: string): Evidence {
+function requireNoDecrease({ count, firstDecrease }: Comparisons, skipReason: string): ExaminedCounts {
   if (firstDecrease === undefined) return { counts: { comparisons: count }, skipReason };
   const { field, before, after } = firstDecrease;
   throw new Mismatch(`${field} not to decrease`, describeOutcome(after), [before, after], {

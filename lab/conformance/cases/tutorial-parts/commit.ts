@@ -3,7 +3,7 @@ import { carriesEntries, isAppend } from '../../harness/calls.ts';
 import { valueIn } from '../../harness/client.ts';
 import type { Harness } from '../../harness/harness.ts';
 import { hint } from '../../harness/outcome.ts';
-import type { Outcome } from '../../../run/client/outcome.ts';
+import type { ClientOutcome } from '../../../run/client/outcome.ts';
 import { expectSoon, expectStatus, type PartDefinition } from './part.ts';
 
 /** Also gives a leader that starts with a no-op the time to commit it. */
@@ -42,7 +42,7 @@ async function expectAdvance(harness: Harness, field: 'prevLogIndex' | 'leaderCo
   );
 }
 
-function describeResponse(outcome: Outcome): string {
+function describeResponse(outcome: ClientOutcome): string {
   if (outcome.type === 'ok') return `n1 returned ${JSON.stringify(valueIn(outcome))}`;
   return outcome.error === 'timeout'
     ? 'the client is still waiting'

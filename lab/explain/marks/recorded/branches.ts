@@ -2,13 +2,13 @@
 import type { ExecutedLine } from '../../../formats/recording/recording.ts';
 import type { Code } from './code.ts';
 
-export type Line = ExecutedLine & { readonly position: number };
+export type PositionedLine = ExecutedLine & { readonly position: number };
 type Lines = readonly ExecutedLine[];
 
 const framesMax = 4;
 const leaves = /\b(?:return|continue|break)\b/;
 
-export function lineAt(lines: Lines, position: number | undefined): Line | undefined {
+export function lineAt(lines: Lines, position: number | undefined): PositionedLine | undefined {
   const line = lines[position ?? -1];
   return line && { ...line, position: position ?? 0 };
 }
@@ -16,9 +16,9 @@ export function lineAt(lines: Lines, position: number | undefined): Line | undef
 /** Returns the lines before this one in the same call of its function, the latest first, and the line of that call. */
 export function frameOf(
   lines: Lines,
-  { position, depth }: Line,
-): { earlier: Line[]; caller: Line | undefined } {
-  const earlier: Line[] = [];
+  { position, depth }: PositionedLine,
+): { earlier: PositionedLine[]; caller: PositionedLine | undefined } {
+  const earlier: PositionedLine[] = [];
   let line = lineAt(lines, position - 1);
   for (; line !== undefined && line.depth >= depth; line = lineAt(lines, line.position - 1))
     if (line.depth === depth) earlier.push(line);
@@ -26,9 +26,12 @@ export function frameOf(
 }
 
 /** Returns a line and its nearest callers. */
-export function stackOf(lines: Lines, line: Line): Line[] {
+export function stackOf(lines: Lines, line: PositionedLine): PositionedLine[] {
   const stack = [line];
-  for (let at: Line | undefined = line; stack.length < framesMax && (at = frameOf(lines, at).caller);)
+  for (
+    let at: PositionedLine | undefined = line;
+    stack.length < framesMax && (at = frameOf(lines, at).caller);
+  )
     stack.push(at);
   return stack;
 }
@@ -39,7 +42,7 @@ function hasElse(code: Code, condition: ExecutedLine): boolean {
 }
 
 /** Returns the conditions in a line's own function without which it would not have run, the latest first. */
-export function conditionsOf(code: Code, lines: Lines, line: Line): Line[] {
+export function conditionsOf(code: Code, lines: Lines, line: PositionedLine): PositionedLine[] {
   return frameOf(lines, line).earlier.filter((each) => {
     if (each.held === undefined || each.line > line.line) return false;
     const end = code.blockEnd(each);
@@ -50,16 +53,16 @@ export function conditionsOf(code: Code, lines: Lines, line: Line): Line[] {
 }
 
 /** Returns the lines of the functions that a line called. */
-export function linesBelow(lines: Lines, { position, depth }: Line): Line[] {
-  const below: Line[] = [];
+export function linesBelow(lines: Lines, { position, depth }: PositionedLine): PositionedLine[] {
+  const below: PositionedLine[] = [];
   for (let line; (line = lineAt(lines, position + 1 + below.length)) && line.depth > depth;) below.push(line);
   return below;
 }
 
 /** Leaves the functions that only carried out what their caller had decided. */
-export function decidingLine(code: Code, lines: Lines, action: Line): Line {
+export function decidingLine(code: Code, lines: Lines, action: PositionedLine): PositionedLine {
   // A loop only repeats what was decided.
-  const decides = (each: Line): boolean =>
+  const decides = (each: PositionedLine): boolean =>
     conditionsOf(code, lines, each).some((at) => !/^(?:while|for)\b/.test(code.statement(at)));
   let line = action;
   for (let caller; !decides(line) && (caller = frameOf(lines, line).caller);) line = caller;
@@ -67,7 +70,7 @@ export function decidingLine(code: Code, lines: Lines, action: Line): Line {
 }
 
 /** Whether a line only helps to compute a value for its caller, as that of a getter does. */
-export function isInAccessor(code: Code, lines: Lines, line: Line): boolean {
+export function isInAccessor(code: Code, lines: Lines, line: PositionedLine): boolean {
   const { caller } = frameOf(lines, line);
   if (caller === undefined || handlerEnd(lines)?.depth === line.depth) return false;
   const text = code.statement(caller);
@@ -77,7 +80,11 @@ export function isInAccessor(code: Code, lines: Lines, line: Line): boolean {
 }
 
 /** If a condition has left its outcome to a predicate without arguments, returns the last line of that. */
-export function predicateOf(code: Code, lines: Lines, condition: Line | undefined): Line | undefined {
+export function predicateOf(
+  code: Code,
+  lines: Lines,
+  condition: PositionedLine | undefined,
+): PositionedLine | undefined {
   if (
     condition?.held === undefined ||
     !/(?:\(|!|&& |\|\| |(?:if|not|and|or) )(?:this|self)\.#?\w+(?:\(\))?\)?$/.test(code.condition(condition))
@@ -93,7 +100,12 @@ export function predicateOf(code: Code, lines: Lines, condition: Line | undefine
  * Finds the condition whose other branch leads most directly to code that matches.
  * @param from the position of the first line that may lead there only through a call
  */
-export function blockingCondition(code: Code, lines: Lines, wanted: RegExp, from: number): Line | undefined {
+export function blockingCondition(
+  code: Code,
+  lines: Lines,
+  wanted: RegExp,
+  from: number,
+): PositionedLine | undefined {
   const outcomes = new Set(lines.map(({ line, held }) => `${line} ${held}`));
   const ran = new Set(lines.map((line) => code.functionName(line)));
   const conditions = lines.flatMap((line, position) => {
@@ -119,7 +131,7 @@ export function blockingCondition(code: Code, lines: Lines, wanted: RegExp, from
 }
 
 /** Returns the last line of the last method that was called for its effects, and ended after a position. */
-export function deadEnd(code: Code, lines: Lines, from: number): Line | undefined {
+export function deadEnd(code: Code, lines: Lines, from: number): PositionedLine | undefined {
   return lines
     .map((line, position) => ({ ...line, position }))
     .filter((line) => line.held === undefined && code.isOwnCall(line))
@@ -128,7 +140,7 @@ export function deadEnd(code: Code, lines: Lines, from: number): Line | undefine
 }
 
 /** Returns the last line of the method that the plumbing called. A callback that only passes its arguments on is skipped. */
-export function handlerEnd(lines: Lines): Line | undefined {
+export function handlerEnd(lines: Lines): PositionedLine | undefined {
   const depth =
     lines.filter((line) => line.depth === 0).length === 1 && lines[0]?.held === undefined && lines.length > 1
       ? 1

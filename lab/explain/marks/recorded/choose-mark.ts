@@ -4,13 +4,13 @@ import { writesUntil } from '../../../formats/recording/fields.ts';
 import type { FieldPath, Mark, Recording } from '../../../formats/recording/recording.ts';
 import type { ExceededLimit } from '../../../formats/recording/program-run.ts';
 import type { Sources } from '../source-lines.ts';
-import { stackOf, type Line } from './branches.ts';
+import { stackOf, type PositionedLine } from './branches.ts';
 import { Code } from './code.ts';
 import { focusLine } from './focus-line.ts';
 import { firstIgnoredEvent } from './ignored-events.ts';
 import { leadsOf } from './leads.ts';
 import { suspectOf } from './suspects.ts';
-import { turnsOf, type Suspect, type Turn } from './turns.ts';
+import { turnsOf, type Suspect, type RecordedTransition } from './turns.ts';
 import { namesBehind, pathOf, writesNamed } from './values.ts';
 
 /** What the failure itself says. */
@@ -34,7 +34,7 @@ export function chooseMark(
   const code = new Code(sources);
   const names = node === undefined ? new Set(recording.events.map((event) => event.node)) : [node];
   const nodes = [...names].map((name) => turnsOf(recording, name));
-  const earliest = (find: (turns: Turn[]) => Suspect | undefined): Suspect | undefined =>
+  const earliest = (find: (turns: RecordedTransition[]) => Suspect | undefined): Suspect | undefined =>
     nodes.flatMap((turns) => find(turns) ?? []).toSorted((a, b) => a.turn.index - b.turn.index)[0];
   const suspect =
     earliest((turns) => limit && repetition(turns, limit)) ??
@@ -73,7 +73,12 @@ export function chooseMark(
 }
 
 /** Returns what the line read, what its callers read, and what the event had changed. Each value leads to another function. */
-function valuesOf(recording: Recording, code: Code, { node, index, lines }: Turn, line: Line): FieldPath[] {
+function valuesOf(
+  recording: Recording,
+  code: Code,
+  { node, index, lines }: RecordedTransition,
+  line: PositionedLine,
+): FieldPath[] {
   const past = writesUntil(recording, node, { event: index, position: line.position });
   const writes = stackOf(lines, line).flatMap((each) => writesNamed(namesBehind(code, lines, each), past));
   const byFunction = Map.groupBy(
@@ -89,7 +94,7 @@ function valuesOf(recording: Recording, code: Code, { node, index, lines }: Turn
 }
 
 function repetition(
-  turns: readonly Turn[],
+  turns: readonly RecordedTransition[],
   { kind, at }: NonNullable<Symptom['limit']>,
 ): Suspect | undefined {
   if (kind === 'messages') {
@@ -107,7 +112,7 @@ function repetition(
   return turn && { turn, did: 'ran this line again and again', focus: { computed: position } };
 }
 
-function crash(turns: readonly Turn[]): Suspect | undefined {
+function crash(turns: readonly RecordedTransition[]): Suspect | undefined {
   const turn = turns.find(({ exception }) => exception !== undefined);
   if (turn?.exception === undefined) return undefined;
   const {

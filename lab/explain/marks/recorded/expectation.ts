@@ -1,33 +1,36 @@
 /** How a node usually reacts to an event. A correct design may differ, so an expectation fails nothing. */
-import type { Status, Suspect, Turn } from './turns.ts';
+import type { ClaimedStatus, Suspect, RecordedTransition } from './turns.ts';
 
 export interface Around {
   /** The node's turns before this one. */
-  readonly past: () => readonly Turn[];
+  readonly past: () => readonly RecordedTransition[];
   /** The node's turns in the same term, up to this one. */
-  readonly earlier: () => readonly Turn[];
+  readonly earlier: () => readonly RecordedTransition[];
   /** Whether the node went on in its role and term for a while, and no turn from this one on passes the test. */
-  readonly never: (test: (turn: Turn) => boolean) => boolean;
+  readonly never: (test: (turn: RecordedTransition) => boolean) => boolean;
 }
 /** Without a `turn`, the suspect is the given one. */
-export type Expectation = (turn: Turn, around: Around) => Omit<Suspect, 'turn'> | Suspect | false;
+export type Expectation = (
+  turn: RecordedTransition,
+  around: Around,
+) => Omit<Suspect, 'turn'> | Suspect | false;
 
 /** A design may put off its reaction until a heartbeat. */
 export const reactionNs = 150e6;
 
-export const lacks = (what: keyof Status | RegExp, did: string): Omit<Suspect, 'turn'> => ({
+export const lacks = (what: keyof ClaimedStatus | RegExp, did: string): Omit<Suspect, 'turn'> => ({
   did,
   focus: { lacks: what },
 });
 export const isBelow = (value: number | undefined, least: number | undefined): boolean =>
   (value ?? NaN) < (least ?? NaN);
-export const leads = ({ after }: Turn): boolean => after.role === 'leader';
+export const leads = ({ after }: RecordedTransition): boolean => after.role === 'leader';
 
 /** Whether the node and some of the peers that have responded in these turns are a majority. */
 export function hasMajority(
-  { node, after }: Turn,
-  turns: readonly Turn[],
-  counts: (received: NonNullable<Turn['received']>) => boolean,
+  { node, after }: RecordedTransition,
+  turns: readonly RecordedTransition[],
+  counts: (received: NonNullable<RecordedTransition['received']>) => boolean,
 ): boolean {
   const asked = turns.flatMap(({ sent }) => sent.map(({ peer }) => peer));
   const voters = new Set(after.voters ?? [node, ...asked]);

@@ -8,15 +8,15 @@ import {
   isInAccessor,
   lineAt,
   predicateOf,
-  type Line,
+  type PositionedLine,
 } from './branches.ts';
 import { anyChange, changeOf, membersIn, type Code } from './code.ts';
-import { calls, writeTo, type Suspect, type Turn } from './turns.ts';
+import { calls, writeTo, type Suspect, type RecordedTransition } from './turns.ts';
 
 /** A value of `GET /status`, the names of fields, or a call. */
 type Lack = Extract<Suspect['focus'], { lacks: unknown }>['lacks'];
 
-export function focusLine({ turn, focus }: Suspect, code: Code): Line | undefined {
+export function focusLine({ turn, focus }: Suspect, code: Code): PositionedLine | undefined {
   const line =
     'lacks' in focus
       ? lacking(turn, code, focus.lacks)
@@ -26,13 +26,17 @@ export function focusLine({ turn, focus }: Suspect, code: Code): Line | undefine
   return line ?? handlerEnd(turn.lines);
 }
 
-function decision({ lines }: Turn, code: Code, position: number | undefined): Line | undefined {
+function decision(
+  { lines }: RecordedTransition,
+  code: Code,
+  position: number | undefined,
+): PositionedLine | undefined {
   const action = lineAt(lines, position);
   const line = action && decidingLine(code, lines, action);
   return line && (predicateOf(code, lines, conditionsOf(code, lines, line)[0]) ?? line);
 }
 
-function lacking(turn: Turn, code: Code, lacks: Lack): Line | undefined {
+function lacking(turn: RecordedTransition, code: Code, lacks: Lack): PositionedLine | undefined {
   const names = lacks instanceof RegExp ? [] : typeof lacks === 'string' ? code.behindStatus(lacks) : lacks;
   const wanted = lacks instanceof RegExp ? lacks : changeOf(names);
   const lines = turn.lines.map((line, position) => ({ ...line, position }));
@@ -59,12 +63,16 @@ function lacking(turn: Turn, code: Code, lacks: Lack): Line | undefined {
 }
 
 interface Ran {
-  readonly lines: readonly Line[];
-  readonly assignments: readonly Line[];
+  readonly lines: readonly PositionedLine[];
+  readonly assignments: readonly PositionedLine[];
 }
 
 /** The missing assignment belongs under a condition that read the field, or has a misspelled name. */
-function lastReader(code: Code, { lines, assignments }: Ran, names: readonly string[]): Line | undefined {
+function lastReader(
+  code: Code,
+  { lines, assignments }: Ran,
+  names: readonly string[],
+): PositionedLine | undefined {
   return lines.findLast(
     (line) =>
       (assignments.includes(line) || (line.held === true && !isInAccessor(code, lines, line))) &&
@@ -76,7 +84,12 @@ function lastReader(code: Code, { lines, assignments }: Ran, names: readonly str
  * Progress is passed on from call to call. The role, the leader and the timer change together.
  * @param from where the search for a dead end starts, if the turn has assigned nothing
  */
-function stoppedAt(code: Code, { lines, assignments }: Ran, lacks: Lack, from: number): Line | undefined {
+function stoppedAt(
+  code: Code,
+  { lines, assignments }: Ran,
+  lacks: Lack,
+  from: number,
+): PositionedLine | undefined {
   const isProgress =
     typeof lacks === 'string' ? lacks.endsWith('Index') : lacks === calls.send || lacks === calls.respond;
   if (isProgress) return deadEnd(code, lines, assignments.at(-1)?.position ?? from);
@@ -89,8 +102,8 @@ function stoppedAt(code: Code, { lines, assignments }: Ran, lacks: Lack, from: n
 }
 
 /** A missing assignment usually belongs beside others. Returns the last of them in the function that has the most. */
-function amongMost(assignments: readonly Line[], code: Code): Line | undefined {
-  const count = (same: readonly Line[]): number => new Set(same.map(({ line }) => line)).size;
+function amongMost(assignments: readonly PositionedLine[], code: Code): PositionedLine | undefined {
+  const count = (same: readonly PositionedLine[]): number => new Set(same.map(({ line }) => line)).size;
   const byFunction = Map.groupBy(assignments, (line) => code.functionName(line));
   return [...byFunction.values()]
     .toSorted((a, b) => count(a) - count(b))

@@ -12,16 +12,18 @@ import {
   voteIn,
   writeTo,
   type Suspect,
-  type Turn,
+  type RecordedTransition,
 } from './turns.ts';
 import { namesBehind } from './values.ts';
 
 /** @param turns those of one node, up to the failure */
-export type Finder = (turns: readonly Turn[], code: Code) => Suspect | undefined;
+export type Finder = (turns: readonly RecordedTransition[], code: Code) => Suspect | undefined;
 
 const laterTurnsMax = 50;
 
-function last(describe: (turn: Turn, code: Code) => Omit<Suspect, 'turn'> | false | undefined): Finder {
+function last(
+  describe: (turn: RecordedTransition, code: Code) => Omit<Suspect, 'turn'> | false | undefined,
+): Finder {
   return (turns, code) => {
     for (const turn of turns.toReversed()) {
       const found = describe(turn, code);
@@ -38,7 +40,7 @@ export function latestOf(...finders: readonly Finder[]): Finder {
 
 export function changed(
   key: 'role' | 'term' | 'commitIndex' | 'lastLogIndex' | 'snapshotIndex',
-  test: (turn: Turn) => boolean = () => true,
+  test: (turn: RecordedTransition) => boolean = () => true,
 ): Finder {
   return last(
     (turn, code) =>
@@ -54,7 +56,7 @@ export function changed(
   );
 }
 
-export function handled(test: (turn: Turn) => boolean): Finder {
+export function handled(test: (turn: RecordedTransition) => boolean): Finder {
   return last((turn) => {
     if (turn.request === undefined || !test(turn)) return undefined;
     const verdict = turn.response?.voteGranted ?? turn.response?.success;
@@ -105,12 +107,12 @@ export const laggingFollower: Finder = (turns, code) => {
       ({ received }) => received?.peer,
     ).values(),
   ];
-  const progress = (own: readonly Turn[]): number => {
+  const progress = (own: readonly RecordedTransition[]): number => {
     const { to, success } = own.at(-1)?.received ?? {};
     return to === undefined || success === false ? -1 : endOf(to);
   };
   const [own = []] = byPeer.toSorted((a, b) => progress(a) - progress(b));
-  const responseTo = (test: (received: NonNullable<Turn['received']>) => boolean) =>
+  const responseTo = (test: (received: NonNullable<RecordedTransition['received']>) => boolean) =>
     last(
       (turn) =>
         turn.received &&

@@ -2,9 +2,9 @@
 import { writesUntil, type PastWrite } from '../../../formats/recording/fields.ts';
 import type { ExecutedLine, Lead, Recording } from '../../../formats/recording/recording.ts';
 import { nameOf } from '../source-lines.ts';
-import { linesBelow, stackOf, type Line } from './branches.ts';
+import { linesBelow, stackOf, type PositionedLine } from './branches.ts';
 import type { Code } from './code.ts';
-import type { Turn } from './turns.ts';
+import type { RecordedTransition } from './turns.ts';
 import { namesBehind, pathOf, sliceOf, writesNamed } from './values.ts';
 
 const leadsMax = 3;
@@ -12,7 +12,12 @@ const leadsMax = 3;
 const rankOffset = 2;
 
 /** Combines the rankings by reciprocal rank fusion. A longer function has more room for a bug. */
-export function leadsOf(recording: Recording, code: Code, turn: Turn, line: Line): Lead[] {
+export function leadsOf(
+  recording: Recording,
+  code: Code,
+  turn: RecordedTransition,
+  line: PositionedLine,
+): Lead[] {
   const scored = new Map<string | undefined, { readonly lead: Lead; readonly score: number }>();
   for (const ranking of rankings(recording, code, turn, line)) {
     const seen = new Set<string>();
@@ -31,10 +36,15 @@ export function leadsOf(recording: Recording, code: Code, turn: Turn, line: Line
 }
 
 /** Each ranking has the nearest line first. The first that contains a function says why it is shown. */
-function rankings(recording: Recording, code: Code, { node, index, lines }: Turn, line: Line): Lead[][] {
+function rankings(
+  recording: Recording,
+  code: Code,
+  { node, index, lines }: RecordedTransition,
+  line: PositionedLine,
+): Lead[][] {
   const lead =
     (kind: Lead['kind']) =>
-    (each: Line): Lead => ({
+    (each: PositionedLine): Lead => ({
       kind,
       at: { file: each.file, line: each.line },
       event: index,
@@ -42,13 +52,14 @@ function rankings(recording: Recording, code: Code, { node, index, lines }: Turn
     });
   const stack = stackOf(lines, line);
   const past = writesUntil(recording, node, { event: index, position: line.position });
-  const distance = ({ position }: Line): number => Math.abs(position - line.position);
+  const distance = ({ position }: PositionedLine): number => Math.abs(position - line.position);
   const nearby = lines
     .map((each, position) => ({ ...each, position }))
     .toSorted((a, b) => distance(a) - distance(b));
   const earlier = recording.events.slice(0, index).filter((event) => event.node === node);
   const taken = new Set(earlier.flatMap((event) => event.lines.map(branchOf)));
-  const calledBy = (call: Line): Line[] => linesBelow(lines, call).toSorted((a, b) => a.depth - b.depth);
+  const calledBy = (call: PositionedLine): PositionedLine[] =>
+    linesBelow(lines, call).toSorted((a, b) => a.depth - b.depth);
   const results = stack
     .flatMap((each) => sliceOf(code, lines, each))
     .filter((each) => each.held !== undefined || !code.isOwnCall(each))

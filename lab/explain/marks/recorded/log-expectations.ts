@@ -1,5 +1,5 @@
 import { hasMajority, isBelow, lacks, leads, type Expectation } from './expectation.ts';
-import { calls, clientField, endOf, writeTo, type Turn } from './turns.ts';
+import { calls, clientField, endOf, writeTo, type RecordedTransition } from './turns.ts';
 
 const appendsWrite: Expectation = (turn, { never }) => {
   const { input, before, after, replies } = turn;
@@ -19,7 +19,7 @@ const notesAcknowledgement: Expectation = (turn, { earlier }) => {
   if (request === undefined || request.term !== after.term || request.entries?.length === 0) return false;
   const end = endOf(request);
   const isNoted = writes.some(({ value }) => value === end || typeof value === 'object');
-  const isKnown = ({ received: other, index }: Turn): boolean =>
+  const isKnown = ({ received: other, index }: RecordedTransition): boolean =>
     index < turn.index &&
     other?.peer === request.peer &&
     other.success !== false &&
@@ -76,7 +76,7 @@ const takesEntries: Expectation = ({ request, response, before, after }) => {
 };
 
 /** Returns the term of the entry that the node appended or acknowledged at an index in this turn. */
-function termStored(turn: Turn, index: number): number | undefined {
+function termStored(turn: RecordedTransition, index: number): number | undefined {
   const { request, response, before, after } = turn;
   if (leads(turn))
     return isBelow(before.lastLogIndex, index) && !isBelow(after.lastLogIndex, index)
@@ -87,7 +87,7 @@ function termStored(turn: Turn, index: number): number | undefined {
     : undefined;
 }
 
-const lastTermStored = (turns: readonly Turn[], index: number): number | undefined =>
+const lastTermStored = (turns: readonly RecordedTransition[], index: number): number | undefined =>
   turns.flatMap((turn) => termStored(turn, index) ?? []).at(-1);
 
 /** Otherwise a follower that rejects its leader's entries would look like a leader that does not commit. */
@@ -135,7 +135,8 @@ const respondsToWrite: Expectation = (turn, { earlier, never }) => {
   const asked = turns.find((each) => each.after.lastLogIndex === after.appliedIndex) ?? turn;
   const { input } = asked;
   if (input.kind !== 'client' || input.operation !== 'write') return false;
-  const replies = (each: Turn): boolean => each.replies.some(({ client }) => client === input.client);
+  const replies = (each: RecordedTransition): boolean =>
+    each.replies.some(({ client }) => client === input.client);
   if (turns.some(replies) || !never(replies)) return false;
   const field = clientField(asked);
   if (field === undefined)
@@ -148,7 +149,7 @@ const respondsToWrite: Expectation = (turn, { earlier, never }) => {
 const retriesEarlier: Expectation = (turn, { earlier, never }) => {
   const { received } = turn;
   if (!leads(turn) || received?.success !== false || received.to?.term !== turn.after.term) return false;
-  const goesBack = ({ sent }: Turn): boolean =>
+  const goesBack = ({ sent }: RecordedTransition): boolean =>
     sent.some(
       ({ peer, prevLogIndex = 0 }) =>
         peer === received.peer && isBelow(prevLogIndex, received.to?.prevLogIndex),

@@ -4,14 +4,14 @@ import type { FieldPath, Value } from '../../../formats/recording/recording.ts';
 import { formatPath } from '../../../formats/recording/values.ts';
 import { blockingCondition } from './branches.ts';
 import type { Code } from './code.ts';
-import { calls, voteIn, type Suspect, type Turn } from './turns.ts';
+import { calls, voteIn, type Suspect, type RecordedTransition } from './turns.ts';
 
-export function lostInRestart(turns: readonly Turn[], code: Code): Suspect | undefined {
+export function lostInRestart(turns: readonly RecordedTransition[], code: Code): Suspect | undefined {
   const durable = [
     ...code.behindStatus('term', 'lastLogIndex'),
     ...turns.flatMap((turn) => voteIn(turn)?.path[0] ?? []),
   ];
-  let life: Turn[] = [];
+  let life: RecordedTransition[] = [];
   for (const turn of turns) {
     if (turn.input.kind === 'start') {
       const [before, after] = [fieldsAfter(life.flatMap(({ writes }) => writes)), fieldsAfter(turn.writes)];
@@ -44,7 +44,7 @@ function firstDifference(before: Value, after: Value, name: string): { path: Fie
 /** Finds the last change to a value, unless the journal has a record of it. */
 function unsavedWrite(
   path: FieldPath,
-  life: readonly Turn[],
+  life: readonly RecordedTransition[],
   journal: readonly Value[],
   code: Code,
 ): Suspect | undefined {

@@ -30,7 +30,7 @@ import {
   type Finder,
 } from './last-actions.ts';
 import { lostInRestart } from './lost-in-restart.ts';
-import { becomes, calls, type Suspect, type Turn } from './turns.ts';
+import { becomes, calls, type Suspect, type RecordedTransition } from './turns.ts';
 
 const client: Finder = (turns, code) => waitingClient(turns, code) ?? reply(/./)(turns, code);
 const snapshotUpdate = latestOf(snapshot, compaction, recovery, sentSnapshot);
@@ -120,7 +120,7 @@ const forAny = [
 
 /** `rank` is lower for a likelier suspect, and compares those of several nodes. */
 export function suspectOf(
-  turns: readonly Turn[],
+  turns: readonly RecordedTransition[],
   code: Code,
   rule: RaftRuleName | undefined,
 ): (Suspect & { readonly rank: number }) | undefined {

@@ -10,7 +10,7 @@ import type {
 } from '../../../formats/recording/recording.ts';
 
 /** What the node claims. Any value may be missing or wrong. */
-export interface Status {
+export interface ClaimedStatus {
   readonly role?: string;
   readonly term?: number;
   readonly leader?: string | null;
@@ -39,11 +39,11 @@ export interface Message {
   readonly nextOffset?: number;
 }
 
-export interface Turn extends RecordedEvent {
+export interface RecordedTransition extends RecordedEvent {
   /** The position in the recording. */
   readonly index: number;
-  readonly before: Status;
-  readonly after: Status;
+  readonly before: ClaimedStatus;
+  readonly after: ClaimedStatus;
   /** A peer's request, and the node's response to it. */
   readonly request: Message | undefined;
   readonly response: (Message & Caused) | undefined;
@@ -55,7 +55,7 @@ export interface Turn extends RecordedEvent {
 
 /** A turn that may explain the failure. */
 export interface Suspect {
-  readonly turn: Turn;
+  readonly turn: RecordedTransition;
   /** What the recording shows, as a predicate whose subject is the node. */
   readonly did: string;
   /** The value that went wrong, if that is known. */
@@ -66,13 +66,13 @@ export interface Suspect {
     /** The line at this position has produced a wrong value. */
     | { readonly computed: number | undefined }
     /** The node has not changed a value of its status or a field, or has not run code that matches. */
-    | { readonly lacks: keyof Status | readonly string[] | RegExp };
+    | { readonly lacks: keyof ClaimedStatus | readonly string[] | RegExp };
 }
 
-export function turnsOf({ events }: Recording, node: string): Turn[] {
+export function turnsOf({ events }: Recording, node: string): RecordedTransition[] {
   const requests = new Map<unknown, Message>();
-  let after: Status = {};
-  return events.flatMap((event, index): Turn[] => {
+  let after: ClaimedStatus = {};
+  return events.flatMap((event, index): RecordedTransition[] => {
     if (event.node !== node) return [];
     const { input, outputs } = event;
     const before = after;
@@ -125,13 +125,13 @@ export function endOf({ lastIncludedIndex, prevLogIndex = 0, entries = [] }: Mes
   return lastIncludedIndex ?? prevLogIndex + entries.length;
 }
 
-export function describeInput({ input, request, received }: Turn): string {
+export function describeInput({ input, request, received }: RecordedTransition): string {
   if (request !== undefined) return `${request.type} of term ${request.term} from ${request.peer}`;
   if (received !== undefined) return `a response of term ${received.term} from ${received.peer}`;
   return input.kind === 'client' ? `a ${input.operation}` : input.kind === 'start' ? 'its start' : 'a tick';
 }
 
-export const campaigns = ({ sent }: Turn): boolean =>
+export const campaigns = ({ sent }: RecordedTransition): boolean =>
   sent.some(({ type, preVote }) => type === 'RequestVote' && preVote !== true);
 
 /** Matches calls of the plumbing. */
@@ -147,16 +147,16 @@ export const becomes = (role: string): RegExp =>
   new RegExp(`\\w ?= ?(?:["']|[A-Z]\\w*\\.)?(?:${role}["']|${role.toUpperCase()})`);
 
 /** Returns the field in which the node has kept the client that began a turn. */
-export function clientField({ writes }: Turn): string | undefined {
+export function clientField({ writes }: RecordedTransition): string | undefined {
   return writes.find(({ value = null }) => /\{"\$":"(?:Client|function)"\}/.test(JSON.stringify(value)))
     ?.path[0];
 }
 
-export function writeTo({ writes }: Turn, names: readonly string[]): Write | undefined {
+export function writeTo({ writes }: RecordedTransition, names: readonly string[]): Write | undefined {
   return writes.find(({ path }) => names.includes(path[0] ?? ''));
 }
 
 /** The vote is the field that gets the name of a candidate when the node grants its request. */
-export function voteIn({ request, response, writes }: Turn): Write | undefined {
+export function voteIn({ request, response, writes }: RecordedTransition): Write | undefined {
   return response?.voteGranted === true ? writes.find(({ value }) => value === request?.peer) : undefined;
 }

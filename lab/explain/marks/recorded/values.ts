@@ -1,17 +1,17 @@
 /** Finds the fields on which a line depended. */
 import type { PastWrite } from '../../../formats/recording/fields.ts';
 import type { ExecutedLine, FieldPath } from '../../../formats/recording/recording.ts';
-import { conditionsOf, frameOf, linesBelow, type Line } from './branches.ts';
+import { conditionsOf, frameOf, linesBelow, type PositionedLine } from './branches.ts';
 import { membersIn, type Code } from './code.ts';
 
 const localName = /(?<![.\w$])[a-z_$][\w$]*/gi;
 const assignment = /^(?:const |let |for \(?(?:const )?)?([\w$, {}[\]]+?) (?:[&|?+-]*=|of|in) /;
 
-const textOf = (code: Code, line: Line): string =>
+const textOf = (code: Code, line: PositionedLine): string =>
   line.held === undefined ? code.statement(line) : code.condition(line);
 
 /** Returns a line, and those in its function that led to it or computed its local variables, the latest first. */
-export function sliceOf(code: Code, lines: readonly ExecutedLine[], line: Line): Line[] {
+export function sliceOf(code: Code, lines: readonly ExecutedLine[], line: PositionedLine): PositionedLine[] {
   const conditions = new Set(conditionsOf(code, lines, line).map(({ position }) => position));
   const [slice, used] = [[line], new Set(textOf(code, line).match(localName))];
   for (const each of frameOf(lines, line).earlier) {
@@ -25,9 +25,9 @@ export function sliceOf(code: Code, lines: readonly ExecutedLine[], line: Line):
 }
 
 /** Returns the names of the fields that a line read: by itself, and through its calls, local variables and conditions. */
-export function namesBehind(code: Code, lines: readonly ExecutedLine[], line: Line): string[] {
+export function namesBehind(code: Code, lines: readonly ExecutedLine[], line: PositionedLine): string[] {
   // A call whose result is not used reads nothing for this line.
-  const calls = (each: Line): Line[] =>
+  const calls = (each: PositionedLine): PositionedLine[] =>
     /^(?:this|self)\.#?\w+\(/.test(textOf(code, each)) ? [] : linesBelow(lines, each);
   return membersIn(
     sliceOf(code, lines, line)

@@ -15,7 +15,7 @@ import { createContainerCluster } from '../container-cluster.ts';
 import type { ShowLine } from '../images/pull-image.ts';
 import type { LabContainer } from '../lab-container.ts';
 import type { NodeIdentity } from '../routed-containers.ts';
-import { containerOfService, type Service } from './service-container.ts';
+import { containerOfService, type PreparedService } from './service-container.ts';
 import { serviceDisks, type StoringService } from './service-disks.ts';
 import { serviceHost } from './service-host.ts';
 import { serviceImages } from './service-images.ts';
@@ -25,8 +25,8 @@ import { StartOrder } from './start-order.ts';
 
 interface PreparedProject {
   readonly engine: Docker;
-  readonly nodes: readonly (ComposeNode & Service)[];
-  readonly setup: readonly Service[];
+  readonly nodes: readonly (ComposeNode & PreparedService)[];
+  readonly setup: readonly PreparedService[];
   readonly dataFolders: ComposeProject['dataFolders'];
 }
 
@@ -42,7 +42,7 @@ export async function prepareCompose(
   const imageOf = serviceImages(engine, project, progress, signal);
   async function prepare<Given extends NamedService>(
     services: readonly Given[],
-  ): Promise<(Given & Service)[]> {
+  ): Promise<(Given & PreparedService)[]> {
     const prepared = [];
     for (const service of services) {
       const image = await imageOf(service);
@@ -74,7 +74,7 @@ async function createComposeCluster(project: PreparedProject, options: ClusterOp
     throw usage(
       'A service of a Compose file cannot run among fake peers. Use --image with an adapter that starts the nodes.',
     );
-  const serviceOf = (id: NodeId): ComposeNode & Service & StoringService => {
+  const serviceOf = (id: NodeId): ComposeNode & PreparedService & StoringService => {
     const service = nodes[ids.indexOf(id)];
     if (service !== undefined && ids.length === nodes.length)
       return { ...service, data: dataVolumesOf(service, nodes, dataFolders) };
@@ -91,7 +91,7 @@ async function createComposeCluster(project: PreparedProject, options: ClusterOp
       const volumes = new ServiceVolumes(engine, runId, disks.directories);
       await volumes.create([...nodes, ...project.setup].flatMap(volumeMountsOf).map(({ volume }) => volume));
       // A power cut must not lose what the lab, an image or a setup service has put on a disk.
-      const containerOf = (service: Service, id: NodeId, log: NodeLog, disk?: Disk): LabContainer =>
+      const containerOf = (service: PreparedService, id: NodeId, log: NodeLog, disk?: Disk): LabContainer =>
         topology.connect(
           containerOfService(engine, runId, service, volumes, log, async () => disk?.flush()),
           { id, hosts: undefined },

@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import type { Incarnation } from '../../supervisor/node-host.ts';
+import type { HostedIncarnation } from '../../supervisor/node-host.ts';
 import { startWithRestarts } from './restart-policy.ts';
 
 /** Starts a service that exits at once, with each of the codes in turn. */
 async function start(restart: string, codes: readonly number[], windowMs = Infinity) {
   let starts = 0;
   const done = (): Promise<void> => Promise.resolve();
-  const next = (): Promise<Incarnation> => {
+  const next = (): Promise<HostedIncarnation> => {
     const code = codes[starts++];
     if (code === undefined) return Promise.reject(new Error('the engine is gone'));
     return Promise.resolve({

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 import type { ServiceModel } from '../../compose/model.ts';
-import type { Incarnation, NodeEnd } from '../../supervisor/node-host.ts';
+import type { HostedIncarnation, NodeEnd } from '../../supervisor/node-host.ts';
 
 const defaultTimes = { windowMs: 15_000, pauseMs: 500 };
 
@@ -15,11 +15,11 @@ const defaultTimes = { windowMs: 15_000, pauseMs: 500 };
  */
 export async function startWithRestarts(
   { restart, deploy }: Pick<ServiceModel, 'restart' | 'deploy'>,
-  start: () => Promise<Incarnation>,
+  start: () => Promise<HostedIncarnation>,
   note: (line: string) => void,
   isFinal: (end: NodeEnd) => boolean,
   { windowMs, pauseMs } = defaultTimes,
-): Promise<Incarnation> {
+): Promise<HostedIncarnation> {
   const [policy = 'no', restartsMax = 'Infinity'] = (
     deploy?.restart_policy?.condition ??
     restart ??
@@ -28,7 +28,7 @@ export async function startWithRestarts(
   let current = await start();
   if (policy === 'no' || policy === 'none') return current;
   const untilMs = performance.now() + windowMs;
-  let exited: Incarnation | undefined;
+  let exited: HostedIncarnation | undefined;
   let isEnding = false;
   /** Settles when `current` is the latest start. */
   let restarting = Promise.resolve();

@@ -10,7 +10,7 @@ import { copyOf } from './file-copies.ts';
 import type { ServiceVolumes } from './service-volumes.ts';
 
 /** A service whose image and mounts are ready. */
-export interface Service extends NamedService {
+export interface PreparedService extends NamedService {
   readonly image: string;
   readonly mounts: readonly ServiceMount[];
 }
@@ -23,7 +23,7 @@ export interface Service extends NamedService {
 export function containerOfService(
   engine: Docker,
   runId: string,
-  { name, model, image, mounts }: Service,
+  { name, model, image, mounts }: PreparedService,
   volumes: ServiceVolumes,
   output: OutputSink,
   onCopied?: () => Promise<unknown>,

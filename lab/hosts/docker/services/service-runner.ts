@@ -2,14 +2,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Exec } from '../../../adapters/adapter.ts';
 import { isCrash } from '../../../cluster/exits.ts';
 import { LabError, messageOf, usage } from '../../../support/lab-error.ts';
-import type { Incarnation, NodeEnd } from '../../supervisor/node-host.ts';
+import type { HostedIncarnation, NodeEnd } from '../../supervisor/node-host.ts';
 import type { NodeLog } from '../../supervisor/node-log.ts';
 import { containerExec } from '../container-exec.ts';
 import { incarnationOf, restartContainer } from '../container-incarnation.ts';
 import { engineStatus, tolerate } from '../engine.ts';
 import type { LabContainer } from '../lab-container.ts';
 import { startWithRestarts } from './restart-policy.ts';
-import type { Service } from './service-container.ts';
+import type { PreparedService } from './service-container.ts';
 import type Docker from 'dockerode';
 
 const healthPollMs = 100;
@@ -20,16 +20,16 @@ const healthPollsMax = 100;
  * anywhere in the container, even in /tmp, which the init would empty.
  */
 export class ServiceRunner {
-  readonly service: Service;
+  readonly service: PreparedService;
   readonly log: NodeLog;
   readonly exec: Exec;
   readonly #engine: Docker;
   readonly #configure: () => LabContainer;
   #container: Docker.Container | undefined;
-  #incarnation: Incarnation | undefined;
+  #incarnation: HostedIncarnation | undefined;
   #end: NodeEnd | undefined;
 
-  constructor(engine: Docker, service: Service, log: NodeLog, configure: () => LabContainer) {
+  constructor(engine: Docker, service: PreparedService, log: NodeLog, configure: () => LabContainer) {
     this.#engine = engine;
     this.service = service;
     this.log = log;
@@ -50,7 +50,7 @@ export class ServiceRunner {
     return this.#end;
   }
 
-  async start(): Promise<Incarnation> {
+  async start(): Promise<HostedIncarnation> {
     this.#end = undefined;
     // While a cluster forms, some stores panic until their peers are there.
     const isRestart = this.container !== undefined;
@@ -96,7 +96,7 @@ export class ServiceRunner {
     return false;
   }
 
-  async #startOnce(): Promise<Incarnation> {
+  async #startOnce(): Promise<HostedIncarnation> {
     const engine = this.#engine;
     try {
       if (this.#container !== undefined) return await restartContainer(engine, this.#container, this.log);

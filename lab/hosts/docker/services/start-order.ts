@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { usage } from '../../../support/lab-error.ts';
 import { completed } from '../../compose/model.ts';
-import type { Incarnation } from '../../supervisor/node-host.ts';
+import type { HostedIncarnation } from '../../supervisor/node-host.ts';
 import type { ServiceRunner } from './service-runner.ts';
 
 const waitMsMax = 60_000;
@@ -28,7 +28,7 @@ export class StartOrder {
   }
 
   /** The last node of a new cluster is ready only when the setup services have finished. */
-  async start(node: ServiceRunner): Promise<Incarnation> {
+  async start(node: ServiceRunner): Promise<HostedIncarnation> {
     if (node.hasStarted) return node.start();
     this.#setupStarts ??= Promise.allSettled(this.#setup.map((runner) => this.#startFirst(runner)));
     const onReady = async (): Promise<void> => {
@@ -46,7 +46,7 @@ export class StartOrder {
     await this.#setupStarts;
   }
 
-  async #startFirst(runner: ServiceRunner): Promise<Incarnation> {
+  async #startFirst(runner: ServiceRunner): Promise<HostedIncarnation> {
     const { name, model } = runner.service;
     try {
       for (const other of [...this.#nodes, ...this.#setup]) {

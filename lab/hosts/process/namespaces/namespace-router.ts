@@ -15,7 +15,7 @@ const routerIp = '10.77.0.254';
 const macs = { router: '02:00:00:00:00:01', node: '02:00:00:00:00:02' };
 const settings = '/proc/sys/net/ipv4';
 
-export interface Subnet {
+export interface NamespaceSubnet {
   readonly index: number;
   /** By the position of the node in its cluster. */
   readonly namespaces: Map<number, Namespace>;
@@ -27,8 +27,8 @@ export class NamespaceRouter implements AsyncDisposable {
   hasSeenUdp = false;
   readonly #owner: NamespaceOwner;
   readonly #usesLocalhost: boolean;
-  readonly #subnets: Subnet[] = [];
-  readonly #free: Subnet[] = [];
+  readonly #subnets: NamespaceSubnet[] = [];
+  readonly #free: NamespaceSubnet[] = [];
 
   private constructor(namespace: Namespace, owner: NamespaceOwner, usesLocalhost: boolean) {
     this.namespace = namespace;
@@ -58,7 +58,7 @@ export class NamespaceRouter implements AsyncDisposable {
    * Returns a subnet of `size` addresses without faults. Disposing of it frees it for the next cluster.
    * @param positions those that need a namespace
    */
-  async lease(size: number, positions: readonly number[]): Promise<Subnet & Disposable> {
+  async lease(size: number, positions: readonly number[]): Promise<NamespaceSubnet & Disposable> {
     const subnet = this.#free.shift() ?? {
       index: this.#subnets.length,
       namespaces: new Map<number, Namespace>(),
@@ -80,7 +80,7 @@ export class NamespaceRouter implements AsyncDisposable {
     await Promise.all(all.map((namespace) => namespace[Symbol.asyncDispose]()));
   }
 
-  async #provide({ index, namespaces }: Subnet, position: number): Promise<void> {
+  async #provide({ index, namespaces }: NamespaceSubnet, position: number): Promise<void> {
     const used = namespaces.get(position);
     // A process that has outlived its cluster would take the next node's port.
     if (used !== undefined && readListeners(used.pid).length === 0) return;

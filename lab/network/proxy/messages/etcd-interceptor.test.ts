@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readMessages } from '../../../formats/history/messages.ts';
-import { writeMessage, type Message } from '../../../adapters/protocols/etcd/raftpb.ts';
+import { writeMessage, type RaftpbMessage } from '../../../adapters/protocols/etcd/raftpb.ts';
 import { EtcdInterceptor } from './etcd-interceptor.ts';
 import { MessageCapture } from './message-capture.ts';
 
@@ -26,7 +26,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Returns a heartbeat from n1, encoded for the stream that n2 requested. */
-function heartbeat(commit: number, fields?: Partial<Message>): Buffer {
+function heartbeat(commit: number, fields?: Partial<RaftpbMessage>): Buffer {
   const message = writeMessage({ type: 8, from: '7', to: '8', term: 2, commit, ...fields });
   const length = Buffer.alloc(8, 0);
   length.writeBigUInt64BE(BigInt(message.length));

@@ -1,6 +1,6 @@
 import { MemberConnection } from '../../../adapters/protocols/etcd/member-connection.ts';
 import { callInferredFrom, readCall, types } from '../../../adapters/protocols/etcd/messages.ts';
-import { writeMessage, type Message } from '../../../adapters/protocols/etcd/raftpb.ts';
+import { writeMessage, type RaftpbMessage } from '../../../adapters/protocols/etcd/raftpb.ts';
 import { faultOn } from './message-fault.ts';
 import { Interceptor } from './interceptor.ts';
 
@@ -14,7 +14,7 @@ const streamHead = Buffer.from('HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\
  * Whether a faithful copy of the message can be sent on its own. A snapshot would lack its database. An append
  * without entries lacks its term and index if parsing began in the middle of its stream.
  */
-function canPost({ type, term }: Message): boolean {
+function canPost({ type, term }: RaftpbMessage): boolean {
   return type !== types.snap && (type !== types.app || term > 0);
 }
 
@@ -43,7 +43,7 @@ export class EtcdInterceptor extends Interceptor {
     this.forward(bytes);
   }
 
-  #messagesIn(bytes: Buffer): readonly Message[] {
+  #messagesIn(bytes: Buffer): readonly RaftpbMessage[] {
     const { connection, side } = this.options;
     if (connection.faults.size === 0) return this.#forget();
     try {
@@ -62,13 +62,13 @@ export class EtcdInterceptor extends Interceptor {
     }
   }
 
-  #forget(): readonly Message[] {
+  #forget(): readonly RaftpbMessage[] {
     this.#reader = undefined;
     return [];
   }
 
   /** Sends a duplicate of a message as a separate POST request. */
-  #post(message: Message): void {
+  #post(message: RaftpbMessage): void {
     const { connection, side } = this.options;
     const address = connection.addresses.get(this.flow.to);
     const headers = (connection.opening ?? '').split('\r\n').filter((line) => /^x-/i.test(line));

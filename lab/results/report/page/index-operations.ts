@@ -3,11 +3,11 @@
  * line number in the history file.
  */
 import { firstIndex } from '../../../support/first-index.ts';
-import type { Operations } from './unpack.ts';
+import type { OperationColumns } from './unpack.ts';
 
 export type OperationIndex = ReturnType<typeof indexOperations>;
 
-export function indexOperations(operations: Operations, lanes: number) {
+export function indexOperations(operations: OperationColumns, lanes: number) {
   const indexesByLane = Array.from({ length: lanes }, (): number[] => []);
   const endsByOutcome: number[][] = [[], [], []];
   operations.lane.forEach((lane, at) => {

@@ -2,10 +2,11 @@
 import type { PackedData } from '../packed-data.ts';
 import type { TimelineData } from '../timeline-data.ts';
 
-export type Operations = TimelineData['operations'] & Readonly<Record<'to' | 'style', readonly number[]>>;
+export type OperationColumns = TimelineData['operations'] &
+  Readonly<Record<'to' | 'style', readonly number[]>>;
 
 export interface RunData extends TimelineData {
-  readonly operations: Operations;
+  readonly operations: OperationColumns;
 }
 
 export async function unpackedJson(text: string): Promise<unknown> {
@@ -24,7 +25,7 @@ export async function unpackedData(text: string): Promise<RunData> {
 /**
  * Reverses the delta encoding of the operations, and recomputes the fields that were omitted to save space.
  */
-function unpackedOperations({ operations, kinds, keys, laneOf }: PackedData): Operations {
+function unpackedOperations({ operations, kinds, keys, laneOf }: PackedData): OperationColumns {
   const { from, length, line, endLine, process, f, key, outcome, call } = operations;
   for (let at = 1; at < from.length; at += 1) {
     from[at] = (from[at] ?? 0) + (from[at - 1] ?? 0);

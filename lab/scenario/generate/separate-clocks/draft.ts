@@ -2,7 +2,7 @@ import type { Random } from '@raft-lab/workloads';
 import type { Topic } from '../../topics.ts';
 
 /** An episode with separate clocks that is being written. Its lines have no `try` yet, and name nodes only by their ids. */
-export interface Draft {
+export interface EpisodeDraft {
   readonly random: Random;
   readonly topic: Topic;
   nodes: readonly string[];

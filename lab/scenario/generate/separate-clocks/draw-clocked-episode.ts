@@ -1,6 +1,6 @@
 /** Episodes with separate clocks (docs/reference/scenario-files.md#counterexamples). */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
-import { type Draft, draftClerks, nodesIn } from './draft.ts';
+import { type EpisodeDraft, draftClerks, nodesIn } from './draft.ts';
 import type { Opening } from '../draw-episode.ts';
 import type { Scenario } from '../../scenario.ts';
 import { type Topic, isServiceTopic, upToTopic } from '../../topics.ts';
@@ -20,7 +20,7 @@ const endingDistances = [0, 1, 1, 2, 3, 5, 8];
 /** Varies a handwritten scenario, or random terms if there is none. The same arguments give the same episode. */
 export function drawClockedEpisode(topic: Topic, seed: number, opening?: Opening): Scenario {
   const random = seededRandom(forkSeed(seed, opening?.name ?? topic));
-  const draft: Draft = {
+  const draft: EpisodeDraft = {
     random,
     topic,
     nodes: numberedNodes(random.pick(sizes.filter((size) => fits(topic, size)))),
@@ -53,7 +53,7 @@ export function drawClockedEpisode(topic: Topic, seed: number, opening?: Opening
   );
 }
 
-function beginWith(draft: Draft, { name, text }: Opening, seed: number): void {
+function beginWith(draft: EpisodeDraft, { name, text }: Opening, seed: number): void {
   const { nodes, compactEvery, actions } = parseScenario(text, { file: name });
   const ids = numberedNodes(nodes);
   const lines = actions.map((action) => {
@@ -74,12 +74,12 @@ function beginWith(draft: Draft, { name, text }: Opening, seed: number): void {
 }
 
 /** A server's state is hidden until it leads. */
-function readAtEachNode({ random, nodes, lines }: Draft): void {
+function readAtEachNode({ random, nodes, lines }: EpisodeDraft): void {
   for (const node of random.sample(nodes, 3))
     lines.push(`elect ${node} with all`, `call c1 get x at ${node}`, 'converge');
 }
 
-function apply(draft: Draft, move: Variation): void {
+function apply(draft: EpisodeDraft, move: Variation): void {
   const { random, lines } = draft;
   const matching = [...lines.entries()].filter(([, line]) => move.matches.test(line));
   for (const [at, line] of random.sample(matching, 1)) {

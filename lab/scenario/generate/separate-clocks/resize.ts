@@ -2,10 +2,10 @@
  * Changes the number of nodes. A new node is the twin of an old one: it gets the same messages and faults, so that most
  * majorities stay majorities.
  */
-import { type Draft, nodesIn } from './draft.ts';
+import { type EpisodeDraft, nodesIn } from './draft.ts';
 import { numberedNodes } from '../../node-ids.ts';
 
-export function resize(draft: Draft, size: number): void {
+export function resize(draft: EpisodeDraft, size: number): void {
   const nodes = numberedNodes(size);
   const added = nodes.slice(draft.nodes.length);
   const twins = new Map(draft.random.sample(draft.nodes, added.length).map((node, at) => [node, added[at]]));

@@ -1,8 +1,8 @@
 /** Writes rounds in which one node after another leads, mostly with a bare majority. */
-import { type Draft, draftClerks, someOperation } from './draft.ts';
+import { type EpisodeDraft, draftClerks, someOperation } from './draft.ts';
 import { isServiceTopic } from '../../topics.ts';
 
-export function termRounds(draft: Draft, count: number): void {
+export function termRounds(draft: EpisodeDraft, count: number): void {
   const { random, nodes, lines } = draft;
   const enough = Math.floor(nodes.length / 2);
   const othersThan = (node: string | undefined): string[] => nodes.filter((each) => each !== node);
@@ -37,7 +37,7 @@ export function termRounds(draft: Draft, count: number): void {
   lines.push('converge');
 }
 
-function requests({ random, topic }: Draft, node: string): string[] {
+function requests({ random, topic }: EpisodeDraft, node: string): string[] {
   if (!isServiceTopic(topic)) return [`send ${random.pick([1, 1, 3])} writes to ${node}`];
   return random
     .sample(draftClerks, random.int(1, 3))

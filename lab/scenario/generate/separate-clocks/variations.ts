@@ -1,6 +1,6 @@
 /** The alphabet of episodes with separate clocks. Each move rewrites one line, and may add its ending further down. */
 import type { Random } from '@raft-lab/workloads';
-import { type Draft, draftClerks, nodesIn, someOperation } from './draft.ts';
+import { type EpisodeDraft, draftClerks, nodesIn, someOperation } from './draft.ts';
 import { type Interference, stallPoints } from '../../scenario.ts';
 import type { Move } from '../move.ts';
 import { type Topic, serviceTopics } from '../../topics.ts';
@@ -11,7 +11,7 @@ export interface Variation extends Move {
   /** The lines that it can rewrite. */
   readonly matches: RegExp;
   /** Returns the lines that replace this one. */
-  rewrite(line: string, draft: Draft): string[];
+  rewrite(line: string, draft: EpisodeDraft): string[];
   readonly ending?: string;
 }
 
@@ -151,6 +151,6 @@ function interfered(line: string, how: Interference['how'], random: Random): str
   );
 }
 
-function somePair({ random, nodes }: Draft): string {
+function somePair({ random, nodes }: EpisodeDraft): string {
   return `run ${random.sample(nodes, 2).join(' with ')}`;
 }

@@ -3,7 +3,7 @@ import type { ActionOf, Interference } from '../../../scenario/scenario.ts';
 import { Clerks } from './clerks.ts';
 import { ClockedCluster, tickMs } from '../clocked-cluster.ts';
 import { ClockedNode } from '../clocked-node.ts';
-import type { Delivery, Message } from '../clocked-network.ts';
+import type { ClockedDelivery, ClockedMessage } from '../clocked-network.ts';
 import { Turn, timeoutMsMax } from '../turn.ts';
 
 /** A clerk may pause between two servers, or choose them at random. */
@@ -19,7 +19,7 @@ export async function callNode(
   const call = clerks.pendingOf(clerk) ?? (operation && clerks.begin(clerk, operation));
   if (call === undefined) return false;
   clerks.network.disconnect((request) => request.clerk === clerk);
-  const how = (what: Interference['what']): Delivery =>
+  const how = (what: Interference['what']): ClockedDelivery =>
     interference?.what === what ? interference.how : 'deliver';
   clerks.interference.set(clerk, how('responses'));
   const reached = new Set<ClockedNode>();
@@ -37,7 +37,7 @@ export async function callNode(
 export async function tickClerks(
   cluster: ClockedCluster,
   clerks: Clerks,
-  deliveryOf: (request: Message) => Delivery,
+  deliveryOf: (request: ClockedMessage) => ClockedDelivery,
 ): Promise<void> {
   await clerks.host.clock.advance(tickMs);
   const reads = clerks.network.sent.filter(
@@ -57,7 +57,7 @@ export async function tickClerks(
 async function expireLeases(
   cluster: ClockedCluster,
   { expiredTerms }: Clerks,
-  reads: readonly Message[],
+  reads: readonly ClockedMessage[],
 ): Promise<void> {
   const holders = cluster.running.filter(({ leads, term }) => leads && !expiredTerms.has(term));
   if (holders.length === 0) return;

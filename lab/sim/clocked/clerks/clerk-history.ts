@@ -9,7 +9,7 @@ import {
 } from 'porcupine-ts';
 import { type ClerkCall, type ClerkResult, clerksId, describeResult } from './clerk-call.ts';
 import type { ClerkOperation } from '../../../scenario/scenario.ts';
-import type { Ending, Harm } from '../harm.ts';
+import type { EarlyEnd, Harm } from '../harm.ts';
 import type { ServiceApi } from '../../../formats/recording/source-map.ts';
 
 /** What `Clerk.Put` may return. */
@@ -75,7 +75,7 @@ export class ClerkHistory {
   }
 
   /** Checks the history up to each new return, so that the first wrong result is the one that is reported. */
-  judge(): Ending | undefined {
+  judge(): EarlyEnd | undefined {
     for (const last of this.#unjudged.splice(0)) {
       const calls = this.#calls.filter(
         ({ input, call }) => input.key === last.input.key && call < last.return,

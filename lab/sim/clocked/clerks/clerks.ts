@@ -2,7 +2,7 @@
 import { type ClerkCall, clerkResultSchema, describeCall } from './clerk-call.ts';
 import { ClerkHistory } from './clerk-history.ts';
 import type { ClerkOperation, Settings } from '../../../scenario/scenario.ts';
-import { ClockedNetwork, type Delivery, type Message } from '../clocked-network.ts';
+import { ClockedNetwork, type ClockedDelivery, type ClockedMessage } from '../clocked-network.ts';
 import { ClockedNode } from '../clocked-node.ts';
 import type { ServiceApi } from '../../../formats/recording/source-map.ts';
 import { parseJson } from '../../../support/parse-json.ts';
@@ -19,7 +19,7 @@ export class Clerks {
   readonly history: ClerkHistory;
   readonly network: ClockedNetwork;
   /** What happens to each clerk's responses, if they are not delivered. */
-  readonly interference = new Map<number, Delivery>();
+  readonly interference = new Map<number, ClockedDelivery>();
   /** The terms whose leaders have outlasted any lease. */
   readonly expiredTerms = new Set<number>();
   /** Long keys fill the log, so that a few writes cause a snapshot. */
@@ -66,7 +66,7 @@ export class Clerks {
   }
 
   /** Decides the delivery of the open requests, and passes on the responses. */
-  exchange(deliveryOf: (request: Message) => Delivery): Promise<void> {
+  exchange(deliveryOf: (request: ClockedMessage) => ClockedDelivery): Promise<void> {
     return this.network.roundTrip((message) =>
       message.what === 'requests' ? deliveryOf(message) : (this.interference.get(message.clerk) ?? 'deliver'),
     );

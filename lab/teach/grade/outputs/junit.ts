@@ -2,7 +2,7 @@
  * Renders JUnit XML with one test case per rubric item. An item that lost its points is a JUnit failure. An
  * item that the lab could not grade, or that awaits review, is an error. An item that was not run is skipped.
  */
-import { junitXml, type JunitCase, type TestSuite } from '../../../results/report/junit-xml.ts';
+import { junitXml, type JunitCase, type JunitSuite } from '../../../results/report/junit-xml.ts';
 import type { ReviewedGrade, ReviewedItem } from '../review/reviewed-grade.ts';
 import type { ClassInfo } from './class-page.ts';
 import { formatItem, states, reasonOf } from './describe-grade.ts';
@@ -18,7 +18,7 @@ export function renderClassJunit(grades: readonly ReviewedGrade[], { title }: Cl
   return junitXml(title, allMs, suites);
 }
 
-function suitesOf(grade: ReviewedGrade, prefix = ''): TestSuite[] {
+function suitesOf(grade: ReviewedGrade, prefix = ''): JunitSuite[] {
   return grade.parts.map(({ name, items }) => ({
     name: `${prefix}${name}`,
     cases: items.map((item) => testCase(item, grade)),

@@ -3,7 +3,7 @@ import type { Item, Rubric } from '../rubric/rubric.ts';
 import type { Grade, ItemGrade } from '../score/grade.ts';
 import { planJobs, testFor } from '../score/item-jobs.ts';
 import { isCourse, type SubmissionRecord } from '../submission/submission.ts';
-import { checksOf, finalOutcome, jobKey, type CheckResult, type SubmissionProgress } from '../work/job.ts';
+import { checksOf, finalOutcome, jobKey, type JobCheck, type SubmissionProgress } from '../work/job.ts';
 import type { Doubt } from './doubt.ts';
 import { editedPlumbing } from './edited-plumbing.ts';
 import { isVeryLow } from './low-grade.ts';
@@ -76,9 +76,9 @@ function skippedConformance(items: readonly ScoredItem[], progress: SubmissionPr
     const reason = 'No conformance test ran, because the lab cannot read the messages of this Raft.';
     return [{ kind, reason, items: keysOf(atStake) }];
   }
-  const includes = ({ item }: ScoredItem, { check }: CheckResult): boolean =>
+  const includes = ({ item }: ScoredItem, { check }: JobCheck): boolean =>
     item.kind === 'rules' && item.questions.includes(check);
-  const withCause = (cause: string): CheckResult[] =>
+  const withCause = (cause: string): JobCheck[] =>
     checksOf(progress, 'rules').filter(
       (check) => check.cause === cause && atStake.some((scored) => includes(scored, check)),
     );
@@ -118,7 +118,7 @@ function skeletonDoubts(
   }
   if (outcome?.verdict !== 'examined') return [];
   const { checks, replacedFiles = [] } = outcome;
-  const about = (some: readonly CheckResult[], reason: string): Doubt => {
+  const about = (some: readonly JobCheck[], reason: string): Doubt => {
     const affected = parts.filter(({ courseTests }) =>
       some.some(({ check }) => courseTests?.includes(check)),
     );

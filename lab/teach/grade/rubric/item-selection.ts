@@ -1,5 +1,5 @@
 import { catalogue } from '../../../conformance/api/catalogue.ts';
-import type { Check } from '../../../conformance/api/check.ts';
+import type { ApiCheck } from '../../../conformance/api/check.ts';
 import { judgedPlan } from '../../../stages/selection/selected-plan.ts';
 import {
   casesNamed,
@@ -24,7 +24,7 @@ export function itemSelection(part: Part, item: Item): Selection {
   }
 }
 
-export function apiChecksOf(item: Item): Check[] {
+export function apiChecksOf(item: Item): ApiCheck[] {
   return catalogue.filter(({ name, section }) => selectsCheck(item, name, section));
 }
 

@@ -1,7 +1,7 @@
 /** Turns the parts of a rubric into stages, for `verify --part` and `verify --rubric`. Each item is one check. */
 import { listed } from '../../../check/format.ts';
 import type { NodeSpec } from '../../../cluster/node-spec.ts';
-import type { Progress } from '../../../stages/progress.ts';
+import type { SavedProgress } from '../../../stages/progress.ts';
 import {
   exitCodeOf,
   failedName,
@@ -27,7 +27,7 @@ interface PartOptions {
   /** The parts that the user asked for. A part that the node does not support is then no pass. */
   readonly only?: readonly string[] | undefined;
   /** Records the items' outcomes. Without `only`, the items that have passed do not run again. */
-  readonly progress?: Progress | undefined;
+  readonly progress?: SavedProgress | undefined;
   /** Why this machine has no disk faults. An item that was skipped before then stays skipped. */
   readonly noDiskFaults?: Skip | undefined;
 }

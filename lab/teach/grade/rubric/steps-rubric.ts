@@ -1,5 +1,11 @@
 /** The rubric of `grade --step`: a part for each lab of the tutorial, whose tests are the checkpoints. */
-import { readSteps, stepSelection, stepsNamed, waiversNamed, type Step } from '../../tutorial/steps.ts';
+import {
+  readSteps,
+  stepSelection,
+  stepsNamed,
+  waiversNamed,
+  type TutorialStep,
+} from '../../tutorial/steps.ts';
 import { defaultRubric, readRubric } from './read-rubric.ts';
 import { partSearchSchema, withDigest, type Item, type Part, type Rubric } from './rubric.ts';
 import { withRules } from './rules-of-parts.ts';
@@ -35,13 +41,13 @@ export async function stepsRubric(list: string, waive = 'none'): Promise<Rubric>
 }
 
 /** As in `verify --step`, the step that ends a lab also has a search. */
-function searchOf(steps: readonly Step[]): Pick<Part, 'search'> {
+function searchOf(steps: readonly TutorialStep[]): Pick<Part, 'search'> {
   const search = steps.findLast(({ endsLab }) => endsLab)?.search;
   // Parsing puts the fields in the order in which the journal returns them, on which a job's digest depends.
   return search ? { search: partSearchSchema.parse({ seeds: search.seeds, ...search.shape }) } : {};
 }
 
-async function itemsOf(step: Step, waivers: readonly string[]): Promise<Item[]> {
+async function itemsOf(step: TutorialStep, waivers: readonly string[]): Promise<Item[]> {
   const { api, cases, plans, needs } = await stepSelection(step);
   const about = { name: `step-${step.id}`, points: 0, says: step.title, checkpoint: `step ${step.id}` };
   const [checks, questions] = [api.map(({ name }) => name), cases.map(({ name }) => name)];

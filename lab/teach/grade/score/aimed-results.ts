@@ -1,5 +1,5 @@
 /** Derives the job `aimed` from the test cases, and says what became of each proven violation. */
-import { type CheckResult, type SubmissionProgress, checksOf } from '../work/job.ts';
+import { type JobCheck, type SubmissionProgress, checksOf } from '../work/job.ts';
 import type { Aim } from '../../../sim/counterexamples/aimed-search.ts';
 import { type ItemFinding, findingOf } from './item-status.ts';
 import type { Part } from '../rubric/rubric.ts';
@@ -9,7 +9,7 @@ import { raftTopics } from '../../../scenario/topics.ts';
 import { topicIn } from '../../../sim/counterexamples/tests.ts';
 
 /** A crash or a timeout proves no violation. */
-function dataRuleOf({ outcome, diagnosis }: CheckResult): string | undefined {
+function dataRuleOf({ outcome, diagnosis }: JobCheck): string | undefined {
   return outcome === 'fail' && diagnosis?.severity === 'data' && diagnosis.symptom === undefined
     ? diagnosis.rule
     : undefined;
@@ -27,7 +27,7 @@ export function aimFor(parts: readonly Part[], progress: SubmissionProgress): Ai
 }
 
 /** Returns a failed test case as feedback. */
-export function withAimedSearch(check: CheckResult, progress: SubmissionProgress): ItemFinding {
+export function withAimedSearch(check: JobCheck, progress: SubmissionProgress): ItemFinding {
   const rule = dataRuleOf(check);
   const aimed = checksOf(progress, 'aimed').find(({ section }) => section === rule);
   if (aimed === undefined) return findingOf(check);

@@ -1,23 +1,20 @@
 /** Sorts the results of a rubric item's test cases by what they show about the node. */
 import type { RulesItem } from '../rubric/rubric.ts';
-import { checksOf, type CheckResult, type SubmissionProgress } from '../work/job.ts';
+import { checksOf, type JobCheck, type SubmissionProgress } from '../work/job.ts';
 
 /** Test cases that do not apply to the node are in none of the lists. */
 export interface CaseTally {
-  readonly passed: readonly CheckResult[];
-  readonly failed: readonly CheckResult[];
+  readonly passed: readonly JobCheck[];
+  readonly failed: readonly JobCheck[];
   /** Inconclusive or skipped. */
-  readonly undecided: readonly CheckResult[];
+  readonly undecided: readonly JobCheck[];
 }
 
 /**
  * A test case may find a violation of another rule than its own. That fails it only in a rubric with caps or
  * deductions.
  */
-export function checksOfItem(
-  { questions, isWeighted }: RulesItem,
-  progress: SubmissionProgress,
-): CheckResult[] {
+export function checksOfItem({ questions, isWeighted }: RulesItem, progress: SubmissionProgress): JobCheck[] {
   const names = new Set(questions);
   return checksOf(progress, 'rules')
     .filter(({ check }) => names.has(check))
@@ -27,7 +24,7 @@ export function checksOfItem(
     });
 }
 
-export function tallyOf(checks: readonly CheckResult[]): CaseTally {
+export function tallyOf(checks: readonly JobCheck[]): CaseTally {
   const {
     pass = [],
     fail = [],

@@ -12,7 +12,7 @@ import { caseNamesOf, withDigest, type Rubric } from '../rubric/rubric.ts';
 import { passed, progressWith } from '../testdata/built-in-grade.ts';
 import { student } from '../testdata/course-class.ts';
 import { pass, progress } from '../testdata/small-class.ts';
-import type { CheckResult, JobOutcome } from '../work/job.ts';
+import type { JobCheck, JobOutcome } from '../work/job.ts';
 import { aimFor } from './aimed-results.ts';
 import { chosenRubric } from '../rubric/chosen-rubric.ts';
 import { renderClassPage } from '../outputs/class-page.ts';
@@ -30,19 +30,19 @@ beforeAll(async () => {
 });
 
 const names = usualTests().map(({ name }) => name);
-const failed = (check: string): CheckResult => ({
+const failed = (check: string): JobCheck => ({
   ...passed(check),
   outcome: 'fail',
   diagnosis: { rule: 'one-vote-a-term', severity: 'data', source: 'raft.go:7' },
 });
-const harm = (check: string, needs: Topic, severity: 'data' | 'progress' = 'data'): CheckResult => ({
+const harm = (check: string, needs: Topic, severity: 'data' | 'progress' = 'data'): JobCheck => ({
   ...failed(check),
   diagnosis: { severity, events: ['n1 restarts.'] },
   counterexample: { harm: 'crash', needs, isRepeat: false },
 });
-const open = (check: string): CheckResult => ({ ...passed(check), outcome: 'not-tried' });
+const open = (check: string): JobCheck => ({ ...passed(check), outcome: 'not-tried' });
 
-function gradeWith(rubric: Rubric, changes: readonly CheckResult[], aimed: CheckResult[] = []) {
+function gradeWith(rubric: Rubric, changes: readonly JobCheck[], aimed: JobCheck[] = []) {
   const examined = (all: readonly string[]): JobOutcome => ({
     verdict: 'examined',
     features: ['rpc', 'snapshot'],
@@ -68,7 +68,7 @@ const listsUncharged = (grade: ReviewedGrade) =>
   renderClassPage([grade], { title: '', cluster: 'process', workers: [] }).includes('id="uncharged"');
 
 test('a proven violation costs points only if the aimed search shows harm, and is listed otherwise', () => {
-  const after = (check: CheckResult) =>
+  const after = (check: JobCheck) =>
     gradeWith(plain, [failed('one-vote')], [{ ...check, section: 'one-vote-a-term' }]);
   const [harmful, harmless] = [
     after(harm('election/own-vote/7', 'election')),

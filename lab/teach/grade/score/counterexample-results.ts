@@ -2,9 +2,9 @@
 import { testNamed, topicIn } from '../../../sim/counterexamples/tests.ts';
 import { counterexampleNames } from '../rubric/counterexample-names.ts';
 import type { Part, Rubric } from '../rubric/rubric.ts';
-import { checksOf, finalOutcome, type CheckResult, type SubmissionProgress } from '../work/job.ts';
+import { checksOf, finalOutcome, type JobCheck, type SubmissionProgress } from '../work/job.ts';
 import { findingOf } from './item-status.ts';
-import { withoutResult, type TestResult } from './test-results.ts';
+import { withoutResult, type GradedTest } from './test-results.ts';
 import { faultOfLayer, isOfRaft } from '../../../sim/counterexamples/layer.ts';
 import { isServiceTopic } from '../../../scenario/topics.ts';
 
@@ -12,7 +12,7 @@ export function counterexampleResults(
   rubric: Rubric,
   part: Part,
   progress: SubmissionProgress,
-): TestResult[] {
+): GradedTest[] {
   const names = counterexampleNames(rubric, part);
   if (names.length > 0 && finalOutcome(progress, 'counterexamples')?.verdict === 'undecided')
     return [withoutResult('counterexamples', progress, 'counterexamples')];
@@ -22,7 +22,7 @@ export function counterexampleResults(
 }
 
 /** Returns the counterexamples that the aimed search has found in the part's topics. */
-export function aimedResults({ scenarios = [] }: Part, progress: SubmissionProgress): TestResult[] {
+export function aimedResults({ scenarios = [] }: Part, progress: SubmissionProgress): GradedTest[] {
   if (finalOutcome(progress, 'aimed')?.verdict === 'undecided')
     return [withoutResult('aimed', progress, 'aimed')];
   return checksOf(progress, 'aimed')
@@ -34,11 +34,11 @@ export function aimedResults({ scenarios = [] }: Part, progress: SubmissionProgr
 }
 
 /** A generated test can only set a cap. */
-export function isHandwritten({ name }: TestResult): boolean {
+export function isHandwritten({ name }: GradedTest): boolean {
   return testNamed(name)?.kind === 'handwritten';
 }
 
-function resultOf(check: CheckResult): TestResult {
+function resultOf(check: JobCheck): GradedTest {
   const { check: name, outcome, text: why, counterexample } = check;
   if (outcome === 'pass') return { name, outcome: 'passed' };
   if (counterexample === undefined) {

@@ -4,7 +4,7 @@ import { failureLines } from '../../../conformance/api/doctor.ts';
 import { allCases } from '../../../conformance/cases/all-cases.ts';
 import type { ReproducerInfo } from '../../../results/report/run-info.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
-import type { CheckResult, Job, JobEvidence, JobFinding, JobSkip } from '../work/job.ts';
+import type { JobCheck, Job, JobEvidence, JobFinding, JobSkip } from '../work/job.ts';
 
 export interface Replayable {
   readonly replay?: string | undefined;
@@ -100,7 +100,7 @@ export function flagsNeeding(missing: readonly string[]): string | undefined {
   return testCase && `--only ${testCase.name}`;
 }
 
-export function findingOf(result: CheckResult): ItemFinding {
+export function findingOf(result: JobCheck): ItemFinding {
   const { check, says, text, failure, output = [], diagnosis, seen, replay, replayFlags } = result;
   const report = failure === undefined ? text : failureLines(failure).join('\n');
   return {
@@ -124,7 +124,7 @@ const contractRules: Readonly<Partial<Record<string, RaftRuleName>>> = {
   'exactly-once': 'retries-once',
 };
 
-function contractDiagnosis({ check, section }: CheckResult): CheckResult['diagnosis'] {
+function contractDiagnosis({ check, section }: JobCheck): JobCheck['diagnosis'] {
   const rule = contractRules[check] ?? contractRules[section];
   return rule && { rule, ...raftRules[rule].impact };
 }

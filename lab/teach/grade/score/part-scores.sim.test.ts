@@ -4,7 +4,7 @@ import { nextRetry } from '../retries.ts';
 import type { Rubric } from '../rubric/rubric.ts';
 import { lossesOf, passed, type Results } from '../testdata/built-in-grade.ts';
 import { pass, skipped } from '../testdata/small-class.ts';
-import { jobKey, type CheckResult, type JobOutcome } from '../work/job.ts';
+import { jobKey, type JobCheck, type JobOutcome } from '../work/job.ts';
 import { requiredJobs } from './required-jobs.ts';
 import {
   general,
@@ -19,7 +19,7 @@ import {
 } from './testdata/part-scores-tests.ts';
 
 const losses = (rubric: Rubric, results: Results) => lossesOf(gradeWith(rubric, results));
-const untried = (name: string, cause: string): CheckResult => ({
+const untried = (name: string, cause: string): JobCheck => ({
   ...passed(name),
   outcome: 'not-tried',
   cause,

@@ -12,7 +12,7 @@ import { isUngraded, notAttempted, type GradedStatus, type ItemGrade } from './i
 import { flagsNeeding, skippedStatus, unsupported, type ItemEvidence } from './item-status.ts';
 import { testsOfParts, type PartTests } from './part-tests.ts';
 import { firstJob, requiredJobs, type Graded } from './required-jobs.ts';
-import { failuresIn, isDecided, type ScoredFailure, type TestResult } from './test-results.ts';
+import { failuresIn, isDecided, type ScoredFailure, type GradedTest } from './test-results.ts';
 import { takesNoSnapshots } from '../../../sim/counterexamples/features.ts';
 
 type Scored = Pick<ItemGrade, 'status' | 'calculation'>;
@@ -151,7 +151,7 @@ function evidenceOf(...groups: (readonly ScoredFailure[])[]): ItemEvidence[] {
   return [{ findings: checks.flatMap(({ findings }) => findings), remarks: [] }, ...runs];
 }
 
-function coverageOf(all: readonly TestResult[]): ItemEvidence {
+function coverageOf(all: readonly GradedTest[]): ItemEvidence {
   const open = all.filter((result) => !isDecided(result));
   return {
     ...noEvidence,
@@ -160,7 +160,7 @@ function coverageOf(all: readonly TestResult[]): ItemEvidence {
   };
 }
 
-function listed(label: string, results: readonly TestResult[]): string[] {
+function listed(label: string, results: readonly GradedTest[]): string[] {
   return [...Map.groupBy(results, ({ why }) => why)].map(
     ([why, group]) =>
       `${label} ${group.map(({ name }) => name).join(', ')}${why === undefined ? '.' : ` (${why})`}`,

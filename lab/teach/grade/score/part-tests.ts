@@ -16,21 +16,21 @@ import {
   resultOfRun,
   resultsOfCourseTests,
   resultsOfItem,
-  type TestResult,
+  type GradedTest,
 } from './test-results.ts';
 import { withAimedSearch } from './aimed-results.ts';
 
 export interface PartTests extends Pick<Calculation, 'source'> {
   readonly part: Part;
   /** Every test that ran for the part. */
-  readonly all: readonly TestResult[];
+  readonly all: readonly GradedTest[];
   /** The functional tests that passed or failed. */
-  readonly functional: readonly TestResult[];
+  readonly functional: readonly GradedTest[];
   /** The failures that can set a cap, in this part or another. */
   readonly capping: readonly ScoredFailure[];
   readonly feedback?: readonly ItemFinding[];
   /** A test without whose result the part cannot be graded. */
-  readonly gap: TestResult | undefined;
+  readonly gap: GradedTest | undefined;
 }
 
 export function testsOfParts(rubric: Rubric, graded: Graded): PartTests[] {
@@ -103,18 +103,18 @@ function testsByItems(rubric: Rubric, graded: Graded): PartTests[] {
 }
 
 /** A raft.go lacks `rpc` only because the lab cannot map its messages. That must cost no points. */
-function resultsOf(part: Part, item: Item, { submission, progress }: Graded): TestResult[] {
+function resultsOf(part: Part, item: Item, { submission, progress }: Graded): GradedTest[] {
   return isCourse(submission) && testFor(item, progress) === undefined
     ? [{ name: item.name, outcome: 'skipped', why: unmapped.reason, skipped: unmapped }]
     : resultsOfItem(part, item, progress);
 }
 
-function blockedAsFailed(result: TestResult): TestResult {
+function blockedAsFailed(result: GradedTest): GradedTest {
   return result.outcome === 'blocked' ? { ...result, outcome: 'failed' } : result;
 }
 
 /** As in `verify --part`, an item needs results for more than half of its tests. */
-function gapIn(results: readonly TestResult[]): TestResult | undefined {
+function gapIn(results: readonly GradedTest[]): GradedTest | undefined {
   const open = results.filter((result) => !isDecided(result));
   return 2 * open.length >= results.length ? open[0] : undefined;
 }

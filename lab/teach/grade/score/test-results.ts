@@ -7,7 +7,7 @@ import {
   checksOf,
   finalOutcome,
   jobKey,
-  type CheckResult,
+  type JobCheck,
   type Job,
   type JobFinding,
   type JobSkip,
@@ -24,7 +24,7 @@ import {
 } from './item-status.ts';
 import { afterWaivers } from './waivers.ts';
 
-export interface ScoredFailure extends Pick<CheckResult, 'counterexample'> {
+export interface ScoredFailure extends Pick<JobCheck, 'counterexample'> {
   readonly test: string;
   /** The rule that the failure proves to be violated. A crash or a timeout proves none. */
   readonly rule: string | undefined;
@@ -41,7 +41,7 @@ export interface ScoredFailure extends Pick<CheckResult, 'counterexample'> {
 const outcomes = ['failed', 'spoiled', 'blocked', 'skipped', 'passed'] as const;
 
 /** `replay` or `replayFlags` repeats a test that did not pass, although it has no failure. */
-export interface TestResult extends Replayable {
+export interface GradedTest extends Replayable {
   readonly name: string;
   readonly outcome: (typeof outcomes)[number];
   readonly failures?: readonly ScoredFailure[];
@@ -54,14 +54,14 @@ export interface TestResult extends Replayable {
   readonly runs?: readonly ItemEvidence[];
 }
 
-export const isDecided = ({ outcome }: TestResult): boolean => outcome === 'passed' || outcome === 'failed';
+export const isDecided = ({ outcome }: GradedTest): boolean => outcome === 'passed' || outcome === 'failed';
 
-export function failuresIn(results: readonly TestResult[]): ScoredFailure[] {
+export function failuresIn(results: readonly GradedTest[]): ScoredFailure[] {
   return results.flatMap(({ failures = [] }) => failures);
 }
 
 /** Returns one result that has the worst outcome of all, or none if no test applies. */
-export function combined(name: string, results: readonly TestResult[]): TestResult[] {
+export function combined(name: string, results: readonly GradedTest[]): GradedTest[] {
   const failures = failuresIn(results);
   const runs = results.flatMap((result) => result.runs ?? []);
   return results
@@ -71,7 +71,7 @@ export function combined(name: string, results: readonly TestResult[]): TestResu
 }
 
 /** Each test case is a test. The API checks of an item are one test, and so are the runs of its plan. */
-export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgress): TestResult[] {
+export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgress): GradedTest[] {
   const { name } = item;
   const test = testFor(item, progress);
   const stepFlags = item.checkpoint && `--step ${stepOf(item)}`;
@@ -101,7 +101,7 @@ export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgre
   );
   if (item.kind === 'plan' || !featuresOf(progress).includes('rpc')) return runs;
   const checks = checksOfItem(item, progress);
-  const cases = item.questions.flatMap((each): TestResult[] => {
+  const cases = item.questions.flatMap((each): GradedTest[] => {
     const check = checks.find((result) => result.check === each);
     if (check === undefined) return [withoutResult(each, progress, 'rules')];
     // Earlier releases stored advice as a pass, even if the step required it.
@@ -116,10 +116,10 @@ export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgre
 export function resultsOfCourseTests(
   { courseTests }: Part,
   progress: SubmissionProgress,
-): TestResult[] | undefined {
+): GradedTest[] | undefined {
   const verdict = finalOutcome(progress, 'skeleton-tests')?.verdict;
   if (verdict === undefined || verdict === 'skipped') return undefined;
-  return courseTests?.flatMap((name): TestResult[] => {
+  return courseTests?.flatMap((name): GradedTest[] => {
     const check = checksOf(progress, 'skeleton-tests').find((result) => result.check === name);
     if (check === undefined) return [withoutResult(name, progress, 'skeleton-tests')];
     // A test that ends on neither clock has not passed. The grade is then marked for review.
@@ -134,7 +134,7 @@ export function runsPlans(part: Part, progress: SubmissionProgress): boolean {
   return resultsOfCourseTests(part, progress) === undefined;
 }
 
-export function withoutResult(name: string, progress: SubmissionProgress, job: string): TestResult {
+export function withoutResult(name: string, progress: SubmissionProgress, job: string): GradedTest {
   const outcome = finalOutcome(progress, job);
   const why = outcome?.verdict === 'undecided' ? outcome.findings[0]?.summary : undefined;
   return {
@@ -145,7 +145,7 @@ export function withoutResult(name: string, progress: SubmissionProgress, job: s
 }
 
 /** @param usualFlags repeat a check for which an earlier release stored none */
-function resultOfCheck(check: CheckResult, usualFlags = `--only ${check.check}`): TestResult[] {
+function resultOfCheck(check: JobCheck, usualFlags = `--only ${check.check}`): GradedTest[] {
   const { check: name, outcome, cause, text: why, skipped, diagnosis, replayFlags = usualFlags } = check;
   if (outcome === 'not-tried') {
     if (cause === 'feature' || cause === 'unreported') return [];
@@ -170,7 +170,7 @@ export function resultOfRun(
   name: string,
   job: Extract<Job, { part: string }>,
   progress: SubmissionProgress,
-): TestResult {
+): GradedTest {
   const outcome = finalOutcome(progress, jobKey(job));
   if (outcome === undefined || outcome.verdict === 'examined')
     throw new TypeError(`${jobKey(job)} has no run`);

@@ -1,14 +1,14 @@
 /** Applies the instructor's waivers, which are part of the rubric. Those in a student's progress are never read. */
 import type { Rubric, RulesItem } from '../rubric/rubric.ts';
-import type { CheckResult, SubmissionProgress } from '../work/job.ts';
+import type { JobCheck, SubmissionProgress } from '../work/job.ts';
 import { checksOfItem } from './case-tally.ts';
 
-function isWaived({ waived = [] }: RulesItem, { check, isWaivable }: CheckResult): boolean {
+function isWaived({ waived = [] }: RulesItem, { check, isWaivable }: JobCheck): boolean {
   return isWaivable === true && waived.includes(check);
 }
 
 /** A waiver excuses only advice. The replay of any other result gets the waivers, or it would stop at one of them. */
-export function afterWaivers(item: RulesItem, check: CheckResult): CheckResult {
+export function afterWaivers(item: RulesItem, check: JobCheck): JobCheck {
   if (isWaived(item, check)) return { ...check, outcome: 'pass' };
   const { text, replayFlags } = check;
   return {

@@ -2,7 +2,7 @@
 import { basename, dirname, relative } from 'node:path';
 import { byRank, type Candidate } from '../../sources/candidates.ts';
 import { downloadNumber, isCalledOld } from '../../../hosts/project/file-names.ts';
-import type { Selection } from './selection.ts';
+import type { SubmissionFiles } from './selection.ts';
 import { hasWork, haveSameCode } from './student-work.ts';
 import type { VersionOf } from './versions.ts';
 
@@ -22,12 +22,12 @@ const inactiveAge = 1_000;
 /** Resolves with undefined if no candidate has a node, and none is unreadable. */
 export async function chooseByContent(
   candidates: readonly Candidate[],
-  open: (candidate: Candidate) => Promise<Selection>,
+  open: (candidate: Candidate) => Promise<SubmissionFiles>,
   versionOf: VersionOf,
-): Promise<Selection | undefined> {
+): Promise<SubmissionFiles | undefined> {
   const ordered = candidates.map((candidate) => withOrder(candidate, versionOf)).toSorted(byRank);
-  const opened = new Map<Ordered, Selection>();
-  let best: readonly [Ordered, Selection] | undefined;
+  const opened = new Map<Ordered, SubmissionFiles>();
+  let best: readonly [Ordered, SubmissionFiles] | undefined;
   for (const candidate of ordered) {
     if (opened.size === openedMax || (best !== undefined && isSetAside(candidate, best[0]))) continue;
     const selection = await open(candidate);
@@ -59,14 +59,14 @@ export async function chooseByContent(
   };
 }
 
-function describeContent(other: Selection | undefined, chosen: Selection): string | undefined {
+function describeContent(other: SubmissionFiles | undefined, chosen: SubmissionFiles): string | undefined {
   if (other === undefined) return undefined;
   if (isUnread(other)) return 'it cannot be read';
   if (!hasWork(other)) return withoutWork;
   return haveSameCode(other, chosen) ? 'the same code' : 'other code';
 }
 
-function isUnread({ selectedFile, isEmpty }: Selection): boolean {
+function isUnread({ selectedFile, isEmpty }: SubmissionFiles): boolean {
   return selectedFile === undefined && !isEmpty;
 }
 

@@ -1,15 +1,15 @@
 /** The choice of releases up to 0.7.0. It is frozen, because the classes that they graded keep their grades. */
 import type { Candidate } from '../../sources/candidates.ts';
 import { someNames } from '../../../hosts/project/file-names.ts';
-import type { Selection } from './selection.ts';
+import type { SubmissionFiles } from './selection.ts';
 import type { ManifestProblem } from './submission.ts';
 
 /** Resolves with undefined if no candidate has a node, and none is unreadable. */
 export async function chooseByName(
   groups: readonly (readonly Candidate[])[],
-  open: (candidate: Candidate) => Promise<Selection>,
-): Promise<Selection | ManifestProblem | undefined> {
-  const archives = new Map<Candidate, Selection>();
+  open: (candidate: Candidate) => Promise<SubmissionFiles>,
+): Promise<SubmissionFiles | ManifestProblem | undefined> {
+  const archives = new Map<Candidate, SubmissionFiles>();
   for (const group of groups) {
     for (const candidate of group)
       if (candidate.kind === 'archive') archives.set(candidate, await open(candidate));

@@ -22,7 +22,7 @@ import { gatherFiles } from './loose-files.ts';
 import { raftName } from '../../sources/raft-sources.ts';
 import { haveSameFiles } from './same-files.ts';
 import { selectNode, unreadable, within } from './select-node.ts';
-import type { Reading, Selection } from './selection.ts';
+import type { Reading, SubmissionFiles } from './selection.ts';
 import { withoutWork } from './choose-by-content.ts';
 import { areOrdered, nameBeforeResubmission } from './lms-names.ts';
 import { hasWork, haveSameCode } from './student-work.ts';
@@ -45,7 +45,7 @@ export interface ReadSubmission extends Submission {
 }
 
 /** One upload by a student: a folder, an archive, or a set of loose files. */
-interface Attempt extends Selection {
+interface Attempt extends SubmissionFiles {
   /** The entry that gives the submission its id. */
   readonly entry: ClassEntry;
   readonly used: readonly ClassEntry[];

@@ -13,7 +13,7 @@ import { studentsAmong } from './lms-names.ts';
 import { readManifest } from '../../../hosts/project/read-manifest.ts';
 import { chooseByContent } from './choose-by-content.ts';
 import { chooseByName } from './choose-by-name.ts';
-import type { Reading, Selection } from './selection.ts';
+import type { Reading, SubmissionFiles } from './selection.ts';
 import { findStarterFiles, starterNode, type StarterFile } from './starter-node.ts';
 import { workIn } from './student-work.ts';
 import { submissionLimits, type ManifestProblem } from './submission.ts';
@@ -36,20 +36,24 @@ interface Search extends Reading {
  * Selects the implementation to grade. Never rejects: a read error is returned in the result's `node` field.
  * @param archive the submitted archive in `directory`, if the submission is an archive and not a folder
  */
-export function selectNode(directory: string, reading: Reading, archive?: FolderEntry): Promise<Selection> {
+export function selectNode(
+  directory: string,
+  reading: Reading,
+  archive?: FolderEntry,
+): Promise<SubmissionFiles> {
   const search = { ...reading, nesting: 0, budget: { archives: archivesMax } };
   if (archive !== undefined) return inArchive(directory, archive, search);
   return inFolder(directory, search).catch((error: unknown) => unreadable(directory, error));
 }
 
-export function unreadable(directory: string, error: unknown): Selection {
+export function unreadable(directory: string, error: unknown): SubmissionFiles {
   const isExplained = error instanceof FolderError || error instanceof LabError;
   const problem = isExplained ? error.message : `The folder cannot be read: ${messageOf(error)}`;
   const node = error instanceof FolderError ? { problem } : { problem, cause: 'lab' as const };
   return { directory, digest: 'unread', node, selectedFile: undefined, others: [], isEmpty: false };
 }
 
-async function inArchive(directory: string, archive: FolderEntry, search: Search): Promise<Selection> {
+async function inArchive(directory: string, archive: FolderEntry, search: Search): Promise<SubmissionFiles> {
   try {
     search.budget.archives -= 1;
     if (search.nesting >= nestingMax) throw new FolderError('its archives are nested too deeply');
@@ -62,9 +66,9 @@ async function inArchive(directory: string, archive: FolderEntry, search: Search
   }
 }
 
-async function inFolder(directory: string, search: Search): Promise<Selection> {
+async function inFolder(directory: string, search: Search): Promise<SubmissionFiles> {
   const entries = await readFolder(directory, submissionLimits, isLeftOut);
-  const without = async (node: ManifestProblem, isEmpty = false): Promise<Selection> => ({
+  const without = async (node: ManifestProblem, isEmpty = false): Promise<SubmissionFiles> => ({
     directory,
     digest: await contentDigest(directory, entries),
     node,
@@ -84,8 +88,8 @@ async function inFolder(directory: string, search: Search): Promise<Selection> {
     .filter(({ isInProject }) => !isInProject)
     .map(({ entry }) => ranked('starter', entry));
   const folder = { directory, entries, candidates: groups.flat(), starterFiles, staging: search.staging };
-  const archives: Selection[] = [];
-  const open = async (candidate: Candidate): Promise<Selection> => {
+  const archives: SubmissionFiles[] = [];
+  const open = async (candidate: Candidate): Promise<SubmissionFiles> => {
     if (candidate.kind !== 'archive') {
       const node = await nodeAt(candidate, folder);
       return search.byName ? node : { ...node, work: await workIn(node) };
@@ -117,7 +121,7 @@ interface Folder {
   readonly staging: string;
 }
 
-async function nodeAt(chosen: Candidate, folder: Folder): Promise<Selection> {
+async function nodeAt(chosen: Candidate, folder: Folder): Promise<SubmissionFiles> {
   const { directory, entries, starterFiles } = folder;
   const { path } = chosen.entry;
   const found = { selectedFile: path, isEmpty: false, others: [] };
@@ -131,7 +135,7 @@ async function nodeAt(chosen: Candidate, folder: Folder): Promise<Selection> {
 }
 
 /** Prefixes the paths of a selection with the name of the enclosing folder or archive. */
-export function within(name: string, selection: Selection): Selection {
+export function within(name: string, selection: SubmissionFiles): SubmissionFiles {
   const { selectedFile, others, rivals = [] } = selection;
   return {
     ...selection,

@@ -11,7 +11,7 @@ export interface Reading {
   readonly ignoresVersions?: boolean | undefined;
 }
 
-export interface Work {
+export interface SubmittedWork {
   /** Whether the node is a starter or a skeleton without any code of the student. */
   readonly isUnchanged: boolean;
   /** A digest of the file with the Raft, or of the whole folder if the lab does not know that file. */
@@ -20,7 +20,7 @@ export interface Work {
   readonly sources: ReadonlySet<string>;
 }
 
-export interface Selection {
+export interface SubmissionFiles {
   /** The folder that is copied and built. */
   readonly directory: string;
   readonly digest: string;
@@ -38,7 +38,7 @@ export interface Selection {
   /** Those of the others that the student may have meant instead. */
   readonly rivals?: readonly string[];
   /** Set for a node that was chosen by content. */
-  readonly work?: Work;
+  readonly work?: SubmittedWork;
   /** Whether the lab made the project from a starter's own file. */
   readonly isCompleted?: boolean;
   /** True if the folder was read successfully and contains no implementation to grade. */

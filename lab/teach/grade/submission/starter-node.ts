@@ -8,7 +8,7 @@ import { readPlumbing, starterProject } from '../../sources/plumbing.ts';
 import { readSource, readStarter, type Starter } from '../../sources/starters.ts';
 import { readFolder, type FolderEntry } from '../../../support/read-folder.ts';
 import { contentDigest } from './content-digest.ts';
-import type { Selection } from './selection.ts';
+import type { SubmissionFiles } from './selection.ts';
 import { stageFiles, stageOnce } from './staging.ts';
 import { hasStarterExtension, starterLanguageOf } from './starter-files.ts';
 import { submissionLimits } from './submission.ts';
@@ -57,7 +57,7 @@ interface StarterChoice {
 export async function starterNode(
   { entry: main, starter }: StarterFile,
   { directory, entries, starterFiles, staging }: StarterChoice,
-): Promise<Pick<Selection, 'directory' | 'digest' | 'node'>> {
+): Promise<Pick<SubmissionFiles, 'directory' | 'digest' | 'node'>> {
   const versions = starterFiles.map(({ entry }) => entry.path);
   const folder = dirname(main.path);
   const inner = [...projectsAmong(entries), ...versions.map((path) => dirname(path))].filter(

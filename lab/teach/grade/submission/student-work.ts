@@ -8,12 +8,12 @@ import { readPlumbing } from '../../sources/plumbing.ts';
 import { raftName } from '../../sources/raft-sources.ts';
 import { readSource, starterOf } from '../../sources/starters.ts';
 import { readFolder } from '../../../support/read-folder.ts';
-import type { Selection, Work } from './selection.ts';
+import type { SubmissionFiles, SubmittedWork } from './selection.ts';
 import { formerSources, isHandedOut } from './starter-files.ts';
 import { submissionLimits } from './submission.ts';
 
-export async function workIn({ directory, digest, node }: Selection): Promise<Work> {
-  const whole = (isUnchanged: boolean): Work => ({ isUnchanged, main: digest, sources: new Set() });
+export async function workIn({ directory, digest, node }: SubmissionFiles): Promise<SubmittedWork> {
+  const whole = (isUnchanged: boolean): SubmittedWork => ({ isUnchanged, main: digest, sources: new Set() });
   if ('problem' in node) return whole(false);
   if (node.course !== undefined) {
     const main = join(node.course, raftName);
@@ -38,7 +38,7 @@ async function readWork(
   directory: string,
   main: string,
   isOwn: (path: string) => boolean,
-): Promise<Work | undefined> {
+): Promise<SubmittedWork | undefined> {
   const text = await readSource(directory, main);
   if (text === undefined) return undefined;
   const sources = new Set<string>();
@@ -52,11 +52,11 @@ export function codeDigest(text = ''): string {
 }
 
 /** Whether two nodes have the same code, although one may lack files, as a lone `raft.py` beside its project does. */
-export function haveSameCode({ work: first }: Selection, { work: second }: Selection): boolean {
+export function haveSameCode({ work: first }: SubmissionFiles, { work: second }: SubmissionFiles): boolean {
   if (first === undefined || first.main !== second?.main) return false;
   return first.sources.isSubsetOf(second.sources) || second.sources.isSubsetOf(first.sources);
 }
 
-export function hasWork({ work }: Selection): boolean {
+export function hasWork({ work }: SubmissionFiles): boolean {
   return work?.isUnchanged === false;
 }

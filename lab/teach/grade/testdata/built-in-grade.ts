@@ -3,20 +3,20 @@ import { catalogue } from '../../../conformance/api/catalogue.ts';
 import { features } from '../../../conformance/api/doctor.ts';
 import { caseNamesOf, type Rubric } from '../rubric/rubric.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
-import type { CheckResult, JobOutcome, SubmissionProgress } from '../work/job.ts';
+import type { JobCheck, JobOutcome, SubmissionProgress } from '../work/job.ts';
 import { jobContents } from '../work/journal.ts';
 import { pass, progress, submission } from './small-class.ts';
 
 export interface Results {
   /** Of several results for one test case, the first counts. */
-  readonly cases?: readonly CheckResult[];
-  readonly contract?: readonly CheckResult[];
+  readonly cases?: readonly JobCheck[];
+  readonly contract?: readonly JobCheck[];
   /** By job key. */
   readonly runs?: Readonly<Record<string, JobOutcome>>;
   readonly lacks?: readonly string[];
 }
 
-export const passed = (check: string): CheckResult => ({
+export const passed = (check: string): JobCheck => ({
   check,
   section: check,
   says: '',

@@ -2,7 +2,7 @@
 import type { Decision } from '../review/decision.ts';
 import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';
 import type { Part, Rubric } from '../rubric/rubric.ts';
-import type { CheckResult, JobOutcome } from '../work/job.ts';
+import type { JobCheck, JobOutcome } from '../work/job.ts';
 import { examined, pass, planItem, progress, smallRubric, submission } from './small-class.ts';
 
 const caseNames = ['first', 'second', 'third', 'fourth'];
@@ -26,7 +26,7 @@ export const digest = '0012345678901e23';
 export const student = { ...submission({ course: 'src/raft' }, '007'), digest };
 
 /** Returns the outcome of the test cases, which pass unless `changes` says otherwise. */
-export function cases(...changes: Partial<CheckResult>[]): JobOutcome {
+export function cases(...changes: Partial<JobCheck>[]): JobOutcome {
   const passed = { section: 'installs-news', says: 'Installs.', text: '', outcome: 'pass' } as const;
   const checks = caseNames.map((check, at) => ({ check, ...passed, ...changes[at] }));
   return { verdict: 'examined', features: [], checks };

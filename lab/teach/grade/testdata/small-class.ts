@@ -5,7 +5,7 @@ import { withoutDiskFaults } from '../../../support/check-outcome.ts';
 import { generatePlan } from '../../../formats/plan/generate/generate-plan.ts';
 import {
   noEvidence,
-  type CheckResult,
+  type JobCheck,
   type JobOutcome,
   type SubmissionProgress,
   type JobProgress,
@@ -115,7 +115,7 @@ export function examined(
   return {
     verdict: 'examined',
     features: [...features],
-    checks: checks.map(([check, section]): CheckResult => {
+    checks: checks.map(([check, section]): JobCheck => {
       const what = overrides[check];
       const about = { check, section, says: `It must ${check}.`, text: check };
       const failure = {

@@ -1,10 +1,10 @@
 import type { TestResult } from '../../../conformance/runner/test-result.ts';
 import { checkOfCase } from '../../../stages/case-checks.ts';
-import type { CheckResult } from '../work/job.ts';
+import type { JobCheck } from '../work/job.ts';
 import { storedCheck } from '../work/stored-check.ts';
 
 /** Returns what the journal stores for a test case. */
-export function storedCase(result: TestResult, { labSyncsWrites = false } = {}): CheckResult {
+export function storedCase(result: TestResult, { labSyncsWrites = false } = {}): JobCheck {
   const check = checkOfCase(
     { program: { kind: 'command' } },
     {},

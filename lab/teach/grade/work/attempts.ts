@@ -1,6 +1,6 @@
 /** Combines several attempts at one grading job into the job's final outcome, without side effects. */
 import { jobAttemptsMax } from '../../../support/overload.ts';
-import type { CheckResult, JobOutcome, JobProgress } from './job.ts';
+import type { JobCheck, JobOutcome, JobProgress } from './job.ts';
 
 type Attempt = Pick<JobProgress, 'outcome' | 'ms' | 'widening'>;
 
@@ -34,7 +34,7 @@ export function progressAfter(attempts: readonly Attempt[]): JobProgress {
 export function decisiveOutcome(earlier: JobOutcome, later: JobOutcome): JobOutcome {
   if (earlier.verdict !== 'examined' || later.verdict !== 'examined')
     return weights[earlier.verdict] > weights[later.verdict] ? earlier : later;
-  const checks = new Map<string, CheckResult>();
+  const checks = new Map<string, JobCheck>();
   for (const check of [...earlier.checks, ...later.checks]) {
     const before = checks.get(check.check);
     if (before === undefined || weightOf(check) >= weightOf(before)) checks.set(check.check, check);
@@ -45,11 +45,11 @@ export function decisiveOutcome(earlier: JobOutcome, later: JobOutcome): JobOutc
 
 const weights = { undecided: 0, skipped: 0, pass: 1, examined: 1, fail: 2 };
 
-function weightOf(check: CheckResult): number {
+function weightOf(check: JobCheck): number {
   return isOpen(check) ? 0 : { 'not-tried': 1, pass: 2, fail: 3 }[check.outcome];
 }
 
 /** Returns whether the lab or its machine prevented the check from reaching a result. */
-export function isOpen({ cause, skipped }: CheckResult): boolean {
+export function isOpen({ cause, skipped }: JobCheck): boolean {
   return cause === 'lab' || (skipped !== undefined && cause !== 'unmapped');
 }

@@ -9,7 +9,7 @@ import type { ApiEvidence } from '../../../stages/evidence.ts';
 import type { StageResult } from '../../../stages/result.ts';
 import { failureFile } from '../../../stages/stage-reports.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
-import { inconclusiveOutcome, outputLines, type CheckResult, type JobOutcome } from './job.ts';
+import { inconclusiveOutcome, outputLines, type JobCheck, type JobOutcome } from './job.ts';
 
 /** The outcome also records the features that all nodes list in their status. */
 export function contractOutcome(
@@ -45,7 +45,7 @@ export function contractOutcome(
   return { verdict: 'examined', checks: stored, features: [...features] };
 }
 
-function resultOf(finding: CheckFinding): CheckResult {
+function resultOf(finding: CheckFinding): JobCheck {
   const { check, says, link, outcome } = finding;
   return {
     check,

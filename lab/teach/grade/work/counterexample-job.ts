@@ -3,13 +3,13 @@ import { relative } from 'node:path';
 import { GuestError } from '../../sim/guest/guest.ts';
 import {
   counterexampleStage,
-  type TestResult,
+  type CounterexampleResult,
 } from '../../../stages/counterexamples/counterexample-stage.ts';
 import { stageName, testsNamed, aimedStageName } from '../../../stages/counterexamples/select-tests.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import { type Testbed, clockedSimulator } from '../../../stages/testbed/testbed.ts';
 import { notSimulable } from './graded-testbed.ts';
-import { clockFields, inconclusiveOutcome, type CheckResult, type JobOutcome } from './job.ts';
+import { clockFields, inconclusiveOutcome, type JobCheck, type JobOutcome } from './job.ts';
 import { storedLocation } from './stored-location.ts';
 import type { Aim } from '../../../sim/counterexamples/aimed-search.ts';
 import { aimedStage } from '../../../stages/counterexamples/aimed-stage.ts';
@@ -40,7 +40,7 @@ export async function runCounterexampleJob(
 export async function runAimedJob(testbed: Testbed, context: StageContext, aim: Aim): Promise<JobOutcome> {
   const { evidence, summary } = await aimedStage(testbed, context, aim);
   if (evidence === undefined) return inconclusiveOutcome(aimedStageName, summary);
-  const checks = evidence.map(({ rule, text, isHarmShown, ...result }): CheckResult => ({
+  const checks = evidence.map(({ rule, text, isHarmShown, ...result }): JobCheck => ({
     ...storedCheck(result, context),
     section: rule,
     outcome: isHarmShown ? 'fail' : 'not-tried',
@@ -49,11 +49,11 @@ export async function runAimedJob(testbed: Testbed, context: StageContext, aim: 
   return { verdict: 'examined', checks, features: [] };
 }
 
-function withoutResult(check: string, reason: string): CheckResult {
+function withoutResult(check: string, reason: string): JobCheck {
   return { check, section: stageName, says: '', outcome: 'not-tried', text: reason };
 }
 
-function storedCheck({ check, finding }: TestResult, { out }: StageContext): CheckResult {
+function storedCheck({ check, finding }: CounterexampleResult, { out }: StageContext): JobCheck {
   if (check.outcome === 'skipped') return withoutResult(check.name, check.reason);
   const about = { check: check.name, section: stageName, says: finding?.expected ?? '', text: '' };
   if (finding === undefined) return { ...about, outcome: 'pass' };

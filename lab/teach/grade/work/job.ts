@@ -145,7 +145,7 @@ const checkSchema = z.strictObject({
   /** The details of the failure, if this is a failed check of the stage `api`. */
   failure: failureSchema.optional(),
 });
-export type CheckResult = z.infer<typeof checkSchema>;
+export type JobCheck = z.infer<typeof checkSchema>;
 
 /** How the job ran, if its class is graded in virtual time. */
 const clock = {
@@ -269,7 +269,7 @@ export function plumbingIn(progress: SubmissionProgress): JobEvidence['plumbing'
   return outcome?.verdict === 'pass' ? outcome.plumbing : undefined;
 }
 
-export function checksOf(progress: SubmissionProgress, job: string): readonly CheckResult[] {
+export function checksOf(progress: SubmissionProgress, job: string): readonly JobCheck[] {
   const outcome = finalOutcome(progress, job);
   return outcome?.verdict === 'examined' ? outcome.checks : [];
 }

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { gradeOf } from '../score/grade.ts';
 import { pass, progress, smallRubric, submission } from '../testdata/small-class.ts';
-import type { CheckResult } from './job.ts';
+import type { JobCheck } from './job.ts';
 import { contentOf, type JobLine } from './journal-lines.ts';
 
 const point = { check: 'starts', section: 'readiness', says: 'It starts.', outcome: 'fail' } as const;
@@ -26,7 +26,7 @@ const long = [
   '            at main.go:7',
 ];
 
-function lineWith(check: CheckResult): string {
+function lineWith(check: JobCheck): string {
   const about = { submission: 'ada', digest: 'digest', cluster: 'process', job: 'contract', content: 'all' };
   const outcome = { verdict: 'examined', checks: [check], features: [] };
   return JSON.stringify({ ...about, ms: 1, worker: 'here', widening: 1, outcome });

@@ -13,7 +13,7 @@ import type { StageContext } from '../../../stages/stage.ts';
 import { simulatorIn, type Testbed } from '../../../stages/testbed/testbed.ts';
 import { replaceFile } from '../../../support/replace-file.ts';
 import { notSimulable } from './graded-testbed.ts';
-import { clockFields, type CheckResult, type JobOutcome } from './job.ts';
+import { clockFields, type JobCheck, type JobOutcome } from './job.ts';
 import { casesFolder, notRun, storedCheck } from './stored-check.ts';
 import type { RulesTask } from './task.ts';
 
@@ -116,7 +116,7 @@ function replayOf(
   { simulation, steps, replayFlags }: RulesRequest,
   name: string,
   isSimulated: boolean,
-): Pick<CheckResult, 'replay' | 'replayFlags'> {
+): Pick<JobCheck, 'replay' | 'replayFlags'> {
   const command = isSimulated && steps === undefined ? simulation?.replayCase : undefined;
   return {
     ...(replayFlags && { replayFlags: replayFlags(name, isSimulated) }),

@@ -15,7 +15,7 @@ import { asOneFailure } from '../score/test-results.ts';
 import { notSimulable } from './graded-testbed.ts';
 import { clockFields, inconclusiveOutcome, noEvidence, type JobOutcome } from './job.ts';
 import { explained } from './plan-job.ts';
-import type { SearchTask } from './task.ts';
+import type { GradingSearchTask } from './task.ts';
 
 /** About twice what a typical solution needs. A wasteful one gets fewer seeds. */
 const workPerSeed = 1e8;
@@ -23,7 +23,7 @@ const workPerSeed = 1e8;
 export async function runSearchJob(
   testbed: Testbed,
   context: StageContext,
-  task: SearchTask,
+  task: GradingSearchTask,
 ): Promise<JobOutcome> {
   const {
     search: { seeds, clusterRuns: _, ...shape },

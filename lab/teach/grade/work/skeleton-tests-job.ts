@@ -13,7 +13,7 @@ import { isObstacle, TestPrograms } from '../../stages/course-tests/test-program
 import type { StageContext } from '../../../stages/stage.ts';
 import { makeFoldersWritable } from '../../../support/make-folder.ts';
 import { copySubmission, removeLinks, replaceCopy } from '../submission/copy-submission.ts';
-import { noEvidence, type CheckResult, type JobOutcome } from './job.ts';
+import { noEvidence, type JobCheck, type JobOutcome } from './job.ts';
 import { goImage } from './node-under-test.ts';
 import type { Task, TaskFolders } from './task.ts';
 
@@ -84,7 +84,7 @@ async function runWithSupport(
   return { ...withNote(given, passed, note), replacedFiles };
 }
 
-function testsWith(wanted: CheckResult['outcome'], examined: Examined | undefined): string[] {
+function testsWith(wanted: JobCheck['outcome'], examined: Examined | undefined): string[] {
   return examined?.checks.filter(({ outcome }) => outcome === wanted).map(({ check }) => check) ?? [];
 }
 
@@ -127,7 +127,7 @@ async function runTests(
   return { verdict: 'examined', checks, features: [], ...(clause !== undefined && { whyRealTime: clause }) };
 }
 
-function checkOf(check: string, problems: readonly JudgedProblem[]): CheckResult {
+function checkOf(check: string, problems: readonly JudgedProblem[]): JobCheck {
   const about = { check, section: 'course-tests', says: `The course's ${check} passes.` };
   const problem = problems.find(({ test }) => test === check);
   if (problem === undefined) return { ...about, outcome: 'pass', text: '' };

@@ -19,7 +19,7 @@ import { exceptionRows } from '../../../results/report/node-output.ts';
 import type { ConformanceEvidence } from '../../../stages/evidence.ts';
 import type { CheckResult as StageCheck } from '../../../stages/result.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
-import { outputLines, type CheckResult } from './job.ts';
+import { outputLines, type JobCheck } from './job.ts';
 import { storedLocation } from './stored-location.ts';
 
 type TestedNode = Pick<BuiltNode, 'labSyncsWrites'>;
@@ -31,7 +31,7 @@ export function notRun(
   testCase: TestCase,
   node: TestedNode,
   obstacle: ConformanceEvidence['run']['obstacle'],
-): CheckResult {
+): JobCheck {
   if (obstacle instanceof NodeNotTestable)
     return notTried(testCase, causeOf(obstacle, node), renderNotTestable(obstacle));
   if (obstacle === undefined) throw new TypeError(`${testCase.name} has no result`);
@@ -40,7 +40,7 @@ export function notRun(
 }
 
 /** @param check decides the outcome and the severity. `result` adds the evidence. */
-export function storedCheck(check: StageCheck, result: TestResult, node: TestedNode): CheckResult {
+export function storedCheck(check: StageCheck, result: TestResult, node: TestedNode): JobCheck {
   const { testCase, outcome } = result;
   switch (outcome) {
     case 'passed':
@@ -71,7 +71,7 @@ export function storedCheck(check: StageCheck, result: TestResult, node: TestedN
 function evidenceOf(
   result: FailedResult,
   impact: Impact | undefined,
-): Pick<CheckResult, 'seen' | 'diagnosis' | 'text' | 'output'> {
+): Pick<JobCheck, 'seen' | 'diagnosis' | 'text' | 'output'> {
   const { testCase, rule, expected, seen, transcript, isCrash, isTimeout, location, output } = result;
   const exception = exceptionRows({ logs: new Map([[realNode, output ?? '']]) });
   return {
@@ -89,7 +89,7 @@ function evidenceOf(
   };
 }
 
-function withoutViolation(testCase: TestCase, result: PassedOrSkipped, text = ''): CheckResult {
+function withoutViolation(testCase: TestCase, result: PassedOrSkipped, text = ''): JobCheck {
   if (result.outcome === 'passed')
     return { ...aboutOf(testCase), outcome: 'pass', text, examined: result.examined };
   const { skipped, skipCause } = result;
@@ -109,10 +109,10 @@ function causeOf({ wasOverloaded }: { readonly wasOverloaded: boolean }, node: T
   return node.labSyncsWrites === true ? 'unexplained' : 'earlier-failure';
 }
 
-function notTried(testCase: TestCase, cause: string, text: string): CheckResult {
+function notTried(testCase: TestCase, cause: string, text: string): JobCheck {
   return { ...aboutOf(testCase), outcome: 'not-tried', cause, text };
 }
 
-function aboutOf({ name, rule, says }: TestCase): Pick<CheckResult, 'check' | 'section' | 'says'> {
+function aboutOf({ name, rule, says }: TestCase): Pick<JobCheck, 'check' | 'section' | 'says'> {
   return { check: name, section: rule, says };
 }

@@ -51,7 +51,7 @@ export interface PlanTask extends TaskBase {
   readonly again: string | undefined;
 }
 
-export interface SearchTask extends TaskBase, Pick<PlanTask, 'run' | 'replay'> {
+export interface GradingSearchTask extends TaskBase, Pick<PlanTask, 'run' | 'replay'> {
   readonly kind: 'search';
   readonly search: PartSearch;
   readonly ignoredRules: readonly string[];
@@ -86,7 +86,7 @@ export type Task =
       readonly tests: readonly string[];
     } & TaskBase)
   | PlanTask
-  | SearchTask;
+  | GradingSearchTask;
 
 /** Returns whether a task starts from the submitted files. All others need the built copy. */
 export function readsSource({ kind }: Pick<Task | Job, 'kind'>): boolean {

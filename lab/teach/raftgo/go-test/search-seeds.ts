@@ -4,7 +4,7 @@ import type { GoTestFailure } from './test-output.ts';
 import { searchLoop } from '../../../search/search-loop.ts';
 
 /** The runs of one test that ended in the same way. */
-export interface Problem extends Partial<GoTestFailure> {
+export interface FailedSeeds extends Partial<GoTestFailure> {
   readonly test: string;
   readonly outcome: 'failed' | 'inconclusive';
   /** The reason that the lowest seed gave. The reasons of the other seeds differ only in their numbers. */
@@ -20,7 +20,7 @@ export interface Tally {
   readonly runs: Record<'passed' | 'failed' | 'inconclusive' | 'skipped', number>;
   /** The virtual time of the passed runs. */
   virtualSeconds: number;
-  readonly problems: Problem[];
+  readonly problems: FailedSeeds[];
   /** The number of passed runs of each test that has ended at least once. */
   readonly passes: Map<string, number>;
 }
@@ -38,7 +38,7 @@ interface Search extends RunOptions {
   readonly seeds: number;
   readonly workers: number;
   /** Called for the first run of each new kind of problem. */
-  readonly onProblem?: ((problem: Problem) => void) | undefined;
+  readonly onProblem?: ((problem: FailedSeeds) => void) | undefined;
   readonly onRun?: (tally: Tally) => void;
   /** Called before each run. Once it returns true, the search only waits for the runs that have begun. */
   readonly isDone?: (tally: Tally, seed: number) => boolean;
@@ -94,7 +94,7 @@ export async function searchSeeds(program: TestProgram, search: Search): Promise
     known.seeds.splice(position, 0, seed);
     if (position === 0) Object.assign(known, end);
   }
-  const order = ({ test }: Problem): number => tests.indexOf(test);
+  const order = ({ test }: FailedSeeds): number => tests.indexOf(test);
   tally.problems.sort((a, b) => order(a) - order(b) || (a.seeds[0] ?? 0) - (b.seeds[0] ?? 0));
   return tally;
 }

@@ -12,7 +12,7 @@ import {
   type CourseFolder,
   type SourceFile,
 } from '../course-folder.ts';
-import type { DataFiles } from '../data-files.ts';
+import type { CourseDataFiles } from '../data-files.ts';
 import { isWithin, mergeModules, readModule } from '../go-mod.ts';
 import {
   declarationsOf,
@@ -130,7 +130,7 @@ export interface Combination {
   /** The names of the tester's files whose code differs in the student's folder. */
   readonly changedTester: readonly string[];
   /** The paths of its sources are relative to the combined module. */
-  readonly data: DataFiles | undefined;
+  readonly data: CourseDataFiles | undefined;
 }
 
 export async function combine(skeleton: Skeleton, student: CourseFolder): Promise<Combination> {

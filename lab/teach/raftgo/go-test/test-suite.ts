@@ -10,7 +10,7 @@ import {
   type CourseFolder,
   type SourceFile,
 } from '../course-folder.ts';
-import type { DataFiles } from '../data-files.ts';
+import type { CourseDataFiles } from '../data-files.ts';
 import { importsOf } from '../go-source.ts';
 import { laterLabAt } from '../later-labs.ts';
 import { dataFilesOf, isTester, isServiceServer } from '../overlay.ts';
@@ -23,7 +23,7 @@ export interface TestSuite {
   readonly isLaterLab: boolean;
   /** The files that the student wrote, in the Raft, in the services that the tests use, and in added packages. */
   readonly ownFiles: readonly SourceFile[];
-  readonly data: DataFiles | undefined;
+  readonly data: CourseDataFiles | undefined;
   /** The programs in `main` that the tester starts as processes, as it has done since 2026. */
   readonly servers: readonly string[];
 }

@@ -9,7 +9,7 @@ import { GoInstance, type CompiledModule } from './go-instance.ts';
 import { limitModule } from './limit-module.ts';
 import { LimitExceeded, Usage } from '../../../sim/incarnation/limits.ts';
 import { dataFolder, MemoryDisk } from '../../../sim/incarnation/memory-disk.ts';
-import { NodeOutput } from '../../../sim/incarnation/node-output.ts';
+import { OutputCollector } from '../../../sim/incarnation/node-output.ts';
 import { ProgramExit } from '../../../sim/incarnation/program-exit.ts';
 import { wasm, type WasmModule } from './web-assembly.ts';
 
@@ -74,7 +74,7 @@ export function loadGoProgram(bytes: Uint8Array, env: GoProgram['env'] = {}): Go
 function runTrial(compiled: CompiledModule, env: GoProgram['env']) {
   const disk = new MemoryDisk();
   let nowNs = 0;
-  const output = new NodeOutput('n1', () => nowNs);
+  const output = new OutputCollector('n1', () => nowNs);
   let ending: unknown;
   let instance: GoInstance | undefined;
   let built: (SourceMap & Pick<GoProgram, 'isPrintSafe'>) | undefined;
@@ -101,7 +101,7 @@ function runTrial(compiled: CompiledModule, env: GoProgram['env']) {
 }
 
 /** @param ending what stopped the program, or undefined if it was still blocked after `learnNsMax` */
-function describeStart(ending: unknown, { fatal, tail }: NodeOutput): NotSimulated {
+function describeStart(ending: unknown, { fatal, tail }: OutputCollector): NotSimulated {
   const all = tail.trimEnd().split('\n');
   const lines = fatal === undefined ? all.slice(-outputLinesMax) : all.slice(0, outputLinesMax);
   const problem = (): string => {

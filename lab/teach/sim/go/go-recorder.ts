@@ -6,7 +6,7 @@ import { parseJson } from '../../../support/parse-json.ts';
 import { clientEvent } from '../guest/protocol.ts';
 import type { NodeInput } from '../../../sim/incarnation/incarnation.ts';
 import type { Crash } from '../../../formats/recording/program-run.ts';
-import type { Recorder } from '../../../sim/incarnation/recorder.ts';
+import type { IncarnationRecorder } from '../../../sim/incarnation/recorder.ts';
 import { linesOf, type Block } from './block-lines.ts';
 import { Frame } from './frames.ts';
 import { readStacks } from './go-stacks.ts';
@@ -24,7 +24,7 @@ function messageIn(line: Uint8Array): Fields {
 }
 
 export class GoRecorder {
-  readonly #recorder: Recorder;
+  readonly #recorder: IncarnationRecorder;
   readonly #program: SourceMap;
   /** The receiver of each request of the node, by its ID. */
   readonly #receivers = new Map<unknown, string>();
@@ -33,7 +33,7 @@ export class GoRecorder {
   #blocks: readonly Block[] = [];
   #hasStarted = false;
 
-  constructor(recorder: Recorder, program: SourceMap) {
+  constructor(recorder: IncarnationRecorder, program: SourceMap) {
     this.#recorder = recorder;
     this.#program = program;
   }

@@ -6,7 +6,7 @@
  */
 import { memoryMebibytesMax } from '../../../sim/incarnation/limits.ts';
 import { shortenJumps } from './shorten-jumps.ts';
-import { encode, op, Reader } from './wasm-binary.ts';
+import { encode, op, WasmReader } from './wasm-binary.ts';
 
 /** The number of iterations between two calls of `lab.refuel`, which must return this number. */
 export const fuelPerCall = 100_000;
@@ -24,20 +24,20 @@ const bytesPerFuelLog2 = 7;
  * @throws Error if the bytes are not a module of the bridge
  */
 export function limitModule(bytes: Uint8Array): { readonly bytes: Uint8Array; readonly dataPages: number } {
-  const file = new Reader(Buffer.from(bytes)); // a copy, because `shortenJumps` changes it
+  const file = new WasmReader(Buffer.from(bytes)); // a copy, because `shortenJumps` changes it
   const parts = [file.bytes(headerBytes)];
   let [refuel, fuel, dataPages] = [-1, -1, 0];
   while (!file.isDone) {
     const id = file.byte();
     let content = file.bytes(file.number());
-    const reader = new Reader(content);
+    const reader = new WasmReader(content);
     if (id === section.memories) {
       reader.skipNumbers(2); // the number of memories, and whether the first has a maximum
       dataPages = reader.number();
       continue;
     }
     if (id === section.imports) {
-      refuel = indexOfRefuel(new Reader(content));
+      refuel = indexOfRefuel(new WasmReader(content));
       content = Buffer.concat([encode(reader.number() + 1), reader.rest(), memoryImport]);
     } else if (id === section.globals) {
       fuel = reader.number();
@@ -54,7 +54,7 @@ export function limitModule(bytes: Uint8Array): { readonly bytes: Uint8Array; re
 }
 
 /** Go imports only functions, so the position of an import is also its function index. */
-function indexOfRefuel(imports: Reader): number {
+function indexOfRefuel(imports: WasmReader): number {
   const name = (): string => Buffer.from(imports.bytes(imports.number())).toString();
   for (let [index, count] = [0, imports.number()]; index < count; index += 1) {
     if (`${name()}.${name()}` === 'lab.refuel') return index;
@@ -64,7 +64,7 @@ function indexOfRefuel(imports: Reader): number {
 }
 
 /** Go omits runs of zeros, which leaves tens of thousands of segments. An instance starts much faster from one. */
-function asOneSegment(data: Reader): Uint8Array {
+function asOneSegment(data: WasmReader): Uint8Array {
   const segments = Array.from({ length: data.number() }, () => {
     if (!data.takes(0, op.constant)) throw new Error('a data segment has no constant address');
     const at = data.number();
@@ -98,7 +98,7 @@ function fuelChecks(fuel: number, refuel: number): Record<'loop' | 'bulk', Uint8
   };
 }
 
-function withFuelChecks(code: Reader, fuel: number, refuel: number): Uint8Array {
+function withFuelChecks(code: WasmReader, fuel: number, refuel: number): Uint8Array {
   const checks = fuelChecks(fuel, refuel);
   const parts = [encode(code.number())];
   while (!code.isDone) {

@@ -3,7 +3,7 @@
  * stores its target in local variable 0 and returns to the start of that loop. A forward jump can instead
  * leave the right block directly, which is much faster, and is not counted as work.
  */
-import { extendedOp, op, Reader, skipOperands } from './wasm-binary.ts';
+import { extendedOp, op, WasmReader, skipOperands } from './wasm-binary.ts';
 
 interface Label {
   /** The number of enclosing blocks. */
@@ -25,7 +25,7 @@ const smallBytesMax = 1_024;
  * @returns where work must be counted: at the first instruction of each loop, and at each bulk copy or fill
  */
 export function shortenJumps(body: Uint8Array): WorkPlace[] {
-  const reader = new Reader(body);
+  const reader = new WasmReader(body);
   const places: WorkPlace[] = [];
   let smallConstantEnd = -1;
   const open: Label[] = [];
@@ -56,7 +56,7 @@ export function shortenJumps(body: Uint8Array): WorkPlace[] {
 }
 
 /** Reads the operand of a jump to `target`. If the block that ends there is still open, branches to that. */
-function redirect(reader: Reader, open: readonly Label[], target: number): void {
+function redirect(reader: WasmReader, open: readonly Label[], target: number): void {
   const start = reader.offset;
   const block = open.at(-1 - reader.number())?.targets?.[target];
   if (block !== undefined && open[block.depth] === block)

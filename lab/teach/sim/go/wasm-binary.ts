@@ -27,7 +27,7 @@ export const op = {
 export const extendedOp = { copy: 10, fill: 11 } as const;
 
 /** Moves the reader past the operands of the opcode that it has just read. */
-export function skipOperands(reader: Reader, opcode: number): void {
+export function skipOperands(reader: WasmReader, opcode: number): void {
   if (opcode === op.branchTable) reader.skipNumbers(reader.number() + 1);
   else if (opcode === op.float32 || opcode === op.float64) reader.bytes(opcode === op.float32 ? 4 : 8);
   else reader.skipNumbers(opcode === op.extended ? operandsOfExtended(reader.number()) : operandsOf(opcode));
@@ -58,7 +58,7 @@ export function encode(number: number): Uint8Array {
   return Uint8Array.of(...bytes, rest);
 }
 
-export class Reader {
+export class WasmReader {
   offset = 0;
   readonly #bytes: Uint8Array;
 

@@ -8,7 +8,7 @@ import type {
   Value,
 } from '../../../formats/recording/recording.ts';
 import type { SourceFile } from '../../raftgo/course-folder.ts';
-import type { Recorder } from '../../../sim/incarnation/recorder.ts';
+import type { IncarnationRecorder } from '../../../sim/incarnation/recorder.ts';
 import type { Effect, GuestEvent, GuestResponse } from './protocol.ts';
 import { linesIn } from './stack-lines.ts';
 
@@ -21,7 +21,7 @@ export interface PeerRequest {
 }
 
 export class GuestRecorder {
-  readonly #recorder: Recorder;
+  readonly #recorder: IncarnationRecorder;
   readonly #sources: readonly SourceFile[];
   readonly #requests: ReadonlyMap<unknown, PeerRequest>;
   /** The same few statements run again and again. */
@@ -32,7 +32,7 @@ export class GuestRecorder {
 
   /** @param requests the open requests of peers, by the ID that the guest gets */
   constructor(
-    recorder: Recorder,
+    recorder: IncarnationRecorder,
     sources: readonly SourceFile[],
     requests: ReadonlyMap<unknown, PeerRequest>,
   ) {

@@ -15,9 +15,9 @@ import { GuestIncarnation } from '../guest/guest-incarnation.ts';
 import type { Incarnation, IncarnationHost, NodeInput } from '../../../sim/incarnation/incarnation.ts';
 import { LimitExceeded } from '../../../sim/incarnation/limits.ts';
 import { MemoryDisk } from '../../../sim/incarnation/memory-disk.ts';
-import { NodeOutput } from '../../../sim/incarnation/node-output.ts';
+import { OutputCollector } from '../../../sim/incarnation/node-output.ts';
 import { ProgramExit } from '../../../sim/incarnation/program-exit.ts';
-import { Recorder } from '../../../sim/incarnation/recorder.ts';
+import { IncarnationRecorder } from '../../../sim/incarnation/recorder.ts';
 import { nameOf } from '../../../explain/marks/source-lines.ts';
 import { readStacks } from '../go/go-stacks.ts';
 import type { SimulatedProgram } from './simulated-program.ts';
@@ -42,7 +42,7 @@ interface OpenRequest {
 export class ProgramNode {
   readonly id: NodeId;
   readonly disk = new MemoryDisk();
-  readonly output: NodeOutput;
+  readonly output: OutputCollector;
   /** If set, it is called after each flush and each message to a peer, and may call `end`. */
   onEffect: (() => void) | undefined;
   /** Applies to a guest, from its next start. Go's scheduler orders the inputs of course code. */
@@ -50,7 +50,7 @@ export class ProgramNode {
   readonly #program: SimulatedProgram;
   readonly #context: ProgramContext;
   readonly #events: NodeEvents;
-  readonly #recorder: Recorder | undefined;
+  readonly #recorder: IncarnationRecorder | undefined;
   #state: ProcessState = 'down';
   #starts = 0;
   #incarnation: Incarnation | undefined;
@@ -68,8 +68,10 @@ export class ProgramNode {
     this.#events = events;
     const nowNs = (): number => context.time.nowNs();
     this.#recorder =
-      context.recordsStacks === true ? new Recorder(id, nowNs, context.observed.events) : undefined;
-    this.output = new NodeOutput(id, nowNs, (text) => {
+      context.recordsStacks === true
+        ? new IncarnationRecorder(id, nowNs, context.observed.events)
+        : undefined;
+    this.output = new OutputCollector(id, nowNs, (text) => {
       this.#recorder?.print(text);
       context.watch?.({ kind: 'printed', node: id, text });
     });

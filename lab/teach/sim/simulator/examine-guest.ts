@@ -1,5 +1,5 @@
 /** The checks of a guest that need a few running nodes, but no plan. */
-import type { Check } from '../../../conformance/api/check.ts';
+import type { ApiCheck } from '../../../conformance/api/check.ts';
 import { examine, examinedCluster, examinedFeatures } from '../../../conformance/api/examine.ts';
 import type { CheckFinding } from '../../../conformance/api/finding.ts';
 import { courseworkLeaderMs, defaultLimits } from '../../../conformance/api/limits.ts';
@@ -34,7 +34,7 @@ export interface ExaminedGuest {
  */
 export async function examineGuest(
   program: GuestProgram,
-  checks: readonly Check[],
+  checks: readonly ApiCheck[],
   signal: AbortSignal,
   { recordsStacks = false } = {},
 ): Promise<ExaminedGuest> {

@@ -7,11 +7,11 @@ import type { ProgramRunOptions, SourceStack, Print, Stall } from '../../../form
 import { simulateProgram } from '../program/simulate-program.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { excerptOf, nameOf, sourcesOf, type Sources } from '../../../explain/marks/source-lines.ts';
-import { locationOf, type Action } from '../../../explain/marks/action.ts';
+import { locationOf, type SourceAction } from '../../../explain/marks/action.ts';
 import {
   identifyFailure,
   type IdentifiedFailure,
-  type JudgedRun,
+  type JudgedProgramRun,
 } from '../../../explain/marks/identify-failure.ts';
 import { locateFailure } from '../../../explain/marks/locate-failure.ts';
 import { locate, type Located } from '../../../explain/marks/locate.ts';
@@ -32,7 +32,7 @@ const toleranceNs = 1e9;
 /** @param run a run with recorded stacks. If it did not fail, the result is undefined. */
 export async function explainFailure(
   program: SimulatedProgram,
-  run: JudgedRun,
+  run: JudgedProgramRun,
   options: ExplainOptions,
 ): Promise<SourceStory | undefined> {
   const failure = identifyFailure(run);
@@ -62,7 +62,7 @@ function storyOfMark({ location, recording }: Located): SourceStory {
 
 async function storyOfStacks(
   program: SimulatedProgram,
-  run: JudgedRun,
+  run: JudgedProgramRun,
   failure: IdentifiedFailure,
   { ignoredRules, shrinks, signal }: ExplainOptions,
 ): Promise<SourceStory> {
@@ -96,13 +96,18 @@ function isSame(one: IdentifiedFailure, other: IdentifiedFailure): boolean {
 
 function sourceStoryOf(
   { node = '' }: Pick<IdentifiedFailure, 'node'>,
-  actions: readonly Action[],
+  actions: readonly SourceAction[],
   shrunk: ShrunkStalls | undefined,
-  run: Pick<JudgedRun, 'stalls' | 'prints' | 'crashes'>,
+  run: Pick<JudgedProgramRun, 'stalls' | 'prints' | 'crashes'>,
   sources: Sources,
 ): SourceStory {
   const stalls = shrunk?.needed.slice(0, stallsShownMax) ?? [];
-  const step = (kind: SourceStep['kind'], who: string, { atNs, at }: Stall | Action, sentence: string) => ({
+  const step = (
+    kind: SourceStep['kind'],
+    who: string,
+    { atNs, at }: Stall | SourceAction,
+    sentence: string,
+  ) => ({
     kind,
     node: who,
     atNs,
@@ -143,7 +148,7 @@ function sourceStoryOf(
 
 /** Returns a node's last prints up to `atNs`, without the stack dump that Go prints for a crash at that time. */
 function printsBefore(
-  { prints, crashes }: Pick<JudgedRun, 'prints' | 'crashes'>,
+  { prints, crashes }: Pick<JudgedProgramRun, 'prints' | 'crashes'>,
   node: string,
   atNs: number,
 ): readonly Print[] {

@@ -7,7 +7,7 @@ import { withoutComments } from '../../raftgo/go-source.ts';
 import { describeMapping, mappingIn } from '../../raftgo/mapping.ts';
 import type { Hints } from '../../raftgo/overlay.ts';
 import { runClocked } from '../../../sim/clocked/run-clocked.ts';
-import type { JudgedRun } from '../../../explain/marks/identify-failure.ts';
+import type { JudgedProgramRun } from '../../../explain/marks/identify-failure.ts';
 import { locateCaseFailure } from './locate-case.ts';
 import { ProgramNode } from '../program/program-node.ts';
 import { testProgram } from './program-cases.ts';
@@ -37,7 +37,7 @@ interface Origin {
 /** @param origin where the code comes from, for the advice in a report */
 export function goSimulator(program: GoProgram, origin?: Origin): Simulator {
   const { isPrintSafe, blocks } = program;
-  const notesOn = (run: JudgedRun): string[] => [
+  const notesOn = (run: JudgedProgramRun): string[] => [
     ...(origin === undefined ? [] : unsavedStateNotes(origin, run)),
     ...(isPrintSafe
       ? []
@@ -80,7 +80,7 @@ const faultsWithoutRestart = 'partition,pause';
 /** Matches a call that saves, also of a method that the student has added to the Persister. */
 const saveCall = /\.\w*Save\w*\(|\bpersister\.(?!Read|Copy|\w*Size)\w+\(/;
 
-function unsavedStateNotes({ spec, folder }: Origin, { judgement }: JudgedRun): string[] {
+function unsavedStateNotes({ spec, folder }: Origin, { judgement }: JudgedProgramRun): string[] {
   const neverSaves =
     folder.skeleton === 'mit' &&
     !folder.files.some(

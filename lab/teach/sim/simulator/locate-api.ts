@@ -1,5 +1,5 @@
 /** Runs API checks on a guest, and finds the source line at which a failure shows. */
-import type { Check } from '../../../conformance/api/check.ts';
+import type { ApiCheck } from '../../../conformance/api/check.ts';
 import { nodesElectLeader } from '../../../conformance/api/checks/start.ts';
 import type { FailedCheck } from '../../../conformance/api/finding.ts';
 import type { SourceLocation } from '../../../formats/source-location.ts';
@@ -7,7 +7,7 @@ import type { GuestProgram } from '../guest/guest.ts';
 import type { SourceTrace } from '../../../formats/recording/program-run.ts';
 import { examineGuest, type ExaminedGuest } from './examine-guest.ts';
 import { sourcesOf, type Sources } from '../../../explain/marks/source-lines.ts';
-import { locationOf, type Action } from '../../../explain/marks/action.ts';
+import { locationOf, type SourceAction } from '../../../explain/marks/action.ts';
 import { furthestLine, lastClientRequest } from '../../../explain/marks/furthest-line.ts';
 import { crashActions } from '../../../explain/marks/locate-failure.ts';
 import { locate } from '../../../explain/marks/locate.ts';
@@ -16,7 +16,7 @@ import { actionOf, changeBehind, changesOf, firstOf } from '../../../explain/mar
 /** @throws GuestError */
 export async function examineAndLocate(
   program: GuestProgram,
-  checks: readonly Check[],
+  checks: readonly ApiCheck[],
   signal: AbortSignal,
 ): Promise<Omit<ExaminedGuest, 'trace'>> {
   const { trace: _, ...examined } = await examineGuest(program, checks, signal);
@@ -34,7 +34,7 @@ function byNames(
   trace: SourceTrace,
   sources: Sources,
 ): SourceLocation | undefined {
-  const on = (node: string, find: (own: SourceTrace) => Action[]): SourceLocation | undefined => {
+  const on = (node: string, find: (own: SourceTrace) => SourceAction[]): SourceLocation | undefined => {
     const isOwn = (event: { readonly node: string }): boolean => event.node === node;
     const [action] = find({
       ...trace,

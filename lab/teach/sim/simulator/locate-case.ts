@@ -20,7 +20,7 @@ import {
   sourcesOf,
   type Sources,
 } from '../../../explain/marks/source-lines.ts';
-import { actionAt, locationOf, type Action } from '../../../explain/marks/action.ts';
+import { actionAt, locationOf, type SourceAction } from '../../../explain/marks/action.ts';
 import {
   furthestLine,
   ignoredRejection,
@@ -37,7 +37,7 @@ import {
   logChanges,
   nouns,
   shortenedLog,
-  type Finder,
+  type ActionFinder,
 } from '../../../explain/marks/state-changes.ts';
 
 /** Returns undefined if no statement shows the failure, as for a node that does nothing. */
@@ -55,7 +55,7 @@ function violation(
   { rule, isCrash, isTimeout }: DeviationResult,
   trace: SourceTrace,
   sources: Sources,
-): Action[] {
+): SourceAction[] {
   const { steps, crashes, deadlocks, reached = [] } = trace;
   if (isCrash === true) return crashes.flatMap((crash) => crashActions(crash, trace, sources));
   return firstOf(
@@ -67,7 +67,7 @@ function violation(
 }
 
 /** For a test case that got stuck, shows what became of the last request that the node received. */
-function stall(trace: SourceTrace, sources: Sources): Action[] {
+function stall(trace: SourceTrace, sources: Sources): SourceAction[] {
   const { steps, crashes } = trace;
   const last = steps.findLast(({ request, asked }) => (request ?? asked) !== undefined);
   const isServed = last?.asked?.kind !== 'change' && last && replyTo(last, steps)?.status === 200;
@@ -81,7 +81,7 @@ function stall(trace: SourceTrace, sources: Sources): Action[] {
 }
 
 /** A guest may report no changes and no lines, but only the stacks of its effects. */
-function lastEffect(steps: readonly NodeStep[]): Action[] {
+function lastEffect(steps: readonly NodeStep[]): SourceAction[] {
   const step = steps.findLast(({ writes }) => writes !== undefined && writes.length > 0);
   return step === undefined ? [] : actionAt(step.writes?.[0], step.atNs, 'last wrote to its journal');
 }
@@ -117,7 +117,7 @@ function handlerOf({ request, writes }: NodeStep, sources: Sources): SourceLine 
 }
 
 /** Shows a request at the line that accepted it, or else at the last condition that its handler tested. */
-function handled(step: NodeStep | undefined, sources: Sources, remark = ''): Action[] {
+function handled(step: NodeStep | undefined, sources: Sources, remark = ''): SourceAction[] {
   if (step?.request === undefined) return [];
   const { request, response, atNs } = step;
   const lines = handlerLines(step, request.type, sources);
@@ -138,7 +138,7 @@ function handled(step: NodeStep | undefined, sources: Sources, remark = ''): Act
 }
 
 /** Shows a request at the most important assignment that it caused. */
-function effectOf(step: NodeStep | undefined, sources: Sources): Action[] {
+function effectOf(step: NodeStep | undefined, sources: Sources): SourceAction[] {
   if (step === undefined) return [];
   const effects = Object.entries(nouns).map(([variable, noun]) =>
     actionOf(changesOf(variable, [step]).at(-1), `changed its ${noun}`),
@@ -146,14 +146,14 @@ function effectOf(step: NodeStep | undefined, sources: Sources): Action[] {
   return firstOf(...effects, handled(step, sources));
 }
 
-const lastVote: Finder = (steps, sources) => {
+const lastVote: ActionFinder = (steps, sources) => {
   const step = steps.findLast(({ request }) => request?.type === 'RequestVote');
   if (step?.response?.voteGranted !== true) return handled(step, sources);
   const change = changesOf('vote', [step]).at(-1);
   return firstOf(actionOf(change, `granted its vote in term ${step.response.term}`), handled(step, sources));
 };
 
-const lastSend: Finder = (steps, sources) => {
+const lastSend: ActionFinder = (steps, sources) => {
   const step = steps.findLast(({ sent }) => sent.length > 0);
   const { call, stack } = step?.sent.at(-1) ?? {};
   if (step === undefined || call === undefined) return [];
@@ -169,7 +169,7 @@ const lastSend: Finder = (steps, sources) => {
 };
 
 /** A node without progress keeps rejecting or sending the same request. */
-const lastMessage: Finder = (steps, sources) => {
+const lastMessage: ActionFinder = (steps, sources) => {
   const step = steps.findLast(({ request, sent }) => request !== undefined || sent.length > 0);
   if (step?.request === undefined) return lastSend(steps, sources);
   const rejected = steps.findLast(({ response }) => (response?.success ?? response?.voteGranted) === false);
@@ -177,7 +177,7 @@ const lastMessage: Finder = (steps, sources) => {
 };
 
 /** Finds a reset of the election timer in the handler that rejected the last request. */
-const timerReset: Finder = (steps, sources) => {
+const timerReset: ActionFinder = (steps, sources) => {
   const step = steps.at(-1);
   if (step?.request === undefined || (step.response?.voteGranted ?? step.response?.success) !== false)
     return [];
@@ -190,7 +190,7 @@ const timerReset: Finder = (steps, sources) => {
     : [{ atNs: step.atNs, at, did: `reset a timer, although it rejected ${type} from ${from}` }];
 };
 
-const staleRequest: Finder = (steps, sources) => {
+const staleRequest: ActionFinder = (steps, sources) => {
   let term = 0;
   const stale = steps.filter(({ request, sent }) => {
     term = Math.max(term, request?.term ?? 0, sent[0]?.call.term ?? 0);
@@ -207,7 +207,7 @@ const carriesData = ({ request }: NodeStep): boolean =>
  * Finds what the node last did to its log as a follower. What it does after its next election only reveals that
  * log to the test case.
  */
-function logUpdateAt(steps: readonly NodeStep[], from: number, sources: Sources): Action[] {
+function logUpdateAt(steps: readonly NodeStep[], from: number, sources: Sources): SourceAction[] {
   const next = steps.findIndex(
     (step, at) =>
       at > from && (carriesData(step) || step.sent.some(({ call }) => call.type === 'RequestVote')),
@@ -221,13 +221,13 @@ function logUpdateAt(steps: readonly NodeStep[], from: number, sources: Sources)
   return firstOf(actionOf(change, 'updated its log'), handled(steps[from], sources, remark));
 }
 
-const lastAppend: Finder = (steps, sources) => {
+const lastAppend: ActionFinder = (steps, sources) => {
   const accepted = steps.findLastIndex((step) => carriesData(step) && step.response?.success !== false);
   return logUpdateAt(steps, accepted, sources);
 };
 
 /** A test case that sends a snapshot is about that snapshot, and its later appends are probes. */
-const lastLogUpdate: Finder = (steps, sources) => {
+const lastLogUpdate: ActionFinder = (steps, sources) => {
   const snapshot = steps.findLastIndex(({ request }) => request?.type === 'InstallSnapshot');
   if (snapshot < 0) return lastAppend(steps, sources);
   // A node that ignores the last snapshot has the log that an earlier one left.
@@ -242,7 +242,7 @@ const lastLogUpdate: Finder = (steps, sources) => {
 };
 
 /** A vote request with the wrong last entry may describe a wrong log correctly. */
-const wrongLogEnd: Finder = (steps, sources) => {
+const wrongLogEnd: ActionFinder = (steps, sources) => {
   const { request } = steps.findLast(carriesData) ?? {};
   const term = request?.type === 'AppendEntries' ? request.entries.at(-1)?.term : undefined;
   const lastEntry = changesOf('log', steps).at(-1)?.to.split(' ').slice(1) ?? [];
@@ -250,7 +250,7 @@ const wrongLogEnd: Finder = (steps, sources) => {
 };
 
 /** An entry of a later term than its request is the sender's fault. Any other wrong entry came from the log. */
-const wrongEntryTerm: Finder = (steps, sources) => {
+const wrongEntryTerm: ActionFinder = (steps, sources) => {
   const isOutdated = ({ call }: NodeStep['sent'][number]): boolean =>
     call.type === 'AppendEntries' &&
     (call.prevLogTerm > call.term || call.entries.some(({ term }) => term > call.term));
@@ -260,20 +260,20 @@ const wrongEntryTerm: Finder = (steps, sources) => {
     : lastLogUpdate(steps, sources);
 };
 
-const lastResponse: Finder = (steps, sources) => {
+const lastResponse: ActionFinder = (steps, sources) => {
   const step = steps.findLast(({ request, response }) => request !== undefined && response?.success === true);
   return handled(step, sources);
 };
 
 /** The node acknowledged something that its disk cannot have stored. */
-const unsavedChange: Finder = (steps) => {
+const unsavedChange: ActionFinder = (steps) => {
   const changes = steps.flatMap((step) => ['vote', 'log'].flatMap((variable) => changesOf(variable, [step])));
   const change = changes.at(-1);
   return actionOf(change, `changed its ${change?.variable} without waiting for the disk`);
 };
 
 /** Where a rule's violation shows if no earlier assignment explains it. The default is the last update of the log. */
-const finders: Readonly<Partial<Record<RaftRuleName, Finder>>> = {
+const finders: Readonly<Partial<Record<RaftRuleName, ActionFinder>>> = {
   'one-vote-a-term': lastVote,
   'votes-remembered': lastVote,
   'votes-for-newer-logs': (steps, sources) => firstOf(shortenedLog(steps, sources), lastVote(steps, sources)),

@@ -5,7 +5,7 @@ import { resultWithoutRun, type TestResult } from '../../../conformance/runner/t
 import { isGuest } from '../guest/guest.ts';
 import type { Deadlock, ExceededLimit, SourceTrace } from '../../../formats/recording/program-run.ts';
 import { nameOf, sourcesOf } from '../../../explain/marks/source-lines.ts';
-import { locationOf, type Action } from '../../../explain/marks/action.ts';
+import { locationOf, type SourceAction } from '../../../explain/marks/action.ts';
 import { crashActions, deadlockActions } from '../../../explain/marks/locate-failure.ts';
 import { locate } from '../../../explain/marks/locate.ts';
 import { deadlockNs } from '../program/program-cluster.ts';
@@ -56,7 +56,7 @@ export function failIfHung(
 const lastSendNs = 1e9;
 
 /** Leaves out the locks that the node may merely hold during its calls to silent peers. */
-function lastingDeadlocks(program: SimulatedProgram, { deadlocks, steps }: SourceTrace): Action[] {
+function lastingDeadlocks(program: SimulatedProgram, { deadlocks, steps }: SourceTrace): SourceAction[] {
   const loops = isGuest(program) ? [] : program.sites.filter(({ kind }) => kind === 'loop').map(nameOf);
   // The goroutines of handlers, and of calls such as `Start`, are not created in the student's code.
   const spinsInHandler = ({ holder }: Deadlock): boolean => {

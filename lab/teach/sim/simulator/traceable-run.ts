@@ -3,7 +3,7 @@ import { withExpectedFailures } from '../../../check/expected/compare-run.ts';
 import type { SourceStory } from '../../../explain/story/source-story.ts';
 import { isGuest } from '../guest/guest.ts';
 import { explainFailure } from './explain-failure.ts';
-import { identifyFailure, type JudgedRun } from '../../../explain/marks/identify-failure.ts';
+import { identifyFailure, type JudgedProgramRun } from '../../../explain/marks/identify-failure.ts';
 import type { ProgramRunOptions } from '../../../formats/recording/program-run.ts';
 import { generateConditions } from '../../../sim/world/conditions.ts';
 import { reliableConditions } from '../../../sim/world/reliable-conditions.ts';
@@ -26,13 +26,13 @@ export function runOptionsOf({
   };
 }
 
-export type TraceableRun = SimulatedRun & JudgedRun;
+export type TraceableRun = SimulatedRun & JudgedProgramRun;
 
 /** @param notesOn returns remarks for the report */
 export async function traceableRun(
   program: SimulatedProgram,
   request: SimulationRequest,
-  notesOn?: (run: JudgedRun) => string[],
+  notesOn?: (run: JudgedProgramRun) => string[],
 ): Promise<TraceableRun> {
   const options = runOptionsOf(request);
   const run = await simulateProgram(program, { ...options, signal: request.signal });
@@ -48,7 +48,7 @@ export async function traceableRun(
 
 async function sourceOf(
   program: SimulatedProgram,
-  run: JudgedRun,
+  run: JudgedProgramRun,
   options: ProgramRunOptions,
   { shrink, signal, onProgress }: SourceOptions,
 ): Promise<SourceStory | undefined> {
@@ -59,7 +59,7 @@ async function sourceOf(
   const stopAtNs = failure.kind === 'violation' && isGuest(program) ? failure.atNs + 1 : undefined;
   const replay = await simulateProgram(program, { ...options, stopAtNs, recordsStacks: true });
   // Recording counts as work, so this run may end at a limit. The failure stands without its lines.
-  const until = ({ messages }: JudgedRun): string =>
+  const until = ({ messages }: JudgedProgramRun): string =>
     JSON.stringify(messages.filter(({ time }) => time < failure.atNs));
   if (stopAtNs === undefined ? replay.digest !== run.digest : until(replay) !== until(run)) return undefined;
   const traced = { ...replay, judgement: run.judgement };

@@ -4,7 +4,7 @@ import { groupFailures } from '../../../check/rules/group-failures.ts';
 import { commandFor, type NodeSpec } from '../../../cluster/node-spec.ts';
 import { severityRow } from '../../../conformance/report/describe-failure.ts';
 import { crashed, type Impact } from '../../../check/rules/impacts.ts';
-import type { Problem, Tally } from '../../raftgo/go-test/search-seeds.ts';
+import type { FailedSeeds, Tally } from '../../raftgo/go-test/search-seeds.ts';
 import { whyOptional, type TestSuite } from '../../raftgo/go-test/test-suite.ts';
 import type { FailureScreen } from '../../../results/report/failure-screen.ts';
 import { excerptOf, functionAt, sourcesOf } from '../../../explain/marks/source-lines.ts';
@@ -52,7 +52,7 @@ export function concludeTests(search: EndedSearch): StageResult<CourseTestsEvide
       replay: commandFor('verify', search.spec, replayFlags(problem, search.stalls)),
     }))
     .toSorted((a, b) => Number(b.outcome === 'failed') - Number(a.outcome === 'failed'));
-  const runsOf = (outcome: Problem['outcome']): number =>
+  const runsOf = (outcome: FailedSeeds['outcome']): number =>
     problems.filter((problem) => problem.outcome === outcome).flatMap(({ seeds }) => seeds).length;
   const runs = { ...tally.runs, failed: runsOf('failed'), inconclusive: runsOf('inconclusive') };
   const checks = [...tests, ...omitted].map((test) => checkOf(test, problems, search));
@@ -122,12 +122,12 @@ const failedTest: Impact = {
   consequence: 'The test can fail in the same way under "go test".',
 };
 
-export function impactOfProblem({ kind, panic }: Problem): Impact {
+export function impactOfProblem({ kind, panic }: FailedSeeds): Impact {
   if (panic !== undefined) return crashed;
   return kind === 'safety' ? wrongData : failedTest;
 }
 
-function findingOf(problem: Problem, plain: FailureScreen, { ownFiles }: TestSuite): Finding {
+function findingOf(problem: FailedSeeds, plain: FailureScreen, { ownFiles }: TestSuite): Finding {
   const { test: name, panic } = problem;
   const impact = impactOfProblem(problem);
   const screen = { ...plain, facts: [...(plain.facts ?? []), severityRow(impact)] };
@@ -177,7 +177,7 @@ function fullReason({ outcome, reason, control }: JudgedProblem): string {
   return outcome === 'failed' || control === undefined ? reason : `it reported "${reason}", but ${control}`;
 }
 
-function problemTitle({ test, outcome, seeds }: Problem, clock: ListedProgram['clock']): string {
+function problemTitle({ test, outcome, seeds }: FailedSeeds, clock: ListedProgram['clock']): string {
   const more = seeds.length > listedSeedsMax ? ` and ${seeds.length - listedSeedsMax} more` : '';
   const listed = `${seeds.length === 1 ? 'seed' : 'seeds'} ${seeds.slice(0, listedSeedsMax).join(', ')}${more}`;
   return `${test} ${outcome === 'failed' ? 'failed' : 'has no result'} ${clock === 'real' ? 'in real time' : `with ${listed}`}`;

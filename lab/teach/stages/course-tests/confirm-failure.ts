@@ -1,6 +1,6 @@
 /** Decides whether a failed test is the code's failure, or could be due to the lab's delays or a busy machine. */
 import { runTest, type TestProgram } from '../../raftgo/go-test/run-test.ts';
-import { searchSeeds, type Problem, type Tally } from '../../raftgo/go-test/search-seeds.ts';
+import { searchSeeds, type FailedSeeds, type Tally } from '../../raftgo/go-test/search-seeds.ts';
 import type { TestEnd } from '../../raftgo/go-test/test-output.ts';
 import { seedMax } from '../../../formats/plan/generate/generate-plan.ts';
 import { wasOverloaded } from '../../../support/overload.ts';
@@ -8,7 +8,7 @@ import { startLoadMeter } from '../../../stages/overload.ts';
 import { isObstacle, type TestPrograms } from './test-programs.ts';
 
 /** A failure that was not confirmed has the outcome `inconclusive`. */
-export interface JudgedProblem extends Problem {
+export interface JudgedProblem extends FailedSeeds {
   /** What the control runs showed. */
   readonly control?: string;
   /** Set if the test was repeated in real time. */
@@ -37,12 +37,12 @@ const notRepeated = 'the stage ended before it could confirm that';
 const needsRealTime = ({ clock, suite }: TestProgram): boolean => clock === 'real' || suite.isLaterLab;
 
 /** Whether the problem is a failure without any control run. */
-export function isCertain({ outcome, kind }: Problem, program: TestProgram, stalls: boolean): boolean {
+export function isCertain({ outcome, kind }: FailedSeeds, program: TestProgram, stalls: boolean): boolean {
   if (kind === 'safety' || (kind === 'hang' && program.clock === 'virtual')) return true;
   return outcome === 'failed' && !stalls && !needsRealTime(program);
 }
 
-export async function confirmFailure(problem: Problem, control: Control): Promise<JudgedProblem> {
+export async function confirmFailure(problem: FailedSeeds, control: Control): Promise<JudgedProblem> {
   const { programs, program, stalls, runs, workers, signal } = control;
   if (problem.outcome !== 'failed' || isCertain(problem, program, stalls)) return problem;
   if (needsRealTime(program)) return confirmInRealTime(problem, control);
@@ -63,7 +63,7 @@ export async function confirmFailure(problem: Problem, control: Control): Promis
 }
 
 export async function confirmInRealTime(
-  problem: Problem,
+  problem: FailedSeeds,
   { programs, signal }: Pick<Control, 'programs' | 'signal'>,
 ): Promise<JudgedProblem> {
   if (signal.aborted) return unconfirmed(problem, notRepeated);

@@ -1,6 +1,6 @@
 /** Gives each of the course's tests a result for a grade. Unlike the stage, it does not search further seeds. */
 import { runTest, type RunOptions, type TestProgram } from '../../raftgo/go-test/run-test.ts';
-import type { Problem } from '../../raftgo/go-test/search-seeds.ts';
+import type { FailedSeeds } from '../../raftgo/go-test/search-seeds.ts';
 import { inParallel } from '../../../support/in-parallel.ts';
 import { interrupted, type StageContext } from '../../../stages/stage.ts';
 import { confirmInRealTime, isCertain, type JudgedProblem } from './confirm-failure.ts';
@@ -21,7 +21,7 @@ export async function decideTests(
 ): Promise<JudgedProblem[]> {
   const { runOptions } = programs;
   const width = program.clock === 'real' && programs.allowsParallelRuns ? sleepersMax : 1;
-  const problems: Problem[] = [];
+  const problems: FailedSeeds[] = [];
   await inParallel(tests, width, async (test) => {
     onProgress?.(`${test}, ${tests.indexOf(test) + 1} of ${tests.length}`);
     const problem = await problemOf(program, test, runOptions);
@@ -62,7 +62,7 @@ async function problemOf(
   program: TestProgram,
   test: string,
   options: RunOptions,
-): Promise<Problem | undefined> {
+): Promise<FailedSeeds | undefined> {
   const { firstSeed: seed, stalls } = gradedRuns;
   const end = await runTest(program, test, seed, { ...options, stalls });
   if (end === undefined) throw interrupted(`during ${test}`);

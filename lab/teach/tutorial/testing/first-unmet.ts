@@ -7,7 +7,7 @@ import { selectionOf } from '../../../stages/selection/selection.ts';
 import { memoryTestbed } from '../../stages/memory-testbed.ts';
 import { checkpointsOf, type CheckpointResult } from '../checkpoint.ts';
 import { simulatedPart } from '../lab-end.ts';
-import { readSteps, type Step } from '../steps.ts';
+import { readSteps, type TutorialStep } from '../steps.ts';
 import { stopScreen } from '../stop-screen.ts';
 import { failureOf } from '../teaching-step.ts';
 
@@ -30,8 +30,8 @@ export interface Unmet {
 /** Runs the API checks and test cases of the steps in turn, and then the search of `labEnd`. */
 export async function firstUnmet(
   program: GuestProgram,
-  steps: readonly Step[],
-  labEnd?: Step,
+  steps: readonly TutorialStep[],
+  labEnd?: TutorialStep,
   { findsLines = false } = {},
 ): Promise<Unmet | undefined> {
   const checkpoints = checkpointsOf(memoryTestbed(guestSimulator(program, { findsLines }), 'en'), {
@@ -56,7 +56,7 @@ export async function firstUnmet(
   return undefined;
 }
 
-function unmetAt({ id }: Step, result: CheckpointResult): Omit<Unmet, 'screen' | 'seconds'> {
+function unmetAt({ id }: TutorialStep, result: CheckpointResult): Omit<Unmet, 'screen' | 'seconds'> {
   const { name, rule } = failureOf(result);
   const { headline, location = result.findings?.[0]?.location } = result.screen ?? {};
   return {

@@ -27,7 +27,7 @@ export const actionSchema = z.union([
    */
   z.strictObject({ do: z.enum(['break', 'mend']), rule: z.string().max(60) }),
 ]);
-export type Action = z.infer<typeof actionSchema>;
+export type PlaygroundAction = z.infer<typeof actionSchema>;
 
 export const timedActionSchema = z.strictObject({ atMs: z.number().min(0), act: actionSchema });
 export type TimedAction = z.infer<typeof timedActionSchema>;

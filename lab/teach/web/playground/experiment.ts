@@ -1,6 +1,6 @@
 /** A cluster of reference nodes that the user controls. */
 import { raftRules } from '../../../check/rules/rules.ts';
-import type { Mark } from '../../../explain/diagram/moment.ts';
+import type { DiagramMark } from '../../../explain/diagram/moment.ts';
 import { mutantNamed } from '../../../support/mutants.ts';
 import { Moments } from '../../../sim/moments.ts';
 import { mutantImplementations } from '../../../sim/reference/mutant-implementations.ts';
@@ -56,7 +56,7 @@ export class Experiment extends ManualRun {
     return copy;
   }
 
-  protected mark(mark: Mark): void {
+  protected mark(mark: DiagramMark): void {
     this.moments.mark(mark);
   }
 

@@ -14,13 +14,13 @@ import { Clients } from '../../../run/clients.ts';
 import { Operator } from '../../../run/operator.ts';
 import { Recorder } from '../../../run/recorder.ts';
 import { RunContext } from '../../../run/run-context.ts';
-import type { Mark } from '../../../explain/diagram/moment.ts';
+import type { DiagramMark } from '../../../explain/diagram/moment.ts';
 import { RunDigest } from '../../../sim/world/run-digest.ts';
-import { realConditions, type Conditions } from '../../../sim/world/conditions.ts';
+import { realConditions, type SimulatedConditions } from '../../../sim/world/conditions.ts';
 import { nsPerMs, type VirtualTime } from '../../../sim/world/virtual-time.ts';
 import { factsOf } from '../../../check/facts/facts.ts';
 import { linearizable } from '../../../check/properties/linearizable.ts';
-import type { Action, Setup, TimedAction } from './actions.ts';
+import type { PlaygroundAction, Setup, TimedAction } from './actions.ts';
 import { inNs, nodeNames } from './setup.ts';
 
 /** The first violation of a Raft rule, or the first violation of linearizability. */
@@ -41,7 +41,7 @@ export interface Alerts {
 
 /** The heartbeat interval and the network delay are long enough for the user to watch messages in flight. */
 const heartbeatMs = 100;
-export const conditions: Conditions = {
+export const conditions: SimulatedConditions = {
   ...realConditions,
   network: { ...realConditions.network, delayMs: [8, 4] },
   killDuringWrite: 0,
@@ -85,7 +85,7 @@ export abstract class ManualRun {
     this.#clients = new Clients(this.context);
     this.#operator = new Operator(this.context);
     // Start the non-voters too, so that they can be added later.
-    for (const node of nodeNames) void this.context.keeper.start(node);
+    for (const node of nodeNames) void this.context.controller.start(node);
     void this.context.observer.observe(signal);
     if (setup.rate > 0) void this.#clients.work(plan.workload, signal);
   }
@@ -121,7 +121,7 @@ export abstract class ManualRun {
   }
 
   /** Performs an action at the current virtual time. Its effects appear when time advances. */
-  do(act: Action): void {
+  do(act: PlaygroundAction): void {
     this.acts.push({ atMs: this.nowNs / nsPerMs, act });
     this.#perform(act).catch((error: unknown) => {
       // Ignore the error for cutting a link that is already cut, or healing one that is not.
@@ -136,13 +136,13 @@ export abstract class ManualRun {
     void this.#cluster[Symbol.asyncDispose]();
   }
 
-  protected abstract mark(mark: Mark): void;
+  protected abstract mark(mark: DiagramMark): void;
 
   /** @param rule the name of the mutant that violates the rule */
   protected abstract switchRule(rule: string, isEnabled: boolean): void;
 
-  async #perform(act: Action): Promise<void> {
-    const { keeper } = this.context;
+  async #perform(act: PlaygroundAction): Promise<void> {
+    const { controller } = this.context;
     const { links } = this.#cluster;
     switch (act.do) {
       case 'write':
@@ -165,14 +165,14 @@ export abstract class ManualRun {
       case 'rejoin':
         return links.lift(act.node);
       case 'cut-power':
-        return keeper.cutPower(act.node);
+        return controller.cutPower(act.node);
       case 'start':
-        keeper.allowRestart(act.node);
-        return keeper.start(act.node);
+        controller.allowRestart(act.node);
+        return controller.start(act.node);
       case 'kill':
       case 'pause':
       case 'resume':
-        return keeper[act.do](act.node);
+        return controller[act.do](act.node);
       case 'snapshot':
         return this.#operator.takeSnapshot('by hand', act.node);
       case 'lead':

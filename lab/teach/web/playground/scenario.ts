@@ -3,7 +3,7 @@ import type { Moment, NodeMoment } from '../../../explain/diagram/moment.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { nsPerMs } from '../../../sim/world/virtual-time.ts';
 import type { Text } from '../../../explain/story/text.ts';
-import type { Action, Setup } from './actions.ts';
+import type { PlaygroundAction, Setup } from './actions.ts';
 import type { Experiment } from './experiment.ts';
 
 export interface PlaygroundScenario {
@@ -63,7 +63,7 @@ export class ScenarioDriver {
     return this.experiment.moments.at(this.experiment.nowNs);
   }
 
-  do(...acts: readonly Action[]): void {
+  do(...acts: readonly PlaygroundAction[]): void {
     for (const act of acts) this.experiment.do(act);
   }
 

@@ -4,8 +4,8 @@ export const languages = {
   python: { name: 'Python', file: 'raft.py' },
 } as const;
 
-export type Language = keyof typeof languages;
+export type ProgrammingLanguage = keyof typeof languages;
 
-export function isLanguage(name: unknown): name is Language {
+export function isLanguage(name: unknown): name is ProgrammingLanguage {
   return typeof name === 'string' && Object.hasOwn(languages, name);
 }

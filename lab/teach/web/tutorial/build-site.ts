@@ -8,12 +8,12 @@ import { scriptHash } from '../../../results/report/page-script.ts';
 import { themeScriptHash } from '../../../results/report/shell-assets.ts';
 import { viewerScript } from '../../../results/report/viewer-assets.ts';
 import { browserBuild } from '../runtime/bundle.ts';
-import type { Language } from '../runtime/languages.ts';
+import type { ProgrammingLanguage } from '../runtime/languages.ts';
 import { markup, trusted } from '../../../support/escape.ts';
 import { labRoot } from '../../../support/lab-root.ts';
 import { partsOf } from '../../tutorial/parts.ts';
 import { readSteps } from '../../tutorial/steps.ts';
-import type { Content, Starter, StarterFile } from './content.ts';
+import type { TutorialContent, BundledStarter, BundledFile } from './content.ts';
 import { docsUrl, readGuide, readChapters, type Neighbours } from './chapters.ts';
 import { licencesOf } from './licences.ts';
 import { readSolutions } from './read-solutions.ts';
@@ -26,7 +26,7 @@ const read = (path: string): Promise<string> => readFile(join(labRoot, path), 'u
 
 export async function buildSite(
   neighbours: Neighbours,
-  starterFiles: (language: Language) => Promise<StarterFile[]>,
+  starterFiles: (language: ProgrammingLanguage) => Promise<BundledFile[]>,
   hasSolutions: boolean,
 ): Promise<Site> {
   const steps = await readSteps();
@@ -51,13 +51,13 @@ export async function buildSite(
       crashPoints,
     };
   });
-  const starter = async (language: Language): Promise<Starter> => {
+  const starter = async (language: ProgrammingLanguage): Promise<BundledStarter> => {
     const files = await starterFiles(language);
     const solutions = hasSolutions ? await readSolutions(language, stepInfos) : [];
     return { files, solutions, guide: await readGuide(language, files, neighbours) };
   };
   const help = (path: string): string => docsUrl(neighbours.docs, path) ?? '';
-  const content: Content = {
+  const content: TutorialContent = {
     sections: { en: en.sections, zh: zh.sections },
     steps: stepInfos,
     starters: { typescript: await starter('typescript'), python: await starter('python') },
@@ -111,7 +111,7 @@ async function pyodideVersion(): Promise<string> {
   return manifest.devDependencies.pyodide;
 }
 
-function indexPage(content: Content, script: string, css: string): string {
+function indexPage(content: TutorialContent, script: string, css: string): string {
   // The viewer's frame and the workers inherit this policy. The student's code needs `eval`, and Pyodide blobs.
   const allows = [
     `script-src 'self' blob: 'unsafe-eval' ${themeScriptHash()} ${scriptHash(viewerScript())}`,

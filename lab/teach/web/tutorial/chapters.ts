@@ -1,12 +1,12 @@
 /** Divides the pages of the tutorial into the sections that the page shows one at a time. */
 import { readFile } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { languages, type Language } from '../runtime/languages.ts';
+import { languages, type ProgrammingLanguage } from '../runtime/languages.ts';
 import { markup } from '../../../support/escape.ts';
 import { labRoot } from '../../../support/lab-root.ts';
 import { partsOf } from '../../tutorial/parts.ts';
-import type { Step } from '../../tutorial/steps.ts';
-import type { Section, StarterFile } from './content.ts';
+import type { TutorialStep } from '../../tutorial/steps.ts';
+import type { Section, BundledFile } from './content.ts';
 import { listing } from './listing.ts';
 import type { Locale } from './protocol.ts';
 import { renderMarkdown } from './render-markdown.ts';
@@ -23,7 +23,7 @@ const partHeading = /^### (?:Part|小节) (\d+\.\d+[a-z])/;
 
 /** Returns the sections, and the paths of the pictures that they show. */
 export async function readChapters(
-  steps: readonly Step[],
+  steps: readonly TutorialStep[],
   locale: Locale,
   { docs, playground }: Neighbours,
 ): Promise<{ readonly sections: Section[]; readonly pictures: string[] }> {
@@ -85,14 +85,14 @@ function split(page: string, lab: number): (Omit<Section, 'html' | 'outcome'> & 
 
 /** Renders a starter's README without its first part, which is about the terminal, and adds the files that it links to. */
 export async function readGuide(
-  language: Language,
-  files: readonly StarterFile[],
+  language: ProgrammingLanguage,
+  files: readonly BundledFile[],
   { docs, playground }: Neighbours,
 ): Promise<string> {
   const folder = `examples/starters/${language}`;
   const path = `${folder}/README.md`;
   const readme = await readFile(join(labRoot, path), 'utf8');
-  const linked = new Set<StarterFile>();
+  const linked = new Set<BundledFile>();
   const urlOf = (target: string, anchor: string): string | undefined => {
     const file = files.find((each) => `${folder}/${each.path}` === target);
     if (file === undefined || file.path === languages[language].file) return docsUrl(docs, target, anchor);

@@ -8,7 +8,7 @@ import { folder, raftLab } from '../../../cli/testdata/command-line.ts';
 import { searchPlan } from '../../../formats/plan/generate/plan-shape.ts';
 import type { FailureScreen } from '../../../results/report/failure-screen.ts';
 import { describeInBrowser } from '../../../results/report/testdata/browser.ts';
-import type { Language } from '../runtime/languages.ts';
+import type { ProgrammingLanguage } from '../runtime/languages.ts';
 import { guestPlanLimits, guestSimulator } from '../../sim/simulator/guest-simulator.ts';
 import { seedResult } from '../../../sim/simulator/seed-result.ts';
 import { readSteps } from '../../tutorial/steps.ts';
@@ -23,7 +23,7 @@ describeInBrowser("a check in the tutorial's page", () => {
   const site = serveSite();
 
   /** The node of the command line, with the same bug. */
-  async function starterWith(language: Language, step: string, from: string, to: string) {
+  async function starterWith(language: ProgrammingLanguage, step: string, from: string, to: string) {
     const cwd = await folder();
     const solution = await writeSolution(language, cwd, step);
     const source = edited(solution.source, from, to);
@@ -34,7 +34,7 @@ describeInBrowser("a check in the tutorial's page", () => {
   /** Only the search starts n2 for this long. */
   async function expectSameDigest(
     tab: TutorialPage,
-    language: Language,
+    language: ProgrammingLanguage,
     from: string,
     to: string,
   ): Promise<void> {
@@ -60,7 +60,7 @@ describeInBrowser("a check in the tutorial's page", () => {
 
   async function expectSolutionsPass(
     tab: TutorialPage,
-    language: Language,
+    language: ProgrammingLanguage,
     some: typeof steps,
   ): Promise<void> {
     for (const { id } of some) {

@@ -1,5 +1,5 @@
 /** What the build puts into the page, as JSON. */
-import type { Language } from '../runtime/languages.ts';
+import type { ProgrammingLanguage } from '../runtime/languages.ts';
 import type { Locale } from './protocol.ts';
 
 /** A lab's introduction (`lab-1`), one of its steps (`1.2`), a part of a step (`1.1a`), or its ending (`lab-1-end`). */
@@ -23,7 +23,7 @@ export interface StepInfo {
   readonly crashPoints: readonly string[];
 }
 
-export interface StarterFile {
+export interface BundledFile {
   readonly path: string;
   readonly text: string;
   readonly mode: number;
@@ -35,19 +35,19 @@ export interface Solution {
   readonly patch: string;
 }
 
-export interface Starter {
+export interface BundledStarter {
   /** What `raft-lab new` writes. */
-  readonly files: readonly StarterFile[];
+  readonly files: readonly BundledFile[];
   /** The README as HTML. */
   readonly guide: string;
   /** In order, for each part and each step without parts. Empty if the site has no solutions. */
   readonly solutions: readonly Solution[];
 }
 
-export interface Content {
+export interface TutorialContent {
   readonly sections: Readonly<Record<Locale, readonly Section[]>>;
   readonly steps: readonly StepInfo[];
-  readonly starters: Readonly<Record<Language, Starter>>;
+  readonly starters: Readonly<Record<ProgrammingLanguage, BundledStarter>>;
   readonly pyodideVersion: string;
   /** All are relative to the page. */
   readonly urls: {

@@ -11,7 +11,7 @@ import { partsOf } from '../../tutorial/parts.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import { firstUnmet } from '../../tutorial/testing/first-unmet.ts';
 import { buildGuest, writeSolution } from '../../tutorial/testing/solution.ts';
-import { languages, type Language } from '../runtime/languages.ts';
+import { languages, type ProgrammingLanguage } from '../runtime/languages.ts';
 import { codeChanges, type CodeChange } from './code-changes.ts';
 import { pasteLines } from './paste-lines.ts';
 import { readSolutions } from './read-solutions.ts';
@@ -35,7 +35,7 @@ function pasteChange(source: string, { isInClass, before, after }: CodeChange): 
   return paste(source, before || (isInClass ? endOfClass : aboveClass), after);
 }
 
-function compile(language: Language, sources: readonly string[]): void {
+function compile(language: ProgrammingLanguage, sources: readonly string[]): void {
   const script = 'import json, sys\nfor text in json.load(sys.stdin): compile(text, "raft.py", "exec")';
   if (language === 'python') execFileSync('python3', ['-c', script], { input: JSON.stringify(sources) });
   else for (const source of sources) transformSync(source, { loader: 'ts' });
@@ -48,7 +48,7 @@ const linesOf = (source: string): string[] =>
     .filter((line) => !/^$|\(lab \d\)$/.test(line))
     .toSorted();
 
-async function givenIn(language: Language): Promise<string[]> {
+async function givenIn(language: ProgrammingLanguage): Promise<string[]> {
   const tasks = steps.map((step) => ({ id: step.id, parts: partsOf(step).map(({ id }) => id) }));
   const starter = await read(`examples/starters/${language}/${languages[language].file}`);
   return solvedSources(starter, await readSolutions(language, tasks));

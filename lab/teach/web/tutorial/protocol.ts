@@ -1,19 +1,19 @@
 /** The messages between the page and the worker that runs the checks. */
-import type { Language } from '../runtime/languages.ts';
+import type { ProgrammingLanguage } from '../runtime/languages.ts';
 
 export type Locale = 'en' | 'zh';
 
 /** By the id of a step or the key of a waiver, as in the `steps.json` of the command line. The page adds parts. */
 export type Outcomes = Readonly<Record<string, 'passed' | 'skipped'>>;
 
-export interface Code {
-  readonly language: Language;
+export interface StudentCode {
+  readonly language: ProgrammingLanguage;
   readonly source: string;
   readonly pyodideUrl: string;
 }
 
 export interface CheckRequest {
-  readonly code: Code;
+  readonly code: StudentCode;
   readonly outcomes: Outcomes;
   readonly locale: Locale;
 }
@@ -60,7 +60,7 @@ export interface PageFailure {
   readonly viewer?: string | undefined;
 }
 
-export interface Explanation {
+export interface FailureDetails {
   readonly failure: PageFailure | undefined;
   readonly printed: string;
 }
@@ -70,7 +70,7 @@ export type CheckEvent =
   | { readonly kind: 'stage'; readonly line: StageLine }
   | { readonly kind: 'progress'; readonly outcomes: Outcomes }
   /** `stopped`: the current step has not passed, and the earlier steps may still run. */
-  | ({ readonly kind: 'stopped' | 'done' } & Explanation)
+  | ({ readonly kind: 'stopped' | 'done' } & FailureDetails)
   | { readonly kind: 'no-python'; readonly reason: string };
 
 /** Without an event, it only shows that the worker is not blocked. */

@@ -2,12 +2,12 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { labRoot } from '../../../support/lab-root.ts';
-import type { Language } from '../runtime/languages.ts';
+import type { ProgrammingLanguage } from '../runtime/languages.ts';
 import type { Solution, StepInfo } from './content.ts';
 
 /** Returns none in an instructor's copy of the repository that has no `examples/solved`. */
 export async function readSolutions(
-  language: Language,
+  language: ProgrammingLanguage,
   steps: readonly Pick<StepInfo, 'id' | 'parts'>[],
 ): Promise<Solution[]> {
   const folder = join(labRoot, 'examples/solved', language);

@@ -6,14 +6,14 @@ import { checkCapture } from '../check-capture.ts';
 import { checkMessage } from '../check-message.ts';
 import { checkResponses, writesWithKnownOutcome } from '../check-responses.ts';
 import { MessageIndex } from '../message-index.ts';
-import { linesOf, Transcript, type SourceLine } from './transcript.ts';
+import { linesOf, MonitorScript, type ScriptLine } from './transcript.ts';
 
 /** Returns the text of a file, with the actual findings in place of the expected ones. */
 export function withFindings(fileText: string, file: string): string {
   const output: string[] = [];
-  let shared: SourceLine[] = [];
-  let own: SourceLine[] | undefined;
-  let unchecked: SourceLine | undefined;
+  let shared: ScriptLine[] = [];
+  let own: ScriptLine[] | undefined;
+  let unchecked: ScriptLine | undefined;
   let isInFindings = false;
   const requireChecked = (): void => {
     if (unchecked !== undefined) throw new Error(`${unchecked.place}: expected "----" after this line`);
@@ -25,7 +25,7 @@ export function withFindings(fileText: string, file: string): string {
     output.push(text);
     if (text === '' || text.startsWith('#')) continue;
     if (text === '----') {
-      const findings = findingsOf(new Transcript([...shared, ...(own ?? [])]));
+      const findings = findingsOf(new MonitorScript([...shared, ...(own ?? [])]));
       output.push(...(findings.length === 0 ? ['no findings'] : findings).map((found) => `  ${found}`));
       isInFindings = true;
     } else if (text.startsWith('test: ')) {
@@ -41,7 +41,7 @@ export function withFindings(fileText: string, file: string): string {
   return `${output.join('\n')}\n`;
 }
 
-function findingsOf(transcript: Transcript): string[] {
+function findingsOf(transcript: MonitorScript): string[] {
   const { testedNode, messages, events, voterSets, responses, pendingWrites } = transcript;
   if (responses.length + pendingWrites.length > 0) return findingsOfResponses(transcript);
   if (testedNode !== undefined) return violationsOfOneNode(transcript).map(describe);
@@ -50,7 +50,7 @@ function findingsOf(transcript: Transcript): string[] {
   );
 }
 
-function findingsOfResponses({ messages, voterSets, responses, pendingWrites }: Transcript): string[] {
+function findingsOfResponses({ messages, voterSets, responses, pendingWrites }: MonitorScript): string[] {
   const index = MessageIndex.of(messages);
   const { violations } = checkResponses(index, responses, (fromNs) =>
     voterSets.filter(({ untilNs }) => fromNs < untilNs),
@@ -62,7 +62,7 @@ function findingsOfResponses({ messages, voterSets, responses, pendingWrites }: 
   ];
 }
 
-function violationsOfOneNode({ testedNode, messages, events }: Transcript): Violation[] {
+function violationsOfOneNode({ testedNode, messages, events }: MonitorScript): Violation[] {
   const index = new MessageIndex({
     isTracked: (node) => node === testedNode,
     voterConfigs: [],

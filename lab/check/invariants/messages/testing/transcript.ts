@@ -8,7 +8,7 @@ import type { OperatorResponse, WriteRequest, WriteResponse } from '../check-res
 import type { VoterSets } from '../timeline.ts';
 import { LineFields } from './line-fields.ts';
 
-export interface SourceLine {
+export interface ScriptLine {
   /** `file:line` */
   readonly place: string;
   readonly text: string;
@@ -17,7 +17,7 @@ export interface SourceLine {
 const requestKinds = ['vote-request', 'pre-vote-request', 'append', 'snapshot'] as const;
 const eventKinds = ['down', 'wiped', 'configuration', 'change-requested', 'status'] as const;
 
-export class Transcript {
+export class MonitorScript {
   /** Set if the other nodes are fake peers, as in a test case. */
   testedNode: NodeId | undefined;
   readonly voterSets: (VoterSets[number] & { readonly untilNs: number })[] = [];
@@ -29,7 +29,7 @@ export class Transcript {
   readonly #ids = new Map<string, number>();
   #timeNs = 0;
 
-  constructor(lines: readonly SourceLine[]) {
+  constructor(lines: readonly ScriptLine[]) {
     for (const { place, text } of lines) {
       try {
         LineFields.parse(text, (fields) => this.#addLine(fields));
@@ -99,7 +99,7 @@ export class Transcript {
   }
 }
 
-export function linesOf(text: string, file = 'transcript'): SourceLine[] {
+export function linesOf(text: string, file = 'transcript'): ScriptLine[] {
   return text
     .trimEnd()
     .split('\n')

@@ -1,10 +1,10 @@
 /** The commands of a view, which have a button and a key each. */
 import { closestTo } from '../../../../support/page/elements.ts';
-import type { Row } from './rows.ts';
-import type { Place, Session } from './session.ts';
-import type { Texts } from './texts.ts';
+import type { EventRow } from './rows.ts';
+import type { ReaderPlace, Session } from './session.ts';
+import type { ViewerTexts } from './texts.ts';
 
-export type Control = keyof Texts['controls'];
+export type Control = keyof ViewerTexts['controls'];
 
 export function controlsOf({ data: { recording, location } }: Session): Control[] {
   // The tutorial's page, which has the editor, shows the view in a frame of this kind.
@@ -21,8 +21,9 @@ export function controlsOf({ data: { recording, location } }: Session): Control[
 
 /** Returns undefined if the control can do nothing at the current place. */
 export function actionOf(session: Session, control: Control, hasShift = false): (() => void) | undefined {
-  const goTo = (place: Place | undefined): (() => void) | undefined => place && (() => session.go(place));
-  const isKey = ({ rank }: Row): boolean => rank === 'key';
+  const goTo = (place: ReaderPlace | undefined): (() => void) | undefined =>
+    place && (() => session.go(place));
+  const isKey = ({ rank }: EventRow): boolean => rank === 'key';
   const by = control.startsWith('next') ? 1 : -1;
   switch (control) {
     case 'previous':

@@ -10,11 +10,11 @@ import {
 import { joined, markup, nothing, type Content, type Markup } from '../../../../support/escape.ts';
 import { formatContent, subjectOf } from './describe-event.ts';
 import { classes, valueLink, type PaneContext } from './pane.ts';
-import type { Texts } from './texts.ts';
+import type { ViewerTexts } from './texts.ts';
 import { formatPath, formatValue, isList } from '../../../../formats/recording/values.ts';
 
 interface Item extends Caused {
-  readonly label: keyof Texts['labels'];
+  readonly label: keyof ViewerTexts['labels'];
   readonly content: Content;
 }
 
@@ -52,7 +52,7 @@ export function detailsPane(context: PaneContext): Markup {
 }
 
 /** A structured log is folded, unless it is what a recorded event printed. */
-function printItems(lines: readonly string[], mayFold: boolean, texts: Texts): Item[] {
+function printItems(lines: readonly string[], mayFold: boolean, texts: ViewerTexts): Item[] {
   const text = lines.join('\n');
   if (text === '') return [];
   const content =

@@ -5,8 +5,8 @@ import { markSigns } from '../../../../explain/story/story.ts';
 import type { Landmark } from '../../view-data.ts';
 import { titleOf, typeOf } from './describe-event.ts';
 import { classes, runsOf, type PaneContext } from './pane.ts';
-import type { Row } from './rows.ts';
-import type { Texts } from './texts.ts';
+import type { EventRow } from './rows.ts';
+import type { ViewerTexts } from './texts.ts';
 
 export function eventsPane(context: PaneContext): Markup {
   const { session, texts, on } = context;
@@ -20,7 +20,7 @@ export function eventsPane(context: PaneContext): Markup {
   );
 }
 
-export function timeOfRow({ event, landmarks }: Row): string {
+export function timeOfRow({ event, landmarks }: EventRow): string {
   const atNs = (event ?? landmarks[0])?.atNs;
   return atNs === undefined ? '' : `${(atNs / 1e9).toFixed(3)} s`;
 }
@@ -42,7 +42,7 @@ function option(context: PaneContext, at: number): Markup {
   ]);
 }
 
-function summaryOf({ exception, outputs, writes }: RecordedEvent, texts: Texts): string {
+function summaryOf({ exception, outputs, writes }: RecordedEvent, texts: ViewerTexts): string {
   const sent = outputs.flatMap((output) =>
     output.kind === 'request' ? `→ ${typeOf(output.message, texts) ?? texts.request}` : [],
   );

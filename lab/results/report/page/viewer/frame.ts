@@ -2,11 +2,11 @@
 import { joined, markup, nothing, type Content, type Markup } from '../../../../support/escape.ts';
 import { controlsOf } from './controls.ts';
 import type { Session } from './session.ts';
-import type { Texts } from './texts.ts';
+import type { ViewerTexts } from './texts.ts';
 
-export type PaneName = keyof Texts['panes'];
+export type PaneName = keyof ViewerTexts['panes'];
 
-export function frameOf(session: Session, texts: Texts): Markup {
+export function frameOf(session: Session, texts: ViewerTexts): Markup {
   const buttons = controlsOf(session).map((control) => {
     const [label = '', title = ''] = texts.controls[control];
     return markup`<button data-do="${control}" title="${title}">${label}</button>`;
@@ -17,7 +17,7 @@ export function frameOf(session: Session, texts: Texts): Markup {
   ]);
 }
 
-function panesOf({ data: { recording, landmarks, location } }: Session, texts: Texts): Markup[] {
+function panesOf({ data: { recording, landmarks, location } }: Session, texts: ViewerTexts): Markup[] {
   const pane = (name: PaneName, tools: Content = nothing, title = texts.panes[name]): Markup =>
     markup`<div class="pane ${name}"><div class="bar"><b>${title}</b>${tools}</div><div data-pane="${name}" role="${name === 'events' ? 'listbox' : 'group'}" aria-label="${title}" tabindex="0"></div></div>`;
   const checkbox = (name: 'routine' | 'wholeFile'): Markup =>

@@ -1,7 +1,7 @@
 /** Computes the fields of every node at the reader's place. */
 import { fieldsAfter, writesUntil } from '../../../../formats/recording/fields.ts';
 import type { Fields, Recording } from '../../../../formats/recording/recording.ts';
-import type { NodeState } from '../../../../explain/diagram/moment.ts';
+import type { NodeLifecycle } from '../../../../explain/diagram/moment.ts';
 import type { NodeFields } from '../../../../explain/story/story.ts';
 import type { Session } from './session.ts';
 
@@ -14,7 +14,7 @@ export interface NodeColumn extends NodeFields {
   readonly reports?: readonly { readonly status: Fields | undefined; readonly fields: Fields }[];
 }
 
-const statesAfter: Readonly<Partial<Record<string, NodeState>>> = {
+const statesAfter: Readonly<Partial<Record<string, NodeLifecycle>>> = {
   start: 'up',
   resume: 'up',
   stop: 'down',

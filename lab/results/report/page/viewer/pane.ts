@@ -3,14 +3,14 @@ import type { FieldPath } from '../../../../formats/recording/recording.ts';
 import { markup, type Content, type Markup } from '../../../../support/escape.ts';
 import type { Language } from '../../../../explain/story/text.ts';
 import type { Session } from './session.ts';
-import type { Texts } from './texts.ts';
+import type { ViewerTexts } from './texts.ts';
 
 export interface PaneContext {
   readonly session: Session;
   /** Unique in the page. */
   readonly id: string;
   readonly language: Language;
-  readonly texts: Texts;
+  readonly texts: ViewerTexts;
   /** Returns the attribute that makes a click run the action. The element with this key keeps the focus. */
   readonly on: (key: string, action: () => void) => Markup;
 }

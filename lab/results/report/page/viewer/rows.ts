@@ -3,7 +3,7 @@ import type { Input, Output, RecordedEvent } from '../../../../formats/recording
 import { thrownAt, type Landmark, type ViewData } from '../../view-data.ts';
 import type { MessageLinks } from './messages.ts';
 
-export interface Row {
+export interface EventRow {
   /** Undefined for a landmark that describes no single event. */
   readonly event?: RecordedEvent;
   /** The position of the last recorded event up to this row, or -1. */
@@ -13,7 +13,7 @@ export interface Row {
   readonly rank: 'key' | 'ordinary' | 'routine';
 }
 
-export function rowsOf({ landmarks, recording }: ViewData, links: MessageLinks): Row[] {
+export function rowsOf({ landmarks, recording }: ViewData, links: MessageLinks): EventRow[] {
   const all = recording?.events ?? [];
   // The lab stops all nodes after a test, which would leave the last landmarks without fields.
   const last = all.findLastIndex(
@@ -25,13 +25,13 @@ export function rowsOf({ landmarks, recording }: ViewData, links: MessageLinks):
   const between = Map.groupBy(described.get(undefined) ?? [], ({ position, atNs = Infinity }) =>
     Math.max(0, Math.min(events.length, position ?? events.findLastIndex((event) => event.atNs <= atNs) + 1)),
   );
-  const after = (upTo: number): Row[] =>
+  const after = (upTo: number): EventRow[] =>
     (between.get(upTo + 1) ?? []).map((landmark) => ({ upTo, landmarks: [landmark], rank: 'key' }));
   const keys = new Set([...described.keys(), recording?.mark?.event, recording && thrownAt(recording)]);
   const isRoutine = routineEvents(events, links);
   return [
     ...after(-1),
-    ...events.flatMap((event, upTo): Row[] => {
+    ...events.flatMap((event, upTo): EventRow[] => {
       const rank = keys.has(upTo) ? 'key' : isRoutine[upTo] === true ? 'routine' : 'ordinary';
       return [{ event, upTo, landmarks: described.get(upTo) ?? [], rank }, ...after(upTo)];
     }),

@@ -3,10 +3,10 @@ import { lastWrite, writesUntil, type PastWrite } from '../../../../formats/reco
 import type { Caused, FieldPath, SourceLine } from '../../../../formats/recording/recording.ts';
 import { thrownAt, type ViewData } from '../../view-data.ts';
 import { linkMessages, type MessageLinks } from './messages.ts';
-import { rowsOf, type Row } from './rows.ts';
+import { rowsOf, type EventRow } from './rows.ts';
 
 /** With a `position`, the fields are those after that line. Without one, they are those after the event. */
-export interface Place extends Caused {
+export interface ReaderPlace extends Caused {
   readonly row: number;
   /** The values to highlight. */
   readonly values?: { readonly node: string; readonly paths: readonly FieldPath[] } | undefined;
@@ -25,15 +25,15 @@ const neighboursListed = 2;
 export class Session {
   readonly data: ViewData;
   readonly links: MessageLinks;
-  readonly rows: readonly Row[];
-  readonly start: Place;
-  place: Place;
+  readonly rows: readonly EventRow[];
+  readonly start: ReaderPlace;
+  place: ReaderPlace;
   showsRoutine = false;
   showsWholeFile = false;
   readonly unfolded = new Set<number>();
   /** The fields that the reader has opened or closed, by their path as JSON. */
   readonly opened = new Map<string, boolean>();
-  readonly #trail: Place[] = [];
+  readonly #trail: ReaderPlace[] = [];
 
   constructor(data: ViewData) {
     this.data = data;
@@ -45,7 +45,7 @@ export class Session {
     if (this.listed.length <= unfoldedMax) this.unfold(0, this.rows.length);
   }
 
-  get row(): Row {
+  get row(): EventRow {
     return this.rows[this.place.row] ?? { upTo: -1, landmarks: [], rank: 'key' };
   }
 
@@ -68,7 +68,7 @@ export class Session {
     return this.#trail.length > 0;
   }
 
-  go(place: Place): void {
+  go(place: ReaderPlace): void {
     this.place = place;
     const { listed } = this;
     const at = listed.indexOf(place.row);
@@ -76,7 +76,7 @@ export class Session {
   }
 
   /** Goes to a place from which the reader can return. */
-  jump(place: Place): void {
+  jump(place: ReaderPlace): void {
     if (place !== this.place) this.#trail.push(this.place);
     this.go(place);
   }
@@ -89,21 +89,21 @@ export class Session {
     for (let row = from; row <= to; row += 1) this.unfolded.add(row);
   }
 
-  placeOf(event: number, { at, position }: Caused = {}): Place {
+  placeOf(event: number, { at, position }: Caused = {}): ReaderPlace {
     return { row: this.rows.findIndex(({ upTo }) => upTo === event), at, position };
   }
 
-  placeOfRow(row: number): Place {
+  placeOfRow(row: number): ReaderPlace {
     return row === this.start.row ? this.start : { row };
   }
 
-  nextEvent(by: Direction, matches: (row: Row) => boolean = () => true): Place | undefined {
+  nextEvent(by: Direction, matches: (row: EventRow) => boolean = () => true): ReaderPlace | undefined {
     const row = nearest(this.listed, this.place.row, by, (at) => matches(this.rows[at] ?? this.row));
     return row === undefined ? undefined : this.placeOfRow(row);
   }
 
   /** After an event's last line comes the first line of the same node's next event. */
-  nextLine(by: Direction, skipsCalls = false): Place | undefined {
+  nextLine(by: Direction, skipsCalls = false): ReaderPlace | undefined {
     if (this.data.recording?.lines !== 'ordered') return undefined;
     const { lines = [], node } = this.row.event ?? {};
     const { row, values, position: now = by === 1 ? -1 : lines.length } = this.place;
@@ -138,7 +138,7 @@ export class Session {
   }
 
   /** Finds the last write of a value. If the reader is at that write already, finds the one before. */
-  writerOf(node: string, path: FieldPath): Place | undefined {
+  writerOf(node: string, path: FieldPath): ReaderPlace | undefined {
     const writes = this.writesOf(node);
     const { position, writeCount, values } = this.place;
     const before =
@@ -156,7 +156,7 @@ export class Session {
       : { ...found, ...this.placeOf(write.event, write) };
   }
 
-  #startingPlace(): Place {
+  #startingPlace(): ReaderPlace {
     const { recording, location } = this.data;
     const { mark, events = [] } = recording ?? {};
     const node = mark && events[mark.event]?.node;

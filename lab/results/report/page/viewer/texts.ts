@@ -67,9 +67,9 @@ const en = {
   moreEvents: (count: number) => `${count} more ${count === 1 ? 'event' : 'events'}`,
 };
 
-export type Texts = typeof en;
+export type ViewerTexts = typeof en;
 
-const zh: Texts = {
+const zh: ViewerTexts = {
   controls: {
     previous: ['← 事件', '上一个事件（←）'],
     next: ['事件 →', '下一个事件（→）'],
@@ -131,4 +131,4 @@ const zh: Texts = {
   moreEvents: (count) => `另有 ${count} 个事件`,
 };
 
-export const allTexts: Readonly<Record<Language, Texts>> = { en, zh };
+export const allTexts: Readonly<Record<Language, ViewerTexts>> = { en, zh };

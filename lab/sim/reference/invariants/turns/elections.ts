@@ -14,7 +14,13 @@ import {
   checkRemovedCandidateIgnored,
   checkVoteRequestGetsResponse,
 } from '../../../../check/invariants/rules/elections.ts';
-import { changesConfiguration, isFromLeader, type Arrival, type TurnEnd, type Turn } from './turn.ts';
+import {
+  changesConfiguration,
+  isFromLeader,
+  type MessageArrival,
+  type TurnEnd,
+  type Transition,
+} from './turn.ts';
 
 export class ElectionChecker {
   readonly #timing: Timing;
@@ -35,7 +41,7 @@ export class ElectionChecker {
     this.#ticksSinceContact = timing.electionTicksMax;
   }
 
-  check(turn: Turn): void {
+  check(turn: Transition): void {
     const { node, arrival, outgoing, effects, report } = turn;
     for (const input of turn.inputs) this.#update(input, turn.before);
     for (const { to, message } of outgoing) {
@@ -64,7 +70,7 @@ export class ElectionChecker {
    * cluster, must not help to replace a live leader (leader stickiness), and must respond to every other
    * request.
    */
-  #checkVoteRequest(turn: Turn, arrival: Arrival, request: VoteRequest): void {
+  #checkVoteRequest(turn: Transition, arrival: MessageArrival, request: VoteRequest): void {
     const { node, before, after, outgoing, report } = turn;
     const { from: candidate } = arrival;
     const { term } = request;
@@ -110,7 +116,7 @@ export class ElectionChecker {
     );
   }
 
-  #checkTimeout(turn: Turn): void {
+  #checkTimeout(turn: Transition): void {
     const { node, before, after, arrival, outgoing, report } = turn;
     const { status } = after;
     const resetsTimer =
@@ -129,8 +135,8 @@ export class ElectionChecker {
 }
 
 function checkCommitInVote(
-  { node, after, report }: Turn,
-  { from, localTerm }: Arrival,
+  { node, after, report }: Transition,
+  { from, localTerm }: MessageArrival,
   committed: Position,
 ): void {
   const { commitIndex } = after.status;

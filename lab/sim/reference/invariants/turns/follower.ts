@@ -11,7 +11,7 @@ import {
   checkSnapshotIncludesNode,
   checkSnapshotIsNewer,
 } from '../../../../check/invariants/rules/state-machine.ts';
-import { carriesCommittedEntry, termOf, type Arrival, type Turn } from './turn.ts';
+import { carriesCommittedEntry, termOf, type MessageArrival, type Transition } from './turn.ts';
 
 export class FollowerChecker {
   /** The follower's log is known to match the current leader's log up to this index. */
@@ -21,7 +21,7 @@ export class FollowerChecker {
     this.#matchIndex = initialCommitIndex;
   }
 
-  check(turn: Turn): void {
+  check(turn: Transition): void {
     const { before, after, arrival } = turn;
     checkInstall(turn);
     if (arrival !== null) {
@@ -33,7 +33,7 @@ export class FollowerChecker {
       this.#matchIndex = Math.max(after.status.commitIndex, matchIndexProvenBy(arrival, after.term));
   }
 
-  #checkMessage(turn: Turn, arrival: Arrival): void {
+  #checkMessage(turn: Transition, arrival: MessageArrival): void {
     const { from, message } = arrival;
     if (message.kind === 'append' && !hasPreviousEntry(turn, arrival, message)) {
       checkRejection(turn, arrival, message);
@@ -65,7 +65,7 @@ export class FollowerChecker {
  * Returns the index up to which the follower's log matches the leader's, judging by the received message
  * alone. Returns 0 if the message gives no such information, or is not from `term`.
  */
-function matchIndexProvenBy(arrival: Arrival | null, term: number): LogIndex {
+function matchIndexProvenBy(arrival: MessageArrival | null, term: number): LogIndex {
   if (arrival === null || termOf(arrival.message) !== term) return 0;
   const { message, localTerm } = arrival;
   if (message.kind === 'append') return message.previous.index + message.entries.length;
@@ -76,13 +76,17 @@ function matchIndexProvenBy(arrival: Arrival | null, term: number): LogIndex {
  * Returns whether the follower's log has the entry that precedes the new ones (the AppendEntries consistency
  * check). An entry below the commit index is assumed to match, since every leader has the committed entries.
  */
-function hasPreviousEntry({ before }: Turn, { localTerm }: Arrival, { previous }: Append): boolean {
+function hasPreviousEntry(
+  { before }: Transition,
+  { localTerm }: MessageArrival,
+  { previous }: Append,
+): boolean {
   return previous.index < before.status.commitIndex || localTerm === previous.term;
 }
 
 function checkRejection(
-  { node, outgoing, effects, report }: Turn,
-  { from }: Arrival,
+  { node, outgoing, effects, report }: Transition,
+  { from }: MessageArrival,
   { previous }: Append,
 ): void {
   const hasSentRejection = outgoing.some(
@@ -92,7 +96,10 @@ function checkRejection(
   report(checkAppendConsistency(node, { kind: 'mismatch', leader: from, previous, isRejected }));
 }
 
-function checkStaleMessage({ node, before, after, effects, report }: Turn, { from, message }: Arrival): void {
+function checkStaleMessage(
+  { node, before, after, effects, report }: Transition,
+  { from, message }: MessageArrival,
+): void {
   report(
     checkStaleTermIgnored(node, {
       kind: 'message',
@@ -106,7 +113,7 @@ function checkStaleMessage({ node, before, after, effects, report }: Turn, { fro
   );
 }
 
-function checkInstall({ node, before, arrival, effects, report }: Turn): void {
+function checkInstall({ node, before, arrival, effects, report }: Transition): void {
   if (effects.install === null) return;
   const { base: last, configuration } = effects.install;
   const { commitIndex } = before.status;

@@ -18,7 +18,7 @@ import {
   checkHeartbeatCommit,
 } from '../../../../check/invariants/rules/commits.ts';
 import { checkLeaderHasQuorum } from '../../../../check/invariants/rules/elections.ts';
-import { carriesCommittedEntry, changesConfiguration, remainsLeader, type Turn } from './turn.ts';
+import { carriesCommittedEntry, changesConfiguration, remainsLeader, type Transition } from './turn.ts';
 
 export class LeaderChecker {
   readonly term: Term;
@@ -59,7 +59,7 @@ export class LeaderChecker {
    * Records the ticks, responses and reads that the leader has just processed. This method is not called for
    * the batch of inputs in which the node won its election.
    */
-  update({ inputs, before }: Turn): void {
+  update({ inputs, before }: Transition): void {
     for (const input of inputs) {
       if (input.kind === 'tick') this.#ticks += 1;
       else if (input.kind === 'message') this.#onMessage(input.from, input.message, before.status);
@@ -70,7 +70,7 @@ export class LeaderChecker {
     }
   }
 
-  check(turn: Turn, timing: Timing): void {
+  check(turn: Transition, timing: Timing): void {
     const { inputs, effects, outgoing, log } = turn;
     if (changesConfiguration(turn)) this.#configTick = this.#ticks;
     if (effects.append !== null)
@@ -133,7 +133,7 @@ export class LeaderChecker {
    * Checks that a leader steps down after losing contact with a quorum. The leader is allowed two maximum
    * election timeouts for this, because it checks for a quorum only once per timeout.
    */
-  #checkQuorum({ node, after: { status }, report }: Turn, timing: Timing): void {
+  #checkQuorum({ node, after: { status }, report }: Transition, timing: Timing): void {
     const windowTicks = 2 * timing.electionTicksMax;
     const hasResponded = (voter: NodeId): boolean =>
       voter === node ||
@@ -141,7 +141,7 @@ export class LeaderChecker {
     report(checkLeaderHasQuorum(node, { term: this.term, voterConfig: status, windowTicks, hasResponded }));
   }
 
-  #checkHeartbeats({ node, outgoing, report }: Turn): void {
+  #checkHeartbeats({ node, outgoing, report }: Transition): void {
     for (const { to, message } of outgoing) {
       if (message.kind !== 'heartbeat') continue;
       this.#round = Math.max(this.#round, message.round);
@@ -150,7 +150,7 @@ export class LeaderChecker {
     }
   }
 
-  #checkCommitTerm({ node, before, after, arrival, log, report }: Turn): void {
+  #checkCommitTerm({ node, before, after, arrival, log, report }: Transition): void {
     const { commitIndex } = after.status;
     // A leader can also learn a higher commit index from a vote or a vote request. The rule that a leader
     // commits only entries of its own term does not apply then, because the leader did not count replicas.
@@ -159,7 +159,7 @@ export class LeaderChecker {
     report(checkCommitInOwnTerm(node, this.term, { index: commitIndex, term: log.termAt(commitIndex) }));
   }
 
-  #checkCommitProgress({ node, after: { status }, log, report }: Turn): void {
+  #checkCommitProgress({ node, after: { status }, log, report }: Transition): void {
     const matchIndexOf = (voter: NodeId): LogIndex =>
       voter === node ? this.#durableIndex : (this.matchIndexes.get(voter) ?? 0);
     const { commitIndex } = status;
@@ -168,7 +168,7 @@ export class LeaderChecker {
     );
   }
 
-  #checkRead({ node, after: { status }, log, report }: Turn, read: RequestId | string): void {
+  #checkRead({ node, after: { status }, log, report }: Transition, read: RequestId | string): void {
     const arrivalRound = this.#readRounds.get(read);
     // Skip a read that arrived before this node was elected. Another leader confirmed that read.
     if (arrivalRound === undefined) return;

@@ -13,7 +13,7 @@ import {
   checkTransferToVoter,
 } from '../../../../check/invariants/rules/membership.ts';
 import type { LeaderChecker } from './leadership.ts';
-import { changesConfiguration, remainsLeader, type Turn } from './turn.ts';
+import { changesConfiguration, remainsLeader, type Transition } from './turn.ts';
 
 export class MembershipChecker {
   /** The indexes of the configuration entries in the log, in order. */
@@ -32,7 +32,7 @@ export class MembershipChecker {
    * Records new configuration entries and leadership transfer requests. Called on followers and candidates
    * too.
    */
-  update({ before, after, inputs, effects: { append } }: Turn): void {
+  update({ before, after, inputs, effects: { append } }: Transition): void {
     for (const input of inputs)
       if (input.kind === 'transfer' && (input.to === null || isVoter(before.status, input.to)))
         this.#transferTarget = input.to;
@@ -46,7 +46,7 @@ export class MembershipChecker {
   }
 
   /** @param snapshotIndex the last index of the node's latest snapshot. The log has all later entries. */
-  check(turn: Turn, leader: LeaderChecker, snapshotIndex: LogIndex): void {
+  check(turn: Transition, leader: LeaderChecker, snapshotIndex: LogIndex): void {
     const { node, after, effects, outgoing, report } = turn;
     for (const { index, payload } of effects.append?.entries ?? [])
       if (payload.kind === 'configuration')
@@ -59,7 +59,7 @@ export class MembershipChecker {
     if (changesConfiguration(turn)) checkRemovals(turn, leader, snapshotIndex);
   }
 
-  #checkCommands({ node, after, inputs, effects, outgoing, report }: Turn): void {
+  #checkCommands({ node, after, inputs, effects, outgoing, report }: Transition): void {
     const target = this.#transferTarget;
     // A leader may reject commands while it transfers its leadership to a voter.
     if (target === null || (target !== undefined && isVoter(after.status, target))) return;
@@ -72,7 +72,7 @@ export class MembershipChecker {
   }
 
   #checkNewConfiguration(
-    { node, after, log, report }: Turn,
+    { node, after, log, report }: Transition,
     { term, matchIndexes }: LeaderChecker,
     index: LogIndex,
     next: Configuration,
@@ -91,7 +91,7 @@ export class MembershipChecker {
 }
 
 function checkTransfer(
-  { node, after, log: { lastIndex }, report }: Turn,
+  { node, after, log: { lastIndex }, report }: Transition,
   { matchIndexes }: LeaderChecker,
   target: NodeId,
 ): void {
@@ -104,7 +104,7 @@ function checkTransfer(
  * far behind that its next entries have been compacted.
  */
 function checkRemovals(
-  { node, before, after, outgoing, report }: Turn,
+  { node, before, after, outgoing, report }: Transition,
   { matchIndexes }: LeaderChecker,
   snapshotIndex: LogIndex,
 ): void {

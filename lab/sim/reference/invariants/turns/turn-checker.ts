@@ -17,7 +17,7 @@ import { ElectionChecker } from './elections.ts';
 import { FollowerChecker } from './follower.ts';
 import { LeaderChecker } from './leadership.ts';
 import { MembershipChecker } from './membership.ts';
-import { changesConfiguration, type Arrival, type TurnEnd, type Turn } from './turn.ts';
+import { changesConfiguration, type MessageArrival, type TurnEnd, type Transition } from './turn.ts';
 
 interface TurnCheckerOptions {
   readonly node: NodeId;
@@ -46,7 +46,7 @@ export class TurnChecker {
   #before: TurnEnd;
   /** The inputs that the node has received since the last call to `onEffects`. */
   #inputs: Input[] = [];
-  #arrival: Arrival | null = null;
+  #arrival: MessageArrival | null = null;
 
   constructor(options: TurnCheckerOptions) {
     const { status, timing, configurations, configurationAt } = options;
@@ -71,7 +71,7 @@ export class TurnChecker {
   onEffects(effects: Effects, status: RaftStatus, snapshotIndex: LogIndex): void {
     const { node, log, timing, report } = this.#options;
     const { send, append } = effects;
-    const turn: Turn = {
+    const turn: Transition = {
       report,
       node,
       log,
@@ -99,7 +99,7 @@ export class TurnChecker {
     if (changesConfiguration(turn)) this.#leader.forgetRemovedPeers(status);
   }
 
-  #arrivalOf(from: NodeId, message: Message): Arrival {
+  #arrivalOf(from: NodeId, message: Message): MessageArrival {
     const { log } = this.#options;
     const position = positionIn(message);
     return {

@@ -21,7 +21,7 @@ export interface TurnEnd {
 }
 
 /** A received message, with the state of the node's log on arrival. */
-export interface Arrival {
+export interface MessageArrival {
   readonly from: NodeId;
   readonly message: Message;
   /** The index and term of the last entry in the receiver's log. */
@@ -33,7 +33,7 @@ export interface Arrival {
   readonly localTerm: Term | undefined;
 }
 
-export interface Turn {
+export interface Transition {
   readonly report: ReportViolation;
   readonly node: NodeId;
   /** The node's log, including the writes that resulted from `inputs`. */
@@ -42,7 +42,7 @@ export interface Turn {
   readonly after: TurnEnd;
   readonly inputs: readonly Input[];
   /** The message among `inputs`, if any. There is never more than one. */
-  readonly arrival: Arrival | null;
+  readonly arrival: MessageArrival | null;
   readonly effects: Effects;
   /**
    * All messages that resulted from `inputs`, including those that the node holds back until a disk write
@@ -52,7 +52,7 @@ export interface Turn {
 }
 
 /** Returns whether the node was the leader of the same term before and after it processed the inputs. */
-export function remainsLeader({ before, after }: Turn): boolean {
+export function remainsLeader({ before, after }: Transition): boolean {
   return before.status.role === 'leader' && after.status.role === 'leader' && before.term === after.term;
 }
 
@@ -77,7 +77,7 @@ export function carriesCommittedEntry({ kind }: Message): boolean {
   return kind === 'vote' || kind === 'vote-request';
 }
 
-export function changesConfiguration({ before, after }: Turn): boolean {
+export function changesConfiguration({ before, after }: Transition): boolean {
   return before.status.configIndex !== after.status.configIndex;
 }
 

@@ -11,7 +11,7 @@ import { courseRubric, defaultRubric, predecessorOf, readRubric } from '../../ru
 import { gradeWith, lossesOf, progressWith, type Results } from '../../testdata/built-in-grade.ts';
 import { fail, noDisks, submission } from '../../testdata/small-class.ts';
 import { storedCase } from '../../testdata/stored-case.ts';
-import { failedOutcome, type CheckResult } from '../../work/job.ts';
+import { failedOutcome, type JobCheck } from '../../work/job.ts';
 import { itemsOf, pointsOfTotal } from '../grade.ts';
 import { mechanisms } from './bugs.ts';
 
@@ -25,7 +25,7 @@ function failed(
   name: string,
   more: Partial<Pick<FailedResult, 'rule' | 'isCrash' | 'isTimeout' | 'ownResult' | 'impact'>> = {},
   labSyncsWrites = false,
-): CheckResult {
+): JobCheck {
   const testCase = allCases.find((each) => each.name === name);
   if (testCase === undefined) throw new Error(`there is no test case ${name}`);
   const evidence = { expected: 'this', seen: 'that', isTimingIndependent: true, stepsRun: 1, transcript: [] };
@@ -35,7 +35,7 @@ function failed(
   );
 }
 
-function untried(names: readonly string[], cause: string): CheckResult[] {
+function untried(names: readonly string[], cause: string): JobCheck[] {
   const skip = cause === 'disk-faults' && { skipped: noDisks };
   return names.map((check) => ({
     check,
@@ -48,7 +48,7 @@ function untried(names: readonly string[], cause: string): CheckResult[] {
   }));
 }
 
-function failedCheck(check: string, section: string): CheckResult {
+function failedCheck(check: string, section: string): JobCheck {
   const failure = { link: '', expected: 'this', seen: 'that', calls: [], hint: '' };
   return { check, section, says: '', outcome: 'fail', text: '', failure };
 }
@@ -221,7 +221,7 @@ test.each([rubric, course])('a further failure never raises a grade in "$title"'
   const plans = [...progressWith(each, {}).keys()].filter((job) => job.includes('/'));
   for (let seed = 1; seed <= 30; seed += 1) {
     const random = seededRandom(seed);
-    const results = { cases: [] as CheckResult[], runs: {} };
+    const results = { cases: [] as JobCheck[], runs: {} };
     let before = 100;
     for (let step = 0; step < 16; step += 1) {
       const symptom = random.pick([{}, {}, {}, { isCrash: true }, { isTimeout: true }] as const);

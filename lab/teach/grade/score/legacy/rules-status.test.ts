@@ -5,7 +5,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { RulesItem, Rubric } from '../../rubric/rubric.ts';
 import { examined, fail, pass, progress, smallRubric, submission } from '../../testdata/small-class.ts';
-import { jobKey, type CheckResult, type JobOutcome } from '../../work/job.ts';
+import { jobKey, type JobCheck, type JobOutcome } from '../../work/job.ts';
 import { nextJob } from '../../grade-submission.ts';
 import { gradeOf } from '../grade.ts';
 
@@ -26,7 +26,7 @@ const withoutPlan = rubricWith(alone);
  * Returns results for two test cases. `one-vote` belongs to the rubric item, and has the given outcome.
  * `other` does not belong to the item, and fails.
  */
-const casesOutcome = (outcome: CheckResult['outcome'], why = 'earlier-failure'): JobOutcome => {
+const casesOutcome = (outcome: JobCheck['outcome'], why = 'earlier-failure'): JobOutcome => {
   const about = { section: 'one-vote-a-term', says: 'Votes once.', text: 'Give one vote.\nseen two' };
   const cause = outcome === 'not-tried' ? { cause: why } : {};
   return {

@@ -5,7 +5,7 @@ import {
   finalOutcome,
   jobKey,
   noEvidence,
-  type CheckResult,
+  type JobCheck,
   type JobSkip,
   type SubmissionProgress,
 } from '../../work/job.ts';
@@ -62,7 +62,7 @@ function rulesStatus(item: RulesItem, progress: SubmissionProgress): ItemStatus 
  * cases, so a minority without a result is only listed. Overload is the exception: another attempt can decide those
  * test cases, and a submission could cause it to avoid them.
  */
-function remainderStatus(checks: readonly CheckResult[]): ItemStatus {
+function remainderStatus(checks: readonly JobCheck[]): ItemStatus {
   const tally = tallyOf(checks);
   const { passed, failed, undecided } = tally;
   const overloaded = undecided.filter(({ cause }) => cause === 'lab');
@@ -80,24 +80,24 @@ function remainderStatus(checks: readonly CheckResult[]): ItemStatus {
   return checksStatus(deciding, describeViolatedRules);
 }
 
-function examinedBy(passed: readonly CheckResult[]): ItemEvidence['examined'] {
+function examinedBy(passed: readonly JobCheck[]): ItemEvidence['examined'] {
   return sumCounts([{ checks: passed.length }, ...passed.map((check) => check.examined)]);
 }
 
-function describeFailedChecks(failed: readonly CheckResult[]): string {
+function describeFailedChecks(failed: readonly JobCheck[]): string {
   const names = failed.map(({ check }) => check).join(', ');
   return failed.length === 1
     ? `The API check ${names} failed.`
     : `${failed.length} API checks failed: ${names}.`;
 }
 
-function describeViolatedRules(failed: readonly CheckResult[]): string {
+function describeViolatedRules(failed: readonly JobCheck[]): string {
   const rules = [...new Set(failed.map(({ section }) => section))];
   return `The node violates ${rules.length === 1 ? 'the rule' : 'the rules'} ${rules.join(', ')}.`;
 }
 
 function checksStatus(
-  itemChecks: readonly CheckResult[],
+  itemChecks: readonly JobCheck[],
   describeFailures: typeof describeFailedChecks,
 ): ItemStatus {
   const failed = itemChecks.filter(({ outcome }) => outcome === 'fail');

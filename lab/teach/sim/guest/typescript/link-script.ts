@@ -1,7 +1,7 @@
 /** Turns raft.ts, without its types, into the body of a function with the same line numbers. */
 import type { Identifier, Literal, Node, Program } from 'acorn';
 import { simple as walk } from 'acorn-walk';
-import { applyEdits, insertion, scope, type Edit, type ParsedScript } from './script-edits.ts';
+import { applyEdits, insertion, scope, type ScriptEdit, type ParsedScript } from './script-edits.ts';
 import { SourceProblem } from './source-problem.ts';
 import { exposePrivateFields } from './trace-script.ts';
 
@@ -25,7 +25,7 @@ const problemAt = (node: Node, message: string): SourceProblem =>
 
 /** Replaces the imports with constants, and removes the keyword `export`. */
 function linkModule(program: Program, provided: readonly string[]) {
-  const edits: Edit[] = [];
+  const edits: ScriptEdit[] = [];
   const imports: string[] = [];
   let exported: string | undefined;
   for (const node of program.body) {
@@ -57,8 +57,8 @@ function linkModule(program: Program, provided: readonly string[]) {
   return { edits, imports, exported };
 }
 
-function addHooks(program: Program): Edit[] {
-  const edits: Edit[] = [];
+function addHooks(program: Program): ScriptEdit[] {
+  const edits: ScriptEdit[] = [];
   const insert = (at: number, text: string): number => edits.push(insertion(at, text));
   // The call goes on the loop's own line, which the error then names.
   const beforeTest = ({ test }: { readonly test: Node }): number => insert(test.start, `${scope.onLoop}(),`);

@@ -9,7 +9,7 @@ export interface ParsedScript {
   readonly program: Program;
 }
 
-export interface Edit {
+export interface ScriptEdit {
   readonly start: number;
   readonly end: number;
   readonly text: string;
@@ -21,12 +21,12 @@ export function parseScript(script: string, { preserveParens = false } = {}): Pa
   return { script, program: parse(script, options) };
 }
 
-export function insertion(at: number, text: string): Edit {
+export function insertion(at: number, text: string): ScriptEdit {
   return { start: at, end: at, text };
 }
 
 /** Insertions at one place appear in the order of the list. */
-export function applyEdits(script: string, edits: readonly Edit[]): string {
+export function applyEdits(script: string, edits: readonly ScriptEdit[]): string {
   let [result, done] = ['', 0];
   for (const { start, end, text } of edits.toSorted((a, b) => a.start - b.start)) {
     result += script.slice(done, start) + text + script.slice(start, end).replace(/[^\n]/g, '');

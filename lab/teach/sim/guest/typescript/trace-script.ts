@@ -1,7 +1,7 @@
 /** Adds calls of the starter's simulation/tracer.ts to a student's file. Only the replay of a failure runs the result. */
 import type { AnyNode, Class, Function as FunctionNode, Node, Program } from 'acorn';
 import { base, full, fullAncestor, simple } from 'acorn-walk';
-import { applyEdits, insertion, parseScript, scope, type Edit } from './script-edits.ts';
+import { applyEdits, insertion, parseScript, scope, type ScriptEdit } from './script-edits.ts';
 
 const { tracer } = scope;
 /** The methods of built-in types and of `Registers` that change an object. The student's own are traced inside. */
@@ -14,7 +14,7 @@ type Wrap = (range: Pick<Node, 'start' | 'end'>, before: string, after: string) 
 /** @throws SyntaxError */
 export function traceScript(script: string, file: string): string {
   const { program } = parseScript(script, { preserveParens: true });
-  const [openings, closings]: [Edit[], Edit[]] = [[], []];
+  const [openings, closings]: [ScriptEdit[], ScriptEdit[]] = [[], []];
   // The walk visits inner nodes first, so each call wraps the earlier ones.
   const wrap: Wrap = ({ start, end }, before, after) => {
     openings.push(insertion(start, start === end ? before + after : before));
@@ -99,8 +99,8 @@ function isWrite(node: AnyNode): boolean {
 }
 
 /** Gives each class with #private fields a method that returns them, for the starter's simulation/fields.ts. */
-export function exposePrivateFields(program: Program): Edit[] {
-  const edits: Edit[] = [];
+export function exposePrivateFields(program: Program): ScriptEdit[] {
+  const edits: ScriptEdit[] = [];
   simple(program, {
     Class({ body }: Class) {
       const fields = body.body

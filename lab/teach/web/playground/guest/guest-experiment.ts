@@ -5,7 +5,7 @@ import { messages } from '../../../../check/properties/messages.ts';
 import { raftRules } from '../../../../check/rules/rules.ts';
 import { detailsOf } from '../../../../check/violation-formats.ts';
 import { isClientEvent } from '../../../../formats/history/operations.ts';
-import type { Mark } from '../../../../explain/diagram/moment.ts';
+import type { DiagramMark } from '../../../../explain/diagram/moment.ts';
 import type { GuestProgram } from '../../../sim/guest/guest.ts';
 import { ProgramCluster } from '../../../sim/program/program-cluster.ts';
 import type { ProgramEvent } from '../../../../sim/incarnation/program-context.ts';
@@ -14,7 +14,7 @@ import { excerptOf, sourcesOf } from '../../../../explain/marks/source-lines.ts'
 import type { Setup, TimedAction } from '../actions.ts';
 import { conditions, ManualRun, planOf } from '../manual-run.ts';
 import { GuestWatcher } from './guest-watcher.ts';
-import type { Problem, Progress } from './progress.ts';
+import type { NodeProblem, LiveUpdate } from './progress.ts';
 import { completedBy, missingStep } from './unfinished.ts';
 
 /** The monitor reads the whole run each time. So it waits this long if there have only been heartbeats. */
@@ -25,7 +25,7 @@ export class GuestExperiment extends ManualRun {
   readonly #passedStep: string | undefined;
   readonly #cluster: ProgramCluster;
   readonly #watcher: GuestWatcher;
-  readonly #marks: Mark[] = [];
+  readonly #marks: DiagramMark[] = [];
   #takenHistory = 0;
   #checkedNs = 0;
   #isStepping = false;
@@ -67,7 +67,7 @@ export class GuestExperiment extends ManualRun {
    * Checks the rules, and returns what has happened since the last call.
    * @throws GuestError if a node has exceeded a limit
    */
-  takeProgress(): Progress {
+  takeProgress(): LiveUpdate {
     requireWithinLimits(this.#program, this.#cluster.limit);
     const isUnchecked = !this.#hasEvidence();
     if (!isUnchecked) this.#checkRules();
@@ -88,7 +88,7 @@ export class GuestExperiment extends ManualRun {
     };
   }
 
-  protected mark(mark: Mark): void {
+  protected mark(mark: DiagramMark): void {
     this.#marks.push(mark);
     const { client } = this.alerts;
     if (client === undefined) return;
@@ -143,14 +143,14 @@ export class GuestExperiment extends ManualRun {
     return { ...factsOf(run), features: new Set([...this.#watcher.features, 'rpc']) };
   }
 
-  #problems(): Problem[] {
+  #problems(): NodeProblem[] {
     const { status, message } = this.#watcher.invalid;
     const invalid = [
       ['invalidStatus', status],
       ['invalidMessage', message],
     ] as const;
     return [
-      ...this.#cluster.observed.crashes.map(({ stack, ...crash }): Problem => {
+      ...this.#cluster.observed.crashes.map(({ stack, ...crash }): NodeProblem => {
         const at = stack?.frames[0];
         const location = at && { ...at, excerpt: excerptOf(sourcesOf(this.#program.sources), at) };
         return { kind: 'crash', ...crash, location };

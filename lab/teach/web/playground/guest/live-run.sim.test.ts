@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { edited } from '../../../tutorial/testing/solution.ts';
 import { inNs } from '../setup.ts';
-import { LiveRun } from './live-run.ts';
+import { LiveSimulation } from './live-run.ts';
 import { NodeWorker } from './node-worker.ts';
 import { sourceAt, startWorker, workers } from './testdata/remote-experiment-tests.ts';
 
@@ -9,10 +9,10 @@ const source = await sourceAt('2.6');
 const inTick = (code: string): string => edited(source, 'tick(): void {', `tick(): void { ${code}`);
 const line = source.split('\n').findIndex((text) => text.includes('tick(): void {')) + 1;
 
-function newRun(start = startWorker): LiveRun {
+function newRun(start = startWorker): LiveSimulation {
   const worker = new NodeWorker({ code: '', startWorker: start }, { load: 600_000, run: 600_000 });
   workers.push(worker);
-  return new LiveRun(worker);
+  return new LiveSimulation(worker);
 }
 
 test('shows every message in some frame, and goes on past a syntax error', async () => {

@@ -2,10 +2,10 @@
 import { isClientEvent } from '../../../../formats/history/operations.ts';
 import type { ClientEvent } from '../../../../formats/history/history.ts';
 import { clientId, type Moment, type Transmission } from '../../../../explain/diagram/moment.ts';
-import type { Action } from '../actions.ts';
+import type { PlaygroundAction } from '../actions.ts';
 import { defaultSetup, inNs } from '../setup.ts';
 import type { NodeWorker } from './node-worker.ts';
-import type { Problem } from './progress.ts';
+import type { NodeProblem } from './progress.ts';
 import { RemoteExperiment } from './remote-experiment.ts';
 
 /** The simulation is up to this far ahead of the cursor. The nodes start within the first such period. */
@@ -21,10 +21,10 @@ const speeds = { slow: 0.028, heartbeats: 0.07, quick: 0.5 };
 const slowNs = inNs(10);
 
 /** Call one asynchronous method at a time. */
-export class LiveRun {
+export class LiveSimulation {
   atNs = 0;
   /** Why the latest code did not load. The code before it keeps running. */
-  refusal: Omit<Problem, 'atNs'> | undefined;
+  refusal: Omit<NodeProblem, 'atNs'> | undefined;
   readonly #worker: NodeWorker;
   #experiment: RemoteExperiment | undefined;
 
@@ -57,7 +57,7 @@ export class LiveRun {
   }
 
   /** The problems up to the cursor. */
-  get problems(): Problem[] {
+  get problems(): NodeProblem[] {
     return this.#experiment?.problems.filter(({ atNs }) => atNs <= this.atNs) ?? [];
   }
 
@@ -87,7 +87,7 @@ export class LiveRun {
   }
 
   /** Moves the cursor to where the action has taken effect. */
-  async do(action: Action): Promise<void> {
+  async do(action: PlaygroundAction): Promise<void> {
     const experiment = this.#experiment;
     if (experiment === undefined) return;
     experiment.do(action);

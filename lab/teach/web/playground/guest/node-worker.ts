@@ -1,6 +1,6 @@
 /** The worker in which a student's code runs. It is terminated if it stops responding, and replaced on demand. */
 import type { Setup, TimedAction } from '../actions.ts';
-import type { Port, Problem, WorkerRequest, WorkerResponse } from './progress.ts';
+import type { Port, NodeProblem, LiveRequest, LiveResponse } from './progress.ts';
 
 type Terminable = Port & { terminate(): unknown };
 
@@ -25,8 +25,8 @@ const notLoaded = {
   message: 'The simulator could not be loaded. Check your connection, and restart.',
 } as const;
 
-export interface Outcome extends Pick<WorkerResponse, 'progress'> {
-  readonly failure?: Omit<Problem, 'atNs'>;
+export interface WorkerOutcome extends Pick<LiveResponse, 'progress'> {
+  readonly failure?: Omit<NodeProblem, 'atNs'>;
 }
 
 export class NodeWorker {
@@ -35,7 +35,7 @@ export class NodeWorker {
   #node: OwnNode;
   readonly #limitsMs: typeof defaultLimitsMs;
   #worker: Terminable | undefined;
-  #settle: ((outcome: Outcome, isUsable?: boolean) => void) | undefined;
+  #settle: ((outcome: WorkerOutcome, isUsable?: boolean) => void) | undefined;
 
   constructor(node: OwnNode, limitsMs = defaultLimitsMs) {
     this.#node = node;
@@ -43,7 +43,7 @@ export class NodeWorker {
   }
 
   /** Replaces the code of later experiments, unless it fails. */
-  async load(code: unknown): Promise<Outcome> {
+  async load(code: unknown): Promise<WorkerOutcome> {
     this.#worker ??= this.#start();
     const outcome = await this.ask({ kind: 'load', code, passedStep: this.#node.passedStep });
     if (outcome.failure === undefined) [this.#node, this.hasCode] = [{ ...this.#node, code }, true];
@@ -51,7 +51,7 @@ export class NodeWorker {
   }
 
   /** Replaces the worker's experiment. */
-  async open(setup: Setup, acts: readonly TimedAction[]): Promise<Outcome> {
+  async open(setup: Setup, acts: readonly TimedAction[]): Promise<WorkerOutcome> {
     if (!this.hasCode) {
       const { failure } = await this.load(this.#node.code);
       if (failure !== undefined) return { failure };
@@ -60,7 +60,7 @@ export class NodeWorker {
   }
 
   /** Only one request may be open at a time. A failure terminates the worker, unless that says that it is usable. */
-  ask(request: WorkerRequest): Promise<Outcome> {
+  ask(request: LiveRequest): Promise<WorkerOutcome> {
     const [limitMs, failure] =
       request.kind === 'load' ? [this.#limitsMs.load, notLoaded] : [this.#limitsMs.run, stuck];
     return new Promise((resolve) => {
@@ -86,11 +86,11 @@ export class NodeWorker {
 
   #start(): Terminable {
     const worker = this.#node.startWorker();
-    const settle = ({ error, isUsable, ...response }: WorkerResponse): void => {
+    const settle = ({ error, isUsable, ...response }: LiveResponse): void => {
       if (this.#worker === worker)
         this.#settle?.(error === undefined ? response : { failure: { kind: 'stopped', ...error } }, isUsable);
     };
-    worker.addEventListener('message', (event) => settle((event as { readonly data: WorkerResponse }).data));
+    worker.addEventListener('message', (event) => settle((event as { readonly data: LiveResponse }).data));
     worker.addEventListener('error', ({ message }: { readonly message?: string }) =>
       settle({ error: { message: message ?? notLoaded.message } }),
     );

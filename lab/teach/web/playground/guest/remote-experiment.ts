@@ -3,11 +3,11 @@ import type { HistoryEvent } from '../../../../formats/history/history.ts';
 import { Moments } from '../../../../sim/moments.ts';
 import type { Print } from '../../../../formats/recording/program-run.ts';
 import { nsPerMs } from '../../../../sim/world/virtual-time.ts';
-import type { Action, Setup, TimedAction } from '../actions.ts';
+import type { PlaygroundAction, Setup, TimedAction } from '../actions.ts';
 import type { Alerts } from '../manual-run.ts';
 import { actsUpTo, nodeNames } from '../setup.ts';
-import type { NodeWorker, Outcome } from './node-worker.ts';
-import type { Problem } from './progress.ts';
+import type { NodeWorker, WorkerOutcome } from './node-worker.ts';
+import type { NodeProblem } from './progress.ts';
 
 /** The most virtual time in one request, so that a long replay is not mistaken for an endless loop. */
 const sliceNs = 100 * nsPerMs;
@@ -21,7 +21,7 @@ export class RemoteExperiment {
   readonly history: HistoryEvent[] = [];
   readonly prints: Print[] = [];
   alerts: Alerts = { rule: undefined, client: undefined };
-  problems: readonly Problem[] = [];
+  problems: readonly NodeProblem[] = [];
   features: readonly string[] = [];
   isUnchecked = false;
   /** Whether time cannot advance any more. The last problem says why. */
@@ -29,7 +29,7 @@ export class RemoteExperiment {
   digest = '';
   nowNs = 0;
   readonly #worker: NodeWorker;
-  readonly #unsent: Action[] = [];
+  readonly #unsent: PlaygroundAction[] = [];
   #isOpen = false;
 
   /** The first `runTo` ends the worker's previous experiment. It must reach the last of `acts`. */
@@ -53,7 +53,7 @@ export class RemoteExperiment {
     }
   }
 
-  do(act: Action): void {
+  do(act: PlaygroundAction): void {
     this.acts.push({ atMs: this.nowNs / nsPerMs, act });
     this.#unsent.push(act);
   }
@@ -64,7 +64,7 @@ export class RemoteExperiment {
     return copy;
   }
 
-  #take({ progress, failure }: Outcome): void {
+  #take({ progress, failure }: WorkerOutcome): void {
     if (failure !== undefined) {
       this.problems = [...this.problems, { ...failure, atNs: this.nowNs }];
       this.hasStopped = true;

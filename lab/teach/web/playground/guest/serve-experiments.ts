@@ -2,14 +2,14 @@
 import { messageOf } from '../../../../support/lab-error.ts';
 import { GuestError, type GuestProgram } from '../../../sim/guest/guest.ts';
 import { GuestExperiment } from './guest-experiment.ts';
-import type { Port, WorkerRequest, WorkerResponse } from './progress.ts';
+import type { Port, LiveRequest, LiveResponse } from './progress.ts';
 
 /** @param load turns the code that the page was opened with into a program */
 export function serveExperiments(port: Port, load: (code: never) => Promise<GuestProgram>): void {
   let loaded: { readonly program: GuestProgram; readonly passedStep: string | undefined } | undefined;
   let experiment: GuestExperiment | undefined;
 
-  async function respondTo(request: WorkerRequest): Promise<WorkerResponse> {
+  async function respondTo(request: LiveRequest): Promise<LiveResponse> {
     if (request.kind === 'load') {
       loaded = { program: await load(request.code as never), passedStep: request.passedStep };
       return {};
@@ -32,8 +32,8 @@ export function serveExperiments(port: Port, load: (code: never) => Promise<Gues
   }
 
   port.addEventListener('message', (event) => {
-    void respondTo((event as { readonly data: WorkerRequest }).data)
-      .catch((error: unknown): WorkerResponse => ({
+    void respondTo((event as { readonly data: LiveRequest }).data)
+      .catch((error: unknown): LiveResponse => ({
         error:
           error instanceof GuestError
             ? { message: error.problem, location: error.location }

@@ -2,10 +2,10 @@
 import { html, nothing } from 'lit-html';
 import type { NodeId } from '../../../../formats/history/history.ts';
 import type { NodeMoment } from '../../../../explain/diagram/moment.ts';
-import type { Action, TimedAction } from '../actions.ts';
+import type { PlaygroundAction, TimedAction } from '../actions.ts';
 import type { Rendered, ViewContext } from './view-context.ts';
 
-type NodeAction = Extract<Action, { node: string }>;
+type NodeAction = Extract<PlaygroundAction, { node: string }>;
 
 const button = (label: string, run: () => void): Rendered => html`<button @click=${run}>${label}</button>`;
 

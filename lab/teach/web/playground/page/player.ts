@@ -3,7 +3,7 @@
  * reaches the end of what has been simulated so far, the simulation continues.
  */
 import type { Moment } from '../../../../explain/diagram/moment.ts';
-import type { Action, Setup, TimedAction } from '../actions.ts';
+import type { PlaygroundAction, Setup, TimedAction } from '../actions.ts';
 import { generatedRun, type GeneratedRun } from '../generated-run.ts';
 import { Experiment } from '../experiment.ts';
 import type { NodeWorker } from '../guest/node-worker.ts';
@@ -133,7 +133,7 @@ export class Player {
    * Performs user actions at the current playback time. If the user has rewound, everything after that time
    * is discarded. A student who is stepping through their node stays paused.
    */
-  act(...acts: readonly Action[]): Promise<void> {
+  act(...acts: readonly PlaygroundAction[]): Promise<void> {
     return this.#serialized(async () => {
       let experiment = this.controlled;
       if (experiment === undefined) return;

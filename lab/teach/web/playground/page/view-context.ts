@@ -3,7 +3,7 @@ import type { nothing, TemplateResult } from 'lit-html';
 import type { TestResult } from '../../../../conformance/runner/test-result.ts';
 import type { NodeId } from '../../../../formats/history/history.ts';
 import type { Language } from '../../../../explain/story/text.ts';
-import type { Action } from '../actions.ts';
+import type { PlaygroundAction } from '../actions.ts';
 import type { Player } from './player.ts';
 import type { Translate } from './texts.ts';
 
@@ -17,7 +17,7 @@ export interface PageState {
 }
 
 export interface Handlers {
-  readonly act: (...acts: Action[]) => void;
+  readonly act: (...acts: PlaygroundAction[]) => void;
   readonly choose: (node: NodeId) => void;
   readonly close: (line?: number) => void;
   readonly scenario: (name: string) => void;

@@ -174,10 +174,10 @@ export const replication: readonly PlaygroundScenario[] = [
     script: async (driver) => {
       driver.do({ do: 'break', rule: 'commits-earlier-terms' });
       await runFigure8(driver);
-      const keepers = driver.now.nodes.filter((node) => hasEntry(node, 'old')).map(({ id }) => id);
+      const holders = driver.now.nodes.filter((node) => hasEntry(node, 'old')).map(({ id }) => id);
       await driver.narrate(
-        `A client reads x, and its acknowledged write is gone. Only ${names(keepers).en} considered the old entry committed and kept it. All other logs have the new entry.`,
-        `客户端读取 x，已经确认的写入不见了。只有 ${names(keepers).zh} 认为它已提交，不肯放弃；其他日志里都是新的条目。`,
+        `A client reads x, and its acknowledged write is gone. Only ${names(holders).en} considered the old entry committed and kept it. All other logs have the new entry.`,
+        `客户端读取 x，已经确认的写入不见了。只有 ${names(holders).zh} 认为它已提交，不肯放弃；其他日志里都是新的条目。`,
       );
     },
     isReproduced: ({ alerts }) => alerts.rule !== undefined && alerts.client !== undefined,

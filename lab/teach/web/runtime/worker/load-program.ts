@@ -2,7 +2,7 @@
 import type { GuestProgram } from '../../../sim/guest/guest.ts';
 import { SourceProblem } from '../../../sim/guest/typescript/source-problem.ts';
 import { errorAt } from '../../../sim/program/guest-errors.ts';
-import { languages, type Language } from '../languages.ts';
+import { languages, type ProgrammingLanguage } from '../languages.ts';
 import { loadPython } from './python-guest.ts';
 import { loadTypeScript } from './typescript-guest.ts';
 
@@ -14,7 +14,7 @@ import { loadTypeScript } from './typescript-guest.ts';
  * @throws PythonUnavailable
  */
 export async function loadProgram(
-  language: Language,
+  language: ProgrammingLanguage,
   text: string,
   pyodideUrl: string,
 ): Promise<GuestProgram> {

@@ -1,18 +1,18 @@
 /** The state of the page, and everything that changes it. */
 import { waivedIn, waiverKey } from '../../../tutorial/waivers.ts';
-import { isLanguage, languages, type Language } from '../../runtime/languages.ts';
+import { isLanguage, languages, type ProgrammingLanguage } from '../../runtime/languages.ts';
 import { openPlayground } from '../../playground/page/open-playground.ts';
-import type { Content, Section, Solution, StepInfo } from '../content.ts';
+import type { TutorialContent, Section, Solution, StepInfo } from '../content.ts';
 import { hasCode, sectionOfTask } from '../task-section.ts';
-import type { Code, Explanation, PageFailure, Locale, Outcomes, StageLine } from '../protocol.ts';
+import type { StudentCode, FailureDetails, PageFailure, Locale, Outcomes, StageLine } from '../protocol.ts';
 import { solvedSources } from '../solved-sources.ts';
 import { Checker, type CheckerEvent } from './checker.ts';
 import { Editor } from './editor.ts';
 import { readUpload } from './files.ts';
 import { startWorker } from './start-worker.ts';
-import { isString, Store } from './store.ts';
+import { isString, BrowserStorage } from './store.ts';
 import { textsIn, type Texts } from './texts.ts';
-import { Work, type Reason, type Version } from './work.ts';
+import { Work, type Reason, type SavedVersion } from './work.ts';
 
 export type Notice = 'reset' | 'load' | 'restore' | 'start' | 'followed' | 'conflict' | 'unreadable';
 
@@ -20,15 +20,15 @@ export type Notice = 'reset' | 'load' | 'restore' | 'start' | 'followed' | 'conf
 const typingPauseMs = 300;
 
 export class App {
-  readonly content: Content;
-  readonly store = new Store();
+  readonly content: TutorialContent;
+  readonly store = new BrowserStorage();
   readonly editor: Editor;
   work: Work;
   locale: Locale;
   /** `edited`: the result is about an earlier text. `stopped`: a failure is shown, and the earlier steps still run. */
   status: 'edited' | 'loading' | 'running' | 'stopped' | 'done' = 'edited';
   stages: readonly StageLine[] = [];
-  result: Explanation | undefined;
+  result: FailureDetails | undefined;
   /** The page of the step-by-step view, while that is open. */
   viewer: string | undefined;
   notice: Notice | undefined;
@@ -40,7 +40,7 @@ export class App {
   checksWhileTyping: boolean;
   readonly #draw: () => void;
   readonly #checker: Checker;
-  readonly #works = new Map<Language, Work>();
+  readonly #works = new Map<ProgrammingLanguage, Work>();
   #sectionId = '';
   /** The task that the page has last followed, and the code with which the student reached it. */
   #reached: { readonly task: string | undefined; readonly source?: string };
@@ -50,7 +50,7 @@ export class App {
   /** Whether the student requested the running check. */
   #wasRequested = false;
 
-  constructor(content: Content, draw: () => void) {
+  constructor(content: TutorialContent, draw: () => void) {
     this.content = content;
     this.#draw = draw;
     this.editor = new Editor(content.urls.typeWorker, (source) => this.#edited(source));
@@ -80,7 +80,7 @@ export class App {
     return this.content.steps.filter(({ id }) => this.work.outcomes[id] === 'passed');
   }
 
-  get code(): Code {
+  get code(): StudentCode {
     const { language, source } = this.work;
     return { language, source, pyodideUrl: new URL('pyodide/', location.href).href };
   }
@@ -181,7 +181,7 @@ export class App {
     this.check();
   }
 
-  setLanguage(language: Language): void {
+  setLanguage(language: ProgrammingLanguage): void {
     this.work = this.#workIn(language);
     this.work.follow();
     this.store.set('language', language);
@@ -216,7 +216,7 @@ export class App {
     this.check();
   }
 
-  restore({ source, outcomes }: Version): void {
+  restore({ source, outcomes }: SavedVersion): void {
     this.#replace(source, 'restore', outcomes);
   }
 
@@ -250,7 +250,7 @@ export class App {
     });
   }
 
-  #workIn(language: Language): Work {
+  #workIn(language: ProgrammingLanguage): Work {
     const { files, solutions } = this.content.starters[language];
     const starter = files.find(({ path }) => path === languages[language].file)?.text ?? '';
     const work =
@@ -259,7 +259,7 @@ export class App {
     return work;
   }
 
-  #replace(source: string, reason: Reason & Notice, outcomes?: Version['outcomes']): void {
+  #replace(source: string, reason: Reason & Notice, outcomes?: SavedVersion['outcomes']): void {
     const before = this.work.source;
     this.work.replace(source, reason, outcomes);
     this.editor.replace(source);
@@ -350,7 +350,7 @@ export class App {
     this.read(target.id);
   }
 
-  #show(status: 'stopped' | 'done', { failure, printed }: Explanation): void {
+  #show(status: 'stopped' | 'done', { failure, printed }: FailureDetails): void {
     this.stages = this.#ended;
     [this.status, this.result] = [status, { failure, printed }];
     this.#followTask(failure);

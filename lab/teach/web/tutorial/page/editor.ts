@@ -23,7 +23,7 @@ import { highlightSelectionMatches, searchKeymap } from '@codemirror/search';
 import { Annotation, EditorState, StateEffect, StateField, type Extension } from '@codemirror/state';
 import { Decoration, EditorView, highlightActiveLineGutter, keymap, lineNumbers } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
-import { languages, type Language } from '../../runtime/languages.ts';
+import { languages, type ProgrammingLanguage } from '../../runtime/languages.ts';
 import { pasteLines } from '../paste-lines.ts';
 import type { PageFailure } from '../protocol.ts';
 import { typeCompletion, typeDiagnostics, typeHover } from './type-support.ts';
@@ -34,7 +34,7 @@ const typePauseMs = { ready: 500, unloaded: 1_500 };
 /** Ends where the first edit goes: in `tick`, after its docstring. */
 const firstEdit = /^[ \t]*(?:tick\(\).*?\{|def tick\(.*(?:\s*""".*""")?)/m;
 
-const modes: Readonly<Record<Language, Extension>> = {
+const modes: Readonly<Record<ProgrammingLanguage, Extension>> = {
   typescript: [javascript({ typescript: true }), indentUnit.of('  ')],
   python: [python(), indentUnit.of('    ')],
 };
@@ -113,7 +113,7 @@ export class Editor {
   }
 
   /** Starts with an empty undo history, at the place of the tutorial's first edit. */
-  open(language: Language, source: string): void {
+  open(language: ProgrammingLanguage, source: string): void {
     const hasTypes = language === 'typescript';
     const extensions = [
       hasTypes ? typeHover(this.#types) : [],

@@ -1,8 +1,8 @@
 /** The download of a starter folder, and the loading of a student's file. */
 import { strToU8, unzipSync, zipSync, type Zippable } from 'fflate/browser';
 import { waivedIn, waiverKey } from '../../../tutorial/waivers.ts';
-import { isLanguage, languages, type Language } from '../../runtime/languages.ts';
-import type { Content } from '../content.ts';
+import { isLanguage, languages, type ProgrammingLanguage } from '../../runtime/languages.ts';
+import type { TutorialContent } from '../content.ts';
 import type { Work } from './work.ts';
 
 const folder = 'my-raft';
@@ -10,7 +10,7 @@ const unix = 3;
 const sourceBytesMax = 300_000;
 const zipBytesMax = 50_000_000;
 
-export function download({ language, source, outcomes }: Work, { starters, steps }: Content): void {
+export function download({ language, source, outcomes }: Work, { starters, steps }: TutorialContent): void {
   // A step that ends a lab has not passed on a real cluster, so `verify` has to run it.
   const passed = steps.filter(({ id, endsLab }) => outcomes[id] === 'passed' && !endsLab);
   const waivers = waivedIn(Object.keys(outcomes)).map(waiverKey);
@@ -31,7 +31,9 @@ export function download({ language, source, outcomes }: Work, { starters, steps
 }
 
 /** Reads a source file, or the one in a download. Returns undefined if it is neither. */
-export async function readUpload(file: File): Promise<{ language: Language; source: string } | undefined> {
+export async function readUpload(
+  file: File,
+): Promise<{ language: ProgrammingLanguage; source: string } | undefined> {
   if (file.size > zipBytesMax) return undefined;
   try {
     const bytes = new Uint8Array(await file.arrayBuffer());

@@ -1,9 +1,9 @@
 /** The pane in which the student's cluster runs. It follows the editor, and lets each check go first. */
 import { render } from 'lit-html';
-import type { Action } from '../../playground/actions.ts';
-import { LiveRun } from '../../playground/guest/live-run.ts';
+import type { PlaygroundAction } from '../../playground/actions.ts';
+import { LiveSimulation } from '../../playground/guest/live-run.ts';
 import { NodeWorker } from '../../playground/guest/node-worker.ts';
-import type { Code } from '../protocol.ts';
+import type { StudentCode } from '../protocol.ts';
 import type { App } from './app.ts';
 import { liveView, type LiveControls } from './live-view.ts';
 import { startWorker } from './start-worker.ts';
@@ -22,13 +22,13 @@ export class LiveCluster implements LiveControls {
   chosen = 'n1';
   isPlaying: boolean;
   isOpen: boolean;
-  run: LiveRun;
+  run: LiveSimulation;
   readonly #app: App;
   readonly #worker: NodeWorker;
-  #code: Code;
+  #code: StudentCode;
   /** When the run is to start again with the code. */
   #startAtMs: number | undefined = 0;
-  #action: Action | undefined;
+  #action: PlaygroundAction | undefined;
   #isInView = false;
   #waitUntilMs: number | undefined;
 
@@ -36,7 +36,7 @@ export class LiveCluster implements LiveControls {
     const { store, code, content } = app;
     [this.#app, this.#code] = [app, code];
     this.#worker = new NodeWorker({ code, startWorker: () => startWorker(content.urls.playgroundWorker) });
-    this.run = new LiveRun(this.#worker);
+    this.run = new LiveSimulation(this.#worker);
     const motion = store.get('cluster-motion', isString);
     this.isPlaying = motion === undefined ? !matchMedia('(prefers-reduced-motion)').matches : motion === 'on';
     this.isOpen = store.get('cluster-pane', isString) !== 'closed';
@@ -56,7 +56,8 @@ export class LiveCluster implements LiveControls {
     const { code, status } = this.#app;
     this.#waitUntilMs =
       status === 'running' ? (this.#waitUntilMs ?? performance.now() + waitMsMax) : undefined;
-    if (code.language !== this.#code.language) [this.run, this.#startAtMs] = [new LiveRun(this.#worker), 0];
+    if (code.language !== this.#code.language)
+      [this.run, this.#startAtMs] = [new LiveSimulation(this.#worker), 0];
     else if (code.source !== this.#code.source) this.#startAtMs = performance.now() + typingPauseMs;
     this.#code = code;
     this.#draw();
@@ -83,7 +84,7 @@ export class LiveCluster implements LiveControls {
     this.#startAtMs = 0;
   }
 
-  act(action: Action): void {
+  act(action: PlaygroundAction): void {
     this.#action = action;
   }
 

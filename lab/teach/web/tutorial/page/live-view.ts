@@ -6,15 +6,15 @@ import type { Moment } from '../../../../explain/diagram/moment.ts';
 import { LatestRequests } from '../../../../explain/diagram/requests.ts';
 import { renderRing } from '../../../../explain/diagram/ring.ts';
 import { closestTo } from '../../../../support/page/elements.ts';
-import type { Action } from '../../playground/actions.ts';
-import type { LiveRun } from '../../playground/guest/live-run.ts';
+import type { PlaygroundAction } from '../../playground/actions.ts';
+import type { LiveSimulation } from '../../playground/guest/live-run.ts';
 import { fieldList } from '../../playground/page/field-list.ts';
 import { translatorFor, type TextName } from '../../playground/page/texts.ts';
 import type { App } from './app.ts';
 import { liveTexts } from './live-texts.ts';
 
 export interface LiveControls {
-  readonly run: LiveRun;
+  readonly run: LiveSimulation;
   readonly chosen: string;
   readonly isPlaying: boolean;
   readonly isOpen: boolean;
@@ -23,7 +23,7 @@ export interface LiveControls {
   togglePlaying(): void;
   toggleOpen(): void;
   restart(): void;
-  act(action: Action): void;
+  act(action: PlaygroundAction): void;
 }
 
 const entriesShown = 8;
@@ -93,7 +93,7 @@ function chosenNode(live: LiveControls, { nodes }: Moment, { locale }: App): Tem
 }
 
 function problem(
-  { refusal, problems, hasStopped }: LiveRun,
+  { refusal, problems, hasStopped }: LiveSimulation,
   { locale, editor }: App,
 ): TemplateResult | undefined {
   const [texts, translate] = [liveTexts[locale], translatorFor(locale)];

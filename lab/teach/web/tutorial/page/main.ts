@@ -1,13 +1,13 @@
 /** The entry point of the page. */
 import { render } from 'lit-html';
 import { find } from '../../../../support/page/elements.ts';
-import type { Content } from '../content.ts';
+import type { TutorialContent } from '../content.ts';
 import { App } from './app.ts';
 import { LiveCluster } from './live-cluster.ts';
 import { toolbar, view } from './view.ts';
 import { drawWithFocus, onViewerMessage } from './viewer-pane.ts';
 
-const content = JSON.parse(document.querySelector('#content')?.textContent ?? '') as Content;
+const content = JSON.parse(document.querySelector('#content')?.textContent ?? '') as TutorialContent;
 const app = new App(content, () => {
   document.documentElement.lang = app.locale;
   document.title = `${app.section.title} · Raft Lab`;

@@ -2,7 +2,7 @@
 
 export const keyPrefix = 'raft-lab:tutorial:';
 
-export class Store {
+export class BrowserStorage {
   /** The keys whose last value was not stored. */
   readonly #refused = new Set<string>();
 

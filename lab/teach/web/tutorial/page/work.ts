@@ -1,12 +1,12 @@
 /** A student's code and progress in one language. Text that anything but typing replaces is kept as an earlier version. */
-import type { Language } from '../../runtime/languages.ts';
+import type { ProgrammingLanguage } from '../../runtime/languages.ts';
 import type { Outcomes } from '../protocol.ts';
-import { isObject, isString, type Store } from './store.ts';
+import { isObject, isString, type BrowserStorage } from './store.ts';
 
 const reasons = ['reset', 'load', 'restore', 'start', 'other-tab'] as const;
 export type Reason = (typeof reasons)[number];
 
-export interface Version {
+export interface SavedVersion {
   readonly source: string;
   readonly outcomes: Outcomes;
   /** What replaced it. */
@@ -19,7 +19,7 @@ const versionsMax = 10;
 
 const isOutcomes = (value: unknown): value is Outcomes =>
   isObject(value) && Object.values(value).every((each) => each === 'passed' || each === 'skipped');
-const isVersion = (value: unknown): value is Version =>
+const isVersion = (value: unknown): value is SavedVersion =>
   isObject(value) &&
   isString(value.source) &&
   isOutcomes(value.outcomes) &&
@@ -27,20 +27,20 @@ const isVersion = (value: unknown): value is Version =>
   typeof value.atMs === 'number';
 
 export class Work {
-  readonly language: Language;
+  readonly language: ProgrammingLanguage;
   readonly starter: string;
   /** The starter and the solutions, in order. */
   readonly given: readonly string[];
-  readonly #store: Store;
+  readonly #store: BrowserStorage;
   #source: string;
   #outcomes: Outcomes;
-  #versions: readonly Version[] = [];
+  #versions: readonly SavedVersion[] = [];
   /** The stored text that this tab last read or wrote. Any other is from another tab. */
   #known: string | undefined;
   /** Whether the text is from this tab. */
   #isOwn = true;
 
-  constructor(language: Language, given: readonly string[], store: Store) {
+  constructor(language: ProgrammingLanguage, given: readonly string[], store: BrowserStorage) {
     this.language = language;
     this.given = given;
     this.starter = given[0] ?? '';
@@ -64,7 +64,7 @@ export class Work {
   }
 
   /** Newest first, from all tabs. */
-  get versions(): readonly Version[] {
+  get versions(): readonly SavedVersion[] {
     const stored = this.#store.get(`${this.language}:versions`, Array.isArray)?.filter(isVersion) ?? [];
     return [...this.#versions, ...stored]
       .sort((a, b) => b.atMs - a.atMs)

@@ -3,7 +3,7 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BrowserContext, Page } from 'playwright-core';
-import type { Language } from '../../runtime/languages.ts';
+import type { ProgrammingLanguage } from '../../runtime/languages.ts';
 import { edited, writeSolution } from '../../../tutorial/testing/solution.ts';
 
 export const laptop = { width: 1_366, height: 768 };
@@ -22,7 +22,7 @@ export interface Shown {
 }
 
 /** Returns the student's file, solved up to and including a step. */
-export async function solutionOf(language: Language, step: string): Promise<string> {
+export async function solutionOf(language: ProgrammingLanguage, step: string): Promise<string> {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-solution-'));
   return (await writeSolution(language, folder.path, step)).source;
 }
@@ -45,7 +45,7 @@ export class TutorialPage {
     return tab;
   }
 
-  async choose(language: Language): Promise<Shown> {
+  async choose(language: ProgrammingLanguage): Promise<Shown> {
     await this.page.selectOption('#language', language);
     return this.result();
   }

@@ -8,7 +8,7 @@ import { exceptionHeadline } from '../../../../results/report/viewer.ts';
 import { leadRows } from '../../../../explain/story/source-story.ts';
 import { linesIn } from '../../../sim/guest/stack-lines.ts';
 import type { StageResult } from '../../../../stages/result.ts';
-import type { Step } from '../../../tutorial/steps.ts';
+import type { TutorialStep } from '../../../tutorial/steps.ts';
 import { failureOf } from '../../../tutorial/teaching-step.ts';
 import type { PageFailure } from '../protocol.ts';
 import type { Report } from './report.ts';
@@ -24,7 +24,7 @@ const printedLineLengthMax = 1_000;
 
 export function describeFailure(
   { screen, stage, report }: Stop,
-  steps: readonly Step[],
+  steps: readonly TutorialStep[],
   sources: readonly SourceFile[],
 ): PageFailure {
   const { verdict = 'fail', headline, exception = [], facts = [], notes = [], links } = screen;

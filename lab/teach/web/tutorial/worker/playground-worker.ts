@@ -2,8 +2,10 @@
 import { loadProgram } from '../../runtime/worker/load-program.ts';
 import type { Port } from '../../playground/guest/progress.ts';
 import { serveExperiments } from '../../playground/guest/serve-experiments.ts';
-import type { Code } from '../protocol.ts';
+import type { StudentCode } from '../protocol.ts';
 
 declare const self: Port;
 
-serveExperiments(self, ({ language, source, pyodideUrl }: Code) => loadProgram(language, source, pyodideUrl));
+serveExperiments(self, ({ language, source, pyodideUrl }: StudentCode) =>
+  loadProgram(language, source, pyodideUrl),
+);

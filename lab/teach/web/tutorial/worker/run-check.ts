@@ -4,7 +4,7 @@ import { PythonUnavailable } from '../../runtime/worker/python-guest.ts';
 import type { FailureScreen } from '../../../../results/report/failure-screen.ts';
 import { GuestError, type GuestProgram } from '../../../sim/guest/guest.ts';
 import { guestSimulator } from '../../../sim/simulator/guest-simulator.ts';
-import type { Progress } from '../../../../stages/progress.ts';
+import type { SavedProgress } from '../../../../stages/progress.ts';
 import { outcomeOf, skippedChecks, type StageResult } from '../../../../stages/result.ts';
 import { runStages, type StageObserver } from '../../../../stages/run-stages.ts';
 import { memoryTestbed } from '../../../stages/memory-testbed.ts';
@@ -12,7 +12,7 @@ import { checkpointsOf, withWaivers, type CheckpointResult } from '../../../tuto
 import { StepStages } from '../../../tutorial/step-stages.ts';
 import { parseSteps } from '../../../tutorial/steps.ts';
 import { waivedIn } from '../../../tutorial/waivers.ts';
-import type { CheckEvent, CheckRequest, Explanation } from '../protocol.ts';
+import type { CheckEvent, CheckRequest, FailureDetails } from '../protocol.ts';
 import { stepsYaml } from '../steps-assets.ts';
 import { describeFailure, printedIn } from './describe-failure.ts';
 import { reportOf } from './report.ts';
@@ -29,14 +29,14 @@ export async function runCheck(request: CheckRequest, signal: AbortSignal, emit:
   const checkpoints = checkpointsOf(testbed, { shrink: false });
   const stages = new StepStages(steps, withWaivers(checkpoints, waivedIn(Object.keys(request.outcomes))));
   const outcomes = new Map(Object.entries(request.outcomes));
-  const progress: Progress = {
+  const progress: SavedProgress = {
     outcomes,
     save() {
       emit({ kind: 'progress', outcomes: Object.fromEntries(outcomes) });
       return Promise.resolve();
     },
   };
-  const explain = (screen: FailureScreen | undefined): Explanation => {
+  const explain = (screen: FailureScreen | undefined): FailureDetails => {
     const stage = stages.lastResult;
     const report = reportOf(stage?.evidence ?? {}, request.locale);
     return {
@@ -50,7 +50,9 @@ export async function runCheck(request: CheckRequest, signal: AbortSignal, emit:
       printed: report === undefined ? '' : printedIn(report.logs),
     };
   };
-  let shown: { readonly stage: CheckpointResult | undefined; readonly explanation: Explanation } | undefined;
+  let shown:
+    | { readonly stage: CheckpointResult | undefined; readonly explanation: FailureDetails }
+    | undefined;
   const showStop = (): void => {
     const screen = stages.explain();
     if (signal.aborted || screen === undefined || shown?.stage === stages.lastResult) return;

@@ -7,7 +7,7 @@ import { seededRandom } from '@raft-lab/workloads';
 import { writeSolution } from '../../../../tutorial/testing/solution.ts';
 import { loadProgram } from '../../../runtime/worker/load-program.ts';
 import type { GuestProgram } from '../../../../sim/guest/guest.ts';
-import type { Action, Setup } from '../../actions.ts';
+import type { PlaygroundAction, Setup } from '../../actions.ts';
 import { defaultSetup, inNs, nodeNames } from '../../setup.ts';
 import { NodeWorker } from '../node-worker.ts';
 import { RemoteExperiment } from '../remote-experiment.ts';
@@ -40,7 +40,11 @@ export async function open(code: string | GuestProgram, passedStep?: string, set
   return experiment;
 }
 
-export function wait(experiment: RemoteExperiment, ms: number, ...acts: readonly Action[]): Promise<void> {
+export function wait(
+  experiment: RemoteExperiment,
+  ms: number,
+  ...acts: readonly PlaygroundAction[]
+): Promise<void> {
   for (const act of acts) experiment.do(act);
   return experiment.runTo(experiment.nowNs + inNs(ms));
 }
@@ -63,7 +67,7 @@ export function testRandomActions(steps: readonly string[], seeds: number): void
         const changed = nodeNames.filter((id) => voters.includes(id) !== (id === link[1]));
         // Half of the runs have no restart, which would excuse everything before lab 3.
         const ends = seed > 2 ? (['pause'] as const) : (['pause', 'kill', 'cut-power'] as const);
-        const acts: Action[] = [
+        const acts: PlaygroundAction[] = [
           { do: 'write', node, key: 'x', value: `v${count}` },
           { do: 'write', node, key: 'x', value: `v${count}` },
           { do: 'read', node, key: 'x' },

@@ -3,7 +3,7 @@ import { html, render } from 'lit-html';
 import { unsafeHTML } from 'lit-html/directives/unsafe-html.js';
 import { renderRing } from '../../../../../explain/diagram/ring.ts';
 import { closestTo, find } from '../../../../../support/page/elements.ts';
-import type { Action } from '../../actions.ts';
+import type { PlaygroundAction } from '../../actions.ts';
 import { defaultSetup, inNs } from '../../setup.ts';
 import { Player } from '../player.ts';
 import { translatorFor } from '../texts.ts';
@@ -28,7 +28,7 @@ async function begin(): Promise<void> {
   await player.openExperiment({ setup: defaultSetup, atMs: isStill ? 500 : 100 });
 }
 
-function nextActions(): Action[] {
+function nextActions(): PlaygroundAction[] {
   const { nodes } = player.moment;
   const node = nodes.find(({ role, state }) => role === 'leader' && state === 'up')?.id;
   if (node === undefined) return [];
