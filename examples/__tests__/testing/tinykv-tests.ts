@@ -35,7 +35,7 @@ export async function changed(name: string, from: string, to: string): Promise<s
 /** Runs `raft-lab rules`, and returns its exit code and the result of each test case. */
 export function runSuite(folder: string, ...args: readonly string[]) {
   const command = ['rules', '--course', folder, '--json', '--out', join(out, 'rules'), ...args];
-  const { status, stdout } = spawnSync(join(course, '../../../raft-lab'), command, {
+  const { status, stdout } = spawnSync(join(course, '../../raft-lab'), command, {
     encoding: 'utf8',
     maxBuffer: Infinity,
   });
