@@ -22,7 +22,7 @@ import { progressSection } from './progress.ts';
 import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';
 import { describeDecision, describeDoubts, describeReview, overridesTemplate } from './describe-review.ts';
 
-const css = ['grade/outputs/page.css', 'grade/outputs/page/class.css'].map(styleSheet).join('\n');
+const css = ['teach/grade/outputs/page.css', 'teach/grade/outputs/page/class.css'].map(styleSheet).join('\n');
 
 /** General information about the grading, shown above the grades. */
 export interface ClassInfo {

@@ -38,7 +38,7 @@ import {
   type Loss,
 } from './feedback.ts';
 
-const css = styleSheet('grade/outputs/page.css');
+const css = styleSheet('teach/grade/outputs/page.css');
 
 export function renderSubmissionPage(grade: ReviewedGrade, info: ClassInfo): string {
   return htmlPage({

@@ -32,14 +32,14 @@ export async function loadPlaygroundPage(): Promise<string> {
  * path
  */
 export async function playgroundPage(docs = '*.md'): Promise<string> {
-  const css = styleSheets('results/report/page/panels.css', 'web/playground/page/page.css') + keyCss;
+  const css = styleSheets('results/report/page/panels.css', 'teach/web/playground/page/page.css') + keyCss;
   const script = await bundle('main.ts', { DOCS_URL: JSON.stringify(docs) });
   return htmlPage({ title: 'Playground', css, body: [script], allows: [inlineScripts] });
 }
 
 /** Returns a page with only a running cluster, which the site's home page shows in a frame. */
 export async function demoPage(): Promise<string> {
-  const css = styleSheets('web/playground/page/demo/page.css');
+  const css = styleSheets('teach/web/playground/page/demo/page.css');
   const body = [markup`<section id="demo" aria-label="Raft"></section>`, await bundle('demo/main.ts')];
   return htmlPage({ title: 'A running cluster', css, body, allows: [inlineScripts] });
 }
