@@ -1,6 +1,6 @@
 /** The import rules. `docs/__tests__/architecture.test.ts` violates each of them once and expects it to be reported. */
 
-/** The folders of `lab`, lowest first. Each may import only the ones before it. */
+/** The folders of `lab`, lowest first. Each may import only the ones before it. The engine ends with `stages`. */
 const layers = [
   'support',
   'search',
@@ -12,19 +12,16 @@ const layers = [
   'disks',
   'cluster',
   'hosts',
-  'raftgo',
-  'prepare',
   'check',
   'run',
+  'explain',
   'results',
   'conformance',
   'sim',
   'stages',
-  'measure',
-  'tutorial',
-  'web',
   'legacy',
-  'grade',
+  'teach',
+  'prepare',
   'testkit',
   'jest',
   'cli',
@@ -33,23 +30,14 @@ const layers = [
 /** The parts of some layers, lowest first. Each part may import only the ones before it. */
 const sublayers = {
   formats: ['plan', 'history'],
-  hosts: ['supervisor', 'process', 'compose', 'docker'],
+  hosts: ['supervisor', 'process', 'compose', 'docker', 'project'],
   conformance: ['api', 'harness', 'crash', 'cases', 'steps', 'runner', 'reproducer', 'report', 'shrink'],
-  results: ['diagram', 'story', 'report', 'run-store', 'serve'],
-  sim: [
-    'world',
-    'reference',
-    'incarnation',
-    'guest',
-    'go',
-    'program',
-    'locate',
-    'clocked',
-    'simulator',
-    'counterexamples',
-    'campaign',
-  ],
-  web: ['runtime', 'playground', 'tutorial'],
+  explain: ['diagram', 'story', 'marks'],
+  results: ['report', 'run-store', 'serve'],
+  sim: ['world', 'reference', 'incarnation', 'clocked', 'simulator', 'counterexamples', 'campaign'],
+  teach: ['raftgo', 'sources', 'sim', 'stages', 'tutorial', 'web', 'grade'],
+  'teach/sim': ['guest', 'go', 'program', 'simulator'],
+  'teach/web': ['runtime', 'playground', 'tutorial'],
 };
 
 function importsOnlyDownwards(parent, folders) {
@@ -100,7 +88,7 @@ module.exports = {
     },
     {
       name: 'only-sim-imports-node',
-      from: { path: '^lab/', pathNot: '^lab/(sim|web/playground)/' },
+      from: { path: '^lab/', pathNot: '^lab/(sim|teach/web/playground)/' },
       to: { path: '^node/' },
     },
     {
@@ -128,13 +116,16 @@ module.exports = {
     },
     {
       name: 'entry-points-test-only-through-stages',
-      from: { path: '^lab/(cli|tutorial|web/tutorial|grade|testkit|jest)/', pathNot: '\\.test\\.ts$' },
+      from: {
+        path: '^lab/(cli|teach/(tutorial|web/tutorial|grade)|testkit|jest)/',
+        pathNot: '\\.test\\.ts$',
+      },
       to: {
         path: [
           '^lab/results/(run-store/run-into|report/write-reports)\\.ts$',
           '^lab/run/run\\.ts$',
           '^lab/conformance/(api/examine|runner/test-node|reproducer/replay)\\.ts$',
-          '^lab/sim/(simulator/program-cases|program/simulate-program)\\.ts$',
+          '^lab/teach/sim/(simulator/program-cases|program/simulate-program)\\.ts$',
           '^lab/stages/testbed/(real|virtual)-host\\.ts$',
           '^lab/hosts/choose-cluster\\.ts$',
         ],
@@ -143,7 +134,7 @@ module.exports = {
     },
     {
       name: 'verdicts-never-touch-a-cluster',
-      from: { path: '^lab/(check|results/(report|story))/', pathNot: '\\.test\\.ts$' },
+      from: { path: '^lab/(check|explain|results/report)/', pathNot: '\\.test\\.ts$' },
       to: { path: '^lab/(os|adapters|network|disks|cluster|hosts|run)/' },
     },
     {

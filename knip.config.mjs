@@ -36,6 +36,7 @@ export default {
         'lab/teach/web/playground/page/node-events.ts',
         'lab/results/report/page/theme-switch.ts',
         'lab/**/main.ts',
+        'lab/prepare/search-worker.ts',
         'lab/teach/web/tutorial/worker/*-worker.ts',
         'lab/teach/web/runtime/worker/{node-built-ins,polyfills}.ts',
         'lab/support/polyfills.cjs',

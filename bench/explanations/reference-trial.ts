@@ -7,7 +7,7 @@ import { cpuSeconds } from '../support/cpu-search.ts';
 import { readScreen, type Explanation } from './explanation.ts';
 
 const { screen, failed } = await conformanceStage(
-  { ...memoryTestbed(referenceSimulator({ kind: 'reference' }), 'en'), isStarter: false },
+  { ...memoryTestbed(referenceSimulator({ kind: 'reference' }), 'en'), canSkipProbe: false },
   { out: '', signal: new AbortController().signal },
   { folder: '', cases: casesWithoutCrashPoints },
 );

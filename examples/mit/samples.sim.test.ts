@@ -18,9 +18,9 @@ import { loadGoProgram, type GoProgram } from '../../lab/teach/sim/go/go-program
 import { simulateProgram } from '../../lab/teach/sim/program/simulate-program.ts';
 import { coursePlanLimits, goSimulator } from '../../lab/teach/sim/simulator/go-simulator.ts';
 import { SuiteWork } from '../../lab/teach/sim/simulator/suite-work.ts';
-import { testbedOf } from '../../lab/prepare/build-testbed.ts';
 import { samples } from './samples.ts';
 import { writeSolution } from './write-solution.ts';
+import { testbedOf } from '../../lab/stages/testbed/testbed-of.ts';
 
 describeWithWasm()('a solution', () => {
   let bytes: Uint8Array;

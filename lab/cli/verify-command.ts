@@ -1,6 +1,6 @@
 /** `raft-lab verify`: finds and builds the user's node, and runs the tests that its flags select. */
 import type { Command } from 'commander';
-import { commandFor, describeNode, isCoursework, isStarter, type NodeSpec } from '../cluster/node-spec.ts';
+import { commandFor, describeNode, isCoursework, type NodeSpec } from '../cluster/node-spec.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { openStore } from '../hosts/project/own-folders.ts';
 import type { Row } from '../results/report/failure-screen.ts';
@@ -22,6 +22,7 @@ import { logLine } from './log-line.ts';
 import { showStages } from './show-stages.ts';
 import { addVerifyOptions, rejectUnusedFlags, selectingFlags, type VerifyOptions } from './verify-options.ts';
 import { rerunOnChange, untilChanged } from './watch/watch.ts';
+import { isStarter } from '../teach/sources/starters.ts';
 
 export function defineVerify(command: Command, finish: (exitCode: number) => void): void {
   addVerifyOptions(command).action(async (folder: string | undefined, options: VerifyOptions) =>

@@ -1,5 +1,5 @@
 /** `raft-lab verify --part` and `verify --rubric`: runs the tests that grade a node, without points. */
-import { commandFor, describeNode, isStarter, nodeArguments, type NodeSpec } from '../cluster/node-spec.ts';
+import { commandFor, describeNode, nodeArguments, type NodeSpec } from '../cluster/node-spec.ts';
 import { diskFaultItems, diskFaultNotice } from '../teach/grade/disk-fault-items.ts';
 import { gradedStages } from '../teach/grade/rubric/graded-stages.ts';
 import { partsLeft, partStages, rubricFor } from '../teach/grade/rubric/part-stages.ts';
@@ -17,6 +17,7 @@ import { readSteps } from '../teach/tutorial/steps.ts';
 import { withTeachingStep } from '../teach/tutorial/teaching-step.ts';
 import { printerFor } from './log-line.ts';
 import { showStages } from './show-stages.ts';
+import { isStarter } from '../teach/sources/starters.ts';
 
 export interface RubricOptions {
   readonly part?: string;

@@ -280,8 +280,3 @@ function commandLineOf(argv: Argv): string {
 export function isCoursework({ program, adapter }: NodeSpec): boolean {
   return (program.kind === 'course' || program.kind === 'project') && adapter === undefined;
 }
-
-/** Whether the node follows the steps of the tutorial. */
-export function isStarter({ program, adapter }: NodeSpec): boolean {
-  return program.kind === 'project' && program.manifest.steps === true && adapter === undefined;
-}

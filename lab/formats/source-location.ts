@@ -23,3 +23,10 @@ export const sourceLocation = quotedLine.extend({
     .optional(),
 });
 export type SourceLocation = Readonly<z.infer<typeof sourceLocation>>;
+
+export interface SourceFile {
+  readonly path: string;
+  /** What reports call the file. By default, the last part of its path. */
+  readonly name?: string | undefined;
+  readonly text: string;
+}

@@ -1,24 +1,20 @@
 /** Builds a node for all hosts that can run it. The simulator is imported lazily, because it is slow to load. */
-import { commandFor, describeNode, isStarter, type NodeSpec } from '../cluster/node-spec.ts';
+import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
-import { buildNode, type BuildOptions } from './build-node.ts';
+import { buildNode } from './build-node.ts';
 import { CannotSimulate, type NotSimulated } from '../teach/raftgo/not-simulated.ts';
 import type { Simulator } from '../sim/simulator/simulator.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { usage } from '../support/lab-error.ts';
 import type { Simulation } from '../stages/search/simulated-run.ts';
-import { whyNoFakePeers } from '../stages/testbed/fake-peers.ts';
-import { fileStore } from '../stages/testbed/file-store.ts';
-import { realHost, searchRemedy } from '../stages/testbed/real-host.ts';
 import type { LocalTestbed, Testbed, TestedNode } from '../stages/testbed/testbed.ts';
 import type * as guestLoader from '../teach/sim/guest/load-guest.ts';
 import type * as guestSimulation from '../teach/sim/simulator/guest-simulator.ts';
-
-const notSimulated = (reason: string): Skip => ({ reason, remedy: searchRemedy });
-
-export const noSimulation = notSimulated(
-  "the simulator runs only a raft.go of MIT's course or TinyKV, or a node that implements docs/reference/simulation-protocol.md",
-);
+import { isStarter } from '../teach/sources/starters.ts';
+import { noSimulation, notSimulated, testbedOf, virtualTestbedOf } from '../stages/testbed/testbed-of.ts';
+import { siblingModule } from '../support/sibling-module.ts';
+import { threadPool } from '../stages/search/thread-pool.ts';
+import type { BuildOptions } from '../hosts/project/build-runnable.ts';
 
 /** @throws LabError `usage` if the node does not build */
 export async function buildTestbed(spec: NodeSpec, options: BuildOptions): Promise<LocalTestbed> {
@@ -31,23 +27,13 @@ export async function buildTestbed(spec: NodeSpec, options: BuildOptions): Promi
   if (simulator.status === 'rejected') throw simulator.reason;
   if ('cause' in simulator.value)
     options.logLine?.(`The tests take minutes of real time, because ${simulator.value.reason}.`);
-  return testbedOf(node.value, simulator.value);
+  return { ...(await testbedOf(node.value, simulator.value, openPool)), ...extrasOf(spec) };
 }
 
 /** For tests that never run in virtual time. It saves course code its second build. */
 export async function buildRealTestbed(spec: NodeSpec, options: BuildOptions): Promise<LocalTestbed> {
-  return testbedOf(await buildNode(spec, options), notSimulated('the node was built only for real time'));
-}
-
-/** @param hasThreads whether a search may use all cores */
-export async function testbedOf(
-  node: BuiltNode,
-  simulator: Simulator | Skip = noSimulation,
-  { hasThreads = true } = {},
-): Promise<LocalTestbed> {
-  const testbed = await withoutRealHost(node, simulator, hasThreads);
-  const { unmapped } = 'unmapped' in simulator ? simulator : node;
-  return { ...testbed, node, real: realHost(node), noFakePeers: await whyNoFakePeers({ ...node, unmapped }) };
+  const virtual = notSimulated('the node was built only for real time');
+  return { ...(await testbedOf(await buildNode(spec, options), virtual)), ...extrasOf(spec) };
 }
 
 /**
@@ -68,24 +54,23 @@ export async function buildVirtualTestbed(
     throw usage(`${describeNode(spec)} cannot be simulated: ${simulator.reason}. ${remedy}`);
   if (simulator.forbiddenCall !== undefined) throw usage(simulator.forbiddenCall);
   const node: TestedNode = program.kind === 'project' ? await built() : { spec, program, kind: 'process' };
-  return { ...(await withoutRealHost(node, simulator, true)), simulator };
+  return { ...(await virtualTestbedOf(node, simulator, openPool)), ...extrasOf(spec), simulator };
 }
 
-async function withoutRealHost(
-  node: TestedNode,
-  simulator: Simulator | Skip,
-  hasThreads: boolean,
-): Promise<Testbed> {
-  const store = fileStore(node);
-  const real = { reason: 'the node was built only for virtual time', remedy: 'Use verify.' };
-  const common = { node, store, real, isStarter: isStarter(node.spec) };
-  if ('reason' in simulator) return { ...common, virtual: simulator };
-  const { virtualHost } = await import('../stages/testbed/virtual-host.ts');
-  const { threadPool } = await import('../stages/search/thread-pool.ts');
-  return { ...common, virtual: virtualHost({ simulator, store }, hasThreads ? threadPool : undefined) };
+const openPool = threadPool(siblingModule(import.meta.url, 'search-worker'));
+
+/** Translates the kind of a student's node into what the stages can do with it. */
+function extrasOf(spec: NodeSpec): Pick<Testbed, 'canSkipProbe' | 'ownTests'> {
+  const { program, env } = spec;
+  if (program.kind !== 'course') return { canSkipProbe: isStarter(spec) };
+  return {
+    async ownTests(context, request, firstSeed) {
+      const { requestedCourseTests } = await import('../teach/stages/course-tests-stage.ts');
+      return requestedCourseTests({ course: program.folder, env }, context, request, { firstSeed });
+    },
+  };
 }
 
-/** The only place in the stages that knows the kinds of simulated node. */
 async function buildSimulator(
   spec: NodeSpec,
   { signal, logLine }: BuildOptions,

@@ -15,7 +15,7 @@ import { clusterStage } from './cluster-stage.ts';
 import { conformanceStage } from './conformance-stage.ts';
 import { exitCodeOf, type StageResult } from './result.ts';
 import type { StageContext } from './stage.ts';
-import { testbedOf } from '../prepare/build-testbed.ts';
+import { testbedOf } from './testbed/testbed-of.ts';
 
 const error = new LabError('engine', 'the network is still in use');
 const plan = generatePlan({ seed: 1, nodes: 1, durationMs: 1_000, kinds: [], rate: 200 });

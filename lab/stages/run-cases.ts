@@ -14,7 +14,7 @@ import type { Host } from './testbed/host.ts';
 import { isHost, requireHost, simulatorIn, type Testbed } from './testbed/testbed.ts';
 
 export interface CaseRunOptions extends Purpose {
-  /** The features that the node lists. A checkpoint needs them, because an unfinished starter cannot be probed. */
+  /** The features that the node lists. A checkpoint needs them, because an unfinished node cannot be probed. */
   readonly features?: readonly Feature[] | undefined;
   readonly onResult?: ((result: TestResult) => void) | undefined;
 }
@@ -56,7 +56,8 @@ async function* decidedResults(
   cases: readonly TestCase[],
   { features = [], ...purpose }: CaseRunOptions,
 ): AsyncGenerator<[Host, TestResult]> {
-  const starter = purpose.isCheckpoint === true && testbed.isStarter ? { features } : undefined;
+  const unfinished =
+    purpose.isCheckpoint === true && testbed.canSkipProbe === true ? { features } : undefined;
   const hosts = [testbed.virtual, testbed.real].filter(isHost);
   const left = new Map(cases.map((testCase) => [testCase.name, testCase]));
   let hasEnded = false;
@@ -65,7 +66,7 @@ async function* decidedResults(
       (testCase) => requireHost(testbed, { ...purpose, kind: 'case', testCase }, hosts.slice(0, at)) === host,
     );
     if (own.length === 0 || hasEnded || context.signal.aborted) continue;
-    const results = host.testCases(context, own, starter);
+    const results = host.testCases(context, own, unfinished);
     for await (const result of host === hosts.at(-1) ? results : onlyDecided(results, testbed, purpose)) {
       left.delete(result.testCase.name);
       hasEnded ||= endsSuite(result, context);

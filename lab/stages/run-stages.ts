@@ -2,10 +2,9 @@
 import { worstExitCode, type ExitCode } from '../check/exit-code.ts';
 import { describeOutages, type Outage } from '../check/facts/outage.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
-import { GuestError } from '../teach/sim/guest/guest.ts';
 import { firstCause, LabError } from '../support/lab-error.ts';
 import { distinctFindings, screenOfAll, withFindings } from './findings.ts';
-import { guestErrorStage } from './guest-error.ts';
+import { simulationErrorStage } from './simulation-error-stage.ts';
 import {
   asRequired,
   exitCodeOf,
@@ -15,6 +14,7 @@ import {
   type StageResult,
 } from './result.ts';
 import type { Stage, StageContext } from './stage.ts';
+import { SimulationError } from '../sim/simulator/simulation-error.ts';
 
 /** The stages of a group share the cores, and the first failure stops the others. Groups run one after another. */
 export type StageGroups = readonly (readonly Stage[])[];
@@ -185,7 +185,7 @@ async function runStage(
       noteStop(error.code === 'interrupted' ? error.message : 'interrupted');
       return undefined;
     }
-    if (error instanceof GuestError) result = guestErrorStage(name, error);
+    if (error instanceof SimulationError) result = simulationErrorStage(name, error);
     else if (error.code === 'usage') throw thrown;
     else result = { ...inconclusiveStage(name, 'lab', error.message), blocks: true };
   }

@@ -94,3 +94,17 @@ export interface TestedProgram {
 export function featureSkip({ program }: TestedProgram, { reason, remedy }: Skip): Skip {
   return { reason, remedy: program.kind === 'course' ? 'These features are optional.' : remedy };
 }
+
+/** Which tests and seeds the user has asked for. */
+export interface TestRequest {
+  /** The value of `--only`. For the stage `course-tests` alone, it is a pattern of Go tests. */
+  readonly only?: string | undefined;
+  /** The first seed. It replaces the seed of an earlier failure. */
+  readonly seed?: number | undefined;
+  /** How long the stages `search` and `course-tests` try further seeds. */
+  readonly searchMs?: number | undefined;
+  /** Whether the simulator may hold a goroutine. By default it may. */
+  readonly stalls?: boolean | undefined;
+  /** Receives the output of a Go test that runs with one seed. */
+  readonly output?: NodeJS.WriteStream | undefined;
+}

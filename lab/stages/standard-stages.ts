@@ -18,13 +18,13 @@ import {
 import type { CaseRun } from './evidence.ts';
 import { withReruns } from './last-failure.ts';
 import { randomRunsStage } from './random-runs.ts';
-import { asRequired, skippedStage, type StageResult } from './result.ts';
+import { asRequired, skippedStage } from './result.ts';
 import { requireFakePeers, runCases } from './run-cases.ts';
 import type { StageGroups } from './run-stages.ts';
 import { savedReproducerFile } from './saved-failures.ts';
 import { selectionStage } from './selection/selection-stage.ts';
 import { selectionNamed, selectionOf, type Selection } from './selection/selection.ts';
-import type { Stage, StageContext } from './stage.ts';
+import type { Stage, StageContext, TestRequest } from './stage.ts';
 import { clockFor, isHost, ownCodeSimulator, type Testbed, simulatorIn } from './testbed/testbed.ts';
 
 export const stageNames = [
@@ -58,19 +58,9 @@ export function stageNamed(text: string): StageName {
   );
 }
 
-/** What the user asked for. If a stage that was named is skipped, the verdict is no pass. */
-export interface StageRequest {
+export interface StageRequest extends TestRequest {
+  /** If a stage that was named is skipped, the verdict is no pass. */
   readonly stages?: readonly StageName[] | undefined;
-  /** The value of `--only`. For the stage `course-tests` alone, it is a pattern of Go tests. */
-  readonly only?: string | undefined;
-  /** The first seed. It replaces the seed of an earlier failure. */
-  readonly seed?: number | undefined;
-  /** How long the stages `search` and `course-tests` try further seeds. */
-  readonly searchMs?: number | undefined;
-  /** Whether the simulator may hold a goroutine. By default it may. */
-  readonly stalls?: boolean | undefined;
-  /** Receives the output of a Go test that runs with one seed. */
-  readonly output?: NodeJS.WriteStream | undefined;
 }
 
 type FixedStage = 'api' | 'conformance' | 'crash-points';
@@ -256,8 +246,8 @@ function seededRuns(
         { name: 'search' },
       );
     },
-    'course-tests': (context, firstSeed) =>
-      requestedCourseTests(testbed.node.spec, context, request, { firstSeed }),
+    'course-tests': async (context, firstSeed) =>
+      testbed.ownTests?.(context, request, firstSeed) ?? skippedStage('course-tests', 'feature', noCourse),
     cluster(context, seed) {
       // A node of the lab's contract keeps the whole plan, many of whose scenarios need its messages under load.
       const isShort =
@@ -278,25 +268,6 @@ const noCourse: Skip = {
   reason: "only a solution for MIT's course or TinyKV has such tests",
   remedy: 'Name the folder of its raft.go.',
 };
-
-export async function requestedCourseTests(
-  { program, env }: NodeSpec,
-  context: StageContext,
-  { only: pattern, seed, searchMs, stalls = true, output }: StageRequest,
-  options: { readonly firstSeed: number | undefined; readonly mustRun?: boolean },
-): Promise<StageResult> {
-  if (program.kind !== 'course') return skippedStage('course-tests', 'feature', noCourse);
-  const { courseTestsStage } = await import('../teach/stages/course-tests-stage.ts');
-  const isReplay = pattern !== undefined && seed !== undefined && searchMs === undefined;
-  return courseTestsStage({ course: program.folder, env }, context, {
-    pattern,
-    stalls,
-    mustRun: pattern !== undefined,
-    ...options,
-    ...(searchMs !== undefined && { timeMs: searchMs, seeds: Infinity }),
-    ...(isReplay && { timeMs: Infinity, seeds: 1, workers: 1, output }),
-  });
-}
 
 const noPowerCuts: Skip = {
   reason: 'this system does not guarantee that writes survive a power cut',

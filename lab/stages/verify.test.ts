@@ -8,9 +8,9 @@ import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { outcomeOf } from './result.ts';
 import type { Stage } from './stage.ts';
 import { standardStages, type StageName } from './standard-stages.ts';
-import { testbedOf } from '../prepare/build-testbed.ts';
 import { commandNode } from './testdata/nodes.ts';
 import { verifyStages } from './verify.ts';
+import { testbedOf } from './testbed/testbed-of.ts';
 
 let out: string;
 beforeEach(async () => {

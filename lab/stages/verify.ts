@@ -51,9 +51,9 @@ export async function verifyStages(
   let screen =
     shown &&
     withReportLink({ ...withPythonNote(shown, node.spec), node: description }, out, ended.findings.length);
-  // A guest's error blocks all later stages.
+  // Such an error blocks all later stages.
   const last = ended.stages.at(-1);
-  if (screen?.isGuestError === true && last?.recording !== undefined) {
+  if (screen?.isSimulationError === true && last?.recording !== undefined) {
     screen = { ...screen, report: await writeFailurePage(out, screenViewerPage(screen, last)) };
     copies.add({ ...last, screen });
   }

@@ -13,12 +13,12 @@ import { findNode } from '../../prepare/find-node.ts';
 import { openStore } from '../../hosts/project/own-folders.ts';
 import { apiStage } from '../../stages/api-stage.ts';
 import { asRequired, exitCodeOf } from '../../stages/result.ts';
-import { testbedOf } from '../../prepare/build-testbed.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { logLine, printerFor, printLine } from '../log-line.ts';
 import { clusterOption } from '../option-values.ts';
 import { printCase, printFailure, testedLine, verboseOption } from '../print-failure.ts';
 import { addAdapterOption, addFolderArgument, addNodeOptions, addOutOption } from '../run-options.ts';
+import { testbedOf } from '../../stages/testbed/testbed-of.ts';
 
 interface DoctorOptions extends NodeOptions {
   readonly out?: string;

@@ -48,13 +48,13 @@ const smallSupply: Supply = { pairs: 3, requests: 10 };
 
 export const emptyProfile: NodeProfile = { features: [], commands: noCommands, paceMs: paceMsMin };
 
-/** A starter of the tutorial, which may not implement yet what a test case waits for. Its log starts empty. */
-export interface Starter {
+/** A node that may not implement yet what a test case waits for. Its log starts empty. */
+export interface UnfinishedNode {
   readonly features: readonly Feature[];
 }
 
 /** Serves test cases without writes. The probe would wait in vain for a node that cannot commit writes yet. */
-export function starterProfile({ features }: Starter): NodeProfile {
+export function unprobedProfile({ features }: UnfinishedNode): NodeProfile {
   return { ...emptyProfile, features };
 }
 

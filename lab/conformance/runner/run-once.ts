@@ -35,17 +35,17 @@ import { provenRule } from '../harness/proven-rule.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { withinTimeBudget } from './time-budget.ts';
 
-/** @param isStarter a starter has no format of its own, so a message that the lab cannot decode is a bug */
+/** @param hasKnownFormat whether the node has no format of its own, so that a message that the lab cannot decode is a bug */
 export async function runOnce<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   options: HarnessOptions,
-  isStarter = false,
+  hasKnownFormat = false,
 ): Promise<Attempt<TestResult<Rule>>> {
   const isAborted = (): boolean => options.signal?.aborted === true;
   const interrupted = { result: interruptedResult(testCase), timingFailures: [] };
   if (isAborted()) return interrupted;
   await using harness = new Harness(options);
-  const outcome = await withinTimeBudget(harness, outcomeOf(testCase, harness, isStarter))
+  const outcome = await withinTimeBudget(harness, outcomeOf(testCase, harness, hasKnownFormat))
     .then((found) => unlessRecorderDied(found, harness))
     .catch((error: unknown) => {
       if (!isAborted()) throw error;
@@ -74,7 +74,7 @@ async function unlessRecorderDied<Outcome>(
 async function outcomeOf<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   harness: Harness,
-  isStarter: boolean,
+  hasKnownFormat: boolean,
 ): Promise<TestOutcome<Rule>> {
   const hasFinalChecks = testCase.hasOwnFinalChecks !== true;
   let ownResult: PassedOrSkipped | undefined;
@@ -107,7 +107,7 @@ async function outcomeOf<Rule extends CheckName>(
     if (cause instanceof Inconclusive)
       return inconclusive(harness, cause, provenRule(testCase, cause, harness.judge));
     if (cause instanceof Skipped) return outcomeFromEvidence(harness);
-    if (isStarter && cause instanceof Undecodable)
+    if (hasKnownFormat && cause instanceof Undecodable)
       return inconclusive(harness, new Inconclusive('n1 sends valid messages', cause.message));
     if (isUnmapped(cause))
       return ownResult?.outcome === 'passed' ? ownResult : skipped(unmappedMessage(cause));

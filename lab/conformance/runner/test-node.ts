@@ -6,7 +6,7 @@ import { isRoot } from '../../os/sandbox-user.ts';
 import { allCases } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { NodeLauncher } from './node-launcher.ts';
-import { starterProfile, type Starter } from './node-profiles.ts';
+import { unprobedProfile, type UnfinishedNode } from './node-profiles.ts';
 import { endsSuite, runSuite, type SuiteOptions } from './run-suite.ts';
 import type { TestResult } from './test-result.ts';
 import { TestRunner } from './test-runner.ts';
@@ -15,7 +15,7 @@ interface TestNodeOptions extends Pick<SuiteOptions, 'expected' | 'isThorough' |
   /** All test cases by default. */
   readonly cases?: readonly TestCase[] | undefined;
   readonly signal?: AbortSignal | undefined;
-  readonly starter?: Starter | undefined;
+  readonly unfinished?: UnfinishedNode | undefined;
   readonly readyTimeoutMs?: number;
 }
 
@@ -55,11 +55,11 @@ function needsLoopDisk(result: TestResult): boolean {
 
 async function* runCases(
   node: BuiltNode,
-  { cases = allCases, readyTimeoutMs, starter, ...options }: TestNodeOptions,
+  { cases = allCases, readyTimeoutMs, unfinished, ...options }: TestNodeOptions,
 ): AsyncGenerator<TestResult> {
   await using launcher = await NodeLauncher.prepare(node, readyTimeoutMs);
-  await using runner = new TestRunner(launcher, { isUnfinished: starter !== undefined });
-  if (starter !== undefined && cases.every(({ withoutWrites }) => withoutWrites))
-    runner.profiles.adoptStandard(starterProfile(starter));
+  await using runner = new TestRunner(launcher, { isUnfinished: unfinished !== undefined });
+  if (unfinished !== undefined && cases.every(({ withoutWrites }) => withoutWrites))
+    runner.profiles.adoptStandard(unprobedProfile(unfinished));
   yield* runSuite(runner, cases, { ...options, atATime: nodesAtATime(node) });
 }

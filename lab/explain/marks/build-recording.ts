@@ -8,8 +8,8 @@ import {
   type SourceLine,
   type Write,
 } from '../../formats/recording/recording.ts';
-import type { SourceFile } from '../../teach/raftgo/course-folder.ts';
 import { sourcesOf } from './source-lines.ts';
+import type { SourceFile } from '../../formats/source-location.ts';
 
 const eventsMax = 2_000;
 const eventsAfterMarkMax = 500;

@@ -1,6 +1,5 @@
 /** Looks up lines in a student's source files. */
-import type { SourceLocation } from '../../formats/source-location.ts';
-import type { SourceFile } from '../../teach/raftgo/course-folder.ts';
+import type { SourceLocation, SourceFile } from '../../formats/source-location.ts';
 import type { SourceLine } from '../../formats/recording/program-run.ts';
 
 /** The lines of each file, by the file's name. */

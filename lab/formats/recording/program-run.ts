@@ -1,11 +1,9 @@
-/** The inputs and results of one run of course code in virtual time. The results can be sent between threads. */
-import type { RaftRuleName } from '../../check/rules/rules.ts';
+/** What the simulator observes in one run of a user's code. It can be sent between threads. */
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { RecordedEvent, SourceLine } from '../../formats/recording/recording.ts';
-import type { SimulatedConditions } from '../../sim/world/conditions.ts';
 
 export type { SourceLine };
 
@@ -137,22 +135,6 @@ export interface ExceededLimit extends NodeEvent {
   readonly message: string;
   /** The node's busiest line for `run-work`, and otherwise the last instrumented line that it passed. */
   readonly at: SourceLine | undefined;
-}
-
-export interface ProgramRunOptions {
-  /** Its seed also determines the schedule of the goroutines, the network and the nodes' random numbers. */
-  readonly plan: Plan;
-  /** Defaults to the conditions that are generated from the plan's seed. */
-  readonly conditions?: SimulatedConditions | undefined;
-  /** Which of the seed's stalls happen: all (the default), none, or those with these IDs. */
-  readonly stalls?: 'all' | 'none' | readonly string[] | undefined;
-  /** Whether to record stacks. That takes several times longer, and does not change the run. */
-  readonly recordsStacks?: boolean | undefined;
-  /** Violations of these rules do not fail the run. */
-  readonly ignoredRules?: readonly RaftRuleName[] | undefined;
-  /** Stops the run soon after this virtual time. What has happened until then is judged. */
-  readonly stopAtNs?: number | undefined;
-  readonly signal?: AbortSignal | undefined;
 }
 
 export interface ProgramRun {

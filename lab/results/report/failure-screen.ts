@@ -42,7 +42,7 @@ export interface FailureScreen {
   /** What went wrong, in one sentence. */
   readonly headline: string;
   /** Set if the node's code has stopped a stage, for example with an endless loop, before it could write a report. */
-  readonly isGuestError?: true;
+  readonly isSimulationError?: true;
   /** The node that was tested. */
   readonly node?: string;
   /** An exception or a panic that a node printed, and its position in the source. */
@@ -80,7 +80,9 @@ export function linkRows({ outputPath: output = '', replay = '', report = '', li
 
 /** Returns the screen for `--json`, whose `links` include the replay command and the report. */
 export function screenToJson(screen: FailureScreen | undefined): object | undefined {
-  return screen && { ...screen, outputPath: undefined, isGuestError: undefined, links: linkRows(screen) };
+  return (
+    screen && { ...screen, outputPath: undefined, isSimulationError: undefined, links: linkRows(screen) }
+  );
 }
 
 export function listedFinding(

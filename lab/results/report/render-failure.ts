@@ -25,7 +25,7 @@ export interface FailureOptions extends TerminalOptions {
 type Part =
   | Exclude<
       keyof FailureScreen,
-      'verdict' | 'isGuestError' | 'node' | 'outputPath' | 'replay' | 'report' | 'links'
+      'verdict' | 'isSimulationError' | 'node' | 'outputPath' | 'replay' | 'report' | 'links'
     >
   | 'leads';
 

@@ -60,10 +60,12 @@ export class Workers implements AsyncDisposable {
   readonly #runs: PoolOptions;
   readonly #workers: readonly Worker[];
 
-  /** @param tasksMax the number of tasks to run. The pool starts at most this many threads. */
-  constructor(runs: PoolOptions, tasksMax = Infinity) {
+  /**
+   * @param tasksMax the number of tasks to run. The pool starts at most this many threads.
+   * @param file the module that each thread runs
+   */
+  constructor(runs: PoolOptions, tasksMax = Infinity, file = siblingModule(import.meta.url, 'main')) {
     this.#runs = runs;
-    const file = siblingModule(import.meta.url, 'main');
     const execArgv = threadArguments(file);
     this.#workers = Array.from(
       { length: Math.min(runs.workers, tasksMax) },

@@ -3,10 +3,10 @@
  * network, nothing is duplicated, and a call between nodes never fails while its request can still arrive.
  */
 import { parseJson } from '../../support/parse-json.ts';
-import { responseTimeoutMs } from '../../teach/sim/program/program-network.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import type { ClockedNode } from './clocked-node.ts';
 import type { ScheduledEvent } from '../world/event-queue.ts';
+import { responseTimeoutMs } from '../incarnation/limits.ts';
 
 /** A call whose request or response is lost fails after this time on the caller's clock. */
 const failsAfterMs = 30;

@@ -33,7 +33,7 @@ const overBudget: CounterexampleOutcome = {
 
 /**
  * @param tests in the order of their topics
- * @throws GuestError if a guest exceeds a limit
+ * @throws SimulationError if a guest exceeds a limit
  */
 export async function* findCounterexamples(
   simulator: ClockedSimulator,

@@ -1,5 +1,5 @@
 /**
- * Runs a seed of the stage `search` on course code, and judges it by harm alone. It has one clock, but it stalls
+ * Runs a seed of the stage `search`, and judges it by harm alone. It has one clock, but it stalls
  * goroutines, and so finds the races that a scenario cannot.
  */
 import { shrinkPlan } from '../../conformance/shrink/shrink-plan.ts';
@@ -8,10 +8,8 @@ import { faultTraits, restartsNodes, type Plan } from '../../formats/plan/plan.t
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import type { Topic } from '../../scenario/topics.ts';
 import { crashHarm, isSameHarm, SafetyMonitor, type Harm, type EarlyEnd } from '../clocked/harm.ts';
-import type { SimulatedProgram } from '../../teach/sim/program/simulated-program.ts';
-import { coursePlanLimits } from '../../teach/sim/simulator/go-simulator.ts';
-import { traceableRun, type TraceableRun } from '../../teach/sim/simulator/traceable-run.ts';
 import { shrinkWorkMax, type Trial } from './counterexample.ts';
+import type { TraceableRun, Stallable } from '../simulator/simulator.ts';
 
 export const searchMode = { stalls: true };
 
@@ -30,15 +28,14 @@ const firstControlSeed = 1_000;
 const shrinkRunsMax = 5;
 
 export async function searchTrial(
-  program: SimulatedProgram,
+  node: Stallable,
   topic: Topic,
   seed: number,
   signal: AbortSignal,
 ): Promise<Trial> {
-  const runPlan = (plan: Plan): Promise<TraceableRun> =>
-    traceableRun(program, { plan, mode: searchMode, signal });
+  const runPlan = (plan: Plan): Promise<TraceableRun> => node.run({ plan, mode: searchMode, signal });
   const runSeed = (of: Topic, number: number): Promise<TraceableRun> =>
-    runPlan(searchPlan(coursePlanLimits, number, { without: leftOut[of] }));
+    runPlan(searchPlan(node.planLimits, number, { without: leftOut[of] }));
   const first = await runSeed(topic, seed);
   return {
     ...endingOf(first),

@@ -104,3 +104,6 @@ export const describeWork = (work: number): string => `${count(work)} units of w
 function describe({ initial, perSecond }: Limits['work'], unit: string): string {
   return `${count(initial)} ${unit} plus ${count(perSecond)} per virtual second`;
 }
+
+/** `Call` returns false after this long without a response, as it does over TCP. */
+export const responseTimeoutMs = 2_200;

@@ -10,7 +10,6 @@ import type { WorldEvent } from '../world/world-event.ts';
 import type {
   AppliedMessage,
   AppliedState,
-  ProgramRunOptions,
   Crash,
   Deadlock,
   NodeStep,
@@ -20,6 +19,24 @@ import type {
 } from '../../formats/recording/program-run.ts';
 import type { Usage, WorkBudget } from './limits.ts';
 import type { ActionOf } from '../../scenario/scenario.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
+
+export interface ProgramRunOptions {
+  /** Its seed also determines the schedule of the goroutines, the network and the nodes' random numbers. */
+  readonly plan: Plan;
+  /** Defaults to the conditions that are generated from the plan's seed. */
+  readonly conditions?: SimulatedConditions | undefined;
+  /** Which of the seed's stalls happen: all (the default), none, or those with these IDs. */
+  readonly stalls?: 'all' | 'none' | readonly string[] | undefined;
+  /** Whether to record stacks. That takes several times longer, and does not change the run. */
+  readonly recordsStacks?: boolean | undefined;
+  /** Violations of these rules do not fail the run. */
+  readonly ignoredRules?: readonly RaftRuleName[] | undefined;
+  /** Stops the run soon after this virtual time. What has happened until then is judged. */
+  readonly stopAtNs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
 
 /** What the playground needs to draw a cluster. */
 export type ProgramEvent =

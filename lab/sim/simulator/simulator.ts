@@ -3,7 +3,7 @@ import type { ExpectedFailures } from '../../check/expected/expected-failures.ts
 import type { Program } from '../../cluster/node-spec.ts';
 import type { ApiCheck } from '../../conformance/api/check.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
-import type { Starter } from '../../conformance/runner/node-profiles.ts';
+import type { UnfinishedNode } from '../../conformance/runner/node-profiles.ts';
 import type { SuiteOptions } from '../../conformance/runner/run-suite.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
@@ -14,9 +14,11 @@ import type { Scenario } from '../../scenario/scenario.ts';
 import type { ClockedOptions } from '../clocked/clocked-cluster.ts';
 import type { ClockedRun } from '../clocked/run-clocked.ts';
 import type { JudgedProgramRun } from '../../explain/marks/identify-failure.ts';
-import type { GoProgram } from '../../teach/sim/go/go-program.ts';
-import type { ExaminedGuest } from '../../teach/sim/simulator/examine-guest.ts';
-import type { SimulatedProgram } from '../../teach/sim/program/simulated-program.ts';
+import type { CheckFinding } from '../../conformance/api/finding.ts';
+import type { Feature } from '../../formats/plan/features.ts';
+import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
+import type { SourceFile } from '../../formats/source-location.ts';
+import type { SourceMap } from '../../formats/recording/source-map.ts';
 
 export type Reference = Extract<Program, { kind: 'reference' }>;
 
@@ -50,31 +52,44 @@ export interface SimulatedRun
   ): Promise<Partial<Pick<RunInfo, 'source' | 'notes' | 'node' | 'playground'>>>;
 }
 
+export type TraceableRun = SimulatedRun & JudgedProgramRun;
+
+/** A node with goroutines, which a search for races can stall. */
+export interface Stallable {
+  readonly planLimits: PlanLimits;
+  run(request: SimulationRequest): Promise<TraceableRun>;
+}
+
+export interface SimulatedExamination {
+  /** Ends with the first failure. */
+  readonly findings: readonly CheckFinding[];
+  readonly features: readonly Feature[];
+  readonly logs: NodeLogs;
+}
+
 export interface SimulatedCaseOptions extends Pick<SuiteOptions, 'expected'> {
   readonly signal: AbortSignal;
-  /** Set in a checkpoint of a starter. */
-  readonly starter?: Starter | undefined;
+  readonly unfinished?: UnfinishedNode | undefined;
 }
 
 export interface Simulator {
-  /** The form in which a worker thread gets the node. */
-  readonly program: SimulatedProgram | Reference;
+  /** The form in which a worker thread gets the node. Only that thread reads it. */
+  readonly program: object;
   /** Set if the node has no server or files of its own, so that a real cluster would test no more of its code. */
   readonly replacesCluster?: true;
-  /** Only for course code: why its messages cannot be mapped. Unlike a real start, this never varies. */
+  /** Why the node's messages cannot be mapped. Unlike a real start, this never varies. */
   readonly unmapped?: string | undefined;
-  /** Set for a starter, whose server and files are the lab's: a given plan is simulated if it has only these faults. */
+  /** Set if the node's server and files are the lab's: a given plan is simulated if it has only these faults. */
   readonly planFaults?: readonly FaultKind[];
   /** What compiled the code, if another version would give other runs. */
   readonly toolchain?: string;
   /** The blocks of statements that `blockCounts` refers to. */
-  readonly blocks?: GoProgram['blocks'];
+  readonly blocks?: SourceMap['blocks'];
   /** A call in the source that escapes virtual time. Only a checkpoint, which rejects it, is then simulated. */
   readonly forbiddenCall?: string | undefined;
   /** The user's own code, in which a failure is located. The reference node has none. */
-  readonly sources?: NonNullable<GoProgram['sources']>;
-  /** Set if the node has goroutines, which a search for races can stall. */
-  readonly stallable?: GoProgram;
+  readonly sources?: SourceFile[];
+  readonly stallable?: Stallable;
   readonly shrinkRunsMax: number;
   /** No further run of one failure's shrinking begins after this much work. */
   readonly shrinkWorkMax?: number;
@@ -88,16 +103,16 @@ export interface Simulator {
    */
   testCases(cases: readonly TestCase[], options: SimulatedCaseOptions): AsyncIterable<TestResult>;
   /** Runs API checks, up to the first failure. The lab stands in for the HTTP server, so they test only Raft. */
-  examine?(checks: readonly ApiCheck[], signal: AbortSignal): Promise<Omit<ExaminedGuest, 'trace'>>;
+  examine?(checks: readonly ApiCheck[], signal: AbortSignal): Promise<SimulatedExamination>;
   /**
    * Only for a node whose own code can spoil a simulation.
    * @param digest that of an earlier run of the same request
-   * @throws GuestError if the run has exceeded a limit, or differs from the earlier one
+   * @throws SimulationError if the run has exceeded a limit, or differs from the earlier one
    */
   requireValid?(run: SimulatedRun, request: SimulationRequest, digest?: string): Promise<void>;
-  /** @throws GuestError if a run has ended at a limit. For a node without this method, that run is only inconclusive. */
+  /** @throws SimulationError if a run has ended at a limit. For a node without this method, that run is only inconclusive. */
   requireWithinLimits?(limit: ClockedRun['limit'], scenario: string): void;
-  /** @throws GuestError if two short runs with the same seed differ */
+  /** @throws SimulationError if two short runs with the same seed differ */
   requireDeterministic?(): Promise<void>;
   /** Returns a remark on the source that may explain an unfinished step. */
   sourceHint?(): string | undefined;

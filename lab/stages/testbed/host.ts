@@ -4,7 +4,7 @@ import type { CheckFinding } from '../../conformance/api/finding.ts';
 import type { CheckName } from '../../conformance/harness/outcome.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import type { Reproducer } from '../../conformance/reproducer/reproducer.ts';
-import type { Starter } from '../../conformance/runner/node-profiles.ts';
+import type { UnfinishedNode } from '../../conformance/runner/node-profiles.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';
@@ -47,7 +47,11 @@ export interface Host {
     options: ApiOptions,
   ): Promise<ApiEvidence & { readonly wasOverloaded?: true }>;
   /** @throws NodeNotTestable if the node does not start or respond */
-  testCases(context: StageContext, cases: readonly TestCase[], starter?: Starter): AsyncIterable<TestResult>;
+  testCases(
+    context: StageContext,
+    cases: readonly TestCase[],
+    unfinished?: UnfinishedNode,
+  ): AsyncIterable<TestResult>;
   /**
    * Replays a reproducer, `times` times in parallel. Absent if the host repeats a test case exactly anyway.
    * @throws NodeNotTestable if the node does not start or respond

@@ -23,11 +23,11 @@ export function realHost(node: BuiltNode): Host {
     clock: 'real',
     whyNot,
     examine: (context, options) => examineCluster(node, context, options),
-    testCases: (context, cases, starter) =>
+    testCases: (context, cases, unfinished) =>
       testNode(toleratingCleanup(node, context), {
         ...context,
         cases,
-        starter,
+        unfinished,
         readyTimeoutMs: readyTimeoutMs(context),
       }),
     replay: (context, reproducer, times) =>

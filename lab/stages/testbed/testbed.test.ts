@@ -5,9 +5,9 @@ import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { guestPlanLimits, guestSimulator } from '../../teach/sim/simulator/guest-simulator.ts';
 import { referenceSimulator } from '../../sim/simulator/reference-simulator.ts';
-import { testbedOf } from '../../prepare/build-testbed.ts';
 import type { Test } from './host.ts';
 import { clockFor } from './testbed.ts';
+import { testbedOf } from './testbed-of.ts';
 
 const guest = (text: string, isStarter = true) =>
   guestSimulator(

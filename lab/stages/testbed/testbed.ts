@@ -6,6 +6,8 @@ import { usage } from '../../support/lab-error.ts';
 import type { NoFakePeers } from '../evidence.ts';
 import { noSeparateClocks, type Host, type Test, type VirtualHost } from './host.ts';
 import type { EvidenceSink } from './store.ts';
+import type { StageContext, TestRequest } from '../stage.ts';
+import type { StageResult } from '../result.ts';
 
 /** What results and reports say about a node. Every `BuiltNode` has it. */
 export type TestedNode = Pick<BuiltNode, 'spec' | 'program' | 'kind' | 'labSyncsWrites'>;
@@ -17,8 +19,14 @@ export interface Testbed {
   /** Set for a key-value service, which has no host, and runs only with separate clocks. */
   readonly service?: ClockedSimulator | Skip;
   readonly store: EvidenceSink;
-  /** Whether the node follows the steps of the tutorial. */
-  readonly isStarter: boolean;
+  /** Whether the node's messages and initial log are known, so that test cases can run before it commits anything. */
+  readonly canSkipProbe?: boolean;
+  /** Runs the tests that come with the node's code, if it has any. */
+  readonly ownTests?: (
+    context: StageContext,
+    request: TestRequest,
+    firstSeed?: number,
+  ) => Promise<StageResult>;
   /** Set if no host can run test cases on the node. */
   readonly noFakePeers?: NoFakePeers | undefined;
 }

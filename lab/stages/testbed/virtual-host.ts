@@ -25,8 +25,8 @@ export function virtualHost(simulation: Simulation, openPool?: OpenPool): Virtua
       const { logs, ...evidence } = await simulator.examine(checks, context.signal);
       return { ...evidence, output: await store.saveApiLogs(context, logs) };
     },
-    testCases: ({ signal, expected }, cases, starter) =>
-      simulator.testCases(cases, { signal, expected, starter }),
+    testCases: ({ signal, expected }, cases, unfinished) =>
+      simulator.testCases(cases, { signal, expected, unfinished }),
     runPlan: (...args) => runPlan(simulation, ...args),
     openSearch: (context, search) => Promise.resolve(virtualSearcher(simulation, context, search, openPool)),
   };

@@ -7,6 +7,7 @@ import { shellWord } from '../../support/shell-word.ts';
 import { isWithin, readModule, readWorkspace, type GoModule } from './go-mod.ts';
 import { importsOf, hasEmptyBody, packageOf } from './go-source.ts';
 import type { ServiceApi } from '../../formats/recording/source-map.ts';
+import type { SourceFile } from '../../formats/source-location.ts';
 
 export interface CourseFolder {
   readonly skeleton: 'mit' | 'tinykv';
@@ -40,13 +41,6 @@ export interface Service {
   readonly api: ServiceApi;
   /** The files of its package, and of the student's other packages that it imports, except the Raft. */
   readonly files: readonly SourceFile[];
-}
-
-export interface SourceFile {
-  readonly path: string;
-  /** What reports call the file. By default, the last part of its path. */
-  readonly name?: string | undefined;
-  readonly text: string;
 }
 
 const tinyKvMessages = '/proto/pkg/eraftpb';

@@ -4,10 +4,11 @@
  */
 import { lstat, readdir, readFile } from 'node:fs/promises';
 import { basename, dirname, extname, join, parse, relative, sep } from 'node:path';
-import type { CourseFolder, SourceFile } from './course-folder.ts';
+import type { CourseFolder } from './course-folder.ts';
 import { isWithin } from './go-mod.ts';
 import { importsOf, token, withImports, withoutComments } from './go-source.ts';
 import { parseGo } from './go-statements.ts';
+import type { SourceFile } from '../../formats/source-location.ts';
 
 /** Paths are relative to the root of the unpacked copy. */
 export interface CourseDataFiles {

@@ -3,10 +3,10 @@
  * stall, a guard against busy loops, and a counter for each block. Every statement stays on its line.
  */
 import { basename } from 'node:path';
-import type { SourceFile } from './course-folder.ts';
 import { withImports, withoutComments } from './go-source.ts';
 import { endsOperand, parseGo, type Statement, type Token } from './go-statements.ts';
 import type { SourceMap } from '../../formats/recording/source-map.ts';
+import type { SourceFile } from '../../formats/source-location.ts';
 
 interface Instrumented extends Pick<SourceMap, 'sites' | 'blocks'> {
   readonly files: readonly SourceFile[];

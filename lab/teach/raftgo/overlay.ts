@@ -13,7 +13,6 @@ import {
   withOwnPackages,
   workspaceFolder,
   type CourseFolder,
-  type SourceFile,
 } from './course-folder.ts';
 import { findDataFiles, goContents, withDataFiles, type CourseDataFiles } from './data-files.ts';
 import { mergeModules, readModule, withoutUnusedModules, type ModuleFiles } from './go-mod.ts';
@@ -31,6 +30,7 @@ import {
   packageOf,
 } from './go-source.ts';
 import { ownPersister, withoutMethods, withoutPersister } from './own-persister.ts';
+import type { SourceFile } from '../../formats/source-location.ts';
 
 /** Maps a file's path to the contents that Go compiles in its place. Null hides the file. */
 export type Overlay = Map<string, string | null>;

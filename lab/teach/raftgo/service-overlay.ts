@@ -1,7 +1,7 @@
 /** Computes the overlay that builds a student's key-value service, which runs only in the simulator. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type CourseFolder, type Service, importPath, type SourceFile } from './course-folder.ts';
+import { type CourseFolder, type Service, importPath } from './course-folder.ts';
 import {
   type Overlay,
   addDataFiles,
@@ -18,6 +18,7 @@ import {
   textsOf,
 } from './overlay.ts';
 import { packageOf, testerCode, namesDeclaredIn, withoutComments } from './go-source.ts';
+import type { SourceFile } from '../../formats/source-location.ts';
 
 export async function serviceOverlayFor(
   course: CourseFolder,

@@ -1,10 +1,10 @@
 /** Finds the source files that a student has added to a starter. */
 import { readdir } from 'node:fs/promises';
 import { extname, join } from 'node:path';
-import type { SourceFile } from '../raftgo/course-folder.ts';
 import { isBackup, isClutter } from '../../hosts/project/file-names.ts';
 import { readPlumbing } from './plumbing.ts';
 import { readSource, type Starter } from './starters.ts';
+import type { SourceFile } from '../../formats/source-location.ts';
 
 const foldersMax = 200;
 const helpersMax = 100;

@@ -22,7 +22,7 @@ import {
   type ListedProgram,
 } from './course-tests/test-programs.ts';
 import { skippedStage, type StageResult } from '../../stages/result.ts';
-import type { StageContext } from '../../stages/stage.ts';
+import type { StageContext, TestRequest } from '../../stages/stage.ts';
 
 interface Choice extends Pick<RunOptions, 'env'> {
   /** The folder of a raft.go, or of a later lab. */
@@ -192,4 +192,21 @@ function timeLimit(signal: AbortSignal, ms: number): Disposable & { readonly sig
       limit.abort();
     },
   };
+}
+
+export function requestedCourseTests(
+  code: Parameters<typeof courseTestsStage>[0],
+  context: StageContext,
+  { only: pattern, seed, searchMs, stalls = true, output }: TestRequest,
+  options: { readonly firstSeed: number | undefined; readonly mustRun?: boolean },
+): Promise<StageResult> {
+  const isReplay = pattern !== undefined && seed !== undefined && searchMs === undefined;
+  return courseTestsStage(code, context, {
+    pattern,
+    stalls,
+    mustRun: pattern !== undefined,
+    ...options,
+    ...(searchMs !== undefined && { timeMs: searchMs, seeds: Infinity }),
+    ...(isReplay && { timeMs: Infinity, seeds: 1, workers: 1, output }),
+  });
 }

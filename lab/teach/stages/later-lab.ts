@@ -9,12 +9,7 @@ import { shellWord } from '../../support/shell-word.ts';
 import { withReruns } from '../../stages/last-failure.ts';
 import type { StageGroups } from '../../stages/run-stages.ts';
 import type { Stage } from '../../stages/stage.ts';
-import {
-  isExact,
-  requestedCourseTests,
-  type StageRequest,
-  type StageName,
-} from '../../stages/standard-stages.ts';
+import { isExact, type StageRequest, type StageName } from '../../stages/standard-stages.ts';
 import type { Subject } from '../../stages/verify.ts';
 import type { ServiceApi } from '../../formats/recording/source-map.ts';
 import { type ServiceCourse, serviceAt } from '../raftgo/service-folder.ts';
@@ -22,6 +17,7 @@ import { type Topic, serviceTopics } from '../../scenario/topics.ts';
 import { asRequired } from '../../stages/result.ts';
 import { testsNamed, usualTests, withoutStalls } from '../../stages/counterexamples/select-tests.ts';
 import { topicIn } from '../../sim/counterexamples/tests.ts';
+import { requestedCourseTests } from './course-tests-stage.ts';
 
 /**
  * Returns undefined if the node is no later lab.
@@ -53,7 +49,7 @@ export async function laterLabStages(
   const only = request.only ?? part?.toUpperCase().replaceAll(/\s*,\s*/g, '|');
   const run: Stage['run'] = (context, seed) =>
     requestedCourseTests(
-      spec,
+      { course, env: spec.env },
       context,
       { ...request, only },
       { firstSeed: request.seed ?? seed, mustRun: true },

@@ -21,7 +21,7 @@ export function memoryTestbed(simulator: Simulator, language: Language): Testbed
     real: noRealHost,
     virtual: virtualHost({ simulator, store }),
     store,
-    isStarter: true,
+    canSkipProbe: true,
   };
 }
 

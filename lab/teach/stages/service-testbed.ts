@@ -18,7 +18,7 @@ export function serviceTestbed(spec: NodeSpec, service: ClockedSimulator | Skip)
   const { program } = spec;
   if (program.kind !== 'course') throw new TypeError('this is not course code');
   const node: TestedNode = { spec, program, kind: 'process' };
-  return { node, service, store: fileStore(node), real: noHost, virtual: noHost, isStarter: false };
+  return { node, service, store: fileStore(node), real: noHost, virtual: noHost };
 }
 
 export async function buildServiceTestbed(

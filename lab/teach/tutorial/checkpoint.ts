@@ -6,8 +6,7 @@ import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
 import { isWaivable } from '../../conformance/runner/test-result.ts';
 import { findException } from '../../formats/history/find-exception.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
-import { GuestError } from '../sim/guest/guest.ts';
-import { guestErrorStage } from '../../stages/guest-error.ts';
+import { simulationErrorStage } from '../../stages/simulation-error-stage.ts';
 import {
   failedName,
   inconclusiveStage,
@@ -27,6 +26,7 @@ import type { StageContext } from '../../stages/stage.ts';
 import type { Host, Test } from '../../stages/testbed/host.ts';
 import { clockFor, simulatorIn, type Testbed } from '../../stages/testbed/testbed.ts';
 import { jobAttemptsMax } from '../../support/overload.ts';
+import { SimulationError } from '../../sim/simulator/simulation-error.ts';
 
 export interface CheckpointResult extends StageResult<Readonly<SelectionEvidence> | undefined> {
   /** Set if the result is inconclusive for a reason that no earlier step explains. */
@@ -73,8 +73,8 @@ export function checkpointsOf(
         return result;
       } catch (error) {
         // The step's own screen explains the error, so that it has the links to the tutorial.
-        if (error instanceof GuestError)
-          return { ...guestErrorStage('virtual time', error), hasCrashed: true };
+        if (error instanceof SimulationError)
+          return { ...simulationErrorStage('virtual time', error), hasCrashed: true };
         throw error;
       }
     },

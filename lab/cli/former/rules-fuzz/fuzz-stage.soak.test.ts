@@ -8,10 +8,10 @@ import { readReproducer } from '../../../conformance/reproducer/reproducer.ts';
 import { referencedRun } from '../../../conformance/reproducer/run-reference.ts';
 import { buildNode } from '../../../prepare/build-node.ts';
 import type { StageContext } from '../../../stages/stage.ts';
-import { testbedOf } from '../../../prepare/build-testbed.ts';
 import { retryIf, retryTest } from '../../../support/testing/retry-test.ts';
 import { fuzzStage } from './fuzz-stage.ts';
 import type { FuzzSummary } from './fuzz-summary.ts';
+import { testbedOf } from '../../../stages/testbed/testbed-of.ts';
 
 /** For a search that ends at its first failure. */
 const searchMsMax = 300_000;

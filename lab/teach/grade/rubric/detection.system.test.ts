@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { allCases } from '../../../conformance/cases/all-cases.ts';
 import { buildNode } from '../../../prepare/build-node.ts';
-import { testbedOf } from '../../../prepare/build-testbed.ts';
 import { retryIf, retryTest } from '../../../support/testing/retry-test.ts';
 import { variants } from '../../../support/variants.ts';
 import { edited, writePythonSolution } from '../../tutorial/testing/solution.ts';
 import { gradeWith, lossesOf } from '../testdata/built-in-grade.ts';
 import { runRulesJob } from '../work/rules-job.ts';
 import { rubric, testGrades } from './testdata/detection-tests.ts';
+import { testbedOf } from '../../../stages/testbed/testbed-of.ts';
 
 /** This mutant fails test cases of several rules and parts. */
 const widespread = 'early-ack';

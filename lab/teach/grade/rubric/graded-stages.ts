@@ -16,6 +16,7 @@ import { letterOf } from './chosen-rubric.ts';
 import { counterexampleNames } from './counterexample-names.ts';
 import { fittedSearch, type Part, type Rubric } from './rubric.ts';
 import { featuresOf } from '../../../sim/counterexamples/features.ts';
+import { isStarter } from '../../sources/starters.ts';
 
 /** @param only the names of the parts. By default, all. */
 export async function gradedStages(
@@ -28,7 +29,7 @@ export async function gradedStages(
   const tests = testsNamed(parts.flatMap((part) => counterexampleNames({ parts }, part)));
   const simulator = ownCodeSimulator(testbed);
   if (simulator === undefined) return ofItems;
-  const searches = testbed.isStarter ? searchStages(testbed, simulator, parts) : [];
+  const searches = isStarter(testbed.node.spec) ? searchStages(testbed, simulator, parts) : [];
   if (tests.length === 0) return [...ofItems, ...searches];
   const stages: Stage[] = [
     { name: stageName, run: (context) => counterexampleStage(testbed, context, tests) },

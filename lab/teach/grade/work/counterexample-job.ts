@@ -1,6 +1,5 @@
 /** Runs the stage `scenarios` on a submission, and stores each of its tests as a check. */
 import { relative } from 'node:path';
-import { GuestError } from '../../sim/guest/guest.ts';
 import {
   counterexampleStage,
   type CounterexampleResult,
@@ -13,6 +12,7 @@ import { clockFields, inconclusiveOutcome, type JobCheck, type JobOutcome } from
 import { storedLocation } from './stored-location.ts';
 import type { Aim } from '../../../sim/counterexamples/aimed-search.ts';
 import { aimedStage } from '../../../stages/counterexamples/aimed-stage.ts';
+import { SimulationError } from '../../../sim/simulator/simulation-error.ts';
 
 export async function runCounterexampleJob(
   testbed: Testbed,
@@ -30,7 +30,7 @@ export async function runCounterexampleJob(
       ...clockFields('reason' in simulator ? undefined : simulator, true),
     };
   } catch (error) {
-    if (!(error instanceof GuestError)) throw error;
+    if (!(error instanceof SimulationError)) throw error;
     const checks = names.map((name) => withoutResult(name, notSimulable(error)));
     return { verdict: 'examined', checks, features: [] };
   }

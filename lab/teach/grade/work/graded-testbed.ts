@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
 import type { StarterProject } from '../../sources/plumbing.ts';
-import { readCourseFolder, type SourceFile } from '../../raftgo/course-folder.ts';
+import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { loadSandboxedGuest } from '../../sim/guest/sandboxed-guest.ts';
 import { exitsEarly, requireDeterministic } from '../../sim/simulator/examine-guest.ts';
 import { requireNoForbiddenCall } from '../../sim/program/guest-errors.ts';
@@ -14,13 +14,14 @@ import { goSimulator } from '../../sim/simulator/go-simulator.ts';
 import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
 import { referenceSimulator } from '../../../sim/simulator/reference-simulator.ts';
 import type { Simulator } from '../../../sim/simulator/simulator.ts';
-import { testbedOf } from '../../../prepare/build-testbed.ts';
 import type { LocalTestbed } from '../../../stages/testbed/testbed.ts';
 import type { Skip } from '../../../support/check-outcome.ts';
 import { LabError } from '../../../support/lab-error.ts';
 import { isCourse, isLabNode } from '../submission/submission.ts';
 import { loadModule } from './course-module.ts';
 import type { Task } from './task.ts';
+import type { SourceFile } from '../../../formats/source-location.ts';
+import { testbedOf } from '../../../stages/testbed/testbed-of.ts';
 
 const noModule: Skip = {
   reason: 'the submission was rebuilt on a machine that cannot build it for WebAssembly',
@@ -45,11 +46,11 @@ export async function gradedTestbed(
   const { manifest } = submission;
   // The API checks also test the node's HTTP server.
   const simulator = task.kind === 'contract' ? undefined : await gradedSimulator(cleanup, node, task, copy);
-  // The other cores grade other submissions.
-  const testbed = await testbedOf(node, simulator, { hasThreads: false });
+  // It gets no threads, because the other cores grade other submissions.
+  const testbed = await testbedOf(node, simulator);
   return {
     ...testbed,
-    isStarter: 'steps' in manifest && manifest.steps === true,
+    canSkipProbe: 'steps' in manifest && manifest.steps === true,
     whyRealTime: simulator !== undefined && 'reason' in simulator ? simulator.reason : undefined,
     isVirtualInReplay: 'simulation' in manifest || isCourse(submission) || isLabNode(submission),
   };

@@ -1,13 +1,13 @@
 /** Describes a submission's built copy as a node. */
-import type { NodeSpec, Program } from '../../../cluster/node-spec.ts';
+import type { NodeSpec } from '../../../cluster/node-spec.ts';
 import type { Manifest } from '../../../formats/manifest.ts';
-import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
-import { buildNode } from '../../../prepare/build-node.ts';
+import type { BuiltNode, Runnable } from '../../../hosts/choose-cluster.ts';
 import { manifestProgram } from '../../../hosts/project/build-project.ts';
 import { imageOf } from '../../../hosts/project/run-build.ts';
 import { courseProgram } from '../../raftgo/write-bridge.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import type { GradingCluster, Task } from './task.ts';
+import { buildRunnable } from '../../../hosts/project/build-runnable.ts';
 
 /**
  * The container image in which a student's raft.go is built. The built node also runs in this image, although
@@ -21,7 +21,7 @@ export async function nodeUnderTest(task: Task, directory: string): Promise<Buil
   if ('problem' in manifest) throw new TypeError('there is nothing to run');
   const cluster = clusterOf(manifest, task.cluster) ?? task.cluster;
   const image = cluster === 'docker' ? (manifest.buildImage ?? goImage) : undefined;
-  const programIn = (folder: string): Program =>
+  const programIn = (folder: string): Runnable =>
     manifest.course === undefined
       ? manifestProgram(manifest, {
           directory: folder,
@@ -48,10 +48,10 @@ function sourceOf(manifest: Manifest, folder: string): NodeSpec['program'] | und
 /** Without a program, returns the reference node. */
 export function gradedNode(
   cluster: GradingCluster,
-  program: Program = { kind: 'reference' },
+  program: Runnable = { kind: 'reference' },
 ): Promise<BuiltNode> {
   const logLine = (line: string): void => void process.stderr.write(`${line}\n`);
-  return buildNode({ program, cluster, env: {} }, { isUntrusted: true, logLine });
+  return buildRunnable({ program, cluster, env: {} }, program, { isUntrusted: true, logLine });
 }
 
 /**

@@ -9,11 +9,11 @@ import { FaultyCluster, type Fault } from '../../../conformance/api/testdata/fau
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
 import { apiStage } from '../../../stages/api-stage.ts';
 import { despiteOverload, type Load } from '../../../stages/overload.ts';
-import { testbedOf } from '../../../prepare/build-testbed.ts';
 import { itemStatus } from '../score/legacy/status-of-item.ts';
 import { examined, progress } from '../testdata/small-class.ts';
 import { contractOutcome } from './contract-job.ts';
 import { runRulesJob } from './rules-job.ts';
+import { testbedOf } from '../../../stages/testbed/testbed-of.ts';
 
 const context = {
   out: mkdtempSync(join(tmpdir(), 'raft-lab-overload-')),

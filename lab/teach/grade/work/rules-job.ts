@@ -2,7 +2,6 @@
 import { join } from 'node:path';
 import { caseViewerPage } from '../../../conformance/report/case-viewer.ts';
 import { isUnmetCase, type TestResult } from '../../../conformance/runner/test-result.ts';
-import { GuestError } from '../../sim/guest/guest.ts';
 import type { ConformanceEvidence } from '../../../stages/evidence.ts';
 import { harmlessRules } from '../../../stages/findings.ts';
 import type { StageResult } from '../../../stages/result.ts';
@@ -16,6 +15,7 @@ import { notSimulable } from './graded-testbed.ts';
 import { clockFields, type JobCheck, type JobOutcome } from './job.ts';
 import { casesFolder, notRun, storedCheck } from './stored-check.ts';
 import type { RulesTask } from './task.ts';
+import { SimulationError } from '../../../sim/simulator/simulation-error.ts';
 
 interface RulesJob {
   readonly outcome: JobOutcome & { readonly verdict: 'examined' };
@@ -34,7 +34,7 @@ export async function runRulesJob(
   try {
     return await runOn(testbed, context, request);
   } catch (error) {
-    if (!(error instanceof GuestError)) throw error;
+    if (!(error instanceof SimulationError)) throw error;
     const reason = notSimulable(error);
     const { stage, outcome } = await runOn({ ...testbed, virtual: { reason, remedy: '' } }, context, request);
     return { stage, outcome: { ...outcome, whyRealTime: reason } };

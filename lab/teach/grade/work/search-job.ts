@@ -2,7 +2,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isRaftRule } from '../../../check/rules/rules.ts';
-import { GuestError } from '../../sim/guest/guest.ts';
 import { outcomeOf } from '../../../stages/result.ts';
 import type { Search } from '../../../stages/search/search.ts';
 import { emptyTally } from '../../../stages/search/tally.ts';
@@ -16,6 +15,7 @@ import { notSimulable } from './graded-testbed.ts';
 import { clockFields, inconclusiveOutcome, noEvidence, type JobOutcome } from './job.ts';
 import { explained } from './plan-job.ts';
 import type { GradingSearchTask } from './task.ts';
+import { SimulationError } from '../../../sim/simulator/simulation-error.ts';
 
 /** About twice what a typical solution needs. A wasteful one gets fewer seeds. */
 const workPerSeed = 1e8;
@@ -55,7 +55,7 @@ export async function runSearchJob(
   try {
     stage = await selectionStage(testbed)(context, selectionOf({ search }), { name: 'search' });
   } catch (error) {
-    if (error instanceof GuestError) return withoutResult(notSimulable(error));
+    if (error instanceof SimulationError) return withoutResult(notSimulable(error));
     throw error;
   }
   const { runs, passed, inconclusive } = stage.evidence.search?.evidence ?? emptyTally;

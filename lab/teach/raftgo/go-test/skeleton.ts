@@ -10,7 +10,6 @@ import {
   sourcesIn,
   workspaceFolder,
   type CourseFolder,
-  type SourceFile,
 } from '../course-folder.ts';
 import type { CourseDataFiles } from '../data-files.ts';
 import { isWithin, mergeModules, readModule } from '../go-mod.ts';
@@ -24,6 +23,7 @@ import {
 } from '../go-source.ts';
 import { dataFilesOf, generatedModule, isTester } from '../overlay.ts';
 import { readTestSuite } from './test-suite.ts';
+import type { SourceFile } from '../../../formats/source-location.ts';
 
 /** The texts of files, by their paths in the module. */
 export type Files = Readonly<Record<string, string>>;

@@ -8,12 +8,12 @@ import {
   sourcesIn,
   withOwnPackages,
   type CourseFolder,
-  type SourceFile,
 } from '../course-folder.ts';
 import type { CourseDataFiles } from '../data-files.ts';
 import { importsOf } from '../go-source.ts';
 import { laterLabAt } from '../later-labs.ts';
 import { dataFilesOf, isTester, isServiceServer } from '../overlay.ts';
+import type { SourceFile } from '../../../formats/source-location.ts';
 
 export interface TestSuite {
   /** The student's Raft. */

@@ -1,4 +1,4 @@
-import type { SourceFile } from '../../raftgo/course-folder.ts';
+import type { SourceFile } from '../../../formats/source-location.ts';
 
 const strings = /"(?:\\.|[^"\\\n])*"/.source;
 const quoted = /'(?:\\.|[^'\\\n])*'/.source;

@@ -2,8 +2,8 @@
  * Finds the calls with which a guest escapes from virtual time. A run would not show them: a node that reads the real
  * clock just never times out, and would be blamed for electing no leader.
  */
-import type { SourceFile } from '../../raftgo/course-folder.ts';
 import { codeLines } from './code-lines.ts';
+import type { SourceFile } from '../../../formats/source-location.ts';
 
 const advice = {
   sleep: 'A method must return promptly. Store a deadline, and compare it with the time in each tick.',

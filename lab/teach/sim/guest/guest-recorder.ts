@@ -7,10 +7,10 @@ import type {
   SourceLine,
   Value,
 } from '../../../formats/recording/recording.ts';
-import type { SourceFile } from '../../raftgo/course-folder.ts';
 import type { IncarnationRecorder } from '../../../sim/incarnation/recorder.ts';
 import type { Effect, GuestEvent, GuestResponse } from './protocol.ts';
 import { linesIn } from './stack-lines.ts';
+import type { SourceFile } from '../../../formats/source-location.ts';
 
 const recordsMax = 100;
 

@@ -1,9 +1,6 @@
 /** What the simulator needs from a guest, whether that is a process or runs in this thread. */
-import type { Recording } from '../../../formats/recording/recording.ts';
-import type { SourceLocation } from '../../../formats/source-location.ts';
+import type { SourceFile } from '../../../formats/source-location.ts';
 import type { SandboxUser } from '../../../os/sandbox-user.ts';
-import type { SourceFile } from '../../raftgo/course-folder.ts';
-import { LabError } from '../../../support/lab-error.ts';
 
 /** Returns the milliseconds of CPU time since the previous call, if this machine can measure them. */
 export type CpuMeter = () => number | undefined;
@@ -52,37 +49,5 @@ export class GuestEnded extends Error {
   constructor(how: GuestEnded['how']) {
     super('the node did not respond');
     this.how = how;
-  }
-}
-
-/** The test in which a guest has exceeded a limit. */
-export interface StoppedTest {
-  /** As in "the test case one-vote". */
-  readonly name: string;
-  /** What it was waiting for, or had done last. */
-  readonly progress?: string | undefined;
-}
-
-/** The node did something that virtual time cannot run, such as sleeping. That says nothing about its Raft. */
-export class GuestError extends LabError {
-  /** The message without the location. */
-  readonly problem: string;
-  readonly location: SourceLocation | undefined;
-  readonly recording: Recording | undefined;
-  readonly test: StoppedTest | undefined;
-
-  /** @param problem what the node did, and how to fix it */
-  constructor(
-    problem: string,
-    location: SourceLocation | undefined,
-    recording?: Recording,
-    test?: StoppedTest,
-  ) {
-    const line = location === undefined ? '' : `${location.file}:${location.line}: `;
-    super('usage', `${line}${problem}${test === undefined ? '' : ` It was stopped in ${test.name}.`}`);
-    this.test = test;
-    this.problem = problem;
-    this.location = location;
-    this.recording = recording;
   }
 }

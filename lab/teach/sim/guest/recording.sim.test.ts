@@ -8,7 +8,7 @@ import { fieldsAfter, lastWrite, writesUntil } from '../../../formats/recording/
 import type { Recording, SourceLine } from '../../../formats/recording/recording.ts';
 import { buildGuest, writeSolution } from '../../tutorial/testing/solution.ts';
 import { examineAndLocate } from '../simulator/locate-api.ts';
-import { GuestError } from './guest.ts';
+import { SimulationError } from '../../../sim/simulator/simulation-error.ts';
 
 const nodes = {
   typescript: {
@@ -87,7 +87,7 @@ describe.each(Object.entries(nodes))('in %s', (language, { text, fields, crash, 
       const { findings } = await examineAndLocate(program, [nodesElectLeader], new AbortController().signal);
       return findings.find((finding) => finding.outcome === 'failed')?.recording;
     } catch (error) {
-      if (error instanceof GuestError) return error.recording;
+      if (error instanceof SimulationError) return error.recording;
       throw error;
     }
   }

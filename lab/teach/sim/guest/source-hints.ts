@@ -1,6 +1,6 @@
 /** Finds typical bugs in a language that may explain a failure. They are only notes, and never decide a verdict. */
-import type { SourceFile } from '../../raftgo/course-folder.ts';
 import { codeLines } from './code-lines.ts';
+import type { SourceFile } from '../../../formats/source-location.ts';
 
 /**
  * Describes the first field that is assigned once and named nowhere else. Python and stripped TypeScript accept such a

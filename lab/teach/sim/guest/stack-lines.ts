@@ -1,4 +1,4 @@
-import type { SourceFile } from '../../raftgo/course-folder.ts';
+import type { SourceFile } from '../../../formats/source-location.ts';
 
 /**
  * Matches `raft.go:12`, Python's `raft.py", line 12`, and `raft.ts?3:12`, which is a module's URL. A name starts only

@@ -1,10 +1,11 @@
 /** Stops the tests of a guest that does something which virtual time cannot run. */
 import type { RecordedEvent } from '../../../formats/recording/recording.ts';
 import { findForbiddenCall } from '../guest/forbidden-calls.ts';
-import { GuestError, isGuest, type GuestProgram, type StoppedTest } from '../guest/guest.ts';
+import { isGuest, type GuestProgram } from '../guest/guest.ts';
 import type { ExceededLimit, SourceLine } from '../../../formats/recording/program-run.ts';
 import type { SimulatedProgram } from './simulated-program.ts';
 import { excerptOf, functionAt, sourcesOf } from '../../../explain/marks/source-lines.ts';
+import { SimulationError, type StoppedTest } from '../../../sim/simulator/simulation-error.ts';
 
 export function errorAt(
   program: Pick<GuestProgram, 'sources'>,
@@ -12,17 +13,17 @@ export function errorAt(
   at: SourceLine | undefined,
   action: string,
   test?: StoppedTest,
-): GuestError {
+): SimulationError {
   const sources = sourcesOf(program.sources);
   const location = at && {
     ...{ file: at.file, line: at.line, action },
     function: functionAt(sources, at)?.name,
     excerpt: excerptOf(sources, at),
   };
-  return new GuestError(problem, location, undefined, test);
+  return new SimulationError(problem, location, undefined, test);
 }
 
-/** @throws GuestError if a source file sleeps, starts a thread, or reads the real clock or real random numbers */
+/** @throws SimulationError if a source file sleeps, starts a thread, or reads the real clock or real random numbers */
 export function requireNoForbiddenCall(program: GuestProgram): void {
   const [call] = program.sources.flatMap((file) => findForbiddenCall(file) ?? []);
   if (call !== undefined) throw errorAt(program, call.problem, call, 'the call is here');
@@ -41,13 +42,13 @@ export function limitError(
   program: SimulatedProgram,
   limit: ExceededLimit | undefined,
   test?: StoppedTest,
-): GuestError | undefined {
+): SimulationError | undefined {
   if (limit === undefined || !isGuest(program)) return undefined;
   const problem = [limit.message, remedies[limit.kind] ?? []].flat().join(' ');
   return errorAt(program, problem, limit.at, `${limit.node} was here when the lab stopped it`, test);
 }
 
-/** @throws GuestError if a guest has exceeded a limit */
+/** @throws SimulationError if a guest has exceeded a limit */
 export function requireWithinLimits(
   program: SimulatedProgram,
   limit: ExceededLimit | undefined,
@@ -61,7 +62,7 @@ export function requireWithinLimits(
 export async function nondeterminism(
   program: GuestProgram,
   trace: () => Promise<readonly RecordedEvent[]>,
-): Promise<GuestError> {
+): Promise<SimulationError> {
   const [one, other] = [await trace(), await trace()];
   const effects = (event: RecordedEvent | undefined): string => JSON.stringify({ ...event, prints: [] });
   const at = one.findIndex((event, index) => effects(event) !== effects(other[index]));

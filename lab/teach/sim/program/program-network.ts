@@ -15,10 +15,9 @@ import { nsPerMs } from '../../../sim/world/virtual-time.ts';
 import type { ProgramContext } from '../../../sim/incarnation/program-context.ts';
 import type { ProgramNode } from './program-node.ts';
 import type { SourceStack } from '../../../formats/recording/program-run.ts';
+import { responseTimeoutMs } from '../../../sim/incarnation/limits.ts';
 
-/** `Call` returns false after this long without a response, as it does over TCP. */
-export const responseTimeoutMs = 2_200;
-/** As in the course's network, most calls whose request or response is lost fail sooner than that. */
+/** As in the course's network, most calls whose request or response is lost fail before their timeout. */
 const earlyFailure = { chance: 0.7, withinMs: 100 };
 
 /** The fields that the bridge adds to a line of `docs/reference/rpc.md`. */

@@ -21,6 +21,7 @@ import { IncarnationRecorder } from '../../../sim/incarnation/recorder.ts';
 import { nameOf } from '../../../explain/marks/source-lines.ts';
 import { readStacks } from '../go/go-stacks.ts';
 import type { SimulatedProgram } from './simulated-program.ts';
+import type { ClockedProcess } from '../../../sim/clocked/clocked-process.ts';
 
 export interface NodeEvents {
   /** The node sent a line to a peer. `stack` is set if stacks are recorded. */
@@ -39,7 +40,7 @@ interface OpenRequest {
   readonly reply?: (reply: HttpReply) => void;
 }
 
-export class ProgramNode {
+export class ProgramNode implements ClockedProcess {
   readonly id: NodeId;
   readonly disk = new MemoryDisk();
   readonly output: OutputCollector;
@@ -90,7 +91,6 @@ export class ProgramNode {
     return this.#state === 'up' || this.#state === 'paused';
   }
 
-  /** Calls `onStarted` once: when the node is ready, or when it ends before that. */
   start(onStarted: (isReady: boolean) => void): void {
     const program = this.#program;
     this.#starts += 1;
@@ -105,7 +105,6 @@ export class ProgramNode {
     this.#step(this.#starts, { kind: 'timer' });
   }
 
-  /** Stops the node at once. */
   end(): void {
     this.#incarnation?.end();
     if (this.#state !== 'down') this.#recorder?.interrupt('stop');
@@ -132,18 +131,15 @@ export class ProgramNode {
     for (const step of this.#deferred.splice(0)) this.#context.time.after(0, step);
   }
 
-  /** Lets the goroutines go on that `ProgramContext.holds` has stopped. */
   endStalls(): void {
     this.#step(this.#starts, { kind: 'timer', endsStalls: true });
   }
 
-  /** Handles a peer's request line. The response is valid only during the call of `respond`. */
   handle(line: Uint8Array, respond: (response: Buffer | undefined) => void): void {
     this.#open.set(++this.#lastId, { respond });
     this.#step(this.#starts, { kind: 'request', id: this.#lastId, line });
   }
 
-  /** Ends a call that the incarnation number `start` made, with the peer's response or without one. */
   complete(start: number, id: number, peer: NodeId, line?: Uint8Array): void {
     this.#step(start, { kind: 'response', id, peer, line });
   }
@@ -160,7 +156,6 @@ export class ProgramNode {
     return dump;
   }
 
-  /** Returns the line of course code at which a call from the lab, such as `Make`, is waiting. */
   waitingLine(): SourceLine | undefined {
     if (isGuest(this.#program)) return undefined;
     return readStacks(this.dumpStacks(), this.#program).find(
@@ -168,7 +163,6 @@ export class ProgramNode {
     )?.frames[0];
   }
 
-  /** Records the locks that have been held since `sinceNs` at least, and for which goroutines wait. */
   findDeadlocks(sinceNs: number): void {
     if (this.#state !== 'paused') this.#run((incarnation) => incarnation.findDeadlocks(sinceNs));
   }

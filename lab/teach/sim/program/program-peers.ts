@@ -7,8 +7,8 @@ import { messageOf } from '../../../support/lab-error.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import { VirtualPeers, type PeerConnection } from '../../../sim/world/virtual-peers.ts';
 import { nsPerMs, type VirtualTime } from '../../../sim/world/virtual-time.ts';
-import { responseTimeoutMs } from './program-network.ts';
 import type { ProgramNode } from './program-node.ts';
+import { responseTimeoutMs } from '../../../sim/incarnation/limits.ts';
 
 /**
  * If a peer responds to no call for this long, the lost calls to it fail. Unlike over TCP, a response that a test

@@ -5,8 +5,9 @@ import { hasFreeFormLines } from '../../../formats/history/free-form-lines.ts';
 import { run } from '../../../run/run.ts';
 import { generateConditions } from '../../../sim/world/conditions.ts';
 import { ProgramCluster } from './program-cluster.ts';
-import type { ProgramRun, ProgramRunOptions } from '../../../formats/recording/program-run.ts';
+import type { ProgramRun } from '../../../formats/recording/program-run.ts';
 import type { SimulatedProgram } from './simulated-program.ts';
+import type { ProgramRunOptions } from '../../../sim/incarnation/program-context.ts';
 
 export async function simulateProgram(
   program: SimulatedProgram,

@@ -2,10 +2,10 @@
 import type { Harness } from '../../../conformance/harness/harness.ts';
 import { realNode } from '../../../conformance/harness/settings.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
-import type { ProbedProfile, Starter } from '../../../conformance/runner/node-profiles.ts';
+import type { ProbedProfile, UnfinishedNode } from '../../../conformance/runner/node-profiles.ts';
 import type { TestResult } from '../../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../../conformance/runner/test-runner.ts';
-import { isGuest, type StoppedTest } from '../guest/guest.ts';
+import { isGuest } from '../guest/guest.ts';
 import type { ExceededLimit, SourceTrace } from '../../../formats/recording/program-run.ts';
 import { programSingleNode, type ProgramCluster } from '../program/program-cluster.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
@@ -14,6 +14,7 @@ import { runWithProfile } from '../../../sim/simulator/separate-cases.ts';
 import { beyondLimit } from './stuck-cases.ts';
 import type { SuiteWork } from './suite-work.ts';
 import { requireWithinLimits } from '../program/guest-errors.ts';
+import type { StoppedTest } from '../../../sim/simulator/simulation-error.ts';
 
 const seed = 1;
 
@@ -24,7 +25,7 @@ export type RunCase = (testCase: TestCase, traced?: ProgramCluster[]) => Promise
 
 export interface RunnerOptions {
   readonly program: SimulatedProgram;
-  readonly starter: Starter | undefined;
+  readonly unfinished: UnfinishedNode | undefined;
   readonly work: SuiteWork;
   /** If it is set, the clusters record stacks, and are added to it. */
   readonly traced?: ProgramCluster[] | undefined;
@@ -66,7 +67,7 @@ const probe = (): StoppedTest => ({
 
 /** Returns the result of `use`, or the limit of the simulator that the node exceeded. */
 export async function withNewRunner<Result>(
-  { program, starter, work, traced }: RunnerOptions,
+  { program, unfinished, work, traced }: RunnerOptions,
   use: (runner: TestRunner) => Promise<Result>,
   stoppedTest = probe,
 ): Promise<Ended<Result>> {
@@ -85,7 +86,7 @@ export async function withNewRunner<Result>(
         return cluster;
       },
     },
-    { isUnfinished: starter !== undefined },
+    { isUnfinished: unfinished !== undefined },
   );
   const [end] = await Promise.allSettled([use(runner)]);
   for (const cluster of clusters) work.add(cluster);
@@ -93,7 +94,7 @@ export async function withNewRunner<Result>(
   const replay = async (): Promise<SourceTrace['events']> => {
     const again: ProgramCluster[] = [];
     // The tracer ends an endless loop with an exception, which `use` may pass on.
-    await Promise.allSettled([withNewRunner({ program, starter, work, traced: again }, use)]);
+    await Promise.allSettled([withNewRunner({ program, unfinished, work, traced: again }, use)]);
     return again[clusters.findIndex((cluster) => cluster.limit !== undefined)]?.observed.events ?? [];
   };
   if (!recordsStacks) await requireWithinLimitsOrRecord(program, limit, stoppedTest(), replay);

@@ -3,14 +3,13 @@ import type { ApiCheck } from '../../../conformance/api/check.ts';
 import { examine, examinedCluster, examinedFeatures } from '../../../conformance/api/examine.ts';
 import type { CheckFinding } from '../../../conformance/api/finding.ts';
 import { courseworkLeaderMs, defaultLimits } from '../../../conformance/api/limits.ts';
-import type { Feature } from '../../../formats/plan/features.ts';
-import type { NodeLogs } from '../../../formats/history/free-form-lines.ts';
 import type { GuestProgram } from '../guest/guest.ts';
 import { realConditions } from '../../../sim/world/conditions.ts';
 import { ProgramCluster } from '../program/program-cluster.ts';
 import type { SourceTrace } from '../../../formats/recording/program-run.ts';
 import { nondeterminism, requireNoForbiddenCall } from '../program/guest-errors.ts';
 import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
+import type { SimulatedExamination } from '../../../sim/simulator/simulator.ts';
 
 function openCluster(program: GuestProgram, recordsStacks = false): ProgramCluster {
   const options = { program, recordsStacks, seed: 1, conditions: realConditions, stalls: 'none' } as const;
@@ -20,17 +19,13 @@ function openCluster(program: GuestProgram, recordsStacks = false): ProgramClust
 /** Tracing is slow, and only repeats a known failure, so it does not wait long for a response. */
 const tracedCallMs = 1_000;
 
-export interface ExaminedGuest {
-  /** Ends with the first failure. */
-  readonly findings: readonly CheckFinding[];
-  readonly features: readonly Feature[];
-  readonly logs: NodeLogs;
+export interface ExaminedGuest extends SimulatedExamination {
   readonly trace: SourceTrace;
 }
 
 /**
  * Runs API checks in virtual time. Only those about Raft apply, because the lab stands in for the HTTP server.
- * @throws GuestError
+ * @throws SimulationError
  */
 export async function examineGuest(
   program: GuestProgram,
@@ -102,7 +97,7 @@ export async function exitsEarly(program: GuestProgram): Promise<boolean> {
   return exits > 0;
 }
 
-/** @throws GuestError if two short runs with the same seed differ */
+/** @throws SimulationError if two short runs with the same seed differ */
 export async function requireDeterministic(program: GuestProgram): Promise<void> {
   const [one, other] = [await shortRun(program, false), await shortRun(program, false)];
   if (one.digest.hash !== other.digest.hash)

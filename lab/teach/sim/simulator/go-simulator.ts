@@ -49,7 +49,7 @@ export function goSimulator(program: GoProgram, origin?: Origin): Simulator {
     unmapped: mapping.fatal.length > 0 ? describeMapping(mapping, origin?.hints ?? {}) : undefined,
     blocks,
     sources: program.sources ?? [],
-    stallable: program,
+    stallable: { planLimits: coursePlanLimits, run: (request) => traceableRun(program, request) },
     replacesCluster: true,
     toolchain: toolchainOf(program),
     shrinkRunsMax: 50,

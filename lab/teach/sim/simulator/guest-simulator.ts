@@ -41,8 +41,8 @@ export function guestSimulator(
     run: (request) => traceableRun(program, request),
     runClocked: (...run) =>
       runClocked({ createProcess: (id, ...rest) => new ProgramNode(id, program, ...rest) }, ...run),
-    testCases: (cases, { signal, starter }) =>
-      testProgram(program, cases, signal, findsLines ? locateCaseFailure : undefined, starter),
+    testCases: (cases, { signal, unfinished }) =>
+      testProgram(program, cases, signal, findsLines ? locateCaseFailure : undefined, unfinished),
     examine: (checks, signal) => examineAndLocate(program, checks, signal),
     async requireValid(run, request, digest = run.digest) {
       const traced = { ...runOptionsOf(request), recordsStacks: true };

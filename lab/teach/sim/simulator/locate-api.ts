@@ -13,7 +13,7 @@ import { crashActions } from '../../../explain/marks/locate-failure.ts';
 import { locate } from '../../../explain/marks/locate.ts';
 import { actionOf, changeBehind, changesOf, firstOf } from '../../../explain/marks/state-changes.ts';
 
-/** @throws GuestError */
+/** @throws SimulationError */
 export async function examineAndLocate(
   program: GuestProgram,
   checks: readonly ApiCheck[],

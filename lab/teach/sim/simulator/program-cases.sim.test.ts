@@ -5,9 +5,10 @@ import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
 import { readSteps } from '../../tutorial/steps.ts';
 import { buildGuest, writeSolution } from '../../tutorial/testing/solution.ts';
-import { GuestEnded, GuestError, type Guest } from '../guest/guest.ts';
+import { GuestEnded, type Guest } from '../guest/guest.ts';
 import { openGuest } from '../guest/open-guest.ts';
 import { testProgram } from './program-cases.ts';
+import { SimulationError } from '../../../sim/simulator/simulation-error.ts';
 
 test('a guest gets stuck only twice: in its test case, and in the replay that records it', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-stuck-'));
@@ -29,6 +30,6 @@ test('a guest gets stuck only twice: in its test case, and in the replay that re
   const { signal } = new AbortController();
   const { cases = [] } = (await readSteps()).find(({ id }) => id === '1.2') ?? {};
   const results = testProgram({ ...program, launch }, cases, signal, undefined, { features: ['rpc'] });
-  await expect(Readable.from(results).toArray()).rejects.toThrow(GuestError);
+  await expect(Readable.from(results).toArray()).rejects.toThrow(SimulationError);
   expect(timeouts).toBe(2);
 });

@@ -3,9 +3,9 @@ import { realNode } from '../../../conformance/harness/settings.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
 import { NodeNotTestable } from '../../../conformance/runner/node-not-testable.ts';
 import {
-  starterProfile,
+  unprobedProfile,
   type ProbedProfile,
-  type Starter,
+  type UnfinishedNode,
 } from '../../../conformance/runner/node-profiles.ts';
 import { withShortStall } from '../../../conformance/runner/short-stall.ts';
 import { isUnmetCase, type TestResult, type UnmetResult } from '../../../conformance/runner/test-result.ts';
@@ -31,25 +31,26 @@ const guestProfiles = new WeakMap<SimulatedProgram, Map<boolean, Ended<ProbedPro
  * @param byNames finds the line of a failure if its recording cannot. Without it, no failure is replayed.
  * @param starter set in a checkpoint of the tutorial
  * @throws NodeNotTestable if the node does not start or respond
- * @throws GuestError
+ * @throws SimulationError
  */
 export async function* testProgram(
   program: SimulatedProgram,
   cases: readonly TestCase[],
   signal: AbortSignal,
   byNames?: Locate,
-  starter?: Starter,
-  work = new SuiteWork(program, workMaxOf(program, starter !== undefined)),
+  unfinished?: UnfinishedNode,
+  work = new SuiteWork(program, workMaxOf(program, unfinished !== undefined)),
 ): AsyncGenerator<TestResult> {
-  const options = { program, starter, work };
+  const options = { program, unfinished, work };
   /** By whether the probe has a snapshot. */
   const probeTraces = new Map<boolean, SourceTrace>();
   const profiles = guestProfiles.get(program) ?? new Map<boolean, Ended<ProbedProfile>>();
   if (isGuest(program)) requireNoForbiddenCall(program);
-  if (starter !== undefined) guestProfiles.set(program, profiles);
+  if (unfinished !== undefined) guestProfiles.set(program, profiles);
   const profileFor = async (testCase: TestCase): Promise<Ended<ProbedProfile>> => {
-    if (starter !== undefined && testCase.withoutWrites === true) return { result: starterProfile(starter) };
-    const withSnapshot = starter === undefined || needsSnapshot(testCase);
+    if (unfinished !== undefined && testCase.withoutWrites === true)
+      return { result: unprobedProfile(unfinished) };
+    const withSnapshot = unfinished === undefined || needsSnapshot(testCase);
     const profile =
       profiles.get(withSnapshot) ??
       (await withNewRunner(options, (runner) => runner.profiles.standard(withSnapshot)));
@@ -75,7 +76,7 @@ export async function* testProgram(
     const result = await run(testCase);
     if (result === undefined || byNames === undefined) return result;
     if (result.outcome !== 'inconclusive' || isGuest(program)) {
-      if (!isShown(result, starter)) return result;
+      if (!isShown(result, unfinished)) return result;
       if (result.outcome === 'inconclusive' && result.isBlockedByProbe === true)
         return {
           ...result,
@@ -91,7 +92,7 @@ export async function* testProgram(
         return located(
           program,
           result,
-          starter === undefined ? testCase : withShortStall(testCase, result),
+          unfinished === undefined ? testCase : withShortStall(testCase, result),
           run,
           byNames,
         );
@@ -134,6 +135,6 @@ function withProbeEvidence(result: UnmetResult, { failure }: ProbedProfile): Unm
 }
 
 /** A checkpoint requires what is otherwise only advice, and also stops at a test case that gets stuck. */
-function isShown(result: TestResult, starter: Starter | undefined): result is UnmetResult {
-  return starter === undefined ? result.outcome === 'failed' : isUnmetCase(result);
+function isShown(result: TestResult, unfinished: UnfinishedNode | undefined): result is UnmetResult {
+  return unfinished === undefined ? result.outcome === 'failed' : isUnmetCase(result);
 }

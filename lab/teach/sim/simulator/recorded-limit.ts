@@ -1,14 +1,14 @@
 import type { RecordedEvent } from '../../../formats/recording/recording.ts';
-import { GuestError, type StoppedTest } from '../guest/guest.ts';
 import type { ExceededLimit } from '../../../formats/recording/program-run.ts';
 import { locate } from '../../../explain/marks/locate.ts';
 import { limitError } from '../program/guest-errors.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
+import { SimulationError, type StoppedTest } from '../../../sim/simulator/simulation-error.ts';
 
 /**
  * Like `requireWithinLimits`, but the error has the recording of an endless loop or of a flood of messages.
  * @param replay repeats the test with stacks
- * @throws GuestError
+ * @throws SimulationError
  */
 export async function requireWithinLimitsOrRecord(
   program: SimulatedProgram,
@@ -33,5 +33,5 @@ export async function requireWithinLimitsOrRecord(
     { node: limit.node, limit },
     () => error.location,
   );
-  throw new GuestError(error.problem, error.location ?? location, recording, test);
+  throw new SimulationError(error.problem, error.location ?? location, recording, test);
 }

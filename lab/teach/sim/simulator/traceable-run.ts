@@ -4,12 +4,12 @@ import type { SourceStory } from '../../../explain/story/source-story.ts';
 import { isGuest } from '../guest/guest.ts';
 import { explainFailure } from './explain-failure.ts';
 import { identifyFailure, type JudgedProgramRun } from '../../../explain/marks/identify-failure.ts';
-import type { ProgramRunOptions } from '../../../formats/recording/program-run.ts';
 import { generateConditions } from '../../../sim/world/conditions.ts';
 import { reliableConditions } from '../../../sim/world/reliable-conditions.ts';
 import { simulateProgram } from '../program/simulate-program.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
-import type { SimulatedRun, SimulationRequest, SourceOptions } from '../../../sim/simulator/simulator.ts';
+import type { SimulationRequest, SourceOptions, TraceableRun } from '../../../sim/simulator/simulator.ts';
+import type { ProgramRunOptions } from '../../../sim/incarnation/program-context.ts';
 
 /** A run with more work takes too long to repeat with each choice of stalls. */
 const shrunkWorkMax = 2e8;
@@ -25,8 +25,6 @@ export function runOptionsOf({
     conditions: reliable === true ? reliableConditions : { ...generateConditions(plan.seed), shufflesInputs },
   };
 }
-
-export type TraceableRun = SimulatedRun & JudgedProgramRun;
 
 /** @param notesOn returns remarks for the report */
 export async function traceableRun(

@@ -1,8 +1,8 @@
 /** Prepares the field `scripts` of the event `start`. A TypeScript starter's process has no parser of its own. */
-import type { SourceFile } from '../../../raftgo/course-folder.ts';
 import type { GuestProgram } from '../guest.ts';
 import { stripTypes } from './strip-types.ts';
 import { traceScript } from './trace-script.ts';
+import type { SourceFile } from '../../../../formats/source-location.ts';
 
 type Scripts = Readonly<Record<string, string>>;
 

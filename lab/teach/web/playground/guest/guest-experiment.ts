@@ -32,7 +32,7 @@ export class GuestExperiment extends ManualRun {
 
   /**
    * @param passedStep the last step of the tutorial that the student has passed
-   * @throws GuestError
+   * @throws SimulationError
    */
   constructor(
     program: GuestProgram,
@@ -65,7 +65,7 @@ export class GuestExperiment extends ManualRun {
 
   /**
    * Checks the rules, and returns what has happened since the last call.
-   * @throws GuestError if a node has exceeded a limit
+   * @throws SimulationError if a node has exceeded a limit
    */
   takeProgress(): LiveUpdate {
     requireWithinLimits(this.#program, this.#cluster.limit);

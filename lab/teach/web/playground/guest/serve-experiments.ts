@@ -1,8 +1,9 @@
 /** The worker's side of the playground for a student's node. `RemoteExperiment` is the page's. */
 import { messageOf } from '../../../../support/lab-error.ts';
-import { GuestError, type GuestProgram } from '../../../sim/guest/guest.ts';
+import type { GuestProgram } from '../../../sim/guest/guest.ts';
 import { GuestExperiment } from './guest-experiment.ts';
 import type { Port, LiveRequest, LiveResponse } from './progress.ts';
+import { SimulationError } from '../../../../sim/simulator/simulation-error.ts';
 
 /** @param load turns the code that the page was opened with into a program */
 export function serveExperiments(port: Port, load: (code: never) => Promise<GuestProgram>): void {
@@ -35,10 +36,10 @@ export function serveExperiments(port: Port, load: (code: never) => Promise<Gues
     void respondTo((event as { readonly data: LiveRequest }).data)
       .catch((error: unknown): LiveResponse => ({
         error:
-          error instanceof GuestError
+          error instanceof SimulationError
             ? { message: error.problem, location: error.location }
             : { message: messageOf(error) },
-        isUsable: error instanceof GuestError,
+        isUsable: error instanceof SimulationError,
       }))
       .then((response) => port.postMessage(response));
   });

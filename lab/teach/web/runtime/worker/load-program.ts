@@ -10,7 +10,7 @@ import { loadTypeScript } from './typescript-guest.ts';
  * A loop that does not end is stopped with its line. Other code can still block the thread, so the page must be ready
  * to terminate it.
  * @param pyodideUrl the absolute URL of the folder with Pyodide's files. Only Python loads them, once.
- * @throws GuestError if the file has a syntax error
+ * @throws SimulationError if the file has a syntax error
  * @throws PythonUnavailable
  */
 export async function loadProgram(

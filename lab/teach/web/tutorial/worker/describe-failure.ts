@@ -1,7 +1,6 @@
 /** Turns the screen of the command line into what the page shows. */
 import type { NodeLogs } from '../../../../formats/history/free-form-lines.ts';
 import { incarnationMark } from '../../../../formats/history/trace.ts';
-import type { SourceFile } from '../../../raftgo/course-folder.ts';
 import type { FailureScreen, Row } from '../../../../results/report/failure-screen.ts';
 import { screenViewerPage } from '../../../../results/report/screen-viewer.ts';
 import { exceptionHeadline } from '../../../../results/report/viewer.ts';
@@ -12,6 +11,7 @@ import type { TutorialStep } from '../../../tutorial/steps.ts';
 import { failureOf } from '../../../tutorial/teaching-step.ts';
 import type { PageFailure } from '../protocol.ts';
 import type { Report } from './report.ts';
+import type { SourceFile } from '../../../../formats/source-location.ts';
 
 interface Stop {
   readonly screen: FailureScreen;

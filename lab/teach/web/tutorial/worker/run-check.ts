@@ -2,7 +2,7 @@
 import { loadProgram } from '../../runtime/worker/load-program.ts';
 import { PythonUnavailable } from '../../runtime/worker/python-guest.ts';
 import type { FailureScreen } from '../../../../results/report/failure-screen.ts';
-import { GuestError, type GuestProgram } from '../../../sim/guest/guest.ts';
+import type { GuestProgram } from '../../../sim/guest/guest.ts';
 import { guestSimulator } from '../../../sim/simulator/guest-simulator.ts';
 import type { SavedProgress } from '../../../../stages/progress.ts';
 import { outcomeOf, skippedChecks, type StageResult } from '../../../../stages/result.ts';
@@ -16,6 +16,7 @@ import type { CheckEvent, CheckRequest, FailureDetails } from '../protocol.ts';
 import { stepsYaml } from '../steps-assets.ts';
 import { describeFailure, printedIn } from './describe-failure.ts';
 import { reportOf } from './report.ts';
+import { SimulationError } from '../../../../sim/simulator/simulation-error.ts';
 
 type Emit = (event: CheckEvent) => void;
 
@@ -73,7 +74,7 @@ async function load({ code }: CheckRequest, emit: Emit): Promise<GuestProgram | 
     return guest;
   } catch (error) {
     if (error instanceof PythonUnavailable) emit({ kind: 'no-python', reason: error.message });
-    else if (error instanceof GuestError) {
+    else if (error instanceof SimulationError) {
       const line = error.location && { number: error.location.line, action: error.problem };
       emit({ kind: 'done', failure: { verdict: 'invalid', headline: error.problem, line }, printed: '' });
     } else throw error;

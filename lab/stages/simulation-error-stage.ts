@@ -1,11 +1,11 @@
 import type { Row } from '../results/report/failure-screen.ts';
-import type { GuestError } from '../teach/sim/guest/guest.ts';
 import { inconclusiveStage, type StageResult } from './result.ts';
+import type { SimulationError } from '../sim/simulator/simulation-error.ts';
 
-/** Returns the result of a stage that a guest has stopped, for example with an endless loop. */
-export function guestErrorStage(
+/** Returns the result of a stage that a simulated node has stopped, for example with an endless loop. */
+export function simulationErrorStage(
   name: string,
-  { message, problem, location, recording, test }: GuestError,
+  { message, problem, location, recording, test }: SimulationError,
 ): StageResult<undefined> {
   const stage = inconclusiveStage(name, 'node', message);
   const facts: Row[] =
@@ -13,7 +13,7 @@ export function guestErrorStage(
   return {
     ...stage,
     summary: 'the node cannot run in virtual time',
-    screen: { verdict: 'unfinished', headline: problem, location, facts, isGuestError: true, links: [] },
+    screen: { verdict: 'unfinished', headline: problem, location, facts, isSimulationError: true, links: [] },
     recording,
     blocks: true,
   };

@@ -1,0 +1,35 @@
+/** The test in which a node has exceeded a limit. */
+import { LabError } from '../../support/lab-error.ts';
+import type { Recording } from '../../formats/recording/recording.ts';
+import type { SourceLocation } from '../../formats/source-location.ts';
+
+export interface StoppedTest {
+  /** As in "the test case one-vote". */
+  readonly name: string;
+  /** What it was waiting for, or had done last. */
+  readonly progress?: string | undefined;
+}
+
+/** The node did something that virtual time cannot run, such as sleeping. That says nothing about its Raft. */
+export class SimulationError extends LabError {
+  /** The message without the location. */
+  readonly problem: string;
+  readonly location: SourceLocation | undefined;
+  readonly recording: Recording | undefined;
+  readonly test: StoppedTest | undefined;
+
+  /** @param problem what the node did, and how to fix it */
+  constructor(
+    problem: string,
+    location: SourceLocation | undefined,
+    recording?: Recording,
+    test?: StoppedTest,
+  ) {
+    const line = location === undefined ? '' : `${location.file}:${location.line}: `;
+    super('usage', `${line}${problem}${test === undefined ? '' : ` It was stopped in ${test.name}.`}`);
+    this.test = test;
+    this.problem = problem;
+    this.location = location;
+    this.recording = recording;
+  }
+}
