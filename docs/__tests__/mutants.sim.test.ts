@@ -10,7 +10,7 @@ import { simDefaults } from '../../lab/sim/sim-plan.ts';
 import { simulate } from '../../lab/sim/sim-run.ts';
 import { findable, checkThatCatches, rows, seedsMax } from './testing/mutants-page.ts';
 
-const checkers = ['sim/reference/invariants/turns/*.ts', 'check/invariants/full-view/*.ts'].flatMap(
+const checkers = ['sim/reference/invariants/transitions/*.ts', 'check/invariants/full-view/*.ts'].flatMap(
   sourcesOf,
 );
 /**

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { scenarios } from '../../lab/teach/web/playground/scenarios/scenarios.ts';
 import { labRoot } from '../../lab/support/lab-root.ts';
-import { partsOf } from '../../lab/teach/tutorial/parts.ts';
+import { partsOf } from '../../lab/teach/tutorial/substeps.ts';
 import {
   applyPatch,
   bareStarter,

@@ -17,7 +17,7 @@ import type { CheckName } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
 import { isDeviation, type CrashReport, type TestResult } from '../runner/test-result.ts';
 import { exceptionUnlessQuoted } from './case-exception.ts';
-import { caseLandmarks, type CaseEnding } from './case-landmarks.ts';
+import { caseLandmarks, type CaseEnding } from './case-captions.ts';
 import { failureHeadline, ruleRows, stuckHeadline } from './describe-failure.ts';
 import { renderTranscript } from './transcript-lines.ts';
 

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
-import { caseLandmarks } from '../../conformance/report/case-landmarks.ts';
+import { caseLandmarks } from '../../conformance/report/case-captions.ts';
 import { caseViewerPage } from '../../conformance/report/case-viewer.ts';
 import { toStoredCaseResult } from '../../conformance/runner/stored-result.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';

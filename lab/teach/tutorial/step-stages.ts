@@ -6,7 +6,7 @@ import { selectionOf, type Selection } from '../../stages/selection/selection.ts
 import type { Stage } from '../../stages/stage.ts';
 import type { CheckpointResult, Checkpoints } from './checkpoint.ts';
 import { labEndSelection, simulatedPart } from './lab-end.ts';
-import { partsOf, type Part } from './parts.ts';
+import { partsOf, type Part } from './substeps.ts';
 import { stepSelection, type TutorialStep } from './steps.ts';
 import { stopScreen, type Stop } from './stop-screen.ts';
 import { failureOf, stepListing } from './teaching-step.ts';

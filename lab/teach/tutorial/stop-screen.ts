@@ -1,7 +1,7 @@
 /** Adds the links to the tutorial to the screen of a checkpoint that is not met. */
 import type { FailureScreen, Row } from '../../results/report/failure-screen.ts';
 import type { CheckpointResult } from './checkpoint.ts';
-import type { Part } from './parts.ts';
+import type { Part } from './substeps.ts';
 import type { TutorialStep } from './steps.ts';
 import { failureOf, stepsUpTo, teachingStep } from './teaching-step.ts';
 

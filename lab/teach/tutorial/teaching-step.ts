@@ -5,7 +5,7 @@ import { knownCases } from '../../conformance/cases/all-cases.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { exitCodeOf, failedName, type StageResult } from '../../stages/result.ts';
 import type { VerifyOutcome } from '../../stages/run-stages.ts';
-import { partsOf } from './parts.ts';
+import { partsOf } from './substeps.ts';
 import type { TutorialStep } from './steps.ts';
 
 interface Failure {

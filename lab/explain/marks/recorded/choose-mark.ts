@@ -10,7 +10,7 @@ import { focusLine } from './focus-line.ts';
 import { firstIgnoredEvent } from './ignored-events.ts';
 import { leadsOf } from './leads.ts';
 import { suspectOf } from './suspects.ts';
-import { turnsOf, type Suspect, type RecordedTransition } from './turns.ts';
+import { turnsOf, type Suspect, type RecordedTransition } from './transitions.ts';
 import { namesBehind, pathOf, writesNamed } from './values.ts';
 
 /** What the failure itself says. */

@@ -1,5 +1,5 @@
 import { hasMajority, isBelow, lacks, leads, reactionNs, type Expectation } from './expectation.ts';
-import { becomes, calls, campaigns, describeInput } from './turns.ts';
+import { becomes, calls, campaigns, describeInput } from './transitions.ts';
 
 const requestTypes = new Set(['RequestVote', 'AppendEntries', 'InstallSnapshot']);
 

@@ -1,5 +1,5 @@
 /** How a node usually reacts to an event. A correct design may differ, so an expectation fails nothing. */
-import type { ClaimedStatus, Suspect, RecordedTransition } from './turns.ts';
+import type { ClaimedStatus, Suspect, RecordedTransition } from './transitions.ts';
 
 export interface Around {
   /** The node's turns before this one. */

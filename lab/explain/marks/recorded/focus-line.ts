@@ -11,7 +11,7 @@ import {
   type PositionedLine,
 } from './branches.ts';
 import { anyChange, changeOf, membersIn, type Code } from './code.ts';
-import { calls, writeTo, type Suspect, type RecordedTransition } from './turns.ts';
+import { calls, writeTo, type Suspect, type RecordedTransition } from './transitions.ts';
 
 /** A value of `GET /status`, the names of fields, or a call. */
 type Lack = Extract<Suspect['focus'], { lacks: unknown }>['lacks'];

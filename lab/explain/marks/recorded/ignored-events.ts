@@ -2,7 +2,7 @@
 import { electionExpectations } from './election-expectations.ts';
 import { reactionNs, type Around } from './expectation.ts';
 import { logExpectations } from './log-expectations.ts';
-import type { Suspect, RecordedTransition } from './turns.ts';
+import type { Suspect, RecordedTransition } from './transitions.ts';
 
 const expectations = [...electionExpectations, ...logExpectations];
 /** The search takes quadratic time. */

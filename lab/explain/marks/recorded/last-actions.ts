@@ -13,7 +13,7 @@ import {
   writeTo,
   type Suspect,
   type RecordedTransition,
-} from './turns.ts';
+} from './transitions.ts';
 import { namesBehind } from './values.ts';
 
 /** @param turns those of one node, up to the failure */

@@ -4,7 +4,7 @@ import type { ExecutedLine, Lead, Recording } from '../../../formats/recording/r
 import { nameOf } from '../source-lines.ts';
 import { linesBelow, stackOf, type PositionedLine } from './branches.ts';
 import type { Code } from './code.ts';
-import type { RecordedTransition } from './turns.ts';
+import type { RecordedTransition } from './transitions.ts';
 import { namesBehind, pathOf, sliceOf, writesNamed } from './values.ts';
 
 const leadsMax = 3;

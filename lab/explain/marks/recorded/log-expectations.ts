@@ -1,5 +1,5 @@
 import { hasMajority, isBelow, lacks, leads, type Expectation } from './expectation.ts';
-import { calls, clientField, endOf, writeTo, type RecordedTransition } from './turns.ts';
+import { calls, clientField, endOf, writeTo, type RecordedTransition } from './transitions.ts';
 
 const appendsWrite: Expectation = (turn, { never }) => {
   const { input, before, after, replies } = turn;

@@ -4,7 +4,7 @@ import type { FieldPath, Value } from '../../../formats/recording/recording.ts';
 import { formatPath } from '../../../formats/recording/values.ts';
 import { blockingCondition } from './branches.ts';
 import type { Code } from './code.ts';
-import { calls, voteIn, type Suspect, type RecordedTransition } from './turns.ts';
+import { calls, voteIn, type Suspect, type RecordedTransition } from './transitions.ts';
 
 export function lostInRestart(turns: readonly RecordedTransition[], code: Code): Suspect | undefined {
   const durable = [

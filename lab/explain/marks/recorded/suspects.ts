@@ -30,7 +30,7 @@ import {
   type Finder,
 } from './last-actions.ts';
 import { lostInRestart } from './lost-in-restart.ts';
-import { becomes, calls, type Suspect, type RecordedTransition } from './turns.ts';
+import { becomes, calls, type Suspect, type RecordedTransition } from './transitions.ts';
 
 const client: Finder = (turns, code) => waitingClient(turns, code) ?? reply(/./)(turns, code);
 const snapshotUpdate = latestOf(snapshot, compaction, recovery, sentSnapshot);

@@ -6,7 +6,7 @@ import { buildNode } from '../../../prepare/build-node.ts';
 import { findNode } from '../../../prepare/find-node.ts';
 import { loadGuest, type BuiltGuest } from '../../sim/guest/load-guest.ts';
 import { labRoot } from '../../../support/lab-root.ts';
-import { partsOf } from '../parts.ts';
+import { partsOf } from '../substeps.ts';
 import { readSteps } from '../steps.ts';
 
 interface Solution {

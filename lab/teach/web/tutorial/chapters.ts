@@ -4,7 +4,7 @@ import { join, posix } from 'node:path';
 import { languages, type ProgrammingLanguage } from '../runtime/languages.ts';
 import { markup } from '../../../support/escape.ts';
 import { labRoot } from '../../../support/lab-root.ts';
-import { partsOf } from '../../tutorial/parts.ts';
+import { partsOf } from '../../tutorial/substeps.ts';
 import type { TutorialStep } from '../../tutorial/steps.ts';
 import type { Section, BundledFile } from './content.ts';
 import { listing } from './listing.ts';

@@ -7,7 +7,7 @@ import { EditorState } from '@codemirror/state';
 import { describe, expect, test } from '@jest/globals';
 import { transformSync } from 'esbuild';
 import { labRoot } from '../../../support/lab-root.ts';
-import { partsOf } from '../../tutorial/parts.ts';
+import { partsOf } from '../../tutorial/substeps.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import { firstUnmet } from '../../tutorial/testing/first-unmet.ts';
 import { buildGuest, writeSolution } from '../../tutorial/testing/solution.ts';

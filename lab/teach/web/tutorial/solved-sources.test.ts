@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { labRoot } from '../../../support/lab-root.ts';
-import { partsOf } from '../../tutorial/parts.ts';
+import { partsOf } from '../../tutorial/substeps.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import { languages } from '../runtime/languages.ts';
 import { readSolutions } from './read-solutions.ts';

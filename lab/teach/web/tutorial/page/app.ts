@@ -10,7 +10,7 @@ import { Checker, type CheckerEvent } from './checker.ts';
 import { Editor } from './editor.ts';
 import { readUpload } from './files.ts';
 import { startWorker } from './start-worker.ts';
-import { isString, BrowserStorage } from './store.ts';
+import { isString, BrowserStorage } from './storage.ts';
 import { textsIn, type Texts } from './texts.ts';
 import { Work, type Reason, type SavedVersion } from './work.ts';
 

@@ -7,7 +7,7 @@ import type { StudentCode } from '../protocol.ts';
 import type { App } from './app.ts';
 import { liveView, type LiveControls } from './live-view.ts';
 import { startWorker } from './start-worker.ts';
-import { isString } from './store.ts';
+import { isString } from './storage.ts';
 
 const frameMs = 33;
 /** A late frame counts as at most this long, so that playback does not jump. */

@@ -3,7 +3,7 @@ import { html, nothing, type TemplateResult } from 'lit-html';
 import { keyed } from 'lit-html/directives/keyed.js';
 import type { App } from './app.ts';
 import { statusText } from './result-view.ts';
-import { isObject } from './store.ts';
+import { isObject } from './storage.ts';
 
 const frame = (): HTMLIFrameElement | null => document.querySelector('#viewer iframe');
 

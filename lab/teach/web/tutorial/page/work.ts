@@ -1,7 +1,7 @@
 /** A student's code and progress in one language. Text that anything but typing replaces is kept as an earlier version. */
 import type { ProgrammingLanguage } from '../../runtime/languages.ts';
 import type { Outcomes } from '../protocol.ts';
-import { isObject, isString, type BrowserStorage } from './store.ts';
+import { isObject, isString, type BrowserStorage } from './storage.ts';
 
 const reasons = ['reset', 'load', 'restore', 'start', 'other-tab'] as const;
 export type Reason = (typeof reasons)[number];

@@ -17,7 +17,7 @@ import { ElectionChecker } from './elections.ts';
 import { FollowerChecker } from './follower.ts';
 import { LeaderChecker } from './leadership.ts';
 import { MembershipChecker } from './membership.ts';
-import { changesConfiguration, type MessageArrival, type TurnEnd, type Transition } from './turn.ts';
+import { changesConfiguration, type MessageArrival, type TurnEnd, type Transition } from './transition.ts';
 
 interface TurnCheckerOptions {
   readonly node: NodeId;

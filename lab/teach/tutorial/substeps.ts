@@ -1,9 +1,9 @@
 import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { anchorOf } from '../../support/anchor.ts';
 import type { TutorialStep } from './steps.ts';
-import { commitParts } from '../../conformance/cases/tutorial-parts/commit.ts';
-import { electionParts } from '../../conformance/cases/tutorial-parts/election.ts';
-import type { PartDefinition } from '../../conformance/cases/tutorial-parts/part.ts';
+import { commitParts } from '../../conformance/cases/tutorial-substeps/commit.ts';
+import { electionParts } from '../../conformance/cases/tutorial-substeps/election.ts';
+import type { PartDefinition } from '../../conformance/cases/tutorial-substeps/substep.ts';
 
 export interface Part extends Pick<TutorialStep, 'title' | 'link'> {
   /** Such as `1.1a`. */

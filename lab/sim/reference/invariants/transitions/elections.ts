@@ -20,7 +20,7 @@ import {
   type MessageArrival,
   type TurnEnd,
   type Transition,
-} from './turn.ts';
+} from './transition.ts';
 
 export class ElectionChecker {
   readonly #timing: Timing;

@@ -18,7 +18,7 @@ import {
   checkHeartbeatCommit,
 } from '../../../../check/invariants/rules/commits.ts';
 import { checkLeaderHasQuorum } from '../../../../check/invariants/rules/elections.ts';
-import { carriesCommittedEntry, changesConfiguration, remainsLeader, type Transition } from './turn.ts';
+import { carriesCommittedEntry, changesConfiguration, remainsLeader, type Transition } from './transition.ts';
 
 export class LeaderChecker {
   readonly term: Term;

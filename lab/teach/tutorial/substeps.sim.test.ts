@@ -9,7 +9,7 @@ import { threadGuest } from '../web/runtime/testing/thread-guest.ts';
 import { checkpointsOf } from './checkpoint.ts';
 import { readSteps } from './steps.ts';
 import { buildGuest, writeSolution } from './testing/solution.ts';
-import { partsOf } from './parts.ts';
+import { partsOf } from './substeps.ts';
 
 const parts = (await readSteps()).flatMap(partsOf);
 

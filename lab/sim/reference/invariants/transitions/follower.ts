@@ -11,7 +11,7 @@ import {
   checkSnapshotIncludesNode,
   checkSnapshotIsNewer,
 } from '../../../../check/invariants/rules/state-machine.ts';
-import { carriesCommittedEntry, termOf, type MessageArrival, type Transition } from './turn.ts';
+import { carriesCommittedEntry, termOf, type MessageArrival, type Transition } from './transition.ts';
 
 export class FollowerChecker {
   /** The follower's log is known to match the current leader's log up to this index. */

@@ -13,7 +13,7 @@ import {
   checkTransferToVoter,
 } from '../../../../check/invariants/rules/membership.ts';
 import type { LeaderChecker } from './leadership.ts';
-import { changesConfiguration, remainsLeader, type Transition } from './turn.ts';
+import { changesConfiguration, remainsLeader, type Transition } from './transition.ts';
 
 export class MembershipChecker {
   /** The indexes of the configuration entries in the log, in order. */

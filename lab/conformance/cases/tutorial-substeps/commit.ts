@@ -4,7 +4,7 @@ import { valueIn } from '../../harness/client.ts';
 import type { Harness } from '../../harness/harness.ts';
 import { hint } from '../../harness/outcome.ts';
 import type { ClientOutcome } from '../../../run/client/outcome.ts';
-import { expectSoon, expectStatus, type PartDefinition } from './part.ts';
+import { expectSoon, expectStatus, type PartDefinition } from './substep.ts';
 
 /** Also gives a leader that starts with a no-op the time to commit it. */
 async function elect(harness: Harness): Promise<void> {

@@ -6,7 +6,7 @@ import { allLost, onlyVotesOf } from '../../harness/delivery.ts';
 import type { Harness } from '../../harness/harness.ts';
 import { hint } from '../../harness/outcome.ts';
 import type { Call } from '../../../formats/history/rpc.ts';
-import { expectSoon, expectStatus, statusOf, type PartDefinition } from './part.ts';
+import { expectSoon, expectStatus, statusOf, type PartDefinition } from './substep.ts';
 
 /** Waits for the next matching request to each peer. */
 function expectBroadcast(
