@@ -7,7 +7,7 @@ import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { ExceededLimit } from '../../formats/recording/program-run.ts';
 import type { HttpReply } from '../world/sim-endpoint.ts';
 import type { MemoryDisk } from '../incarnation/memory-disk.ts';
-import { OutputCollector } from '../incarnation/node-output.ts';
+import type { OutputCollector } from '../incarnation/node-output.ts';
 import type { ProcessState } from '../world/world-event.ts';
 import type { SourceLine } from '../../formats/recording/recording.ts';
 

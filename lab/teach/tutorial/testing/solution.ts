@@ -48,7 +48,9 @@ export function writePythonSolution(folder: string, lastStep: string): Promise<S
 
 /** Builds the starter in `folder` for virtual time. */
 export async function buildGuest(folder: string): Promise<BuiltGuest> {
-  const guest = await loadGuest(await buildNode(await findNode({ folder })));
+  const manifest = manifestSchema.parse(JSON.parse(await readFile(join(folder, manifestName), 'utf8')));
+  const program = { kind: 'project', folder, manifest } as const;
+  const guest = await loadGuest(await buildRunnable({ program, cluster: 'auto', env: {} }, program, {}));
   if (guest === undefined) throw new Error(`${folder} does not run in virtual time`);
   return guest;
 }
