@@ -62,6 +62,24 @@ export default tseslint.config(
     },
   },
   {
+    files: ['lab/**/*.ts'],
+    ignores: [
+      // These set the flag, record it, and interpret it.
+      'lab/hosts/supervisor/supervised-cluster.ts',
+      'lab/run/run.ts',
+      'lab/formats/history/guarantees.ts',
+      // These word a remedy or a link about the adapter's file.
+      'lab/check/{progress/stalls,properties/skips,properties/status/equal-hashes}.ts',
+      'lab/conformance/api/{api-failure,failure,run-check}.ts',
+    ],
+    rules: {
+      'no-restricted-properties': [
+        'error',
+        { property: 'hasAdapter', message: 'Ask for a guarantee (lab/formats/history/guarantees.ts).' },
+      ],
+    },
+  },
+  {
     // Users' tests load the library on their own Node. Only the command line always has Node 24.
     files: ['{checker,lab,node,workloads}/**/*.ts'],
     ignores: [

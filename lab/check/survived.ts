@@ -28,7 +28,7 @@ export function survivedIn(facts: Facts): Survived {
   const powerCuts = nodesHit(({ kind }) => kind === 'power-cut');
   const seen = seenCounts(facts);
   const snapshotInstalls = seen.get('snapshot-installs') ?? 0;
-  const mayInstall = facts.hasAdapter === true || facts.features.has('snapshot');
+  const mayInstall = !facts.guarantees.keepsSizeLimits || facts.features.has('snapshot');
   return {
     partitions: injected.filter(({ fault }) => faultTraits[fault.kind].targets === 'partitioned').length,
     crashes: nodesHit(restartsNodes) - powerCuts,

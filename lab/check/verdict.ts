@@ -61,8 +61,12 @@ export interface Judgement {
   readonly remaining?: Judgement;
 }
 
-/** A program that builds a `Judgement` itself may leave out `ignored`. */
-export type ExportedJudgement = Omit<Judgement, 'ignored'> & Omittable<'ignored', Judgement['ignored']>;
+/** A program that builds a `Judgement` itself may leave out `ignored` and `facts.guarantees`. */
+export type ExportedJudgement = Omit<Judgement, 'ignored' | 'facts' | 'remaining'> &
+  Omittable<'ignored', Judgement['ignored']> & {
+    readonly facts: Omit<Facts, 'guarantees'>;
+    readonly remaining?: ExportedJudgement;
+  };
 
 /** The properties by name, each with a one-line description for reports. */
 const properties: Readonly<Record<string, readonly [property: Property, description: string]>> = {

@@ -153,7 +153,7 @@ export type DamageData = (data: StoredData) => Promise<Damage | string>;
 
 export interface Cluster extends AsyncDisposable {
   readonly kind: ClusterKind;
-  /** Whether the nodes run through an adapter, instead of implementing `docs/reference/contract.md`. */
+  /** Whether the nodes run through an adapter, instead of implementing the contract. `guaranteesOf` interprets it. */
   readonly hasAdapter?: boolean;
   /** Whether the adapter declares that the nodes keep no data across restarts. */
   readonly inMemory?: boolean;
@@ -203,7 +203,7 @@ export interface Cluster extends AsyncDisposable {
   /**
    * Starts a node, keeping any files on its disk, and resolves when `GET /status` returns 200. Rejects with a
    * `NodeStartError` if the node exits or is not ready within `readyTimeoutMs`.
-   * @param lacksMajority while this holds, that time does not run for a store with an adapter
+   * @param lacksMajority while this holds, that time does not run for a node that needs its peers to start
    */
   start(node: NodeId, lacksMajority?: () => boolean): Promise<void>;
   /** Sends SIGTERM, then SIGKILL after 5 s. Resolves when the node has exited. */

@@ -5,6 +5,7 @@
 import { join, resolve } from 'node:path';
 import { parseArgsStringToArgv } from 'string-argv';
 import type { Manifest } from '../formats/manifest.ts';
+import { guaranteesOf, type Guarantees } from '../formats/history/guarantees.ts';
 import { flag, labCommand } from '../support/lab-command.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
@@ -279,4 +280,9 @@ function commandLineOf(argv: Argv): string {
 /** Whether the node may be a student's unfinished work. */
 export function isCoursework({ program, adapter }: NodeSpec): boolean {
   return (program.kind === 'course' || program.kind === 'project') && adapter === undefined;
+}
+
+/** The guarantees that are known before the node's adapter is loaded. */
+export function guaranteesOfSpec({ adapter }: NodeSpec): Omit<Guarantees, 'survivesPartialPartitions'> {
+  return guaranteesOf({ hasAdapter: adapter !== undefined });
 }

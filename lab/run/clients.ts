@@ -259,8 +259,8 @@ export class Clients implements ClientControl {
   }
 
   get #isStoreSlow(): boolean {
-    const { cluster, observer } = this.#context;
-    return cluster.hasAdapter === true && observer.writes.isSlow;
+    const { guarantees, observer } = this.#context;
+    return !guarantees.keepsTimeLimits && observer.writes.isSlow;
   }
 
   #timeoutMs(isPatient: boolean): number {
@@ -336,10 +336,11 @@ export class Clients implements ClientControl {
     return performed;
   }
 
-  /** Sends a request. If the store has an adapter, learns from the outcome. */
+  /** Sends a request, and learns from its outcome what is not guaranteed: speed, leader and compare-and-set. */
   #send(request: RegisterRequest, policy: RetryPolicy): Promise<OperationResult> {
-    const { cluster, observer, recorder } = this.#context;
-    if (cluster.hasAdapter !== true) return this.#client.perform(request, policy);
+    const { guarantees, observer, recorder } = this.#context;
+    if (guarantees.keepsTimeLimits && guarantees.reportsExactStatus && guarantees.hasFullRegisters)
+      return this.#client.perform(request, policy);
     const sentNs = recorder.timeNs();
     return this.#client.perform(request, policy).then((performed) => {
       const { node, outcome } = performed;

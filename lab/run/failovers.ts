@@ -1,5 +1,5 @@
 /**
- * Takes each voter away in turn, until the others accept a write. This deposes the leader of a store with an adapter,
+ * Takes each voter away in turn, until the others accept a write. This deposes the leader of a store,
  * whichever node that is and however long its elections take.
  */
 import { certainVoters, mustServe } from '../formats/history/configurations.ts';
@@ -37,7 +37,7 @@ async function servesWithout(voter: NodeId, id: string, nemesis: NemesisRunner):
   if (fault === undefined || controller.started.some((node) => !controller.isThere(node))) return false;
   const others = controller.running.filter((node) => node !== voter);
   // Membership changes may have left too few voters.
-  if (!mustServe(configurations.possible, others, true)) return false;
+  if (!mustServe(configurations.possible, others, context.guarantees)) return false;
   if (!(await context.untilWritten(controller.running))) return false;
   const injected = Promise.withResolvers<undefined>();
   recorder.onEvent((event) => {

@@ -28,14 +28,14 @@ export async function leaveBehind(
   { step, nodes, writes, forMs }: ResolvedFault & { readonly writes: number; readonly forMs: number },
   signal: AbortSignal,
 ): Promise<void> {
-  const { clock, cluster } = context;
+  const { clock, cluster, guarantees } = context;
   const untilNs = clock.nowNs() + Math.min(forMs, behindMsMax) * 1e6;
   const leftMs = (): number => (signal.aborted ? 0 : Math.max(0, (untilNs - clock.nowNs()) / 1e6));
   const others = view().voters.filter((node) => !nodes.includes(node));
   if (others.length === 0) return;
   // Only the contract limits how many entries a node keeps behind its snapshot.
   const isCompacted = (): boolean =>
-    cluster.hasAdapter !== true && hasCompacted(view(), nodes, snapshotEntries);
+    guarantees.keepsSizeLimits && hasCompacted(view(), nodes, snapshotEntries);
   await clients.fillLog(others, writes, () => leftMs() > 0 && !isCompacted());
   if (cluster.takesSnapshots === true && !signal.aborted)
     await Promise.all(others.map((node) => operator.takeSnapshot(step, node)));

@@ -1,6 +1,7 @@
 import { NodeStartError, type Cluster, type DamageData } from '../cluster/cluster.ts';
 import { unsupportedDesignIn } from '../cluster/unsupported-design.ts';
 import { unsupportedDesign } from '../formats/history/limits.ts';
+import { guaranteesOf } from '../formats/history/guarantees.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import type { NodeControl } from './nemesis/nemesis.ts';
 import { isDoneBefore } from './is-done-before.ts';
@@ -120,8 +121,9 @@ export class NodeController implements NodeControl {
       this.#onLost(node);
       return;
     }
-    // The simulator reports a failed start as an exit, and a store may crash while its adapter is checked.
-    if ((this.damaged.has(node) || this.#cluster.hasAdapter === true) && this.state(node) === 'lost') return;
+    // The simulator reports a failed start as an exit, and a store may crash while the lab tries out its API.
+    const mayBeLost = this.damaged.has(node) || !guaranteesOf(this.#cluster).speaksLabProtocols;
+    if (mayBeLost && this.state(node) === 'lost') return;
     entry.state = 'up';
     this.#recorder.observe({ f: 'life', node, value: { life, state: 'up' } });
   }

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { EndpointError } from '../adapters/endpoint.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Feature } from '../formats/plan/features.ts';
+import { guaranteesOf, type Guarantees } from '../formats/history/guarantees.ts';
 import {
   partialStatusSchema,
   statusSchema,
@@ -47,6 +48,7 @@ export class Observer {
   /** What the statuses have contained so far. `leaderTerm` is the role of a leader together with its term. */
   readonly hasSeen = { status: false, role: false, leader: false, leaderTerm: false };
   readonly #cluster: Cluster;
+  readonly #guarantees: Guarantees;
   readonly #controller: NodeController;
   readonly #recorder: Recorder;
   readonly #latest = new Map<NodeId, StatusPoll>();
@@ -66,6 +68,7 @@ export class Observer {
 
   constructor(cluster: Cluster, controller: NodeController, recorder: Recorder, isPooled = false) {
     this.#cluster = cluster;
+    this.#guarantees = guaranteesOf(cluster);
     this.#controller = controller;
     this.#recorder = recorder;
     if (isPooled) {
@@ -214,7 +217,7 @@ export class Observer {
 
   #recordStatus(node: NodeId, life: number, sentNs: number, body: string): void {
     const latest = this.#latest.get(node);
-    const schema = this.#cluster.hasAdapter === true ? partialStatusSchema : compiledStatusSchema;
+    const schema = this.#guarantees.reportsExactStatus ? compiledStatusSchema : partialStatusSchema;
     // An idle node returns the same body every time, so it need not be parsed again.
     const read =
       latest?.body === body

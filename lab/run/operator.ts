@@ -114,10 +114,10 @@ export class Operator implements ClusterOperator {
    * which lets the run check that a rejected change has no effect. If it is accepted, `settle` reverts it.
    */
   async provokeRejection(): Promise<void> {
-    const { cluster, observer, recorder } = this.#context;
+    const { guarantees, observer, recorder } = this.#context;
     const wasRejected = recorder.events.some(({ f, type }) => f === 'change-membership' && type === 'fail');
     const [leader, etag] = [observer.leader, this.#firstEtag];
-    if (wasRejected || leader === null || etag === undefined || cluster.hasAdapter === true) return;
+    if (wasRejected || leader === null || etag === undefined || !guarantees.completesAdminRequests) return;
     const now = await this.#client.membership(this.#context.endpoint(leader, 'observer'));
     if (typeof now === 'string' || now.etag === etag) return;
     const follower = now.voters.filter((node) => node !== leader).slice(0, 1);
@@ -256,8 +256,8 @@ export class Operator implements ClusterOperator {
 
   /** If a store reports no leader, the lab's guess may be a follower that forwards only writes. */
   #recipient(turn: number): NodeId | null {
-    const { cluster, observer, configurations } = this.#context;
-    if (cluster.hasAdapter !== true || observer.hasSeen.leader || turn === 0) return observer.leader;
+    const { guarantees, observer, configurations } = this.#context;
+    if (guarantees.reportsExactStatus || observer.hasSeen.leader || turn === 0) return observer.leader;
     const voters = possibleVoters(configurations.possible);
     return voters[turn % voters.length] ?? null;
   }

@@ -88,7 +88,7 @@ export async function runPhases(
   { onStarted, onClientsEnded }: PhaseHooks,
 ): Promise<void> {
   const { plan, recorder, observer, progress, signal } = context;
-  const hasAdapter = context.cluster.hasAdapter === true;
+  const { guarantees } = context;
   const operator = new Operator(context);
   const clients = new Clients(context);
   clients.workload.custom = customWorkload;
@@ -105,11 +105,12 @@ export async function runPhases(
   const observing = observer.observe(watching.signal);
   observing.catch(fail);
   try {
-    if (hasAdapter) await awaitStore(context, clients);
+    if (!guarantees.reportsExactStatus) await awaitStore(context, clients);
     else await context.until(() => observer.leader !== null, firstLeaderWithinMs);
     const hasLeader = observer.leader !== null;
     const workload = (await driver?.begin(nemesis, clients)) ?? plan.workload;
-    if (hasAdapter && hasLeader && workload.name !== 'registers') await probeData(context, clients, workload);
+    if (!guarantees.hasFullRegisters && hasLeader && workload.name !== 'registers')
+      await probeData(context, clients, workload);
     progress.onStall = (property) => {
       if (stopsAtStall === true && plan.judgedBy?.includes(property) !== false)
         context.stopWith('the cluster made no progress');
@@ -128,7 +129,7 @@ export async function runPhases(
         // requirements.
         if (lacking !== undefined && recorder.hasAll && !isOver(context)) {
           const unmet = (): readonly string[] => lacking(recorder.events);
-          if (hasAdapter && driver === undefined) await forceFailovers(nemesis, unmet);
+          if (!guarantees.keepsTimeLimits && driver === undefined) await forceFailovers(nemesis, unmet);
           await retrySteps(nemesis, operator, unmet);
           if (driver === undefined && plan.schedule.some(({ fault }) => 'writes' in fault))
             await forceInstall(nemesis);
@@ -202,6 +203,7 @@ async function retrySteps(
  */
 async function dumpStalledNodes({
   cluster,
+  guarantees,
   controller,
   observer,
   recorder,
@@ -209,7 +211,7 @@ async function dumpStalledNodes({
 }: RunContext): Promise<void> {
   if (cluster.quit === undefined || failure !== undefined) return;
   // Without a status, a follower that rejects all requests would look stalled.
-  if (cluster.hasAdapter === true && !observer.hasSeen.status) return;
+  if (!guarantees.reportsExactStatus && !observer.hasSeen.status) return;
   const stalled = stalledNodes(recorder.events, controller.running, recorder.timeNs());
   // Errors are ignored. A node that survives SIGQUIT is killed when the cluster is torn down, and any failure
   // is reported then.
@@ -279,7 +281,6 @@ async function watchOutsiders(context: RunContext): Promise<void> {
   const { possible } = context.configurations;
   const isMember = (node: string): boolean =>
     possible.some(({ voters, learners }) => voters.includes(node) || learners.includes(node));
-  // With an adapter, the lab has stopped the removed nodes.
-  if (context.cluster.hasAdapter !== true && !context.controller.running.every(isMember))
+  if (context.guarantees.runsAsNonMember && !context.controller.running.every(isMember))
     await context.sleep(watchMs);
 }

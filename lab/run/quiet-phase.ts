@@ -75,16 +75,16 @@ export class QuietRunner {
   }
 
   #whySkipped(nodes: readonly NodeId[]): string | undefined {
-    const { plan, cluster, configurations } = this.#context;
+    const { plan, guarantees, configurations } = this.#context;
     if (this.#hasTimedOut) return 'an earlier quiet phase did not converge';
     if (plan.othersChangeVoters === true) return 'the simulator changes the voters, so no majority is known';
     if (this.#needsRemovedNode()) return 'too few voters know that a node was removed';
-    return mustServe(configurations.possible, nodes, cluster.hasAdapter) ? undefined : 'no majority is left';
+    return mustServe(configurations.possible, nodes, guarantees) ? undefined : 'no majority is left';
   }
 
   /** Returns the nodes to connect. Removed nodes are never among them, because they may disrupt a correct leader. */
   #majority({ id, fault }: QuietStep): NodeId[] {
-    const { plan, cluster, controller, observer, configurations } = this.#context;
+    const { plan, guarantees, controller, observer, configurations } = this.#context;
     const { possible } = configurations;
     const members = controller.started.filter(
       (node) =>
@@ -110,7 +110,7 @@ export class QuietRunner {
     // A store may keep its data on only some of its nodes, so it loses just one.
     const size = Math.max(
       Math.floor(voters.length / 2) + 1,
-      cluster.hasAdapter === true ? voters.length - 1 : 0,
+      guarantees.readsFromAnyMajority ? 0 : voters.length - 1,
     );
     const chosen = seededRandom(forkSeed(plan.seed, `step-${id}`))
       .sample(candidates, candidates.length)
@@ -121,11 +121,11 @@ export class QuietRunner {
 
   /** Until a majority knows that a removal is committed, an election may need the vote of the removed node. */
   #needsRemovedNode(): boolean {
-    const { controller, observer, configurations, cluster } = this.#context;
+    const { controller, observer, configurations, guarantees } = this.#context;
     const voters = possibleVoters(configurations.possible);
     if (!this.#hasChangedMembers || controller.started.every((node) => voters.includes(node))) return false;
     const isUnreported = (node: NodeId): boolean =>
-      cluster.hasAdapter === true && observer.status(node)?.configIndex === undefined;
+      !guarantees.reportsExactStatus && observer.status(node)?.configIndex === undefined;
     return !isQuorum(configurations.possible, (node) => isUnreported(node) || this.#knowsConfiguration(node));
   }
 

@@ -45,15 +45,14 @@ export async function retryForCoverage(
   lacking: () => readonly string[],
   signal: AbortSignal,
 ): Promise<void> {
-  const { clock, cluster, controller, plan, recoveryLimitMs } = runner.context;
-  const hasAdapter = cluster.hasAdapter === true;
-  const untilNs = clock.nowNs() + (hasAdapter ? recoveryLimitMs : retryWithinMs) * 1e6;
+  const { clock, guarantees, controller, plan, recoveryLimitMs } = runner.context;
+  const untilNs = clock.nowNs() + (guarantees.keepsTimeLimits ? retryWithinMs : recoveryLimitMs) * 1e6;
   let wanted = lacking();
   for (const step of plan.schedule) {
     if (signal.aborted || clock.nowNs() > untilNs) return;
     if (isTriggered(step) || !needsOfFault(step.fault).some((name) => wanted.includes(name))) continue;
     // A store may need longer to recover from the previous fault than a step waits for its target.
-    if (hasAdapter && !(await runner.context.untilWritten(controller.running))) return;
+    if (!guarantees.keepsTimeLimits && !(await runner.context.untilWritten(controller.running))) return;
     const fault = followsFormerVoter(runner, step.fault)
       ? { ...step.fault, target: 'followers:1' }
       : step.fault;

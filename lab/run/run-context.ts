@@ -5,6 +5,7 @@
 import type { Endpoint } from '../adapters/endpoint.ts';
 import type { Clock, Cluster } from '../cluster/cluster.ts';
 import { Configurations, isQuorum } from '../formats/history/configurations.ts';
+import { guaranteesOf, type Guarantees } from '../formats/history/guarantees.ts';
 import { exceededLimit, waitReportIntervalMs } from '../formats/history/delays.ts';
 import { LabError, messageOf } from '../support/lab-error.ts';
 import type { Plan } from '../formats/plan/plan.ts';
@@ -35,6 +36,7 @@ interface Parts {
 export class RunContext implements Parts {
   readonly plan: Plan;
   readonly cluster: Cluster;
+  readonly guarantees: Guarantees;
   readonly clock: Clock;
   readonly recorder: Recorder;
   readonly signal: AbortSignal;
@@ -55,6 +57,7 @@ export class RunContext implements Parts {
     this.requests = requests;
     this.plan = plan;
     this.cluster = cluster;
+    this.guarantees = guaranteesOf(cluster);
     this.clock = cluster.clock;
     this.recorder = recorder;
     this.signal = signal;
@@ -96,7 +99,7 @@ export class RunContext implements Parts {
 
   /** How long the lab waits for something that it cannot demand, such as a write during a partial partition. */
   get recoveryLimitMs(): number {
-    return Math.max(this.plan.recoverWithinMs, this.cluster.hasAdapter === true ? adapterLimitMs : 0);
+    return Math.max(this.plan.recoverWithinMs, this.guarantees.keepsTimeLimits ? 0 : adapterLimitMs);
   }
 
   /** The failure of the lab or its environment that stopped the run, if any. */
@@ -139,8 +142,8 @@ export class RunContext implements Parts {
   }
 
   /**
-   * Waits until one of the nodes, which must have an adapter, accepts a new write from the workload. Returns false
-   * if none does within the limit for recovery.
+   * Waits until one of the nodes accepts a new write from the workload. Returns false if none does within the limit
+   * for recovery. Only for nodes without `keepsTimeLimits`, whose writes the clients track.
    */
   async untilWritten(nodes: readonly string[]): Promise<boolean> {
     const sinceNs = this.recorder.timeNs();

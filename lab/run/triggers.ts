@@ -79,7 +79,7 @@ export class Triggers {
 
   /** Runs the plan's triggered steps, each after the previous one has begun. Resolves when all are healed. */
   async run(injector: Injector, signal: AbortSignal): Promise<void> {
-    const { plan, clock, cluster, isSimulated } = this.#context;
+    const { plan, clock, guarantees, isSimulated } = this.#context;
     const steps = plan.schedule.filter(isTriggered);
     const endNs = clock.nowNs() + plan.durationMs * 1e6;
     await this.listen();
@@ -92,12 +92,12 @@ export class Triggers {
       if (signal.aborted) break;
       // A quiet phase must know the voters, and a store may refuse overlapping changes. Reverting a change can
       // need every link.
-      const needsVoters = isQuiet || (step.fault.kind === 'membership' && cluster.hasAdapter === true);
+      const needsVoters = isQuiet || (step.fault.kind === 'membership' && !guarantees.completesAdminRequests);
       if (needsVoters && [...this.#active].some(({ fault }) => fault.kind === 'membership'))
         await this.#heal();
       if (isQuiet) {
         // A store's node may need its peers to start, so it must be up before the phase cuts it off.
-        if (cluster.hasAdapter === true && [...this.#active].some(({ fault }) => restartsNodes(fault)))
+        if (!guarantees.startsAlone && [...this.#active].some(({ fault }) => restartsNodes(fault)))
           await this.#heal();
         if (await injector.quiet(step, signal, () => this.#heal())) continue;
         break;

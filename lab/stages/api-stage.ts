@@ -1,5 +1,5 @@
 /** The stage `api`: single requests that check the node contract. */
-import type { NodeSpec } from '../cluster/node-spec.ts';
+import { guaranteesOfSpec, type NodeSpec } from '../cluster/node-spec.ts';
 import { catalogue, checksOfSystems } from '../conformance/api/catalogue.ts';
 import type { ApiCheck } from '../conformance/api/check.ts';
 import { isExpectedFinding } from '../conformance/api/expected-findings.ts';
@@ -13,8 +13,8 @@ import { expectedFlag, interrupted, withNode, type StageContext } from './stage.
 import type { ApiOptions } from './testbed/host.ts';
 import { requireHost, type Testbed } from './testbed/testbed.ts';
 
-export function applicableChecks({ adapter }: NodeSpec): readonly ApiCheck[] {
-  return adapter === undefined ? catalogue : checksOfSystems;
+export function applicableChecks(spec: NodeSpec): readonly ApiCheck[] {
+  return guaranteesOfSpec(spec).speaksLabProtocols ? catalogue : checksOfSystems;
 }
 
 /** Without `checks`, runs all that apply to the node. The reports are in `<out>/api`. */

@@ -14,6 +14,7 @@ import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import type { CheckResult, Finding } from './result.ts';
 import { featureSkip, type StageContext, type TestedProgram } from './stage.ts';
+import { guaranteesOfSpec } from '../cluster/node-spec.ts';
 
 const skipCauses = {
   node: 'feature',
@@ -84,15 +85,15 @@ export function findingOfCases(
 }
 
 /**
- * Whether the node itself failed to start, which fails it in every stage. A system with an adapter is not bound by
- * the contract, and may stay unready because of its fake peers.
+ * Whether the node itself failed to start, which fails it in every stage. A node that needs its peers to start may
+ * stay unready because they are fake.
  */
 export function failedToStart(
   { spec }: Pick<BuiltNode, 'spec'>,
   { cause, wasOverloaded }: NodeNotTestable,
 ): boolean {
   if (!(cause instanceof NodeStartError)) return false;
-  return cause.reason === 'exited' || (!wasOverloaded && spec.adapter === undefined);
+  return cause.reason === 'exited' || (!wasOverloaded && guaranteesOfSpec(spec).startsAlone);
 }
 
 /** Returns the result of a test case that did not run, because the node could not be tested. */

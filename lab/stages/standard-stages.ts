@@ -1,6 +1,6 @@
 /** The stages of `verify`, and what each of them selects. */
 import { unsupportedFaultsOf } from '../adapters/load-adapter.ts';
-import { isCoursework, type NodeSpec } from '../cluster/node-spec.ts';
+import { guaranteesOfSpec, isCoursework, type NodeSpec } from '../cluster/node-spec.ts';
 import type { CheckFinding } from '../conformance/api/finding.ts';
 import { allCases, knownCases } from '../conformance/cases/all-cases.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
@@ -251,7 +251,7 @@ function seededRuns(
     cluster(context, seed) {
       // A node of the lab's contract keeps the whole plan, many of whose scenarios need its messages under load.
       const isShort =
-        testbed.node.spec.adapter !== undefined &&
+        !guaranteesOfSpec(testbed.node.spec).speaksLabProtocols &&
         stages?.includes('search') !== false &&
         context.isThorough !== true;
       return randomRunsStage(testbed, context, seed, isShort);

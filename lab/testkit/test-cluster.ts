@@ -88,8 +88,8 @@ export class TestCluster implements AsyncDisposable {
       const value = `${key}-${this.#writes}`;
       const { outcome } = await this.client(node).write(key, value);
       // A node that has just been deposed can forward the write, so confirm that it still leads.
-      const { cluster, observer } = this.#run.driver.context;
-      const isGuess = cluster.hasAdapter === true && !observer.hasSeen.leader;
+      const { guarantees, observer } = this.#run.driver.context;
+      const isGuess = !guarantees.reportsExactStatus && !observer.hasSeen.leader;
       return outcome === 'ok' && (isGuess || (await this.status(node))?.role === 'leader') && { node, value };
     });
   }

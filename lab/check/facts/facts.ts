@@ -3,6 +3,7 @@
  * and history.
  */
 import { certainVoters, possibleVoters } from '../../formats/history/configurations.ts';
+import { guaranteesOf, type Guarantees } from '../../formats/history/guarantees.ts';
 import type {
   CertainViolation,
   HistoryEvent,
@@ -58,6 +59,7 @@ export interface Run extends HasSimViolation {
 }
 
 export interface Facts extends Run, Delays, RunSetup {
+  readonly guarantees: Guarantees;
   /** The time of the last history event. */
   readonly endNs: number;
   /** Set if the run was stopped at a violation. */
@@ -120,6 +122,7 @@ export function factsOf(run: Run): Facts {
   return {
     ...run,
     ...setup,
+    guarantees: guaranteesOf(setup),
     endNs,
     stoppedAt: history.findLast((event) => event.f === 'violation')?.value,
     operations: pairOperations(history),

@@ -7,6 +7,7 @@
  * partitions.
  */
 import { blocksNode } from '../../formats/plan/plan.ts';
+import type { Guarantees } from '../../formats/history/guarantees.ts';
 import { mustServe, possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Facts } from './facts.ts';
@@ -22,14 +23,14 @@ interface Majority {
 export type ServingInterval = Majority & Span;
 
 /** Returns the intervals of the `faults` phase in which a majority was able to serve requests, in order. */
-export function servingIntervals({ periods, hasAdapter }: Facts): ServingInterval[] {
+export function servingIntervals({ periods, guarantees }: Facts): ServingInterval[] {
   const working = periods.filter(({ phase }) => phase === 'faults');
   const isSame = (one: Majority, other: Majority): boolean =>
     one.nodes.join() === other.nodes.join() && one.voters.join() === other.voters.join();
   const underLoad = (period: Period): Majority | undefined =>
     period.faults.values().some(({ fault }) => fault.kind === 'quiet')
       ? undefined
-      : servingMajority(period, hasAdapter);
+      : servingMajority(period, guarantees);
   return mergePeriods(working, underLoad, isSame).filter(({ fromNs, toNs }) => toNs > fromNs);
 }
 
@@ -43,14 +44,14 @@ export interface Component {
   readonly cuts: readonly (readonly [NodeId, NodeId])[];
 }
 
-export function servingMajority(period: Conditions, hasAdapter?: boolean): Majority | undefined {
-  const component = majorityComponent(period, hasAdapter);
+export function servingMajority(period: Conditions, guarantees: Guarantees): Majority | undefined {
+  const component = majorityComponent(period, guarantees);
   if (component === undefined || component.cuts.length > 0) return undefined;
   const voters = possibleVoters(period.possible);
   return { nodes: component.nodes, voters: component.nodes.filter((node) => voters.includes(node)) };
 }
 
-export function majorityComponent(period: Conditions, hasAdapter?: boolean): Component | undefined {
+export function majorityComponent(period: Conditions, guarantees: Guarantees): Component | undefined {
   const faults = activeFaultsOf(period);
   if (faults === undefined) return undefined;
   const flows = new Map<string, FlowState>();
@@ -71,7 +72,7 @@ export function majorityComponent(period: Conditions, hasAdapter?: boolean): Com
     mustServe(
       possible,
       group.filter((node) => !period.damaged.has(node)),
-      hasAdapter,
+      guarantees,
     ),
   );
   if (majority === undefined || majority.some((node) => impaired.has(node))) return undefined;

@@ -1,4 +1,5 @@
 import { Configurations } from '../../formats/history/configurations.ts';
+import { contractGuarantees, guaranteesOf, type Guarantees } from '../../formats/history/guarantees.ts';
 import { DelayTracker } from '../../formats/history/delays.ts';
 import type { HistoryEvent, NodeId, ClientEvent, NemesisEvent } from '../../formats/history/history.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
@@ -18,8 +19,7 @@ export class ClusterState {
   /** The highest commit index of each node. A restart may reset that index, but keeps the entries. */
   readonly committed = new Map<NodeId, number>();
   conditions: Conditions;
-  isStore = false;
-  survivesPartialPartitions = false;
+  guarantees: Guarantees = contractGuarantees;
   /** The highest term in which a node has reported being the leader. */
   leaderTerm: number | undefined;
   /** The highest `leaderTerm` at which a successful write was invoked. */
@@ -44,10 +44,8 @@ export class ClusterState {
       this.conditions = { ...this.conditions, possible: this.configurations.possible };
     if (isClientEvent(event)) this.#takeOperation(event);
     else if (event.process === 'nemesis') this.#takeFault(event);
-    else if (event.f === 'setup') {
-      this.isStore = event.value.hasAdapter === true;
-      this.survivesPartialPartitions = event.value.survivesPartialPartitions === true;
-    } else if (event.f === 'status' || event.f === 'partial-status') this.#takeStatus(event);
+    else if (event.f === 'setup') this.guarantees = guaranteesOf(event.value);
+    else if (event.f === 'status' || event.f === 'partial-status') this.#takeStatus(event);
     else if (event.f === 'emptied')
       for (const known of [this.statuses, this.applied, this.committed]) known.delete(event.node);
   }
@@ -74,7 +72,8 @@ export class ClusterState {
 
   #takeFault({ time, value: { step, stage, fault, nodes } }: NemesisEvent): void {
     if (stage === 'begins' && impairsNodes(fault)) this.#faultBeganNs.set(step, time);
-    if (stage === 'begins' && 'keepsRunning' in fault && this.isStore) this.keepingRemoved.add(step);
+    if (stage === 'begins' && 'keepsRunning' in fault && !this.guarantees.runsAsNonMember)
+      this.keepingRemoved.add(step);
     if (stage === 'over' || stage === 'skipped') this.keepingRemoved.delete(step);
     if (stage !== 'over') return;
     // A node may have reported entries that it had not flushed.

@@ -1,5 +1,6 @@
 /** How long a correct Raft may seem stalled. Each entry is work or a wait that the lab cannot observe. */
 import { adapterLimitMs, catchUpMs } from '../../formats/history/limits.ts';
+import type { Guarantees } from '../../formats/history/guarantees.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { ProgressState } from './progress-state.ts';
 
@@ -9,7 +10,7 @@ const storeRetryMs = 20_000;
 const heartbeatsPerEntry = 2;
 
 interface Unobserved {
-  readonly isStore: boolean;
+  readonly guarantees: Guarantees;
   /** Whether the statuses have neither terms nor indexes. */
   readonly isOpaque: boolean;
   /** The length of a recent fault, minus the time since its end. A backoff may have grown that long. */
@@ -21,13 +22,13 @@ interface Unobserved {
 export function stallLimitMs(
   plan: Plan,
   { goal, stableMs }: ProgressState,
-  { isStore, isOpaque, backoffMs, entries }: Unobserved,
+  { guarantees, isOpaque, backoffMs, entries }: Unobserved,
 ): number {
   const unobservedMs = Math.max(
     entries * heartbeatsPerEntry * plan.heartbeatMs,
     goal === 'change' ? catchUpMs : 0,
-    // The node contract rules out long retries, and requires a status.
-    isStore ? Math.max(storeRetryMs, backoffMs, isOpaque ? adapterLimitMs : 0) : 0,
+    guarantees.keepsTimeLimits ? 0 : Math.max(storeRetryMs, backoffMs),
+    isOpaque && !guarantees.reportsExactStatus ? adapterLimitMs : 0,
   );
   const limitMs = Math.max(plan.recoverWithinMs, Math.min(unobservedMs, adapterLimitMs));
   return goal === 'stability' ? limitMs + stableMs : limitMs;

@@ -85,7 +85,7 @@ export class ProgressCheck implements CheckedState {
   }
 
   get isAdvisory(): boolean {
-    return this.majority.cuts.length > 0 && !this.#cluster.survivesPartialPartitions;
+    return this.majority.cuts.length > 0 && !this.#cluster.guarantees.survivesPartialPartitions;
   }
 
   get stableMs(): number {
@@ -120,11 +120,11 @@ export class ProgressCheck implements CheckedState {
   }
 
   get limitMs(): number {
-    const { plan, isStore, backoffEndsNs } = this.#cluster;
+    const { plan, guarantees, backoffEndsNs } = this.#cluster;
     if (this.isAdvisory) return plan.recoverWithinMs;
     const backoffMs = (backoffEndsNs - this.sinceNs) / nsPerMs;
     return stallLimitMs(plan, this, {
-      isStore,
+      guarantees,
       isOpaque: !this.hasTerms && this.#applied.length === 0,
       backoffMs,
       entries: this.#seesReplication ? 0 : this.#gap(),

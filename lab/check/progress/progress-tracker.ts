@@ -24,11 +24,11 @@ export class ProgressTracker {
   }
 
   majorityFor(demand: Pick<ProgressDemand, 'property' | 'isRequested'>): Majority | undefined {
-    const { conditions, configurations, plan, isStore } = this.cluster;
+    const { conditions, configurations, plan, guarantees } = this.cluster;
     const { inUse } = configurations;
     if (plan.othersChangeVoters === true && conditions.phase === 'faults') return undefined;
     if (this.#cached?.conditions !== conditions || this.#cached.inUse !== inUse)
-      this.#cached = { conditions, inUse, majority: majorityOf(conditions, inUse, isStore) };
+      this.#cached = { conditions, inUse, majority: majorityOf(conditions, inUse, guarantees) };
     const { majority } = this.#cached;
     return majority !== undefined && owes(majority, demand, this.cluster) ? majority : undefined;
   }

@@ -1,5 +1,6 @@
 /** The rule for progress (docs/reference/results.md#progress): who owes what, and for how long the lab waits. */
 import { certainMembers, isQuorum, possibleVoters } from '../../formats/history/configurations.ts';
+import type { Guarantees } from '../../formats/history/guarantees.ts';
 import type { Membership, ProgressDemand } from '../../formats/history/history.ts';
 import { majorityComponent } from '../facts/majorities.ts';
 import type { Conditions } from '../facts/periods.ts';
@@ -11,15 +12,15 @@ import type { Goal, CheckedState, Majority } from './progress-state.ts';
 export function majorityOf(
   now: Conditions,
   inUse: readonly Membership[],
-  hasAdapter: boolean,
+  guarantees: Guarantees,
 ): Majority | undefined {
   // Its peers cannot tell a paused node from one whose messages are held back.
   const up = now.up.difference(now.cutOff).difference(now.paused);
-  const { nodes: connected = [], cuts = [] } = majorityComponent({ ...now, up }, hasAdapter) ?? {};
+  const { nodes: connected = [], cuts = [] } = majorityComponent({ ...now, up }, guarantees) ?? {};
   const nodes = connected.filter((node) => !now.damaged.has(node));
   const members = certainMembers(now.possible).filter((node) => nodes.includes(node));
-  // A store's node may exit as soon as it is no member.
-  if (!isQuorum(inUse, (node) => (hasAdapter ? members : nodes).includes(node))) return undefined;
+  const running = guarantees.runsAsNonMember ? nodes : members;
+  if (!isQuorum(inUse, (node) => running.includes(node))) return undefined;
   const candidates = possibleVoters(inUse).filter((node) => connected.includes(node));
   const majority = { nodes, members, cuts, candidates };
   if (cuts.length === 0) return majority;
@@ -35,12 +36,12 @@ export function owes(
   { property, isRequested }: Pick<ProgressDemand, 'property' | 'isRequested'>,
   cluster: ClusterState,
 ): boolean {
-  // Released rubrics grade plans with pauses, in which nothing was demanded.
-  if (cluster.conditions.paused.size > 0 && !cluster.isStore && isRequested !== true) return false;
+  const { survivesPauses, survivesPartialPartitions } = cluster.guarantees;
+  if (cluster.conditions.paused.size > 0 && !survivesPauses && isRequested !== true) return false;
   if (majority.cuts.length === 0) return true;
   // A member that cannot reach the leader neither follows it nor catches up.
   if (property !== 'available') return false;
-  if (!cluster.survivesPartialPartitions && isRequested !== true) return false;
+  if (!survivesPartialPartitions && isRequested !== true) return false;
   return majority.hubs?.some((hub) => canWin(hub, majority, cluster)) ?? true;
 }
 

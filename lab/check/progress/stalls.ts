@@ -1,5 +1,6 @@
 /** Turns the progress checks of a run into the findings of the properties that they were made for. */
 import type { ProgressDemand } from '../../formats/history/history.ts';
+import type { Guarantees } from '../../formats/history/guarantees.ts';
 import type { Facts } from '../facts/facts.ts';
 import { inconclusive, overloaded, withSpinning, type Evidence, type PropertyFinding } from '../property.ts';
 import { evidenceOf, viewOf, type CheckView, type Explanation } from './check-view.ts';
@@ -31,7 +32,7 @@ export function stallsOf(facts: Facts, property: ProgressDemand['property']): Pr
     const view = viewOf(facts, check);
     if (check.outcome === 'open') return unfinished(check, view);
     const evidence = withSpinning(facts, view.span, evidenceOf(view, explain(check, view)));
-    return isViolation(check, facts.hasAdapter === true)
+    return isViolation(check, facts.guarantees)
       ? { verdict: 'fail', concern: 'liveness', evidence: { ...evidence, signature: signatureOf(check) } }
       : inconclusive('liveness', `${evidence.summary} ${storeMayRefuse}`, evidence.events);
   });
@@ -56,8 +57,8 @@ export function adviceOf(facts: Facts): Evidence[] {
 }
 
 /** Only the node contract says which membership changes must succeed. */
-export function isViolation({ outcome, goal }: ProgressCheck, isStore: boolean): boolean {
-  return outcome === 'stalled' && !(goal === 'change' && isStore);
+export function isViolation({ outcome, goal }: ProgressCheck, guarantees: Guarantees): boolean {
+  return outcome === 'stalled' && (goal !== 'change' || guarantees.completesAdminRequests);
 }
 
 export const storeMayRefuse =

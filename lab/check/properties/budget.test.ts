@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { budget, peerBytesSent } from './budget.ts';
 import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
 import { mentioning } from '../testdata/evidence.ts';
+import { contractGuarantees } from '../../formats/history/guarantees.ts';
 
 const usage = (peerBytesSent: Record<string, number>) => ({
   f: 'usage',
@@ -73,7 +74,9 @@ describe('budget', () => {
 
   test('does not fail a system with an adapter, whose peer port may carry other traffic', () => {
     const run = base().observe(900, usage({ n1: 1_000_000 }));
-    expect(budget({ ...run.build(), hasAdapter: true })).toMatchObject({ kind: 'not-applicable' });
+    expect(
+      budget({ ...run.build(), guarantees: { ...contractGuarantees, keepsSizeLimits: false } }),
+    ).toMatchObject({ kind: 'not-applicable' });
   });
 
   test('does not blame the machine for the load of spinning nodes', () => {

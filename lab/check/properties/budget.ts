@@ -63,7 +63,7 @@ export const budget = property('budget', 'safety', (facts) => {
         );
   });
   const most = [...sent.bytes].reduce((a, b) => (b[1] > a[1] ? b : a));
-  if (facts.hasAdapter === true && most[1] > bound)
+  if (!facts.guarantees.keepsSizeLimits && most[1] > bound)
     return notApplicable({
       reason: `${describeTraffic(most)}, but ${notBoundByContract.reason}`,
       remedy: lookForResends,

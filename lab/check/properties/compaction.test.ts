@@ -4,6 +4,7 @@ import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
 import { expectWording, mentioning, summaryOf } from '../testdata/evidence.ts';
 import { byFormerLimits } from '../../legacy/time-limits/former-limits.ts';
 import type { Facts } from '../facts/facts.ts';
+import { contractGuarantees } from '../../formats/history/guarantees.ts';
 
 const reporting = (appliedIndex: number, snapshotIndex: number | undefined) =>
   new RunBuilder()
@@ -26,7 +27,9 @@ test('fails a log longer than ten times the threshold, and passes a shorter one 
 });
 
 test('does not limit the log of a system with an adapter', () => {
-  expect(compaction({ ...reporting(1_001, 0), hasAdapter: true })).toHaveProperty('notJudged');
+  expect(
+    compaction({ ...reporting(1_001, 0), guarantees: { ...contractGuarantees, keepsSizeLimits: false } }),
+  ).toHaveProperty('notJudged');
 });
 
 test('is inconclusive if the status has no snapshotIndex', () => {

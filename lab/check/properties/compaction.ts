@@ -17,7 +17,7 @@ import {
   type Check,
   type PropertyFinding,
 } from '../property.ts';
-import { notBoundByContract, withoutFeature } from './skips.ts';
+import { unlessGuaranteed, withoutFeature } from './skips.ts';
 import { listed, seconds } from '../format.ts';
 
 /**
@@ -47,7 +47,7 @@ export const compaction = property('compaction', 'safety', (facts) => {
     reason: 'no node was seen to need a snapshot after a fall-behind fault',
     remedy: 'Add fall-behind faults to the plan, or run longer.',
   };
-  const unbound = facts.hasAdapter === true ? { findings: [], skipped: notBoundByContract } : undefined;
+  const unbound = unlessGuaranteed(facts, 'keepsSizeLimits');
   const checks = allOf(
     {
       'log-bound': unbound ?? { findings: longLogs(facts, finalPolls), ...conclude({ logs }, tooFew) },

@@ -126,7 +126,7 @@ export function skipOfRequirement(facts: Facts, need: string): Skip | undefined 
   }
   if (
     need === 'snapshot-installs' &&
-    facts.hasAdapter === true &&
+    !facts.guarantees.keepsSizeLimits &&
     (plan.scenarios !== undefined || plan.schedule.some(({ fault }) => 'writes' in fault))
   )
     return seesInstalls(facts) ? neverInstalled : installsUnseen;

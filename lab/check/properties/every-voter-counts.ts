@@ -131,7 +131,7 @@ function checkRound(
   ];
   if (!isQuorum(finalConfigurations, (node) => rest.includes(node)))
     return inconclusiveBecause(`only ${listed(rest)} kept running throughout, which is not a majority`);
-  if (!mustServe(finalConfigurations, rest, facts.hasAdapter))
+  if (!mustServe(finalConfigurations, rest, facts.guarantees))
     return inconclusiveBecause('a majority needs a node whose addition or removal is unfinished');
   return explain(facts, { round, reads, unread, rest, seen });
 }

@@ -118,9 +118,9 @@ test.each([
 });
 
 test.each([
-  ['a node with the HTTP API of the lab fails', false, 'fail'],
-  ['a store, whose requests may be asynchronous, passes', true, 'pass'],
-])('with a successful transfer whose target starts no election, %s', (_, hasAdapter, verdict) => {
+  ['a node with the HTTP API of the lab fails', true, 'fail'],
+  ['a store, whose requests may be asynchronous, passes', false, 'pass'],
+])('with a successful transfer whose target starts no election, %s', (_, completesAdminRequests, verdict) => {
   const call = {
     type: 'AppendEntries',
     term: 1,
@@ -134,7 +134,9 @@ test.each([
     .transfer(100, 'n2')
     .build();
   const lines = [...oneVote, { time: 5, id: 5, from: 'n1', to: 'n2', call }];
-  expect(messages({ ...facts, ...(hasAdapter && { hasAdapter }), messages: lines })).toMatchObject({
+  expect(
+    messages({ ...facts, guarantees: { ...facts.guarantees, completesAdminRequests }, messages: lines }),
+  ).toMatchObject({
     verdict,
   });
 });

@@ -33,7 +33,7 @@ export const messages = property('messages', 'safety', (whole) => {
   const { messages: captured = [], features, plan, played: fakePeers = [] } = facts;
   if (!features.has('rpc'))
     return notApplicable(
-      facts.hasAdapter === true ? unknownProtocol : { ...withoutFeature('rpc'), remedy: useRpc },
+      facts.guarantees.speaksLabProtocols ? { ...withoutFeature('rpc'), remedy: useRpc } : unknownProtocol,
     );
   if (facts.captureSkipped !== undefined) return { skipped: facts.captureSkipped };
   // Events and responses are only compared with messages, so a run without messages does not need them.
@@ -100,7 +100,7 @@ export function compareResponses(
     (fromNs, toNs) => [...configurationsBetween(facts, fromNs, toNs), ...outdated],
     // If the history records which proxy was used, then messages and history events were timed by the same
     // clock. No allowance for clock error is needed in that case.
-    { errorNs: facts.proxy === undefined ? undefined : 0, hasAdapter: facts.hasAdapter },
+    { errorNs: facts.proxy === undefined ? undefined : 0, guarantees: facts.guarantees },
   );
 }
 
@@ -247,9 +247,9 @@ function exemptions({ plan, history, polls, messages: lines = [], stoppedAt }: F
   ];
 }
 
-/** An adapter's status may count otherwise than the messages: etcd reports the term of its last applied entry. */
-function statusesOf({ polls, lives, hasAdapter, played: fakePeers = [] }: Facts): readonly NodeEvent[] {
-  if (hasAdapter === true || fakePeers.length > 0) return [];
+/** A store's status may count otherwise than the messages: etcd reports the term of its last applied entry. */
+function statusesOf({ polls, lives, guarantees, played: fakePeers = [] }: Facts): readonly NodeEvent[] {
+  if (!guarantees.reportsExactStatus || fakePeers.length > 0) return [];
   const isWithinUptime = ({ node, life, answeredNs }: Poll): boolean =>
     lives.get(node)?.some((span) => span.life === life && answeredNs + estimatedClockErrorNs < span.toNs) ===
     true;

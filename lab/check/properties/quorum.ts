@@ -199,7 +199,7 @@ function evidenceOfChange(
 }
 
 function evidenceOf(
-  { hasAdapter }: Facts,
+  { guarantees }: Facts,
   operation: Operation,
   connectivity: Connectivity,
   nodes: ReadonlySet<NodeId>,
@@ -214,7 +214,7 @@ function evidenceOf(
     events: [invoke.index, completion?.index ?? invoke.index],
     details: [
       ...obstacles(connectivity, voters),
-      ...(hasAdapter === true ? [] : [sideChannelHint]),
+      ...(guarantees.speaksLabProtocols ? [sideChannelHint] : []),
       describeOperation(operation, timeText),
     ],
   };

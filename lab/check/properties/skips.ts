@@ -4,6 +4,8 @@
  */
 import { nothingToFix, type Skip } from '../../support/check-outcome.ts';
 import type { Facts } from '../facts/facts.ts';
+import type { Check } from '../property.ts';
+import type { Guarantees } from '../../formats/history/guarantees.ts';
 
 export const runToTheEnd = 'Fix what ended the run early, and run it again.';
 
@@ -17,6 +19,11 @@ export const notBoundByContract: Skip = {
   reason: 'this check is based on the node contract, which does not bind a system with an adapter',
   remedy: `${nothingToFix}.`,
 };
+
+/** Returns a skipped check if the nodes lack the guarantee that it tests. */
+export function unlessGuaranteed({ guarantees }: Facts, name: keyof Guarantees): Check | undefined {
+  return guarantees[name] ? undefined : { findings: [], skipped: notBoundByContract };
+}
 
 export const withoutTerms: Skip = {
   reason: 'the adapter reports no status with a role and a term',
@@ -78,10 +85,9 @@ export function withoutChange(
   return (
     withoutChanges(facts) ?? {
       reason,
-      remedy:
-        facts.hasAdapter === true
-          ? ofStore
-          : 'Run longer, or add this kind of membership change to the plan.',
+      remedy: facts.guarantees.completesAdminRequests
+        ? 'Run longer, or add this kind of membership change to the plan.'
+        : ofStore,
     }
   );
 }

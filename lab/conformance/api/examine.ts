@@ -102,7 +102,7 @@ export async function* examine(cluster: Cluster, options: ExamineOptions = {}): 
     return end.value;
   };
   let blocker = await unlessInterrupted(() => startCluster(nodes), interruption);
-  const untilNs = cluster.clock.nowNs() + (nodes.hasAdapter ? storeChecksMs * 1e6 : Infinity);
+  const untilNs = cluster.clock.nowNs() + (nodes.guarantees.keepsTimeLimits ? Infinity : storeChecksMs * 1e6);
   for (const check of options.checks ?? catalogue) {
     if (cluster.clock.nowNs() > untilNs)
       blocker ??= new SkipError(
@@ -145,7 +145,7 @@ async function recoverNodes(nodes: ExaminedNodes): Promise<SkipError | undefined
   }
   const { timeouts } = nodes.records;
   // A store may block requests during every election.
-  if (timeouts >= timeoutsMax && (!nodes.hasAdapter || nodes.leaderMs < nodes.limits.leaderMs))
+  if (timeouts >= timeoutsMax && (nodes.guarantees.keepsTimeLimits || nodes.leaderMs < nodes.limits.leaderMs))
     return new SkipError(
       'earlier-failure',
       `${timeouts} requests have timed out so far, after ${nodes.limits.callMs / 1_000} s each`,

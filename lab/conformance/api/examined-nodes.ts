@@ -5,6 +5,7 @@
 import { NodeStartError, type Cluster, type AccessPath } from '../../cluster/cluster.ts';
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import { guaranteesOf, type Guarantees } from '../../formats/history/guarantees.ts';
 import { describeStartCrash } from '../describe-crash.ts';
 import { write, type ApiRequest } from './requests.ts';
 import { exchange, exchangeWithStore, jsonObjectOf, responseOf, type Exchange } from './exchange.ts';
@@ -23,7 +24,7 @@ export type StartOutcome = 'up' | NodeStartError;
 
 export class ExaminedNodes {
   readonly cluster: Cluster;
-  readonly hasAdapter: boolean;
+  readonly guarantees: Guarantees;
   readonly limits: DoctorLimits;
   readonly names: readonly NodeId[];
   /** How long to wait for a leader. */
@@ -41,9 +42,11 @@ export class ExaminedNodes {
   constructor(cluster: Cluster, limits: DoctorLimits, signal?: AbortSignal) {
     this.#signal = signal;
     this.cluster = cluster;
-    this.hasAdapter = cluster.hasAdapter === true;
+    this.guarantees = guaranteesOf(cluster);
     const leaderMs = Math.max(limits.leaderMs, adapterLimitMs);
-    this.limits = this.hasAdapter ? { ...limits, leaderMs, checkMs: leaderWaitsMax * leaderMs } : limits;
+    this.limits = this.guarantees.keepsTimeLimits
+      ? limits
+      : { ...limits, leaderMs, checkMs: leaderWaitsMax * leaderMs };
     this.names = cluster.nodes;
     this.leaderMs = this.limits.leaderMs;
     cluster.onExit((exit) => {
@@ -106,7 +109,8 @@ export class ExaminedNodes {
     for (let attempts = 1; ; attempts += 1) {
       const response = await send(node);
       const type = problemTypeOf(response);
-      const isLost = isMaybe(response) || (this.hasAdapter && responseOf(response) === undefined);
+      const isLost =
+        isMaybe(response) || (!this.guarantees.keepsTimeLimits && responseOf(response) === undefined);
       const mayTryAgain =
         type === 'not-leader' ||
         type === 'no-leader' ||
@@ -118,11 +122,16 @@ export class ExaminedNodes {
       this.#requireNoExit();
       if (this.cluster.clock.nowNs() > until) return response;
       // A new leader that appends no no-op entry can serve reads only after a write.
-      if (this.hasAdapter && request.method === 'GET' && this.cluster.clock.nowNs() > overdue)
+      if (
+        !this.guarantees.readsFromAnyMajority &&
+        request.method === 'GET' &&
+        this.cluster.clock.nowNs() > overdue
+      )
         await this.send(node, write(this.freshKey(), 'one'));
       node = this.#nodeNamedBy(response) ?? (await this.#reportedLeader()) ?? this.#after(node);
+      const isRedirect = type === 'not-leader' && this.guarantees.forwardsOrRedirects;
       // Without a pause, nodes that name each other would get thousands of requests.
-      if (attempts > this.names.length || node === response.node || type !== 'not-leader' || this.hasAdapter)
+      if (attempts > this.names.length || node === response.node || !isRedirect)
         await this.cluster.clock.sleep(pollMs);
     }
   }
@@ -177,10 +186,11 @@ export class ExaminedNodes {
     return leader;
   }
 
-  /** Whether the nodes have an adapter that reports no roles. */
+  /** Whether the nodes report no roles, and need not. */
   async lacksRoles(): Promise<boolean> {
     return (
-      this.hasAdapter && (await this.statuses()).every((status) => jsonObjectOf(status)?.role === undefined)
+      !this.guarantees.reportsExactStatus &&
+      (await this.statuses()).every((status) => jsonObjectOf(status)?.role === undefined)
     );
   }
 
@@ -268,7 +278,7 @@ export class ExaminedNodes {
 
   async #exchange(node: NodeId, via: AccessPath, request: EndpointRequest): Promise<Exchange> {
     this.#signal?.throwIfAborted();
-    const send = this.hasAdapter ? exchangeWithStore : exchange;
+    const send = this.guarantees.speaksLabProtocols ? exchange : exchangeWithStore;
     const response = await send(node, this.cluster.endpoint(node, via), request);
     this.records.addExchange(response);
     return response;
@@ -286,7 +296,8 @@ export class ExaminedNodes {
 
   async #reportedLeader(): Promise<NodeId | undefined> {
     const claims = (await this.statuses()).flatMap((response) => {
-      const { role, term = this.hasAdapter ? 0 : undefined } = jsonObjectOf(response) ?? {};
+      const { role, term = this.guarantees.reportsExactStatus ? undefined : 0 } =
+        jsonObjectOf(response) ?? {};
       return role === 'leader' && typeof term === 'number' ? [{ node: response.node, term }] : [];
     });
     return claims.sort((a, b) => b.term - a.term)[0]?.node;

@@ -16,17 +16,22 @@ const exitNoticeMs = 1_000;
 
 /** Runs a check. The check also fails if a node exits or stops responding while it runs. */
 export async function runCheck(nodes: ExaminedNodes, check: ApiCheck): Promise<CheckFinding> {
-  const finding = await checkAndWatchNodes(nodes, nodes.hasAdapter ? wordedForStores(check) : check);
-  if (nodes.hasAdapter && finding.outcome === 'failed') return { ...finding, hasAdapter: true };
-  if (
-    nodes.hasAdapter &&
-    finding.outcome === 'skipped' &&
-    [remedies.feature, remedies.unreported].includes(finding.remedy)
-  )
-    return { ...finding, remedy: 'That is optional (docs/reference/yaml-adapter.md).' };
+  const finding = await checkAndWatchNodes(
+    nodes,
+    nodes.guarantees.speaksLabProtocols ? check : wordedForStores(check),
+  );
+  if (nodes.cluster.hasAdapter === true) return referringToAdapter(finding);
   const design = finding.outcome === 'failed' ? unsupportedDesignIn(finding.output ?? '') : undefined;
   if (design === undefined) return finding;
   return { ...skippedFinding(check, new SkipError('unmapped', design.message)), remedy: design.remedy };
+}
+
+/** Sends the reader to the manual of adapters instead of the contract. */
+function referringToAdapter(finding: CheckFinding): CheckFinding {
+  if (finding.outcome === 'failed') return { ...finding, hasAdapter: true };
+  if (finding.outcome === 'skipped' && [remedies.feature, remedies.unreported].includes(finding.remedy))
+    return { ...finding, remedy: 'That is optional (docs/reference/yaml-adapter.md).' };
+  return finding;
 }
 
 async function checkAndWatchNodes(nodes: ExaminedNodes, check: ApiCheck): Promise<CheckFinding> {
@@ -51,7 +56,7 @@ async function checkAndWatchNodes(nodes: ExaminedNodes, check: ApiCheck): Promis
   }
   if (unresponsive === undefined) return withMalformedMessage(finding, nodes);
   const output = await nodes.cluster.output(unresponsive);
-  const event = `${unresponsive} stopped responding${nodes.hasAdapter ? '' : ' to GET /status'}`;
+  const event = `${unresponsive} stopped responding${nodes.guarantees.speaksLabProtocols ? ' to GET /status' : ''}`;
   return nodeFailure(check, finding, nodes, event, output);
 }
 
@@ -102,7 +107,7 @@ async function attemptCheck(
         check,
         new SkipError(
           'feature',
-          `${nodes.hasAdapter ? 'the adapter lacks' : 'not all nodes list'} the feature ${feature}`,
+          `${nodes.cluster.hasAdapter === true ? 'the adapter lacks' : 'not all nodes list'} the feature ${feature}`,
         ),
       );
     }

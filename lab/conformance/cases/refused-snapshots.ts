@@ -4,6 +4,7 @@ import * as must from '../harness/must.ts';
 import { notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import { captureSnapshot } from './own-snapshots.ts';
+import { guaranteesOf } from '../../formats/history/guarantees.ts';
 
 export const refusedSnapshots: CaseDefinitions = {
   'refused-snapshot-sent-again': {
@@ -15,7 +16,7 @@ export const refusedSnapshots: CaseDefinitions = {
     sendsNoSnapshot: true,
     cluster: { snapshotEntries: 8 },
     async run(harness) {
-      if (harness.isCourseCode || harness.cluster.hasAdapter === true)
+      if (harness.isCourseCode || !guaranteesOf(harness.cluster).speaksLabProtocols)
         throw notApplicable('the protocol of n1 has no nextOffset');
       harness.peers.deliveryFilter = once(
         'discarded',

@@ -8,6 +8,7 @@ import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { NodeStartError, type Cluster, type InputKind, type NodeExit } from '../../cluster/cluster.ts';
 import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
 import type { Feature } from '../../formats/plan/features.ts';
+import { guaranteesOf } from '../../formats/history/guarantees.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { ClientOutcome } from '../../run/client/outcome.ts';
 import { describeCrash } from '../describe-crash.ts';
@@ -316,7 +317,7 @@ export class Harness implements AsyncDisposable {
    * Also throws if a response to a client or the operator contradicts the node's RPCs.
    */
   checkResponses(): Promise<void> {
-    return this.judge.checkResponses(this.voters, this.settings.electionMs[0], this.cluster.hasAdapter);
+    return this.judge.checkResponses(this.voters, this.settings.electionMs[0], guaranteesOf(this.cluster));
   }
 
   /**

@@ -12,6 +12,7 @@ import type { NodeState } from '../../check/invariants/messages/node-state.ts';
 import { hasSameVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
 import { ViolationError, type Violation } from '../../check/invariants/violation.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import type { Guarantees } from '../../formats/history/guarantees.ts';
 import type { RpcResponse, Call, RequestVote } from '../../formats/history/rpc.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { isAppend, isCampaign } from './calls.ts';
@@ -200,10 +201,10 @@ export class HarnessJudge {
    * Runs the checks at the end of a test case. Throws `ViolationError` if the node has lost an entry or left
    * a client without a response. Also throws if one of the node's responses contradicts the node's RPCs.
    */
-  async checkResponses(voters: readonly NodeId[], pauseMs: number, hasAdapter?: boolean): Promise<void> {
+  async checkResponses(voters: readonly NodeId[], pauseMs: number, guarantees: Guarantees): Promise<void> {
     this.violation ??= this.#lostEntry ?? this.#unknownEntry;
     if (this.isLearning) return;
-    this.violation ??= toError(this.responses.firstViolation({ voters, outgoing: [] }, hasAdapter));
+    this.violation ??= toError(this.responses.firstViolation({ voters, outgoing: [] }, guarantees));
     this.throwIfViolated();
     await this.responses.requireResponses(pauseMs);
   }

@@ -16,6 +16,7 @@ import type { Violation } from '../../check/invariants/violation.ts';
 import { throwIfFound } from './outcome.ts';
 import { realNode } from './settings.ts';
 import type { HarnessTime } from './time.ts';
+import type { Guarantees } from '../../formats/history/guarantees.ts';
 
 export class HarnessResponses {
   /** The responses to writes. */
@@ -37,11 +38,11 @@ export class HarnessResponses {
     this.#time = time;
   }
 
-  firstViolation(initialConfig: VoterConfig, hasAdapter?: boolean): Violation | undefined {
+  firstViolation(initialConfig: VoterConfig, guarantees: Guarantees): Violation | undefined {
     const sent = [initialConfig, ...this.#index.configurations.sent.map(({ config }) => config)];
     const configs = [...sent, ...this.#index.unsent.after(sent)];
     const responses = [...this.toClients.filter(this.#isCheckable), ...this.toOperator];
-    return checkResponses(this.#index, responses, () => configs, { hasAdapter }).violations[0];
+    return checkResponses(this.#index, responses, () => configs, { guarantees }).violations[0];
   }
 
   /**

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { join } from 'node:path';
 import { randomText, seededRandom } from '@raft-lab/workloads';
 import type { LinkRule } from '../../formats/history/history.ts';
+import { contractGuarantees } from '../../formats/history/guarantees.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { response, stall, type StepText } from './step-text.ts';
@@ -64,7 +65,9 @@ test("a partition does not list a store's removed nodes", () => {
     .build();
   const textOf = (each: typeof facts) => faultsIn(each, []).at(-1)?.begins.en;
   expect(textOf(facts)).toContain('n3');
-  expect(textOf({ ...facts, hasAdapter: true })).not.toContain('n3');
+  expect(textOf({ ...facts, guarantees: { ...contractGuarantees, runsAsNonMember: false } })).not.toContain(
+    'n3',
+  );
 });
 
 test('evidence without history lines still produces a step', () => {

@@ -120,11 +120,13 @@ function nemesisFaults(facts: Facts): InjectedFault[] {
   );
 }
 
-/** Leaves out spare nodes. An adapter also stops a removed node, which the history still shows as running. */
-function nodesAt(atNs: number, { periods, plan, hasAdapter }: Facts): readonly NodeId[] {
+/** Leaves out spare nodes. The lab may also have stopped a removed node, which the history still shows as running. */
+function nodesAt(atNs: number, { periods, plan, guarantees }: Facts): readonly NodeId[] {
   const now = periods.findLast(({ fromNs }) => fromNs <= atNs);
   const members = now?.possible.flatMap(({ voters, learners }) => [...voters, ...learners]) ?? [];
-  return plan.nodes.filter((id) => members.includes(id) || (hasAdapter !== true && now?.up.has(id) === true));
+  return plan.nodes.filter(
+    (id) => members.includes(id) || (guarantees.runsAsNonMember && now?.up.has(id) === true),
+  );
 }
 
 /** A change that was rejected did nothing, and the repeated requests for one change are one item. */

@@ -5,6 +5,7 @@
  */
 import type { ChangeEvent, HistoryEvent, Membership, NodeId, Status, ClientEvent } from './history.ts';
 import { hasWritten, isClientEvent } from './operations.ts';
+import type { Guarantees } from './guarantees.ts';
 
 /** A membership request that may have taken effect, or may still do so. */
 interface PendingChange {
@@ -161,15 +162,15 @@ export function isQuorum(possible: readonly Membership[], has: (node: NodeId) =>
 }
 
 /**
- * Returns whether the nodes must be able to serve. With an adapter, a node that may not be a voter does not count,
- * because it may have exited, or not have started yet.
+ * Returns whether the nodes must be able to serve. Unless non-members run, a node that may not be a voter does not
+ * count, because it may have exited, or not have started yet.
  */
 export function mustServe(
   possible: readonly Membership[],
   nodes: readonly NodeId[],
-  hasAdapter = false,
+  { runsAsNonMember }: Guarantees,
 ): boolean {
-  const counted = hasAdapter ? certainVoters(possible).filter((node) => nodes.includes(node)) : nodes;
+  const counted = runsAsNonMember ? nodes : certainVoters(possible).filter((node) => nodes.includes(node));
   return isQuorum(possible, (node) => counted.includes(node));
 }
 

@@ -92,8 +92,8 @@ export interface DirectProxies {
   readonly others: readonly DirectedProxy[];
 }
 
-/** Only with an adapter may a node dial its own advertised address, or a client use the peer port. */
-export function assignedProxies(networks: LabNetworks, hasAdapter: boolean): DirectProxies {
+/** @param sharesPeerPort whether the node itself and the clients may also dial a node's peer port */
+export function assignedProxies(networks: LabNetworks, sharesPeerPort: boolean): DirectProxies {
   const { nodes, ofNode } = networks;
   const link = ({ from, to }: Flow): DirectedProxy => ({
     from,
@@ -105,9 +105,9 @@ export function assignedProxies(networks: LabNetworks, hasAdapter: boolean): Dir
     betweenNodes: pairsOf([...ofNode.keys()], nodes).map(link),
     others: [...ofNode].flatMap(([to, { subnet }]) => [
       ...labProxies(networks, to, subnet.node, { client: clientPort, peer: peerPort }).filter(
-        ({ extraPort }) => hasAdapter || extraPort === undefined,
+        ({ extraPort }) => sharesPeerPort || extraPort === undefined,
       ),
-      ...(hasAdapter ? [link({ from: to, to })] : []),
+      ...(sharesPeerPort ? [link({ from: to, to })] : []),
     ]),
   };
 }

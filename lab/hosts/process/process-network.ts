@@ -55,7 +55,7 @@ async function assignedNetwork(
   const { nodes, firstPort, adapter } = options;
   const isDirect = options.alone !== undefined;
   const ports = resources.use(await reservePorts(portsNeeded(nodes.length), firstPort));
-  const topology = createTopology(nodes, ports, { isDirect, hasAdapter: adapter !== undefined });
+  const topology = createTopology(nodes, ports, { isDirect, sharesPeerPort: adapter !== undefined });
   const proxy = isDirect
     ? undefined
     : resources.use(await (await infrastructure.proxy(options, topology.proxyAddress)).forCluster());

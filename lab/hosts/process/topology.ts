@@ -20,8 +20,8 @@ export interface ProcessTopology {
 interface TopologyOptions {
   /** Whether nodes and clients connect to the nodes directly, without a proxy. */
   readonly isDirect?: boolean;
-  /** With an adapter, a node's peer port also gets proxies from the clients and from the node itself. */
-  readonly hasAdapter?: boolean;
+  /** Whether the node itself and the clients may also dial a node's peer port, and so need proxies to it. */
+  readonly sharesPeerPort?: boolean;
 }
 
 /**
@@ -44,7 +44,7 @@ const clientsAt = 100;
 export function createTopology(
   nodes: readonly NodeId[],
   ports: Pick<PortRange, 'host' | 'first'>,
-  { isDirect = false, hasAdapter = false }: TopologyOptions = {},
+  { isDirect = false, sharesPeerPort = false }: TopologyOptions = {},
 ): ProcessTopology {
   let next = ports.first;
   const takeAddresses = () => new Map(nodes.map((node) => [node, `${ports.host}:${next++}`]));
@@ -63,7 +63,7 @@ export function createTopology(
     return [
       link('clients', hostAt(clientsAt), clientAddresses),
       ...nodes.flatMap((from, at) => (from === to ? [] : [link(from, hostAt(at + 1))])),
-      ...(hasAdapter
+      ...(sharesPeerPort
         ? [link(to, ports.host), { ...link('clients', hostAt(clientsAt + 1)), extraPort: 'peer' }]
         : []),
     ];

@@ -10,6 +10,7 @@ import type { AccessPath, Cluster, ClusterOptions, NodeExit } from '../../cluste
 import type { Disk, NodeDisks } from '../../disks/disk.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import type { ExitExcuse, NodeId } from '../../formats/history/history.ts';
+import { contractGuarantees, type Guarantees } from '../../formats/history/guarantees.ts';
 import type { Links } from '../../network/links.ts';
 import type { LabError } from '../../support/lab-error.ts';
 import { beginAfterStart } from './after-start.ts';
@@ -71,6 +72,7 @@ export interface SharedByMembers extends Pick<CoordinatedCluster, 'handleOf'> {
   readonly control: RecorderControl;
   readonly preparation: { isDone: boolean };
   readonly resources: AsyncDisposableStack;
+  readonly guarantees: Guarantees;
   readonly printListeners: NonNullable<Cluster['printListeners']>;
   readonly installListeners: readonly ((node: NodeId) => void)[];
   readonly onExit: (exit: NodeExit, claimed: ExitExcuse | undefined) => void;
@@ -131,7 +133,8 @@ export function createMember(id: NodeId, parts: MemberParts, shared: SharedByMem
     gate: links,
     endpoint: joins === undefined ? endpoints.observer : endpointAt('observer', false),
     readyTimeoutMs: options.readyTimeoutMs,
-    hasAdapter: adapter !== undefined && !hasFakePeers,
+    // A store's longer limits are for finding its peers, which does not apply if they are fake.
+    guarantees: hasFakePeers ? contractGuarantees : shared.guarantees,
     afterStart: adapter?.afterStart && ((ended) => beginAfterStart(adapter, settings(), handle, ended)),
     onExit: (exit, hasFailedDisk) => shared.onExit(exit, hasFailedDisk ? 'failed-disk' : joins?.onExit(id)),
     onFailure: shared.onFailure,

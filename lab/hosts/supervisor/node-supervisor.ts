@@ -1,5 +1,6 @@
 import type { LabError } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
+import { contractGuarantees, type Guarantees } from '../../formats/history/guarantees.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import { NodeStartError, type DamageData, type NodeExit } from '../../cluster/cluster.ts';
 import type { Endpoint } from '../../adapters/endpoint.ts';
@@ -32,8 +33,8 @@ export interface SupervisorOptions {
   /** The node's HTTP endpoint for readiness polls. Injected faults never affect it. */
   readonly endpoint: Endpoint;
   readonly readyTimeoutMs: number;
-  /** Whether the node is exempt from the contract, including its limit on the time to start. */
-  readonly hasAdapter?: boolean;
+  /** Defaults to those of the contract. */
+  readonly guarantees?: Guarantees;
   /** Called when the node's process has started. The function that it returns is awaited once the node is ready. */
   readonly afterStart?: ((ended: AbortSignal) => () => Promise<void>) | undefined;
   readonly onExit: (exit: NodeExit, hasFailedDisk: boolean) => void;
@@ -241,8 +242,10 @@ export class NodeSupervisor {
   }
 
   async #launch(lacksMajority: (() => boolean) | undefined): Promise<void> {
-    const { id, host, log, gate, endpoint, hasAdapter = false } = this.#options;
-    const factor = hasAdapter ? adapterStartFactors[this.#wasEverReady ? 'restart' : 'first'] : 1;
+    const { id, host, log, gate, endpoint, guarantees = contractGuarantees } = this.#options;
+    const factor = guarantees.keepsTimeLimits
+      ? 1
+      : adapterStartFactors[this.#wasEverReady ? 'restart' : 'first'];
     this.#creating = host.start().finally(() => (this.#creating = undefined));
     const incarnation = await this.#creating;
     const running: Running = { incarnation, isEndedByLab: false, wasReady: false };
@@ -261,13 +264,14 @@ export class NodeSupervisor {
       await untilReady({
         node: id,
         endpoint,
-        hasAdapter,
+        guarantees,
         readyTimeoutMs: factor * this.#options.readyTimeoutMs,
         signal: giveUp.signal,
         output: () => log.tail(),
         lacksMajority,
         // A store may wait for its peers, which the load delays too.
-        isAsleep: () => !hasAdapter && !this.#wasEverReady && areAsleep((stat) => host.owns?.(stat) === true),
+        isAsleep: () =>
+          guarantees.startsAlone && !this.#wasEverReady && areAsleep((stat) => host.owns?.(stat) === true),
         whyUnreachable: () => gate.whyUnreachable?.(id),
       });
       await incarnation.onReady?.();
@@ -320,8 +324,8 @@ export class NodeSupervisor {
     { code, signal, limit, failure }: NodeEnd,
   ): NodeStartError | LabError {
     if (failure !== undefined) return failure;
-    const { id, log, hasAdapter } = this.#options;
-    const readiness = hasAdapter === true ? 'it was ready' : 'GET /status returned 200';
+    const { id, log, guarantees = contractGuarantees } = this.#options;
+    const readiness = guarantees.speaksLabProtocols ? 'GET /status returned 200' : 'it was ready';
     const how = signal === null ? `exit code ${code}` : `signal ${signal}`;
     const why = limit === undefined ? '' : `, because ${limit},`;
     const message = `${id} exited with ${how}${why} before ${readiness}. See its last output for the cause.`;

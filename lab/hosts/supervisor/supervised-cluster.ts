@@ -18,6 +18,7 @@ import type { NodeDisks } from '../../disks/disk.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import type { DiskRecording } from '../../disks/recording.ts';
 import type { ExitExcuse, NodeId } from '../../formats/history/history.ts';
+import { guaranteesOf } from '../../formats/history/guarantees.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import type { Links } from '../../network/links.ts';
 import { TransparentLinks } from '../../network/transparent/transparent-links.ts';
@@ -176,6 +177,7 @@ export class SupervisedCluster implements Cluster {
       preparation: { isDone: false },
       resources: this.#resources,
       printListeners: this.printListeners,
+      guarantees: guaranteesOf(this),
       installListeners: this.#installListeners,
       handleOf,
       onExit: (exit, claimed) => this.#report(exit, claimed),

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { EndpointError, type Endpoint } from '../../adapters/endpoint.ts';
 import { untilReady } from './until-ready.ts';
+import { contractGuarantees } from '../../formats/history/guarantees.ts';
 
 test('a readiness timeout reports the last response, not the final poll that the deadline cut short', async () => {
   let polls = 0;
@@ -13,7 +14,14 @@ test('a readiness timeout reports the last response, not the final poll that the
     },
   };
   const signal = new AbortController().signal;
-  const ready = untilReady({ node: 'n1', endpoint, readyTimeoutMs: 300, signal, output: () => '' });
+  const ready = untilReady({
+    node: 'n1',
+    endpoint,
+    readyTimeoutMs: 300,
+    signal,
+    output: () => '',
+    guarantees: contractGuarantees,
+  });
   await expect(ready).rejects.toMatchObject({
     reason: 'not-ready',
     message: expect.stringMatching(/503.*"warming up"/),
@@ -22,9 +30,9 @@ test('a readiness timeout reports the last response, not the final poll that the
 });
 
 test.each([
-  [true, 'ready'],
-  [false, 'not ready'],
-])('a node that waits for its majority, with hasAdapter %s, is %s', async (hasAdapter, expected) => {
+  [false, 'ready'],
+  [true, 'not ready'],
+])('a node that waits for its majority, with startsAlone %s, is %s', async (startsAlone, expected) => {
   let polls = 0;
   const ready = untilReady({
     node: 'n1',
@@ -32,7 +40,7 @@ test.each([
     readyTimeoutMs: 40,
     signal: new AbortController().signal,
     output: () => '',
-    hasAdapter,
+    guarantees: { ...contractGuarantees, startsAlone },
     lacksMajority: () => true,
   });
   expect(
@@ -59,6 +67,7 @@ test('CPU waits extend the readiness timeout, up to a limit', async () => {
       readyTimeoutMs: 1_000,
       signal: new AbortController().signal,
       output: () => '',
+      guarantees: contractGuarantees,
       processorWaitMs: () => performance.now() - began,
     });
   await ready(1_500);
@@ -74,6 +83,7 @@ test.concurrent.each([true, false])(
       readyTimeoutMs: 1_000,
       signal: new AbortController().signal,
       output: () => '',
+      guarantees: contractGuarantees,
       processorWaitMs: () => performance.now(),
       isAsleep: () => isAsleep,
     });

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../formats/history/history.ts';
+import type { Guarantees } from '../../formats/history/guarantees.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import { EndpointError, type Endpoint, type EndpointResponse } from '../../adapters/endpoint.ts';
 import { messageOf } from '../../support/lab-error.ts';
@@ -21,8 +22,8 @@ export interface ReadinessOptions {
   readonly signal: AbortSignal;
   /** Returns the node's last output, for the error. */
   readonly output: () => string;
-  readonly hasAdapter?: boolean;
-  /** While this holds, the timeout does not run for a store with an adapter. */
+  readonly guarantees: Guarantees;
+  /** While this holds, the timeout does not run for a node that needs its peers to start. */
   readonly lacksMajority?: (() => boolean) | undefined;
   readonly whyUnreachable?: () => string | undefined;
   /** Returns the total time that processes on this machine have waited for a CPU. */
@@ -48,7 +49,7 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
   const sleepMeter = new SleepMeter(options);
   while (!sleepMeter.isOverLimit) {
     signal.throwIfAborted();
-    const isExcused = options.hasAdapter === true && options.lacksMajority?.() === true;
+    const isExcused = !options.guarantees.startsAlone && options.lacksMajority?.() === true;
     if (isExcused) {
       [beganMs, waitedBeforeMs] = [performance.now(), waitedMs()];
       untilMs = beganMs + waitFactorMax * readyTimeoutMs;
@@ -116,10 +117,9 @@ function notReady(
   wasAsleep: boolean,
 ): NodeStartError {
   const { node, readyTimeoutMs, output } = options;
-  const expected =
-    options.hasAdapter === true
-      ? 'it must respond on its client port'
-      : 'GET /status at RAFT_LISTEN_CLIENT must return 200';
+  const expected = options.guarantees.speaksLabProtocols
+    ? 'GET /status at RAFT_LISTEN_CLIENT must return 200'
+    : 'it must respond on its client port';
   const why = options.whyUnreachable?.() ?? `${expected}. Last seen: ${lastProblem ?? 'nothing'}.`;
   const message = `${node} was not ready ${readyTimeoutMs} ms after its start: ${why}`;
   return Object.assign(new NodeStartError(node, 'not-ready', message, output()), { wasAsleep });

@@ -4,6 +4,7 @@
  */
 import { QuietPhases, type Convergence } from './convergence.ts';
 import { wasOverloadedByOthers, loadDuring } from '../../formats/history/delays.ts';
+import { contractGuarantees } from '../../formats/history/guarantees.ts';
 import { conclude, type Skip } from '../../support/check-outcome.ts';
 import { type Facts, configurationsBetween } from '../../check/facts/facts.ts';
 import { servingMajority } from '../../check/facts/majorities.ts';
@@ -75,7 +76,9 @@ function checkPhase(facts: Facts, phase: Convergence): PropertyFinding | Skip | 
   const voters = certainVoters(configurationsBetween(facts, span.fromNs, span.toNs - 1));
   const periods = facts.periods.filter(({ fromNs, toNs }) => toNs > span.fromNs && fromNs < span.toNs);
   const nodes = phase.start.value.nodes.toSorted().join();
-  const isQuiet = periods.every((period) => servingMajority(period)?.nodes.join() === nodes);
+  const isQuiet = periods.every(
+    (period) => servingMajority(period, contractGuarantees)?.nodes.join() === nodes,
+  );
   // While a change has an unknown outcome, a connected node may have been removed, and may disrupt the others.
   const isCertain = periods.every(({ possible, requests }) => possible.length === 1 && requests.size === 0);
   if (phase.goal === 'done') return isQuiet && isCertain ? needlessPreVotes(view) : undefined;

@@ -24,7 +24,7 @@ export function stuckChanges(facts: Facts): PropertyFinding[] {
       .filter((interval) => interval.toNs - interval.fromNs >= neededNs)
       .map((interval) => {
         const evidence = evidenceOf(goal, interval, facts);
-        if (facts.hasAdapter !== true)
+        if (facts.guarantees.completesAdminRequests)
           return lateUnlessProgressing(facts, facts.plan.nodes, interval, neededNs, evidence);
         return inconclusive('liveness', `${evidence.summary} ${storeMayRefuse}`, evidence.events);
       });

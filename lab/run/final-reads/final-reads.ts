@@ -34,8 +34,8 @@ export async function finalReads(context: RunContext, operator: Operator, client
     if (needsDamaged(configurations.possible, controller.damaged, [voter])) continue;
     const others = voters.filter((node) => node !== voter);
     const isRead = await readWithout([voter], others, context, clients);
-    // With an adapter's long limit, further rounds would take minutes to show the same failure.
-    if (!isRead && context.cluster.hasAdapter === true) return;
+    // With a store's long limit, further rounds would take minutes to show the same failure.
+    if (!isRead && !context.guarantees.keepsTimeLimits) return;
   }
   if (keys.length > 0) return;
   const cutSize = largestMinority(voters.length);

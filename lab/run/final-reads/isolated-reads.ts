@@ -21,7 +21,7 @@ export async function readWithout(
   clients: Clients,
   beforeHeal?: () => Promise<void>,
 ): Promise<boolean> {
-  const { cluster, configurations, controller, plan, recorder, signal } = context;
+  const { cluster, guarantees, configurations, controller, plan, recorder, signal } = context;
   if (signal.aborted) return false;
   const rest = controller.started.filter((node) => !cut.includes(node));
   await cluster.links.impose(
@@ -31,7 +31,7 @@ export async function readWithout(
   recorder.observe({ f: 'cut-off', value: { cut: [...cut] } });
   const isOptional =
     needsDamaged(configurations.possible, controller.damaged, cut) ||
-    (cluster.hasAdapter === true && !mustServe(configurations.possible, through, true));
+    (!guarantees.runsAsNonMember && !mustServe(configurations.possible, through, guarantees));
   const isRead = await readAll(
     through,
     isOptional ? damagedElections * plan.electionMs[1] : Infinity,
@@ -61,10 +61,10 @@ async function readAll(
   context: RunContext,
   clients: Clients,
 ): Promise<boolean> {
-  const { cluster, clock } = context;
+  const { guarantees, clock } = context;
   const untilNs = clock.nowNs() + limitMs * 1e6;
   // A store's new leader may append no no-op entry, and then serves reads only after a write.
-  const requests: ProgressDemand['requests'] = cluster.hasAdapter === true ? ['write', 'read'] : ['read'];
+  const requests: ProgressDemand['requests'] = guarantees.readsFromAnyMajority ? ['read'] : ['write', 'read'];
   const unread = new Set(clients.keys);
   const waiting = [...unread];
   // During an election, a reader for each key would send more requests than the rest of an episode.

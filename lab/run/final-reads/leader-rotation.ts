@@ -118,9 +118,11 @@ export class LeaderRotation {
 
   /** Isolates the leader, and as many other unwanted voters as a quorum allows. Returns whether that was possible. */
   async #depose(leader: NodeId, wanted: readonly NodeId[]): Promise<boolean> {
-    const { cluster, configurations, plan } = this.#context;
+    const { guarantees, configurations, plan } = this.#context;
     // A store may keep its data on only some of its nodes, so it loses just one.
-    const others = cluster.hasAdapter === true ? [] : this.#voters.filter((node) => !wanted.includes(node));
+    const others = guarantees.readsFromAnyMajority
+      ? this.#voters.filter((node) => !wanted.includes(node))
+      : [];
     let rest = this.#voters;
     for (const node of [leader, ...others]) {
       const fewer = rest.filter((other) => other !== node);

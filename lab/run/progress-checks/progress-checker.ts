@@ -8,6 +8,7 @@ import { ProgressTracker } from '../../check/progress/progress-tracker.ts';
 import { isViolation } from '../../check/progress/stalls.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ProgressDemand } from '../../formats/history/history.ts';
+import type { Guarantees } from '../../formats/history/guarantees.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { waitFactorMax } from '../../support/overload.ts';
 import type { Recorder } from '../recorder.ts';
@@ -18,6 +19,7 @@ import { suspicionMsOf } from '../../check/progress/limits.ts';
 interface Context {
   readonly plan: Plan;
   readonly cluster: Cluster;
+  readonly guarantees: Guarantees;
   readonly recorder: Recorder;
   readonly signal: AbortSignal;
   until(holds: () => boolean, withinMs: number): Promise<void>;
@@ -73,7 +75,7 @@ export class ProgressChecker {
   }
 
   async #run(demand: ProgressDemand, probes: Probes): Promise<ProgressOutcome> {
-    const { cluster, recorder, signal } = this.#context;
+    const { cluster, guarantees, recorder, signal } = this.#context;
     const record = (stage: 'begins' | 'waits' | 'ends'): void =>
       recorder.observe({
         f: 'progress-check',
@@ -97,7 +99,7 @@ export class ProgressChecker {
     }
     this.#replication.stop();
     record('ends');
-    if (isViolation(check, cluster.hasAdapter === true)) this.onStall?.(demand.property);
+    if (isViolation(check, guarantees)) this.onStall?.(demand.property);
     await probes.ended();
     if (freezes && !signal.aborted) cluster.freezeFaults?.(false);
     return check.outcome;

@@ -130,7 +130,7 @@ export class Round {
     };
     this.#names.event = undefined;
     // The phase must know the voters. And a store's node may need its peers to start, before the phase cuts it off.
-    if (faults.hasOpenRequest || context.cluster.hasAdapter === true) await heal();
+    if (faults.hasOpenRequest || !context.guarantees.startsAlone) await heal();
     return (await this.#options.quiet(action, heal)) ? undefined : stalled('the nodes did not converge');
   }
 

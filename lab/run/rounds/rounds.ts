@@ -142,12 +142,12 @@ export class Rounds {
   }
 
   #whySkipped(features: readonly Feature[], fallsBehind: boolean): string | undefined {
-    const { observer, cluster, configurations, controller } = this.#tools.context;
+    const { observer, guarantees, configurations, controller } = this.#tools.context;
     const listed = controller.running.flatMap((node) => observer.status(node)?.features ?? []);
     if (features.includes('rpc') && !this.#tools.triggers.seesMessages) return notCaptured;
     // A store may compact its log without reporting it.
     const missing = features.find(
-      (feature) => !listed.includes(feature) && !(feature === 'snapshot' && cluster.hasAdapter === true),
+      (feature) => !listed.includes(feature) && (feature !== 'snapshot' || guarantees.keepsSizeLimits),
     );
     if (missing !== undefined) return `the nodes lack the feature "${missing}"`;
     if (features.includes('membership') && configurations.certain === undefined)
@@ -159,7 +159,7 @@ export class Rounds {
 
   /** Repeats the first scenario that needs a snapshot install with more and more missed writes, until it sees one. */
   async #untilInstalled(scenario: PlayableScenario): Promise<RoundResult> {
-    const { observer, recorder, plan, cluster } = this.#tools.context;
+    const { observer, recorder, plan, guarantees } = this.#tools.context;
     for (let idSuffix = ''; ; idSuffix += ', again') {
       const sinceNs = recorder.timeNs();
       const result = await this.#attempt(scenario, idSuffix);
@@ -168,7 +168,7 @@ export class Rounds {
         result?.kind === 'missed' &&
         result.action.kind === 'wait' &&
         result.action.until === 'installs-snapshot';
-      if (!lacksInstall || this.#hasInstalled || cluster.hasAdapter !== true) return result;
+      if (!lacksInstall || this.#hasInstalled || guarantees.keepsSizeLimits) return result;
       this.#writesBehind = this.#writesBehind.slice(1);
       await this.#recover();
       if (this.#writesBehind.length === 0 || !this.#mayGoOn) return result;

@@ -39,11 +39,11 @@ export async function waitFor(
   sinceNs: number,
 ): Promise<Miss | undefined> {
   const { context, faults, operations } = tools;
-  const { observer, plan, cluster } = context;
+  const { observer, plan, guarantees } = context;
   if (wait.until === 'done') return faults.untilDone(wait.withinMs);
   if (wait.until === 'progress') return untilProgress(context);
   const isElection = wait.until === 'leader' || wait.until === 'leads';
-  const usualLimitMs = Math.max(plan.recoverWithinMs, cluster.hasAdapter === true ? storeCatchUpMs : 0);
+  const usualLimitMs = Math.max(plan.recoverWithinMs, guarantees.keepsTimeLimits ? 0 : storeCatchUpMs);
   const withinMs = wait.withinMs ?? (isElection ? context.recoveryLimitMs : usualLimitMs);
   const nodes = wait.nodes === undefined ? plan.nodes : names.resolve(wait.nodes);
   if (isElection && !observer.hasSeen.leader)

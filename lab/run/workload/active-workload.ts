@@ -40,13 +40,13 @@ export class ActiveWorkload {
   }
 
   start({ name, keys, data }: Plan['workload'], roles: readonly ClientRole[]): Pick<WorkloadRun, 'next'> {
-    const { plan, cluster, recorder } = this.#context;
+    const { plan, guarantees, recorder } = this.#context;
     const workload = { registers, mixed, custom: this.custom }[name];
     if (workload === undefined)
       throw usage(
         'A custom workload needs a real cluster and its module. Use test --plan with --workload FILE.',
       );
-    const hasAdapter = cluster.hasAdapter === true;
+    const { hasFullRegisters } = guarantees;
     const beganNs = recorder.timeNs();
     this.#name = workload.name;
     this.#run = workload.start({
@@ -54,9 +54,11 @@ export class ActiveWorkload {
       roles,
       keys,
       voters: plan.voters.length,
-      // Many stores do not distinguish an empty value from a missing key.
-      writesEmpty: !hasAdapter,
-      data: data && { kinds: hasAdapter ? this.acceptedData : [...new Set(data)], combines: !hasAdapter },
+      writesEmpty: hasFullRegisters,
+      data: data && {
+        kinds: hasFullRegisters ? [...new Set(data)] : this.acceptedData,
+        combines: hasFullRegisters,
+      },
       valueBytesMax: this.valueBytesMax,
       elapsedMs: () => (recorder.timeNs() - beganNs) / 1e6,
     });

@@ -2,7 +2,7 @@
 import { adapterFor, planOptionsForAdapter } from '../../adapters/load-adapter.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { SkippedCheck } from '../../check/property.ts';
-import type { NodeSpec } from '../../cluster/node-spec.ts';
+import { guaranteesOfSpec, type NodeSpec } from '../../cluster/node-spec.ts';
 import { planWithoutFaults } from '../../formats/plan/generate/generate-plan.ts';
 import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
 import { allAbilities } from '../../formats/plan/generate/scenarios/source.ts';
@@ -64,11 +64,10 @@ export async function clusterPlans(
             ? 'The feature is optional (docs/reference/contract.md).'
             : adapterRemedy,
       });
-  if (spec.adapter !== undefined) {
-    // A store compacts its log even if the lab cannot see that.
-    skips.delete('fall-behind');
-    if (skips.has('message')) skips.set('message', unreadable);
-  }
+  const { keepsSizeLimits, speaksLabProtocols } = guaranteesOfSpec(spec);
+  // A store compacts its log even if the lab cannot see that.
+  if (!keepsSizeLimits) skips.delete('fall-behind');
+  if (!speaksLabProtocols && skips.has('message')) skips.set('message', unreadable);
   if (clusterKindOf(spec) === 'docker') skips.set('held-connection', inContainers);
   if (probe.captureSkipped !== undefined) skips.set('message', probe.captureSkipped);
   for (const { kinds, ...skip } of leftOut) for (const kind of kinds) skips.set(kind, skip);

@@ -4,6 +4,7 @@
  * contain the values as text.
  */
 import type { NodeId } from '../../../formats/history/history.ts';
+import { contractGuarantees, type Guarantees } from '../../../formats/history/guarantees.ts';
 import {
   checkAcknowledgedWriteCommitted,
   checkOperatorRequestCompleted,
@@ -62,8 +63,8 @@ export const estimatedClockErrorNs = 1e6;
 interface ResponseOptions {
   /** The maximum difference between the clocks of messages and responses; 0 if they share a clock. */
   readonly errorNs?: number | undefined;
-  /** A store may respond to an operator as soon as it has accepted the request, so only its writes are checked. */
-  readonly hasAdapter?: boolean | undefined;
+  /** If a node may respond to an operator before the request is complete, only its writes are checked. */
+  readonly guarantees?: Guarantees;
 }
 
 interface Capture {
@@ -83,7 +84,7 @@ export function checkResponses(
   { entries, timeline, gapNs }: MessageIndex,
   responses: readonly (WriteResponse | OperatorResponse)[],
   voterSetsBetween: (fromNs: number, toNs: number) => VoterSets,
-  { errorNs = estimatedClockErrorNs, hasAdapter = false }: ResponseOptions = {},
+  { errorNs = estimatedClockErrorNs, guarantees = contractGuarantees }: ResponseOptions = {},
 ): { readonly violations: readonly Violation[]; readonly compared: number } {
   const capture = { timeline, errorNs };
   const writesByValue = Map.groupBy(
@@ -110,7 +111,7 @@ export function checkResponses(
     return ('voters' in response || response.outcome !== 'info') && entriesOf(response).length > 0;
   };
   const checkable = responses.filter(
-    (response) => response.timeNs <= gapNs && (!hasAdapter || 'value' in response),
+    (response) => response.timeNs <= gapNs && (guarantees.completesAdminRequests || 'value' in response),
   );
   return {
     violations: checkable.flatMap((response) => {

@@ -4,7 +4,7 @@
  */
 import type { Facts } from '../../facts/facts.ts';
 import { allOf, notApplicable, property } from '../../property.ts';
-import { notBoundByContract, withoutChange, withoutChanges } from '../skips.ts';
+import { unlessGuaranteed, withoutChange, withoutChanges } from '../skips.ts';
 import { counted, seconds } from '../../format.ts';
 import { caughtUpJoiners, votersNeverReached } from './joiners.ts';
 import { nonMemberViolations, watchedNs } from './non-members.ts';
@@ -15,8 +15,7 @@ import { stallsOf } from '../../progress/stalls.ts';
 export const membership = property('membership', 'liveness', (facts) => {
   const unchanged = withoutChanges(facts);
   if (unchanged !== undefined) return notApplicable(unchanged);
-  // A store may add a voter that has not caught up, and the lab stops the nodes that it has removed.
-  const unbound = facts.hasAdapter === true ? { findings: [], skipped: notBoundByContract } : undefined;
+  const unbound = unlessGuaranteed(facts, 'completesAdminRequests');
   const changes = facts.goals.filter(({ tries }) =>
     tries.some(({ completion }) => completion?.type === 'ok'),
   ).length;
@@ -29,7 +28,7 @@ export const membership = property('membership', 'liveness', (facts) => {
       ...conclude({ changes }, withoutChange(facts, 'no membership change succeeded')),
     },
     'new-voters-apply': caughtUpJoiners(facts),
-    'non-members': unbound ?? nonMemberViolations(facts),
+    'non-members': unlessGuaranteed(facts, 'runsAsNonMember') ?? nonMemberViolations(facts),
   };
   return {
     ...allOf(checks, withoutChange(facts, 'no membership change had a known outcome')),
@@ -45,8 +44,8 @@ function summaryOf(facts: Facts): string {
   const kinds = counted(committed.flatMap((change) => change.kinds)).join(', ');
   return (
     `${committed.length} changes were committed (${kinds || 'none'}); ${count('fail')} requests were rejected and ${count('info')} had an unknown outcome.` +
-    (facts.hasAdapter === true
-      ? ''
-      : ` Non-members were observed for ${seconds(watchedNs(facts))} without disrupting the cluster.`)
+    (facts.guarantees.runsAsNonMember
+      ? ` Non-members were observed for ${seconds(watchedNs(facts))} without disrupting the cluster.`
+      : '')
   );
 }

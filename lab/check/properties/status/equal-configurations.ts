@@ -13,8 +13,8 @@ import { listed, seconds } from '../../format.ts';
 import { comparedIndexes, contradictions, type StatusClaim } from './contradictions.ts';
 
 export function differentConfigurations(facts: Facts): Check {
-  // An adapter reports no `configIndex`. `listed-configuration.ts` compares its lists.
-  if (facts.hasAdapter === true)
+  // A store reports no `configIndex`. `listed-configuration.ts` compares its lists.
+  if (!facts.guarantees.reportsExactStatus)
     return { findings: [], skipped: withoutChanges(facts) ?? notBoundByContract };
   const uncompared = withoutChange(facts, 'no two nodes reported the same configIndex as committed');
   const configurations = comparedIndexes(facts.polls, (status) => committedConfiguration(status)?.index);

@@ -13,7 +13,7 @@ import { outdatedLists } from './listed-configuration.ts';
 /** Finds, for each node, the first status that shows the node going back to an older configuration. */
 export function forgottenConfigurations(facts: Facts): Check {
   const { features, polls, pollsByNode } = facts;
-  if (facts.hasAdapter === true) return outdatedLists(facts);
+  if (!facts.guarantees.reportsExactStatus) return outdatedLists(facts);
   if (!features.has('snapshot'))
     return { findings: [], skipped: withoutChanges(facts) ?? withoutFeature('snapshot', facts) };
   const committed = new Map<number, Poll>();

@@ -22,7 +22,7 @@ const pollGapMsMax = 500;
 
 /** Finds the nodes that keep reporting both that they are the leader and that their removal is committed. */
 export function removedLeaders(facts: Facts): Check {
-  if (facts.hasAdapter === true)
+  if (!facts.guarantees.reportsExactStatus)
     return { findings: [], skipped: withoutChanges(facts) ?? notBoundByContract };
   const { plan, pollsByNode, tries } = facts;
   const grantedIndices = new Set(

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Status } from '../../../formats/history/history.ts';
+import { contractGuarantees } from '../../../formats/history/guarantees.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { linesOf, MonitorScript } from '../../invariants/messages/testing/transcript.ts';
 import { RunBuilder } from '../../testdata/run-builder.ts';
@@ -376,7 +377,10 @@ describe('configurations at any time', () => {
     expect(run(knows(6, 4), knows(9, 4))).toMatchObject({ verdict: 'pass' });
     const withoutSnapshots = { ...knows(8, 4), features: [] };
     expect(run(withoutSnapshots, withoutSnapshots)).toMatchObject({ verdict: 'pass' });
-    const numberedByLab = { ...factsOf(knows(8, 4), knows(9, 4)), hasAdapter: true } as const;
+    const numberedByLab = {
+      ...factsOf(knows(8, 4), knows(9, 4)),
+      guarantees: { ...contractGuarantees, reportsExactStatus: false },
+    } as const;
     expect(statusInvariants(numberedByLab)).toMatchObject({ verdict: 'pass' });
     expect(run(knows(8, 4), { ...knows(9, 7), voters: three })).toMatchObject({ verdict: 'pass' });
   });

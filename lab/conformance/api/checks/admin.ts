@@ -154,7 +154,7 @@ async function transferLeadership(nodes: ExaminedNodes, triesLeft: number): Prom
   const transfer = await sendAdminRequest(nodes, { method: 'POST', path: '/leader', json: { to } });
   hasStatus(200)(transfer);
   // A store does not promise that the target wins its election.
-  const termMax = termBefore + (nodes.hasAdapter ? 0 : 1);
+  const termMax = termBefore + (nodes.guarantees.completesAdminRequests ? 1 : 0);
   if (await nodes.lacksRoles()) throw new SkipError('unreported', 'the adapter reports no role');
   let latest = transfer;
   const leads = await nodes.eventually(nodes.limits.effectMs, async () => {
@@ -163,7 +163,7 @@ async function transferLeadership(nodes: ExaminedNodes, triesLeft: number): Prom
   });
   if (leads) return;
   const { role, term } = jsonObjectOf(latest) ?? {};
-  if (nodes.hasAdapter && Number.isNaN(Number(term) - termBefore))
+  if (!nodes.guarantees.reportsExactStatus && Number.isNaN(Number(term) - termBefore))
     throw new SkipError('unreported', 'the adapter reports no term');
   if (Number(term) > termMax)
     throw new SkipError('no-evidence', `another election may have kept ${to} from leading`);
@@ -210,7 +210,8 @@ export const adminChecks: readonly ApiCheck[] = [
     section: 'leadership-transfer',
     hint: 'Bring the target’s log up to date, send TimeoutNow to the target, and respond once the target is the leader.',
     feature: 'transfer',
-    run: (nodes) => transferLeadership(nodes, nodes.hasAdapter ? storeTransfersMax : 1),
+    run: (nodes) =>
+      transferLeadership(nodes, nodes.guarantees.completesAdminRequests ? 1 : storeTransfersMax),
   },
 ];
 

@@ -16,7 +16,7 @@ const readRounds = 10;
 function forwards(nodes: ExaminedNodes, exchange: Exchange): boolean {
   if (responseOf(exchange)?.status === 200) return true;
   // A store's follower may fail in any way. An unsupported operation makes the check skip.
-  if (nodes.hasAdapter && problemTypeOf(exchange) !== 'method-not-allowed') return false;
+  if (!nodes.guarantees.forwardsOrRedirects && problemTypeOf(exchange) !== 'method-not-allowed') return false;
   refused('not-leader', 'no-leader', 'maybe')(exchange);
   if (problemTypeOf(exchange) !== 'not-leader') return false;
   const name = jsonObjectOf(exchange)?.leader;
@@ -139,7 +139,7 @@ export const followerChecks: readonly ApiCheck[] = [
         };
         const response = await send();
         if (problemTypeOf(response) === 'not-leader') refusals += 1;
-        if (nodes.hasAdapter && namesAnother(response))
+        if (!nodes.guarantees.forwardsOrRedirects && namesAnother(response))
           throw new SkipError(
             'unreported',
             'the adapter’s refusals do not name the leader',

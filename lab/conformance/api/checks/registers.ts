@@ -70,8 +70,7 @@ export const casChecks = inSection({ section: 'compare-and-set' }, [
     says: 'A compare-and-set treats a key that was never written as null.',
     hint: 'Return 200 {"swapped":false,"value":null}, even if "from" is the string "null" or the empty string.',
     run: (nodes) => {
-      // Many stores do not distinguish an empty value from a missing key.
-      const values = ['one', 'null', ...(nodes.hasAdapter ? [] : [''])];
+      const values = ['one', 'null', ...(nodes.guarantees.hasFullRegisters ? [''] : [])];
       return sequence((key) => values.map((from) => [cas(key, from, 'two'), notSwapped(null)]))(nodes);
     },
   },

@@ -63,7 +63,7 @@ async function survivesRestart(nodes: ExaminedNodes, how: 'kill' | 'stop'): Prom
   try {
     holds('before')(response, [first]);
   } catch (error) {
-    if (nodes.hasAdapter) throw error;
+    if (!nodes.guarantees.reportsExactStatus) throw error;
     const after = await statusOfLeader(nodes);
     if (!(error instanceof Mismatch) || after === undefined) throw error;
     const exchanges = [first, before, response, after];
@@ -92,7 +92,8 @@ async function stopInTime(nodes: ExaminedNodes, node: NodeId): Promise<void> {
   const startNs = clock.nowNs();
   await nodes.end([node], 'stop');
   if ((clock.nowNs() - startNs) / 1e6 < stopLimitMs) return;
-  if (nodes.hasAdapter) throw new SkipError('no-evidence', `${node} had to be killed, which Raft allows`);
+  if (!nodes.guarantees.keepsTimeLimits)
+    throw new SkipError('no-evidence', `${node} had to be killed, which Raft allows`);
   const expected = `${node} to exit within ${stopLimitMs} ms after SIGTERM`;
   throw new Mismatch(expected, 'it had to be killed', [], { output: await nodes.cluster.output(node) });
 }

@@ -17,7 +17,7 @@ export const nodesStart: ApiCheck = {
     for (const [node, start] of nodes.starts) {
       if (start === 'up') continue;
       throw new Mismatch(
-        `${node} to ${nodes.hasAdapter ? 'serve its client port' : 'respond to GET /status with 200'}`,
+        `${node} to ${nodes.guarantees.speaksLabProtocols ? 'respond to GET /status with 200' : 'serve its client port'}`,
         start.message,
         [],
         {
@@ -37,7 +37,7 @@ async function agreeOnLeader(nodes: ExaminedNodes, polls: (readonly Exchange[])[
   polls.push(responses);
   const [leader, ...rivals] = responses.filter((response) => jsonObjectOf(response)?.role === 'leader');
   if (leader === undefined || rivals.length > 0) return false;
-  if (nodes.hasAdapter) return true;
+  if (!nodes.guarantees.reportsExactStatus) return true;
   const term = jsonObjectOf(leader)?.term;
   return responses.every((response) => {
     const status = jsonObjectOf(response);
@@ -66,7 +66,7 @@ export const nodesElectLeader: ApiCheck = {
   section: 'status',
   hint: 'Connect to every peer at its address in RAFT_PEERS, and retry at least twice a second. Pick a new random timeout from RAFT_ELECTION_MS for each election. Set "leader" when a heartbeat arrives.',
   run: async (nodes) => {
-    if (nodes.hasAdapter) return storeElectsLeader(nodes);
+    if (!nodes.guarantees.reportsExactStatus) return storeElectsLeader(nodes);
     const polls: (readonly Exchange[])[] = [];
     const agreed = await nodes.eventually(
       nodes.limits.leaderMs,

@@ -65,7 +65,7 @@ const requires =
     for (const response of await statuses(nodes)) {
       const { [field]: value, role } = jsonObjectOf(response) ?? {};
       if (accepts(value, response.node, role)) continue;
-      if (value === undefined && nodes.hasAdapter) throw unreportedByAdapter([field]);
+      if (value === undefined && !nodes.guarantees.reportsExactStatus) throw unreportedByAdapter([field]);
       throw new Mismatch(`"${field}": ${expected}`, `"${field}": ${describeValue(value)}`, [response], {
         summary: `the field "${field}" in the status of ${response.node} is ${describeValue(value)}, but must be ${expected}`,
       });
@@ -84,7 +84,7 @@ const optional =
     const responses = (await statuses(nodes)).map(jsonObjectOf);
     const missing = names.filter((field) => responses.some((response) => response?.[field] === undefined));
     if (missing.length === 0) return;
-    if (nodes.hasAdapter) throw unreportedByAdapter(missing);
+    if (!nodes.guarantees.reportsExactStatus) throw unreportedByAdapter(missing);
     throw new SkipError('unreported', `/status omits ${missing.join(', ')}, which other checks can use`);
   };
 

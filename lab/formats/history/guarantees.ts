@@ -1,0 +1,84 @@
+/**
+ * What the lab may assume of a node beyond Raft itself. Without a guarantee, the lab waits longer, demands less, or
+ * skips a check. The optional operations that a node offers are its features (`../plan/features.ts`).
+ */
+import type { RunSetup } from './setup.ts';
+
+export interface Guarantees {
+  /** It speaks the lab's HTTP API, and the lab's RPCs if it lists `rpc`, so nothing is translated. */
+  readonly speaksLabProtocols: boolean;
+  /** Its status has a role, a term and the leader, and its terms and indexes are those of its log and messages. */
+  readonly reportsExactStatus: boolean;
+  /** It starts, responds, retries, elects and stops within the time limits of the contract and the plan. */
+  readonly keepsTimeLimits: boolean;
+  /**
+   * It compacts its log only if it lists `snapshot`, and then after the plan's `snapshotEntries`. Its disk usage and
+   * its traffic stay within the contract's bounds.
+   */
+  readonly keepsSizeLimits: boolean;
+  /** It has compare-and-set, and stores every key and value unchanged. An empty value differs from a missing key. */
+  readonly hasFullRegisters: boolean;
+  /** A follower forwards a request, or refuses it and names the leader that it knows. It fails in no other way. */
+  readonly forwardsOrRedirects: boolean;
+  /** Every majority has all data, and its new leader serves reads without waiting for a client's write. */
+  readonly readsFromAnyMajority: boolean;
+  /** It becomes ready without reaching a peer. */
+  readonly startsAlone: boolean;
+  /** It runs before it is added and after it is removed. Otherwise it may exit then, or the lab stops it. */
+  readonly runsAsNonMember: boolean;
+  /**
+   * It carries out every valid membership change and transfer as the contract says, and responds when that is done.
+   * A request that it rejects has no effect.
+   */
+  readonly completesAdminRequests: boolean;
+  /** A majority makes progress while other nodes are paused. */
+  readonly survivesPauses: boolean;
+  /** A majority makes progress while some of its links are cut, which takes pre-vote and check-quorum. */
+  readonly survivesPartialPartitions: boolean;
+}
+
+/** Those of a node that implements `docs/reference/contract.md`. */
+export const contractGuarantees: Guarantees = {
+  speaksLabProtocols: true,
+  reportsExactStatus: true,
+  keepsTimeLimits: true,
+  keepsSizeLimits: true,
+  hasFullRegisters: true,
+  forwardsOrRedirects: true,
+  readsFromAnyMajority: true,
+  startsAlone: true,
+  runsAsNonMember: true,
+  completesAdminRequests: true,
+  // Released rubrics grade plans with pauses, in which nothing was demanded.
+  survivesPauses: false,
+  survivesPartialPartitions: false,
+};
+
+/** Those of any correct Raft store. */
+const storeGuarantees: Guarantees = {
+  speaksLabProtocols: false,
+  reportsExactStatus: false,
+  keepsTimeLimits: false,
+  keepsSizeLimits: false,
+  hasFullRegisters: false,
+  forwardsOrRedirects: false,
+  readsFromAnyMajority: false,
+  startsAlone: false,
+  runsAsNonMember: false,
+  completesAdminRequests: false,
+  survivesPauses: true,
+  survivesPartialPartitions: false,
+};
+
+/** Only fields that the history records, so that a run and a later check of its files assume the same. */
+type Declared = {
+  readonly [Field in keyof Pick<RunSetup, 'hasAdapter' | 'survivesPartialPartitions'>]?: boolean | undefined;
+};
+
+/** Takes a cluster, or the `setup` event of its history. */
+export function guaranteesOf({
+  hasAdapter = false,
+  survivesPartialPartitions = false,
+}: Declared): Guarantees {
+  return { ...(hasAdapter ? storeGuarantees : contractGuarantees), survivesPartialPartitions };
+}
