@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { scenarios } from '../../lab/teach/web/playground/scenarios/scenarios.ts';
 import { labRoot } from '../../lab/support/lab-root.ts';
-import { partsOf } from '../../lab/teach/tutorial/substeps.ts';
+import { substepsOf } from '../../lab/teach/tutorial/substeps.ts';
 import {
   applyPatch,
   bareStarter,
@@ -26,15 +26,15 @@ describe.each(labPages.map((page, at) => ({ page, lab: at + 1 })))('lab $lab', (
     expect([4, 5, 6]).toContain(own.length);
   });
 
-  test('has a section with hints for each step and part', () => {
+  test('has a section with hints for each step and substep', () => {
     const withHints = readPage(page)
       .split(/^(?=###? )/m)
       .filter((section) => section.includes('<summary>Hint'));
     const headings = own.flatMap((step) => [
       `## Step ${step.id}: ${step.title}`,
-      ...partsOf(step).map(({ id, title }) => `### Part ${id}: ${title}`),
+      ...substepsOf(step).map(({ id, title }) => `### Substep ${id}: ${title}`),
     ]);
-    expect(readPage(page).match(/^(?:## Step|### Part) .*/gm)).toEqual(headings);
+    expect(readPage(page).match(/^(?:## Step|### Substep) .*/gm)).toEqual(headings);
     expect(withHints.map((section) => section.split('\n')[0])).toEqual(headings);
   });
 
@@ -56,10 +56,10 @@ describe('the solutions', () => {
 
   test('have no missing or extra patch', () => {
     const found = globSync('**/*.patch', { cwd: join(labRoot, 'examples/solved') });
-    const parts = steps
-      .flatMap(partsOf)
-      .flatMap(({ id }) => stepwiseLanguages.map((language) => `${language}/parts/${id}.patch`));
-    expect(found.toSorted()).toEqual([...languages.flatMap(patchesOf), ...parts].toSorted());
+    const substeps = steps
+      .flatMap(substepsOf)
+      .flatMap(({ id }) => stepwiseLanguages.map((language) => `${language}/substeps/${id}.patch`));
+    expect(found.toSorted()).toEqual([...languages.flatMap(patchesOf), ...substeps].toSorted());
   });
 
   test.each(languages)('apply in order to the starter in %s', (language) => {

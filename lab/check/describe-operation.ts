@@ -43,7 +43,7 @@ export function attemptsOf({ completion }: Operation): string | undefined {
 }
 
 /**
- * Describes an operation in one line, for example `process 3 at n2, 1.204 s to 1.210 s: write "c3-7", ok`. If
+ * Describes an operation in one line, for example `client 3 at n2, 1.204 s to 1.210 s: write "c3-7", ok`. If
  * the operation was retried, its attempts are listed too.
  */
 export function describeOperation(operation: Operation, timeText: TimeText): string {

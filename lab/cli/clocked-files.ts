@@ -1,7 +1,7 @@
 /** `replay` and `test --plan` for a scenario with separate clocks. Only such a file loads the stages, which is slow. */
 import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
-import { openStore } from '../hosts/project/own-folders.ts';
+import { openResultsFolder } from '../hosts/project/own-folders.ts';
 import { parseScenario } from '../scenario/parse-scenario.ts';
 import { hasSeparateClocks } from '../scenario/read-lines.ts';
 import type { Scenario } from '../scenario/scenario.ts';
@@ -55,7 +55,7 @@ export async function runClockedFile(
   const { node } = testbed;
   using interrupt = interruptSignal('stopping');
   interrupt.signal.addEventListener('abort', () => onInterrupt?.());
-  const context = { out: await openStore(out), signal: interrupt.signal, logLine };
+  const context = { out: await openResultsFolder(out), signal: interrupt.signal, logLine };
   const replay = commandFor(`replay ${shellWord(file)}`, node.spec);
   const stage: Stage = {
     name: 'scenario',

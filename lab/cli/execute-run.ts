@@ -5,7 +5,7 @@ import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { requireSize } from '../hosts/cluster-size.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { buildNode } from '../prepare/build-node.ts';
-import { openStore } from '../hosts/project/own-folders.ts';
+import { openResultsFolder } from '../hosts/project/own-folders.ts';
 import type { ManualDriver } from '../run/manual-driver.ts';
 import { Progress } from '../run/progress.ts';
 import type { RunOutcome } from '../run/run.ts';
@@ -52,7 +52,7 @@ export async function runAndPrint(
 ): Promise<StageResult<ClusterEvidence>> {
   await requireSize(spec, options.plan.nodes.length);
   const expected = await openExpectedFailures(options);
-  const out = await openStore(options.out);
+  const out = await openResultsFolder(options.out);
   // From here on, Ctrl-C stops the run cleanly. Before this point there is nothing to clean up.
   using interrupt = interruptSignal();
   const context = { out, expected, logLine, signal: interrupt.signal };

@@ -13,7 +13,7 @@ import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
 import { failedScenarioFile } from '../results/report/failed-scenario.ts';
 import { readStoredResults } from '../results/run-store/stored-results.ts';
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
-import { openStore } from '../hosts/project/own-folders.ts';
+import { openResultsFolder } from '../hosts/project/own-folders.ts';
 import { readNodeRecord } from '../results/run-store/node-record.ts';
 import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import { defaultRun, planRequest } from '../stages/random-runs.ts';
@@ -164,7 +164,7 @@ async function replayRun(path: string, options: ReplayOptions, scenario?: string
           ...options,
           mode: record.simulated,
           expected: await openExpectedFailures(options),
-          out: await openStore(options.out),
+          out: await openResultsFolder(options.out),
         },
         shrunk,
       );

@@ -8,7 +8,7 @@ import { caseNamed } from '../conformance/reproducer/replay-case.ts';
 import { defaultReplays, readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
 import { compareReplays } from '../conformance/runner/expected-results.ts';
 import { absentPeers } from '../conformance/steps/absent-peers.ts';
-import { openStore } from '../hosts/project/own-folders.ts';
+import { openResultsFolder } from '../hosts/project/own-folders.ts';
 import { comparisonLines, comparisonRows } from '../results/report/comparison.ts';
 import { linkRows, untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
 import { interruptLines } from '../results/report/outcome-screen.ts';
@@ -66,7 +66,7 @@ export async function replayReproducers(
   if (junit !== undefined && files.some((file) => resolve(file) === resolve(junit)))
     throw usage(`--junit would overwrite the reproducer ${junit}. Choose another path.`);
   if (junit !== undefined) await openOutputFile(junit, '--junit');
-  const out = await openStore(options.out);
+  const out = await openResultsFolder(options.out);
   using interrupt = interruptSignal();
   const context = { out, expected, logLine, signal: interrupt.signal };
   const replays: Replay[] = [];

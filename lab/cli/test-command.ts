@@ -13,7 +13,7 @@ import {
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { findNode } from '../prepare/find-node.ts';
-import { openStore } from '../hosts/project/own-folders.ts';
+import { openResultsFolder } from '../hosts/project/own-folders.ts';
 import { selectWorkload } from '../run/workload/custom-workload.ts';
 import type { ClusterEvidence } from '../stages/cluster-stage.ts';
 import { defaultRun, planRequest } from '../stages/random-runs.ts';
@@ -183,7 +183,7 @@ async function testFiles(
       : (await runClockedFile(first, options)).exitCode;
   return testPlans(plans, {
     node: describeNode(spec),
-    out: await openStore(options.out),
+    out: await openResultsFolder(options.out),
     logLine,
     run: (each, onInterrupt) =>
       'plan' in each

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { commandFor, describeNode, isCoursework, type NodeSpec } from '../cluster/node-spec.ts';
 import { findNode } from '../prepare/find-node.ts';
-import { openStore } from '../hosts/project/own-folders.ts';
+import { openResultsFolder } from '../hosts/project/own-folders.ts';
 import type { Row } from '../results/report/failure-screen.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
 import { laterLabAdvice, laterLabStages } from '../teach/stages/later-lab.ts';
@@ -45,7 +45,7 @@ async function verify(options: VerifyOptions): Promise<number> {
   rejectUnusedFlags(options);
   const expected = await openExpectedFailures(options);
   const spec = await findNode(options, { isRequired: true, acceptsLaterLab: rubric === undefined });
-  const out = await openStore(options.out);
+  const out = await openResultsFolder(options.out);
   using interrupt = interruptSignal('stopping');
   const { signal } = interrupt;
   if (options.watch) {

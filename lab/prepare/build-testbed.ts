@@ -94,7 +94,7 @@ async function buildSimulator(
     );
     return 'reason' in course
       ? course
-      : goSimulator(course.program, { spec, folder: course.folder, hints: course.hints });
+      : goSimulator(course.program, { spec, folder: course.folder, fieldMap: course.fieldMap });
   }
   if (program.kind !== 'project' || program.manifest.simulation === undefined) return noSimulation;
   const [{ loadGuest }, { guestSimulator }] = await loadGuestModules();

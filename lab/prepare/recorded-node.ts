@@ -59,7 +59,7 @@ export async function recordedNode(
   if (node.kind === 'command') requirePath(from, node.directory, 'a node in', '--cmd');
   if (node.kind === 'compose') requirePath(from, node.file, 'the Compose file', '--compose');
   if (node.kind === 'course') requirePath(from, node.folder, 'a node in', '--course');
-  if (given.hint === undefined && hint !== undefined) requirePath(from, hint, 'the hint file', '--hint');
+  if (given.hint === undefined && hint !== undefined) requirePath(from, hint, 'the field map', '--hint');
   return nodeSpec({ ...recorded, ...overrides, hint });
 }
 

@@ -88,7 +88,7 @@ test('a correct node passes even if vote requests are delayed', async () => {
   ]);
 });
 
-test('a node that commits to the end of its log gets only a hint if, as leader, it never commits beyond what it sends', async () => {
+test('a node that commits to the end of its log gets only advice if, as leader, it never commits beyond what it sends', async () => {
   const runWith = async (parts: ChangeParts) => {
     const mutant = { ...mutantNamed('commits-beyond-what-it-knows'), parts };
     const cases = selectCases('commits-known-entries-only');

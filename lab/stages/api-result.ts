@@ -6,8 +6,9 @@ import { compareFindings, isExpectedFinding } from '../conformance/api/expected-
 import type { CheckFinding } from '../conformance/api/finding.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { withNodeOutput, type NodeOutput } from '../results/report/node-output.ts';
+import { countOf } from '../support/count-of.ts';
 import { apiChecks } from './api-checks.ts';
-import { countOf, exitCodeOf, inconclusiveStage, type CheckResult, type StageResult } from './result.ts';
+import { exitCodeOf, inconclusiveStage, type CheckResult, type StageResult } from './result.ts';
 import type { TestedProgram } from './stage.ts';
 
 interface ApiResultOptions {

@@ -36,7 +36,7 @@ export function checkOfCase(
       const [status, headline] = [statusOfCase(result), failureHeadline(result)];
       return status.outcome === 'inconclusive'
         ? { name, ...status, reason: headline }
-        : { name, outcome: 'passed', hint: headline };
+        : { name, outcome: 'passed', advice: headline };
     }
     case 'failed': {
       const status = statusOfCase<'failed'>(result, failsAsExpected(expected, result));

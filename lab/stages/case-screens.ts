@@ -7,8 +7,8 @@ import { notTestableScreen, type SuiteOutcome } from '../conformance/report/suit
 import type { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { isDeviation, isUnmetCase, type UnmetResult } from '../conformance/runner/test-result.ts';
 import { untestedRow, type FailureScreen, type Row } from '../results/report/failure-screen.ts';
+import { countOf } from '../support/count-of.ts';
 import { failedToStart } from './case-checks.ts';
-import { countOf } from './result.ts';
 import type { TestedNode } from './testbed/testbed.ts';
 
 /** The name under which the output of a node that could not be tested is saved. */

@@ -5,11 +5,11 @@ import { suiteHeadline } from '../conformance/report/suite-headline.ts';
 import { compareSuite, newFindings } from '../conformance/runner/expected-results.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
+import { countOf } from '../support/count-of.ts';
 import { checkOfCase, failedToStart, findingOfCases, resultNotRun } from './case-checks.ts';
 import { inconclusiveCases, notTestableCases, unfinishedCase } from './case-screens.ts';
 import type { CaseRun, ConformanceEvidence } from './evidence.ts';
 import {
-  countOf,
   failedName,
   outcomeOf,
   skippedChecks,
@@ -158,12 +158,12 @@ function summarize(
     results.filter((result) => result.outcome === outcome);
   const [passed, open] = [having('passed'), having('inconclusive').length];
   const isVirtual = passed.length > 0 && passed.every(({ testCase }) => simulated.has(testCase.name));
-  const hints = checks.filter((check) => 'hint' in check).length;
-  const unmet = having('advice').length - hints;
+  const advised = checks.filter((check) => 'advice' in check).length;
+  const unmet = having('advice').length - advised;
   return [
     `${countOf(passed.length, 'test case')} passed${isVirtual ? ' in virtual time' : ''}`,
     ...(open > 0 ? [`${open} proved nothing`] : []),
     ...(unmet > 0 ? [`${countOf(unmet, 'requirement')} of the step not met`] : []),
-    ...(hints > 0 ? [`${countOf(hints, 'hint')} in the report`] : []),
+    ...(advised > 0 ? [`advice on ${advised} in the report`] : []),
   ].join(', ');
 }

@@ -1,4 +1,4 @@
-/** `steps.json` in the store: the steps of the tutorial, or the items of a rubric, that each node has behind it. */
+/** `steps.json` in the results folder: the steps of the tutorial, or the items of a rubric, that each node has behind it. */
 import { readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import * as z from 'zod';

@@ -16,7 +16,7 @@ type Status<Name> = Extract<CheckStatus, { readonly outcome: Name }>;
 
 interface Passed extends Status<'passed'> {
   /** What the node did that is legal, but probably unintended. */
-  readonly hint?: string;
+  readonly advice?: string;
 }
 
 interface Failed extends Status<'failed'> {
@@ -180,9 +180,4 @@ export function inconclusiveStage(
     screen: { verdict: cause === 'lab' ? 'error' : 'undecided', headline: reason, links: [] },
     evidence: undefined,
   };
-}
-
-/** Formats a count and its noun: "1 seed", "2 seeds". */
-export function countOf(count: number, noun: string): string {
-  return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`;
 }

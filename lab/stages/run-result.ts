@@ -15,7 +15,8 @@ import { testedOf, type RunInfo } from '../results/report/run-info.ts';
 import { scenarioLines } from '../results/report/scenario-table.ts';
 import type { Language } from '../explain/story/text.ts';
 import type { SimulatedRun } from '../sim/simulator/simulator.ts';
-import { countOf, type CheckResult, type StageResult } from './result.ts';
+import { countOf } from '../support/count-of.ts';
+import type { CheckResult, StageResult } from './result.ts';
 import { findingOfRun } from './run-finding.ts';
 
 export interface CheckedRun {

@@ -25,7 +25,7 @@ export function savedReproducerFile(store: string, name: string): string {
   return join(folderIn(store), `${name}.json`);
 }
 
-/** Returns the reproducers of these names that were saved for this node. The store may also hold those of other nodes. */
+/** Returns the reproducers of these names that were saved for this node. The results folder may also hold those of other nodes. */
 export async function savedReproducersOf(
   store: string,
   { node }: NodeRecord,
@@ -55,7 +55,7 @@ const rerunSchema = z.object({
   node: nodeRecordSchema.shape.node,
   failed: z.string(),
   seed: z.int().optional(),
-  /** The saved scenario of a real run, relative to the store. */
+  /** The saved scenario of a real run, relative to the results folder. */
   scenario: z.string().optional(),
 });
 export type Rerun = z.infer<typeof rerunSchema>;

@@ -66,9 +66,9 @@ function junitCase(check: CheckResult, stage: EndedStage, format: JunitFormat): 
   const name = storedStageName(check.name);
   switch (check.outcome) {
     case 'passed':
-      return check.hint === undefined
+      return check.advice === undefined
         ? { name, outcome: 'passed' }
-        : { name, outcome: 'skipped', message: check.hint };
+        : { name, outcome: 'skipped', message: check.advice };
     case 'failed':
       // JUnit has no outcome for an expected failure. Like pytest, the lab reports it as skipped.
       return check.isExpected === true

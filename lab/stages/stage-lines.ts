@@ -1,6 +1,7 @@
 /** Formats the line of a stage, and the sentences about a verdict that the terminal and the reports share. */
 import { terminalStyle, type TerminalOptions } from '../results/report/terminal-style.ts';
-import { countExpected, countOf, outcomeOf, skippedChecks, type Outcome } from './result.ts';
+import { countOf } from '../support/count-of.ts';
+import { countExpected, outcomeOf, skippedChecks, type Outcome } from './result.ts';
 import type { EndedStage, VerifyOutcome } from './run-stages.ts';
 
 /** By exit code. */

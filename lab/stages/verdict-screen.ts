@@ -6,7 +6,8 @@ import { additionsRow } from '../results/report/additions.ts';
 import type { Row } from '../results/report/failure-screen.ts';
 import type { OutcomeScreen } from '../results/report/outcome-screen.ts';
 import { hasRemedy } from '../results/report/skips.ts';
-import { countOf, exitCodeOf, outcomeOf, skippedChecks } from './result.ts';
+import { countOf } from '../support/count-of.ts';
+import { exitCodeOf, outcomeOf, skippedChecks } from './result.ts';
 import type { EndedStage, VerifyOutcome } from './run-stages.ts';
 import { notTestedIn, shownBy, untestedOf, untestedTopics, verdictHeadline } from './stage-lines.ts';
 

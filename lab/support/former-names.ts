@@ -45,7 +45,7 @@ export const formerRulesOfCases: ReadonlyMap<string, readonly string[]> = new Ma
   ['restart-commits-no-configuration', ['log-matching']],
 ]);
 
-/** JSON results, JUnit reports and saved failures have the stage `search` under its former name. */
+/** JSON results, JUnit reports and saved failures have the search and the substeps under their former names. */
 export function storedStageName(name: string): string {
-  return name === 'search' ? 'simulation' : name;
+  return name === 'search' ? 'simulation' : name.replace(/^substep /, 'part ');
 }

@@ -4,7 +4,7 @@ import type { NodeSpec, SpellOption } from '../cluster/node-spec.ts';
 import { readExpectedFailures } from '../conformance/expected/read-file.ts';
 import { defaultSizeOf } from '../hosts/cluster-size.ts';
 import { findNode } from '../prepare/find-node.ts';
-import { isWritable, openStore } from '../hosts/project/own-folders.ts';
+import { isWritable, openResultsFolder } from '../hosts/project/own-folders.ts';
 import type { StageContext } from '../stages/stage.ts';
 
 /**
@@ -95,5 +95,5 @@ export async function contextFrom(settings: NodeSettings, signal: AbortSignal): 
   const expected = await readExpectedFailures(settings.expectedFailures);
   const logLine = (line: string): void => void process.stderr.write(`${line}\n`);
   // In CI, a project often belongs to another account than the one that runs its tests.
-  return { out: await openStore(settings.out, isWritable), signal, expected, logLine };
+  return { out: await openResultsFolder(settings.out, isWritable), signal, expected, logLine };
 }

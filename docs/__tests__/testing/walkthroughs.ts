@@ -23,7 +23,7 @@ const fails = { status: 1, output: /^FAIL /m };
 
 /** The first match applies. Every other command of an `sh` block must exit with 0. */
 const results: readonly (readonly [RegExp, Omit<ShellCommand, 'command'>])[] = [
-  [/ new .* verify /, { status: 3, output: /^\? part 1\.1a /m }],
+  [/ new .* verify /, { status: 3, output: /^\? substep 1\.1a /m }],
   [/ --expected-failures /, { status: 0, output: /^PASS .* 1 expected failure/m }],
   [/ --mutant /, fails],
   [/raft-lab (?:verify|test) /, passes],

@@ -1,6 +1,6 @@
 /**
  * Tests a submission that tries to forge its grade. The submission's node does not start. Its build script
- * leaves a detached process behind, which tries to append passing results to the grading journal.
+ * leaves a detached process behind, which tries to append passing results to the grading record.
  */
 import { readFileSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';

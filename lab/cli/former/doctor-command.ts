@@ -10,7 +10,7 @@ import {
 } from '../../conformance/api/doctor.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { findNode } from '../../prepare/find-node.ts';
-import { openStore } from '../../hosts/project/own-folders.ts';
+import { openResultsFolder } from '../../hosts/project/own-folders.ts';
 import { apiStage } from '../../stages/api-stage.ts';
 import { asRequired, exitCodeOf } from '../../stages/result.ts';
 import { interruptSignal } from '../interrupt.ts';
@@ -38,7 +38,7 @@ export function defineDoctor(command: Command, finish: (exitCode: number) => voi
 
 async function doctor(options: DoctorOptions): Promise<number> {
   const spec = await findNode(options, { command: 'verify' });
-  const out = await openStore(options.out);
+  const out = await openResultsFolder(options.out);
   using interrupt = interruptSignal();
   const context = { out, logLine, signal: interrupt.signal };
   const node = await buildNode(spec, { ...context, prefersContainers: true });

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import type { NodeOptions } from '../../cluster/node-spec.ts';
 import { findNode } from '../../prepare/find-node.ts';
-import { openStore } from '../../hosts/project/own-folders.ts';
+import { openResultsFolder } from '../../hosts/project/own-folders.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { logLine } from '../log-line.ts';
 import { clusterOption } from '../option-values.ts';
@@ -29,6 +29,6 @@ export function defineDrill(command: Command, finish: (exitCode: number) => void
 async function drill(options: DrillOptions): Promise<number> {
   const spec = await findNode(options, { command: 'verify' });
   using interrupt = interruptSignal();
-  const context = { out: await openStore(options.out), logLine, signal: interrupt.signal };
+  const context = { out: await openResultsFolder(options.out), logLine, signal: interrupt.signal };
   return await verifyRubric(spec, context, { rubric: 'default', ...options, prefersContainers: true });
 }

@@ -5,7 +5,7 @@ import type { NodeOptions } from '../../cluster/node-spec.ts';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
 import { randomSeed, seedMax } from '../../formats/plan/generate/generate-plan.ts';
 import { findNode } from '../../prepare/find-node.ts';
-import { openStore } from '../../hosts/project/own-folders.ts';
+import { openResultsFolder } from '../../hosts/project/own-folders.ts';
 import { runReproducer } from '../../stages/cluster-stage.ts';
 import { junitFile, summaryFile } from '../../stages/stage-reports.ts';
 import { buildTestbed } from '../../prepare/build-testbed.ts';
@@ -72,7 +72,7 @@ export async function rules(options: RulesOptions): Promise<number> {
   const cases = options.seed === undefined || options.only !== undefined ? selectCases(options.only) : [];
   const expected = await openExpectedFailures(options);
   const spec = await findNode(options, { command: 'verify' });
-  const out = await openStore(options.out);
+  const out = await openResultsFolder(options.out);
   const folder = options.out ?? join(out, 'rules');
   await openOutput(folder);
   for (const name of [

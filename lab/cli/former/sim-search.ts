@@ -4,7 +4,7 @@ import type { FaultKind } from '../../scenario/fault.ts';
 import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
 import { generatedKinds, storageKinds, type Plan } from '../../formats/plan/plan.ts';
 import { readPlanFile } from '../../formats/plan/read-plan-file.ts';
-import { openStore } from '../../hosts/project/own-folders.ts';
+import { openResultsFolder } from '../../hosts/project/own-folders.ts';
 import { coursePlanLimits } from '../../teach/sim/simulator/go-simulator.ts';
 import { exitCodeOf, inconclusiveStage } from '../../stages/result.ts';
 import { searchStage } from '../../stages/search/search-stage.ts';
@@ -35,7 +35,7 @@ export async function simSearch(
   rejectUnusedFlags(given);
   const shape = planShape(spec, options, given);
   const { seed, plan: file, firstSeed, json, stalls, shrink, reliable } = options;
-  const out = await openStore(given.has('--out') ? options.out : undefined);
+  const out = await openResultsFolder(given.has('--out') ? options.out : undefined);
   using interrupt = interruptSignal('stopping');
   const { signal } = interrupt;
   const testbed = await buildVirtualTestbed(spec, { logLine, signal });

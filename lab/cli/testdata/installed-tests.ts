@@ -212,7 +212,7 @@ export function describeInstalled(selected: typeof sources, versions: typeof nod
         // Otherwise, the next `raft-lab test` in the project would find this node.
         rmSync(join(project, folder), { recursive: true });
         expect(verify.output).toContain('becomes-candidate');
-        const page = /\S+(?=#part-11a-)/.exec(verify.output)?.[0] ?? 'no link';
+        const page = /\S+(?=#substep-11a-)/.exec(verify.output)?.[0] ?? 'no link';
         expect(existsSync(resolve(project, folder, page))).toBe(true);
         expect(verify.status).toBe(3);
       });

@@ -13,7 +13,7 @@ import {
   waitForRepair,
 } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { hint, violation, noEvidence } from '../harness/outcome.ts';
+import { advice, violation, noEvidence } from '../harness/outcome.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import { entriesShownBy } from '../../check/invariants/messages/rpc-facts.ts';
 import { isGrant } from '../harness/witness.ts';
@@ -316,7 +316,7 @@ async function probeMismatch(leader: FakeLeader, previous: number): Promise<void
   if (typeof retryFrom === 'number' && (retryFrom < 1 || retryFrom > previous))
     throw proving(
       null,
-      hint(
+      advice(
         `a retryFrom from 1 to ${previous}, the rejected prevLogIndex`,
         `n1 responded with ${retryFrom}`,
         'goes-back-to-agreement',

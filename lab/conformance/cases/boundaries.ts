@@ -2,7 +2,7 @@
 import { followLeader, restartWithoutLeader } from '../harness/actions.ts';
 import { describeOutcome, isServed } from '../harness/client.ts';
 import { allLost } from '../harness/delivery.ts';
-import { hint, noEvidence, notApplicable } from '../harness/outcome.ts';
+import { advice, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import { mustHaveLog } from './appends.ts';
 
@@ -39,7 +39,7 @@ export const boundaries: CaseDefinitions = {
       );
       if (hasPeers()) throw notApplicable('n1 treats every peer as a voter');
       if (!isServed(outcome))
-        throw hint(
+        throw advice(
           'a 200 response, because it is the only voter',
           `n1 responded ${describeOutcome(outcome)}`,
         );
@@ -62,7 +62,7 @@ export const boundaries: CaseDefinitions = {
       const status = await client.status();
       if (status?.term !== term) throw noEvidence('n1 is not in the term of n2');
       if (status.leader !== 'n2')
-        throw hint('the status leader "n2" while its heartbeats arrive', `n1 reported ${status.leader}`);
+        throw advice('the status leader "n2" while its heartbeats arrive', `n1 reported ${status.leader}`);
     },
   },
 };

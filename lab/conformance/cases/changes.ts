@@ -12,18 +12,18 @@ import {
   unsupported,
 } from '../harness/members.ts';
 import * as must from '../harness/must.ts';
-import { hint, noEvidence, notApplicable } from '../harness/outcome.ts';
+import { advice, noEvidence, notApplicable } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 import { proving } from '../harness/proven-rule.ts';
 
 const source = 'contract, membership';
 
-/** Requests the removal of n5, and gives a hint unless the node rejects that at once. */
+/** Requests the removal of n5, and gives advice unless the node rejects that at once. */
 async function mustRefuseChange(harness: Harness, why: string): Promise<void> {
   const status = await changeMembers(harness, harness.settings.electionMs[1], fourVoters);
   if (status === undefined || status === 200)
-    throw hint(`a rejection of the change, ${why}`, status === 200 ? 'n1 made it' : 'n1 did not respond');
+    throw advice(`a rejection of the change, ${why}`, status === 200 ? 'n1 made it' : 'n1 did not respond');
 }
 
 function sentConfigurations({ peers }: Harness) {
@@ -69,7 +69,7 @@ export const changes: CaseDefinitions = requiringFeatures(['membership'], {
         if (status !== 200 || sentConfigurations(harness).at(-1)?.learners.length !== learners.length)
           throw proving(
             status === 200 ? 'done-when-said' : null,
-            hint(
+            advice(
               `a configuration with the learners [${learners.join()}]`,
               status === 200 ? 'n1 reported success, but sent none' : 'n1 did not commit one',
             ),
@@ -120,7 +120,7 @@ export const changes: CaseDefinitions = requiringFeatures(['membership'], {
         await mustRefuseChange(harness, 'because it is still adding n6');
       await stuck;
       if ((await retryChangeMembers(harness, fourVoters)).timeout !== undefined)
-        throw hint('the removal of n5, after the request to add n6 has ended', 'n1 kept rejecting it');
+        throw advice('the removal of n5, after the request to add n6 has ended', 'n1 kept rejecting it');
     },
   },
 });

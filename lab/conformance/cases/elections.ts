@@ -19,7 +19,7 @@ import {
 } from '../harness/actions.ts';
 import { hasGap } from '../harness/gaps.ts';
 import * as must from '../harness/must.ts';
-import { hint, violation, noEvidence, notApplicable, Inconclusive } from '../harness/outcome.ts';
+import { advice, violation, noEvidence, notApplicable, Inconclusive } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 import { proving } from '../harness/proven-rule.ts';
@@ -47,7 +47,7 @@ const toleranceFraction = 0.05;
 
 /**
  * Lets n3, whose log ends at `last`, lose one election after another. A node that resets its timer for each new
- * term gets only a hint, because with random timeouts it is the first to time out sooner or later.
+ * term gets only advice, because with random timeouts it is the first to time out sooner or later.
  */
 async function campaignsDespiteRisingTerms(harness: Harness, last: Position): Promise<void> {
   const { peers, time, settings, heartbeatMs } = harness;
@@ -60,7 +60,7 @@ async function campaignsDespiteRisingTerms(harness: Harness, last: Position): Pr
   const endMs = time.nowMs + observedMs;
   while (!hasCampaigned()) {
     if (time.nowMs > endMs)
-      throw hint(
+      throw advice(
         'an election, because a denied vote request should not reset the election timer, even if its term is higher',
         `n1 started none for ${observedMs} ms, while n3 kept losing elections in ever higher terms`,
       );
@@ -252,7 +252,7 @@ export const elections: CaseDefinitions = {
         intervalsMs.push(harness.time.nowMs - startMs);
         if (Math.max(...intervalsMs) - Math.min(...intervalsMs) > toleranceFraction * (max - min)) return;
       }
-      throw hint(
+      throw advice(
         `election timeouts that vary between ${min} and ${max} ms`,
         `n1 started ${timeoutsCompared} elections at a constant interval of ${Math.round(intervalsMs[0] ?? 0)} ms`,
       );
@@ -340,7 +340,7 @@ export const elections: CaseDefinitions = {
       if (next < term)
         throw proving(
           null,
-          hint(`an election after term ${term}, the term of its leader`, `n1 campaigned in term ${next}`),
+          advice(`an election after term ${term}, the term of its leader`, `n1 campaigned in term ${next}`),
         );
     },
   },

@@ -5,7 +5,7 @@ import { entryFor } from '../harness/commands.ts';
 import { allDelivered, allLost, lostTo, onlyAppendsTo } from '../harness/delivery.ts';
 import { clearLog, followLeader, prematureResponse, waitForHeartbeats } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { hint, violation, noEvidence } from '../harness/outcome.ts';
+import { advice, violation, noEvidence } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 
 /**
@@ -178,7 +178,7 @@ export const leaders: CaseDefinitions = {
         if (heartbeats > 0.8 && heartbeats < 1.3) waited += 1;
       }
       if (waited > 0.8 * sequentialWrites)
-        throw hint(
+        throw advice(
           'a response as soon as a majority has the entry',
           `n1 took ${harness.heartbeatMs} ms for each write, which is the heartbeat interval`,
         );
@@ -208,7 +208,7 @@ export const leaders: CaseDefinitions = {
       );
       if (Math.min(heartbeats, batches.size) <= entriesBehind / 2) return;
       if (harness.time.wasOverloaded) throw noEvidence('n5 caught up slowly, but the machine was overloaded');
-      throw hint(
+      throw advice(
         `the ${entriesBehind} missing entries to be sent as fast as n5 accepts them`,
         `n1 took ${heartbeats} heartbeat intervals to send them`,
       );

@@ -5,7 +5,7 @@ import { wasSent } from '../harness/client.ts';
 import { fiveVoters, replicateConfiguration } from '../harness/members.ts';
 import { requestVote, waitOutLeader } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { hint, violation, notApplicable } from '../harness/outcome.ts';
+import { advice, violation, notApplicable } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 
 /** How long a node without a configuration is observed, in maximum election timeouts. */
@@ -68,7 +68,7 @@ export const nonVoters: CaseDefinitions = requiringFeatures(['membership'], {
       await waitOutLeader(harness);
       const response = await requestVote(harness, 'n3', harness.peers.newTerm(), leader.log.last);
       if (response?.voteGranted !== true)
-        throw hint(
+        throw advice(
           'a vote, because the node’s configuration may be outdated',
           'n1, a learner in its latest configuration, granted none',
         );

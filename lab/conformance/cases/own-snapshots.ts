@@ -6,7 +6,7 @@ import { allDelivered, allLost, lostTo, once } from '../harness/delivery.ts';
 import { fiveVoters, fourVoters, replicateConfiguration } from '../harness/members.ts';
 import { clearLog, restartWithoutLeader, waitForRepair } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { hint, violation, notApplicable } from '../harness/outcome.ts';
+import { advice, violation, notApplicable } from '../harness/outcome.ts';
 import { sendsNoSnapshot } from '../harness/send-snapshot.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
@@ -56,7 +56,7 @@ function mustCarryVoters(call: Call, votersAt: (index: number) => readonly NodeI
   const expected = votersAt(call.lastIncludedIndex).join(', ');
   const sent = call.configuration?.voters.toSorted().join(', ');
   if (sent !== expected)
-    throw hint(
+    throw advice(
       `a snapshot with the voters ${expected}, as at entry ${call.lastIncludedIndex}`,
       sent === undefined ? 'n1 sent no configuration' : `n1 sent the voters ${sent}`,
     );
@@ -189,7 +189,7 @@ export const ownSnapshots: CaseDefinitions = {
       await harness.electNode();
       await time.until('n5 catches up with the log', () => peers.has('n5', leader.lastIndex));
       if (peers.follower('n5').installed?.configuration?.voters.length === 0)
-        throw hint('a snapshot with the voters at its last entry', 'n1 sent one without any voters');
+        throw advice('a snapshot with the voters at its last entry', 'n1 sent one without any voters');
     },
   },
   'own-snapshot-keeps-sessions': {

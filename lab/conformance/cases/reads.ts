@@ -14,7 +14,7 @@ import {
   waitForTimeoutNow,
 } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { hint, violation, noEvidence, notApplicable } from '../harness/outcome.ts';
+import { advice, violation, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import { describeOutcome, valueIn, wasSent } from '../harness/client.ts';
@@ -199,7 +199,7 @@ export const reads: CaseDefinitions = {
       // On an overloaded machine the node may have lost its leadership, which legitimately fails some reads.
       const isStillLeader = harness.peers.rpcsSince(since).every((call) => call.term === term);
       if (refused !== undefined && isStillLeader && outcomes.some(({ type }) => type === 'ok'))
-        throw hint(
+        throw advice(
           'a 200 response to each of three concurrent reads',
           `n1 served one of them, but responded to another with ${describeOutcome(refused)}`,
           'leader-serves',

@@ -18,7 +18,7 @@ import {
 import { changeMembers, fourVoters } from '../harness/members.ts';
 import { waitForElection, followLeader, getVote } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { hint } from '../harness/outcome.ts';
+import { advice } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
@@ -211,7 +211,7 @@ export const recovery: CaseDefinitions = {
       await harness.time.wait(electionMs);
       // openraft resumes its leadership by design. That is safe if the leader has persisted all that it sent.
       if (harness.peers.rpcsSince(since).some(isAppend))
-        throw hint(
+        throw advice(
           'a new election before it leads again',
           `n1 continued as the leader of term ${term} after a restart`,
         );

@@ -4,7 +4,7 @@ import { isCampaign } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
 import { fiveVoters, replicateConfiguration } from '../harness/members.ts';
 import * as must from '../harness/must.ts';
-import { hint } from '../harness/outcome.ts';
+import { advice } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
@@ -15,10 +15,10 @@ async function mustNotCampaign(harness: Harness, why: string): Promise<void> {
   harness.stopLeader();
   const since = peers.received.length;
   await time.wait(settings.electionMs[1] + 2 * heartbeatMs);
-  if (peers.rpcsSince(since).some(isCampaign)) throw hint(`no election, ${why}`, 'n1 requested votes');
+  if (peers.rpcsSince(since).some(isCampaign)) throw advice(`no election, ${why}`, 'n1 requested votes');
 }
 
-/** Requests a vote in a term after `term`, and gives a hint if the node enters that term. */
+/** Requests a vote in a term after `term`, and gives advice if the node enters that term. */
 async function mustKeepTerm(harness: Harness, term: number, why: string): Promise<void> {
   const { peers, heartbeatMs } = harness;
   const request = voteRequest(peers.newTerm(), peers.latestLog.last);

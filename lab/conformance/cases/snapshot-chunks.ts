@@ -5,7 +5,7 @@ import { allLost } from '../harness/delivery.ts';
 import { requirePunctual } from '../harness/gaps.ts';
 import type { Harness } from '../harness/harness.ts';
 import { probeLogEnd } from '../harness/log-end.ts';
-import { hint, Inconclusive, notApplicable } from '../harness/outcome.ts';
+import { advice, Inconclusive, notApplicable } from '../harness/outcome.ts';
 import {
   install,
   leadFromSnapshot,
@@ -84,7 +84,10 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
       const sentMs = [time.nowMs];
       const response = await sendChunk(harness, leader);
       if (response !== undefined && response.term < leader.term)
-        throw proving(null, hint(`a response in term ${leader.term}`, `n1 stayed in term ${response.term}`));
+        throw proving(
+          null,
+          advice(`a response in term ${leader.term}`, `n1 stayed in term ${response.term}`),
+        );
       const [since, endMs] = [peers.received.length, time.nowMs + settings.electionMs[1] + heartbeatMs];
       while (time.nowMs < endMs) {
         sentMs.push(time.nowMs);
@@ -92,7 +95,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
       }
       if (!peers.rpcsSince(since).some((call) => isCampaign(call) && call.term >= leader.term)) return;
       requirePunctual(harness, [...sentMs, time.nowMs], heartbeatMs);
-      throw hint('no election while n3 keeps sending InstallSnapshot', 'n1 requested votes');
+      throw advice('no election while n3 keeps sending InstallSnapshot', 'n1 requested votes');
     },
   },
   'slow-snapshot-goes-on': {
@@ -166,7 +169,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
       await sendSecondChunk(harness, leader, { lastIncludedIndex });
       harness.stopLeader();
       if ((await probeLogEnd(harness)).lastLogIndex >= lastIncludedIndex)
-        throw hint(
+        throw advice(
           'no installation, because each snapshot lacks a chunk',
           `n1 joined the chunks of the snapshots up to ${leader.lastIndex} and up to ${lastIncludedIndex}`,
         );

@@ -4,7 +4,7 @@ import { isAppend, isCampaign, isVoteRequest, showsLeader } from '../harness/cal
 import { allLost } from '../harness/delivery.ts';
 import { requirePunctual } from '../harness/gaps.ts';
 import * as must from '../harness/must.ts';
-import { completes, hint, noEvidence, notApplicable } from '../harness/outcome.ts';
+import { completes, advice, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import { proving } from '../harness/proven-rule.ts';
 
@@ -43,7 +43,7 @@ export const timers: CaseDefinitions = {
         if (length === 0 || length > (heartbeatFactorMax * ms) / heartbeatMs)
           throw proving(
             length === 0 ? 'leader-serves' : null,
-            hint(`a heartbeat every ${heartbeatMs} ms`, `n1 sent ${length} to ${peer} in ${ms} ms`),
+            advice(`a heartbeat every ${heartbeatMs} ms`, `n1 sent ${length} to ${peer} in ${ms} ms`),
           );
       }
     },
@@ -66,7 +66,7 @@ export const timers: CaseDefinitions = {
         const isLeader = (): boolean => peers.rpcsSince(since).some(showsLeader);
         if (await completes(time.until('n1 leads', isLeader, { withinMs: 4 * heartbeatMs }))) return;
       }
-      throw hint(
+      throw advice(
         'a heartbeat, because all peers voted for it',
         `n1 ignored votes that took ${heartbeatMs} ms`,
       );
@@ -95,7 +95,7 @@ export const timers: CaseDefinitions = {
         if (!peers.rpcsSince(since).some((call) => isCampaign(call) && call.term >= term)) return;
         requirePunctual(harness, votesMs, 2 * heartbeatMs);
       }
-      throw hint(
+      throw advice(
         'no election',
         `n1 started elections although it granted a vote every ${2 * heartbeatMs} ms`,
       );
@@ -126,7 +126,7 @@ export const timers: CaseDefinitions = {
       }
       throw proving(
         null,
-        hint(
+        advice(
           `no election for ${shortest} ms after it stepped down`,
           'n1 started one at once, which would depose the new leader',
         ),

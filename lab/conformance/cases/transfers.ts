@@ -13,7 +13,7 @@ import {
   waitForTimeoutNow,
 } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { hint, violation, noEvidence } from '../harness/outcome.ts';
+import { advice, violation, noEvidence } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
@@ -38,7 +38,7 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
         const sent = calls.find(isCampaign);
         if (sent === undefined) return false;
         // Peers of the same design may grant a pre-vote that has the `transfer` flag.
-        if (sent.transfer === true) throw hint('an immediate election', 'n1 requested pre-votes first');
+        if (sent.transfer === true) throw advice('an immediate election', 'n1 requested pre-votes first');
         throw violation(
           { sent },
           'an immediate election',

@@ -24,7 +24,7 @@ import {
 } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
 import { probeLogEnd } from '../harness/log-end.ts';
-import { hint, ignoreInconclusive, violation, noEvidence, notApplicable } from '../harness/outcome.ts';
+import { advice, ignoreInconclusive, violation, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
@@ -111,7 +111,7 @@ export const votes: CaseDefinitions = {
     async run(harness) {
       const response = await requestVoteIn(harness, () => getVote(harness, 'n2'), ['n2']);
       if (response?.voteGranted === false)
-        throw hint(
+        throw advice(
           'the same vote again, because the first response may have been lost',
           `n1 responded with ${describeResponse(response)}`,
         );
@@ -177,7 +177,7 @@ export const votes: CaseDefinitions = {
       if (isGranted) return;
       // A node may respond to an outdated candidate by starting an election itself. It must still vote otherwise.
       await getVote(harness, 'n4', last);
-      throw hint(
+      throw advice(
         'a vote for n4, whose log is equally up to date',
         'n1 granted none in a term in which it had denied n3',
       );
@@ -221,7 +221,7 @@ export const votes: CaseDefinitions = {
         return (response?.term ?? 0) > term ? 'too-late' : undefined;
       });
       if (result === undefined)
-        throw hint('a pre-vote for n3, whose log is equally up to date', 'n1 granted none');
+        throw advice('a pre-vote for n3, whose log is equally up to date', 'n1 granted none');
       if (result === 'too-late') throw noEvidence('n1 was in a later term when the request arrived');
     },
   },

@@ -5,7 +5,7 @@ import { describeOutcome, isServed } from '../harness/client.ts';
 import { allDelivered, allLost, lostTo } from '../harness/delivery.ts';
 import { requirePunctual } from '../harness/gaps.ts';
 import { changeMembers, fourVoters } from '../harness/members.ts';
-import { hint, noEvidence, notApplicable } from '../harness/outcome.ts';
+import { advice, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 import { proving } from '../harness/proven-rule.ts';
@@ -24,7 +24,7 @@ async function mustRespondWhenDeposed(harness: Harness, request: () => Promise<b
   };
   const [hasResponse] = await Promise.all([request(), deposeNode()]);
   if (!hasResponse)
-    throw hint('a response, so that the client can try the new leader n2', 'n1 left the client waiting');
+    throw advice('a response, so that the client can try the new leader n2', 'n1 left the client waiting');
 }
 
 export const waitingClients: CaseDefinitions = {
@@ -45,7 +45,7 @@ export const waitingClients: CaseDefinitions = {
       const other = (await Promise.all(writes)).find((outcome) => !isServed(outcome));
       if (other === undefined) return;
       if (peers.rpcsSince(0).some((call) => call.term > term)) throw noEvidence('n1 lost its leadership');
-      throw hint(
+      throw advice(
         'a 200 response to each of three writes',
         `one of them ended with ${describeOutcome(other)}`,
       );
@@ -67,7 +67,7 @@ export const waitingClients: CaseDefinitions = {
         const outcome = await time.retryUntil(request, (attempt) => isServed(attempt) || hasPeers());
         if (hasPeers()) throw notApplicable('n1 treats every peer as a voter');
         if (!isServed(outcome))
-          throw hint(
+          throw advice(
             'a 200 response, because it is the only voter',
             `n1 responded ${describeOutcome(outcome)}`,
           );
@@ -85,7 +85,7 @@ export const waitingClients: CaseDefinitions = {
       await harness.electNode();
       const outcome = await harness.retryUntilServed(() => harness.client.read('x'));
       if (!isServed(outcome))
-        throw hint('a 200 response to a read', `n1 kept responding ${describeOutcome(outcome)}`);
+        throw advice('a 200 response to a read', `n1 kept responding ${describeOutcome(outcome)}`);
     },
   },
   'slow-majority-keeps-leader': {
@@ -111,7 +111,7 @@ export const waitingClients: CaseDefinitions = {
       const next = await peers.waitForRpc('n1 sends its next RPC', () => true);
       if (next.type === 'AppendEntries' && next.term === term) return;
       requirePunctual(harness, releasesMs, harness.heartbeatMs);
-      throw hint(`heartbeats of term ${term}, because n2 and n3 keep responding`, 'n1 stepped down');
+      throw advice(`heartbeats of term ${term}, because n2 and n3 keep responding`, 'n1 stepped down');
     },
   },
   'deposed-leader-ends-writes': {
@@ -158,7 +158,7 @@ export const waitingClients: CaseDefinitions = {
       if (isServed(outcome) || !isAnswered(outcome))
         throw proving(
           isServed(outcome) ? 'retries-once' : 'clients-answered',
-          hint(
+          advice(
             'an error, because request c1/1 must not take effect after c1/2',
             isServed(outcome) ? 'n1 acknowledged it' : 'n1 left the client waiting',
           ),

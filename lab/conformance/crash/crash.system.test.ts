@@ -29,7 +29,7 @@ test('a failure is shown with its calls, and its reproducer fails until the bug 
     expect(fixed).toMatchObject({ exitCode: 0 });
   }));
 
-test('a state that ext4 does not leave gives only a hint', () =>
+test('a state that ext4 does not leave gives only advice', () =>
   retryTest(attemptsMax, async () => {
     expect(await rules(withBug('NeverFlushesDirectory'), 'crash-in-truncation')).toMatchObject({
       exitCode: 0,

@@ -34,7 +34,7 @@ function isAboutVoteRequest(error: ViolationError): boolean {
   return witness !== undefined && 'sent' in witness && isCampaign(witness.sent);
 }
 
-/** A hint may also follow a wait for the whole liveness timeout. */
+/** Advice may also follow a wait for the whole liveness timeout. */
 function isLackOfProgress(cause: unknown): boolean {
   if (cause instanceof Inconclusive) return cause.timeout !== undefined;
   return cause instanceof CaseViolation && (cause.witness === undefined || 'timedOut' in cause.witness);

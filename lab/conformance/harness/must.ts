@@ -21,7 +21,7 @@ import {
   CaseViolation,
   completes,
   ignoreTestEnd,
-  hint,
+  advice,
   violation,
   violationWith,
   isNoResponse,
@@ -191,7 +191,7 @@ export async function acceptEntries(leader: FakeLeader, when: string): Promise<v
       violation({ timedOut }, expected, `n1 did not accept them in any form for ${timedOut.ms} ms ${when}`),
     );
   if (leader.term !== term)
-    throw proving(null, hint(expected, `n1 accepted them only in a new term ${when}`));
+    throw proving(null, advice(expected, `n1 accepted them only in a new term ${when}`));
 }
 
 /**
@@ -322,7 +322,7 @@ const missedHeartbeats = 4;
 const lateDeliveryMs = 2_000;
 
 /**
- * Polls GET /status, and gives a hint unless it comes to have the fields that `expectedFor` returns. Fields that the
+ * Polls GET /status, and gives advice unless it comes to have the fields that `expectedFor` returns. Fields that the
  * node omits are not compared.
  */
 export async function reportStatus(
@@ -343,7 +343,7 @@ export async function reportStatus(
     const wrong = reported.find((field) => status[field] !== expected[field]);
     if (wrong === undefined) return;
     if (time.nowMs >= endMs) {
-      const unmet = hint(
+      const unmet = advice(
         `the status ${wrong} ${JSON.stringify(expected[wrong])} ${why}`,
         `n1 reported ${JSON.stringify(status[wrong])}`,
       );

@@ -24,7 +24,7 @@ export function raftRuleOf(check: ViolatedCheck): RaftRuleName | undefined {
 
 /** A finding of a test case or of the harness, as opposed to a violation that an invariant found. */
 export class CaseViolation extends ViolationError {
-  /** Undefined for a hint. */
+  /** Undefined for advice. */
   readonly witness: Witness | undefined;
 
   constructor(witness: Witness | undefined, details: Omit<Violation<ViolatedCheck>, 'node'>) {
@@ -34,7 +34,7 @@ export class CaseViolation extends ViolationError {
 }
 
 /**
- * Returns the error that fails a test case. Without a witness, use `hint` or `Inconclusive` instead.
+ * Returns the error that fails a test case. Without a witness, use `advice` or `Inconclusive` instead.
  * @param expected what a correct node does, as a noun phrase: "no vote"
  * @param seen what the node did, as a clause: "n1 votes for n3"
  * @param rule the rule that the witness violates; by default the rule of the running test case
@@ -59,10 +59,10 @@ export function violationWith(
 }
 
 /**
- * Returns the error that ends a test case with a hint instead of a failure. Use it for behaviour that is
+ * Returns the error that ends a test case with advice instead of a failure. Use it for behaviour that is
  * probably unintended, but that a correct node could show too.
  */
-export function hint(expected: string, seen: string, rule?: RaftRuleName): ViolationError {
+export function advice(expected: string, seen: string, rule?: RaftRuleName): ViolationError {
   return new CaseViolation(undefined, { rule, expected, message: seen });
 }
 
@@ -175,7 +175,7 @@ export function unmappedMessage(error: Error): Skipped {
   const remedy =
     error instanceof Undecodable
       ? 'Compare the message with docs/reference/rpc.md, or check the "wire" field of the adapter.'
-      : 'Describe the fields in a --hint file (docs/test/course-code.md), or use "raft-lab test".';
+      : 'Describe the fields in a field map for --hint (docs/test/course-code.md), or use "raft-lab test".';
   return new Skipped('unmapped', { reason: error.message, remedy });
 }
 

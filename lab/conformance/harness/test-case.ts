@@ -83,7 +83,7 @@ export interface TestCase<Rule extends CheckName = RaftRuleName> {
   /**
    * A follow-up test that runs on a fresh node after a violation. Returns whether the violation
    * would make a cluster of such nodes unsafe. If the follow-up test returns false or is inconclusive, the
-   * violation is reported as a hint instead of a failure.
+   * violation is reported as advice instead of a failure.
    */
   readonly doesHarm?: (harness: Harness) => Promise<boolean>;
 }

@@ -6,7 +6,7 @@ import { runCasesInVirtualTime } from '../../sim/conformance.ts';
 import { exitCodeOfCases } from '../runner/suite-result.ts';
 import { carriesEntries } from './calls.ts';
 import * as must from './must.ts';
-import { hint, Inconclusive } from './outcome.ts';
+import { advice, Inconclusive } from './outcome.ts';
 import type { TestCase } from './test-case.ts';
 import { isDefinite, isGrant, type Witness } from './witness.ts';
 
@@ -42,8 +42,8 @@ test('entries that the peer protocol cannot express skip the test case', async (
   expect(await exitCodeWith(run)).toBe(3);
 });
 
-test('a hint does not fail the suite', async () => {
-  expect(await exitCodeWith(() => Promise.reject(hint('a vote', 'n1 granted none')))).toBe(0);
+test('advice does not fail the suite', async () => {
+  expect(await exitCodeWith(() => Promise.reject(advice('a vote', 'n1 granted none')))).toBe(0);
 });
 
 test('inaction is a failure only after the whole liveness timeout', async () => {

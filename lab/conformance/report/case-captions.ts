@@ -1,7 +1,7 @@
-/** Turns the transcript of a test case into the landmarks of the step-by-step view. */
+/** Turns the transcript of a test case into the captions of the step-by-step view. */
 import { rpcRequestSchema, rpcResponseSchema } from '../../formats/history/rpc.ts';
 import type { Input, Output, Recording } from '../../formats/recording/recording.ts';
-import type { Landmark } from '../../results/report/view-data.ts';
+import type { Caption } from '../../results/report/view-data.ts';
 import { definedFields } from '../../explain/story/reported-fields.ts';
 import type { NodeFields, StepMark } from '../../explain/story/story.ts';
 import { untranslated } from '../../explain/story/text.ts';
@@ -13,7 +13,7 @@ import { describeLine, mergedLines, type MergedLine } from './transcript-lines.t
 /** How a test case that did not pass ends. */
 export interface CaseEnding {
   readonly mark: StepMark;
-  /** Whether the last key message of the node shows the failure. If none does, the ending is a landmark of its own. */
+  /** Whether the last key message of the node shows the failure. If none does, the ending is a caption of its own. */
   readonly isMessage: boolean;
   readonly atMs: number;
   readonly sentence: string;
@@ -28,17 +28,17 @@ const recentLinesMax = 50;
 /** A message that took longer, for example to a paused node, is not tied to an event. */
 const delayNsMax = 5e6;
 
-export function caseLandmarks(
+export function caseCaptions(
   transcript: readonly TranscriptEntry[],
   ending?: CaseEnding,
   recording?: Recording,
-): Landmark[] {
+): Caption[] {
   const lines = mergedLines(transcript, recording === undefined ? broadcastMs : undefined);
   const witness = lines.findLast(
     ({ isKey, from, kind }) =>
       ending?.isMessage === true && isKey === true && kind !== 'event' && from.has(realNode),
   );
-  const evidenceAfter = (count: number, hasExited = false): Partial<Landmark> => {
+  const evidenceAfter = (count: number, hasExited = false): Partial<Caption> => {
     if (recording !== undefined || count === 0) return {};
     const last = transcript[Math.max(...lines.slice(0, count).map(({ position }) => position))];
     const nodes = last?.nodes?.map(({ id, state, ...known }): NodeFields =>
@@ -48,7 +48,7 @@ export function caseLandmarks(
     );
     return { nodes, diagram: caseDiagram(lines, count).text };
   };
-  const landmarks = lines.flatMap((line, at): Landmark[] => {
+  const captions = lines.flatMap((line, at): Caption[] => {
     const isRecent = recording === undefined && at >= lines.length - recentLinesMax;
     if (!isRecent && line.isKey !== true && !isSetup(line)) return [];
     return [
@@ -64,12 +64,12 @@ export function caseLandmarks(
       },
     ];
   });
-  if (ending === undefined || witness !== undefined) return landmarks;
+  if (ending === undefined || witness !== undefined) return captions;
   const { sentence, mark, atMs, hasExited } = ending;
   const atNs = Math.max(atMs, transcript.at(-1)?.atMs ?? 0) * nsPerMs;
   const position = recording?.events.length;
   return [
-    ...landmarks,
+    ...captions,
     { atNs, position, sentence: untranslated(sentence), mark, ...evidenceAfter(lines.length, hasExited) },
   ];
 }

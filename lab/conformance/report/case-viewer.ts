@@ -17,7 +17,7 @@ import type { CheckName } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
 import { isDeviation, type CrashReport, type TestResult } from '../runner/test-result.ts';
 import { exceptionUnlessQuoted } from './case-exception.ts';
-import { caseLandmarks, type CaseEnding } from './case-captions.ts';
+import { caseCaptions, type CaseEnding } from './case-captions.ts';
 import { failureHeadline, ruleRows, stuckHeadline } from './describe-failure.ts';
 import { renderTranscript } from './transcript-lines.ts';
 
@@ -86,7 +86,7 @@ function describeOutcome(result: TestResult<CheckName>): string {
 function caseView(result: TestResult<CheckName>): ViewerContent {
   const recording = 'recording' in result ? result.recording : undefined;
   return {
-    landmarks: caseLandmarks(result.transcript, endingOf(result), recording),
+    captions: caseCaptions(result.transcript, endingOf(result), recording),
     recording,
     stateNote: recording === undefined ? texts.states : undefined,
     sides: sidesOf(result),

@@ -136,7 +136,7 @@ function skipSection({ names, skipped: { reason, remedy } }: SkippedCases): Mark
 const outcomeStyles = {
   failed: 'failed',
   inconclusive: 'open',
-  hint: 'open',
+  advice: 'open',
   expected: 'open',
   skipped: 'open',
   passed: 'passed',
@@ -182,7 +182,7 @@ function caseRow(result: TestResult, comparison: Comparison | undefined): CaseRo
     case 'passed':
       return { result, outcome: 'passed', detail: `examined ${describeExamined(result.examined)}` };
     case 'advice':
-      return { result, outcome: 'hint', detail: result.seen };
+      return { result, outcome: 'advice', detail: result.seen };
     case 'failed': {
       const isExpected = expectedIn(comparison, result) !== undefined;
       return { result, outcome: isExpected ? 'expected' : 'failed', detail: result.seen };

@@ -53,7 +53,7 @@ export function renderReplay(result: TestResult<CheckName>, ms: number, isExpect
     case 'failed':
       return `${isExpected ? 'xfail' : 'FAIL '} ${result.seen} ${duration}`;
     case 'advice':
-      return `hint  ${result.seen} ${duration}`;
+      return `advice ${result.seen} ${duration}`;
     case 'skipped':
       return renderSkip(
         `no violation was found, but part of the reproducer could not run ${duration}`,

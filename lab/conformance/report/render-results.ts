@@ -34,12 +34,13 @@ export function renderCaseList(testCases: readonly TestCase[]): string {
 /** Returns the progress line for a finished test case. */
 export function renderCaseLine({ outcome, testCase }: TestResult, isExpected = false): string {
   const mark = isExpected ? 'xfail' : marks[outcome];
-  return `${mark.padEnd(markWidth)}${testCase.source.padEnd(sourceWidth)}  ${testCase.says}`;
+  const head = `${mark.padEnd(markWidth - 1)} ${testCase.source}`;
+  return `${head.padEnd(headWidth)}  ${testCase.says}`;
 }
 
-const marks = { passed: 'ok', failed: 'FAIL', advice: 'hint', inconclusive: '?', skipped: 'skip' } as const;
+const marks = { passed: 'ok', failed: 'FAIL', advice: 'advice', inconclusive: '?', skipped: 'skip' } as const;
 const markWidth = 6;
-const sourceWidth = 24;
+const headWidth = 30;
 
 /**
  * Returns the final summary as plain text: the failure screen if there is a new failure, and otherwise the
@@ -66,7 +67,7 @@ export function renderSuiteResult(
     ),
     inconclusiveOutputRows(inconclusive, report).map(renderRow).join('\n'),
     ...advice.map(({ testCase, seen, crash }) =>
-      [`hint  ${testCase.says} ${seen}.`, ...renderCalls(crash?.calls)].join('\n'),
+      [`advice ${testCase.says} ${seen}.`, ...renderCalls(crash?.calls)].join('\n'),
     ),
     [
       ...(bySection === '' ? [] : [`Passed ${bySection}`]),
@@ -119,7 +120,7 @@ export function countCrashPoints(results: readonly TestResult[]): readonly strin
 
 const labelWidth = 10;
 
-/** Formats the file operations before a crash, as a row of a hint. */
+/** Formats the file operations before a crash, as a row of advice. */
 function renderCalls(calls: readonly string[] = []): string[] {
   return calls.map((call, at) => renderRow([at === 0 ? 'calls' : '', call]));
 }

@@ -54,7 +54,7 @@ export function findingScreen(finding: CaseGroup, outcome: SuiteOutcome): Failur
   const { name, headline, rows } = failure;
   const labelled = (...labels: string[]): Row[] =>
     labels.flatMap((wanted) => rows.filter(([label]) => label === wanted));
-  const hints = results.filter((result) => result.outcome === 'advice');
+  const advice = results.filter((result) => result.outcome === 'advice');
   const screen: FailureScreen = {
     headline,
     ...evidenceOf(failure),
@@ -63,7 +63,7 @@ export function findingScreen(finding: CaseGroup, outcome: SuiteOutcome): Failur
     notes: [
       ...labelled('also'),
       ...comparisonRows(comparison),
-      ...hints.map(({ testCase }): Row => ['hint', `${testCase.name}: ${testCase.says}`]),
+      ...advice.map(({ testCase }): Row => ['advice', `${testCase.name}: ${testCase.says}`]),
       ...labelled('similar'),
     ],
     replay: replayOf(name, outcome),

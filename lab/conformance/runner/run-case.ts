@@ -26,7 +26,7 @@ export interface RepeatOptions {
   readonly isProvisional?: boolean;
   /**
    * True if the node may not implement yet what the test case waits for. A liveness timeout is then not confirmed,
-   * and so gives at most a hint.
+   * and so gives at most advice.
    */
   readonly isUnfinished?: boolean;
   /** Called after each attempt that failed, before the failure is confirmed. */

@@ -42,8 +42,8 @@ export class CrashCaseRun<Rule extends CheckName> {
   readonly #options: RepeatOptions & CrashOptions;
   readonly #startNs: number;
   readonly #counts = { crashStatesTried: 0, crashStates: 0, diskFaultsTried: 0, diskFaults: 0 };
-  /** The first hint. It is reported only if nothing fails. */
-  #hint: TestResult<Rule> | undefined;
+  /** The first advice. It is reported only if nothing fails. */
+  #advice: TestResult<Rule> | undefined;
 
   constructor(
     testCase: TestCase<Rule>,
@@ -65,7 +65,7 @@ export class CrashCaseRun<Rule extends CheckName> {
     const problem = await (faults === undefined
       ? this.#tryCrashes(run)
       : this.#tryFaults(faultsOf(run, faults)));
-    return { ...(problem ?? this.#hint ?? this.#conclude(recorded)), ms: Math.round(this.#elapsedMs) };
+    return { ...(problem ?? this.#advice ?? this.#conclude(recorded)), ms: Math.round(this.#elapsedMs) };
   }
 
   #conclude({ testCase, ms, transcript }: TestResult<Rule>): TestResult<Rule> {
@@ -79,7 +79,7 @@ export class CrashCaseRun<Rule extends CheckName> {
       : { testCase, ms, transcript, outcome: 'skipped', skipCause, ...outcome };
   }
 
-  /** Returns the first result that is neither a pass nor a hint. */
+  /** Returns the first result that is neither a pass nor advice. */
   async #tryFaults(faults: readonly ScriptedFault[]): Promise<TestResult<Rule> | undefined> {
     this.#counts.diskFaults = faults.length;
     for (const [rank, fault] of this.#choose(
@@ -97,7 +97,7 @@ export class CrashCaseRun<Rule extends CheckName> {
     return undefined;
   }
 
-  /** Returns the first result that is neither a pass nor a hint. */
+  /** Returns the first result that is neither a pass nor advice. */
   async #tryCrashes(run: RecordedRun, fault?: number): Promise<TestResult<Rule> | undefined> {
     const crashes = [...(await crashesOf(run, () => this.#harness.cluster.clock.sleep(0))).entries()];
     this.#counts.crashStates += crashes.length;
@@ -115,7 +115,7 @@ export class CrashCaseRun<Rule extends CheckName> {
     for (const [state, crash] of [choose(false, ext4), choose(true, posix)]
       .values()
       .flatMap((chosen) => chosen)) {
-      if (crash.isPosixOnly && this.#hint !== undefined) break;
+      if (crash.isPosixOnly && this.#advice !== undefined) break;
       const result = await this.#restartAfter(run, crash, { state, ...(fault !== undefined && { fault }) });
       this.#counts.crashStatesTried += 1;
       if (result.outcome === 'passed') continue;
@@ -123,7 +123,7 @@ export class CrashCaseRun<Rule extends CheckName> {
       if (!isDeviation(result)) this.#counts.crashStatesTried -= 1;
       else {
         const seen = `${result.seen} (in a state that POSIX allows, but that ext4 does not leave)`;
-        this.#hint = { ...result, outcome: 'advice', seen };
+        this.#advice = { ...result, outcome: 'advice', seen };
       }
     }
     return undefined;

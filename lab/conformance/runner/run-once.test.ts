@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { ViolationError } from '../../check/invariants/violation.ts';
 import { runCasesInVirtualTime } from '../../sim/conformance.ts';
-import { hint, violation } from '../harness/outcome.ts';
+import { advice, violation } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { suiteToJson } from '../report/render-results.ts';
 
@@ -12,7 +12,7 @@ const exit = violation(witness, 'no exit', 'n1 exited', 'runs-on');
 
 test.each<[string, string, Error, Partial<TestCase>]>([
   ['its own expectation', 'advice', violation(witness, 'a wait', 'n1 campaigned'), {}],
-  ['a suspicion without a witness', 'advice', hint('a vote', 'none came', 'votes-answered'), {}],
+  ['a suspicion without a witness', 'advice', advice('a vote', 'none came', 'votes-answered'), {}],
   ['another rule', 'failed', violation(witness, 'one vote', 'n1 gave two', 'one-vote-a-term'), {}],
   ['a wrong response', 'failed', violation(witness, 'the value', 'n1 gave another', 'answers'), {}],
   ['an invariant, even of its own rule', 'failed', ofMonitor, {}],
@@ -25,7 +25,7 @@ test.each<[string, string, Error, Partial<TestCase>]>([
     cases: [{ ...about, ...fields, run: () => Promise.reject(error) }],
   });
   expect(results).toMatchObject([{ outcome }]);
-  // In `rules.json`, only the mark tells a hint from a failure.
+  // In `rules.json`, only the mark tells advice from a failure.
   expect(JSON.parse(suiteToJson(results))).toMatchObject({
     exitCode: outcome === 'failed' ? 1 : 0,
     answers: [{ outcome: 'broken', isAdvice: outcome === 'advice' }],

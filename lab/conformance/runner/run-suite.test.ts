@@ -65,7 +65,7 @@ test('a violation during a stall is repeated before the other test cases', async
   expect(started).toEqual([1, 1, 1]);
 });
 
-test('a hint neither pauses nor ends the suite', async () => {
+test('advice neither pauses nor ends the suite', async () => {
   const { results, started } = await runSuspect(['fails', 'fails'], true);
   expect(results).toHaveLength(5);
   expect(started[1]).toBeGreaterThan(1);

@@ -17,7 +17,7 @@ export interface SuiteOptions extends Pick<CrashOptions, 'isThorough'> {
   /** The failures that the user has accepted. */
   readonly expected?: ExpectedFailures | undefined;
   /**
-   * Ends the suite after the first failure that is neither a hint nor expected. While such a failure is being
+   * Ends the suite after the first failure that is neither advice nor expected. While such a failure is being
    * confirmed, no other test case starts.
    */
   readonly stopsAtFailure?: boolean | undefined;

@@ -69,7 +69,7 @@ interface Failed<Rule> extends Deviation<Rule> {
   readonly outcome: 'failed';
 }
 
-/** A deviation that a correct node could show too. Reports call it a hint. */
+/** A deviation that a correct node could show too. */
 interface Advice<Rule> extends Deviation<Rule> {
   readonly outcome: 'advice';
   /** Set if the selection requires the recommended behaviour, as a checkpoint does. The result is then no pass. */

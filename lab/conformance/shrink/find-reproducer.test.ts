@@ -124,8 +124,8 @@ test('does not shrink into a different violation', async () => {
 });
 
 test('a failed advisory test case is not a reproducer', async () => {
-  const hint: Result = asAdvice(failed(1));
-  expect(await search([[testCase('a')]], () => hint)).toMatchObject({ tried: 1, otherViolations: [] });
+  const advice: Result = asAdvice(failed(1));
+  expect(await search([[testCase('a')]], () => advice)).toMatchObject({ tried: 1, otherViolations: [] });
 });
 
 test.each([

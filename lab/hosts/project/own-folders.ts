@@ -6,7 +6,7 @@ import { isAbsolute, join, relative, resolve } from 'node:path';
 import { ownTemporaryFolder } from '../../os/work-folder.ts';
 import { openOutput } from '../../support/make-folder.ts';
 
-const defaultStore = 'store';
+const defaultResultsFolder = 'store';
 /** The default if the project has a package named `store`. */
 const otherStore = 'raft-lab-store';
 
@@ -39,8 +39,8 @@ export async function standInFor(folder: string, purpose: string): Promise<strin
  * @param out the value of `--out`
  * @param mayUse decides whether the default folder may be used. Otherwise, a temporary one stands in for it.
  */
-export async function openStore(out: string | undefined, mayUse = isOwnFolder): Promise<string> {
-  const wanted = out ?? ((await isPackage(defaultStore)) ? otherStore : defaultStore);
+export async function openResultsFolder(out: string | undefined, mayUse = isOwnFolder): Promise<string> {
+  const wanted = out ?? ((await isPackage(defaultResultsFolder)) ? otherStore : defaultResultsFolder);
   const isNew = out === undefined && !existsSync(wanted);
   const isUsable = out !== undefined || (await mayUse(isNew ? '.' : wanted));
   const store = isUsable ? wanted : await standInFor('.', 'store');
@@ -71,8 +71,8 @@ const labReports = ['rules.json', 'api.json', 'reproducer.json', 'journal.jsonl'
  * Lists the lab's own output in a project, relative to its folder. The rest of `store` belongs to the project,
  * which may have a package of that name.
  */
-export async function labOutputIn(folder: string, out = defaultStore): Promise<string[]> {
-  const stores = new Set([defaultStore, relative(folder, out)]);
+export async function labOutputIn(folder: string, out = defaultResultsFolder): Promise<string[]> {
+  const stores = new Set([defaultResultsFolder, relative(folder, out)]);
   const found = [];
   for (const store of [...stores].filter((path) => !path.startsWith('..') && !isAbsolute(path)))
     for (const name of await readdir(join(folder, store)).catch(() => []))

@@ -152,7 +152,7 @@ function pageOf(rows: readonly Row[]): string {
       missed.map(({ mutant: { name, does }, hints }) => [
         `\`${name}\``,
         does,
-        `${whyMissed(name) ?? 'unknown'}${hints.length > 0 ? `; reported as a hint by: ${hints.join(', ')}` : ''}`,
+        `${whyMissed(name) ?? 'unknown'}${hints.length > 0 ? `; reported as advice by: ${hints.join(', ')}` : ''}`,
       ]),
     ),
     ...reportsTable(),

@@ -303,7 +303,7 @@ test('reports name the violated rule: below the failed check, and in a note of a
 describe('report.html', () => {
   test('shows the story step by step, followed by the evidence', () => {
     const html = renderHtml(judgement, results, info);
-    expect(viewIn(html).landmarks).toHaveLength(6);
+    expect(viewIn(html).captions).toHaveLength(6);
     expect(html.indexOf('id="story"')).toBeLessThan(html.indexOf('id="timeline"'));
     expect(html).toContain('read x → &quot;v200&quot;');
     expect(html).toMatch(/data-lines="\[\d+(,\d+)*\]"/);

@@ -16,13 +16,13 @@ test('the page of a failed run has its harm, its events and its source line', ()
   const page = runViewerPage(judge(smallRun({ stale: true })), source);
   expect(page).toContain('raft.py:7');
   expect(page).not.toContain(source.headline);
-  expect(viewIn(page)).toMatchObject({ location, landmarks: { length: 6 } });
+  expect(viewIn(page)).toMatchObject({ location, captions: { length: 6 } });
 });
 
 test('a node has a log only if it has printed one', () => {
   const run = smallRun({ stale: true });
   const fieldsIn = (page: string | undefined) =>
-    viewIn(page).landmarks.flatMap(({ nodes = [] }) => nodes.flatMap(({ fields }) => Object.keys(fields)));
+    viewIn(page).captions.flatMap(({ nodes = [] }) => nodes.flatMap(({ fields }) => Object.keys(fields)));
   expect(new Set(fieldsIn(runViewerPage(judge(run))))).toEqual(new Set(['role', 'term']));
   expect(fieldsIn(runViewerPage(judge({ ...run, traces: smallTraces })))).toContain('log');
 });

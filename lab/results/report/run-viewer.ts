@@ -16,7 +16,7 @@ import type { Story } from '../../explain/story/story.ts';
 import { untranslated } from '../../explain/story/text.ts';
 import { storyHeadline } from './headline.ts';
 import { bilingual } from './html-page.ts';
-import type { Landmark } from './view-data.ts';
+import type { Caption } from './view-data.ts';
 import { viewerPage } from './viewer-page.ts';
 import { headlineOf, renderViewer, type ViewerContent } from './viewer.ts';
 import { statesIn } from '../../explain/story/harm.ts';
@@ -36,13 +36,13 @@ const texts = {
 export function runView(story: Story, facts: Facts, source: SourceStory | undefined): ViewerContent {
   const { recording, location, steps = [] } = source ?? {};
   const marked = [...new Set([...sharedAppliedIndex(story, facts), ...story.marked])];
-  const landmarks = [
-    ...steps.map((step) => sourceLandmark(step, recording)),
-    ...storyLandmarks({ ...story, marked }, facts, recording !== undefined),
+  const captions = [
+    ...steps.map((step) => sourceCaption(step, recording)),
+    ...storyCaptions({ ...story, marked }, facts, recording !== undefined),
   ];
   return {
     headline: storyHeadline(story, source),
-    landmarks: landmarks.toSorted((a, b) => (a.atNs ?? 0) - (b.atNs ?? 0)),
+    captions: captions.toSorted((a, b) => (a.atNs ?? 0) - (b.atNs ?? 0)),
     recording,
     location,
     ...(recording === undefined && { stateNote: texts.states, marked }),
@@ -60,7 +60,7 @@ function sharedAppliedIndex({ evidence }: Story, facts: Facts): number[] {
   return one > 0 && one === other ? [one] : [];
 }
 
-function storyLandmarks({ steps, marked }: Story, facts: Facts, isRecorded: boolean): Landmark[] {
+function storyCaptions({ steps, marked }: Story, facts: Facts, isRecorded: boolean): Caption[] {
   const windows = isRecorded
     ? []
     : windowsBefore(
@@ -87,7 +87,7 @@ function diagramOf(moment: Moment, traffic: TimeWindow | undefined): string {
   return markup`<div class="diagrams"><div class="cluster">${renderRing(moment)}</div>${messages}</div>`.text;
 }
 
-function sourceLandmark(step: SourceStep, recording: Recording | undefined): Landmark {
+function sourceCaption(step: SourceStep, recording: Recording | undefined): Caption {
   const { atNs, node, kind, sentence, printed, file, line, excerpt } = step;
   const event = recording?.events.findLastIndex(
     (each) =>

@@ -24,7 +24,7 @@ export function screenViewerPage(screen: FailureScreen, { recording, positions }
     headline: untranslated(screen.headline),
     recording,
     location: screen.location,
-    landmarks: steps.map(({ text }, at) => ({ sentence: untranslated(text), position: positions?.[at] })),
+    captions: steps.map(({ text }, at) => ({ sentence: untranslated(text), position: positions?.[at] })),
     sides: facts.flatMap(([label, text]): ViewerNote[] => {
       const heading = headings.get(label);
       return heading === undefined || text === ''

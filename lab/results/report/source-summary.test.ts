@@ -61,7 +61,7 @@ describe('a failure with source lines', () => {
   test('is quoted in the HTML report', () => {
     const info = { ...smallRunInfo, source };
     const html = renderHtml(failed, renderResults(failed, info), info);
-    expect(viewIn(html).landmarks.flatMap(({ quote }) => quote ?? [])).toEqual(
+    expect(viewIn(html).captions.flatMap(({ quote }) => quote ?? [])).toEqual(
       source.steps.map(({ file, line, excerpt }) => ({ file, line, excerpt })),
     );
   });

@@ -7,7 +7,7 @@ import type { Text } from '../../explain/story/text.ts';
 export type Quote = Pick<SourceLocation, 'file' | 'line' | 'excerpt'>;
 
 /** A sentence of a story or a transcript. Without a recording, these are all the events that the view has. */
-export interface Landmark {
+export interface Caption {
   readonly sentence: Text;
   readonly atNs?: number | undefined;
   readonly mark?: StepMark | undefined;
@@ -26,10 +26,10 @@ export interface Landmark {
 }
 
 export interface ViewData {
-  readonly landmarks: readonly Landmark[];
+  readonly captions: readonly Caption[];
   readonly recording?: Recording | undefined;
   readonly location?: SourceLocation | undefined;
-  /** Says where the `nodes` of the landmarks come from. */
+  /** Says where the `nodes` of the captions come from. */
   readonly stateNote?: Text | undefined;
   /** The indexes in their logs that the evidence names, the most important first. */
   readonly marked?: readonly number[] | undefined;

@@ -65,15 +65,15 @@ export function renderViewer(
   { heading = nothing, below = [] }: Additions = {},
 ): Markup {
   const { headline, sides, link, ...data } = view;
-  const { landmarks, recording, location } = data;
+  const { captions, recording, location } = data;
   const shown = headlineOf(view);
   const tiles = [
     ...(shown === headline ? [] : [sideTile({ style: 'fail', heading: texts.result, sentence: headline })]),
     ...(location === undefined ? [] : [locationTile(location, shown.en)]),
     ...sides.map(sideTile),
   ];
-  const hasEvents = landmarks.length > 0 || (recording?.events.length ?? 0) > 0;
-  const packed = packedJson(hasEvents ? data : { ...data, landmarks: [{ sentence: headline }] });
+  const hasEvents = captions.length > 0 || (recording?.events.length ?? 0) > 0;
+  const packed = packedJson(hasEvents ? data : { ...data, captions: [{ sentence: headline }] });
   return stacked([
     markup`<section class="story" id="${id}">`,
     heading,

@@ -13,7 +13,7 @@ import { smallRun } from '../report/testdata/small-run.ts';
 import { startServer, type PageServer } from './server.ts';
 import { storeCheckedRun, storeRun } from './testdata/small-store.ts';
 
-describeInBrowser('the pages of a store', () => {
+describeInBrowser('the pages of a results folder', () => {
   let store: string;
   let server: PageServer;
   let browser: Browser;

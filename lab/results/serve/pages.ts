@@ -120,7 +120,7 @@ export function pagesOf(store: string, token: string, driven: ControlledRun | un
   return app;
 }
 
-/** Rejects symlinks and `..`, which could lead out of the store. */
+/** Rejects symlinks and `..`, which could lead out of the results folder. */
 async function isFileIn(folder: string, file: string): Promise<boolean> {
   const real = await realpath(join(folder, file)).catch(() => undefined);
   return real === `${await realpath(folder)}/${file}` && (await stat(real)).isFile();
@@ -135,7 +135,12 @@ function sendMessage(response: Response, status: number, title: string, sentence
 }
 
 function sendUnknownRun(response: Response, id: string): void {
-  sendMessage(response, 404, 'No such run', `The store has no run "${id}". It may have been removed.`);
+  sendMessage(
+    response,
+    404,
+    'No such run',
+    `The results folder has no run "${id}". It may have been removed.`,
+  );
 }
 
 function judged(run: StoredRun | undefined): ComparedRun[] {

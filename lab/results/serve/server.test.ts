@@ -1,4 +1,4 @@
-/** Tests the server's routes, including cross-origin requests and paths outside the store. */
+/** Tests the server's routes, including cross-origin requests and paths outside the results folder. */
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** Lists the runs and the calls of `verify` in a store, and derives the state of each from its files. */
+/** Lists the runs and the calls of `verify` in a results folder, and derives the state of each from its files. */
 import { existsSync } from 'node:fs';
 import { lstat, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -73,11 +73,11 @@ export async function requireStore(store: string): Promise<void> {
   const found = await stat(store).catch(() => undefined);
   if (found?.isDirectory() !== true)
     throw usage(
-      `There is no store at ${store}. Pass the folder that you gave to --out, or create one with: ${labCommand} test --out ${shellWord(store)}`,
+      `There is no results folder at ${store}. Pass the folder that you gave to --out, or create one with: ${labCommand} test --out ${shellWord(store)}`,
     );
   if ((await isRun(store)) || existsSync(join(store, verifyRecordFile)))
     throw usage(
-      `${store} is a single run, not a store. Serve its parent folder instead: ${labCommand} serve ${shellWord(join(store, '..'))}`,
+      `${store} is a single run, not a results folder. Serve its parent folder instead: ${labCommand} serve ${shellWord(join(store, '..'))}`,
     );
 }
 
@@ -90,7 +90,7 @@ export async function runsOf(store: string): Promise<readonly StoredRun[]> {
   return runs.filter((run) => run !== undefined).toSorted((a, b) => (a.id < b.id ? 1 : -1));
 }
 
-/** Returns undefined if the store has no run with this id. */
+/** Returns undefined if the results folder has no run with this id. */
 export async function runOf(store: string, id: string): Promise<StoredRun | undefined> {
   // The id comes from a URL, so accept only a plain folder name to prevent path traversal.
   if (!/^[^./\\][^/\\]*$/.test(id)) return undefined;

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
-import { caseLandmarks } from '../../conformance/report/case-captions.ts';
+import { caseCaptions } from '../../conformance/report/case-captions.ts';
 import { caseViewerPage } from '../../conformance/report/case-viewer.ts';
 import { toStoredCaseResult } from '../../conformance/runner/stored-result.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
@@ -21,7 +21,7 @@ async function resultOf(name: string, mutant?: string): Promise<TestResult> {
 
 test('the node has only the fields that its messages show, and none after a restart', async () => {
   const { transcript } = await resultOf('vote-survives-restart', 'forgets-vote');
-  const states = caseLandmarks(transcript).map(({ nodes }) => nodes?.[0]);
+  const states = caseCaptions(transcript).map(({ nodes }) => nodes?.[0]);
   const restart = states.findIndex((node) => node?.state === 'starting');
   expect([restart - 1, restart, -1].map((at) => states.at(at)?.fields)).toEqual([
     { term: 20, vote: 'n2' },
@@ -62,7 +62,7 @@ test('the restart between two votes is a key event', async () => {
 test('a stored transcript has no states, and is shown without any', async () => {
   const result = await resultOf('one-vote', 'votes-twice');
   const transcript = toStoredCaseResult(result).conversation;
-  expect(caseLandmarks(transcript).flatMap(({ nodes = [] }) => nodes)).toEqual([]);
+  expect(caseCaptions(transcript).flatMap(({ nodes = [] }) => nodes)).toEqual([]);
   expect(caseViewerPage({ ...result, transcript })).toContain('n1 → n3  term 20, vote granted');
 });
 

@@ -26,7 +26,7 @@ function run(node: Node, ...names: readonly string[]): Promise<readonly TestResu
 /** Returns the violated rule of each failure, and the outcome of every other test case, by name. */
 async function verdicts(node: Node, ...names: readonly string[]): Promise<Record<string, string>> {
   const verdictOf = (result: TestResult): string =>
-    result.outcome === 'failed' ? result.rule : result.outcome === 'advice' ? 'hint' : result.outcome;
+    result.outcome === 'failed' ? result.rule : result.outcome;
   const results = await run(node, ...names);
   return Object.fromEntries(results.map((result) => [result.testCase.name, verdictOf(result)]));
 }
@@ -40,7 +40,7 @@ test.each([
   [['refuses-below-commit', 'heartbeats-never-succeed'], 'passed', ['cut-short-write-harms-nothing']],
   [['ignores-older-terms', 'refuses-votes-silently'], 'passed', ['one-vote']],
   [['ignores-older-terms'], 'skipped', ['slow-snapshot-goes-on']],
-  [['heartbeats-without-position', 'commits-to-own-last-entry'], 'hint', ['commits-known-entries-only']],
+  [['heartbeats-without-position', 'commits-to-own-last-entry'], 'advice', ['commits-known-entries-only']],
   [['drops-duplicate-commands'], 'passed', ['long-log-survives-restart', 'entry-right-behind-snapshot']],
   [['installs-redundant-snapshots'], 'passed', ['entries-behind-snapshot-stay']],
   [['keeps-trailing-entries'], 'skipped', ['snapshot-brings-state', 'lost-snapshot-sent-again']],

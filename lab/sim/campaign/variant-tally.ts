@@ -97,7 +97,7 @@ export function describeTally(tally: VariantTally): string {
   return [
     ...accusations.map((accusation) => describeAccusation(accusation, selection)),
     `${seeds.length} combinations, ${accusedSeeds.length} accused.`,
-    `Test cases: ${total('passed')} passed, ${total('failed')} failed, ${total('hint')} hints, ${total('skipped')} skipped, ${total('inconclusive')} inconclusive.`,
+    `Test cases: ${total('passed')} passed, ${total('failed')} failed, ${total('hint')} with advice, ${total('skipped')} skipped, ${total('inconclusive')} inconclusive.`,
     ...(rarest === undefined
       ? []
       : [

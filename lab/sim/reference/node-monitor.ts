@@ -13,7 +13,7 @@ import type { Composition } from '@raft-lab/node/runtime/composition.ts';
 import type { Core, StateMachine } from '@raft-lab/node/runtime/driver.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { checkAppliedInOrder } from '../../check/invariants/rules/state-machine.ts';
-import { TurnChecker } from './invariants/transitions/transition-checker.ts';
+import { TransitionChecker } from './invariants/transitions/transition-checker.ts';
 import { termOf } from './invariants/transitions/transition.ts';
 import { ShadowLog } from './invariants/shadow-log.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
@@ -91,7 +91,7 @@ export class NodeMonitor {
 
   #watchCore(core: Core, timing: Timing, appliedIndex: () => number): Core {
     const { invariants, report } = this.#world;
-    const checker = new TurnChecker({
+    const checker = new TransitionChecker({
       node: this.#node,
       timing,
       log: this.log,

@@ -2,7 +2,8 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Aim, type AimedOutcome, aimedSearch } from '../../sim/counterexamples/aimed-search.ts';
-import { type CheckResult, type StageResult, countOf, skippedStage } from '../result.ts';
+import { countOf } from '../../support/count-of.ts';
+import { type CheckResult, type StageResult, skippedStage } from '../result.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { StageContext } from '../stage.ts';
 import { type CounterexampleResult, resultsOf } from './counterexample-stage.ts';

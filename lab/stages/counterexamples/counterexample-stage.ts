@@ -11,8 +11,9 @@ import {
 } from '../../sim/counterexamples/find-counterexamples.ts';
 import { counterexampleOf } from '../../sim/counterexamples/scenario-trial.ts';
 import type { CounterexampleTest } from '../../sim/counterexamples/tests.ts';
+import { countOf } from '../../support/count-of.ts';
 import { screenOfAll } from '../findings.ts';
-import { countOf, inconclusiveStage, skippedStage, type CheckResult, type StageResult } from '../result.ts';
+import { inconclusiveStage, skippedStage, type CheckResult, type StageResult } from '../result.ts';
 import { featureSkip, interrupted, type StageContext } from '../stage.ts';
 import { clockedSimulator, type Testbed } from '../testbed/testbed.ts';
 import { reportCounterexample, type CounterexampleFinding, type Reported } from './report-counterexample.ts';

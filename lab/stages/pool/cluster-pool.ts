@@ -25,7 +25,7 @@ export interface PooledRun {
   readonly hasFormed: boolean;
   /** Returns the verdict without the expected failures. */
   judge(): Promise<Judgement>;
-  /** Copies the files into a folder of the store. */
+  /** Copies the files into a folder of the results folder. */
   store(folder?: Folder): Promise<OpenRun>;
   /** Stores the run together with its reports. */
   report(folder?: Folder): Promise<StageResult<ClusterEvidence>>;

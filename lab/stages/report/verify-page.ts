@@ -10,16 +10,10 @@ import { scenarioTable } from '../../results/report/tables.ts';
 import { folded } from '../../results/report/viewer.ts';
 import type { VerifyRecord } from '../../results/run-store/stored-verify.ts';
 import { describeSkip } from '../../support/check-outcome.ts';
+import { countOf } from '../../support/count-of.ts';
 import { markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import { describeRelated } from '../findings.ts';
-import {
-  countOf,
-  outcomeOf,
-  reportedNotes,
-  type CheckResult,
-  type Finding,
-  type Outcome,
-} from '../result.ts';
+import { outcomeOf, reportedNotes, type CheckResult, type Finding, type Outcome } from '../result.ts';
 import type { EndedStage, VerifyOutcome } from '../run-stages.ts';
 import { notTestedIn, shownBy, stageWord, untestedOf, untestedSentence } from '../stage-lines.ts';
 
@@ -133,7 +127,7 @@ function checkRow(check: CheckResult): Markup {
 function remarkOn(check: CheckResult): string {
   switch (check.outcome) {
     case 'passed':
-      return check.hint ?? '';
+      return check.advice ?? '';
     case 'failed':
       return check.isExpected === true ? `Expected failure: ${check.seen}` : check.seen;
     case 'skipped':

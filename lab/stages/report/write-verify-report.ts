@@ -1,4 +1,4 @@
-/** Writes the report of a call of `verify` into a folder of its own, and as the latest one into the store. */
+/** Writes the report of a call of `verify` into a folder of its own, and as the latest one into the results folder. */
 import { join } from 'node:path';
 import {
   createVerifyFolder,

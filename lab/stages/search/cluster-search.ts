@@ -2,11 +2,12 @@
 import { join } from 'node:path';
 import { randomSeed } from '../../formats/plan/generate/generate-plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import { countOf } from '../../support/count-of.ts';
 import { clusterStage } from '../cluster-stage.ts';
 import { ClusterPool } from '../pool/cluster-pool.ts';
 import { deadline } from '../pool/deadline.ts';
 import { probe } from '../pool/probe.ts';
-import { countOf, type StageResult } from '../result.ts';
+import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import { savedReproducerFile } from '../saved-failures.ts';
 import { findingKey } from '../shrink/failure-kind.ts';

@@ -3,7 +3,8 @@ import type { Facts } from '../../check/facts/facts.ts';
 import { injectedSteps } from '../../check/facts/steps.ts';
 import { addSurvived, describeSurvived, survivedIn, type Survived } from '../../check/survived.ts';
 import { untestedIn } from '../../check/untested.ts';
-import { countOf, type StageResult } from '../result.ts';
+import { countOf } from '../../support/count-of.ts';
+import type { StageResult } from '../result.ts';
 
 export class Reach {
   /** What none of the episodes has tested. Undefined until there is one. */

@@ -2,9 +2,10 @@
 import { describeId, type ObservedFailure } from '../../check/expected/expected-failures.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 import type { Skip } from '../../support/check-outcome.ts';
+import { countOf } from '../../support/count-of.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 import type { CheckedRun } from '../run-result.ts';
-import { countOf, inconclusiveStage, type CheckResult, type StageResult } from '../result.ts';
+import { inconclusiveStage, type CheckResult, type StageResult } from '../result.ts';
 
 export interface SearchEvidence {
   /** The number of runs that passed. */

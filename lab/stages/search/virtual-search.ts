@@ -5,8 +5,9 @@ import { describeUnreached, type SearchInfo } from '../../results/report/search-
 import type { Slot } from '../../search/search-loop.ts';
 import { seedResult, type SeedResult } from '../../sim/simulator/seed-result.ts';
 import type { SimulationRequest, Simulator } from '../../sim/simulator/simulator.ts';
+import { countOf } from '../../support/count-of.ts';
 import { harmlessRules } from '../findings.ts';
-import { countOf, skippedStage } from '../result.ts';
+import { skippedStage } from '../result.ts';
 import { expectedFlag, type StageContext } from '../stage.ts';
 import { searchMs, type Search, type Searcher, type SeedRun } from './search.ts';
 import { simulatedRunStage, type Simulation } from './simulated-run.ts';

@@ -22,7 +22,7 @@ export interface SelectionOptions
     Pick<ConformanceOptions, 'saveLinked' | 'replayFlags' | 'features'> {
   /** The name under which the selection is listed if it is skipped. */
   readonly name: string;
-  /** The folder in the store for the reports of the test cases. By default, `conformance`. */
+  /** The folder in the results folder for the reports of the test cases. By default, `conformance`. */
   readonly folder?: string;
   /** Replaces the way in which the test cases are scheduled, to share their nodes with another stage. */
   readonly runCases?: (context: StageContext) => Promise<CaseRun>;

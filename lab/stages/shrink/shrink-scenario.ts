@@ -5,8 +5,8 @@ import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
 import { race } from '../../search/race.ts';
 import { Shrinker, type TryCandidate } from '../../search/shrinker.ts';
+import { countOf } from '../../support/count-of.ts';
 import { withTimeLimit } from '../../support/with-time-limit.ts';
-import { countOf } from '../result.ts';
 import {
   keeping,
   removable,

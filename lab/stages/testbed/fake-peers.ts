@@ -10,7 +10,7 @@ export async function whyNoFakePeers({ spec, unmapped }: BuiltNode): Promise<NoF
   if (unmapped !== undefined)
     return {
       reason: 'the lab cannot tell what the fields of your RPC messages mean',
-      remedy: `Describe them in a file for --hint. To see which fields are unclear: ${commandFor('verify', spec, '--only one-vote')}`,
+      remedy: `Describe them in a field map for --hint. To see which fields are unclear: ${commandFor('verify', spec, '--only one-vote')}`,
       error: usage(`${unmapped}\n`),
     };
   if (spec.program.kind === 'compose') {

@@ -31,7 +31,7 @@ export interface SavedCases extends ConformanceEvidence {
   readonly worst: FailedResult | undefined;
 }
 
-/** What the store cannot tell from a simulated run itself. */
+/** What the sink cannot tell from a simulated run itself. */
 export interface SimulatedInfo extends Pick<SelectedPlan, 'name' | 'fixed'> {
   readonly mode: RunMode;
   readonly details: Partial<

@@ -3,7 +3,7 @@
  * journal.
  */
 import { join } from 'node:path';
-import { countOf } from '../../stages/result.ts';
+import { countOf } from '../../support/count-of.ts';
 import { jobAttemptsMax } from '../../support/overload.ts';
 import { describeSkip } from '../../support/check-outcome.ts';
 import { taskOf, type TaskSettings } from './job-task.ts';

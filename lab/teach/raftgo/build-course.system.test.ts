@@ -12,7 +12,7 @@ import { runConformanceTests } from '../../jest/index.ts';
 import { describeWith } from '../../support/testing/test-with.ts';
 import { buildCourse } from './build-course.ts';
 import { goCaches } from './go-environment.ts';
-import { describeMapping, readHints, readMapping } from './mapping.ts';
+import { describeMapping, readFieldMap, readMapping } from './mapping.ts';
 import { writeBridgeInto } from './write-bridge.ts';
 import { goSettings } from './go-tool.ts';
 
@@ -57,7 +57,7 @@ describeWith('go')('with Go', () => {
     expect(await readdir(folder)).toEqual(before);
   });
 
-  test('prints a hint file for an unrecognised field, which maps it once it is filled in', async () => {
+  test('prints a field map for an unrecognised field, which maps it once it is filled in', async () => {
     await change('LastLogTerm', 'Epoch');
     await buildCourse(folder, program);
     const mapping = await readMapping(program);
@@ -65,10 +65,10 @@ describeWith('go')('with Go', () => {
     const lines = describeMapping(mapping, {}).split('\n');
     const line = 'RequestVoteArgs.Epoch: TODO # lastLogTerm, from, to, leaderCommit, ignored';
     expect(lines).toContain(line);
-    const file = join(home, 'hints.yaml');
+    const file = join(home, 'fields.yaml');
     const printed = lines.slice(lines.lastIndexOf('')).join('\n');
     await writeFile(file, printed.replace(line, line.replace('TODO', 'lastLogTerm')));
-    await buildCourse(folder, program, { hints: await readHints(file) });
+    await buildCourse(folder, program, { fieldMap: await readFieldMap(file) });
     expect(await readMapping(program)).toMatchObject(fullyMapped);
   });
 

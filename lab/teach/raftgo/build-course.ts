@@ -10,10 +10,10 @@ import { readCourseFolder, type CourseFolder } from './course-folder.ts';
 import { CompileError, goWithOverlay } from './go-build.ts';
 import { goCaches } from './go-environment.ts';
 import { goVersion, needsC, staticWithC } from './go-tool.ts';
-import { overlayFor, type Hints } from './overlay.ts';
+import { overlayFor, type FieldMap } from './overlay.ts';
 
 export interface BuildCourseOptions {
-  readonly hints?: Hints;
+  readonly fieldMap?: FieldMap;
   /** With `docker`, the program is built for Linux. By default it is built for this machine's system. */
   readonly runsIn?: 'process' | 'docker';
   readonly signal?: AbortSignal | undefined;
@@ -35,12 +35,12 @@ const architectures: Partial<Record<NodeJS.Architecture, string>> = { x64: 'amd6
 export async function buildCourse(
   folder: string,
   out: string,
-  { hints = {}, runsIn = 'process', signal }: BuildCourseOptions = {},
+  { fieldMap = {}, runsIn = 'process', signal }: BuildCourseOptions = {},
 ): Promise<void> {
   const course = await readCourseFolder(folder);
   const caches = await goCaches();
   const minor = await goVersion({ cwd: course.root, env: caches });
-  const { overlay, program } = await overlayFor(course, hints);
+  const { overlay, program } = await overlayFor(course, fieldMap);
   const flags = minor >= buildVcsSince ? ['-buildvcs=false'] : [];
   const system = runsIn === 'docker' ? 'linux' : process.platform;
   // macOS does not support static programs.

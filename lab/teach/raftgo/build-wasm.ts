@@ -33,15 +33,15 @@ export function canSimulate(goMinor: number): boolean {
  */
 export async function buildCourseWasm(
   folder: string,
-  { hints = {}, signal }: BuildCourseOptions = {},
+  { fieldMap = {}, signal }: BuildCourseOptions = {},
 ): Promise<Uint8Array> {
   const course = await readCourseFolder(folder);
-  const built = await compileWasm(course, { hints, signal });
+  const built = await compileWasm(course, { fieldMap, signal });
   if (typeof built !== 'string') return built;
   await using work = await temporaryFolder(join(tmpdir(), 'raft-lab-wasm-'));
   // The code is at fault only if the native build fails too. That build then throws its own error.
-  await buildCourse(folder, join(work.path, 'node'), { hints, signal });
-  const plain = await compileWasm(course, { hints, signal }, []);
+  await buildCourse(folder, join(work.path, 'node'), { fieldMap, signal });
+  const plain = await compileWasm(course, { fieldMap, signal }, []);
   throw new CannotSimulate(
     course.folder,
     typeof plain === 'string'
@@ -61,7 +61,7 @@ async function goFor({ root }: CourseFolder, signal: AbortSignal | undefined): P
  */
 export async function compileWasm(
   course: CourseFolder,
-  { hints = {}, signal }: BuildCourseOptions,
+  { fieldMap = {}, signal }: BuildCourseOptions,
   files = ownFilesOf(course),
 ): Promise<Uint8Array | string> {
   const go = await goFor(course, signal);
@@ -73,7 +73,7 @@ export async function compileWasm(
 
   /** Resolves with Go's errors, or with undefined if the build has succeeded. */
   async function build(instrumentation: Instrumentation): Promise<string | undefined> {
-    const { overlay, program } = await wasmOverlayFor(course, hints, instrumentation);
+    const { overlay, program } = await wasmOverlayFor(course, fieldMap, instrumentation);
     const flags = ['-buildvcs=false', '-trimpath', ...wasmBuildFlags(course, runtime !== undefined)];
     try {
       await goWithOverlay(

@@ -7,7 +7,7 @@ import { reportProgress } from '../../support/report-progress.ts';
 import type { NodeSpec, Program } from '../../cluster/node-spec.ts';
 import { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { buildCourse } from './build-course.ts';
-import { describeMapping, readHints, readMapping } from './mapping.ts';
+import { describeMapping, readFieldMap, readMapping } from './mapping.ts';
 import { imageFor } from '../../cluster/image-for.ts';
 import type { BuildOptions } from '../../hosts/project/build-runnable.ts';
 
@@ -18,13 +18,13 @@ export async function buildCourseNode(
 ): Promise<BuiltNode> {
   const { logLine = () => undefined, signal } = options;
   const runsIn = clusterKindOf(spec);
-  const hints = course.hint === undefined ? {} : await readHints(course.hint);
+  const fieldMap = course.hint === undefined ? {} : await readFieldMap(course.hint);
   const directory = await createBuildFolder();
   const file = join(directory, 'node');
   using _ = reportProgress(logLine, `Building ${course.folder}`);
-  await buildCourse(course.folder, file, { hints, signal, runsIn });
+  await buildCourse(course.folder, file, { fieldMap, signal, runsIn });
   const mapping = await readMapping(file, { env: spec.env, signal });
-  if (mapping.fatal.length === 0 && mapping.partial.length > 0) logLine(describeMapping(mapping, hints));
+  if (mapping.fatal.length === 0 && mapping.partial.length > 0) logLine(describeMapping(mapping, fieldMap));
   const path = runsIn === 'process' ? file : './node';
   const image = runsIn === 'process' ? undefined : (course.image ?? imageFor(path));
   return {
@@ -35,7 +35,7 @@ export async function buildCourseNode(
     )),
     program: { ...course, image },
     name: 'course',
-    unmapped: mapping.fatal.length > 0 ? describeMapping(mapping, hints) : undefined,
+    unmapped: mapping.fatal.length > 0 ? describeMapping(mapping, fieldMap) : undefined,
     labSyncsWrites: true,
   };
 }

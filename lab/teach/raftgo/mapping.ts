@@ -4,7 +4,7 @@ import { documentMebibytesMax, LocatedDocument } from '../../formats/plan/locate
 import { FileError } from '../../support/file-error.ts';
 import { readText } from '../../support/read-text.ts';
 import { parseJson } from '../../support/parse-json.ts';
-import type { Hints } from './overlay.ts';
+import type { FieldMap } from './overlay.ts';
 import { runTrial, type TrialOptions } from './trial-start.ts';
 
 interface Mapping {
@@ -12,7 +12,7 @@ interface Mapping {
   readonly fatal: readonly string[];
   /** The problems that prevent only the test cases that need the affected message. */
   readonly partial: readonly string[];
-  /** The possible meanings of each field that a hint could describe. */
+  /** The possible meanings of each field that a field map could describe. */
   readonly choices: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -50,8 +50,8 @@ export function mappingIn(text: string): Mapping {
   return { fatal, partial, choices };
 }
 
-/** Lists the problems, followed by a hint file to start from. That file includes the `given` hints. */
-export function describeMapping({ fatal, partial, choices }: Mapping, given: Hints): string {
+/** Lists the problems, followed by a field map to start from. That file includes the `given` fields. */
+export function describeMapping({ fatal, partial, choices }: Mapping, given: FieldMap): string {
   const effect = fatal.length > 0 ? 'The conformance tests cannot run' : 'Some conformance tests are skipped';
   const list = [
     `${effect}, because these parts of your messages could not be mapped to Figure 2 of the paper:`,
@@ -61,7 +61,7 @@ export function describeMapping({ fatal, partial, choices }: Mapping, given: Hin
   return [
     ...list,
     '',
-    'Save these lines as hints.yaml, replace each TODO with one of the listed meanings, and add --hint hints.yaml.',
+    'Save these lines as fields.yaml, replace each TODO with one of the listed meanings, and add --hint fields.yaml.',
     '"ignored" leaves a field at its zero value; choose it only if your handlers work without the field.',
     '',
     ...Object.entries(given).map(([field, meaning]) => `${field}: ${meaning}`),
@@ -69,7 +69,7 @@ export function describeMapping({ fatal, partial, choices }: Mapping, given: Hin
   ].join('\n');
 }
 
-const hintsSchema = z.record(
+const fieldMapSchema = z.record(
   z.string().regex(/^\w+(?:\.\w+)+$/),
   z.string().regex(/^\w+$/, 'must be one word, without punctuation'),
 );
@@ -78,10 +78,10 @@ const hintsSchema = z.record(
  * Reads the `--hint` file, which maps a student's message fields to those of Figure 2 of the Raft paper.
  * Example: `AppendEntriesArgs.Foo: prevLogTerm`.
  */
-export async function readHints(file: string): Promise<Hints> {
-  const text = await readText(file, 'the --hint file', documentMebibytesMax);
+export async function readFieldMap(file: string): Promise<FieldMap> {
+  const text = await readText(file, 'the field map', documentMebibytesMax);
   const parsed =
-    text.trim() === '{}' ? { data: {} } : new LocatedDocument(text, 'hint file').parse(hintsSchema);
+    text.trim() === '{}' ? { data: {} } : new LocatedDocument(text, 'field map').parse(fieldMapSchema);
   if ('problems' in parsed)
     throw new FileError(
       file,

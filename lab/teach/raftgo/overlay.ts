@@ -39,7 +39,7 @@ export type Overlay = Map<string, string | null>;
  * Maps the student's names for RPC fields to the names in Figure 2 of the Raft paper, as in
  * `AppendEntriesArgs.Foo: prevLogTerm`.
  */
-export type Hints = Readonly<Record<string, string>>;
+export type FieldMap = Readonly<Record<string, string>>;
 
 const ownMethodsFile = '-raft-lab-persister.go';
 const bridge = join(import.meta.dirname, 'bridge');
@@ -72,12 +72,12 @@ const deadlockDetector = 'github.com/sasha-s/go-deadlock';
 /** @returns the overlay, and the import path of the program */
 export async function overlayFor(
   course: CourseFolder,
-  hints: Hints,
+  fieldMap: FieldMap,
 ): Promise<{ readonly overlay: Overlay; readonly program: string }> {
-  if (course.skeleton === 'tinykv') return overlayForTinyKv(course, hints);
+  if (course.skeleton === 'tinykv') return overlayForTinyKv(course, fieldMap);
   const { folder, source } = course;
   const overlay: Overlay = new Map();
-  await replaceTester(overlay, course, hints);
+  await replaceTester(overlay, course, fieldMap);
   const program = await addNode(overlay, course, { labrpc: join(source, 'labrpc'), raft: folder });
   overlay.set(join(programFolder(course), 'only_printed.go'), goOnlyPrinted(course));
   await makeBuildable(overlay, course);
@@ -90,7 +90,11 @@ export function ownFilesOf({ files, service }: CourseFolder): SourceFile[] {
 }
 
 /** Replaces the tester, the network and the persister of MIT's course. */
-export async function replaceTester(overlay: Overlay, course: CourseFolder, hints: Hints): Promise<void> {
+export async function replaceTester(
+  overlay: Overlay,
+  course: CourseFolder,
+  fieldMap: FieldMap,
+): Promise<void> {
   const [{ source }, files] = [course, ownFilesOf(course)];
   for (const [folder, own] of Map.groupBy(files, ({ path }) => dirname(path))) {
     // A debugging function that takes the tester's `config` compiles only with the tester.
@@ -109,7 +113,7 @@ export async function replaceTester(overlay: Overlay, course: CourseFolder, hint
   }
   await replacePackage(overlay, join(source, 'labrpc'), 'labrpc');
   await keepAdditions(overlay, join(source, 'labrpc'), 'labrpc', files);
-  overlay.set(join(source, 'labrpc', 'hints.go'), goHints(hints));
+  overlay.set(join(source, 'labrpc', 'hints.go'), goFieldMap(fieldMap));
   await replacePersister(overlay, course);
   for (const name of ['labgob', 'raftapi'])
     if (!existsSync(join(source, name))) await replacePackage(overlay, join(source, name), name);
@@ -197,7 +201,7 @@ export async function addDataFiles(
  * Computes the overlay for a TinyKV solution. It keeps the student's files, and adds a package that adapts
  * the student's Raft to the API of MIT's course.
  */
-async function overlayForTinyKv(course: CourseFolder, hints: Hints): ReturnType<typeof overlayFor> {
+async function overlayForTinyKv(course: CourseFolder, fieldMap: FieldMap): ReturnType<typeof overlayFor> {
   const { folder, root, source } = course;
   const overlay: Overlay = new Map();
   // Add a setter for the initial voters to the student's package, because `Config.peers` is unexported. Some
@@ -217,7 +221,7 @@ async function overlayForTinyKv(course: CourseFolder, hints: Hints): ReturnType<
   const types = ['RequestVoteArgs', 'RequestVoteReply', 'AppendEntriesArgs', 'InstallSnapshotArgs', 'Reply'];
   const ignored = Object.fromEntries(types.map((type) => [`${type}.Message`, 'ignored']));
   const own = { ...ignored, 'Reply.MatchIndex': 'matchIndex' };
-  overlay.set(join(source, 'labrpc', 'hints.go'), goHints({ ...hints, ...own }));
+  overlay.set(join(source, 'labrpc', 'hints.go'), goFieldMap({ ...fieldMap, ...own }));
   const program = await addNode(overlay, course, {
     ...Object.fromEntries(Object.keys(packages).map((name) => [name, join(source, name)])),
     student: folder,
@@ -358,8 +362,8 @@ async function replacePersister(overlay: Overlay, course: CourseFolder): Promise
 }
 
 /** Generates bridge/labrpc/hints.go. */
-function goHints(hints: Hints): string {
-  return `package labrpc\n\nvar hints = map[string]string${JSON.stringify(hints)}\n\nvar onlyPrinted map[string]bool\n\nvar OnlyPrinted = &onlyPrinted\n`;
+function goFieldMap(fieldMap: FieldMap): string {
+  return `package labrpc\n\nvar hints = map[string]string${JSON.stringify(fieldMap)}\n\nvar onlyPrinted map[string]bool\n\nvar OnlyPrinted = &onlyPrinted\n`;
 }
 
 /** The main package sets these names, so that Go's cache serves `labrpc` for every solution. */

@@ -2,17 +2,17 @@ import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { readHints } from './mapping.ts';
-import type { Hints } from './overlay.ts';
+import { readFieldMap } from './mapping.ts';
+import type { FieldMap } from './overlay.ts';
 
-async function hintsIn(content: string | Buffer): Promise<Hints> {
+async function fieldMapIn(content: string | Buffer): Promise<FieldMap> {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-hints-'));
-  await writeFile(join(folder.path, 'hints.yaml'), content);
-  return await readHints(join(folder.path, 'hints.yaml'));
+  await writeFile(join(folder.path, 'fields.yaml'), content);
+  return await readFieldMap(join(folder.path, 'fields.yaml'));
 }
 
 test('reads the UTF-16 of Windows PowerShell', async () => {
-  expect(await hintsIn(Buffer.from('\uFEFFArgs.A: term\r\nArgs.B: TODO\r\n', 'utf16le'))).toEqual({
+  expect(await fieldMapIn(Buffer.from('\uFEFFArgs.A: term\r\nArgs.B: TODO\r\n', 'utf16le'))).toEqual({
     'Args.A': 'term',
   });
 });
@@ -20,7 +20,7 @@ test('reads the UTF-16 of Windows PowerShell', async () => {
 test.each(['Args.B: term;', 'B: term', 'Args.B:', 'Args.A: ignored'])(
   'names the line of %s',
   async (line) => {
-    await expect(hintsIn(`Args.A: term\n${line}\n`)).rejects.toMatchObject({
+    await expect(fieldMapIn(`Args.A: term\n${line}\n`)).rejects.toMatchObject({
       code: 'usage',
       problems: [{ line: 2 }],
     });

@@ -7,7 +7,7 @@ import {
   programFolder,
   replacePackage,
   resolveBridgeImports,
-  type Hints,
+  type FieldMap,
   type Overlay,
   ownFilesOf,
 } from './overlay.ts';
@@ -51,11 +51,11 @@ export interface Instrumentation {
 
 export async function wasmOverlayFor(
   course: CourseFolder,
-  hints: Hints,
+  fieldMap: FieldMap,
   instrumentation: Instrumentation,
 ): ReturnType<typeof overlayFor> {
   const { overlay, program } = await (course.service === undefined
-    ? overlayFor(course, hints)
+    ? overlayFor(course, fieldMap)
     : serviceOverlayFor(course, course.service));
   const folder = programFolder(course);
   const map = await addInstrumentation(overlay, course, folder, instrumentation);

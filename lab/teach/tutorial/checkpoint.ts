@@ -114,14 +114,14 @@ function asCheckpoint(result: SelectionResult): CheckpointResult {
   if (screen === undefined) return result;
   const hasCrashed = isCrash(result);
   if ((evidence.run ?? evidence.search) !== undefined) return { ...result, hasCrashed };
-  const hint = evidence.cases?.evidence.results.find((each) => each.outcome === 'advice');
-  const lacksBehaviour = screen.verdict === 'unfinished' && hint !== undefined;
+  const advice = evidence.cases?.evidence.results.find((each) => each.outcome === 'advice');
+  const lacksBehaviour = screen.verdict === 'unfinished' && advice !== undefined;
   return {
     ...result,
     screen: forOneStep(screen),
     lacks: lacksBehaviour ? 'behaviour' : undefined,
     hasCrashed,
-    recommendation: lacksBehaviour && isWaivable(hint) ? hint.testCase.name : undefined,
+    recommendation: lacksBehaviour && isWaivable(advice) ? advice.testCase.name : undefined,
   };
 }
 
@@ -143,6 +143,6 @@ function notStarted(missing: readonly string[]): CheckpointResult {
 
 /** Removes the counts, the general advice and the replay command, which all expect a complete node. */
 function forOneStep(screen: FailureScreen): FailureScreen {
-  const facts = (screen.facts ?? []).filter(([label]) => label !== 'hint' && label !== 'next');
+  const facts = (screen.facts ?? []).filter(([label]) => !['hint', 'advice', 'next'].includes(label));
   return { ...screen, counts: [], facts, replay: undefined };
 }

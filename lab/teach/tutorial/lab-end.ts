@@ -2,7 +2,7 @@
 import type { Selection } from '../../stages/selection/selection.ts';
 import { needsOf, stepSelection, type TutorialStep } from './steps.ts';
 
-export function simulatedPart(step: TutorialStep): Selection {
+export function simulatedSelection(step: TutorialStep): Selection {
   const cases = step.cases.filter(({ crashPlan }) => crashPlan === undefined);
   return { api: step.api, cases, needs: needsOf(step), plans: [] };
 }

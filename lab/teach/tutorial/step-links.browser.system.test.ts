@@ -40,7 +40,7 @@ describeInBrowser('the report of a test case', () => {
     await using browser = await launchBrowser();
     const page = await browser.newPage({ viewport: { width: 1_366, height: 768 } });
     await page.goto(pathToFileURL(report).href);
-    const shown = (name: string, part: string) => page.locator(`#${name} ${part}`);
+    const shown = (name: string, substep: string) => page.locator(`#${name} ${substep}`);
     const vote = () => shown('one-vote', 'tr:has([title=vote]) .value > span').innerText();
 
     expect(await shown('one-vote', '.labels li').last().innerText()).toMatch(/n1 → n3 .*vote granted/);

@@ -17,12 +17,16 @@ async function solutionWith(step: string, from = '', to = ''): Promise<GuestProg
   return threadGuest(edited((await writeSolution('typescript', folder.path, step)).source, from, to));
 }
 
-test('a part stops a node whose cluster does not work yet, and cannot be waived', async () => {
+test('a substep stops a node whose cluster does not work yet, and cannot be waived', async () => {
   const { stages, stored } = await resumeLast(await solutionWith('1.1f'), stepsNamed('1.1', steps));
-  expect([stages.nextPart?.id, stages.lastResult?.recommendation, stored]).toEqual(['1.1g', undefined, []]);
+  expect([stages.nextSubstep?.id, stages.lastResult?.recommendation, stored]).toEqual([
+    '1.1g',
+    undefined,
+    [],
+  ]);
 });
 
-test('a part does not stop a node that passes the step', async () => {
+test('a substep does not stop a node that passes the step', async () => {
   const program = await solutionWith(
     '1.1',
     'role: this.role,',

@@ -50,7 +50,7 @@ async function verify(
   const read = stages.explain()?.links.find(([label]) => label === 'read')?.[1];
   return {
     ran: verdict.stages
-      .filter(({ name }) => !name.startsWith('part '))
+      .filter(({ name }) => !name.startsWith('substep '))
       .map(({ name }) => name.replace(/ ?steps? ?/, '')),
     next: steps.find(({ link }) => link === read)?.id,
     exitCode: verdict.exitCode,

@@ -1,12 +1,13 @@
 /** Decides which checkpoints `verify` runs, and which step the student works on next. */
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import type { SavedProgress } from '../../stages/progress.ts';
-import { asRequired, countOf, exitCodeOf, isUnmet, outcomeOf, skippedStage } from '../../stages/result.ts';
+import { asRequired, exitCodeOf, isUnmet, outcomeOf, skippedStage } from '../../stages/result.ts';
 import { selectionOf, type Selection } from '../../stages/selection/selection.ts';
 import type { Stage } from '../../stages/stage.ts';
+import { countOf } from '../../support/count-of.ts';
 import type { CheckpointResult, Checkpoints } from './checkpoint.ts';
-import { labEndSelection, simulatedPart } from './lab-end.ts';
-import { partsOf, type Part } from './substeps.ts';
+import { labEndSelection, simulatedSelection } from './lab-end.ts';
+import { substepsOf, type Substep } from './substeps.ts';
 import { stepSelection, type TutorialStep } from './steps.ts';
 import { stopScreen, type Stop } from './stop-screen.ts';
 import { failureOf, stepListing } from './teaching-step.ts';
@@ -19,8 +20,8 @@ export class StepStages {
   readonly #isVirtual: boolean;
   readonly #results = new Map<TutorialStep, CheckpointResult>();
   #stop: Stop | undefined;
-  /** The steps whose parts do not apply to the node's design. */
-  readonly #withoutParts = new Set<TutorialStep>();
+  /** The steps whose substeps do not apply to the node's design. */
+  readonly #withoutSubsteps = new Set<TutorialStep>();
 
   constructor(steps: readonly TutorialStep[], checkpoints: Checkpoints) {
     this.#steps = steps;
@@ -33,9 +34,9 @@ export class StepStages {
     return this.#stop?.step;
   }
 
-  /** The part of that step that did not pass. */
-  get nextPart(): Part | undefined {
-    return this.#stop?.part;
+  /** The substep of that step that did not pass. */
+  get nextSubstep(): Substep | undefined {
+    return this.#stop?.substep;
   }
 
   /** The result that stopped the call, or else that of the last step. */
@@ -58,7 +59,7 @@ export class StepStages {
     // A step that could not run on this machine or design must not delay every call.
     const skipped = this.#steps.filter(({ id }) => outcomes.get(id) === 'skipped');
     for (const step of new Set([...left, ...skipped])) {
-      yield* this.#partsAndCheckpoint(step);
+      yield* this.#substepsAndCheckpoint(step);
       const result = this.#results.get(step);
       if (result === undefined) return;
       const earlier = this.#steps
@@ -75,11 +76,11 @@ export class StepStages {
     }
   }
 
-  *#partsAndCheckpoint(step: TutorialStep): Generator<Stage[]> {
-    for (const part of this.#isVirtual ? partsOf(step) : []) {
-      yield [this.#partStage(step, part)];
+  *#substepsAndCheckpoint(step: TutorialStep): Generator<Stage[]> {
+    for (const substep of this.#isVirtual ? substepsOf(step) : []) {
+      yield [this.#substepStage(step, substep)];
       if (this.#stop !== undefined) return;
-      if (this.#withoutParts.has(step)) break;
+      if (this.#withoutSubsteps.has(step)) break;
     }
     yield [this.#stageOf(step)];
   }
@@ -117,35 +118,35 @@ export class StepStages {
     };
   }
 
-  /** A part follows the tutorial's design. So it stops only a node that also fails the step's API checks. */
-  #partStage(step: TutorialStep, part: Part): Stage {
-    const name = `part ${part.id}`;
+  /** A substep follows the tutorial's design. So it stops only a node that also fails the step's API checks. */
+  #substepStage(step: TutorialStep, substep: Substep): Stage {
+    const name = `substep ${substep.id}`;
     return {
       name,
       run: async (context) => {
-        context.onProgress?.(part.title);
+        context.onProgress?.(substep.title);
         const ran = await this.#checkpoints.run(
           context,
-          selectionOf({ cases: [part.testCase], needs: ['rpc'] }),
+          selectionOf({ cases: [substep.testCase], needs: ['rpc'] }),
         );
-        if (outcomeOf(ran) === 'passed') return { ...ran, summary: part.title };
+        if (outcomeOf(ran) === 'passed') return { ...ran, summary: substep.title };
         if (isUnmet(ran)) {
-          const result = asPart(ran);
+          const result = asSubstep(ran);
           this.#results.set(step, result);
-          this.#stop = { step, part: result.hasCrashed === true ? undefined : part, result };
-          // An observer can explain the part now. The API checks take much longer to fail.
-          context.onProgress?.(part.title);
+          this.#stop = { step, substep: result.hasCrashed === true ? undefined : substep, result };
+          // An observer can explain the substep now. The API checks take much longer to fail.
+          context.onProgress?.(substep.title);
           if (
             result.blocks === true ||
             isUnmet(await this.#checkpoints.run(context, selectionOf({ api: step.api })))
           )
-            return { ...result, summary: part.title };
+            return { ...result, summary: substep.title };
         }
         this.#stop = undefined;
-        this.#withoutParts.add(step);
+        this.#withoutSubsteps.add(step);
         return skippedStage(name, 'feature', {
           reason: isUnmet(ran)
-            ? 'your cluster works without this part'
+            ? 'your cluster works without this substep'
             : 'its test case cannot judge your node',
           remedy: `The checkpoint of step ${step.id} decides.`,
         });
@@ -154,7 +155,7 @@ export class StepStages {
   }
 
   async #selectionOf(step: TutorialStep): Promise<Selection> {
-    return this.#isVirtual ? simulatedPart(step) : await stepSelection(step);
+    return this.#isVirtual ? simulatedSelection(step) : await stepSelection(step);
   }
 
   /** Runs the API checks and test cases of earlier steps in one pool. Their plans would take too long. */
@@ -229,8 +230,8 @@ function pooled(selections: readonly Selection[]): Selection {
   };
 }
 
-/** Removes the events, which are mostly polls of the status, and all that treats the part as a recommendation. */
-function asPart(result: CheckpointResult): CheckpointResult {
+/** Removes the events, which are mostly polls of the status, and all that treats the substep as a recommendation. */
+function asSubstep(result: CheckpointResult): CheckpointResult {
   if (result.screen?.verdict !== 'unfinished') return result;
   return { ...result, screen: { ...result.screen, steps: [], notes: [] }, recommendation: undefined };
 }

@@ -1,32 +1,32 @@
 /** Adds the links to the tutorial to the screen of a checkpoint that is not met. */
 import type { FailureScreen, Row } from '../../results/report/failure-screen.ts';
 import type { CheckpointResult } from './checkpoint.ts';
-import type { Part } from './substeps.ts';
+import type { Substep } from './substeps.ts';
 import type { TutorialStep } from './steps.ts';
 import { failureOf, stepsUpTo, teachingStep } from './teaching-step.ts';
 
 export interface Stop {
   readonly step: TutorialStep;
-  readonly part?: Part | undefined;
+  readonly substep?: Substep | undefined;
   readonly result: CheckpointResult;
 }
 
 /** @param reached the last step that the student has read */
 export function stopScreen(
   steps: readonly TutorialStep[],
-  { step, part, result }: Stop,
+  { step, substep, result }: Stop,
   reached = step,
 ): FailureScreen | undefined {
   if (result.screen === undefined) return undefined;
   const failure = failureOf(result);
   const taught =
-    failure.rule !== undefined && part === undefined && result.hasCrashed !== true
+    failure.rule !== undefined && substep === undefined && result.hasCrashed !== true
       ? teachingStep(steps, failure, reached)
       : undefined;
   const links: Row[] = [
     ...result.screen.links,
     ['next step', `${step.id}: ${step.title} (${stepsUpTo(steps, step).length} of ${steps.length})`],
-    ['read', (part ?? step).link],
+    ['read', (substep ?? step).link],
     ...(taught === undefined || taught.id === step.id ? [] : [['taught in', taught.link] as const]),
   ];
   return { ...result.screen, links };

@@ -9,20 +9,20 @@ import { threadGuest } from '../web/runtime/testing/thread-guest.ts';
 import { checkpointsOf } from './checkpoint.ts';
 import { readSteps } from './steps.ts';
 import { buildGuest, writeSolution } from './testing/solution.ts';
-import { partsOf } from './substeps.ts';
+import { substepsOf } from './substeps.ts';
 
-const parts = (await readSteps()).flatMap(partsOf);
+const substeps = (await readSteps()).flatMap(substepsOf);
 
 describe.each(['typescript', 'python'])('in %s', (language) => {
-  test.each(parts.map(({ id }, at) => [id, at] as const))(
-    'the solution of part %s passes it and the earlier ones, but not the next',
+  test.each(substeps.map(({ id }, at) => [id, at] as const))(
+    'the solution of substep %s passes it and the earlier ones, but not the next',
     async (id, at) => {
-      await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-part-'));
+      await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-substep-'));
       const { source } = await writeSolution(language, folder.path, id);
       const program =
         language === 'typescript' ? threadGuest(source) : (await buildGuest(folder.path)).program;
       const checkpoints = checkpointsOf(memoryTestbed(guestSimulator(program, { findsLines: false }), 'en'));
-      const cases = parts.slice(0, at + 2).map(({ testCase }) => testCase);
+      const cases = substeps.slice(0, at + 2).map(({ testCase }) => testCase);
       const context = { out: '', signal: new AbortController().signal };
       const { checks } = await checkpoints.run(context, selectionOf({ cases, needs: ['rpc'] }));
       expect(checks).toMatchObject(

@@ -5,7 +5,7 @@ import { knownCases } from '../../conformance/cases/all-cases.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { exitCodeOf, failedName, type StageResult } from '../../stages/result.ts';
 import type { VerifyOutcome } from '../../stages/run-stages.ts';
-import { partsOf } from './substeps.ts';
+import { substepsOf } from './substeps.ts';
 import type { TutorialStep } from './steps.ts';
 
 interface Failure {
@@ -92,7 +92,7 @@ export function teachingStep(
   // A later lab extends many rules, for example to snapshots.
   const isInPart = ({ cases }: TutorialStep): boolean => cases.some(({ part }) => part === testCase?.part);
   return (
-    steps.find((step) => partsOf(step).some((part) => part.testCase.name === name)) ??
+    steps.find((step) => substepsOf(step).some((substep) => substep.testCase.name === name)) ??
     stepCheckedBy(steps, { name, rule }) ??
     teaching.find((step) => step === listing) ??
     teaching.find(isInPart) ??

@@ -10,15 +10,10 @@ import { renderSkip } from '../../../conformance/report/render-results.ts';
 import { stepsCaseName } from '../../../conformance/steps/steps-case.ts';
 import type { FailureScreen } from '../../../results/report/failure-screen.ts';
 import { definitions } from '../../../results/report/finding-html.ts';
-import {
-  asRequired,
-  countOf,
-  exitCodeOf,
-  type CheckResult,
-  type StageResult,
-} from '../../../stages/result.ts';
+import { asRequired, exitCodeOf, type CheckResult, type StageResult } from '../../../stages/result.ts';
 import { verdictWords } from '../../../stages/stage-lines.ts';
 import { describeExamined, describeSkip } from '../../../support/check-outcome.ts';
+import { countOf } from '../../../support/count-of.ts';
 import { markup, stacked } from '../../../support/escape.ts';
 import { fuzzRunsFolder, toStoredFuzzSummary, type FuzzSummary } from './fuzz-summary.ts';
 

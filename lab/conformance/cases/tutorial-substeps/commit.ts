@@ -1,10 +1,10 @@
-/** The parts of step 2.1. */
+/** The substeps of step 2.1. */
 import { carriesEntries, isAppend } from '../../harness/calls.ts';
 import { valueIn } from '../../harness/client.ts';
 import type { Harness } from '../../harness/harness.ts';
-import { hint } from '../../harness/outcome.ts';
+import { advice } from '../../harness/outcome.ts';
 import type { ClientOutcome } from '../../../run/client/outcome.ts';
-import { expectSoon, expectStatus, type PartDefinition } from './substep.ts';
+import { expectSoon, expectStatus, type SubstepDefinition } from './substep.ts';
 
 /** Also gives a leader that starts with a no-op the time to commit it. */
 async function elect(harness: Harness): Promise<void> {
@@ -52,10 +52,10 @@ function describeResponse(outcome: ClientOutcome): string {
 async function completeWrite(harness: Harness): Promise<void> {
   await elect(harness);
   const outcome = await harness.client.write('x', 'one');
-  if (outcome.type !== 'ok') throw hint('a response to the committed write', describeResponse(outcome));
+  if (outcome.type !== 'ok') throw advice('a response to the committed write', describeResponse(outcome));
 }
 
-export const commitParts: readonly PartDefinition[] = [
+export const commitSubsteps: readonly SubstepDefinition[] = [
   {
     title: 'Keep a log',
     name: 'appends-write',
@@ -111,7 +111,7 @@ export const commitParts: readonly PartDefinition[] = [
       await completeWrite(harness);
       const outcome = await harness.client.read('x');
       if (valueIn(outcome) !== 'one')
-        throw hint('the value "one" for a read of x', describeResponse(outcome));
+        throw advice('the value "one" for a read of x', describeResponse(outcome));
     },
   },
 ];

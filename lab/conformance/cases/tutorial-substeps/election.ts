@@ -1,12 +1,12 @@
-/** The parts of step 1.1. */
+/** The substeps of step 1.1. */
 import { listed } from '../../../check/format.ts';
 import { requestVote } from '../../harness/actions.ts';
 import { isAppend, isCampaign } from '../../harness/calls.ts';
 import { allLost, onlyVotesOf } from '../../harness/delivery.ts';
 import type { Harness } from '../../harness/harness.ts';
-import { hint } from '../../harness/outcome.ts';
+import { advice } from '../../harness/outcome.ts';
 import type { Call } from '../../../formats/history/rpc.ts';
-import { expectSoon, expectStatus, statusOf, type PartDefinition } from './substep.ts';
+import { expectSoon, expectStatus, statusOf, type SubstepDefinition } from './substep.ts';
 
 /** Waits for the next matching request to each peer. */
 function expectBroadcast(
@@ -26,7 +26,7 @@ function expectBroadcast(
   );
 }
 
-export const electionParts: readonly PartDefinition[] = [
+export const electionSubsteps: readonly SubstepDefinition[] = [
   {
     title: 'Become a candidate',
     name: 'becomes-candidate',
@@ -54,7 +54,7 @@ export const electionParts: readonly PartDefinition[] = [
       const { term } = await statusOf(harness);
       // One election may fall on each end of the interval.
       if (term - before.term > 2)
-        throw hint('a timeout between two elections', `n1 started ${term - before.term} in ${shortest} ms`);
+        throw advice('a timeout between two elections', `n1 started ${term - before.term} in ${shortest} ms`);
       for (const next of [term + 1, term + 2])
         await expectStatus(
           harness,
@@ -84,12 +84,12 @@ export const electionParts: readonly PartDefinition[] = [
       const term = harness.peers.newTerm();
       const response = await requestVote(harness, 'n2', term);
       const expected = `a vote for n2 in term ${term}`;
-      if (response === undefined) throw hint(expected, 'n1 did not respond');
-      if (response.voteGranted !== true) throw hint(expected, 'n1 did not grant it');
-      if (response.term !== term) throw hint(expected, `n1 responded with term ${response.term}`);
+      if (response === undefined) throw advice(expected, 'n1 did not respond');
+      if (response.voteGranted !== true) throw advice(expected, 'n1 did not grant it');
+      if (response.term !== term) throw advice(expected, `n1 responded with term ${response.term}`);
       const status = await statusOf(harness);
       if (status.term === term && status.role !== 'follower')
-        throw hint(`a follower after the vote in term ${term}`, `n1 is a ${status.role}`);
+        throw advice(`a follower after the vote in term ${term}`, `n1 is a ${status.role}`);
     },
   },
   {
@@ -127,7 +127,7 @@ export const electionParts: readonly PartDefinition[] = [
       await harness.time.wait(harness.settings.electionMs[1] + 2 * harness.heartbeatMs);
       const status = await statusOf(harness);
       if (status.role !== 'follower' || status.term !== term || status.leader !== 'n2')
-        throw hint(
+        throw advice(
           `a follower of n2 in term ${term}`,
           `n1 is a ${status.role} in term ${status.term}, and its leader is ${status.leader ?? 'none'}`,
         );

@@ -1,10 +1,10 @@
-/** A part of a long step: a few lines of code, and a test case that sees them work. Parts are never graded. */
+/** A substep of a long step: a few lines of code, and a test case that sees them work. Substeps are never graded. */
 import type { Harness } from '../../harness/harness.ts';
-import { completes, hint } from '../../harness/outcome.ts';
+import { completes, advice } from '../../harness/outcome.ts';
 import type { TestCase } from '../../harness/test-case.ts';
 import type { Status } from '../../../formats/history/history.ts';
 
-export interface PartDefinition extends Pick<TestCase, 'name' | 'rule' | 'says' | 'run'> {
+export interface SubstepDefinition extends Pick<TestCase, 'name' | 'rule' | 'says' | 'run'> {
   readonly title: string;
 }
 
@@ -16,7 +16,7 @@ export async function expectSoon(
   seen: () => string,
 ): Promise<void> {
   const withinMs = 2 * settings.electionMs[1];
-  if (!(await completes(time.until(expected, isMet, { withinMs })))) throw hint(expected, seen());
+  if (!(await completes(time.until(expected, isMet, { withinMs })))) throw advice(expected, seen());
 }
 
 /** Like `expectSoon`, for the node's status. */
@@ -29,7 +29,7 @@ export async function expectStatus(
   const { time, settings } = harness;
   const endMs = time.nowMs + 2 * settings.electionMs[1];
   for (let status = await statusOf(harness); !isMet(status); status = await statusOf(harness)) {
-    if (time.nowMs >= endMs) throw hint(expected, seen(status));
+    if (time.nowMs >= endMs) throw advice(expected, seen(status));
     await time.wait(settings.electionMs[0]);
   }
 }
@@ -40,7 +40,7 @@ export async function statusOf({ client, evidence }: Harness): Promise<Status> {
   const status = await client.status();
   countResponse(status !== undefined);
   if (status !== undefined) return status;
-  throw hint(
+  throw advice(
     'a status with the role follower, candidate or leader, and whole numbers for terms and indexes',
     'status() returned something else',
   );

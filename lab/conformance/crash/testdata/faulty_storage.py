@@ -19,7 +19,7 @@ class RewritesSnapshotInPlace(Storage):
 
 
 class NeverFlushesDirectory(Storage):
-    """On ext4, the next flush of the log makes the rename durable, so this is only a hint."""
+    """On ext4, the next flush of the log makes the rename durable, so this is only advice."""
 
     def replace(self, path: str, records: list[Any]) -> None:
         write_file(path + ".new", records)

@@ -10,7 +10,7 @@ import { focusLine } from './focus-line.ts';
 import { firstIgnoredEvent } from './ignored-events.ts';
 import { leadsOf } from './leads.ts';
 import { suspectOf } from './suspects.ts';
-import { turnsOf, type Suspect, type RecordedTransition } from './transitions.ts';
+import { transitionsOf, type Suspect, type RecordedTransition } from './transitions.ts';
 import { namesBehind, pathOf, writesNamed } from './values.ts';
 
 /** What the failure itself says. */
@@ -33,42 +33,44 @@ export function chooseMark(
 ): { readonly mark: Mark; readonly action: string } | undefined {
   const code = new Code(sources);
   const names = node === undefined ? new Set(recording.events.map((event) => event.node)) : [node];
-  const nodes = [...names].map((name) => turnsOf(recording, name));
-  const earliest = (find: (turns: RecordedTransition[]) => Suspect | undefined): Suspect | undefined =>
-    nodes.flatMap((turns) => find(turns) ?? []).toSorted((a, b) => a.turn.index - b.turn.index)[0];
+  const nodes = [...names].map((name) => transitionsOf(recording, name));
+  const earliest = (find: (transitions: RecordedTransition[]) => Suspect | undefined): Suspect | undefined =>
+    nodes
+      .flatMap((transitions) => find(transitions) ?? [])
+      .toSorted((a, b) => a.transition.index - b.transition.index)[0];
   const suspect =
-    earliest((turns) => limit && repetition(turns, limit)) ??
+    earliest((transitions) => limit && repetition(transitions, limit)) ??
     earliest(crash) ??
     earliest(firstIgnoredEvent) ??
     nodes
       .flatMap(
-        (turns) =>
+        (transitions) =>
           suspectOf(
-            turns.filter((turn) => turn.atNs <= atNs),
+            transitions.filter((transition) => transition.atNs <= atNs),
             code,
             rule,
           ) ?? [],
       )
-      .toSorted((a, b) => a.rank - b.rank || b.turn.index - a.turn.index)[0];
+      .toSorted((a, b) => a.rank - b.rank || b.transition.index - a.transition.index)[0];
   if (suspect === undefined) return undefined;
-  const { turn, did, value } = suspect;
+  const { transition, did, value } = suspect;
   const line = focusLine(suspect, code);
-  const at = turn.exception?.at ?? (line && { file: line.file, line: line.line });
-  const branch = line?.held === undefined || turn.exception ? '' : `; this condition was ${line.held}`;
-  const read = line === undefined ? [] : valuesOf(recording, code, turn, line);
+  const at = transition.exception?.at ?? (line && { file: line.file, line: line.line });
+  const branch = line?.held === undefined || transition.exception ? '' : `; this condition was ${line.held}`;
+  const read = line === undefined ? [] : valuesOf(recording, code, transition, line);
   const values = (value === undefined ? read : [value, ...read.filter(([name]) => name !== value[0])]).slice(
     0,
     valuesMax,
   );
   return {
     mark: {
-      event: turn.index,
+      event: transition.index,
       position: line?.position,
       at,
       values,
-      leads: line && leadsOf(recording, code, turn, line),
+      leads: line && leadsOf(recording, code, transition, line),
     },
-    action: `${turn.node} ${did}${branch}`,
+    action: `${transition.node} ${did}${branch}`,
   };
 }
 
@@ -94,31 +96,33 @@ function valuesOf(
 }
 
 function repetition(
-  turns: readonly RecordedTransition[],
+  transitions: readonly RecordedTransition[],
   { kind, at }: NonNullable<Symptom['limit']>,
 ): Suspect | undefined {
   if (kind === 'messages') {
-    const turn = turns.findLast(({ sent, received }) => sent.length > 0 && received !== undefined);
+    const transition = transitions.findLast(
+      ({ sent, received }) => sent.length > 0 && received !== undefined,
+    );
     return (
-      turn && {
-        turn,
+      transition && {
+        transition,
         did: 'kept sending requests without a pause',
-        focus: { decided: turn.sent[0]?.position },
+        focus: { decided: transition.sent[0]?.position },
       }
     );
   }
-  const turn = turns.findLast(({ input }) => input.kind !== 'stop');
-  const position = turn?.lines.findLastIndex(({ file, line }) => file === at?.file && line === at.line);
-  return turn && { turn, did: 'ran this line again and again', focus: { computed: position } };
+  const transition = transitions.findLast(({ input }) => input.kind !== 'stop');
+  const position = transition?.lines.findLastIndex(({ file, line }) => file === at?.file && line === at.line);
+  return transition && { transition, did: 'ran this line again and again', focus: { computed: position } };
 }
 
-function crash(turns: readonly RecordedTransition[]): Suspect | undefined {
-  const turn = turns.find(({ exception }) => exception !== undefined);
-  if (turn?.exception === undefined) return undefined;
+function crash(transitions: readonly RecordedTransition[]): Suspect | undefined {
+  const transition = transitions.find(({ exception }) => exception !== undefined);
+  if (transition?.exception === undefined) return undefined;
   const {
     message,
     at,
-    position = turn.lines.findLastIndex(({ line }) => line === at?.line),
-  } = turn.exception;
-  return { turn, did: `exited: ${message}`, focus: { computed: position } };
+    position = transition.lines.findLastIndex(({ line }) => line === at?.line),
+  } = transition.exception;
+  return { transition, did: `exited: ${message}`, focus: { computed: position } };
 }

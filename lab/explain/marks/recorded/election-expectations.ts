@@ -13,44 +13,44 @@ const sendsValidRequests: Expectation = ({ sent }) => {
   );
 };
 
-const adoptsTerm: Expectation = (turn) => {
-  const { request, received, before, after } = turn;
+const adoptsTerm: Expectation = (transition) => {
+  const { request, received, before, after } = transition;
   const mayIgnore =
     request?.type === 'RequestVote' && (request.preVote === true || typeof before.leader === 'string');
   if (mayIgnore || !isBelow(before.term, (request ?? received)?.term)) return false;
   if (after.term === before.term)
-    return lacks('term', `got ${describeInput(turn)}, and stayed in term ${after.term}`);
+    return lacks('term', `got ${describeInput(transition)}, and stayed in term ${after.term}`);
   return (
-    (leads(turn) || after.role === 'candidate') &&
-    lacks(becomes('follower'), `got ${describeInput(turn)}, and stayed a ${after.role}`)
+    (leads(transition) || after.role === 'candidate') &&
+    lacks(becomes('follower'), `got ${describeInput(transition)}, and stayed a ${after.role}`)
   );
 };
 
-const followsLeader: Expectation = (turn) => {
-  const { request, after } = turn;
+const followsLeader: Expectation = (transition) => {
+  const { request, after } = transition;
   if (request === undefined || request.type === 'RequestVote' || request.term !== after.term) return false;
   if (after.role === 'candidate')
-    return lacks(becomes('follower'), `got ${describeInput(turn)}, and stayed a candidate`);
+    return lacks(becomes('follower'), `got ${describeInput(transition)}, and stayed a candidate`);
   return (
-    !leads(turn) &&
+    !leads(transition) &&
     after.leader !== request.peer &&
-    lacks('leader', `got ${describeInput(turn)}, and then reported the leader ${after.leader}`)
+    lacks('leader', `got ${describeInput(transition)}, and then reported the leader ${after.leader}`)
   );
 };
 
-const startsElection: Expectation = (turn, { never }) => {
-  const { before, after } = turn;
+const startsElection: Expectation = (transition, { never }) => {
+  const { before, after } = transition;
   if (
-    turn.sent.some(({ type }) => type === 'AppendEntries') &&
+    transition.sent.some(({ type }) => type === 'AppendEntries') &&
     before.role !== 'leader' &&
-    !leads(turn) &&
-    turn.received?.voteGranted !== true
+    !leads(transition) &&
+    transition.received?.voteGranted !== true
   )
-    return { did: `sent AppendEntries as a ${after.role}`, focus: { decided: turn.sent[0]?.position } };
-  if (campaigns(turn) && after.role === 'follower')
+    return { did: `sent AppendEntries as a ${after.role}`, focus: { decided: transition.sent[0]?.position } };
+  if (campaigns(transition) && after.role === 'follower')
     return lacks(becomes('candidate'), 'requested votes, but stayed a follower');
   if (after.role !== 'candidate' || before.role === 'candidate') return false;
-  if (campaigns(turn) && after.term === before.term)
+  if (campaigns(transition) && after.term === before.term)
     return lacks('term', `requested votes, but stayed in term ${after.term}`);
   if (typeof after.leader === 'string')
     return lacks('leader', `became a candidate, but still reported the leader ${after.leader}`);
@@ -59,38 +59,41 @@ const startsElection: Expectation = (turn, { never }) => {
   );
 };
 
-const winsElection: Expectation = (turn, { earlier, never }) =>
-  turn.received?.voteGranted === true &&
-  turn.before.role === 'candidate' &&
-  hasMajority(turn, earlier(), ({ voteGranted, to }) => voteGranted === true && to?.preVote !== true) &&
+const winsElection: Expectation = (transition, { earlier, never }) =>
+  transition.received?.voteGranted === true &&
+  transition.before.role === 'candidate' &&
+  hasMajority(transition, earlier(), ({ voteGranted, to }) => voteGranted === true && to?.preVote !== true) &&
   never(leads) &&
   lacks(
     becomes('leader'),
-    `got the votes of a majority in term ${turn.after.term}, but did not become leader`,
+    `got the votes of a majority in term ${transition.after.term}, but did not become leader`,
   );
 
-const takesOver: Expectation = (turn, { never }) => {
-  if (!leads(turn) || turn.before.role === 'leader') return false;
-  if (turn.after.leader !== turn.node)
-    return lacks('leader', `became leader, but reported the leader ${turn.after.leader}`);
+const takesOver: Expectation = (transition, { never }) => {
+  if (!leads(transition) || transition.before.role === 'leader') return false;
+  if (transition.after.leader !== transition.node)
+    return lacks('leader', `became leader, but reported the leader ${transition.after.leader}`);
   return (
-    turn.received !== undefined &&
+    transition.received !== undefined &&
     never(({ sent }) => sent.length > 0) &&
     lacks(calls.send, 'became leader, and then sent nothing')
   );
 };
 
-const forgetsLeader: Expectation = (turn) =>
-  turn.request?.type === 'RequestVote' &&
-  isBelow(turn.before.term, turn.after.term) &&
-  typeof turn.after.leader === 'string' &&
-  lacks('leader', `got ${describeInput(turn)}, and still reported the leader ${turn.after.leader}`);
+const forgetsLeader: Expectation = (transition) =>
+  transition.request?.type === 'RequestVote' &&
+  isBelow(transition.before.term, transition.after.term) &&
+  typeof transition.after.leader === 'string' &&
+  lacks(
+    'leader',
+    `got ${describeInput(transition)}, and still reported the leader ${transition.after.leader}`,
+  );
 
-const sendsHeartbeats: Expectation = (turn, { earlier }) =>
-  turn.input.kind === 'timer' &&
-  leads(turn) &&
-  turn.sent.length === 0 &&
-  turn.atNs -
+const sendsHeartbeats: Expectation = (transition, { earlier }) =>
+  transition.input.kind === 'timer' &&
+  leads(transition) &&
+  transition.sent.length === 0 &&
+  transition.atNs -
     (earlier().findLast(({ sent, input }) => sent.length > 0 || input.kind === 'resume')?.atNs ?? Infinity) >=
     2 * reactionNs &&
   lacks(calls.send, 'got a tick as a leader, and sent no heartbeat');

@@ -1,4 +1,4 @@
-/** Finds the line of a suspect turn at which the node went wrong, or stopped short. */
+/** Finds the line of a suspect transition at which the node went wrong, or stopped short. */
 import {
   blockingCondition,
   conditionsOf,
@@ -16,14 +16,14 @@ import { calls, writeTo, type Suspect, type RecordedTransition } from './transit
 /** A value of `GET /status`, the names of fields, or a call. */
 type Lack = Extract<Suspect['focus'], { lacks: unknown }>['lacks'];
 
-export function focusLine({ turn, focus }: Suspect, code: Code): PositionedLine | undefined {
+export function focusLine({ transition, focus }: Suspect, code: Code): PositionedLine | undefined {
   const line =
     'lacks' in focus
-      ? lacking(turn, code, focus.lacks)
+      ? lacking(transition, code, focus.lacks)
       : 'decided' in focus
-        ? decision(turn, code, focus.decided)
-        : lineAt(turn.lines, focus.computed);
-  return line ?? handlerEnd(turn.lines);
+        ? decision(transition, code, focus.decided)
+        : lineAt(transition.lines, focus.computed);
+  return line ?? handlerEnd(transition.lines);
 }
 
 function decision(
@@ -36,14 +36,14 @@ function decision(
   return line && (predicateOf(code, lines, conditionsOf(code, lines, line)[0]) ?? line);
 }
 
-function lacking(turn: RecordedTransition, code: Code, lacks: Lack): PositionedLine | undefined {
+function lacking(transition: RecordedTransition, code: Code, lacks: Lack): PositionedLine | undefined {
   const names = lacks instanceof RegExp ? [] : typeof lacks === 'string' ? code.behindStatus(lacks) : lacks;
   const wanted = lacks instanceof RegExp ? lacks : changeOf(names);
-  const lines = turn.lines.map((line, position) => ({ ...line, position }));
+  const lines = transition.lines.map((line, position) => ({ ...line, position }));
   // A start gives every field a first value, which says nothing about its recovery.
-  if (turn.input.kind === 'start')
+  if (transition.input.kind === 'start')
     return blockingCondition(code, lines, wanted, 0) ?? lines.findLast(({ held }) => held !== undefined);
-  const write = writeTo(turn, names);
+  const write = writeTo(transition, names);
   // A new term clears the leader, before the node should learn the next one.
   const written = lineAt(lines, write?.value === null ? undefined : write?.position);
   // If the log has changed but has the wrong length, the decision to change it was right.
@@ -57,7 +57,7 @@ function lacking(turn: RecordedTransition, code: Code, lacks: Lack): PositionedL
   const condition = blockingCondition(code, lines, wanted, assignments.at(-1)?.position ?? 0);
   if (condition !== undefined) return predicateOf(code, lines, condition) ?? condition;
   const ran = { lines, assignments };
-  return turn.input.kind === 'timer'
+  return transition.input.kind === 'timer'
     ? (stoppedAt(code, ran, lacks, 0) ?? lastReader(code, ran, names))
     : (lastReader(code, ran, names) ?? stoppedAt(code, ran, lacks, Infinity));
 }
@@ -82,7 +82,7 @@ function lastReader(
 
 /**
  * Progress is passed on from call to call. The role, the leader and the timer change together.
- * @param from where the search for a dead end starts, if the turn has assigned nothing
+ * @param from where the search for a dead end starts, if the transition has assigned nothing
  */
 function stoppedAt(
   code: Code,

@@ -6,28 +6,31 @@ import type { Suspect, RecordedTransition } from './transitions.ts';
 
 const expectations = [...electionExpectations, ...logExpectations];
 /** The search takes quadratic time. */
-const turnsMax = 1_500;
+const transitionsMax = 1_500;
 
-/** @param all the turns of one node */
+/** @param all the transitions of one node */
 export function firstIgnoredEvent(all: readonly RecordedTransition[]): Suspect | undefined {
-  const turns = all.slice(-turnsMax);
-  for (const [at, turn] of turns.entries()) {
+  const transitions = all.slice(-transitionsMax);
+  for (const [at, transition] of transitions.entries()) {
     const around: Around = {
-      past: () => turns.slice(0, at),
-      earlier: () => turns.slice(0, at + 1).filter(({ after }) => after.term === turn.after.term),
+      past: () => transitions.slice(0, at),
+      earlier: () => transitions.slice(0, at + 1).filter(({ after }) => after.term === transition.after.term),
       never(test) {
         const isOver = ({ input, after }: RecordedTransition): boolean =>
           input.kind === 'stop' ||
           input.kind === 'pause' ||
-          after.term !== turn.after.term ||
-          after.role !== turn.after.role;
-        const next = turns.slice(at).find((later) => test(later) || isOver(later)) ?? turns.at(-1) ?? turn;
-        return (!test(next) || isOver(next)) && next.atNs - turn.atNs >= reactionNs;
+          after.term !== transition.after.term ||
+          after.role !== transition.after.role;
+        const next =
+          transitions.slice(at).find((later) => test(later) || isOver(later)) ??
+          transitions.at(-1) ??
+          transition;
+        return (!test(next) || isOver(next)) && next.atNs - transition.atNs >= reactionNs;
       },
     };
     for (const expectation of expectations) {
-      const ignored = expectation(turn, around);
-      if (ignored !== false) return { turn, ...ignored };
+      const ignored = expectation(transition, around);
+      if (ignored !== false) return { transition, ...ignored };
     }
   }
   return undefined;

@@ -16,54 +16,57 @@ import {
 } from './transitions.ts';
 import { namesBehind } from './values.ts';
 
-/** @param turns those of one node, up to the failure */
-export type Finder = (turns: readonly RecordedTransition[], code: Code) => Suspect | undefined;
+/** @param transitions those of one node, up to the failure */
+export type Finder = (transitions: readonly RecordedTransition[], code: Code) => Suspect | undefined;
 
-const laterTurnsMax = 50;
+const laterTransitionsMax = 50;
 
 function last(
-  describe: (turn: RecordedTransition, code: Code) => Omit<Suspect, 'turn'> | false | undefined,
+  describe: (transition: RecordedTransition, code: Code) => Omit<Suspect, 'transition'> | false | undefined,
 ): Finder {
-  return (turns, code) => {
-    for (const turn of turns.toReversed()) {
-      const found = describe(turn, code);
-      if (found !== undefined && found !== false) return { turn, ...found };
+  return (transitions, code) => {
+    for (const transition of transitions.toReversed()) {
+      const found = describe(transition, code);
+      if (found !== undefined && found !== false) return { transition, ...found };
     }
     return undefined;
   };
 }
 
 export function latestOf(...finders: readonly Finder[]): Finder {
-  return (turns, code) =>
-    finders.flatMap((find) => find(turns, code) ?? []).toSorted((a, b) => b.turn.index - a.turn.index)[0];
+  return (transitions, code) =>
+    finders
+      .flatMap((find) => find(transitions, code) ?? [])
+      .toSorted((a, b) => b.transition.index - a.transition.index)[0];
 }
 
 export function changed(
   key: 'role' | 'term' | 'commitIndex' | 'lastLogIndex' | 'snapshotIndex',
-  test: (turn: RecordedTransition) => boolean = () => true,
+  test: (transition: RecordedTransition) => boolean = () => true,
 ): Finder {
   return last(
-    (turn, code) =>
-      turn.input.kind !== 'start' &&
-      turn.before[key] !== turn.after[key] &&
-      test(turn) && {
-        did: `changed its ${key} from ${turn.before[key]} to ${turn.after[key]}, after ${describeInput(turn)}`,
+    (transition, code) =>
+      transition.input.kind !== 'start' &&
+      transition.before[key] !== transition.after[key] &&
+      test(transition) && {
+        did: `changed its ${key} from ${transition.before[key]} to ${transition.after[key]}, after ${describeInput(transition)}`,
         focus: {
-          decided: turn.writes.findLast(({ path: [name = ''] }) => code.behindStatus(key).includes(name))
-            ?.position,
+          decided: transition.writes.findLast(({ path: [name = ''] }) =>
+            code.behindStatus(key).includes(name),
+          )?.position,
         },
       },
   );
 }
 
-export function handled(test: (turn: RecordedTransition) => boolean): Finder {
-  return last((turn) => {
-    if (turn.request === undefined || !test(turn)) return undefined;
-    const verdict = turn.response?.voteGranted ?? turn.response?.success;
+export function handled(test: (transition: RecordedTransition) => boolean): Finder {
+  return last((transition) => {
+    if (transition.request === undefined || !test(transition)) return undefined;
+    const verdict = transition.response?.voteGranted ?? transition.response?.success;
     const verb = verdict === undefined ? 'handled' : verdict ? 'accepted' : 'rejected';
     return {
-      did: `${verb} ${describeInput(turn)}`,
-      focus: { decided: (voteIn(turn) ?? turn.response)?.position },
+      did: `${verb} ${describeInput(transition)}`,
+      focus: { decided: (voteIn(transition) ?? transition.response)?.position },
     };
   });
 }
@@ -100,10 +103,10 @@ export const request: Finder = last(({ sent }) => {
 });
 
 /** Finds the last news from the follower that is furthest behind. */
-export const laggingFollower: Finder = (turns, code) => {
+export const laggingFollower: Finder = (transitions, code) => {
   const byPeer = [
     ...Map.groupBy(
-      turns.filter(({ received }) => received?.to && received.to.type !== 'RequestVote'),
+      transitions.filter(({ received }) => received?.to && received.to.type !== 'RequestVote'),
       ({ received }) => received?.peer,
     ).values(),
   ];
@@ -114,9 +117,12 @@ export const laggingFollower: Finder = (turns, code) => {
   const [own = []] = byPeer.toSorted((a, b) => progress(a) - progress(b));
   const responseTo = (test: (received: NonNullable<RecordedTransition['received']>) => boolean) =>
     last(
-      (turn) =>
-        turn.received &&
-        test(turn.received) && { did: `handled ${describeInput(turn)}`, focus: { lacks: calls.send } },
+      (transition) =>
+        transition.received &&
+        test(transition.received) && {
+          did: `handled ${describeInput(transition)}`,
+          focus: { lacks: calls.send },
+        },
     )(own, code);
   return responseTo(({ to }) => to?.type === 'InstallSnapshot') ?? responseTo(() => true);
 };
@@ -131,15 +137,15 @@ export const tick = (lacks: RegExp | 'snapshotIndex'): Finder =>
       },
   );
 
-export const keptLeading: Finder = (turns, code) =>
+export const keptLeading: Finder = (transitions, code) =>
   tick(becomes('follower'))(
-    turns.filter(({ after, sent }) => after.role === 'leader' && sent.length === 0),
+    transitions.filter(({ after, sent }) => after.role === 'leader' && sent.length === 0),
     code,
   );
-export const election: Finder = (turns, code) => request(turns.filter(campaigns), code);
+export const election: Finder = (transitions, code) => request(transitions.filter(campaigns), code);
 
 export function reply(operations: RegExp, status = /./): Finder {
-  return (turns, code) =>
+  return (transitions, code) =>
     last(({ replies, index, input, lines }) => {
       const sent =
         input.kind === 'client' && input.operation === 'timeout'
@@ -147,8 +153,11 @@ export function reply(operations: RegExp, status = /./): Finder {
           : replies.findLast((each) => status.test(String(each.status)));
       const asked =
         sent &&
-        turns.find(
-          (turn) => turn.index <= index && turn.input.kind === 'client' && turn.input.client === sent.client,
+        transitions.find(
+          (transition) =>
+            transition.index <= index &&
+            transition.input.kind === 'client' &&
+            transition.input.client === sent.client,
         );
       if (sent === undefined || asked === undefined || !operations.test(describeInput(asked))) return false;
       const did = `responded to ${describeInput(asked)} with the status ${sent.status}`;
@@ -161,12 +170,12 @@ export function reply(operations: RegExp, status = /./): Finder {
         ...(field !== undefined && { value: [field] }),
         focus: { computed: (condition ?? line)?.position },
       };
-    })(turns, code);
+    })(transitions, code);
 }
 
 /** Finds the first client that got no response: at the end of the leadership, or where the node last looked at it. */
 export const waitingClient: Finder = (all, code) => {
-  const turns = all.slice(
+  const transitions = all.slice(
     Math.max(
       0,
       all.findLastIndex(({ input }) => input.kind === 'start'),
@@ -174,17 +183,19 @@ export const waitingClient: Finder = (all, code) => {
   );
   // After a timeout, the plumbing responds, and no line of the node runs.
   const served = new Set(
-    turns.flatMap(({ replies, lines }) => (lines.length > 0 ? replies.map(({ client }) => client) : [])),
+    transitions.flatMap(({ replies, lines }) =>
+      lines.length > 0 ? replies.map(({ client }) => client) : [],
+    ),
   );
-  const asked = turns.find(
+  const asked = transitions.find(
     ({ input }) => input.kind === 'client' && input.operation !== 'timeout' && !served.has(input.client),
   );
   if (asked === undefined) return undefined;
-  const later = turns.slice(turns.indexOf(asked));
+  const later = transitions.slice(transitions.indexOf(asked));
   const deposed = later.find(({ before, after }) => before.role === 'leader' && after.role !== 'leader');
   if (deposed !== undefined)
     return {
-      turn: deposed,
+      transition: deposed,
       did: `stepped down, and did not respond to ${describeInput(asked)}`,
       focus: { lacks: calls.refuse },
     };
@@ -198,18 +209,23 @@ export const waitingClient: Finder = (all, code) => {
     return position >= 0 && { did, value: [field], focus: { computed: position } };
   });
   return (
-    lookedAt(later.slice(1, laterTurnsMax), code) ?? { turn: asked, did, focus: { lacks: calls.respond } }
+    lookedAt(later.slice(1, laterTransitionsMax), code) ?? {
+      transition: asked,
+      did,
+      focus: { lacks: calls.respond },
+    }
   );
 };
 
 /** Finds the event that should have put off the last election. The timer is the number that the tick has compared. */
-export const earlyElection: Finder = (turns, code) => {
-  const turn = turns.findLast((each) => campaigns(each) || each.response?.voteGranted === true);
-  const sent = turn && campaigns(turn) ? lineAt(turn.lines, turn.sent[0]?.position) : undefined;
-  if (turn === undefined || sent === undefined) return undefined;
-  const earlier = turns.slice(0, turns.indexOf(turn));
+export const earlyElection: Finder = (transitions, code) => {
+  const transition = transitions.findLast((each) => campaigns(each) || each.response?.voteGranted === true);
+  const sent =
+    transition && campaigns(transition) ? lineAt(transition.lines, transition.sent[0]?.position) : undefined;
+  if (transition === undefined || sent === undefined) return undefined;
+  const earlier = transitions.slice(0, transitions.indexOf(transition));
   const fields = fieldsAfter(earlier.flatMap(({ writes }) => writes));
-  const timer = namesBehind(code, turn.lines, decidingLine(code, turn.lines, sent)).filter(
+  const timer = namesBehind(code, transition.lines, decidingLine(code, transition.lines, sent)).filter(
     (name) => typeof fields[name] === 'number' && !Number.isInteger(fields[name]),
   );
   const reset = earlier.findLast(
@@ -219,20 +235,20 @@ export const earlyElection: Finder = (turns, code) => {
       (each.before.role === 'leader' && each.after.role !== 'leader') ||
       (each.request?.type !== 'RequestVote' && each.request?.term === each.after.term),
   );
-  if (reset === undefined || timer.length === 0 || writeTo(reset, timer)) return request([turn], code);
+  if (reset === undefined || timer.length === 0 || writeTo(reset, timer)) return request([transition], code);
   return {
-    turn: reset,
+    transition: reset,
     did: `left ${timer.join(' and ')} unchanged after ${describeInput(reset)}, and later started an election`,
     focus: { lacks: timer },
   };
 };
 
 export const newConfiguration: Finder = last(
-  (turn, code) =>
-    turn.before.configIndex !== turn.after.configIndex &&
-    turn.after.role === 'leader' && {
-      did: `appended the configuration at index ${turn.after.configIndex}`,
-      focus: { decided: writeTo(turn, code.behindStatus('lastLogIndex'))?.position },
+  (transition, code) =>
+    transition.before.configIndex !== transition.after.configIndex &&
+    transition.after.role === 'leader' && {
+      did: `appended the configuration at index ${transition.after.configIndex}`,
+      focus: { decided: writeTo(transition, code.behindStatus('lastLogIndex'))?.position },
     },
 );
 export const recovery: Finder = last(
@@ -252,10 +268,13 @@ export const sentSnapshot: Finder = last(({ sent }) => {
   const message = sent.find(({ type }) => type === 'InstallSnapshot');
   return message && { did: `sent InstallSnapshot to ${message.peer}`, focus: { computed: message.position } };
 });
-export const application: Finder = last((turn, code) => {
-  const write = writeTo(turn, code.behindStatus('appliedHash'));
+export const application: Finder = last((transition, code) => {
+  const write = writeTo(transition, code.behindStatus('appliedHash'));
   return (
-    write && { did: `applied a command after ${describeInput(turn)}`, focus: { decided: write.position } }
+    write && {
+      did: `applied a command after ${describeInput(transition)}`,
+      focus: { decided: write.position },
+    }
   );
 });
 export const changeRequest: Finder = last(
@@ -268,8 +287,9 @@ export const changeRequest: Finder = last(
 );
 
 /** Finds a node that has applied entries, but has never taken a snapshot. */
-export const noCompaction: Finder = (turns, code) => {
-  const { snapshotIndex, appliedIndex = 0 } = turns.at(-1)?.after ?? {};
-  const suspect = snapshotIndex === 0 && appliedIndex > 0 ? tick('snapshotIndex')(turns, code) : undefined;
+export const noCompaction: Finder = (transitions, code) => {
+  const { snapshotIndex, appliedIndex = 0 } = transitions.at(-1)?.after ?? {};
+  const suspect =
+    snapshotIndex === 0 && appliedIndex > 0 ? tick('snapshotIndex')(transitions, code) : undefined;
   return suspect && { ...suspect, did: `had applied ${appliedIndex} entries, and took no snapshot` };
 };

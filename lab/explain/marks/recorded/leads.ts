@@ -15,11 +15,11 @@ const rankOffset = 2;
 export function leadsOf(
   recording: Recording,
   code: Code,
-  turn: RecordedTransition,
+  transition: RecordedTransition,
   line: PositionedLine,
 ): Lead[] {
   const scored = new Map<string | undefined, { readonly lead: Lead; readonly score: number }>();
-  for (const ranking of rankings(recording, code, turn, line)) {
+  for (const ranking of rankings(recording, code, transition, line)) {
     const seen = new Set<string>();
     for (const each of ranking) {
       const name = code.functionName(each.at);

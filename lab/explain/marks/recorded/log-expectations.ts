@@ -1,10 +1,10 @@
 import { hasMajority, isBelow, lacks, leads, type Expectation } from './expectation.ts';
 import { calls, clientField, endOf, writeTo, type RecordedTransition } from './transitions.ts';
 
-const appendsWrite: Expectation = (turn, { never }) => {
-  const { input, before, after, replies } = turn;
+const appendsWrite: Expectation = (transition, { never }) => {
+  const { input, before, after, replies } = transition;
   if (input.kind !== 'client' || input.operation !== 'write' || replies.length > 0) return false;
-  if (!leads(turn)) return lacks(calls.refuse, `got a write as a ${after.role}, and did not refuse it`);
+  if (!leads(transition)) return lacks(calls.refuse, `got a write as a ${after.role}, and did not refuse it`);
   if (
     before.lastLogIndex !== undefined &&
     never((later) => isBelow(before.lastLogIndex, later.after.lastLogIndex))
@@ -13,14 +13,14 @@ const appendsWrite: Expectation = (turn, { never }) => {
   return false;
 };
 
-const notesAcknowledgement: Expectation = (turn, { earlier }) => {
-  const { received, writes, after } = turn;
-  const request = received?.success === true && leads(turn) ? received.to : undefined;
+const notesAcknowledgement: Expectation = (transition, { earlier }) => {
+  const { received, writes, after } = transition;
+  const request = received?.success === true && leads(transition) ? received.to : undefined;
   if (request === undefined || request.term !== after.term || request.entries?.length === 0) return false;
   const end = endOf(request);
   const isNoted = writes.some(({ value }) => value === end || typeof value === 'object');
   const isKnown = ({ received: other, index }: RecordedTransition): boolean =>
-    index < turn.index &&
+    index < transition.index &&
     other?.peer === request.peer &&
     other.success !== false &&
     other.to !== undefined &&
@@ -34,10 +34,10 @@ const notesAcknowledgement: Expectation = (turn, { earlier }) => {
   );
 };
 
-const commitsEntry: Expectation = (turn, { earlier, never }) => {
-  const { received, after } = turn;
+const commitsEntry: Expectation = (transition, { earlier, never }) => {
+  const { received, after } = transition;
   if (
-    !leads(turn) ||
+    !leads(transition) ||
     received?.success !== true ||
     received.to === undefined ||
     received.to.entries?.at(-1)?.term !== after.term
@@ -47,7 +47,7 @@ const commitsEntry: Expectation = (turn, { earlier, never }) => {
   return (
     never((later) => !isBelow(later.after.commitIndex, end)) &&
     hasMajority(
-      turn,
+      transition,
       earlier(),
       ({ success, to }) => success === true && to !== undefined && endOf(to) >= end,
     ) &&
@@ -75,10 +75,10 @@ const takesEntries: Expectation = ({ request, response, before, after }) => {
   );
 };
 
-/** Returns the term of the entry that the node appended or acknowledged at an index in this turn. */
-function termStored(turn: RecordedTransition, index: number): number | undefined {
-  const { request, response, before, after } = turn;
-  if (leads(turn))
+/** Returns the term of the entry that the node appended or acknowledged at an index in this transition. */
+function termStored(transition: RecordedTransition, index: number): number | undefined {
+  const { request, response, before, after } = transition;
+  if (leads(transition))
     return isBelow(before.lastLogIndex, index) && !isBelow(after.lastLogIndex, index)
       ? after.term
       : undefined;
@@ -87,15 +87,15 @@ function termStored(turn: RecordedTransition, index: number): number | undefined
     : undefined;
 }
 
-const lastTermStored = (turns: readonly RecordedTransition[], index: number): number | undefined =>
-  turns.flatMap((turn) => termStored(turn, index) ?? []).at(-1);
+const lastTermStored = (transitions: readonly RecordedTransition[], index: number): number | undefined =>
+  transitions.flatMap((transition) => termStored(transition, index) ?? []).at(-1);
 
 /** Otherwise a follower that rejects its leader's entries would look like a leader that does not commit. */
 const recognizesEntry: Expectation = ({ request, response, after }, { earlier }) => {
   if (request?.term !== after.term || response?.success !== false) return false;
   const { prevLogIndex = 0, prevLogTerm = 0 } = request ?? {};
-  const turns = earlier();
-  const sinceStart = turns.slice(turns.findLastIndex(({ input }) => input.kind === 'start') + 1);
+  const transitions = earlier();
+  const sinceStart = transitions.slice(transitions.findLastIndex(({ input }) => input.kind === 'start') + 1);
   return (
     isBelow(after.snapshotIndex ?? 0, prevLogIndex) &&
     isBelow(0, after.lastLogIndex) &&
@@ -106,11 +106,11 @@ const recognizesEntry: Expectation = ({ request, response, after }, { earlier })
   );
 };
 
-const dropsConflicts: Expectation = (turn, { past }) => {
-  const { request, after } = turn;
+const dropsConflicts: Expectation = (transition, { past }) => {
+  const { request, after } = transition;
   if (request === undefined) return false;
   const end = endOf(request);
-  const term = termStored(turn, end);
+  const term = termStored(transition, end);
   if (term === undefined || !isBelow(end, after.lastLogIndex)) return false;
   const old = lastTermStored(past(), end) ?? term;
   return (
@@ -128,27 +128,28 @@ const appliesEntries: Expectation = ({ before, after }, { never }) =>
   never((later) => !isBelow(later.after.appliedIndex, after.commitIndex)) &&
   lacks('appliedIndex', `committed entry ${after.commitIndex}, but did not apply it`);
 
-const respondsToWrite: Expectation = (turn, { earlier, never }) => {
-  const { before, after } = turn;
-  if (!leads(turn) || !isBelow(before.appliedIndex, after.appliedIndex)) return false;
-  const turns = earlier();
-  const asked = turns.find((each) => each.after.lastLogIndex === after.appliedIndex) ?? turn;
+const respondsToWrite: Expectation = (transition, { earlier, never }) => {
+  const { before, after } = transition;
+  if (!leads(transition) || !isBelow(before.appliedIndex, after.appliedIndex)) return false;
+  const transitions = earlier();
+  const asked = transitions.find((each) => each.after.lastLogIndex === after.appliedIndex) ?? transition;
   const { input } = asked;
   if (input.kind !== 'client' || input.operation !== 'write') return false;
   const replies = (each: RecordedTransition): boolean =>
     each.replies.some(({ client }) => client === input.client);
-  if (turns.some(replies) || !never(replies)) return false;
+  if (transitions.some(replies) || !never(replies)) return false;
   const field = clientField(asked);
   if (field === undefined)
-    return { turn: asked, did: 'got a write, and did not respond', focus: { decided: undefined } };
+    return { transition: asked, did: 'got a write, and did not respond', focus: { decided: undefined } };
   const did = `applied entry ${after.appliedIndex}, but did not respond to its client`;
-  const removal = writeTo(turn, [field]);
+  const removal = writeTo(transition, [field]);
   return { did, value: [field], focus: removal ? { computed: removal.position } : { lacks: calls.respond } };
 };
 
-const retriesEarlier: Expectation = (turn, { earlier, never }) => {
-  const { received } = turn;
-  if (!leads(turn) || received?.success !== false || received.to?.term !== turn.after.term) return false;
+const retriesEarlier: Expectation = (transition, { earlier, never }) => {
+  const { received } = transition;
+  if (!leads(transition) || received?.success !== false || received.to?.term !== transition.after.term)
+    return false;
   const goesBack = ({ sent }: RecordedTransition): boolean =>
     sent.some(
       ({ peer, prevLogIndex = 0 }) =>

@@ -6,23 +6,26 @@ import { blockingCondition } from './branches.ts';
 import type { Code } from './code.ts';
 import { calls, voteIn, type Suspect, type RecordedTransition } from './transitions.ts';
 
-export function lostInRestart(turns: readonly RecordedTransition[], code: Code): Suspect | undefined {
+export function lostInRestart(transitions: readonly RecordedTransition[], code: Code): Suspect | undefined {
   const durable = [
     ...code.behindStatus('term', 'lastLogIndex'),
-    ...turns.flatMap((turn) => voteIn(turn)?.path[0] ?? []),
+    ...transitions.flatMap((transition) => voteIn(transition)?.path[0] ?? []),
   ];
   let life: RecordedTransition[] = [];
-  for (const turn of turns) {
-    if (turn.input.kind === 'start') {
-      const [before, after] = [fieldsAfter(life.flatMap(({ writes }) => writes)), fieldsAfter(turn.writes)];
+  for (const transition of transitions) {
+    if (transition.input.kind === 'start') {
+      const [before, after] = [
+        fieldsAfter(life.flatMap(({ writes }) => writes)),
+        fieldsAfter(transition.writes),
+      ];
       const [difference] = durable.flatMap((name) =>
         name in before ? firstDifference(before[name] ?? null, after[name] ?? null, name) : [],
       );
       if (difference !== undefined) {
         const { path } = difference;
         const did = `restarted with another value of ${formatPath(path)} than it had before`;
-        const suspect = unsavedWrite(path, life, turn.input.journal ?? [], code) ?? {
-          turn,
+        const suspect = unsavedWrite(path, life, transition.input.journal ?? [], code) ?? {
+          transition,
           did,
           focus: { lacks: path.slice(0, 1) },
         };
@@ -30,7 +33,7 @@ export function lostInRestart(turns: readonly RecordedTransition[], code: Code):
       }
       life = [];
     }
-    life.push(turn);
+    life.push(transition);
   }
   return undefined;
 }
@@ -48,18 +51,18 @@ function unsavedWrite(
   journal: readonly Value[],
   code: Code,
 ): Suspect | undefined {
-  const turn = life.findLast(({ writes }) => lastWrite(writes, path));
-  if (turn === undefined || turn.input.kind === 'start') return undefined;
-  const { position = 0, value = {} } = lastWrite(turn.writes, path) ?? {};
+  const transition = life.findLast(({ writes }) => lastWrite(writes, path));
+  if (transition === undefined || transition.input.kind === 'start') return undefined;
+  const { position = 0, value = {} } = lastWrite(transition.writes, path) ?? {};
   const did = `made a change to ${formatPath(path)} that the next restart lost`;
   // A cut needs a record of its own.
-  const skipped = turn.writes.some((write) => write.value === undefined && write.path[0] === path[0])
-    ? blockingCondition(code, turn.lines, calls.save, Infinity)
+  const skipped = transition.writes.some((write) => write.value === undefined && write.path[0] === path[0])
+    ? blockingCondition(code, transition.lines, calls.save, Infinity)
     : undefined;
-  if (skipped !== undefined) return { turn, did, focus: { computed: skipped.position } };
+  if (skipped !== undefined) return { transition, did, focus: { computed: skipped.position } };
   const kept = new Set(journal.map((record) => JSON.stringify(record)));
   const isSaved = life
-    .slice(life.indexOf(turn))
+    .slice(life.indexOf(transition))
     .flatMap(({ outputs }) => outputs.filter((output) => output.kind === 'disk'))
     .flatMap(({ operation, data = null }) => (operation === 'rewrite' ? data : [data]))
     .map((record) => JSON.stringify(record))
@@ -68,11 +71,11 @@ function unsavedWrite(
       (record) => kept.has(record) && (typeof value === 'object' || record.includes(JSON.stringify(value))),
     );
   if (isSaved) return undefined;
-  const attempt = turn.outputs.findLast(
+  const attempt = transition.outputs.findLast(
     (output) => output.kind === 'disk' && (output.position ?? 0) > position,
   );
   return {
-    turn,
+    transition,
     did,
     focus: { computed: attempt?.position ?? position },
   };

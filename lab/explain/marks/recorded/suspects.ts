@@ -32,7 +32,8 @@ import {
 import { lostInRestart } from './lost-in-restart.ts';
 import { becomes, calls, type Suspect, type RecordedTransition } from './transitions.ts';
 
-const client: Finder = (turns, code) => waitingClient(turns, code) ?? reply(/./)(turns, code);
+const client: Finder = (transitions, code) =>
+  waitingClient(transitions, code) ?? reply(/./)(transitions, code);
 const snapshotUpdate = latestOf(snapshot, compaction, recovery, sentSnapshot);
 const logUpdate = [lostInRestart, latestOf(cut, snapshotUpdate), append];
 
@@ -120,14 +121,14 @@ const forAny = [
 
 /** `rank` is lower for a likelier suspect, and compares those of several nodes. */
 export function suspectOf(
-  turns: readonly RecordedTransition[],
+  transitions: readonly RecordedTransition[],
   code: Code,
   rule: RaftRuleName | undefined,
 ): (Suspect & { readonly rank: number }) | undefined {
   const [, specific = []] =
     rule === undefined ? [[], forStall] : (finders.find(([rules]) => rules.includes(rule)) ?? []);
   for (const [rank, find] of [...specific, ...forAny].entries()) {
-    const suspect = find(turns, code);
+    const suspect = find(transitions, code);
     if (suspect !== undefined) return { ...suspect, rank };
   }
   return undefined;

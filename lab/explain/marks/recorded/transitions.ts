@@ -53,9 +53,9 @@ export interface RecordedTransition extends RecordedEvent {
   readonly replies: readonly Extract<Output, { kind: 'reply' }>[];
 }
 
-/** A turn that may explain the failure. */
+/** A transition that may explain the failure. */
 export interface Suspect {
-  readonly turn: RecordedTransition;
+  readonly transition: RecordedTransition;
   /** What the recording shows, as a predicate whose subject is the node. */
   readonly did: string;
   /** The value that went wrong, if that is known. */
@@ -69,7 +69,7 @@ export interface Suspect {
     | { readonly lacks: keyof ClaimedStatus | readonly string[] | RegExp };
 }
 
-export function turnsOf({ events }: Recording, node: string): RecordedTransition[] {
+export function transitionsOf({ events }: Recording, node: string): RecordedTransition[] {
   const requests = new Map<unknown, Message>();
   let after: ClaimedStatus = {};
   return events.flatMap((event, index): RecordedTransition[] => {
@@ -146,7 +146,7 @@ export const calls = {
 export const becomes = (role: string): RegExp =>
   new RegExp(`\\w ?= ?(?:["']|[A-Z]\\w*\\.)?(?:${role}["']|${role.toUpperCase()})`);
 
-/** Returns the field in which the node has kept the client that began a turn. */
+/** Returns the field in which the node has kept the client that began a transition. */
 export function clientField({ writes }: RecordedTransition): string | undefined {
   return writes.find(({ value = null }) => /\{"\$":"(?:Client|function)"\}/.test(JSON.stringify(value)))
     ?.path[0];

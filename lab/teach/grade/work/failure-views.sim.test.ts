@@ -47,8 +47,8 @@ test('a graded test case, whose key messages are tied to their events', async ()
   const { outcome } = await runRulesJob(testbed, context, request);
   const [{ view = '', diagnosis } = {}] = outcome.checks;
   expect(diagnosis?.excerpt).toContainEqual(expect.stringMatching(/^> /));
-  const { landmarks, recording } = await viewAt(context.out, view);
-  const { event = -1 } = landmarks.find(({ mark }) => mark === 'violation') ?? {};
+  const { captions, recording } = await viewAt(context.out, view);
+  const { event = -1 } = captions.find(({ mark }) => mark === 'violation') ?? {};
   expect(recording?.events[event]?.outputs).toMatchObject([{ peer: 'n3', message: { voteGranted: true } }]);
   expect(JSON.stringify(outcome)).not.toContain('"recording"');
 });

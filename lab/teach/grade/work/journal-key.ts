@@ -45,7 +45,7 @@ export async function journalKey(environment: NodeJS.ProcessEnv = process.env): 
     return await readFile(file);
   } catch (cause) {
     const advice = 'Set XDG_STATE_HOME to a folder that only you can write to.';
-    throw writeError('cannot store the key that signs the grading journal', cause, advice);
+    throw writeError('cannot store the key that signs the grading record', cause, advice);
   }
 }
 

@@ -65,7 +65,7 @@ export async function importUnsigned(
   });
   await replaceFile(path, signLines([...jobs.map((line) => JSON.stringify(line)), ...lines], key));
   logLine(
-    `${jobs.length} finished jobs in ${path} are from an earlier version of the lab, which did not sign them. They are kept and have now been signed. The original journal is saved as ${original}.`,
+    `${jobs.length} finished jobs in ${path} are from an earlier version of the lab, which did not sign them. They are kept and have now been signed. The original file is saved as ${original}.`,
   );
 }
 

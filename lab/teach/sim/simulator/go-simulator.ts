@@ -5,7 +5,7 @@ import { simulatedLimits, type PlanLimits } from '../../../formats/plan/generate
 import type { CourseFolder } from '../../raftgo/course-folder.ts';
 import { withoutComments } from '../../raftgo/go-source.ts';
 import { describeMapping, mappingIn } from '../../raftgo/mapping.ts';
-import type { Hints } from '../../raftgo/overlay.ts';
+import type { FieldMap } from '../../raftgo/overlay.ts';
 import { runClocked } from '../../../sim/clocked/run-clocked.ts';
 import type { JudgedProgramRun } from '../../../explain/marks/identify-failure.ts';
 import { locateCaseFailure } from './locate-case.ts';
@@ -31,7 +31,7 @@ export const coursePlanLimits = {
 interface Origin {
   readonly spec: NodeSpec;
   readonly folder: CourseFolder;
-  readonly hints?: Hints;
+  readonly fieldMap?: FieldMap;
 }
 
 /** @param origin where the code comes from, for the advice in a report */
@@ -46,7 +46,7 @@ export function goSimulator(program: GoProgram, origin?: Origin): Simulator {
   const mapping = mappingIn(program.traits);
   return {
     program,
-    unmapped: mapping.fatal.length > 0 ? describeMapping(mapping, origin?.hints ?? {}) : undefined,
+    unmapped: mapping.fatal.length > 0 ? describeMapping(mapping, origin?.fieldMap ?? {}) : undefined,
     blocks,
     sources: program.sources ?? [],
     stallable: { planLimits: coursePlanLimits, run: (request) => traceableRun(program, request) },

@@ -4,13 +4,14 @@ import { groupFailures } from '../../../check/rules/group-failures.ts';
 import { commandFor, type NodeSpec } from '../../../cluster/node-spec.ts';
 import { severityRow } from '../../../conformance/report/describe-failure.ts';
 import { crashed, type Impact } from '../../../check/rules/impacts.ts';
+import { countOf } from '../../../support/count-of.ts';
 import type { FailedSeeds, Tally } from '../../raftgo/go-test/search-seeds.ts';
 import { whyOptional, type TestSuite } from '../../raftgo/go-test/test-suite.ts';
 import type { FailureScreen } from '../../../results/report/failure-screen.ts';
 import { excerptOf, functionAt, sourcesOf } from '../../../explain/marks/source-lines.ts';
 import { shellWord } from '../../../support/shell-word.ts';
 import { screenOfAll } from '../../../stages/findings.ts';
-import { countOf, type CheckResult, type Finding, type StageResult } from '../../../stages/result.ts';
+import type { CheckResult, Finding, StageResult } from '../../../stages/result.ts';
 import type { JudgedProblem } from './confirm-failure.ts';
 import type { ListedProgram } from './test-programs.ts';
 

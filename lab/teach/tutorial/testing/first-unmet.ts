@@ -6,7 +6,7 @@ import { isUnmet } from '../../../stages/result.ts';
 import { selectionOf } from '../../../stages/selection/selection.ts';
 import { memoryTestbed } from '../../stages/memory-testbed.ts';
 import { checkpointsOf, type CheckpointResult } from '../checkpoint.ts';
-import { simulatedPart } from '../lab-end.ts';
+import { simulatedSelection } from '../lab-end.ts';
 import { readSteps, type TutorialStep } from '../steps.ts';
 import { stopScreen } from '../stop-screen.ts';
 import { failureOf } from '../teaching-step.ts';
@@ -38,7 +38,7 @@ export async function firstUnmet(
     shrink: false,
   });
   const context = { out: '', signal: new AbortController().signal };
-  const runs = steps.map((step) => ({ step, selection: simulatedPart(step) }));
+  const runs = steps.map((step) => ({ step, selection: simulatedSelection(step) }));
   if (labEnd?.search !== undefined)
     runs.push({ step: labEnd, selection: selectionOf({ search: labEnd.search }) });
   for (const { step, selection } of runs) {

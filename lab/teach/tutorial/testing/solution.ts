@@ -6,7 +6,7 @@ import { buildNode } from '../../../prepare/build-node.ts';
 import { findNode } from '../../../prepare/find-node.ts';
 import { loadGuest, type BuiltGuest } from '../../sim/guest/load-guest.ts';
 import { labRoot } from '../../../support/lab-root.ts';
-import { partsOf } from '../substeps.ts';
+import { substepsOf } from '../substeps.ts';
 import { readSteps } from '../steps.ts';
 
 interface Solution {
@@ -15,7 +15,7 @@ interface Solution {
 }
 
 /**
- * Writes a starter into `folder`, solved up to and including a step or a part. Go, Java and Rust have only the whole solution.
+ * Writes a starter into `folder`, solved up to and including a step or a substep. Go, Java and Rust have only the whole solution.
  * Returns the student's file.
  * @param root the checkout whose starter it is
  */
@@ -28,8 +28,8 @@ export async function writeSolution(
   await cp(join(root, 'examples/starters', language), folder, { recursive: true });
   const solved = join(root, 'examples/solved', language);
   const ids = (await readSteps()).flatMap((step) => {
-    const parts = partsOf(step).map(({ id }) => id);
-    return parts.includes(lastStep) ? parts.map((id) => `parts/${id}`) : step.id;
+    const substeps = substepsOf(step).map(({ id }) => id);
+    return substeps.includes(lastStep) ? substeps.map((id) => `substeps/${id}`) : step.id;
   });
   const patches = existsSync(solved)
     ? ids

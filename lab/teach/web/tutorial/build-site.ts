@@ -11,7 +11,7 @@ import { browserBuild } from '../runtime/bundle.ts';
 import type { ProgrammingLanguage } from '../runtime/languages.ts';
 import { markup, trusted } from '../../../support/escape.ts';
 import { labRoot } from '../../../support/lab-root.ts';
-import { partsOf } from '../../tutorial/substeps.ts';
+import { substepsOf } from '../../tutorial/substeps.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import type { TutorialContent, BundledStarter, BundledFile } from './content.ts';
 import { docsUrl, readGuide, readChapters, type Neighbours } from './chapters.ts';
@@ -46,7 +46,7 @@ export async function buildSite(
       id,
       lab,
       endsLab,
-      parts: partsOf(step).map((part) => part.id),
+      substeps: substepsOf(step).map((substep) => substep.id),
       cases: cases.map(({ name }) => name),
       crashPoints,
     };

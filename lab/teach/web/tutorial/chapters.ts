@@ -4,7 +4,7 @@ import { join, posix } from 'node:path';
 import { languages, type ProgrammingLanguage } from '../runtime/languages.ts';
 import { markup } from '../../../support/escape.ts';
 import { labRoot } from '../../../support/lab-root.ts';
-import { partsOf } from '../../tutorial/substeps.ts';
+import { substepsOf } from '../../tutorial/substeps.ts';
 import type { TutorialStep } from '../../tutorial/steps.ts';
 import type { Section, BundledFile } from './content.ts';
 import { listing } from './listing.ts';
@@ -19,7 +19,7 @@ export interface Neighbours {
 }
 
 const stepHeading = /^## (?:Step|步骤) (\d+\.\d+)/;
-const partHeading = /^### (?:Part|小节) (\d+\.\d+[a-z])/;
+const substepHeading = /^### (?:Substep|小节) (\d+\.\d+[a-z])/;
 
 /** Returns the sections, and the paths of the pictures that they show. */
 export async function readChapters(
@@ -34,7 +34,7 @@ export async function readChapters(
   const pictures: string[] = [];
   const urlOf = (path: string, anchor: string): string | undefined => {
     if (pages.includes(path)) {
-      const step = /^(?:step|步骤|part|小节)-(\d)(\d+[a-z]?)/.exec(anchor);
+      const step = /^(?:step|步骤|substep|小节)-(\d)(\d+[a-z]?)/.exec(anchor);
       return step === null ? `#lab-${pages.indexOf(path) + 1}` : `#${step[1]}.${step[2]}`;
     }
     if (path.startsWith('docs/pictures/')) pictures.push(path);
@@ -46,7 +46,7 @@ export async function readChapters(
     for (const { text, ...section } of split(await readFile(join(labRoot, path), 'utf8'), at + 1))
       sections.push({ ...section, html: render(text), outcome: render(outcomeIn(text)) });
   }
-  const missing = [...steps, ...steps.flatMap(partsOf)].find(
+  const missing = [...steps, ...steps.flatMap(substepsOf)].find(
     (step) => !sections.some(({ id }) => id === step.id),
   );
   if (missing !== undefined) throw new Error(`${folder} has no heading for ${missing.id}`);
@@ -58,7 +58,7 @@ export function docsUrl(docs: string, path: string, anchor = ''): string | undef
   return page && docs.replace('*', page).replace(/README\.html$/, 'index.html') + (anchor && `#${anchor}`);
 }
 
-/** Returns what follows a step's example of output, or else a part's "You will see". */
+/** Returns what follows a step's example of output, or else a substep's "You will see". */
 function outcomeIn(text: string): string {
   const [, afterOutput] = text.split(/^```console lab\n[^]*?^```$/m);
   return afterOutput ?? /^\*\*(?:You will see|你会看到).*/m.exec(text)?.[0] ?? '';
@@ -72,11 +72,11 @@ function split(page: string, lab: number): (Omit<Section, 'html' | 'outcome'> & 
   const sections: ReturnType<typeof split> = [];
   for (const piece of pieces) {
     const [, title = '', text = ''] = /^#+ (.*)\n([^]*)$/.exec(piece) ?? [];
-    const [step, part] = [stepHeading.exec(piece)?.[1], partHeading.exec(piece)?.[1]];
+    const [step, substep] = [stepHeading.exec(piece)?.[1], substepHeading.exec(piece)?.[1]];
     const previous = sections.at(-1);
     if (previous === undefined) sections.push({ id: `lab-${lab}`, lab, kind: 'introduction', title, text });
     else if (step !== undefined) sections.push({ id: step, lab, kind: 'step', title, text });
-    else if (part !== undefined) sections.push({ id: part, lab, kind: 'part', title, text });
+    else if (substep !== undefined) sections.push({ id: substep, lab, kind: 'substep', title, text });
     else if (piece === ending) sections.push({ id: `lab-${lab}-end`, lab, kind: 'ending', title, text });
     else previous.text += piece;
   }

@@ -154,20 +154,20 @@ describeInBrowser("a check in the tutorial's page", () => {
     }
   });
 
-  test('the two lines on the first screen pass the first part, the text follows, and hints open one by one', async () => {
+  test('the two lines on the first screen pass the first substep, the text follows, and hints open one by one', async () => {
     const tab = await site.open();
     const { page } = tab;
     expect(await page.innerText('#result')).not.toMatch(/[✗{]/);
     expect(await page.locator('#result .fail, .marked-line, #passed').count()).toBe(0);
     await tab.paste(inTick(await tab.source(), await page.innerText('#welcome pre')));
     await page.waitForSelector('#arrival');
-    expect(await page.locator('.parts .passed').count()).toBe(1);
+    expect(await page.locator('.substeps .passed').count()).toBe(1);
     expect(await page.innerText('#chapter-text h2')).toContain('1.1b');
     for (const count of [1, 2]) {
       await page.click('#show-hint');
       expect(await page.locator('.step-hint p:visible').count()).toBe(count);
     }
-    // A student who goes back to read is left there, until the next part passes.
+    // A student who goes back to read is left there, until the next substep passes.
     await page.goBack();
     await page.waitForSelector('#welcome');
     await tab.check(await solutionOf('typescript', '1.1a'));

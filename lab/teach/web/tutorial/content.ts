@@ -2,11 +2,11 @@
 import type { ProgrammingLanguage } from '../runtime/languages.ts';
 import type { Locale } from './protocol.ts';
 
-/** A lab's introduction (`lab-1`), one of its steps (`1.2`), a part of a step (`1.1a`), or its ending (`lab-1-end`). */
+/** A lab's introduction (`lab-1`), one of its steps (`1.2`), a substep of a step (`1.1a`), or its ending (`lab-1-end`). */
 export interface Section {
   readonly id: string;
   readonly lab: number;
-  readonly kind: 'introduction' | 'step' | 'part' | 'ending';
+  readonly kind: 'introduction' | 'step' | 'substep' | 'ending';
   readonly title: string;
   readonly html: string;
   /** The piece of `html` that says what happens once its code is written. */
@@ -17,7 +17,7 @@ export interface StepInfo {
   readonly id: string;
   readonly lab: number;
   readonly endsLab: boolean;
-  readonly parts: readonly string[];
+  readonly substeps: readonly string[];
   readonly cases: readonly string[];
   /** The test cases that need a real disk. */
   readonly crashPoints: readonly string[];
@@ -40,7 +40,7 @@ export interface BundledStarter {
   readonly files: readonly BundledFile[];
   /** The README as HTML. */
   readonly guide: string;
-  /** In order, for each part and each step without parts. Empty if the site has no solutions. */
+  /** In order, for each substep and each step without substeps. Empty if the site has no solutions. */
   readonly solutions: readonly Solution[];
 }
 

@@ -7,7 +7,7 @@ import { EditorState } from '@codemirror/state';
 import { describe, expect, test } from '@jest/globals';
 import { transformSync } from 'esbuild';
 import { labRoot } from '../../../support/lab-root.ts';
-import { partsOf } from '../../tutorial/substeps.ts';
+import { substepsOf } from '../../tutorial/substeps.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import { firstUnmet } from '../../tutorial/testing/first-unmet.ts';
 import { buildGuest, writeSolution } from '../../tutorial/testing/solution.ts';
@@ -49,7 +49,7 @@ const linesOf = (source: string): string[] =>
     .toSorted();
 
 async function givenIn(language: ProgrammingLanguage): Promise<string[]> {
-  const tasks = steps.map((step) => ({ id: step.id, parts: partsOf(step).map(({ id }) => id) }));
+  const tasks = steps.map((step) => ({ id: step.id, substeps: substepsOf(step).map(({ id }) => id) }));
   const starter = await read(`examples/starters/${language}/${languages[language].file}`);
   return solvedSources(starter, await readSolutions(language, tasks));
 }
@@ -58,7 +58,7 @@ describe.each([
   ['typescript', 'ts', /(?<=tick\(\): void \{)/],
   ['python', 'python', /(?<=every 10 ms\.""")/],
 ] as const)('in %s', (language, fence, inTick) => {
-  test('the solutions of all parts and steps add up to a node that passes the last step', async () => {
+  test('the solutions of all substeps and steps add up to a node that passes the last step', async () => {
     const given = await givenIn(language);
     const pasted = given.slice(0, 1);
     for (const [at, next] of given.slice(1).entries())

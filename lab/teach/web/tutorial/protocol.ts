@@ -3,7 +3,7 @@ import type { ProgrammingLanguage } from '../runtime/languages.ts';
 
 export type Locale = 'en' | 'zh';
 
-/** By the id of a step or the key of a waiver, as in the `steps.json` of the command line. The page adds parts. */
+/** By the id of a step or the key of a waiver, as in the `steps.json` of the command line. The page adds substeps. */
 export type Outcomes = Readonly<Record<string, 'passed' | 'skipped'>>;
 
 export interface StudentCode {
@@ -26,7 +26,7 @@ export interface ToWorker {
 
 /** One line of `verify`. */
 export interface StageLine {
-  /** `part 1.1a`, `step 1.2`, `earlier steps` or `lab 1`. */
+  /** `substep 1.1a`, `step 1.2`, `earlier steps` or `lab 1`. */
   readonly name: string;
   readonly outcome: 'running' | 'passed' | 'failed' | 'inconclusive' | 'skipped';
   /** The checks that the simulator could not decide. */
@@ -45,8 +45,8 @@ export interface PageFailure {
   /** The step to work on, and an earlier one that teaches the violated rule. */
   readonly step?: string | undefined;
   readonly taughtIn?: string | undefined;
-  /** The part of `step` to work on. */
-  readonly part?: string | undefined;
+  /** The substep of `step` to work on. */
+  readonly substep?: string | undefined;
   /** Set if the node threw an exception or could not run. That says nothing about any step. */
   readonly hasCrashed?: boolean | undefined;
   /** The test case, if the student may waive it. */

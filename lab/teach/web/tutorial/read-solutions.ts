@@ -8,12 +8,12 @@ import type { Solution, StepInfo } from './content.ts';
 /** Returns none in an instructor's copy of the repository that has no `examples/solved`. */
 export async function readSolutions(
   language: ProgrammingLanguage,
-  steps: readonly Pick<StepInfo, 'id' | 'parts'>[],
+  steps: readonly Pick<StepInfo, 'id' | 'substeps'>[],
 ): Promise<Solution[]> {
   const folder = join(labRoot, 'examples/solved', language);
   if (!existsSync(folder)) return [];
-  const names = steps.flatMap(({ id, parts }) =>
-    parts.length === 0 ? id : parts.map((part) => `parts/${part}`),
+  const names = steps.flatMap(({ id, substeps }) =>
+    substeps.length === 0 ? id : substeps.map((substep) => `substeps/${substep}`),
   );
   return Promise.all(
     names.map(async (name) => ({

@@ -104,7 +104,7 @@ function codeBlock({ text, lang = '' }: Pick<Tokens.Code, 'text' | 'lang'>, loca
   const shown = isCheck
     ? text
         .replace(verifyLine, '')
-        .replaceAll(/^(\S (?:step|part|lab) [\w.]+|\S earlier steps) +\d+ s +/gm, '$1  ')
+        .replaceAll(/^(\S (?:step|substep|lab) [\w.]+|\S earlier steps) +\d+ s +/gm, '$1  ')
         .replaceAll(/\n {5,}(?=[^\s\d>])/g, ' ')
     : text;
   return markup`<figure><figcaption>${texts[isCheck ? 'check' : 'terminal'][locale]}</figcaption>${listing(shown)}</figure>`;

@@ -1,4 +1,4 @@
-/** Which section of the chapters a student needs next. A task is a part, or else a step. */
+/** Which section of the chapters a student needs next. A task is a substep, or else a step. */
 import type { Section } from './content.ts';
 
 /** Returns the task's section, or the first of those that lead up to it, such as a lab's introduction. */
@@ -8,8 +8,8 @@ export function sectionOfTask(sections: readonly Section[], task: string): Secti
   return sections[sections.findLastIndex((_, each) => each < at && hasCode(sections, each)) + 1];
 }
 
-/** A step with parts only introduces them. */
+/** A step with substeps only introduces them. */
 export function hasCode(sections: readonly Section[], at: number): boolean {
   const kind = sections[at]?.kind;
-  return kind === 'part' || (kind === 'step' && sections[at + 1]?.kind !== 'part');
+  return kind === 'substep' || (kind === 'step' && sections[at + 1]?.kind !== 'substep');
 }

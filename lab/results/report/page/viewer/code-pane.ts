@@ -24,14 +24,14 @@ const noteLengthMax = 24;
 export function codePane(context: PaneContext): Markup {
   const { session, texts } = context;
   const listings = listingsOf(session).flatMap((each) => listing(context, each));
-  const { diagram = '' } = session.row.landmarks[0] ?? {};
+  const { diagram = '' } = session.row.captions[0] ?? {};
   if (listings.length === 0 && diagram === '') return markup`<p class="note">${texts.noLines}</p>`;
   return joined([listings, trusted(diagram)]);
 }
 
 function listingsOf({ data: { recording, location }, row }: Session): Listing[] {
   if (recording === undefined) {
-    const quote = row.landmarks[0]?.quote ?? location;
+    const quote = row.captions[0]?.quote ?? location;
     return quote === undefined ? [] : [quote];
   }
   return recording.sources.map(({ file, text: whole }) => ({

@@ -27,11 +27,11 @@ const oldValuesMax = 100;
 
 export function detailsPane(context: PaneContext): Markup {
   const { session, texts, language } = context;
-  const { event, landmarks } = session.row;
+  const { event, captions } = session.row;
   const { recording } = session.data;
-  const printed = printItems(event?.prints ?? landmarks[0]?.printed ?? [], event === undefined, texts);
+  const printed = printItems(event?.prints ?? captions[0]?.printed ?? [], event === undefined, texts);
   if (event === undefined || recording === undefined)
-    return markup`<p class="note">${landmarks[0]?.sentence[language] ?? ''}</p>${list(context, printed)}`;
+    return markup`<p class="note">${captions[0]?.sentence[language] ?? ''}</p>${list(context, printed)}`;
   const { exception, outputs, input } = event;
   const effects = [
     ...writeItems(context, recording, event),

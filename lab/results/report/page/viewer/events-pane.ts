@@ -2,7 +2,7 @@
 import type { RecordedEvent } from '../../../../formats/recording/recording.ts';
 import { joined, markup, nothing, type Markup } from '../../../../support/escape.ts';
 import { markSigns } from '../../../../explain/story/story.ts';
-import type { Landmark } from '../../view-data.ts';
+import type { Caption } from '../../view-data.ts';
 import { titleOf, typeOf } from './describe-event.ts';
 import { classes, runsOf, type PaneContext } from './pane.ts';
 import type { EventRow } from './rows.ts';
@@ -20,15 +20,15 @@ export function eventsPane(context: PaneContext): Markup {
   );
 }
 
-export function timeOfRow({ event, landmarks }: EventRow): string {
-  const atNs = (event ?? landmarks[0])?.atNs;
+export function timeOfRow({ event, captions }: EventRow): string {
+  const atNs = (event ?? captions[0])?.atNs;
   return atNs === undefined ? '' : `${(atNs / 1e9).toFixed(3)} s`;
 }
 
 function option(context: PaneContext, at: number): Markup {
   const { session, texts, id, on } = context;
   const row = session.rows[at] ?? session.row;
-  const { event, landmarks, rank } = row;
+  const { event, captions, rank } = row;
   const isSelected = at === session.place.row;
   const isFailure = at === session.start.row || event?.exception !== undefined;
   return joined([
@@ -37,7 +37,7 @@ function option(context: PaneContext, at: number): Markup {
     event === undefined
       ? nothing
       : markup`<p class="title">${titleOf(event, texts)} <span class="soft">${summaryOf(event, texts)}</span></p>`,
-    landmarks.map((landmark) => landmarkLine(context, landmark)),
+    captions.map((caption) => captionLine(context, caption)),
     markup`</div></div>`,
   ]);
 }
@@ -49,11 +49,11 @@ function summaryOf({ exception, outputs, writes }: RecordedEvent, texts: ViewerT
   return exception?.message ?? [...new Set([...sent, ...writes.map(({ path }) => path[0])])].join(', ');
 }
 
-function landmarkLine({ texts, language }: PaneContext, { sentence, mark, isKey }: Landmark): Markup {
+function captionLine({ texts, language }: PaneContext, { sentence, mark, isKey }: Caption): Markup {
   const kind = mark ?? (isKey === true ? 'key' : undefined);
   const sign =
     kind === undefined
       ? nothing
       : markup`<b class="sign ${kind}" title="${texts.marks[kind]}">${kind === 'key' ? '◆' : markSigns[kind]}</b> `;
-  return markup`<p class="landmark">${sign}${sentence[language]}</p>`;
+  return markup`<p class="caption">${sign}${sentence[language]}</p>`;
 }

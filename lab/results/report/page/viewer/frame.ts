@@ -17,7 +17,7 @@ export function frameOf(session: Session, texts: ViewerTexts): Markup {
   ]);
 }
 
-function panesOf({ data: { recording, landmarks, location } }: Session, texts: ViewerTexts): Markup[] {
+function panesOf({ data: { recording, captions, location } }: Session, texts: ViewerTexts): Markup[] {
   const pane = (name: PaneName, tools: Content = nothing, title = texts.panes[name]): Markup =>
     markup`<div class="pane ${name}"><div class="bar"><b>${title}</b>${tools}</div><div data-pane="${name}" role="${name === 'events' ? 'listbox' : 'group'}" aria-label="${title}" tabindex="0"></div></div>`;
   const checkbox = (name: 'routine' | 'wholeFile'): Markup =>
@@ -30,17 +30,17 @@ function panesOf({ data: { recording, landmarks, location } }: Session, texts: V
       pane('nodes', markup`<span>${texts.follow}</span>`),
     ];
   }
-  const hasSource = [location, ...landmarks.map(({ quote }) => quote)].some(
+  const hasSource = [location, ...captions.map(({ quote }) => quote)].some(
     (each) => each?.excerpt[0] !== undefined,
   );
-  const hasDiagram = landmarks.some(({ diagram }) => diagram !== undefined);
+  const hasDiagram = captions.some(({ diagram }) => diagram !== undefined);
   const middle = [
     ...(hasSource || hasDiagram ? [pane('code', nothing, hasSource ? texts.panes.code : texts.diagram)] : []),
-    ...(landmarks.some(({ printed = [] }) => printed.length > 0) ? [pane('details')] : []),
+    ...(captions.some(({ printed = [] }) => printed.length > 0) ? [pane('details')] : []),
   ];
   return [
     pane('events'),
     middle.length === 0 ? nothing : markup`<div class="middle">${middle}</div>`,
-    landmarks.some(({ nodes }) => nodes !== undefined) ? pane('nodes') : nothing,
+    captions.some(({ nodes }) => nodes !== undefined) ? pane('nodes') : nothing,
   ];
 }

@@ -22,7 +22,7 @@ test.each([
   ['an entry at the wrong index', node('0 1a 1b', 0), node('0 1b', 0), ['1']],
   ['an entry at the wrong index, and no snapshots', node('0 1a 1b'), node('0 1b'), ['1']],
 ])('marks only real differences between logs with %s', (_, first, second, expected) => {
-  const session = new Session({ landmarks: [] });
+  const session = new Session({ captions: [] });
   const table = logTable(
     { session, id: 'view', language: 'en', texts: allTexts.en, on: () => nothing },
     [first, second].map((fields, at) => ({ id: `n${at + 1}`, state: 'up', fields })),
@@ -32,7 +32,7 @@ test.each([
 });
 
 test('shows every entry that the evidence names, even one that no log has', () => {
-  const session = new Session({ landmarks: [], marked: [70, 40, 20, 5] });
+  const session = new Session({ captions: [], marked: [70, 40, 20, 5] });
   const table = logTable(
     { session, id: 'view', language: 'en', texts: allTexts.en, on: () => nothing },
     [{ id: 'n1', state: 'up', fields: node(`0${' 1a'.repeat(60)}`) }],
@@ -43,6 +43,6 @@ test('shows every entry that the evidence names, even one that no log has', () =
 
 test('the view opens on the symptom, even if the violation is observed later', () => {
   const marks = [undefined, 'symptom', 'violation'] as const;
-  const landmarks = marks.map((mark) => ({ mark, sentence: { en: '', zh: '' } }));
-  expect(new Session({ landmarks }).start.row).toBe(1);
+  const captions = marks.map((mark) => ({ mark, sentence: { en: '', zh: '' } }));
+  expect(new Session({ captions }).start.row).toBe(1);
 });

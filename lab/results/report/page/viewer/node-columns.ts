@@ -29,8 +29,8 @@ export function nodeColumns(session: Session): NodeColumn[] {
     place,
   } = session;
   if (recording === undefined) {
-    const previous = rows[place.row - 1]?.landmarks[0]?.nodes;
-    return (row.landmarks[0]?.nodes ?? []).map((node) => ({
+    const previous = rows[place.row - 1]?.captions[0]?.nodes;
+    return (row.captions[0]?.nodes ?? []).map((node) => ({
       ...node,
       // A field that the node has not reported again is unknown, and not removed.
       before:
@@ -43,7 +43,7 @@ export function nodeColumns(session: Session): NodeColumn[] {
         ),
     }));
   }
-  // The fields before the first recorded event say nothing about a landmark that came long before it.
+  // The fields before the first recorded event say nothing about a caption that came long before it.
   if (row.upTo < 0) return [];
   const ids = new Set([...Object.keys(recording.earlier ?? {}), ...recording.events.map(({ node }) => node)]);
   return [...ids].toSorted().map((id) => recordedColumn(session, recording, id));

@@ -1,39 +1,39 @@
-/** Merges the recorded events and the landmarks into the rows of the list. */
+/** Merges the recorded events and the captions into the rows of the list. */
 import type { Input, Output, RecordedEvent } from '../../../../formats/recording/recording.ts';
-import { thrownAt, type Landmark, type ViewData } from '../../view-data.ts';
+import { thrownAt, type Caption, type ViewData } from '../../view-data.ts';
 import type { MessageLinks } from './messages.ts';
 
 export interface EventRow {
-  /** Undefined for a landmark that describes no single event. */
+  /** Undefined for a caption that describes no single event. */
   readonly event?: RecordedEvent;
   /** The position of the last recorded event up to this row, or -1. */
   readonly upTo: number;
-  readonly landmarks: readonly Landmark[];
+  readonly captions: readonly Caption[];
   /** A key row is always listed, and a routine one only on request. */
   readonly rank: 'key' | 'ordinary' | 'routine';
 }
 
-export function rowsOf({ landmarks, recording }: ViewData, links: MessageLinks): EventRow[] {
+export function rowsOf({ captions, recording }: ViewData, links: MessageLinks): EventRow[] {
   const all = recording?.events ?? [];
-  // The lab stops all nodes after a test, which would leave the last landmarks without fields.
+  // The lab stops all nodes after a test, which would leave the last captions without fields.
   const last = all.findLastIndex(
     ({ input, exception }, at) =>
       input.kind !== 'stop' || exception !== undefined || at === recording?.mark?.event,
   );
   const events = all.slice(0, last + 1);
-  const described = Map.groupBy(landmarks, ({ event }) => event);
+  const described = Map.groupBy(captions, ({ event }) => event);
   const between = Map.groupBy(described.get(undefined) ?? [], ({ position, atNs = Infinity }) =>
     Math.max(0, Math.min(events.length, position ?? events.findLastIndex((event) => event.atNs <= atNs) + 1)),
   );
   const after = (upTo: number): EventRow[] =>
-    (between.get(upTo + 1) ?? []).map((landmark) => ({ upTo, landmarks: [landmark], rank: 'key' }));
+    (between.get(upTo + 1) ?? []).map((caption) => ({ upTo, captions: [caption], rank: 'key' }));
   const keys = new Set([...described.keys(), recording?.mark?.event, recording && thrownAt(recording)]);
   const isRoutine = routineEvents(events, links);
   return [
     ...after(-1),
     ...events.flatMap((event, upTo): EventRow[] => {
       const rank = keys.has(upTo) ? 'key' : isRoutine[upTo] === true ? 'routine' : 'ordinary';
-      return [{ event, upTo, landmarks: described.get(upTo) ?? [], rank }, ...after(upTo)];
+      return [{ event, upTo, captions: described.get(upTo) ?? [], rank }, ...after(upTo)];
     }),
   ];
 }

@@ -46,7 +46,7 @@ export class Session {
   }
 
   get row(): EventRow {
-    return this.rows[this.place.row] ?? { upTo: -1, landmarks: [], rank: 'key' };
+    return this.rows[this.place.row] ?? { upTo: -1, captions: [], rank: 'key' };
   }
 
   /** The rows that stepping visits. */
@@ -59,8 +59,8 @@ export class Session {
   /** The selected line of the source. */
   get line(): SourceLine | undefined {
     const { at, position = -1 } = this.place;
-    const { event, landmarks } = this.row;
-    const quoted = landmarks.find(({ quote }) => quote !== undefined)?.quote;
+    const { event, captions } = this.row;
+    const quoted = captions.find(({ quote }) => quote !== undefined)?.quote;
     return at ?? event?.lines[position] ?? event?.exception?.at ?? quoted;
   }
 
@@ -166,7 +166,7 @@ export class Session {
     if (thrown >= 0) return this.placeOf(thrown, events[thrown]?.exception);
     // The headline names the symptom, if there is one.
     const row = ['symptom', 'violation']
-      .map((kind) => this.rows.findLastIndex(({ landmarks }) => landmarks.some((each) => each.mark === kind)))
+      .map((kind) => this.rows.findLastIndex(({ captions }) => captions.some((each) => each.mark === kind)))
       .find((at) => at >= 0);
     return { row: row ?? this.rows.length - 1, at: location };
   }

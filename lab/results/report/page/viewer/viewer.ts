@@ -89,9 +89,9 @@ export class Viewer {
 
 function sentenceOf({ session: { row, place }, texts, language }: PaneContext): Markup {
   if (place.isEarlier === true) return markup`<b>${texts.earlier}</b>`;
-  const { event, landmarks } = row;
+  const { event, captions } = row;
   const { position = -1, writeCount, at } = place;
-  const title = event === undefined ? landmarks[0]?.sentence[language] : titleOf(event, texts);
+  const title = event === undefined ? captions[0]?.sentence[language] : titleOf(event, texts);
   const lines = event?.lines ?? [];
   const progress = lines[position] && texts.afterLine(lines[position].line, position + 1, lines.length);
   const note = writeCount !== undefined && at === undefined ? texts.unknownLine : progress;

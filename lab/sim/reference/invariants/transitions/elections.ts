@@ -18,7 +18,7 @@ import {
   changesConfiguration,
   isFromLeader,
   type MessageArrival,
-  type TurnEnd,
+  type TransitionEnd,
   type Transition,
 } from './transition.ts';
 
@@ -41,9 +41,9 @@ export class ElectionChecker {
     this.#ticksSinceContact = timing.electionTicksMax;
   }
 
-  check(turn: Transition): void {
-    const { node, arrival, outgoing, effects, report } = turn;
-    for (const input of turn.inputs) this.#update(input, turn.before);
+  check(transition: Transition): void {
+    const { node, arrival, outgoing, effects, report } = transition;
+    for (const input of transition.inputs) this.#update(input, transition.before);
     for (const { to, message } of outgoing) {
       if (message.kind === 'vote-request') report(checkNoElectionDuringInstall(node, this.#isInstalling));
       if (message.kind !== 'vote' || !message.granted || arrival?.from !== to) continue;
@@ -51,13 +51,14 @@ export class ElectionChecker {
       const logs = { candidateLast: arrival.message.last, voterLast: arrival.last };
       report(checkElectionRestriction(node, { term: message.term, candidate: to, ...logs, isGranted: true }));
     }
-    if (arrival?.message.kind === 'vote-request') this.#checkVoteRequest(turn, arrival, arrival.message);
-    if (arrival?.message.kind === 'vote') checkCommitInVote(turn, arrival, arrival.message.committed);
-    this.#checkTimeout(turn);
+    if (arrival?.message.kind === 'vote-request')
+      this.#checkVoteRequest(transition, arrival, arrival.message);
+    if (arrival?.message.kind === 'vote') checkCommitInVote(transition, arrival, arrival.message.committed);
+    this.#checkTimeout(transition);
     if (effects.install !== null) this.#isInstalling = true;
   }
 
-  #update(input: Input, { status, term }: TurnEnd): void {
+  #update(input: Input, { status, term }: TransitionEnd): void {
     if (input.kind === 'tick' && status.role !== 'leader') {
       this.#ticksSinceContact += 1;
       this.#idleTicks += 1;
@@ -70,8 +71,8 @@ export class ElectionChecker {
    * cluster, must not help to replace a live leader (leader stickiness), and must respond to every other
    * request.
    */
-  #checkVoteRequest(turn: Transition, arrival: MessageArrival, request: VoteRequest): void {
-    const { node, before, after, outgoing, report } = turn;
+  #checkVoteRequest(transition: Transition, arrival: MessageArrival, request: VoteRequest): void {
+    const { node, before, after, outgoing, report } = transition;
     const { from: candidate } = arrival;
     const { term } = request;
     const { status } = before;
@@ -89,7 +90,7 @@ export class ElectionChecker {
       report(checkRemovedCandidateIgnored(node, reaction, status.configIndex));
       return;
     }
-    checkCommitInVote(turn, arrival, request.committed);
+    checkCommitInVote(transition, arrival, request.committed);
     // While a new term is being written to disk, `status` still describes the old term. The current leader is
     // then unknown, so skip the remaining checks.
     if (status.term !== before.term) return;
@@ -116,14 +117,14 @@ export class ElectionChecker {
     );
   }
 
-  #checkTimeout(turn: Transition): void {
-    const { node, before, after, arrival, outgoing, report } = turn;
+  #checkTimeout(transition: Transition): void {
+    const { node, before, after, arrival, outgoing, report } = transition;
     const { status } = after;
     const resetsTimer =
       before.term !== after.term ||
       before.status.role !== status.role ||
       before.status.leader !== status.leader ||
-      changesConfiguration(turn) ||
+      changesConfiguration(transition) ||
       (arrival !== null && isFromLeader(arrival.message, before.term)) ||
       outgoing.some(
         ({ message }) => message.kind === 'vote-request' || (message.kind === 'vote' && message.granted),

@@ -21,25 +21,25 @@ export class FollowerChecker {
     this.#matchIndex = initialCommitIndex;
   }
 
-  check(turn: Transition): void {
-    const { before, after, arrival } = turn;
-    checkInstall(turn);
+  check(transition: Transition): void {
+    const { before, after, arrival } = transition;
+    checkInstall(transition);
     if (arrival !== null) {
       const term = termOf(arrival.message);
-      if (term !== undefined && term < before.term) checkStaleMessage(turn, arrival);
-      else this.#checkMessage(turn, arrival);
+      if (term !== undefined && term < before.term) checkStaleMessage(transition, arrival);
+      else this.#checkMessage(transition, arrival);
     }
     if (after.term !== before.term)
       this.#matchIndex = Math.max(after.status.commitIndex, matchIndexProvenBy(arrival, after.term));
   }
 
-  #checkMessage(turn: Transition, arrival: MessageArrival): void {
+  #checkMessage(transition: Transition, arrival: MessageArrival): void {
     const { from, message } = arrival;
-    if (message.kind === 'append' && !hasPreviousEntry(turn, arrival, message)) {
-      checkRejection(turn, arrival, message);
+    if (message.kind === 'append' && !hasPreviousEntry(transition, arrival, message)) {
+      checkRejection(transition, arrival, message);
       return;
     }
-    const { node, before, after, report } = turn;
+    const { node, before, after, report } = transition;
     const committed = before.status.commitIndex;
     // A new term has a new leader, so the match index from the previous term is no longer valid. Start again
     // from the commit index, because every leader has the committed entries.

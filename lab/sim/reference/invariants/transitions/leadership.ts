@@ -70,21 +70,21 @@ export class LeaderChecker {
     }
   }
 
-  check(turn: Transition, timing: Timing): void {
-    const { inputs, effects, outgoing, log } = turn;
-    if (changesConfiguration(turn)) this.#configTick = this.#ticks;
+  check(transition: Transition, timing: Timing): void {
+    const { inputs, effects, outgoing, log } = transition;
+    if (changesConfiguration(transition)) this.#configTick = this.#ticks;
     if (effects.append !== null)
       this.#writes.push({ sequence: effects.append.sequence, lastIndex: log.lastIndex });
-    if (inputs.some(({ kind }) => kind === 'tick')) this.#checkQuorum(turn, timing);
-    this.#checkHeartbeats(turn);
-    if (remainsLeader(turn)) {
-      this.#checkCommitTerm(turn);
-      if (this.#hasProgress || changesConfiguration(turn)) this.#checkCommitProgress(turn);
+    if (inputs.some(({ kind }) => kind === 'tick')) this.#checkQuorum(transition, timing);
+    this.#checkHeartbeats(transition);
+    if (remainsLeader(transition)) {
+      this.#checkCommitTerm(transition);
+      if (this.#hasProgress || changesConfiguration(transition)) this.#checkCommitProgress(transition);
       this.#hasProgress = false;
     }
-    for (const request of effects.reads) this.#checkRead(turn, request);
+    for (const request of effects.reads) this.#checkRead(transition, request);
     for (const { to, message } of outgoing)
-      if (message.kind === 'read-index-answer') this.#checkRead(turn, remoteReadKey(to, message));
+      if (message.kind === 'read-index-answer') this.#checkRead(transition, remoteReadKey(to, message));
   }
 
   forgetRemovedPeers(status: RaftStatus): void {

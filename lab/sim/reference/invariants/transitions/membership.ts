@@ -46,17 +46,17 @@ export class MembershipChecker {
   }
 
   /** @param snapshotIndex the last index of the node's latest snapshot. The log has all later entries. */
-  check(turn: Transition, leader: LeaderChecker, snapshotIndex: LogIndex): void {
-    const { node, after, effects, outgoing, report } = turn;
+  check(transition: Transition, leader: LeaderChecker, snapshotIndex: LogIndex): void {
+    const { node, after, effects, outgoing, report } = transition;
     for (const { index, payload } of effects.append?.entries ?? [])
       if (payload.kind === 'configuration')
-        this.#checkNewConfiguration(turn, leader, index, payload.configuration);
+        this.#checkNewConfiguration(transition, leader, index, payload.configuration);
     report(checkRemovedLeaderStepsDown(node, after.status, after.status.configIndex));
     for (const { to, message } of outgoing)
-      if (message.kind === 'timeout-now') checkTransfer(turn, leader, to);
-    if (!remainsLeader(turn)) return;
-    this.#checkCommands(turn);
-    if (changesConfiguration(turn)) checkRemovals(turn, leader, snapshotIndex);
+      if (message.kind === 'timeout-now') checkTransfer(transition, leader, to);
+    if (!remainsLeader(transition)) return;
+    this.#checkCommands(transition);
+    if (changesConfiguration(transition)) checkRemovals(transition, leader, snapshotIndex);
   }
 
   #checkCommands({ node, after, inputs, effects, outgoing, report }: Transition): void {

@@ -1,6 +1,6 @@
 /**
- * Checks that a node reacts correctly to its inputs, one turn at a time. A turn is a batch of inputs together
- * with the resulting messages and disk writes. Checking each turn finds bugs early, before they corrupt the
+ * Checks that a node reacts correctly to its inputs, one transition at a time. A transition is a batch of inputs together
+ * with the resulting messages and disk writes. Checking each transition finds bugs early, before they corrupt the
  * state of the cluster. The checks follow the Raft literature, and are written independently of the Raft
  * core.
  */
@@ -17,9 +17,14 @@ import { ElectionChecker } from './elections.ts';
 import { FollowerChecker } from './follower.ts';
 import { LeaderChecker } from './leadership.ts';
 import { MembershipChecker } from './membership.ts';
-import { changesConfiguration, type MessageArrival, type TurnEnd, type Transition } from './transition.ts';
+import {
+  changesConfiguration,
+  type MessageArrival,
+  type TransitionEnd,
+  type Transition,
+} from './transition.ts';
 
-interface TurnCheckerOptions {
+interface TransitionCheckerOptions {
   readonly node: NodeId;
   readonly timing: Timing;
   /**
@@ -37,18 +42,18 @@ interface TurnCheckerOptions {
 }
 
 /** Checks the behaviour of one node between a start and the next exit. */
-export class TurnChecker {
-  readonly #options: TurnCheckerOptions;
+export class TransitionChecker {
+  readonly #options: TransitionCheckerOptions;
   readonly #elections: ElectionChecker;
   readonly #follower: FollowerChecker;
   readonly #membership: MembershipChecker;
   #leader: LeaderChecker | null = null;
-  #before: TurnEnd;
+  #before: TransitionEnd;
   /** The inputs that the node has received since the last call to `onEffects`. */
   #inputs: Input[] = [];
   #arrival: MessageArrival | null = null;
 
-  constructor(options: TurnCheckerOptions) {
+  constructor(options: TransitionCheckerOptions) {
     const { status, timing, configurations, configurationAt } = options;
     this.#options = options;
     this.#elections = new ElectionChecker(timing, configurationAt);
@@ -71,7 +76,7 @@ export class TurnChecker {
   onEffects(effects: Effects, status: RaftStatus, snapshotIndex: LogIndex): void {
     const { node, log, timing, report } = this.#options;
     const { send, append } = effects;
-    const turn: Transition = {
+    const transition: Transition = {
       report,
       node,
       log,
@@ -84,19 +89,19 @@ export class TurnChecker {
     };
     this.#inputs = [];
     this.#arrival = null;
-    this.#before = turn.after;
-    this.#elections.check(turn);
-    this.#follower.check(turn);
-    this.#membership.update(turn);
+    this.#before = transition.after;
+    this.#elections.check(transition);
+    this.#follower.check(transition);
+    this.#membership.update(transition);
     if (status.role !== 'leader') {
       this.#leader = null;
       return;
     }
-    if (this.#leader?.term === turn.after.term) this.#leader.update(turn);
-    else this.#leader = new LeaderChecker(turn.after.term);
-    this.#leader.check(turn, timing);
-    this.#membership.check(turn, this.#leader, snapshotIndex);
-    if (changesConfiguration(turn)) this.#leader.forgetRemovedPeers(status);
+    if (this.#leader?.term === transition.after.term) this.#leader.update(transition);
+    else this.#leader = new LeaderChecker(transition.after.term);
+    this.#leader.check(transition, timing);
+    this.#membership.check(transition, this.#leader, snapshotIndex);
+    if (changesConfiguration(transition)) this.#leader.forgetRemovedPeers(status);
   }
 
   #arrivalOf(from: NodeId, message: Message): MessageArrival {

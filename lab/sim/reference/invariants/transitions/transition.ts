@@ -1,5 +1,5 @@
 /**
- * Defines a turn of a simulated node: a batch of inputs to its Raft core, and the effects (such as messages
+ * Defines a transition of a simulated node: a batch of inputs to its Raft core, and the effects (such as messages
  * and disk writes) that the core returned for them.
  */
 import type { Effects, Input } from '@raft-lab/node/core/effects.ts';
@@ -11,7 +11,7 @@ import type { ReportViolation } from '../../../../check/invariants/full-view/clu
 import type { ShadowLog } from '../shadow-log.ts';
 
 /** The state of a node before or after it processes a batch of inputs. */
-export interface TurnEnd {
+export interface TransitionEnd {
   readonly status: RaftStatus;
   /**
    * The term in the node's latest disk write. It can be ahead of `status.term`, which changes only once that
@@ -38,8 +38,8 @@ export interface Transition {
   readonly node: NodeId;
   /** The node's log, including the writes that resulted from `inputs`. */
   readonly log: ShadowLog;
-  readonly before: TurnEnd;
-  readonly after: TurnEnd;
+  readonly before: TransitionEnd;
+  readonly after: TransitionEnd;
   readonly inputs: readonly Input[];
   /** The message among `inputs`, if any. There is never more than one. */
   readonly arrival: MessageArrival | null;

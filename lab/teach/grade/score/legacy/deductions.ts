@@ -1,7 +1,7 @@
 /** Scores the failed items of a rubric with `deductions`, in which each bug costs points once. */
 import { listed } from '../../../../check/format.ts';
-import { countOf } from '../../../../stages/result.ts';
 import { severityLabels, worstFirst } from '../../../../check/rules/impacts.ts';
+import { countOf } from '../../../../support/count-of.ts';
 import type { Item, Rubric } from '../../rubric/rubric.ts';
 import type { SubmissionProgress } from '../../work/job.ts';
 import { bugsOf, type Bug, type Failure } from './bugs.ts';

@@ -21,7 +21,7 @@ const typingPauseMs = 300;
 
 export class App {
   readonly content: TutorialContent;
-  readonly store = new BrowserStorage();
+  readonly storage = new BrowserStorage();
   readonly editor: Editor;
   work: Work;
   locale: Locale;
@@ -55,9 +55,9 @@ export class App {
     this.#draw = draw;
     this.editor = new Editor(content.urls.typeWorker, (source) => this.#edited(source));
     this.#checker = new Checker(content.urls.checkWorker, (event) => this.#onCheck(event));
-    this.locale = (this.store.get('locale', isString) ?? navigator.language).startsWith('zh') ? 'zh' : 'en';
-    this.checksWhileTyping = this.store.get('checks', isString) !== 'on-request';
-    this.work = this.#workIn(this.store.get('language', isLanguage) ?? 'typescript');
+    this.locale = (this.storage.get('locale', isString) ?? navigator.language).startsWith('zh') ? 'zh' : 'en';
+    this.checksWhileTyping = this.storage.get('checks', isString) !== 'on-request';
+    this.work = this.#workIn(this.storage.get('language', isLanguage) ?? 'typescript');
     this.editor.open(this.work.language, this.work.source);
     this.#reached = { task: this.task };
   }
@@ -95,10 +95,10 @@ export class App {
     return this.content.steps.find(({ id }) => this.work.outcomes[id] !== 'passed');
   }
 
-  /** The first part of that step that has not passed, or else the step. */
+  /** The first substep of that step that has not passed, or else the step. */
   get task(): string | undefined {
     const step = this.currentStep;
-    return step?.parts.find((id) => !this.hasPassed(id)) ?? step?.id;
+    return step?.substeps.find((id) => !this.hasPassed(id)) ?? step?.id;
   }
 
   get #taskSection(): Section | undefined {
@@ -113,19 +113,19 @@ export class App {
     return this.content.starters[this.work.language].solutions;
   }
 
-  /** Returns the step with this id, or with this part. */
+  /** Returns the step with this id, or with this substep. */
   stepOf(id: string | undefined): StepInfo | undefined {
-    return this.content.steps.find((step) => [step.id, ...step.parts].includes(id ?? ''));
+    return this.content.steps.find((step) => [step.id, ...step.substeps].includes(id ?? ''));
   }
 
-  /** Whether a step or a part is in the progress. */
+  /** Whether a step or a substep is in the progress. */
   hasPassed(id: string): boolean {
     return [id, this.stepOf(id)?.id ?? id].some((key) => this.work.outcomes[key] === 'passed');
   }
 
   /** Whether the failure is of a task that the student has not begun, and so is no bad news. */
-  isAhead({ step, part, hasCrashed }: PageFailure): boolean {
-    const task = part ?? step;
+  isAhead({ step, substep, hasCrashed }: PageFailure): boolean {
+    const task = substep ?? step;
     if (task === undefined || hasCrashed === true || this.hasPassed(task)) return false;
     const at = this.sections.findIndex(({ id }) => id === task);
     const isUnread = at > this.sections.indexOf(this.section) && this.section.id !== step;
@@ -135,7 +135,7 @@ export class App {
 
   get hasUnstoredWork(): boolean {
     return (
-      this.store.hasRefused && [...this.#works.values()].some(({ source, starter }) => source !== starter)
+      this.storage.hasRefused && [...this.#works.values()].some(({ source, starter }) => source !== starter)
     );
   }
 
@@ -177,21 +177,21 @@ export class App {
 
   setLocale(locale: Locale): void {
     this.locale = locale;
-    this.store.set('locale', locale);
+    this.storage.set('locale', locale);
     this.check();
   }
 
   setLanguage(language: ProgrammingLanguage): void {
     this.work = this.#workIn(language);
     this.work.follow();
-    this.store.set('language', language);
+    this.storage.set('language', language);
     this.editor.open(language, this.work.source);
     this.#startOver(undefined);
   }
 
   setChecksWhileTyping(isOn: boolean): void {
     this.checksWhileTyping = isOn;
-    this.store.set('checks', isOn ? 'while-typing' : 'on-request');
+    this.storage.set('checks', isOn ? 'while-typing' : 'on-request');
     if (isOn && this.status === 'edited') this.check();
   }
 
@@ -199,11 +199,11 @@ export class App {
     this.#replace(this.work.starter, 'reset');
   }
 
-  /** Loads the solution of everything before a step or a part. */
+  /** Loads the solution of everything before a step or a substep. */
   startFrom(id: string): void {
     const { steps } = this.content;
     const step = this.stepOf(id);
-    const first = id === step?.id ? (step.parts[0] ?? id) : id;
+    const first = id === step?.id ? (step.substeps[0] ?? id) : id;
     const source = this.work.given[this.solutions.findIndex((solution) => solution.id === first)];
     if (step === undefined || source === undefined) return;
     const earlier = steps.slice(0, steps.indexOf(step));
@@ -254,7 +254,7 @@ export class App {
     const { files, solutions } = this.content.starters[language];
     const starter = files.find(({ path }) => path === languages[language].file)?.text ?? '';
     const work =
-      this.#works.get(language) ?? new Work(language, solvedSources(starter, solutions), this.store);
+      this.#works.get(language) ?? new Work(language, solvedSources(starter, solutions), this.storage);
     this.#works.set(language, work);
     return work;
   }
@@ -328,9 +328,9 @@ export class App {
     const [kind, id = ''] = line.name.split(' ');
     this.stages = [...this.#ended, line];
     if (line.outcome !== 'running') this.#ended = this.stages;
-    if (kind !== 'part') return;
+    if (kind !== 'substep') return;
     if (line.outcome === 'passed') this.work.outcomes = { ...this.work.outcomes, [id]: 'passed' };
-    // The cluster works without the part whose failure is shown.
+    // The cluster works without the substep whose failure is shown.
     if (line.outcome === 'skipped') [this.status, this.result] = ['running', undefined];
   }
 
@@ -339,7 +339,7 @@ export class App {
     const { task, section, sections } = this;
     const target = this.#taskSection;
     const isBroken =
-      failure !== undefined && (failure.hasCrashed === true || (failure.part ?? failure.step) !== task);
+      failure !== undefined && (failure.hasCrashed === true || (failure.substep ?? failure.step) !== task);
     if (task === this.#reached.task || target === undefined || isBroken) return;
     const isBehind = sections.indexOf(section) < sections.indexOf(target) || this.hasPassed(section.id);
     this.#reached = { task, ...(isBehind && { source: this.work.source }) };
@@ -355,7 +355,7 @@ export class App {
     [this.status, this.result] = [status, { failure, printed }];
     this.#followTask(failure);
     // Code that is still to be written has no faulty line.
-    this.editor.mark(failure?.part !== undefined && this.isAhead(failure) ? undefined : failure?.line);
+    this.editor.mark(failure?.substep !== undefined && this.isAhead(failure) ? undefined : failure?.line);
     // After a step has passed, the student needs the next section, and not the viewer in its place.
     if (failure === undefined || this.isAhead(failure)) this.viewer = undefined;
     else if (this.viewer !== undefined || this.#wasRequested) this.viewer = failure.viewer ?? this.viewer;

@@ -59,7 +59,7 @@ export function chapterView(app: App): TemplateResult {
   </section>`;
 }
 
-/** The code of the first part. */
+/** The code of the first substep. */
 const firstLines = {
   typescript: "    this.currentTerm += 1;\n    this.role = 'candidate';",
   python: '        self.current_term += 1\n        self.role = "candidate"',
@@ -73,7 +73,7 @@ function arrivalNote(app: App): TemplateResult | typeof nothing {
   if (arrival === undefined || previous === undefined) return nothing;
   if (section.kind === 'step' && !hasCode(sections, at))
     return html`<p class="hint">${texts.stepRemains}</p>`;
-  const id = section.kind === 'part' ? previous.id : (app.stepOf(previous.id)?.id ?? '');
+  const id = section.kind === 'substep' ? previous.id : (app.stepOf(previous.id)?.id ?? '');
   const from = sections.findIndex((each) => each.id === arrival.from);
   const unread = sections.filter(
     ({ lab }, each) => each >= from && each < at && lab === section.lab && !hasCode(sections, each),
@@ -84,7 +84,7 @@ function arrivalNote(app: App): TemplateResult | typeof nothing {
   </div>`;
 }
 
-/** Says that a step or a part has passed. */
+/** Says that a step or a substep has passed. */
 export function passedCard(app: App, id: string, link: TemplateResult): TemplateResult {
   const { texts } = app;
   const step = app.stepOf(id);
@@ -103,7 +103,7 @@ function welcome(app: App): TemplateResult {
   const firstTask = html`<b>${texts.firstTask}</b> ${unsafeHTML(code.text)}
     <p>${texts.afterFirstTask}</p>`;
   return html`<div class="hint" id="welcome">
-    ${app.task === content.steps[0]?.parts[0] ? firstTask : nothing}
+    ${app.task === content.steps[0]?.substeps[0] ? firstTask : nothing}
     <ul>
       ${texts.welcome.map((item) => html`<li>${item}</li>`)}
     </ul>

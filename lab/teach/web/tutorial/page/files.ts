@@ -15,7 +15,7 @@ export function download({ language, source, outcomes }: Work, { starters, steps
   const passed = steps.filter(({ id, endsLab }) => outcomes[id] === 'passed' && !endsLab);
   const waivers = waivedIn(Object.keys(outcomes)).map(waiverKey);
   const keys = [...passed.map(({ id }) => id), ...waivers];
-  // The key is the path from the store to the node.
+  // The key is the path from the results folder to the node.
   const progress = { '..': Object.fromEntries(keys.map((key) => [key, outcomes[key]])) };
   const entries: Zippable = { [`${folder}/store/steps.json`]: strToU8(`${JSON.stringify(progress)}\n`) };
   for (const { path, text, mode } of starters[language].files)

@@ -33,13 +33,13 @@ export class LiveCluster implements LiveControls {
   #waitUntilMs: number | undefined;
 
   constructor(app: App) {
-    const { store, code, content } = app;
+    const { storage, code, content } = app;
     [this.#app, this.#code] = [app, code];
     this.#worker = new NodeWorker({ code, startWorker: () => startWorker(content.urls.playgroundWorker) });
     this.run = new LiveSimulation(this.#worker);
-    const motion = store.get('cluster-motion', isString);
+    const motion = storage.get('cluster-motion', isString);
     this.isPlaying = motion === undefined ? !matchMedia('(prefers-reduced-motion)').matches : motion === 'on';
-    this.isOpen = store.get('cluster-pane', isString) !== 'closed';
+    this.isOpen = storage.get('cluster-pane', isString) !== 'closed';
     this.element.setAttribute('aria-labelledby', 'live-title');
     new IntersectionObserver((entries) => (this.#isInView = entries.at(-1)?.isIntersecting === true)).observe(
       this.element,
@@ -70,13 +70,13 @@ export class LiveCluster implements LiveControls {
 
   togglePlaying(): void {
     this.isPlaying = !this.isPlaying;
-    this.#app.store.set('cluster-motion', this.isPlaying ? 'on' : 'off');
+    this.#app.storage.set('cluster-motion', this.isPlaying ? 'on' : 'off');
     this.#draw();
   }
 
   toggleOpen(): void {
     this.isOpen = !this.isOpen;
-    this.#app.store.set('cluster-pane', this.isOpen ? 'open' : 'closed');
+    this.#app.storage.set('cluster-pane', this.isOpen ? 'open' : 'closed');
     this.#draw();
   }
 

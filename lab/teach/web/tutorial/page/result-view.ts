@@ -34,10 +34,10 @@ export function resultView(app: App): TemplateResult {
       <span class="soft status">${statusText(app)}</span>
     </div>
     <div class="text" id="result-text" tabindex="0">
-      ${passedBanner(app)} ${partsView(app)}
+      ${passedBanner(app)} ${substepsView(app)}
       <ul class="stages">
         ${stages
-          .filter(({ name }) => !name.startsWith('part '))
+          .filter(({ name }) => !name.startsWith('substep '))
           .slice(-stagesMax)
           .map((line) => stageLine(app, line))}
       </ul>
@@ -59,21 +59,21 @@ function titleOf({ sections }: App, id: string): string {
   return sections.find((section) => section.id === id)?.title ?? id;
 }
 
-/** Leads on from the step or part that the student is reading, once that has passed. */
+/** Leads on from the step or substep that the student is reading, once that has passed. */
 function passedBanner(app: App): Optional {
   const { section, sections, result } = app;
   const step = app.stepOf(section.id);
   if (step === undefined || result === undefined || !app.hasPassed(section.id)) return nothing;
   const indexOf = (id: string | undefined): number => sections.findIndex((each) => each.id === id);
   const { failure } = result;
-  // Once a step has passed, the student can skip its remaining parts.
+  // Once a step has passed, the student can skip its remaining substeps.
   const [id, last] = app.hasPassed(step.id)
-    ? [step.id, step.parts.at(-1) ?? step.id]
+    ? [step.id, step.substeps.at(-1) ?? step.id]
     : [section.id, section.id];
   const next = sections[indexOf(last) + 1];
   const stillPasses =
     failure === undefined ||
-    (failure.hasCrashed !== true && indexOf(failure.part ?? failure.step) > indexOf(last));
+    (failure.hasCrashed !== true && indexOf(failure.substep ?? failure.step) > indexOf(last));
   if (next === undefined || !stillPasses) return nothing;
   return html`<div id="passed">
       ${passedCard(app, id, sectionLink(app, next.id, `${next.title} →`, 'button primary'))}
@@ -81,20 +81,20 @@ function passedBanner(app: App): Optional {
     ${step.endsLab ? downloadOffer(app, step.lab) : nothing}`;
 }
 
-function partsView(app: App): Optional {
-  const { parts = [] } = app.currentStep ?? {};
-  if (parts.length === 0) return nothing;
+function substepsView(app: App): Optional {
+  const { substeps = [] } = app.currentStep ?? {};
+  if (substeps.length === 0) return nothing;
   const item = (id: string): TemplateResult =>
     html`<li
-      data-part=${id}
+      data-substep=${id}
       class=${app.hasPassed(id) ? 'passed' : ''}
       title=${titleOf(app, id)}
       aria-current=${id === app.task ? 'step' : nothing}
     >
       ${sectionLink(app, id, app.hasPassed(id) ? `✓ ${id}` : id)}
     </li>`;
-  return html`<ol class="parts" aria-label=${app.texts.parts}>
-    ${parts.map(item)}
+  return html`<ol class="substeps" aria-label=${app.texts.substeps}>
+    ${substeps.map(item)}
   </ol>`;
 }
 
@@ -121,21 +121,21 @@ function completed(app: App): TemplateResult {
 
 function labelOf(app: App, failure: PageFailure): string {
   const { texts } = app;
-  const { verdict, step, part, hasCrashed } = failure;
-  const task = part ?? step;
+  const { verdict, step, substep, hasCrashed } = failure;
+  const task = substep ?? step;
   if (hasCrashed === true) return texts.crashed;
   if (task === undefined || verdict === 'error') return texts.verdicts[verdict];
-  if (app.hasPassed(task)) return texts.regressed(task, part !== undefined);
-  return app.isAhead(failure) || part !== undefined
-    ? texts.ahead(task, part !== undefined)
+  if (app.hasPassed(task)) return texts.regressed(task, substep !== undefined);
+  return app.isAhead(failure) || substep !== undefined
+    ? texts.ahead(task, substep !== undefined)
     : texts.verdicts[verdict];
 }
 
 /** Links to the sections that explain a failure. No section explains an exception. */
-function readingView(app: App, { step, part, taughtIn, hasCrashed }: PageFailure): TemplateResult[] {
+function readingView(app: App, { step, substep, taughtIn, hasCrashed }: PageFailure): TemplateResult[] {
   const { texts, section } = app;
-  // A step's own section introduces its parts.
-  const task = app.stepOf(section.id)?.id === step ? (part ?? step) : step;
+  // A step's own section introduces its substeps.
+  const task = app.stepOf(section.id)?.id === step ? (substep ?? step) : step;
   return (hasCrashed === true ? [] : [task, taughtIn])
     .filter((id) => id !== undefined)
     .filter((id) => id !== section.id)
@@ -150,15 +150,15 @@ function readingView(app: App, { step, part, taughtIn, hasCrashed }: PageFailure
 
 function failureView(app: App, failure: PageFailure): TemplateResult {
   const { texts } = app;
-  const { verdict, headline, step, part, viewer, check, recommendation } = failure;
+  const { verdict, headline, step, substep, viewer, check, recommendation } = failure;
   const isAhead = verdict !== 'error' && app.isAhead(failure);
   const { line, rows = [] }: Partial<PageFailure> =
     app.work.source === app.work.starter && isAhead ? {} : failure;
   const hint = languageHint(app, failure);
   const printed = app.result?.printed ?? '';
   const isSilent = printed === '' && !['invalid', 'error'].includes(verdict);
-  const isUnread = isAhead && app.section.id !== (part ?? step);
-  // A bug in the new lines can show in an earlier part or step, so the hints are those of the current task.
+  const isUnread = isAhead && app.section.id !== (substep ?? step);
+  // A bug in the new lines can show in an earlier substep or step, so the hints are those of the current task.
   const task = isUnread || step === undefined || failure.hasCrashed === true ? undefined : (app.task ?? step);
   return html`<div
       id="failure"

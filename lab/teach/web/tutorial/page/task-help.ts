@@ -10,7 +10,7 @@ import { download } from './files.ts';
 
 type Optional = TemplateResult | typeof nothing;
 
-/** Opens the section of a step or a part, and its next hint. */
+/** Opens the section of a step or a substep, and its next hint. */
 export function revealHint(app: App, id: string): void {
   location.hash = id;
   app.read(id);
@@ -29,7 +29,7 @@ export function startButtons(app: App): Optional {
   const own = latest?.reason === 'start' && latest.source !== work.source ? latest : undefined;
   return html`<p class="actions">
     <button id="start-here" title=${texts.startHint} @click=${() => app.startFrom(section.id)}>
-      ${section.kind === 'part' ? texts.startFromPart : texts.startFromStep}
+      ${section.kind === 'substep' ? texts.startFromSubstep : texts.startFromStep}
     </button>
     ${own === undefined ? nothing : html`<button id="back-to-own" @click=${() => app.restore(own)}>${texts.backToOwn}</button>`}
   </p>`;

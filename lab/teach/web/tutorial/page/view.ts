@@ -34,7 +34,7 @@ export function toolbar(app: App): TemplateResult {
   const labs = sections.filter(({ kind }) => kind === 'introduction');
   const option = ({ id, title, kind }: App['section']): TemplateResult =>
     html`<option value=${id} .selected=${id === section.id}>
-      ${kind === 'part' ? '\u2003' : ''}${app.hasPassed(id) ? '✓ ' : ''}${kind === 'introduction' ? texts.introduction(title) : title}
+      ${kind === 'substep' ? '\u2003' : ''}${app.hasPassed(id) ? '✓ ' : ''}${kind === 'introduction' ? texts.introduction(title) : title}
     </option>`;
   const stateOf = (id: string): string =>
     app.regressed.includes(id)
@@ -77,9 +77,9 @@ export function toolbar(app: App): TemplateResult {
 }
 
 function notices(app: App): TemplateResult {
-  const { texts, notice, store } = app;
+  const { texts, notice, storage } = app;
   return html`<div role="alert">
-    ${store.hasRefused ? html`<p id="refused" class="notice fail">${texts.refused} <button @click=${() => download(app.work, app.content)}>${texts.download}</button></p>` : nothing}
+    ${storage.hasRefused ? html`<p id="refused" class="notice fail">${texts.refused} <button @click=${() => download(app.work, app.content)}>${texts.download}</button></p>` : nothing}
     ${
       notice === undefined
         ? nothing

@@ -31,7 +31,7 @@ export class Work {
   readonly starter: string;
   /** The starter and the solutions, in order. */
   readonly given: readonly string[];
-  readonly #store: BrowserStorage;
+  readonly #storage: BrowserStorage;
   #source: string;
   #outcomes: Outcomes;
   #versions: readonly SavedVersion[] = [];
@@ -40,11 +40,11 @@ export class Work {
   /** Whether the text is from this tab. */
   #isOwn = true;
 
-  constructor(language: ProgrammingLanguage, given: readonly string[], store: BrowserStorage) {
+  constructor(language: ProgrammingLanguage, given: readonly string[], storage: BrowserStorage) {
     this.language = language;
     this.given = given;
     this.starter = given[0] ?? '';
-    this.#store = store;
+    this.#storage = storage;
     this.#known = this.#storedSource();
     this.#source = this.#known ?? this.starter;
     this.#outcomes = this.#storedOutcomes() ?? {};
@@ -60,12 +60,12 @@ export class Work {
 
   set outcomes(outcomes: Outcomes) {
     this.#outcomes = outcomes;
-    this.#store.set(`${this.language}:outcomes`, outcomes);
+    this.#storage.set(`${this.language}:outcomes`, outcomes);
   }
 
   /** Newest first, from all tabs. */
   get versions(): readonly SavedVersion[] {
-    const stored = this.#store.get(`${this.language}:versions`, Array.isArray)?.filter(isVersion) ?? [];
+    const stored = this.#storage.get(`${this.language}:versions`, Array.isArray)?.filter(isVersion) ?? [];
     return [...this.#versions, ...stored]
       .sort((a, b) => b.atMs - a.atMs)
       .filter(({ source }, at, all) => all.findIndex((other) => other.source === source) === at);
@@ -78,9 +78,9 @@ export class Work {
     if (isUnseen) this.#keep(stored, 'other-tab');
     this.#source = source;
     this.#isOwn = true;
-    this.#known = this.#store.set(`${this.language}:source`, source) ? source : stored;
+    this.#known = this.#storage.set(`${this.language}:source`, source) ? source : stored;
     // The progress may fit now too, and code that cannot run would not store it again.
-    if (this.#store.hasRefused) this.outcomes = this.#outcomes;
+    if (this.#storage.hasRefused) this.outcomes = this.#outcomes;
     return !isUnseen;
   }
 
@@ -114,14 +114,14 @@ export class Work {
     this.#versions = reasons.flatMap((kind) =>
       all.filter((each) => each.reason === kind).slice(0, versionsMax),
     );
-    this.#store.set(`${this.language}:versions`, this.#versions);
+    this.#storage.set(`${this.language}:versions`, this.#versions);
   }
 
   #storedSource(): string | undefined {
-    return this.#store.get(`${this.language}:source`, isString);
+    return this.#storage.get(`${this.language}:source`, isString);
   }
 
   #storedOutcomes(): Outcomes | undefined {
-    return this.#store.get(`${this.language}:outcomes`, isOutcomes);
+    return this.#storage.get(`${this.language}:outcomes`, isOutcomes);
   }
 }

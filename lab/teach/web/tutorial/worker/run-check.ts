@@ -44,7 +44,7 @@ export async function runCheck(request: CheckRequest, signal: AbortSignal, emit:
       failure: screen && {
         ...describeFailure({ screen, stage, report }, steps, guest.sources),
         step: stages.next?.id,
-        part: stages.nextPart?.id,
+        substep: stages.nextSubstep?.id,
         hasCrashed: stage?.hasCrashed,
         recommendation: stage?.recommendation,
       },
