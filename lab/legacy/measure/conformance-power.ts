@@ -129,7 +129,7 @@ function pageOf(rows: readonly Row[]): string {
   return markdownPage(
     '# Detection power of the conformance tests',
     [
-      `The [conformance tests](../../../docs/reference/conformance.md) find ${found.length} of ${rows.length} [mutants](mutants.md), and ${percent(unsafe.length, unsafe.length + unsafeAndMissed.length)} of those`,
+      `The [conformance tests](../../docs/reference/conformance.md) find ${found.length} of ${rows.length} [mutants](mutants.md), and ${percent(unsafe.length, unsafe.length + unsafeAndMissed.length)} of those`,
       `that violate a safety rule. For ${percent(attributed.length, found.length)} of the mutants found, the tests report the correct Raft rule first. A rule counts as correct if the rule or its test case cites the section of the Raft paper or thesis that the mutant violates.`,
       '`make rules-power` runs all test cases against every mutant in virtual time, and writes this page.',
     ],

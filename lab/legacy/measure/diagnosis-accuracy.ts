@@ -61,7 +61,7 @@ function sectionOf(failures: ReadonlyMap<string, SeedSummary>): readonly Markdow
     '## Accuracy of the diagnosis',
     [
       'Each mutant ran as a black box under the episodes of `raft-lab test` until a run failed. The lab then diagnosed which Raft rule was probably violated,',
-      'once with the [trace lines](../../../docs/reference/trace.md) that the nodes print and once without them. A diagnosis is correct if it cites the section of the Raft paper that the mutant violates,',
+      'once with the [trace lines](../../docs/reference/trace.md) that the nodes print and once without them. A diagnosis is correct if it cites the section of the Raft paper that the mutant violates,',
       'or the section of any invariant that was violated in that run. The summary counts only runs with a safety violation.',
       '',
       'The “held out” mutants were written without knowledge of how the diagnosis works, so they give the unbiased measure of its accuracy. Without trace lines, most diagnoses report only',

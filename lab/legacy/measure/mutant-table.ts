@@ -35,7 +35,7 @@ export function mutantTable(
     [
       'Each mutant is the reference node with one deliberate bug. The simulator runs it with consecutive seeds until a run fails.',
       '`make sim-mutants` runs all mutants and writes this page.',
-      '`./raft-lab playground --mutant <name> --seed <seed>` shows the run of a row in the [playground](../../../docs/learn/playground.md).',
+      '`./raft-lab playground --mutant <name> --seed <seed>` shows the run of a row in the [playground](../../docs/learn/playground.md).',
       '',
       'The last column is the virtual time at which an invariant was violated. If the bug was found only by checking the history afterwards, the column gives the length of the run.',
       'Any change to the random choices of the simulator changes the seeds and times. The tests therefore require only that each mutant is caught',

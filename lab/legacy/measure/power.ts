@@ -116,21 +116,21 @@ export function powerTable(
       'This page shows how many mutants a run found when it was last measured. Each mutant runs in the simulator with the plan and the workload of `make jepsen`, until the first violation. A simulated fault takes effect at the instant of its event, so a real run catches fewer of the bugs that need exact timing.',
       'The mutant is tested as a black box, like a real node. The simulated network and disks are as reliable as real ones. The invariant checks of the simulator and the assertions of the reference node are turned off.',
       'Only the mutant’s responses to clients, its status and its messages to other nodes can reveal the bug.',
-      `\`make power FIRST_SEED=${firstSeed} POWER_SEEDS=${seeds}\` runs the mutants and writes this page. It used seeds ${firstSeed} to ${firstSeed + seeds - 1}, which were not used to tune the plans. A mutant gets them in this order until a run catches it, so “one run” is the first seed. Several scenarios were written for these mutants; [real bugs](../../../docs/evidence/README.md#real-regressions) are the independent test.`,
+      `\`make power FIRST_SEED=${firstSeed} POWER_SEEDS=${seeds}\` runs the mutants and writes this page. It used seeds ${firstSeed} to ${firstSeed + seeds - 1}, which were not used to tune the plans. A mutant gets them in this order until a run catches it, so “one run” is the first seed. Several scenarios were written for these mutants; [real bugs](../../docs/evidence/README.md#real-regressions) are the independent test.`,
     ],
     markdownTable(
       ['', 'mutants', 'caught by one run', `caught within ${seeds} runs`, 'median seconds'],
       [
         ['protocol bugs', ...summaryOf(protocol)],
         [
-          'of these, not counting runs that only [the messages](../../../docs/reference/rpc.md) stopped',
+          'of these, not counting runs that only [the messages](../../docs/reference/rpc.md) stopped',
           ...sharesOf(protocol, (run) => isCaught(run) && run.needsCapture !== true).slice(0, 2),
           '',
           '',
         ],
         ['of these, externally observable', ...summaryOf(observable)],
         [
-          'externally observable, counting [trace lines](../../../docs/reference/trace.md)',
+          'externally observable, counting [trace lines](../../docs/reference/trace.md)',
           ...sharesOf(observable, (run) => isCaught(run) || run.isTold),
           '',
         ],
