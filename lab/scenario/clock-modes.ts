@@ -1,5 +1,7 @@
 /** Which actions can run on one shared clock, and which with separate clocks. */
-import { nodeStates, type Action, type Settings } from './scenario.ts';
+import type { Action } from './actions/action.ts';
+import { nodeStates } from './actions/waits.ts';
+import type { Settings } from './scenario.ts';
 
 const writesMax = 100;
 const runMsMax = 60_000;

@@ -5,7 +5,8 @@
 import { affectsLinks, affectsProcesses, isRequest, pausesNodes, restartsNodes } from './fault-traits.ts';
 import type { Fault } from './fault.ts';
 import { isNumberedNode } from './node-ids.ts';
-import type { Action, ActionOf, Nodes } from './scenario.ts';
+import type { Action, ActionOf } from './actions/action.ts';
+import type { Nodes } from './line.ts';
 
 const withoutFault = {
   heal: 'no network fault is active',

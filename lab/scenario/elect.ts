@@ -1,4 +1,5 @@
-import type { Action, Nodes } from './scenario.ts';
+import type { Action } from './actions/action.ts';
+import type { Nodes } from './line.ts';
 
 /** The nodes that miss the write, and the others that have it. No line can spell these names. */
 export const electionNames = ['(behind)', '(ahead)'] as const;

@@ -7,6 +7,9 @@ import { numberedNodes } from './node-ids.ts';
 /** What is wrong with a line. The parser adds its number. */
 export class LineError extends Error {}
 
+/** Names, roles or node ids, joined by `+` like the target of a fault. */
+export type Nodes = string;
+
 /** The words that end a list of nodes. */
 export const keywords = ['->', '=', 'as', 'at', 'by', 'except', 'from', 'of', 'to', 'within'];
 
@@ -68,7 +71,7 @@ export class Line {
   }
 
   /** Takes one or more nodes, up to a keyword, a field or one of the words in `before`. */
-  nodes(before: readonly string[] = [], orElse = ''): string {
+  nodes(before: readonly string[] = [], orElse = ''): Nodes {
     const { names, size } = this.#scope;
     const ids = numberedNodes(size);
     const found = new Set<string>();

@@ -1,6 +1,7 @@
 import type { Random } from '@raft-lab/workloads';
 import { isNumberedNode, largestMinority } from './node-ids.ts';
-import type { ActionOf, Nodes } from './scenario.ts';
+import type { ActionOf } from './actions/action.ts';
+import type { Nodes } from './line.ts';
 
 /** The nodes of a cluster at one moment. */
 export interface Roles {

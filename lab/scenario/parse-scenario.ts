@@ -1,22 +1,15 @@
 /** The parser of scenarios (docs/reference/scenario-files.md). Its time is linear in the length of the text. */
-import { actionVerbs, newName } from './action-verbs.ts';
+import { actionVerbs, type Action } from './actions/action.ts';
+import { newName, roleNames } from './actions/naming.ts';
 import { whyUnavailable } from './clock-modes.ts';
 import { Effects } from './effects.ts';
 import { faultVerbs, readFault } from './fault-verbs.ts';
 import type { Fault, FaultKind } from './fault.ts';
 import { whyIncompatible, whyUnfit } from './fits-cluster.ts';
-import { Line, LineError } from './line.ts';
+import { Line, LineError, type Nodes } from './line.ts';
 import { nodesMax, numberedNodes } from './node-ids.ts';
 import { readLines, scenarioError } from './read-lines.ts';
-import {
-  clockedTimes,
-  roleNames,
-  type Action,
-  type Nodes,
-  type Scenario,
-  type ScenarioLine,
-  type Settings,
-} from './scenario.ts';
+import { clockedTimes, type Scenario, type ScenarioLine, type Settings } from './scenario.ts';
 import { settingVerbs, withSettings } from './settings.ts';
 
 export interface ParseOptions {

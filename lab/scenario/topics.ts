@@ -1,6 +1,7 @@
 /** Which parts of Raft a scenario with separate clocks needs, and the same scenario without the later ones. */
 import { scenarioFrom } from './parse-scenario.ts';
-import type { Action, Scenario } from './scenario.ts';
+import type { Action } from './actions/action.ts';
+import type { Scenario } from './scenario.ts';
 
 /** What a run can need, in the order of an assignment's parts: no writes, writes, a restart, a snapshot. */
 export const raftTopics = ['election', 'replication', 'persistence', 'snapshots'] as const;

@@ -4,7 +4,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { Fault, ProtocolEvent } from '../../formats/plan/plan.ts';
 import type { Flow } from '../../network/links.ts';
 import { ScenarioNames, type Roles } from '../../scenario/names.ts';
-import type { ActionOf } from '../../scenario/scenario.ts';
+import type { ActionOf } from '../../scenario/actions/action.ts';
 import type { RunContext } from '../run-context.ts';
 
 /** The names of a scenario in a run, which also has spare nodes and protocol events. */

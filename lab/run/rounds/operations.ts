@@ -1,6 +1,6 @@
 import { forkSeed, randomText, seededRandom, type Random, type RegisterRequest } from '@raft-lab/workloads';
 import type { NodeId } from '../../formats/history/history.ts';
-import type { ActionOf } from '../../scenario/scenario.ts';
+import type { ActionOf } from '../../scenario/actions/action.ts';
 import type { Clients } from '../clients.ts';
 import type { RunContext } from '../run-context.ts';
 import { missed, stalled, type Miss } from './miss.ts';

@@ -1,14 +1,9 @@
 import { eventNames, isRequest } from '../../formats/plan/plan.ts';
 import { faultsOf } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { electionNames, electionOf } from '../../scenario/elect.ts';
-import {
-  dependsOnLeader,
-  nodesOf,
-  type Action,
-  type ActionOf,
-  type Nodes,
-  type ScenarioLine,
-} from '../../scenario/scenario.ts';
+import { dependsOnLeader, nodesOf, type Action, type ActionOf } from '../../scenario/actions/action.ts';
+import type { Nodes } from '../../scenario/line.ts';
+import type { ScenarioLine } from '../../scenario/scenario.ts';
 import { missed, noNodes, stalled, type Miss } from './miss.ts';
 import { Names } from './names.ts';
 import { ScenarioFaults, type ScenarioAttempt } from './scenario-faults.ts';

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Flow } from '../../network/links.ts';
-import type { ActionOf } from '../../scenario/scenario.ts';
+import type { ActionOf } from '../../scenario/actions/action.ts';
 import { between } from '../nemesis/partition.ts';
 import type { RunContext } from '../run-context.ts';
 import { missed, unconfirmed, type Miss } from './miss.ts';

@@ -1,6 +1,6 @@
 /** What a round can wait for, and how the lab observes each. */
 import type { NodeId, Status } from '../../formats/history/history.ts';
-import type { ActionOf } from '../../scenario/scenario.ts';
+import type { ActionOf } from '../../scenario/actions/action.ts';
 import type { RunContext } from '../run-context.ts';
 import type { Triggers } from '../triggers.ts';
 import type { RoundFaults } from './faults.ts';

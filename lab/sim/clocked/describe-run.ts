@@ -1,6 +1,7 @@
 /** Tells a run with separate clocks in plain sentences. */
 import { listed } from '../../check/format.ts';
-import type { ActionOf, Interference } from '../../scenario/scenario.ts';
+import type { ActionOf } from '../../scenario/actions/action.ts';
+import type { Interference } from '../../scenario/actions/clocks.ts';
 import type { ClockedRun, PerformedAction } from './run-clocked.ts';
 import { backgroundKey, describeCall, describeResult } from './clerks/clerk-call.ts';
 import { nameOf } from '../../explain/marks/source-lines.ts';

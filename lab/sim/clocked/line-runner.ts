@@ -1,7 +1,8 @@
 /** Executes the lines of a scenario with separate clocks. `lab/scenario/clock-modes.ts` says which there are. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { ScenarioNames } from '../../scenario/names.ts';
-import { nodesOf, type Action, type ActionOf, type Nodes } from '../../scenario/scenario.ts';
+import { nodesOf, type Action, type ActionOf } from '../../scenario/actions/action.ts';
+import type { Nodes } from '../../scenario/line.ts';
 import { tickMs, type ClockedCluster } from './clocked-cluster.ts';
 import type { ClockedNode } from './clocked-node.ts';
 import { runUntil } from './healed.ts';

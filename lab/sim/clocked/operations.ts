@@ -1,6 +1,6 @@
 /** The lines that write or read while all clocks run. Each returns whether its line succeeded. */
 import { listed } from '../../check/format.ts';
-import type { ActionOf } from '../../scenario/scenario.ts';
+import type { ActionOf } from '../../scenario/actions/action.ts';
 import type { ClockedCluster } from './clocked-cluster.ts';
 import type { ClockedNode, ClockedWrite } from './clocked-node.ts';
 import { harmOfRead } from './harm.ts';

@@ -1,5 +1,5 @@
 /** Decides which goroutines of one node the lines `stall` hold. */
-import type { ActionOf } from '../../scenario/scenario.ts';
+import type { ActionOf } from '../../scenario/actions/action.ts';
 import type { Place } from '../incarnation/program-context.ts';
 
 export class Stalls {

@@ -1,5 +1,5 @@
 /** The lines that run one node's clock. Each method returns whether its line succeeded. */
-import type { Interference } from '../../scenario/scenario.ts';
+import type { Interference } from '../../scenario/actions/clocks.ts';
 import { tickMs, type ClockedCluster } from './clocked-cluster.ts';
 import type { ClockedDelivery, ClockedMessage } from './clocked-network.ts';
 import type { ClockedNode } from './clocked-node.ts';

@@ -1,5 +1,5 @@
 /** The lines that wait for a state, while all clocks run. Each returns whether its line succeeded. */
-import type { ActionOf } from '../../scenario/scenario.ts';
+import type { ActionOf } from '../../scenario/actions/action.ts';
 import type { ClockedCluster } from './clocked-cluster.ts';
 import type { ClockedNode } from './clocked-node.ts';
 import { demand, runUntil } from './healed.ts';

@@ -3,7 +3,7 @@ import { raftRules } from '../../check/rules/rules.ts';
 import { isAfter, topicOf, topics, isServiceTopic } from '../../scenario/topics.ts';
 import { handwrittenScenarios } from './handwritten.ts';
 import { scenarioOf, testNamed, generatedNames } from './tests.ts';
-import { stallPoints } from '../../scenario/scenario.ts';
+import { stallPoints } from '../../scenario/actions/clocks.ts';
 
 test('each rule of the four topics that can lose data has a scenario', () => {
   const covered: string[] = handwrittenScenarios.flatMap(({ rules }) => rules);

@@ -18,7 +18,7 @@ import type {
   Stall,
 } from '../../formats/recording/program-run.ts';
 import type { Usage, WorkBudget } from './limits.ts';
-import type { ActionOf } from '../../scenario/scenario.ts';
+import type { ActionOf } from '../../scenario/actions/action.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 

@@ -2,7 +2,8 @@
 import { rateByDefault } from '../../formats/plan/scenario/scenario-file.ts';
 import { Effects } from '../../scenario/effects.ts';
 import { parseScenario } from '../../scenario/parse-scenario.ts';
-import { nodesOf, type ScenarioLine, type Settings } from '../../scenario/scenario.ts';
+import { nodesOf } from '../../scenario/actions/action.ts';
+import type { ScenarioLine, Settings } from '../../scenario/scenario.ts';
 import { withSettings } from '../../scenario/settings.ts';
 import { FileError } from '../../support/file-error.ts';
 

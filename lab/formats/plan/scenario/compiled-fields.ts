@@ -1,7 +1,8 @@
 /** What earlier releases stored beside the text of a scenario. `upgrade.ts` removes it, and nothing else reads it. */
 import * as z from 'zod';
 import { eventNames } from '../../../scenario/event-names.ts';
-import { clusterStates, nodeStates, selectors } from '../../../scenario/scenario.ts';
+import { selectors } from '../../../scenario/actions/naming.ts';
+import { clusterStates, nodeStates } from '../../../scenario/actions/waits.ts';
 import { features } from '../features.ts';
 
 const [text, number] = [z.string(), z.int()];

@@ -2,7 +2,8 @@
 import { electionOf } from '../../../scenario/elect.ts';
 import { parseScenario, type ParseOptions } from '../../../scenario/parse-scenario.ts';
 import { scenarioError } from '../../../scenario/read-lines.ts';
-import type { Action, Scenario } from '../../../scenario/scenario.ts';
+import type { Action } from '../../../scenario/actions/action.ts';
+import type { Scenario } from '../../../scenario/scenario.ts';
 import type { Feature } from '../features.ts';
 import { faultTraits, type Fault, type Plan } from '../plan.ts';
 import type { PlannedScenario } from './planned-scenario.ts';

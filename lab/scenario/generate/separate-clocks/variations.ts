@@ -1,7 +1,7 @@
 /** The alphabet of episodes with separate clocks. Each move rewrites one line, and may add its ending further down. */
 import type { Random } from '@raft-lab/workloads';
 import { type EpisodeDraft, draftClerks, nodesIn, someOperation } from './draft.ts';
-import { type Interference, stallPoints } from '../../scenario.ts';
+import { type Interference, stallPoints } from '../../actions/clocks.ts';
 import type { Move } from '../move.ts';
 import { type Topic, serviceTopics } from '../../topics.ts';
 

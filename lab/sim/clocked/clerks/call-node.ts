@@ -1,5 +1,6 @@
 /** Runs the clerks' clock, and delivers their requests. */
-import type { ActionOf, Interference } from '../../../scenario/scenario.ts';
+import type { ActionOf } from '../../../scenario/actions/action.ts';
+import type { Interference } from '../../../scenario/actions/clocks.ts';
 import { Clerks } from './clerks.ts';
 import { ClockedCluster, tickMs } from '../clocked-cluster.ts';
 import { ClockedNode } from '../clocked-node.ts';

@@ -8,7 +8,7 @@ import {
   type VersionedKvOutput,
 } from 'porcupine-ts';
 import { type ClerkCall, type ClerkResult, clerksId, describeResult } from './clerk-call.ts';
-import type { ClerkOperation } from '../../../scenario/scenario.ts';
+import type { ClerkOperation } from '../../../scenario/actions/clocks.ts';
 import type { EarlyEnd, Harm } from '../harm.ts';
 import type { ServiceApi } from '../../../formats/recording/source-map.ts';
 

@@ -1,7 +1,8 @@
 /** The student's clerks. They share one process that never restarts, and have a network of their own. */
 import { type ClerkCall, clerkResultSchema, describeCall } from './clerk-call.ts';
 import { ClerkHistory } from './clerk-history.ts';
-import type { ClerkOperation, Settings } from '../../../scenario/scenario.ts';
+import type { ClerkOperation } from '../../../scenario/actions/clocks.ts';
+import type { Settings } from '../../../scenario/scenario.ts';
 import { ClockedNetwork, type ClockedDelivery, type ClockedMessage } from '../clocked-network.ts';
 import { ClockedNode } from '../clocked-node.ts';
 import type { ServiceApi } from '../../../formats/recording/source-map.ts';
