@@ -21,9 +21,6 @@ export interface Opening {
   readonly focus?: string | undefined;
 }
 
-/** How long the last leader of a simulated episode must stay. The nodes may use longer timeouts than the plan. */
-const stableTimeouts = 3;
-
 const openingChance = 0.3;
 
 /** A node of an opening may have to fall behind a snapshot. */
@@ -57,8 +54,8 @@ export function drawEpisode(
     rounds -= 1;
   }
   for (; rounds > 0; rounds -= 1) round(episode);
-  if (limits.isSimulated === true)
-    episode.lines.push(`quiet ${random.pick(['majority', 'all'])} for ${stableTimeouts} timeouts`);
+  if (limits.stableTimeouts !== undefined)
+    episode.lines.push(`quiet ${random.pick(['majority', 'all'])} for ${limits.stableTimeouts} timeouts`);
   return withSettings(episode.lines.join('\n'), { ...profile, seed });
 }
 

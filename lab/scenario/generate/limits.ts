@@ -23,8 +23,10 @@ export interface EpisodeLimits {
   readonly changesJointly: boolean;
   /** Whether the network may deliver a request twice. Default true. */
   readonly duplicates?: boolean;
-  /** In virtual time, a fault hits its event exactly, and waiting costs less than data does. */
-  readonly isSimulated?: boolean;
+  /** Whether most rounds follow protocol events, with little data and frequent snapshots. */
+  readonly prefersEvents?: boolean;
+  /** If set, the episode ends with a quiet phase, whose leader must stay for this many election timeouts. */
+  readonly stableTimeouts?: number;
   /** The operations per second of the random clients. By default, the seed chooses. */
   readonly rate?: number | undefined;
   /** The entries between two snapshots. By default, the seed chooses. */

@@ -22,7 +22,7 @@ export interface Profile {
 const usualSizes = [1, 1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5];
 
 export function drawProfile(limits: EpisodeLimits, random: Random): Profile {
-  const { sizes = usualSizes, largeValues = true, abilities, isSimulated, rate, compactEvery } = limits;
+  const { sizes = usualSizes, largeValues = true, abilities, prefersEvents, rate, compactEvery } = limits;
   const profile = {
     nodes: random.pick(sizes),
     // Load costs CPU, and its writes repair what a bug has left behind.
@@ -33,7 +33,7 @@ export function drawProfile(limits: EpisodeLimits, random: Random): Profile {
     repeatChance: random.pick([0.2, 0.5, 0.8]),
     triggerChance: random.pick([0, 0.25, 0.5]),
     eventChance: abilities.capture && limits.kinds.includes('message') ? random.pick([0, 0.5, 1]) : 0,
-    ...(isSimulated === true && {
+    ...(prefersEvents === true && {
       rate: random.pick([2, 2, 5]),
       compactEvery: random.pick([2, 3, 5, 10, 30, 1_000]),
       eventChance: random.pick([0.6, 1, 1]),

@@ -8,17 +8,20 @@ import { scenarioPlan } from '../scenario/scenario-file.ts';
 
 export interface EpisodePlanLimits extends EpisodeLimits {
   readonly times?: Times | undefined;
+  /** Whether some episodes begin with a scenario of the catalogue. Default true. */
+  readonly openings?: boolean;
+  /** Whether few operations may succeed, or none, as on an unfinished node. They then share two keys, so that they meet. */
+  readonly hasFewOperations?: boolean;
 }
 
 /** A single episode is not required to reach any particular state. */
 export function episodePlan(limits: EpisodePlanLimits, seed: number): Plan {
   const base = planWithoutFaults({ seed, nodes: 3, durationMs: 1, kinds: [], rate: 1, times: limits.times });
   const text = drawEpisode(limits, seed, (nodes) =>
-    limits.isSimulated === true ? [] : openingsFor({ ...limits, nodes, timeoutMs: base.electionMs[1] }),
+    limits.openings === false ? [] : openingsFor({ ...limits, nodes, timeoutMs: base.electionMs[1] }),
   );
   const plan = scenarioPlan(text, `episode-${seed}.scenario`, base);
-  if (limits.isSimulated !== true) return { ...plan, coverage: [{ name: 'operations-ok', atLeast: 1 }] };
-  // A student's node may serve no request yet. The few operations that there are should meet on the same keys.
+  if (limits.hasFewOperations !== true) return { ...plan, coverage: [{ name: 'operations-ok', atLeast: 1 }] };
   const { rate } = plan.workload;
   // With fewer than two clients for each node, those that would only read follow the leader and repeat lost requests.
   const concurrency = 2 * plan.nodes.length - (seed % 4 === 0 ? 0 : 1);

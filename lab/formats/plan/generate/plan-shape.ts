@@ -36,7 +36,12 @@ export const simulatedLimits: PlanLimits = {
   kinds: [...generatedKinds, 'message'],
   abilities: allAbilities,
   changesJointly: true,
-  isSimulated: true,
+  // In virtual time, a fault hits its event exactly, and waiting costs less than data does.
+  prefersEvents: true,
+  // The nodes may use longer timeouts than the plan.
+  stableTimeouts: 3,
+  openings: false,
+  hasFewOperations: true,
   largeValues: false,
   sizes: [3, 3, 3, 4, 5],
   rounds: 4,
