@@ -1,9 +1,10 @@
 import { forkSeed, randomText, seededRandom, type Random, type RegisterRequest } from '@raft-lab/workloads';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { ActionOf } from '../../scenario/actions/action.ts';
+import type { ClientAction } from '../../scenario/actions/operations.ts';
 import type { Clients } from '../clients.ts';
 import type { RunContext } from '../run-context.ts';
-import { missed, stalled, type Miss } from './miss.ts';
+import { missed, missIfEmpty, stalled, type Miss } from './miss.ts';
 import type { Names } from './names.ts';
 import type { Watch } from './watch.ts';
 import { demandFor } from '../progress-checks/watch-for-stalls.ts';
@@ -42,7 +43,20 @@ export class RoundOperations {
     return this.#latest.open === 0;
   }
 
-  send(action: ActionOf<'send'>, names: Names): void {
+  run(action: ClientAction, names: Names): Promise<Miss | undefined> | Miss | undefined {
+    switch (action.kind) {
+      case 'perform':
+        names.event = undefined;
+        return missIfEmpty(names, action.at) ?? this.perform(action, names);
+      case 'send':
+        this.#send(action, names);
+        return this.hasResponses ? missed('none of these nodes is running') : undefined;
+      case 'read-back':
+        return this.#readBack(names);
+    }
+  }
+
+  #send(action: ActionOf<'send'>, names: Names): void {
     this.#latest = { open: 0 };
     for (const node of names.resolve(action.at))
       for (let n = 0; n < action.count; n += 1) this.#start(action, node, this.#latest);
@@ -95,7 +109,7 @@ export class RoundOperations {
   }
 
   /** Reads the rounds' own keys, and a sample of the workload's, at the leader. */
-  async readBack(names: Names): Promise<Miss | undefined> {
+  async #readBack(names: Names): Promise<Miss | undefined> {
     const lasting = this.#context.plan.workload.name === 'mixed' ? this.#clients.workload.finalReads() : [];
     const keys = [...this.#keys, ...this.#random.sample(lasting, keysSampled)];
     const misses = await Promise.all(

@@ -4,7 +4,7 @@ import { electionNames, electionOf } from '../../scenario/elect.ts';
 import { dependsOnLeader, nodesOf, type Action, type ActionOf } from '../../scenario/actions/action.ts';
 import type { Nodes } from '../../scenario/line.ts';
 import type { ScenarioLine } from '../../scenario/scenario.ts';
-import { missed, noNodes, stalled, type Miss } from './miss.ts';
+import { missed, missIfEmpty, stalled, type Miss } from './miss.ts';
 import { Names } from './names.ts';
 import { ScenarioFaults, type ScenarioAttempt } from './scenario-faults.ts';
 import { noRoles, waitFor, type RoundTools } from './waits.ts';
@@ -95,14 +95,6 @@ export class Round {
         return undefined;
       case 'wait':
         return this.#wait(action);
-      case 'perform':
-        names.event = undefined;
-        return this.#ifEmpty(action.at) ?? operations.perform(action, names);
-      case 'send':
-        operations.send(action, names);
-        return operations.hasResponses ? missed('none of these nodes is running') : undefined;
-      case 'read-back':
-        return operations.readBack(names);
       case 'converge':
         return this.#options.converge(names);
       case 'quiet':
@@ -114,6 +106,8 @@ export class Round {
       case 'call':
       case 'release':
         throw new RangeError(`${action.kind} needs separate clocks`);
+      default:
+        return operations.run(action, names);
     }
   }
 
@@ -145,16 +139,12 @@ export class Round {
   async #wait(action: ActionOf<'wait'>): Promise<Miss | undefined> {
     this.#names.event = this.#names.flow = undefined;
     const miss =
-      this.#ifEmpty(action.nodes) ?? (await waitFor(this.#tools, this.#names, action, this.#sinceNs));
+      missIfEmpty(this.#names, action.nodes) ??
+      (await waitFor(this.#tools, this.#names, action, this.#sinceNs));
     // The same event must not end the next wait too.
     if (eventNames.some((name) => name === action.until))
       this.#sinceNs = this.#tools.context.recorder.timeNs();
     return miss;
-  }
-
-  /** An operation waits for its leader itself. */
-  #ifEmpty(nodes: Nodes = 'leader'): Miss | undefined {
-    return nodes !== 'leader' && this.#names.resolve(nodes).length === 0 ? noNodes(nodes) : undefined;
   }
 
   /** Whether the action chooses nodes by their roles, or is a request to the leader. */

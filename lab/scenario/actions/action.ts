@@ -1,6 +1,6 @@
 /**
  * The actions of a scenario. A verb reads the rest of its line, and whatever it returns is an action. So the verb is
- * an action's only declaration, and the compiler then asks for its effect in `lab/run/rounds/round.ts`.
+ * an action's only declaration, and the compiler then asks for its effect in `lab/run/rounds/`.
  */
 import { targetsOf, type Fault } from '../fault.ts';
 import type { Line, Nodes } from '../line.ts';

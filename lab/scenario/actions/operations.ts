@@ -48,3 +48,5 @@ export const operationVerbs = {
   send,
   'read-back': () => ({ kind: 'read-back' }) as const,
 };
+
+export type ClientAction = ReturnType<(typeof operationVerbs)[keyof typeof operationVerbs]>;
