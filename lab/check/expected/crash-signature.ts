@@ -1,6 +1,10 @@
 import { parseExitOutput } from '../../formats/history/exit-output.ts';
 import { findException } from '../../formats/history/find-exception.ts';
 
+/**
+ * A signature is one line of a user's file. With a lower limit, the entries of existing files would no longer
+ * match.
+ */
 const lengthMax = 120;
 
 /** Returns a crash's message and function, without what varies: the words with digits, and the lists in brackets. */

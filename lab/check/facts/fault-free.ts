@@ -38,6 +38,7 @@ export function isFaultFree({ phase, cutOff, faults, down, damaged }: Conditions
   return isWorking && cutOff.size === 0 && faults.size === 0 && down.size === 0 && damaged.size === 0;
 }
 
+/** The node contract allows this many election timeouts without progress, which leaves room for split votes. */
 const electionsInGrace = 10;
 
 /** Returns how long a healthy cluster may take to make progress, for example to catch up a follower. */

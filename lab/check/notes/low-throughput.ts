@@ -9,7 +9,10 @@ import type { Span } from '../facts/periods.ts';
 import { nsPerMs } from '../format.ts';
 import { workloadSpan } from '../starvation.ts';
 
-/** Throughput is low if it is below this fraction of the plan's request rate. */
+/**
+ * Throughput is low if it is below this fraction of the plan's request rate. It is low, so that ordinary variation
+ * gets no note.
+ */
 const shareMin = 1 / 3;
 /**
  * The minimum length of each measured interval, and of their sum. Shorter samples are dominated by warm-up.

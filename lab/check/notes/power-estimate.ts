@@ -4,6 +4,7 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import type { Facts } from '../facts/facts.ts';
 import { responseTimesDuringFaults, starvation } from '../starvation.ts';
 
+/** The size of the default run, for which alone the estimate holds. */
 const defaultVoters = 5;
 /**
  * The throughput below which a run is weak: a third of the default request rate.

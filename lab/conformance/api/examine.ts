@@ -19,7 +19,7 @@ import { Mismatch, SkipError } from './mismatch.ts';
 import { clearLogs, readLogs } from './node-logs.ts';
 import { runCheck, skippedFinding } from './run-check.ts';
 
-/** After this many unexpected node exits, the remaining checks are skipped. */
+/** After this many unexpected node exits, the remaining checks are skipped. Each would only cost another restart. */
 const exitsMax = 10;
 /**
  * After this many request timeouts, the remaining checks are skipped, because each timeout costs `callMs`.

@@ -11,7 +11,10 @@ import type { ExaminedNodes } from './examined-nodes.ts';
 import { wordedForStores } from './store-wording.ts';
 import { ruleOfExchange } from './proven-rule.ts';
 
-/** How long to wait for the exit event of a node that has stopped responding. */
+/**
+ * How long to wait for the exit event of a node that has stopped responding. Its connections close before the
+ * event arrives.
+ */
 const exitNoticeMs = 1_000;
 
 /** Runs a check. The check also fails if a node exits or stops responding while it runs. */

@@ -24,6 +24,7 @@ const onFailingDisk = { cluster: { powerCuts: true }, failsDisk: true } as const
  * The number of power cuts in `cut-short-write-harms-nothing`. Each interrupts a write at a different point.
  */
 const powerCutCount = 8;
+/** Several entries, so that a cut can fall between two of them as well as inside one. */
 const pendingWrites = 10;
 
 export const disk: CaseDefinitions = {

@@ -377,5 +377,8 @@ export const elections: CaseDefinitions = {
   },
 };
 
-/** How long a follower is observed while it receives heartbeats, in maximum election timeouts. */
+/**
+ * How long a follower is observed while it receives heartbeats, in maximum election timeouts. A timer that is
+ * never reset fires within one; the rest is a margin.
+ */
 const observedTimeouts = 6;

@@ -9,14 +9,17 @@ import { advice, violation, noEvidence } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 
 /**
- * The time limit for a leader to step down after losing its quorum, as a multiple of the maximum election
- * timeout.
+ * The time limit for a leader to step down after losing its quorum, as a multiple of the maximum election timeout.
+ * A leader that checks its quorum once per timeout needs up to two.
  */
 const stepDownTimeouts = 4;
+/** A leader may step down once for another reason, so it fails only if it does so each time. */
 const attemptsMax = 3;
 /** A delay so long that most nodes give up on a pending client request. */
 const beyondClientTimeoutMs = 2_500;
+/** One write may take a heartbeat interval by chance, but nearly all of this many do not. */
 const sequentialWrites = 10;
+/** So many that one entry per heartbeat takes far longer than any pause before the repair begins. */
 const entriesBehind = 70;
 /**
  * The number of attempts that the test case `deposed-leader-appends-nothing` makes. It needs several because

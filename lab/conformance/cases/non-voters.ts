@@ -8,7 +8,10 @@ import * as must from '../harness/must.ts';
 import { advice, violation, notApplicable } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 
-/** How long a node without a configuration is observed, in maximum election timeouts. */
+/**
+ * How long a node without a configuration is observed, in maximum election timeouts. A node that campaigns does so
+ * within one; the rest is a margin.
+ */
 const observedTimeouts = 4;
 
 /** Skips a test case without initial voters if the outcome of a request shows that the node is not running yet. */

@@ -29,6 +29,7 @@ import { isDefinite } from '../harness/witness.ts';
 export const wideTimeouts = { electionMs: [300, 3_000] } as const;
 /** A wait that exceeds the node's minimum election timeout, so that any leader lease has expired. */
 export const leaseExpiredMs = ({ settings }: Harness): number => 1.5 * settings.electionMs[0];
+/** A node that wrongly serves a read waits for no peer, so this need only exceed a local response. */
 const readMs = 600;
 
 /**

@@ -10,7 +10,10 @@ import { proving } from '../harness/proven-rule.ts';
 
 /** Some nodes have a timer that runs freely, and may fire at any moment. Only a repeated early election counts. */
 const attemptsMax = 3;
-/** A leader may send this many times as many heartbeats as it is asked to. */
+/**
+ * A leader may send this many times as many heartbeats as it is asked to. That leaves room for retries and for a
+ * coarse timer.
+ */
 const heartbeatFactorMax = 3;
 
 export const timers: CaseDefinitions = {

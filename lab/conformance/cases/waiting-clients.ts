@@ -10,6 +10,7 @@ import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 import { proving } from '../harness/proven-rule.ts';
 
+/** The request must still be open when the leader has been deposed, and has had time to respond. */
 const changeMs = 2_000;
 
 const isAnswered = (outcome: ClientOutcome): boolean => outcome.type === 'ok' || outcome.error !== 'timeout';

@@ -84,6 +84,7 @@ export async function waitForHeartbeats(harness: Harness, term: number): Promise
   await harness.time.until('n1 keeps sending heartbeats', () => count() >= heartbeatsAwaited);
 }
 
+/** More than one, because a heartbeat may have been sent before the node handled its latest responses. */
 const heartbeatsAwaited = 4;
 
 /**
@@ -299,6 +300,7 @@ export async function requestVoteIn(
   );
 }
 
+/** The request races with the node's election timer. Losing every time is only inconclusive. */
 const laterTermsMax = 10;
 
 /**

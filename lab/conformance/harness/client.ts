@@ -11,6 +11,7 @@ import { ignoreNoResponse } from './outcome.ts';
 import type { HarnessContext } from './peers.ts';
 import { realNode } from './settings.ts';
 
+/** The default timeout of a request in the node contract. */
 const limitMs = 2_000;
 const bodyShown = 200;
 const unknownOutcome: ClientOutcome = { type: 'info', error: 'maybe' };

@@ -40,6 +40,7 @@ export interface HarnessContext {
  * node has been starting elections ever since it booted.
  */
 const firstTerm = 20;
+/** Leaves room for elections that the node has started, and that the peers have not seen yet. */
 const termStep = 10;
 /** The default RPC timeout. It allows for an overloaded machine. */
 const responseTimeoutMs = 3_000;

@@ -3,7 +3,7 @@ export const realNode = 'n1';
 /** The first `HarnessSettings.voters` nodes are the initial voters. */
 export const harnessNodes = [realNode, 'n2', 'n3', 'n4', 'n5', 'n6'];
 
-/** The heartbeat interval of the node and of fake leaders. */
+/** The heartbeat interval of the node and of fake leaders. It is that of a default run. */
 export const heartbeatMs = 50;
 
 /** The cluster settings with which the node is started. */

@@ -12,6 +12,7 @@ import { wasOverloaded, type Load } from '../../support/overload.ts';
 import { heartbeatMs } from './settings.ts';
 import { Timeout } from './witness.ts';
 
+/** Far below a heartbeat interval, so that a test case reacts before the node's next timer. */
 const pollMs = 2;
 
 /** The liveness timeout, as a multiple of the maximum election timeout. */

@@ -23,6 +23,7 @@ import { stepSchema, type ReproducerScript, type ReproducerStep } from '../steps
 
 const format = 'raft-lab small test';
 const version = 1;
+/** The fewest with which the fake peers are a majority without the node. */
 export const votersMin = 3;
 
 export const checkNames: readonly CheckName[] = ['answers', 'runs-on', 'messages', ...raftRuleNames];

@@ -7,6 +7,7 @@ import type { Cluster } from '../../cluster/cluster.ts';
 import { StallDetector } from '../../support/load-meter.ts';
 import type { OpenCluster } from './cluster-pool.ts';
 
+/** The node contract gives a node this long to start. */
 const readyTimeoutMsDefault = 10_000;
 /** The number of clusters created so far. It is part of each cluster's name, to make the name unique. */
 let clusterCount = 0;

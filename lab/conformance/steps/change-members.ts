@@ -18,7 +18,10 @@ import type { Receivers } from './steps.ts';
 
 /** How long to wait for a membership change to complete when the node can reach a majority. */
 const changedMs = 3_000;
-/** The node must report the latest cluster configuration within this time, or the scenario fails. */
+/**
+ * The node must report the latest cluster configuration within this time, or the scenario fails. It is the
+ * shortest stall that the node contract forbids.
+ */
 const configuredMs = 5_000;
 /**
  * The HTTP status with which a leader rejects a membership change until it has committed an entry of its

@@ -11,6 +11,7 @@ import { startingPoints } from '../harness/starting-points.ts';
 import type { FakePeers } from '../harness/peers.ts';
 import type { StalledDisk } from './stalled-disk.ts';
 
+/** Must exceed a flush. A node need not respond at all, and each such request then costs this long. */
 const responseTimeoutMs = 1_000;
 
 /** The part of `CorrectPeers` that replication needs. */

@@ -17,8 +17,12 @@ import { withoutChange } from '../skips.ts';
 import { nsPerMs, seconds } from '../../format.ts';
 import { deposedLeaders, wasInContact } from './deposed-leaders.ts';
 
-/** The time allowed for the effects of an earlier fault or membership change to wear off. */
+/**
+ * The time allowed for the effects of an earlier fault or membership change to wear off. It must exceed an
+ * election.
+ */
 const settleNs = 1_000 * nsPerMs;
+/** A shorter interval shows too little. This is over three default election timeouts. */
 const watchNsMin = 1_000 * nsPerMs;
 /** The number of elections that raises a suspicion. A failure also needs a witness. */
 const electionsMin = 3;

@@ -14,6 +14,7 @@ import { nsPerMs, seconds } from '../../format.ts';
 
 /** The minimum time that a removed leader gets to announce the commit and transfer leadership. */
 const leaveWithinMs = 1_000;
+/** With long timeouts it gets more, because a transfer alone may take an election timeout (thesis §3.10). */
 const electionsToLeave = 3;
 /**
  * Statuses further apart than this do not count as consecutive, because the node may have stalled in between.

@@ -7,6 +7,7 @@ import { inSection } from '../check.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 
+/** What the node contract requires. */
 const connectionsMin = 256;
 
 interface StatusCall {

@@ -7,6 +7,7 @@ import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 import { optionalForStores } from '../unreported.ts';
 
+/** A stale read must win a race against replication, so one attempt would often miss it. */
 const readRounds = 10;
 
 /**

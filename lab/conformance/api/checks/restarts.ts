@@ -7,7 +7,7 @@ import { holds, swapped, written } from '../expectations.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 
-/** How long a node may take to exit after SIGTERM. */
+/** The node contract gives a node this long to exit after SIGTERM. */
 const stopLimitMs = 5_000;
 
 /**

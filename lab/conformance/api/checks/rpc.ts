@@ -7,6 +7,7 @@ import type { ApiCheck } from '../check.ts';
 import { jsonObjectOf } from '../exchange.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 
+/** Must exceed the elections that the node can start between its status and the request. */
 const termsAhead = 10;
 
 export const rpcCheck: ApiCheck = {

@@ -3,6 +3,7 @@ import { cas, read, write } from '../requests.ts';
 import { inSection, sequence, type Probe } from '../check.ts';
 import { holds, refused, swapped, written } from '../expectations.ts';
 
+/** The longest value that the node contract allows. */
 const valueBytesMax = 65_536;
 
 /** Strings that are often corrupted by encoding conversions or careless parsers. */
