@@ -55,6 +55,7 @@ const slowStoreClients = 2;
 /** The clients of a slow store wait for at least this multiple of its median latency. */
 const slowStoreLatencies = 3;
 
+/** Concurrent writes can share a flush, and a store may need thousands before it compacts its log. */
 const fillerClients = 16;
 
 /** Long enough for the node, rather than the client, to decide the outcome of a write. */

@@ -15,7 +15,9 @@ import { waitFactorMax } from '../support/overload.ts';
 import type { Context, ResolvedFault } from './nemesis/nemesis.ts';
 import type { RunContext } from './run-context.ts';
 
+/** After this many election timeouts, every election in which the target voted is over. */
 const electionsWaited = 2;
+/** Each poll may send a write, so this also limits their rate. */
 const pollIntervalMs = 100;
 
 /** Kills and damages the targets. Returns the reason if it damaged none of them. */

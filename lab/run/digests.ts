@@ -2,8 +2,11 @@ import { certainVoters } from '../formats/history/configurations.ts';
 import { clusterClient } from './client/cluster-client.ts';
 import type { RunContext } from './run-context.ts';
 
+/** Longer than for other requests, because a node may hash all its data. */
 const requestTimeoutMs = 5_000;
+/** Digests are comparable only at one index, so this must exceed the time in which followers apply the last entries. */
 const withinMs = 10_000;
+/** Each attempt asks every voter for a digest, so attempts are rarer than status polls. */
 const retryEveryMs = 250;
 
 /**

@@ -8,6 +8,7 @@ import { failoverFault } from '../formats/plan/failover-fault.ts';
 import { durationMsMax } from '../formats/plan/plan.ts';
 import type { NemesisRunner } from './nemesis-runner.ts';
 
+/** A round costs a fault for each voter, so a cluster that never meets its coverage must not get many. */
 const roundsMax = 3;
 /** The coverage requirements that a further round can meet. */
 const helped = ['elections', 'failovers', 'operations-ok'];

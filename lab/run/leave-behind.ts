@@ -1,7 +1,7 @@
 import { hasCompacted } from './nemesis/fall-behind.ts';
 import type { Context, ResolvedFault } from './nemesis/nemesis.ts';
 import type { RunContext } from './run-context.ts';
-/** How long a follower stays behind, at most. */
+/** How long a follower stays behind, at most. A slow store would take minutes for `writesBeyondDefaults`. */
 export const behindMsMax = 45_000;
 
 /** Enough for a node that compacts after `snapshotEntries`, and keeps as many. */

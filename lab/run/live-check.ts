@@ -14,6 +14,7 @@ export type LiveCheck = (records: NewRecords) => Promise<CertainViolation | unde
 
 /** A shorter plan would end only seconds sooner, which is not worth the CPU time. A scenario is checked at each exit. */
 const durationMsMin = 20_000;
+/** A check competes with the nodes for CPU time, and more of them would end a run less than a second sooner. */
 const intervalNsMin = 1e9;
 /** Most bugs show within this time. */
 const earlyNs = 15e9;

@@ -13,6 +13,7 @@ import type { RunContext } from './run-context.ts';
 import { StepClock } from './step-clock.ts';
 import { Triggers, type Trigger } from './triggers.ts';
 
+/** A poll sends no request, so it can be several times as frequent as the observer's. */
 const pollIntervalMs = 20;
 /**
  * How long a plan step waits for its target, such as a leader, to exist. On a busy machine, all nodes may
@@ -25,6 +26,7 @@ const targetWithinMs = 10_000;
  * After this time, the fault is injected anyway.
  */
 const openWithinMs = 500;
+/** A request may be open for only a few milliseconds. */
 const openEveryMs = 1;
 
 /** Decides when each step and scenario of a plan begins. `FaultInjector` carries out their faults. */

@@ -17,11 +17,14 @@ import type { Recorder } from './recorder.ts';
 import { recordLoad } from './record-load.ts';
 import { RecentWrites } from './recent-writes.ts';
 
+/** Below the shortest default election timeout, so that few leaders go unseen. `promptPollGapMs` depends on it. */
 const pollEveryMs = 100;
 /** A timer may fire this much early, which must not cause a second poll. */
 const earlyMs = 2;
+/** Must exceed a busy node's response time. A node is not polled again while a poll is open. */
 const pollTimeoutMs = 1_000;
 const bodyShownMax = 200;
+/** Rare, because measuring a node's disk costs far more than a status does. */
 const usageEveryMs = 5_000;
 /** A run parses thousands of statuses, and a compiled schema parses faster. */
 const compiledStatusSchema = z.compile(statusSchema);

@@ -21,7 +21,9 @@ const changeTimeoutMs = 12_000;
  * a row, a plan with rounds retries a change only for `ms`.
  */
 const whileStuck = { timeouts: 2, ms: 500 };
+/** A leader gives up a transfer after an election timeout (thesis §3.10). This is ten of the default. */
 const transferTimeoutMs = 3_000;
+/** The observer's interval: a new leader is not known sooner. */
 const retryIntervalMs = 100;
 /** After this time without a response, the outcome of a request is unknown. */
 const requestTimeoutMs = 5_000;

@@ -27,6 +27,7 @@ import { watchForStalls } from './progress-checks/watch-for-stalls.ts';
  * leader is reported.
  */
 const firstLeaderWithinMs = 10_000;
+/** Between two probes or writes. It exceeds a default election timeout, and a success ends the wait sooner. */
 const pollIntervalMs = 500;
 /**
  * How long the workload continues after healing if a node that is not a cluster member is still running. This

@@ -18,6 +18,7 @@ import { adapterLimitMs } from '../formats/history/limits.ts';
 import { limitFactorMax } from '../support/overload.ts';
 import { ProgressChecker } from './progress-checks/progress-checker.ts';
 
+/** A poll sends no request, so it can be several times as frequent as the observer's. */
 const pollIntervalMs = 20;
 
 interface Parts {

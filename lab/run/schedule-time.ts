@@ -5,7 +5,10 @@ import type { Clock } from '../cluster/cluster.ts';
  * postpones the remaining plan steps.
  */
 const promptMs = 300;
-/** The maximum total time by which plan steps are postponed, as a fraction of the schedule's duration. */
+/**
+ * The maximum total time by which plan steps are postponed, as a fraction of the schedule's duration. So a run
+ * ends even if its faults never find their targets.
+ */
 const delayShareMax = 0.5;
 
 /**

@@ -33,6 +33,7 @@ interface ActiveStep {
   readonly over: Promise<void>;
 }
 
+/** Must exceed the usual start of a process. After it, the next steps go on without the node. */
 const restartWaitMsMax = 3_000;
 
 interface Waiter {

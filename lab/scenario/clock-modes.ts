@@ -3,6 +3,7 @@ import type { Action } from './actions/action.ts';
 import { nodeStates } from './actions/waits.ts';
 import type { Settings } from './scenario.ts';
 
+/** Each write and each tick is simulated, so these two bound the work of one line. */
 const writesMax = 100;
 const runMsMax = 60_000;
 

@@ -37,6 +37,7 @@ const fromAndTo: Verb = (line) => ({
   ...(line.has('to') && { others: line.nodes() }),
 });
 
+/** The most that the fault's schema allows. It stands for all messages in a line without a number. */
 const messagesMax = 1_000;
 
 const onMessages =

@@ -1,5 +1,6 @@
 /** The most nodes of a run, including its spares. */
 export const nodesMax = 16;
+/** Leaves room for one spare. */
 export const votersMax = 15;
 
 /** Returns the names n1, n2, and so on. */

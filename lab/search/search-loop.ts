@@ -32,6 +32,7 @@ export interface LoopOptions<Result> {
 
 /** After this much work, a search no longer overruns its time to reach `runsMin`. */
 const overtimeWorkMax = 2e9;
+/** Spreads the starts, so that the load of one can show before the next. A run takes seconds. */
 const admissionIntervalMs = 100;
 
 /**

@@ -1,6 +1,7 @@
 import type { Fault, Plan } from './plan.ts';
 import { plannedFaults } from './scenario/plan-scenarios.ts';
 
+/** The fewest that keep a majority without their leader. */
 const votersMin = 3;
 
 /**

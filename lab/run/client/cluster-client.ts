@@ -41,6 +41,7 @@ export interface ClusterClient {
   digest(endpoint: Endpoint): Promise<Digest | { readonly error: string }>;
 }
 
+/** As long as a status poll gets, so that a silent node does not hold up the caller. */
 const getTimeoutMs = 1_000;
 const bodyShownMax = 200;
 

@@ -6,6 +6,7 @@ import type { RunContext } from '../run-context.ts';
 import { retryUntilStall } from '../progress-checks/retry-until-stall.ts';
 
 const cutName = 'final-cut';
+/** Keeps immediate refusals from becoming a busy loop, and is short beside an election. */
 const retryEveryMs = 50;
 /** How many election timeouts a quorum with a damaged or uncertain voter gets. It is allowed not to serve. */
 const damagedElections = 3;

@@ -14,6 +14,7 @@ const electionsPerVoter = 4;
 const electionTimeFactor = 4;
 /** How often the reads through a voter are started while it leads. */
 const attemptsMax = 3;
+/** The observer's interval: a new leader is not known sooner. */
 const pollIntervalMs = 100;
 
 /** Makes each voter the leader in turn. A follower may refuse or forward reads, which would hide its own state. */

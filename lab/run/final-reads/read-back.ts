@@ -7,7 +7,9 @@ import { isVisible, writeUnchecked, type KeyValue } from '../workload/unchecked-
 
 /** The workload gives a slow store few keys, so this also keeps that store's queue short. */
 const keysPerReader = 25;
+/** Far below the 256 connections that the node contract requires. */
 const readersMax = 32;
+/** Keeps immediate refusals from becoming a busy loop, and is short beside an election. */
 const retryEveryMs = 50;
 /** After a violation, how long the cluster gets to accept a write, and how long the whole count may take. */
 const countLimitsMs = { write: 1_500, all: 6_000 };

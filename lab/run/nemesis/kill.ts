@@ -2,7 +2,10 @@ import type { KindWith, Fault } from '../../formats/plan/plan.ts';
 import type { Nemesis } from './nemesis.ts';
 import { nodeFault, type NodeAction } from './node-fault.ts';
 
-/** The maximum delay between the restarts of two nodes. */
+/**
+ * The maximum delay between the restarts of two nodes. It is about a default election timeout, so a node may or
+ * may not campaign before the next is up.
+ */
 const staggerMsMax = 250;
 
 type Kill = Extract<Fault, { kind: KindWith<{ targets: 'killed' }> }>;

@@ -40,6 +40,7 @@ export function linkFault<F extends Fault>(rules: LinkFaultRules<F>): Nemesis<F>
   };
 }
 
+/** Below the default heartbeat interval, so that the wait ends soon after the message that it waits for. */
 const pollIntervalMs = 20;
 
 /** Waits until a fault on single messages or connections has hit one, and otherwise gives up with the reason. */

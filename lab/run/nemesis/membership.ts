@@ -20,6 +20,7 @@ type Change = Extract<Fault, { kind: 'membership' }>;
  * the new node can catch up only from a snapshot.
  */
 const compactedWithinMs = 5_000;
+/** A poll sends no request, so it can be several times as frequent as the observer's. */
 const pollIntervalMs = 20;
 /**
  * The maximum number of retries of a membership change that targets the leader. The change is retried if

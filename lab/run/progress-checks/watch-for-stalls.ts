@@ -5,6 +5,7 @@ import type { Majority } from '../../check/progress/progress-state.ts';
 import { certainMembers } from '../../formats/history/configurations.ts';
 import { isClientEvent } from '../../formats/history/operations.ts';
 
+/** A stall takes seconds to confirm, so this adds little. */
 const pollIntervalMs = 250;
 
 /** A symptom, and the check that it calls for if it lasts. */

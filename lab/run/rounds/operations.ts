@@ -15,7 +15,10 @@ type Operation = Pick<ActionOf<'send'>, 'f' | 'at' | 'key' | 'value' | 'bytes'> 
 
 /** How many of the workload's keys a read-back samples. The final reads have them all. */
 const keysSampled = 24;
-/** A refused operation is repeated after this share of an election timeout. */
+/**
+ * A refused operation is repeated after this share of an election timeout. So it reaches a new leader soon, and
+ * does not flood an election.
+ */
 const retryShare = 1 / 4;
 
 /** The reads and writes of rounds. They assert nothing, because the history is checked. */

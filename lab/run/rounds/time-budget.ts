@@ -3,7 +3,11 @@ import { faultsOf, type PlayableScenario } from '../../formats/plan/scenario/pla
 import { attemptsPerKind } from '../../formats/plan/scenario/planned-scenario.ts';
 import type { RunContext } from '../run-context.ts';
 
-/** After this multiple of a default plan's duration, only the scenarios of the core begin. */
+/**
+ * After this multiple of a default plan's duration, only the scenarios of the core begin. Scenarios wait for the
+ * cluster, so most runs overrun their plan. This bounds a slow cluster's run at the cost of the seed's own
+ * scenarios.
+ */
 const overtimeFactor = 1.7;
 
 /** Decides for which of a plan's scenarios there is time. They wait for the cluster, so no plan can know that. */

@@ -5,6 +5,7 @@ import { missed, stalled, type Miss } from './miss.ts';
 
 /** The statuses that show whether a hub can win may be outdated for a few polls, as when it has just been elected. */
 const statusesWithinMs = 300;
+/** A void check shows nothing, and is repeated. Faults that void every check must not hold up the scenario. */
 const checksMax = 3;
 
 /** Performs `wait progress`: a progress check under the faults that are active. */

@@ -8,6 +8,7 @@ export interface WaitScope {
   readonly withinMs: number;
 }
 
+/** One default heartbeat interval, which is short beside a wait of election timeouts. */
 const pollIntervalMs = 50;
 
 /** Returns the result of `listen`, or false if the time runs out. Its signal aborts in either case. */

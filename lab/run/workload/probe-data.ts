@@ -16,8 +16,9 @@ import { isVisible, writeUnchecked, type KeyValue } from './unchecked-writes.ts'
 
 /** The first length is assumed to work. */
 const valueLengths = [8, 32, 200, 800, 3_000, 16_384] as const;
-/** No further kind of data is tried after this time. */
+/** No further kind of data is tried after this time. The whole run waits for this probe. */
 const kindsWithinMs = 1_500;
+/** A third of `kindsWithinMs`, so that data which gets no response leaves time to try other kinds. */
 const requestTimeoutMs = 500;
 
 /** What a store has accepted. A refusal is not kept, because a busy machine can cause one. */

@@ -5,12 +5,15 @@ import type { Clients } from '../clients.ts';
 import type { RunContext } from '../run-context.ts';
 import { contractValueBytesMax } from './active-workload.ts';
 
+/** Keeps immediate refusals from becoming a busy loop, and is short beside an election. */
 const retryEveryMs = 50;
-/** How often a node is asked for a value that has just been written. */
+/** How often a node is asked for a value that has just been written. It may not have applied the write yet. */
 const readsMax = 6;
+/** Few, because their values are large, and the workload's requests queue behind them. */
 const ballastClients = 4;
 /** The ballast is spread over at least this time, so that the workload's keys lie between its values. */
 const ballastMsMin = 4_000;
+/** A slow store gets less ballast, rather than a run without end. */
 const ballastMsMax = 60_000;
 
 export async function writeBallast(context: RunContext, clients: Clients, bytes: number): Promise<void> {

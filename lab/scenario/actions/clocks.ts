@@ -42,6 +42,7 @@ type Run =
   | { kind: 'run-for'; ms: number }
   | { kind: 'run-round-trips'; roundTrips: number; interference?: Interference };
 
+/** Only bounds the work of one line. A handwritten scenario needs a few. */
 const roundTripsMax = 100;
 
 function run(line: Line): OnClock & Run {

@@ -21,6 +21,7 @@ export interface Opening {
   readonly focus?: string | undefined;
 }
 
+/** An opening reaches a state that chance seldom does, but always the same one. So most episodes have none. */
 const openingChance = 0.3;
 
 /** A node of an opening may have to fall behind a snapshot. */

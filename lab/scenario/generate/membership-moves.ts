@@ -4,7 +4,9 @@ import type { RequestMove } from './move.ts';
 
 /** Each spare has links to all other nodes, even before it starts. */
 const sparesMax = 3;
+/** The largest usual size of an episode. Each further node costs CPU time. */
 const votersMax = 5;
+/** The chance that a change is requested only once. Most are repeated, because later moves assume that they succeed. */
 const abandonChance = 0.25;
 
 /** Returns the line that adds a new node, which is then in focus. */

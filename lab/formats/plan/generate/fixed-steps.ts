@@ -8,6 +8,7 @@ import { faultTraits, type FaultKind, type Plan, type Step } from '../plan.ts';
 const ballastBytes = 14 * 2 ** 20;
 /** The times of the damage, as fractions of the duration. They are late, because a damaged node may stay down. */
 const damageTimes = [0.7, 0.85];
+/** Such a kill pauses the schedule, so it is rare if other faults need the time. */
 const maintenanceEveryMs = { alone: 1_000, withOthers: 15_000 };
 /** A shorter plan has no quiet phase. */
 const quietFromMs = 15_000;

@@ -59,7 +59,9 @@ export type Times = Pick<Plan, 'heartbeatMs' | 'electionMs'>;
 
 /** The election timeout that Raft §9.3 suggests, and a heartbeat interval of a third of its minimum. */
 export const defaultTimes: Times = { heartbeatMs: 50, electionMs: [150, 300] };
+/** The node contract states this default. It lets a request outlast several default election timeouts. */
 const requestTimeoutMs = 2_000;
+/** The shortest stall that the node contract forbids. */
 const recoverWithinMs = 5_000;
 /**
  * The time limit for recovery, as a multiple of the maximum election timeout. The limit is never less than
@@ -68,6 +70,7 @@ const recoverWithinMs = 5_000;
 const recoverWithinElections = 10;
 /** Enough clients that some are idle while others wait for a response. */
 const clientsPerNode = 10;
+/** Few, so that operations meet on a key. More than one, because the check's cost grows with each key's concurrency. */
 const keysByDefault = 5;
 /**
  * The number of entries between snapshots. It is small so that each node compacts its log dozens of times a

@@ -11,6 +11,7 @@ import { resize } from './resize.ts';
 import { someMoves } from '../move.ts';
 import { termRounds } from './term-rounds.ts';
 
+/** Mostly three, the cheapest size that survives a fault. Even sizes show a miscounted quorum. */
 const sizes = [2, 3, 3, 3, 3, 4, 4, 5];
 /** An even size tests only the quorums of Raft. */
 const fits = (topic: Topic, size: number): boolean => size % 2 === 1 || !isServiceTopic(topic);
