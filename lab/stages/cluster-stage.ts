@@ -70,6 +70,7 @@ export interface OpenRun {
   finish(outcome: RunOutcome, executed?: Plan): Promise<StageResult<ClusterEvidence>>;
 }
 
+/** Only ends a hang. It must exceed a busy container engine's removal of a cluster. */
 const removalTimeoutMs = 30_000;
 
 export async function clusterStage(

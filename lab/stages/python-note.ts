@@ -4,6 +4,7 @@ import { clusterKindOf } from '../hosts/choose-cluster.ts';
 import { olderPythonRemark, pythonProgram, pythonVersionIn } from '../hosts/project/older-python.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 
+/** Only ends a hang. It must exceed the start of Python. */
 const timeoutMs = 10_000;
 
 /** Adds a note to the failure of a Python starter, if this machine's version of Python may explain it. */

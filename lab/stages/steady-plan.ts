@@ -1,6 +1,7 @@
 /** Shortens the default plan to what episodes lack: steady load, and more data than any of them writes. */
 import type { Plan } from '../formats/plan/plan.ts';
 
+/** A third of the default run, because the episodes have tried the other faults. */
 const durationMs = 20_000;
 /** The load runs this long before the first fault. */
 const calmMs = 4_000;

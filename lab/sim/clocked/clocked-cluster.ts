@@ -17,8 +17,12 @@ import { NodeClock } from './node-clock.ts';
 import { Clerks } from './clerks/clerks.ts';
 import { clerksId } from './clerks/clerk-call.ts';
 
-/** The clocks advance in steps of this length, and a round trip takes one step. */
+/**
+ * The clocks advance in steps of this length, and a round trip takes one step. So several fit between two
+ * heartbeats.
+ */
 export const tickMs = 10;
+/** The node contract gives a node this long to start. */
 const startMsMax = 10_000;
 /** The clocks start up to this far apart, because many solutions seed their random numbers with the time. */
 const offsetNsMax = 5e6;

@@ -8,7 +8,10 @@ import type { ClockedNode } from './clocked-node.ts';
 import type { ScheduledEvent } from '../world/event-queue.ts';
 import { responseTimeoutMs } from '../incarnation/limits.ts';
 
-/** A call whose request or response is lost fails after this time on the caller's clock. */
+/**
+ * A call whose request or response is lost fails after this time on the caller's clock. It exceeds a round trip,
+ * but not a heartbeat interval, so a caller that waits can send its next heartbeat.
+ */
 const failsAfterMs = 30;
 
 export interface ClockedMessage {

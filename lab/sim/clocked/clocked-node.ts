@@ -9,6 +9,10 @@ import type { RecordedWrite } from './harm.ts';
 import type { NodeClock } from './node-clock.ts';
 import { Stalls } from './stalls.ts';
 
+/**
+ * A poll advances the node's clock by at most this. It is below a heartbeat interval, so it hardly moves the
+ * timers.
+ */
 const refreshMsMax = 30;
 const headers = { 'content-type': 'application/json', authorization: `Bearer ${clusterToken}` };
 

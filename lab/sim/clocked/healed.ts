@@ -4,7 +4,9 @@ import { nsPerMs } from '../world/virtual-time.ts';
 import { tickMs, type ClockedCluster } from './clocked-cluster.ts';
 import { tickClerks } from './clerks/call-node.ts';
 
+/** A poll is work for each node, so not every tick has one. The limits below are far longer. */
 const pollEveryMs = 100;
+/** After a stall, a wait this long is reported as a deadlock. It must exceed every election timeout. */
 const deadlockMs = 5_000;
 
 /** After how long without an advance the nodes have stalled. Grades depend on these. MIT's tests allow 10 s for an agreement. */

@@ -13,7 +13,10 @@ import { callNode } from './clerks/call-node.ts';
 import { restartsNodes } from '../../scenario/fault-traits.ts';
 import { serveClerks } from './clerks/serve-clerks.ts';
 
-/** The time that a node gets to act on a late message, or on a request for a snapshot. */
+/**
+ * The time that a node gets to act on a late message, or on a request for a snapshot. It is one heartbeat
+ * interval, far below an election timeout.
+ */
 const reactionMs = 50;
 
 /** The nodes that a line's words stood for when it began. */

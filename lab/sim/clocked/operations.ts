@@ -6,7 +6,9 @@ import type { ClockedNode, ClockedWrite } from './clocked-node.ts';
 import { harmOfRead } from './harm.ts';
 import { demand, runUntil, tick } from './healed.ts';
 
+/** Many round trips, so that a slow operation is seldom sent twice, but far below the limit of a stall. */
 const retryMs = 500;
+/** The nodes have converged, so a read needs at most a few heartbeats. */
 const readBackMs = 1_000;
 
 /** Sends writes until one is acknowledged, and all connected nodes have applied it. */

@@ -6,9 +6,11 @@ import type { ClockedNode } from './clocked-node.ts';
 
 /** MIT's course allows this long for an election, so every timeout is shorter. */
 export const timeoutMsMax = 5_000;
+/** Must exceed the repair of a short log at one entry per heartbeat. */
 const replicationMsMax = 3_000;
 /** A key-value service reports no applied index, so its peers get this long to catch up: two of the course's heartbeats. */
 const catchUpMs = 250;
+/** One heartbeat interval, at which a follower learns the commit index. */
 const pollEveryMs = 50;
 /** How long a peer's clock runs for a handler that waits for a timer. It is less than any election timeout. */
 const handlerMsMax = 100;

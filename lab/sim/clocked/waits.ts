@@ -4,7 +4,10 @@ import type { ClockedCluster } from './clocked-cluster.ts';
 import type { ClockedNode } from './clocked-node.ts';
 import { demand, runUntil } from './healed.ts';
 
-/** A leader counts once it has kept all nodes in its term for this long. */
+/**
+ * A leader counts once it has kept all nodes in its term for this long. It must exceed an election timeout, so
+ * that a follower without heartbeats would have campaigned.
+ */
 const stableMs = 1_000;
 
 export function waitForLeader(cluster: ClockedCluster): Promise<boolean> {

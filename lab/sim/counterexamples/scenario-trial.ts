@@ -21,6 +21,7 @@ import { markHarm } from './mark-harm.ts';
 
 type HarmfulRun = ClockedRun & { readonly harm: Harm };
 
+/** Scales the limits of a stall in reruns of a known harm, which would otherwise spend most of their work waiting. */
 const shortTimeouts = 0.12;
 
 export async function scenarioTrial(

@@ -23,6 +23,7 @@ const leftOut: Readonly<Partial<Record<Topic, PlanShape['without']>>> = {
  * This many seeds look for the same harm without them.
  */
 const controlSeeds = 4;
+/** An offset, so that the controls do not repeat the seeds next to the failed one. */
 const firstControlSeed = 1_000;
 /** Enough to remove the faults after the harm, and to try without the most frequent kinds. */
 const shrinkRunsMax = 5;

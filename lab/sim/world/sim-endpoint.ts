@@ -17,6 +17,7 @@ import type { Packet } from './sim-flow.ts';
 import type { SimLinks } from './sim-links.ts';
 import { nsPerMs, type VirtualTime } from './virtual-time.ts';
 
+/** A local network's delay. It varies, so that concurrent requests arrive in any order. */
 const delayMsMin = 0.05;
 const delayMsMax = 0.5;
 /** Approximate size of the HTTP headers. */

@@ -4,6 +4,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
 import { nsPerMs, type VirtualTime } from './virtual-time.ts';
 
+/** A local network's delay. It is constant, so that messages keep their order. */
 const delayMs = 0.2;
 
 export interface PeerConnection<NodeEnd> {

@@ -6,6 +6,7 @@ import { isolating } from '../../run/final-reads/isolated-reads.ts';
 import { AdapterProbe, type ProbeCall } from './probe.ts';
 import type { SetupProblem } from './setup-error.ts';
 
+/** The fewest that keep a majority without one of them. */
 const votersMin = 3;
 /** A store may wait before it promotes a node, but it rejects a wrong request at once. */
 const rejectedMs = 20_000;

@@ -19,9 +19,13 @@ export interface CheckOptions {
   readonly onProgress?: AdapterProbe['onProgress'];
 }
 
+/** A step may have to wait for a node's start, for which the node contract allows this long. */
 const stepMsMin = 10_000;
+/** A step may also need an election, with a split vote or two. */
 const electionsInStep = 3;
+/** The fewest that can elect a leader without the first node. */
 const votersMin = 3;
+/** Keeps immediate refusals from becoming a busy loop, and is short beside an election. */
 const retryMs = 100;
 /** The pauses between the tests of the joiners. Consul promotes a node only after it has been reachable for 10 to 20 s. */
 const promotionPausesMs = [0, 1_000, 2_000, 4_000, 8_000, 30_000];

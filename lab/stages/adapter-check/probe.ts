@@ -30,7 +30,9 @@ export interface Setback {
   readonly outputOf?: NodeId | undefined;
 }
 
+/** Longer than a run's default, so that a slow first request is not taken for a wrong adapter. */
 const requestTimeoutMs = 3_000;
+/** Keeps immediate refusals from becoming a busy loop, and is short beside an election. */
 const retryMs = 100;
 /** An adapter's error may quote the response before it names the fix. */
 const resultCharactersMax = 800;

@@ -20,7 +20,9 @@ export interface LoadSample {
 
 /** A cluster that starts or stops causes a short peak, so the shares are averaged over about this long. */
 const smoothingMs = 1_000;
+/** The limit grows below the first share, and shrinks above the second. The gap keeps it from oscillating. */
 const lateShares = { grows: 0.3, shrinks: 0.5 };
+/** Close to 1, to use the event loop fully. At 1, its queue would grow and delay every cluster. */
 const busyShares = { grows: 0.88, shrinks: 0.96 };
 /** In clusters per second. The limit grows quickly until it first has to shrink. */
 const rates = { rampUp: 4, growth: 1.5, decline: 1 };
@@ -28,7 +30,9 @@ const rates = { rampUp: 4, growth: 1.5, decline: 1 };
 const limitMin = 4;
 /** A failure takes up to half a minute to show, so the first clusters do not wait for measurements. */
 const firstLimit = 12;
+/** The readings do not show the cost of a starting cluster, so this bounds the overshoot. */
 const startingMax = 8;
+/** Stays free for the lab's checks and for other programs. */
 const reservedBytes = 512 * 2 ** 20;
 
 export class Admission {

@@ -2,6 +2,7 @@ import type { ClusterPool } from './cluster-pool.ts';
 
 /** A store's stall is confirmed after 20 s. */
 const graceMs = 20_000;
+/** Small beside a search's time, which is given in seconds. */
 const intervalMs = 250;
 
 /**

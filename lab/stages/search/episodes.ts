@@ -14,7 +14,7 @@ import { Reach } from './reach.ts';
 import type { SeedRun } from './search.ts';
 import type { SearchResult } from './tally.ts';
 
-/** A size is given up after this many of its clusters have not formed, and none has. */
+/** A size is given up after this many of its clusters have not formed, and none has. One may be the machine's fault. */
 const unformedMax = 2;
 
 export function folderOf(seed: number): { readonly fixed: { readonly runId: string } } {

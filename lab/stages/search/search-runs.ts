@@ -79,6 +79,7 @@ async function* seedRuns(
   }
 }
 
+/** A few show the cause. A long search on a busy machine would fill the disk with more. */
 const inconclusiveKeptMax = 3;
 
 /** Whether the last run was one of the first inconclusive ones, or the first with some expected failure. */

@@ -80,6 +80,7 @@ export interface Searcher
   release?(): void;
 }
 
+/** Budgets for a user who waits, not limits of what can be found. A real failure takes up to half a minute to show. */
 export const defaultSearchMs = { virtual: 20_000, real: 60_000, thorough: 180_000 };
 
 /** @param spareMs the time that the command has to spare, which can extend the default */

@@ -6,6 +6,7 @@ import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { keeping, removable, textOf, withFewerNodes, type Draft } from './draft.ts';
 
 const cutsPerRound = 24;
+/** How much a failure needs is unknown, so the cuts range from bold to cautious. */
 const keptShares = [0.25, 0.4, 0.55, 0.7];
 /** For fewer lines, delta debugging is as quick. */
 const linesMin = 7;

@@ -7,6 +7,7 @@ import type { DraftRecord, Trials } from './trials.ts';
 const repeatsWanted = 3;
 /** Among many candidates, one that hardly ever fails may still do so twice. */
 const repeatsMin = 2;
+/** Bounds the reruns of a failure that hardly ever repeats. A round has four. */
 const roundsMax = 10;
 /** A shorter scenario runs sooner, so it may fail somewhat less often than the best. */
 const chanceShareMin = 0.6;

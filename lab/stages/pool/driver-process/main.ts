@@ -6,6 +6,7 @@ import type { RunOptions } from '../../cluster-stage.ts';
 import { LocalDriver } from '../driver.ts';
 import type { DriverReport, DriverRequest, DriverSetup, SentError } from './messages.ts';
 
+/** As often as the search loop asks whether a cluster may start. */
 const loadIntervalMs = 100;
 
 // The watchdog removes the clusters that a killed lab leaves behind.
