@@ -4,6 +4,7 @@ import { EndpointError } from './endpoint.ts';
 
 /** A proxy may accept a connection before it finds that the node does not listen, and closes it then. */
 const staysOpenMs = 150;
+/** Only ends a hang. It must exceed a local connection's handshake on a busy machine. */
 const connectWithinMs = 5_000;
 
 /** Rejects with an `EndpointError` unless a server accepts connections. Sends nothing, so any protocol will do. */

@@ -25,6 +25,7 @@ import { diskBytesMax } from './disk-limit.ts';
 export type RootShell = (script: string, ...parameters: readonly string[]) => Promise<unknown>;
 
 const run = promisify(execFile);
+/** Only ends a hang. It must exceed formatting or mounting a disk on a busy machine. */
 const shellTimeoutMs = 30_000;
 
 /** The shell of this machine, for a lab that runs as root. */

@@ -10,6 +10,7 @@ import { whyNoLinux } from '../support/linux-facilities.ts';
 import { ownTemporaryFolder } from './work-folder.ts';
 
 const compilers = ['cc', 'gcc', 'clang'];
+/** Only ends a hang. It must exceed compiling a small program on a busy machine. */
 const compileTimeoutMs = 120_000;
 
 /**

@@ -1,6 +1,7 @@
 /** Finds and measures processes with `ps` and `lsof`, on systems without /proc. Both are too slow for injecting a fault. */
 import { execFile } from 'node:child_process';
 
+/** Only ends a hang. It must exceed listing all processes of a busy machine. */
 const timeoutMs = 30_000;
 
 export interface ListedProcess {

@@ -1,6 +1,7 @@
 /** Measures the load on the machine. `overload.ts` decides what the measurements mean. */
 import { stallMsMin, type Load } from './overload.ts';
 
+/** Well below `stallMsMin`, because up to one tick of a stall goes unmeasured. */
 const tickMs = 20;
 
 /** All detectors share one timer, because a pool has one for each cluster. */

@@ -15,6 +15,7 @@ export interface WaitOptions {
   readonly timeoutMs?: number;
 }
 
+/** Well below an election timeout, so that a test can act on a state before it passes. */
 const pollIntervalMs = 20;
 /** How long a call of the condition may continue after the timeout. */
 const lastCallMs = 1_000;

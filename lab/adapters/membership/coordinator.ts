@@ -39,6 +39,7 @@ interface PendingStep extends ChangeStep {
   state: 'unsent' | 'unknown' | 'acknowledged';
 }
 
+/** Keeps immediate refusals from becoming a busy loop, and is short beside an election. */
 const pollIntervalMs = 50;
 /** A wait ends this long before the request's timeout, so that the response can give the reason. */
 const marginMs = 300;

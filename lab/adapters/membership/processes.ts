@@ -18,6 +18,7 @@ interface Process {
   state: 'starting' | 'ready' | 'ended';
 }
 
+/** Keeps a node that exits at once from being restarted in a busy loop. */
 const restartAfterMs = 1_000;
 
 export class MemberProcesses {

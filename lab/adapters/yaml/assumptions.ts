@@ -1,6 +1,10 @@
 /** What the lab assumes where a YAML adapter is silent. Only assumptions that can affect a verdict are listed. */
 import type { Store } from './schema.ts';
 
+/**
+ * Covers the defaults of etcd and hashicorp/raft. Too long a guess only costs time; too short a one shortens the
+ * limits.
+ */
 export const defaultElectionMs: [number, number] = [1_000, 3_000];
 const filesListed = 3;
 

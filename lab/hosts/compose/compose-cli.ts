@@ -5,6 +5,7 @@ import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 
 const run = promisify(execFile);
 const commands = [['docker', 'compose'], ['docker-compose']] as const;
+/** Only ends a hang. It must exceed the start of Compose on a busy machine. */
 const versionTimeoutMs = 30_000;
 const outputBytesMax = 64 * 2 ** 20;
 const linesShown = 15;

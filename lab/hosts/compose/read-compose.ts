@@ -17,6 +17,7 @@ import {
 } from './model.ts';
 import { selectServices } from './select-services.ts';
 
+/** Only ends a hang. It must exceed the time in which Compose starts and resolves a file. */
 const readTimeoutMs = 60_000;
 const mebibytesMax = 1;
 /** Compose needs quadratic time for the keys of a mapping. */

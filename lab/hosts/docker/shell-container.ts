@@ -6,6 +6,7 @@ import { LabError } from '../../support/lab-error.ts';
 import { attachInput } from './engine.ts';
 import { LabContainer } from './lab-container.ts';
 
+/** Only ends a hang. It must exceed a few commands in a container on a busy machine. */
 const scriptTimeoutMs = 60_000;
 const endMarker = 'raft-lab-exit-code';
 const endLine = new RegExp(`${endMarker} (\\d+)\n`);

@@ -4,6 +4,7 @@ import { LabError } from '../../support/lab-error.ts';
 import { sandboxUserOf } from '../../os/sandbox-user.ts';
 
 const probe = ['--eval', 'process.exit(process.features.typescript ? 0 : 1)'];
+/** Only ends a hang. It must exceed the start of Node on a busy machine. */
 const probeTimeoutMs = 30_000;
 
 /**

@@ -7,6 +7,7 @@ import type { Adapter, LaunchSettings, NodeHandle } from '../../adapters/adapter
 import type { Endpoint } from '../../adapters/endpoint.ts';
 
 const requestTimeoutMs = 2_000;
+/** Keeps immediate refusals from becoming a busy loop, and is short beside an election. */
 const pauseMs = 100;
 
 export interface StartingNode {

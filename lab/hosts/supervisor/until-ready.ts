@@ -8,7 +8,9 @@ import { extendedLimitMs, stallMsMin, waitFactorMax } from '../../support/overlo
 import { parseJson } from '../../support/parse-json.ts';
 import { processorWaitMs } from '../../os/proc.ts';
 
+/** Each start of a node is noticed up to this much late, so it is well below an election timeout. */
 const pollIntervalMs = 50;
+/** A starting node may accept a request and never respond. That must not use up its whole time to start. */
 const pollTimeoutMs = 1000;
 /** Each sample of whether the node sleeps searches all processes. */
 const sleepSamplesPerTimeout = 20;

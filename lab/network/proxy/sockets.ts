@@ -8,6 +8,7 @@ import { EventEmitter, once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { parseAddress } from '../../support/address.ts';
 
+/** Only ends a hang. It must exceed a handshake whose first packets are lost. */
 const dialTimeoutMs = 10_000;
 
 export interface Sockets {

@@ -7,6 +7,7 @@ import { clearTimeout, setTimeout } from 'node:timers';
 import { processGroupOf, type ProcessGroup } from '../process-group.ts';
 import type { SandboxUser } from '../sandbox-user.ts';
 
+/** Only ends a hang. It must exceed a system tool's run on a busy machine. */
 const toolTimeoutMs = 60_000;
 
 export interface InheritedFile {

@@ -37,6 +37,7 @@ export type WatchdogMessage =
   | { readonly clear: readonly number[]; readonly id: number };
 
 const run = promisify(execFile);
+/** Only ends a hang. It must exceed one clean-up command on a busy machine. */
 const commandTimeoutMs = 30_000;
 
 /**

@@ -16,6 +16,7 @@ export interface TrialOptions {
  */
 export const memberTrials = ['0', '1', '2'].map((me) => ({ RAFT_LAB_MEMBER: me }));
 
+/** Only ends a hang. It must exceed a program's start on a busy machine. */
 const timeoutMs = 30_000;
 
 /**

@@ -25,6 +25,7 @@ const version = officialImage.slice(officialImage.lastIndexOf(':') + 1);
 /** The folder in which `make toxiproxy` puts the Toxiproxy binary, relative to the checkout. */
 const programFolder = '.cache/bin';
 const program = `${programFolder}/toxiproxy-server`;
+/** Only ends a hang. It must exceed downloading and compiling Toxiproxy without a cache. */
 const goBuildTimeoutMs = 300_000;
 
 /**

@@ -10,6 +10,7 @@ import { buildImage } from './build-image.ts';
 import pinnedImages from './pinned-images.json' with { type: 'json' };
 import { hasImage, pullImage } from './pull-image.ts';
 
+/** Only ends a hang. It must exceed a build without a cache. */
 const buildTimeoutMs = 180_000;
 const dockerfile = `FROM ${pinnedImages.alpine}\nRUN apk add --no-cache iproute2-minimal nftables\n`;
 

@@ -6,6 +6,7 @@ import { builderOf, type NamedService } from '../../compose/model.ts';
 import type { ComposeProject } from '../../compose/read-compose.ts';
 import { requireImage, type ShowLine } from '../images/pull-image.ts';
 
+/** Only ends a hang. It must exceed compiling a user's whole store without a cache. */
 const buildTimeoutMs = 30 * 60_000;
 
 /** Returns a function that prepares a service's image, and resolves with its name. Equal builds run once. */

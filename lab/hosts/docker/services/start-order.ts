@@ -5,6 +5,7 @@ import { completed } from '../../compose/model.ts';
 import type { HostedIncarnation } from '../../supervisor/node-host.ts';
 import type { ServiceRunner } from './service-runner.ts';
 
+/** Must exceed a service's start and its first health check. */
 const waitMsMax = 60_000;
 const pollMs = 200;
 

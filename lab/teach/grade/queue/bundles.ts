@@ -13,7 +13,9 @@ import { replaceCopy } from '../submission/copy-submission.ts';
 
 /** Maximum size of a bundle. A bundle is one Redis value, and Redis limits values to 512 MiB in memory. */
 const bytesMax = 256 * 2 ** 20;
+/** A bundle in use is refreshed, so this only frees those that a killed process has left. */
 const ttlSeconds = 3_600;
+/** Spares a Redis that is in trouble, and is short beside a task. */
 const retryDelayMs = 1_000;
 
 const keyOf = (name: string): string => `raft-lab:parcel:${name}`;

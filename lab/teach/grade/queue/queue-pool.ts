@@ -26,7 +26,9 @@ import { connectionOptions } from './redis.ts';
 
 /** How often a task's state is polled. Faster polling would gain little, since tasks take several seconds. */
 const pollIntervalMs = 500;
+/** As often as the workers publish their status. */
 const readWorkersEveryMs = 5_000;
+/** Spares a Redis that is in trouble, and is short beside a task. */
 const retryDelayMs = 1_000;
 /** On shutdown, the grader waits at most this long for an unreachable Redis. */
 const stopTimeoutMs = 2_000;

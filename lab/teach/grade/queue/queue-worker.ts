@@ -39,6 +39,7 @@ import { connectionOptions } from './redis.ts';
 
 /** If a worker does not renew its lock on a task for this long, the task is given to another worker. */
 const lockDurationMs = 20_000;
+/** Half the lock's duration, so that a dead worker's task does not wait much longer than its lock. */
 const stalledCheckIntervalMs = 10_000;
 /**
  * A task is marked as failed after this many workers have died while running it. The task is then probably

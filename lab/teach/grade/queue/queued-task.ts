@@ -12,6 +12,7 @@ export const queueName = `raft-lab-${labVersion()}-${labDigest()}`;
  * expired is considered dead.
  */
 export const workersKey = `${queueName}:worker:`;
+/** A status expires after three intervals, so a dead worker is noticed before its task's lock expires. */
 export const workerStatusIntervalMs = 5_000;
 
 /** Returns the status of every live worker, sorted by name. */

@@ -7,8 +7,10 @@ type RedisAddress = ReturnType<typeof parseRedisUrl> & { readonly password?: str
 /** The password is not part of the URL, because command lines are visible to every user of a machine. */
 export const passwordVariable = 'RAFT_LAB_REDIS_PASSWORD';
 
+/** Must exceed a handshake with a distant server. A user with a wrong address waits this long for the error. */
 const connectTimeoutMs = 5_000;
 const defaultPort = 6_379;
+/** Far below a task's lock duration, so that a worker keeps its task through a short outage. */
 const reconnectAfterMsMax = 2_000;
 const authenticationError = /^(NOAUTH|WRONGPASS|NOPERM|ERR AUTH)/;
 

@@ -5,6 +5,7 @@ import { gradeOf, type Grade, type PartGrade } from '../score/grade.ts';
 import { isCourse, type SubmissionRecord } from '../submission/submission.ts';
 import { finalOutcome, type Job, type SubmissionProgress } from '../work/job.ts';
 
+/** The second opinion takes minutes, so only a submission that has lost most of its points gets it. */
 const lowShare = 0.5;
 
 export function isVeryLow(grade: Grade): boolean {

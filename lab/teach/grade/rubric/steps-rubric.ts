@@ -10,6 +10,7 @@ import { defaultRubric, readRubric } from './read-rubric.ts';
 import { partSearchSchema, withDigest, type Item, type Part, type Rubric } from './rubric.ts';
 import { withRules } from './rules-of-parts.ts';
 
+/** Only a scale: every step counts the same. Released rubrics depend on it. */
 const pointsPerStep = 5;
 
 /**

@@ -24,6 +24,7 @@ import type { GradingCluster } from '../work/task.ts';
 import { shareOf } from '../submission/share.ts';
 import { cancelJobs, openJobs, submitJobs, type OpenJob } from './job-array.ts';
 
+/** Slurm's controller serves all users, so the lab asks it seldom. */
 const pollIntervalMs = 5_000;
 /** Slurm sends SIGTERM this long before a job's time limit, so that the current run can shut down cleanly. */
 const warningSeconds = 60;

@@ -43,6 +43,7 @@ export function decisiveOutcome(earlier: JobOutcome, later: JobOutcome): JobOutc
   return { ...earlier, ...later, checks: [...checks.values()], features };
 }
 
+/** A failure is evidence that no later pass undoes, and any result outweighs none. */
 const weights = { undecided: 0, skipped: 0, pass: 1, examined: 1, fail: 2 };
 
 function weightOf(check: JobCheck): number {

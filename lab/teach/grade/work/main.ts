@@ -78,6 +78,7 @@ async function outcomeOf(
   return runTask(await nodeUnderTest(task, folders.copy), task, folders, widening, { signal, onProgress });
 }
 
+/** The machine's speed is not known yet, so this is the largest factor that a calibration can give. */
 const readyFactor = 4;
 
 /**

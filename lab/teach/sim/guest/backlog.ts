@@ -5,6 +5,7 @@
 import { LimitExceeded } from '../../../sim/incarnation/limits.ts';
 import type { CpuMeter, Guest } from './guest.ts';
 
+/** Six times what one event can add, so that a single pause, as for garbage collection, never stops a guest. */
 const backlogMsMax = 3_000;
 /** Reading the CPU time of a process is slow, so it begins only at this backlog. No event adds more. */
 const meteredFromMs = 500;

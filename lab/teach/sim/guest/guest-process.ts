@@ -14,6 +14,10 @@ import { GuestEnded, type Guest, type GuestCommand } from './guest.ts';
 import { responseMark } from './protocol.ts';
 import { StuckTimer } from './stuck-timer/stuck-timer.ts';
 
+/**
+ * The start gets what the node contract allows. An event takes milliseconds, so its limit only ends a loop or a
+ * sleep.
+ */
 const limitMs = { start: 10_000, event: 3_000 };
 /** A process is replaced after this many nodes, because a runtime may never free the code that it has loaded. */
 const usesMax = 500;

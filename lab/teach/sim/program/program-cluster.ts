@@ -28,6 +28,7 @@ import { guestLimits, Usage } from '../../../sim/incarnation/limits.ts';
 import { nameOf } from '../../../explain/marks/source-lines.ts';
 import type { SimulatedProgram } from './simulated-program.ts';
 
+/** The node contract gives a node this long to start. */
 const readyTimeoutMs = 10_000;
 /** A kill that is meant to interrupt the node comes after one of its next few flushes or messages. */
 const effectsBeforeKillMax = 4;

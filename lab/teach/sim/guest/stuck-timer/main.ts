@@ -6,6 +6,7 @@ import { usageOfGroup } from '../../../../os/ps.ts';
 import { chargedMs } from '../../../../support/overload.ts';
 import { fired, slot } from './slots.ts';
 
+/** Small beside the limits, which are seconds. */
 const tickMs = 100;
 /**
  * Each signal, with the time that the guest gets after it. Go, Java, Python and Rust print their stacks after SIGQUIT,
