@@ -124,7 +124,7 @@ evidence.md:
   to: evidence/README.md
   moved:
     survivors: evidence/limits.md#mutants-that-survived
-    the-tutorials-page: evidence/README.md#speed
+    the-tutorials-page: evidence/README.md#other-measurements
     file-damage-and-maintenance: reference/damage.md#file-damage-and-maintenance
 expected-failures.md:
   to: reference/expected-failures.md

@@ -21,7 +21,7 @@ test('the JSON Schema is up to date, and rejects an unknown field', () => {
 });
 
 test.each([
-  ...['reference/yaml-adapter.md', 'test/store.md', 'test/client-program.md']
+  ...['../README.md', 'reference/yaml-adapter.md', 'test/store.md', 'test/client-program.md']
     .flatMap(fencesIn)
     .flatMap(({ language, text }) => (language === 'yaml' ? [text] : [])),
   read('../examples/consul/consul.yaml'),
