@@ -42,7 +42,7 @@ const planted: Record<string, { file: string; imports: string }> = {
     imports: '../conformance/runner/test-node.ts',
   },
   'verdicts-never-touch-a-cluster': { file: 'lab/results/report/x.ts', imports: '../../run/a.ts' },
-  'grades-never-touch-a-cluster': { file: 'lab/teach/grade/score/x.ts', imports: '../../run/a.ts' },
+  'grades-never-touch-a-cluster': { file: 'lab/teach/grade/score/x.ts', imports: '../../../run/a.ts' },
   'packages-have-one-entry-point': { file: 'workloads/x.ts', imports: '../checker/model.ts' },
   'only-tests-import-tests': { file: 'lab/run/c.ts', imports: './d.test.ts' },
 };

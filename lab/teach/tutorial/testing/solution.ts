@@ -2,12 +2,13 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { cp, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { buildNode } from '../../../prepare/build-node.ts';
-import { findNode } from '../../../prepare/find-node.ts';
 import { loadGuest, type BuiltGuest } from '../../sim/guest/load-guest.ts';
 import { labRoot } from '../../../support/lab-root.ts';
 import { substepsOf } from '../substeps.ts';
 import { readSteps } from '../steps.ts';
+import { buildRunnable } from '../../../hosts/project/build-runnable.ts';
+import { manifestName } from '../../../hosts/project/file-names.ts';
+import { manifestSchema } from '../../../formats/manifest.ts';
 
 interface Solution {
   readonly file: string;
