@@ -5,7 +5,7 @@
  *
  * The full output of each step is kept in `store/course/<language>/<step>.txt`. To run one step:
  *
- *     make test-nightly TESTS="docs/course -t 'in python step 2.3'"
+ *     make test-nightly TESTS="docs/__tests__/tutorial -t 'in python step 2.3'"
  */
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';

@@ -16,7 +16,10 @@ async function runWith(mode: 'consistent' | 'stale', faults = ['--plan', 'consul
   await cp(join(import.meta.dirname, '../consul'), join(cwd, 'consul'), { recursive: true });
   const adapter = join(cwd, 'consul/consul.yaml');
   await writeFile(adapter, (await readFile(adapter, 'utf8')).replace('consistent', mode));
-  const output = await raftLab(['test', '--adapter', adapter, ...faults, '--rate', '100'], cwd);
+  const output = await raftLab(
+    ['test', '--adapter', adapter, ...faults, '--rate', '100', '--no-shrink'],
+    cwd,
+  );
   retryIf(output.exitCode === inconclusiveExitCode, `inconclusive\n${output.stdout}`);
   retryIf(mode === 'stale' && output.exitCode === 0, 'the stale reads were missed');
   // A failed comparison shows the output.

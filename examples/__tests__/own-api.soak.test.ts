@@ -160,6 +160,7 @@ testWith('etcd')('the serializable reads of etcd are stale', () => {
     'etcd',
     '--plan',
     '../released/etcd/cut-off.yaml',
+    '--no-shrink',
   );
   expect({ status, stdout }).toMatchObject({ status: 1 });
   expect(propertiesWith('fail', stdout)).toContain('linearizable');

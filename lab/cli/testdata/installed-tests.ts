@@ -13,8 +13,11 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fencesIn } from '../../../docs/__tests__/testing/markdown.ts';
+import { writeService } from '../../../examples/mit/services/write-service.ts';
+import { faultOfLayer } from '../../sim/counterexamples/layer.ts';
 import { labDigest, labVersion } from '../../support/lab-version.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
+import { testWithWasm } from '../../teach/raftgo/testing/test-with-wasm.ts';
 import { inconclusiveExitCode } from '../exit-codes.ts';
 import { nodes } from './nodes.ts';
 import {
@@ -116,6 +119,19 @@ export function describeInstalled(selected: typeof sources, versions: typeof nod
       expect(files).toContain('docs/pictures/lab-1.svg');
       expect(files.filter((file) => !existsSync(join(built, '..', file)))).toEqual([]);
     });
+
+    testWithWasm()(
+      "the package has the lab's Raft, on which it proves a key-value service's bug",
+      async () => {
+        const cwd = `${project}-service`;
+        await writeService(cwd, 'kvraft', 'forgets-retries');
+        const verify = 'verify src/kvraft --only kv-snapshots/retry-after-restart --json';
+        expect(run(`${project}/node_modules/.bin/raft-lab ${verify}`, { cwd })).toEqual({
+          status: 1,
+          output: expect.stringContaining(faultOfLayer.service),
+        });
+      },
+    );
 
     test('the package shares a grading queue with the checkout that it was built from', () => {
       const code = `import('./support/lab-version.js').then(({ labDigest }) => console.log(labDigest()))`;
