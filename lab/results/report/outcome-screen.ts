@@ -1,5 +1,6 @@
 /** Renders a pass or an interrupt within a budget of lines. What does not fit is in the report. */
 import type { Row } from './failure-screen.ts';
+import { fitRows, linkLines } from './row-layout.ts';
 import { terminalStyle, type TerminalOptions, type TerminalStyle } from './terminal-style.ts';
 import { rowsOf, wrapped } from './wrapped.ts';
 
@@ -18,8 +19,6 @@ export interface OutcomeScreen {
   /** Commands and paths, which are never wrapped or cut. */
   readonly links: readonly Row[];
 }
-
-const indent = 16;
 
 export function outcomeLines(
   screen: OutcomeScreen,
@@ -45,19 +44,9 @@ export function rowLines(all: readonly Row[], style: TerminalStyle, room = Infin
     rows.length <= room
       ? rows
       : [...rows.slice(0, room - 1), ['', `… ${rows.length - room + 1} more in the report`]];
-  let spare = room - shown.length;
-  return shown.flatMap(([label, text], at) => {
-    const head = headOf(label === shown[at - 1]?.[0] ? '' : label, style);
-    const lines = wrapped(head, text, style.columns, Math.max(indent, label.length + 3), 1 + spare);
-    spare -= lines.length - 1;
-    return lines;
-  });
-}
-
-export function linkLines(links: readonly Row[], style: TerminalStyle): string[] {
-  return links.flatMap(([label, text]) => (text === '' ? [] : headOf(label, style) + text));
-}
-
-function headOf(label: string, { paint }: TerminalStyle): string {
-  return `  ${paint('dim', label.padEnd(indent - 3))} `;
+  const withoutRepeats = shown.map(([label, text], at): Row => [
+    label === shown[at - 1]?.[0] ? '' : label,
+    text,
+  ]);
+  return fitRows(withoutRepeats, room, style, 'in-order');
 }

@@ -9,8 +9,9 @@ import {
   excerptLines,
   leadRows,
 } from '../../explain/story/source-story.ts';
-import { linkRows, type FailureScreen, type Row } from './failure-screen.ts';
+import { linkRows, type FailureScreen } from './failure-screen.ts';
 import { fitSteps, keyStepLines, quoted, type StepLayout } from './fit-steps.ts';
+import { fitRows, linkLines, rowHead, rowIndent } from './row-layout.ts';
 import { terminalStyle, type TerminalOptions } from './terminal-style.ts';
 import { rowsOf, truncated, wrapped } from './wrapped.ts';
 
@@ -80,9 +81,6 @@ const claims: readonly Partial<Record<Part, number>>[] = [
   { steps: 20, faults: 10, bugs: 24, facts: 14, others: 6, notes: 8, counts: 10 },
 ];
 
-const labelWidth = 12;
-const rowIndent = labelWidth + 4;
-
 export function renderFailure(
   screen: FailureScreen,
   { lines = screenLines, ...options }: FailureOptions = {},
@@ -93,10 +91,8 @@ export function renderFailure(
     omitted: (count, noun) => `… ${count} more ${noun}${count === 1 ? '' : 's'}${where}`,
   };
   const fit = fitters(screen, layout);
-  const node = screen.node === undefined ? [] : [truncated(screen.node, layout.columns - rowIndent)];
-  const links = [...node.map((text): Row => ['node', text]), ...linkRows(screen)].map(
-    ([label, text]) => rowHead(label, layout) + text,
-  );
+  const node = truncated(screen.node ?? '', layout.columns - rowIndent);
+  const links = linkLines([['node', node], ...linkRows(screen)], layout);
   const used = paragraphs.filter((parts) => parts.some((part) => fit[part](1).length > 0));
   let left = lines - used.length - links.flatMap((link) => rowsOf(link, layout.columns)).length;
   const shown = new Map<Part, readonly string[]>();
@@ -144,33 +140,6 @@ function fitters(screen: FailureScreen, layout: StepLayout): Record<Part, (room:
     counts: (room) => fitRows(screen.counts ?? [], room, layout),
     notes: (room) => fitRows(screen.notes ?? [], room, layout),
   };
-}
-
-const labelStyles: Readonly<Partial<Record<string, 'green' | 'yellow' | 'red'>>> = {
-  passed: 'green',
-  skipped: 'yellow',
-  inconclusive: 'yellow',
-  exception: 'red',
-  failed: 'red',
-  'also failed': 'red',
-};
-
-function rowHead(label: string, { paint }: StepLayout): string {
-  // A Chinese character is two columns wide.
-  const width = label.replaceAll(/\p{Script=Han}/gu, '..').length;
-  return `  ${paint(labelStyles[label] ?? 'dim', label)}${' '.repeat(Math.max(0, labelWidth - width))}  `;
-}
-
-/** Gives every row one line, and then shares the remaining lines evenly among the rows that need more. */
-function fitRows(all: readonly Row[], room: number, layout: StepLayout): string[] {
-  const rows = all.filter(([, text]) => text !== '').slice(0, room);
-  const render = ([label, text]: Row, linesMax: number): string[] =>
-    wrapped(rowHead(label, layout), text, layout.columns, rowIndent, linesMax);
-  const granted = rows
-    .flatMap((row) => render(row, room).map((_, depth) => ({ row, depth })))
-    .toSorted((a, b) => a.depth - b.depth)
-    .slice(0, room);
-  return rows.flatMap((row) => render(row, granted.filter((line) => line.row === row).length));
 }
 
 function fitLocation(location: SourceLocation, headline: string, room: number, layout: StepLayout): string[] {

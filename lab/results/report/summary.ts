@@ -13,15 +13,9 @@ import type { Row } from './failure-screen.ts';
 import { headline, ruleViolationNote } from './headline.ts';
 import { heldGroups } from './held.ts';
 import { exceptionRows, runOutput } from './node-output.ts';
-import {
-  outcomeLines,
-  interruptLines,
-  linkLines,
-  passLines,
-  rowLines,
-  type OutcomeScreen,
-} from './outcome-screen.ts';
+import { outcomeLines, interruptLines, passLines, rowLines, type OutcomeScreen } from './outcome-screen.ts';
 import type { Results } from './results.ts';
+import { linkLines } from './row-layout.ts';
 import { interruptedNote, testedOf, type RunInfo } from './run-info.ts';
 import { countScenarios, scenarioGaps } from './scenario-table.ts';
 import { describeUnreached } from './search-info.ts';
