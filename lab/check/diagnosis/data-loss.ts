@@ -20,8 +20,15 @@ export interface DataLoss {
   readonly isComplete: boolean;
 }
 
+const lossByRun = new WeakMap<Facts, DataLoss | undefined>();
+
+export function dataLossIn(facts: Facts): DataLoss | undefined {
+  if (!lossByRun.has(facts)) lossByRun.set(facts, findDataLoss(facts));
+  return lossByRun.get(facts);
+}
+
 /** Only a node that had caught up can show a loss. Any other miss may be a stale read. */
-export function dataLossIn({ history }: Facts): DataLoss | undefined {
+function findDataLoss({ history }: Facts): DataLoss | undefined {
   const readBacks = history.filter((event) => event.f === 'read-back');
   if (readBacks.length === 0) return undefined;
   const sinceNs = Math.min(...readBacks.map(({ value }) => value.since));
