@@ -33,11 +33,6 @@ export function leadRows(location: SourceLocation | undefined): (readonly [strin
   return leads.length === 0 ? [] : [['also check', leads.join(', ')]];
 }
 
-/** Returns what the node did at the location, unless the headline quotes it. It names the cause of an exit too. */
-export function actionUnlessQuoted({ action }: SourceLocation, headline: string): string[] {
-  return headline.includes(action.replace(/^\S+ exited: /, '')) ? [] : [action];
-}
-
 export const sourceStory = z.object({
   /** Absent if the evidence points to no line. */
   headline: z.string().optional(),

@@ -2,13 +2,9 @@
  * Renders a failure within a budget of lines. Each part of the screen has a function that fits it into a given
  * number of lines, and `claims` decides how the budget is shared among the parts.
  */
+import { actionUnlessQuoted } from '../../explain/story/quoted-action.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
-import {
-  actionUnlessQuoted,
-  describeLocation,
-  excerptLines,
-  leadRows,
-} from '../../explain/story/source-story.ts';
+import { describeLocation, excerptLines, leadRows } from '../../explain/story/source-story.ts';
 import { linkRows, type FailureScreen } from './failure-screen.ts';
 import { fitSteps, keyStepLines, quoted, type StepLayout } from './fit-steps.ts';
 import { fitRows, linkLines, rowHead, rowIndent } from './row-layout.ts';

@@ -2,11 +2,12 @@
  * The step-by-step view, which all kinds of failure share. The HTML has the explanation and the packed data, and the
  * script in `page/viewer` renders the panes. Nothing here needs Node, so it also runs in a browser.
  */
+import { actionUnlessQuoted } from '../../explain/story/quoted-action.ts';
 import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import { excerpt } from '../../support/excerpt.ts';
-import { actionUnlessQuoted, describeLocation } from '../../explain/story/source-story.ts';
+import { describeLocation } from '../../explain/story/source-story.ts';
 import type { Text } from '../../explain/story/text.ts';
 import { bilingual } from './html-page.ts';
 import { packedJson } from './packed-data.ts';

@@ -1,16 +1,17 @@
 /** The state of the page, and everything that changes it. */
-import { waivedIn, waiverKey } from '../../../tutorial/waivers.ts';
+import { waiverKey } from '../../../tutorial/waivers.ts';
 import { isLanguage, languages, type ProgrammingLanguage } from '../../runtime/languages.ts';
 import { openPlayground } from '../../playground/page/open-playground.ts';
-import type { TutorialContent, Section, Solution, StepInfo } from '../content.ts';
-import { hasCode, sectionOfTask } from '../task-section.ts';
+import type { TutorialContent, Section, Solution } from '../content.ts';
 import type { StudentCode, FailureDetails, PageFailure, Locale, Outcomes, StageLine } from '../protocol.ts';
 import { solvedSources } from '../solved-sources.ts';
 import { Checker, type CheckerEvent } from './checker.ts';
 import { Editor } from './editor.ts';
 import { readUpload } from './files.ts';
+import { ReadingPlace } from './reading-place.ts';
 import { startWorker } from './start-worker.ts';
 import { isString, BrowserStorage } from './storage.ts';
+import { TaskProgress } from './task-progress.ts';
 import { textsIn, type Texts } from './texts.ts';
 import { Work, type Reason, type SavedVersion } from './work.ts';
 
@@ -23,6 +24,7 @@ export class App {
   readonly content: TutorialContent;
   readonly storage = new BrowserStorage();
   readonly editor: Editor;
+  readonly reading: ReadingPlace;
   work: Work;
   locale: Locale;
   /** `edited`: the result is about an earlier text. `stopped`: a failure is shown, and the earlier steps still run. */
@@ -34,16 +36,11 @@ export class App {
   notice: Notice | undefined;
   /** The steps that have passed, and fail now. They run first, but stay in the progress: an edit may be half done. */
   regressed: readonly string[] = [];
-  /** Set while the section is one that the page has turned to by itself. */
-  arrival: { readonly from: string; readonly to: string } | undefined;
   showsGuide = false;
   checksWhileTyping: boolean;
   readonly #draw: () => void;
   readonly #checker: Checker;
   readonly #works = new Map<ProgrammingLanguage, Work>();
-  #sectionId = '';
-  /** The task that the page has last followed, and the code with which the student reached it. */
-  #reached: { readonly task: string | undefined; readonly source?: string };
   /** The stages of the latest check that have ended. */
   #ended: readonly StageLine[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -59,7 +56,7 @@ export class App {
     this.checksWhileTyping = this.storage.get('checks', isString) !== 'on-request';
     this.work = this.#workIn(this.storage.get('language', isLanguage) ?? 'typescript');
     this.editor.open(this.work.language, this.work.source);
-    this.#reached = { task: this.task };
+    this.reading = new ReadingPlace(this);
   }
 
   get texts(): Texts {
@@ -71,13 +68,11 @@ export class App {
   }
 
   get section(): Section {
-    const section = this.sections.find(({ id }) => id === this.#sectionId) ?? this.sections[0];
-    if (section === undefined) throw new Error('the page has no chapters');
-    return section;
+    return this.reading.section;
   }
 
-  get passed(): readonly StepInfo[] {
-    return this.content.steps.filter(({ id }) => this.work.outcomes[id] === 'passed');
+  get progress(): TaskProgress {
+    return new TaskProgress(this.content.steps, this.work.outcomes);
   }
 
   get code(): StudentCode {
@@ -90,47 +85,8 @@ export class App {
     return this.status === 'stopped' || this.status === 'done';
   }
 
-  /** The first step that has not passed. */
-  get currentStep(): StepInfo | undefined {
-    return this.content.steps.find(({ id }) => this.work.outcomes[id] !== 'passed');
-  }
-
-  /** The first substep of that step that has not passed, or else the step. */
-  get task(): string | undefined {
-    const step = this.currentStep;
-    return step?.substeps.find((id) => !this.hasPassed(id)) ?? step?.id;
-  }
-
-  get #taskSection(): Section | undefined {
-    return this.task === undefined ? this.sections.at(-1) : sectionOfTask(this.sections, this.task);
-  }
-
-  get waived(): readonly string[] {
-    return waivedIn(Object.keys(this.work.outcomes));
-  }
-
   get solutions(): readonly Solution[] {
     return this.content.starters[this.work.language].solutions;
-  }
-
-  /** Returns the step with this id, or with this substep. */
-  stepOf(id: string | undefined): StepInfo | undefined {
-    return this.content.steps.find((step) => [step.id, ...step.substeps].includes(id ?? ''));
-  }
-
-  /** Whether a step or a substep is in the progress. */
-  hasPassed(id: string): boolean {
-    return [id, this.stepOf(id)?.id ?? id].some((key) => this.work.outcomes[key] === 'passed');
-  }
-
-  /** Whether the failure is of a task that the student has not begun, and so is no bad news. */
-  isAhead({ step, substep, hasCrashed }: PageFailure): boolean {
-    const task = substep ?? step;
-    if (task === undefined || hasCrashed === true || this.hasPassed(task)) return false;
-    const at = this.sections.findIndex(({ id }) => id === task);
-    const isUnread = at > this.sections.indexOf(this.section) && this.section.id !== step;
-    const isUntouched = this.work.source === this.#reached.source && hasCode(this.sections, at);
-    return isUnread || isUntouched || this.work.source === this.work.starter;
   }
 
   get hasUnstoredWork(): boolean {
@@ -139,12 +95,8 @@ export class App {
     );
   }
 
-  /** Shows a section of the chapters. Without a known id, that is where the student has got to. */
   read(id: string): void {
-    const isNew = this.work.source === this.work.starter;
-    const known = this.sections.find((section) => section.id === id);
-    this.#sectionId = (known ?? (isNew ? undefined : this.#taskSection))?.id ?? '';
-    if (this.#sectionId !== this.arrival?.to) this.arrival = undefined;
+    this.reading.open(id);
     this.update({ showsGuide: false, viewer: undefined });
   }
 
@@ -155,7 +107,12 @@ export class App {
 
   check(wasRequested = false): void {
     const failure = this.result?.failure;
-    if (wasRequested && this.isResultCurrent && failure?.viewer !== undefined && !this.isAhead(failure)) {
+    if (
+      wasRequested &&
+      this.isResultCurrent &&
+      failure?.viewer !== undefined &&
+      !this.reading.isAhead(failure)
+    ) {
       this.openViewer(failure);
       return;
     }
@@ -202,7 +159,7 @@ export class App {
   /** Loads the solution of everything before a step or a substep. */
   startFrom(id: string): void {
     const { steps } = this.content;
-    const step = this.stepOf(id);
+    const step = this.progress.stepOf(id);
     const first = id === step?.id ? (step.substeps[0] ?? id) : id;
     const source = this.work.given[this.solutions.findIndex((solution) => solution.id === first)];
     if (step === undefined || source === undefined) return;
@@ -244,7 +201,7 @@ export class App {
     openPlayground(this.content.urls.playground, {
       code: this.code,
       startWorker: () => startWorker(this.content.urls.playgroundWorker),
-      passedStep: this.passed.findLast((step, at) => step === this.content.steps[at])?.id,
+      passedStep: this.progress.passed.findLast((step, at) => step === this.content.steps[at])?.id,
       language: this.locale,
       showLine: (line) => this.editor.goTo(line),
     });
@@ -269,7 +226,8 @@ export class App {
 
   #startOver(notice: Notice | undefined): void {
     [this.result, this.viewer, this.notice] = [undefined, undefined, notice];
-    [this.regressed, this.arrival, this.#reached] = [[], undefined, { task: this.task }];
+    this.regressed = [];
+    this.reading.startOver();
     this.check();
   }
 
@@ -303,7 +261,7 @@ export class App {
         break;
       case 'progress':
         this.work.outcomes = { ...this.work.outcomes, ...event.outcomes };
-        this.regressed = this.passed.map(({ id }) => id).filter((id) => !(id in event.outcomes));
+        this.regressed = this.progress.passed.map(({ id }) => id).filter((id) => !(id in event.outcomes));
         break;
       case 'stopped':
       case 'done':
@@ -334,30 +292,16 @@ export class App {
     if (line.outcome === 'skipped') [this.status, this.result] = ['running', undefined];
   }
 
-  /** Turns to the text of a new task, once. A student who is reading further ahead stays there. */
-  #followTask(failure: PageFailure | undefined): void {
-    const { task, section, sections } = this;
-    const target = this.#taskSection;
-    const isBroken =
-      failure !== undefined && (failure.hasCrashed === true || (failure.substep ?? failure.step) !== task);
-    if (task === this.#reached.task || target === undefined || isBroken) return;
-    const isBehind = sections.indexOf(section) < sections.indexOf(target) || this.hasPassed(section.id);
-    this.#reached = { task, ...(isBehind && { source: this.work.source }) };
-    if (!isBehind) return;
-    this.arrival = { from: section.id, to: target.id };
-    history.replaceState(null, '', `#${section.id}`);
-    history.pushState(null, '', `#${target.id}`);
-    this.read(target.id);
-  }
-
   #show(status: 'stopped' | 'done', { failure, printed }: FailureDetails): void {
     this.stages = this.#ended;
     [this.status, this.result] = [status, { failure, printed }];
-    this.#followTask(failure);
+    if (this.reading.followTask(failure)) this.update({ showsGuide: false, viewer: undefined });
     // Code that is still to be written has no faulty line.
-    this.editor.mark(failure?.substep !== undefined && this.isAhead(failure) ? undefined : failure?.line);
+    this.editor.mark(
+      failure?.substep !== undefined && this.reading.isAhead(failure) ? undefined : failure?.line,
+    );
     // After a step has passed, the student needs the next section, and not the viewer in its place.
-    if (failure === undefined || this.isAhead(failure)) this.viewer = undefined;
+    if (failure === undefined || this.reading.isAhead(failure)) this.viewer = undefined;
     else if (this.viewer !== undefined || this.#wasRequested) this.viewer = failure.viewer ?? this.viewer;
     if (this.#wasRequested && failure?.line !== undefined) this.editor.scrollTo(failure.line.number);
     // The end of the earlier steps must not reopen a viewer that the student has closed.

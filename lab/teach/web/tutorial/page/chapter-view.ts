@@ -67,13 +67,14 @@ const firstLines = {
 
 /** Says why the page has turned to this section, and links to the explanations that it has passed over. */
 function arrivalNote(app: App): TemplateResult | typeof nothing {
-  const { sections, section, arrival, texts } = app;
+  const { sections, section, texts } = app;
+  const { arrival } = app.reading;
   const at = sections.indexOf(section);
   const previous = sections[at - 1];
   if (arrival === undefined || previous === undefined) return nothing;
   if (section.kind === 'step' && !hasCode(sections, at))
     return html`<p class="hint">${texts.stepRemains}</p>`;
-  const id = section.kind === 'substep' ? previous.id : (app.stepOf(previous.id)?.id ?? '');
+  const id = section.kind === 'substep' ? previous.id : (app.progress.stepOf(previous.id)?.id ?? '');
   const from = sections.findIndex((each) => each.id === arrival.from);
   const unread = sections.filter(
     ({ lab }, each) => each >= from && each < at && lab === section.lab && !hasCode(sections, each),
@@ -87,8 +88,8 @@ function arrivalNote(app: App): TemplateResult | typeof nothing {
 /** Says that a step or a substep has passed. */
 export function passedCard(app: App, id: string, link: TemplateResult): TemplateResult {
   const { texts } = app;
-  const step = app.stepOf(id);
-  const waived = app.waived.filter((name) => step?.cases.includes(name) === true);
+  const step = app.progress.stepOf(id);
+  const waived = app.progress.waived.filter((name) => step?.cases.includes(name) === true);
   return html`<div class="card ${waived.length === 0 ? 'pass' : 'undecided'}">
     <b
       >${waived.length === 0 ? `✓ ${texts.passes(id, id !== step?.id)}` : texts.passesExcept(id, waived.join(', '))}</b
@@ -103,7 +104,7 @@ function welcome(app: App): TemplateResult {
   const firstTask = html`<b>${texts.firstTask}</b> ${unsafeHTML(code.text)}
     <p>${texts.afterFirstTask}</p>`;
   return html`<div class="hint" id="welcome">
-    ${app.task === content.steps[0]?.substeps[0] ? firstTask : nothing}
+    ${app.progress.task === content.steps[0]?.substeps[0] ? firstTask : nothing}
     <ul>
       ${texts.welcome.map((item) => html`<li>${item}</li>`)}
     </ul>

@@ -1,5 +1,6 @@
 /** The right pane: which steps passed, and why the next one did not. */
 import { html, nothing, type TemplateResult } from 'lit-html';
+import { actionUnlessQuoted } from '../../../../explain/story/quoted-action.ts';
 import type { PageFailure, StageLine } from '../protocol.ts';
 import type { App } from './app.ts';
 import { passedCard, sectionLink } from './chapter-view.ts';
@@ -62,12 +63,12 @@ function titleOf({ sections }: App, id: string): string {
 /** Leads on from the step or substep that the student is reading, once that has passed. */
 function passedBanner(app: App): Optional {
   const { section, sections, result } = app;
-  const step = app.stepOf(section.id);
-  if (step === undefined || result === undefined || !app.hasPassed(section.id)) return nothing;
+  const step = app.progress.stepOf(section.id);
+  if (step === undefined || result === undefined || !app.progress.hasPassed(section.id)) return nothing;
   const indexOf = (id: string | undefined): number => sections.findIndex((each) => each.id === id);
   const { failure } = result;
   // Once a step has passed, the student can skip its remaining substeps.
-  const [id, last] = app.hasPassed(step.id)
+  const [id, last] = app.progress.hasPassed(step.id)
     ? [step.id, step.substeps.at(-1) ?? step.id]
     : [section.id, section.id];
   const next = sections[indexOf(last) + 1];
@@ -82,16 +83,16 @@ function passedBanner(app: App): Optional {
 }
 
 function substepsView(app: App): Optional {
-  const { substeps = [] } = app.currentStep ?? {};
+  const { substeps = [] } = app.progress.currentStep ?? {};
   if (substeps.length === 0) return nothing;
   const item = (id: string): TemplateResult =>
     html`<li
       data-substep=${id}
-      class=${app.hasPassed(id) ? 'passed' : ''}
+      class=${app.progress.hasPassed(id) ? 'passed' : ''}
       title=${titleOf(app, id)}
-      aria-current=${id === app.task ? 'step' : nothing}
+      aria-current=${id === app.progress.task ? 'step' : nothing}
     >
-      ${sectionLink(app, id, app.hasPassed(id) ? `✓ ${id}` : id)}
+      ${sectionLink(app, id, app.progress.hasPassed(id) ? `✓ ${id}` : id)}
     </li>`;
   return html`<ol class="substeps" aria-label=${app.texts.substeps}>
     ${substeps.map(item)}
@@ -111,7 +112,8 @@ function stageLine(app: App, { name, outcome, skipped, waived }: StageLine): Tem
 }
 
 function completed(app: App): TemplateResult {
-  const { texts, currentStep } = app;
+  const { texts } = app;
+  const { currentStep } = app.progress;
   return html`<div class="card pass" id="completed">
       <b>${texts.completed}</b>
       ${currentStep === undefined ? nothing : html`<p>${texts.optional} ${sectionLink(app, currentStep.id, titleOf(app, currentStep.id))}</p>`}
@@ -125,8 +127,8 @@ function labelOf(app: App, failure: PageFailure): string {
   const task = substep ?? step;
   if (hasCrashed === true) return texts.crashed;
   if (task === undefined || verdict === 'error') return texts.verdicts[verdict];
-  if (app.hasPassed(task)) return texts.regressed(task, substep !== undefined);
-  return app.isAhead(failure) || substep !== undefined
+  if (app.progress.hasPassed(task)) return texts.regressed(task, substep !== undefined);
+  return app.reading.isAhead(failure) || substep !== undefined
     ? texts.ahead(task, substep !== undefined)
     : texts.verdicts[verdict];
 }
@@ -135,14 +137,14 @@ function labelOf(app: App, failure: PageFailure): string {
 function readingView(app: App, { step, substep, taughtIn, hasCrashed }: PageFailure): TemplateResult[] {
   const { texts, section } = app;
   // A step's own section introduces its substeps.
-  const task = app.stepOf(section.id)?.id === step ? (substep ?? step) : step;
+  const task = app.progress.stepOf(section.id)?.id === step ? (substep ?? step) : step;
   return (hasCrashed === true ? [] : [task, taughtIn])
     .filter((id) => id !== undefined)
     .filter((id) => id !== section.id)
     .map(
       (id) =>
         html`<p class="reading">
-          ${id === task && !app.hasPassed(id) ? texts.read : texts.taughtIn}
+          ${id === task && !app.progress.hasPassed(id) ? texts.read : texts.taughtIn}
           ${sectionLink(app, id, titleOf(app, id))}
         </p>`,
     );
@@ -151,7 +153,7 @@ function readingView(app: App, { step, substep, taughtIn, hasCrashed }: PageFail
 function failureView(app: App, failure: PageFailure): TemplateResult {
   const { texts } = app;
   const { verdict, headline, step, substep, viewer, check, recommendation } = failure;
-  const isAhead = verdict !== 'error' && app.isAhead(failure);
+  const isAhead = verdict !== 'error' && app.reading.isAhead(failure);
   const { line, rows = [] }: Partial<PageFailure> =
     app.work.source === app.work.starter && isAhead ? {} : failure;
   const hint = languageHint(app, failure);
@@ -159,7 +161,8 @@ function failureView(app: App, failure: PageFailure): TemplateResult {
   const isSilent = printed === '' && !['invalid', 'error'].includes(verdict);
   const isUnread = isAhead && app.section.id !== (substep ?? step);
   // A bug in the new lines can show in an earlier substep or step, so the hints are those of the current task.
-  const task = isUnread || step === undefined || failure.hasCrashed === true ? undefined : (app.task ?? step);
+  const task =
+    isUnread || step === undefined || failure.hasCrashed === true ? undefined : (app.progress.task ?? step);
   return html`<div
       id="failure"
       class="card ${isAhead ? 'task' : styles[verdict]}"
@@ -169,7 +172,7 @@ function failureView(app: App, failure: PageFailure): TemplateResult {
     >
       <small>${labelOf(app, failure)}</small>
       <b class="headline">${headline}</b>
-      ${line === undefined ? nothing : html`<p><button class="link" id="line" @click=${() => app.editor.goTo(line.number)}>${texts.line(line.number)}</button>${headline.includes(line.action.replace(/^\S+ exited: /, '')) ? '' : `: ${line.action}`}</p>`}
+      ${line === undefined ? nothing : html`<p><button class="link" id="line" @click=${() => app.editor.goTo(line.number)}>${texts.line(line.number)}</button>${actionUnlessQuoted(line, headline).map((action) => `: ${action}`)}</p>`}
       <div class="actions">
         ${viewer === undefined ? nothing : html`<button id="open-viewer" @click=${() => app.openViewer(failure)}>${texts.openViewer}</button>`}
         ${task === undefined ? nothing : html`<button id="show-hint" @click=${() => revealHint(app, task)}>${texts.showHint}</button>`}
@@ -212,7 +215,8 @@ function printedView({ texts, result }: App): Optional {
 }
 
 function waivedView(app: App): Optional {
-  const { texts, waived } = app;
+  const { texts } = app;
+  const { waived } = app.progress;
   if (waived.length === 0) return nothing;
   const item = (name: string): TemplateResult =>
     html`<li>
@@ -228,7 +232,7 @@ function waivedView(app: App): Optional {
 }
 
 /** Lists what the passed steps still need on a real machine. */
-function leftOver({ passed, texts }: App): Optional {
+function leftOver({ progress: { passed }, texts }: App): Optional {
   const items = passed.flatMap(({ id, endsLab, crashPoints }) => [
     ...(crashPoints.length === 0 ? [] : [texts.crashPoints(id, crashPoints.join(', '))]),
     ...(endsLab ? [texts.realCluster(id)] : []),

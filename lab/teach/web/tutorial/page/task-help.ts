@@ -24,7 +24,7 @@ export function revealHint(app: App, id: string): void {
 
 export function startButtons(app: App): Optional {
   const { texts, section, work, solutions } = app;
-  if (app.stepOf(section.id) === undefined || solutions.length === 0) return nothing;
+  if (app.progress.stepOf(section.id) === undefined || solutions.length === 0) return nothing;
   const [latest] = work.versions;
   const own = latest?.reason === 'start' && latest.source !== work.source ? latest : undefined;
   return html`<p class="actions">
@@ -61,7 +61,8 @@ export async function copySnippet({ target }: MouseEvent): Promise<void> {
 
 /** Safari deletes the storage of a site after a week without a visit. */
 export function downloadOffer(app: App, lab: number): Optional {
-  const { texts, passed, work, content } = app;
+  const { texts, work, content } = app;
+  const { passed } = app.progress;
   if (!passed.some((step) => step.lab === lab && step.endsLab)) return nothing;
   return html`<p class="hint download-offer">
     ${texts.keepCopy(lab)} <button @click=${() => download(work, content)}>${texts.download}</button>

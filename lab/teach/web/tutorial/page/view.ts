@@ -30,18 +30,19 @@ export function view(app: App, cluster: HTMLElement): TemplateResult {
 }
 
 export function toolbar(app: App): TemplateResult {
-  const { texts, locale, sections, section, passed, content } = app;
+  const { texts, locale, sections, section, content } = app;
+  const { passed } = app.progress;
   const labs = sections.filter(({ kind }) => kind === 'introduction');
   const option = ({ id, title, kind }: App['section']): TemplateResult =>
     html`<option value=${id} .selected=${id === section.id}>
-      ${kind === 'substep' ? '\u2003' : ''}${app.hasPassed(id) ? '✓ ' : ''}${kind === 'introduction' ? texts.introduction(title) : title}
+      ${kind === 'substep' ? '\u2003' : ''}${app.progress.hasPassed(id) ? '✓ ' : ''}${kind === 'introduction' ? texts.introduction(title) : title}
     </option>`;
   const stateOf = (id: string): string =>
     app.regressed.includes(id)
       ? 'regressed'
-      : app.hasPassed(id)
+      : app.progress.hasPassed(id)
         ? 'passed'
-        : id === app.currentStep?.id
+        : id === app.progress.currentStep?.id
           ? 'current'
           : '';
   const chooseSection = (event: Event): void => {
