@@ -153,7 +153,7 @@ function firstFailure(
     ...first.screen,
     others: others.map(({ file, screen }) => `${file}: ${screen.headline}`),
     counts: [
-      ['passed', passed === 0 ? '' : `${passed} of ${replays.length}`],
+      ['passed', passed === 0 ? '' : `${passed} of ${replays.length}`, 'detail'],
       untestedRow('inconclusive', inconclusive),
       untestedRow('skipped', skipped),
     ],

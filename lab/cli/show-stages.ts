@@ -56,7 +56,7 @@ export async function showStages(
     const needsFix = exitCode === 1 || exitCode === 2 || screen?.verdict === 'unfinished';
     const links: Row[] = [
       ...(screen?.links ?? []),
-      [needsFix ? 'after a fix' : 'rerun', rerun],
+      needsFix ? ['after a fix', rerun] : ['rerun', rerun, 'detail'],
       ...afterFailure,
     ];
     printLine(verdictToJson(node, { ...verdict, screen: screen && { ...screen, links } }));

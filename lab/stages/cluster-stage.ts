@@ -141,6 +141,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
         command: labCommand,
         additions: await adapterAdditions(node.spec, history),
         notes: notesOf(options, outcome),
+        isInterrupted: outcome.interrupted && outcome.endedSince === undefined,
         ...(replay !== undefined && { replay }),
       };
       const checked = await checkRun({ plan: executed, history, rest }, info, context);

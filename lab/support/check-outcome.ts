@@ -40,8 +40,8 @@ export function describeExamined(examined: Readonly<Record<string, number>>): st
     .join(', ');
 }
 
-/** Begins the remedy of a skip that the user cannot avoid. The terminal only counts such skips. */
-export const nothingToFix = 'There is nothing to fix';
+/** The remedy of a skip that the user cannot avoid. The terminal only counts such skips. */
+export const nothingToFix = 'There is nothing to fix.';
 
 /** Formats a skipped check's reason and remedy as one line. */
 export function describeSkip({ reason, remedy }: Skip): string {

@@ -40,8 +40,8 @@ export const allData = property('all-data', 'coverage', (facts) => {
     if (facts.damaged.has(voter))
       return {
         name: voter,
-        reason: `${voter} was damaged, and did not serve the keys as the leader`,
-        remedy: `${nothingToFix}: a damaged node may stay down or behind.`,
+        reason: `${voter} was damaged, and did not serve the keys as the leader. A damaged node may stay down or behind`,
+        remedy: nothingToFix,
       };
     const consequence = reads === undefined ? 'did not serve the keys' : 'may have forwarded them';
     return {

@@ -119,8 +119,8 @@ export function skipOfRequirement(facts: Facts, need: string): Skip | undefined 
     const faults = phases.get('faults') ?? { fromNs: 0, toNs: Infinity };
     return lagWithin(facts, faults) === undefined
       ? {
-          reason: 'every leader stepped down in time',
-          remedy: `${nothingToFix}: a leader that steps down in time serves no stale reads.`,
+          reason: 'every leader stepped down in time, so none could serve a stale read',
+          remedy: nothingToFix,
         }
       : undefined;
   }

@@ -17,7 +17,7 @@ export const voterSetUnknown: Skip = {
 
 export const notBoundByContract: Skip = {
   reason: 'this check is based on the node contract, which does not bind a system with an adapter',
-  remedy: `${nothingToFix}.`,
+  remedy: nothingToFix,
 };
 
 /** Returns a skipped check if the nodes lack the guarantee that it tests. */

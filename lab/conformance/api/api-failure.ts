@@ -43,7 +43,7 @@ export function apiFailure(
       hint,
     }),
     others: others.map(headlineOf),
-    counts: [['passed', countPassed(findings)], untestedRow('skipped', skipped)],
+    counts: [['passed', countPassed(findings), 'detail'], untestedRow('skipped', skipped)],
     replay: command,
     links: [[first.hasAdapter === true ? 'read' : 'contract', link]],
   };

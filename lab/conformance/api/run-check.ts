@@ -75,7 +75,7 @@ const remedies: Readonly<Record<CheckSkipCause, string>> = {
   unreported: 'The fields are optional. To test them, report them in /status.',
   'earlier-failure': 'Fix the earlier failure first, and run the checks again.',
   impossible: 'Run the nodes as processes (--cmd with --cluster process).',
-  'no-evidence': `${nothingToFix} if the other checks pass.`,
+  'no-evidence': nothingToFix,
   unmapped: 'This is a limit of the lab (docs/test/course-code.md).',
   lab: 'This is not a problem with the node. Run the checks again.',
 };

@@ -14,11 +14,9 @@ const selectable = [
   'snapshotsInstalled',
 ];
 
-export const optionalForStores = `${nothingToFix}: a store need not report that.`;
-
 export function unreportedByAdapter(fields: readonly string[]): SkipError {
   const wanted = fields.filter((field) => selectable.includes(field));
   return wanted.length === 0
-    ? new SkipError('unreported', 'this check is about a field of the node contract', optionalForStores)
+    ? new SkipError('unreported', 'this check is about a field of the node contract', nothingToFix)
     : new SkipError('unreported', `the adapter reports no ${wanted.join(', ')}`);
 }

@@ -69,8 +69,8 @@ export function locationRows({ location }: Pick<FailedResult, 'location'>): Fail
   return location === undefined ? [] : [['shows at', `${describeLocation(location)}: ${location.action}`]];
 }
 
-export function severityRow({ severity, consequence }: Impact): readonly [string, string] {
-  return ['severity', `${severityLabels[severity]}. ${consequence}`];
+export function severityRow({ severity, consequence }: Impact): Row {
+  return ['severity', `${severityLabels[severity]}. ${consequence}`, 'detail'];
 }
 
 /** Returns the proven rule, or else the kind of failure. */
@@ -111,10 +111,10 @@ export function describeFinding(
   othersShown?: number,
 ): FailureDescription {
   const { testCase, provenRule, expected, seen, transcript, output, isCrash, crash, location } = evidence;
-  const rows = [...Object.entries({ test: testCase.says, expected, seen }), severityRow(impact)];
+  const rows: Row[] = [...Object.entries({ test: testCase.says, expected, seen }), severityRow(impact)];
   const title = titleOf(evidence);
   const reports = provenRule === undefined ? [] : reportsOf(testCase, provenRule);
-  if (reports.length > 0) rows.push(['similar', describeReports(reports)]);
+  if (reports.length > 0) rows.push(['similar', describeReports(reports), 'detail']);
   const names = others.map((other) => other.testCase.name);
   const alike =
     isCrash === true ? 'with a crash' : provenRule === evidence.rule ? 'under this rule' : 'in a similar way';

@@ -82,7 +82,7 @@ function countRows(results: readonly TestResult[]): Row[] {
     .toReversed()
     .flatMap(({ names, skipped: { reason } }) => names.map((name) => ({ name, reason })));
   return [
-    ['passed', countPassed(results)],
+    ['passed', countPassed(results), 'detail'],
     untestedRow('inconclusive', inconclusive),
     untestedRow('skipped', skipped),
   ];

@@ -4,19 +4,7 @@ import type { FailureScreen, Row } from './failure-screen.ts';
 /** With the three lines that a command may print afterwards, a failure fits a terminal of 24. */
 export const failureLinesMax = 21;
 
-const leftToReport = new Set([
-  'passed',
-  'skipped',
-  'inconclusive',
-  'anomaly',
-  'severity',
-  'similar',
-  'reproducer',
-]);
-const secondCommands = new Set(['shrunk', 'single node', 'rerun']);
-
-const without = (labels: ReadonlySet<string>, rows: readonly Row[] = []): Row[] =>
-  rows.filter(([label]) => !labels.has(label));
+const withoutDetails = (rows: readonly Row[] = []): Row[] => rows.filter(([, , rank]) => rank !== 'detail');
 
 /** Without a verdict, what was skipped or inconclusive is the explanation, so it stays. */
 export function briefScreen(screen: FailureScreen): FailureScreen {
@@ -28,10 +16,10 @@ export function briefScreen(screen: FailureScreen): FailureScreen {
     // Each further finding gets one line, without a command of its own.
     bugs: [],
     others: [...bugs.map(({ name, headline }) => `${name}: ${headline}`), ...others],
-    facts: without(leftToReport, facts),
-    counts: without(leftToReport, counts),
-    notes: without(leftToReport, notes),
+    facts: withoutDetails(facts),
+    counts: withoutDetails(counts),
+    notes: withoutDetails(notes),
     outputPath: undefined,
-    links: replay === undefined ? links : without(secondCommands, links),
+    links: replay === undefined ? links : withoutDetails(links),
   };
 }

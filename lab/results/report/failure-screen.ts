@@ -5,8 +5,11 @@
 import { severityLabels, type Impact } from '../../check/rules/impacts.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 
-/** A label of at most 12 columns, and its text. A row with an empty text is not shown. */
-export type Row = readonly [label: string, text: string];
+/**
+ * A label of at most 12 columns, and its text. A row with an empty text is not shown. The terminal leaves a `detail`
+ * to the report, if there is one.
+ */
+export type Row = readonly [label: string, text: string, rank?: 'detail'];
 
 export interface ScreenStep {
   /** The number or the time of the step. */
@@ -80,9 +83,11 @@ export function linkRows({ outputPath: output = '', replay = '', report = '', li
 
 /** Returns the screen for `--json`, whose `links` include the replay command and the report. */
 export function screenToJson(screen: FailureScreen | undefined): object | undefined {
-  return (
-    screen && { ...screen, outputPath: undefined, isSimulationError: undefined, links: linkRows(screen) }
+  if (screen === undefined) return undefined;
+  const [facts, counts, notes, links] = [screen.facts, screen.counts, screen.notes, linkRows(screen)].map(
+    (rows) => rows?.map(([label, text]) => [label, text]),
   );
+  return { ...screen, outputPath: undefined, isSimulationError: undefined, facts, counts, notes, links };
 }
 
 export function listedFinding(
@@ -115,7 +120,7 @@ export function untestedRow(
     return groups.length === 1 ? reason : `${reason} (${group.length})`;
   });
   if (groups.length > reasonsShown) reasons.push('and other reasons');
-  return [label, checks.length === 0 ? '' : `${checks.length}: ${reasons.join('; ')}`];
+  return [label, checks.length === 0 ? '' : `${checks.length}: ${reasons.join('; ')}`, 'detail'];
 }
 
 /** Counts the passed checks among those that ran: "31 of 33 that ran: terms 14/14, elections 17/19". Empty if none passed. */

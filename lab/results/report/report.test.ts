@@ -171,7 +171,7 @@ describe('the terminal summary', () => {
     const { steps, again } = reproduced.reproducer;
     expect(runFailure(judgement, reproduced)).toMatchObject({
       replay: again,
-      links: [['rerun', info.replay]],
+      links: [['rerun', info.replay, 'detail']],
     });
     const html = renderHtml(judgement, renderResults(judgement, reproduced), reproduced);
     expect(html).toContain(`<li>${steps[1]}</li>`);
@@ -181,6 +181,7 @@ describe('the terminal summary', () => {
     expect(runFailure(judgement, info)?.counts).toContainEqual([
       'inconclusive',
       expect.stringMatching(/^2:/),
+      'detail',
     ]);
     const alone = summaryOf(judge(smallRun({ stale: false })));
     expect(alone).toMatch(/^\nUNDECIDED /);

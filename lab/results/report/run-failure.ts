@@ -69,9 +69,13 @@ export function runFailure(
     notes: [
       ...notes.map((note): Row => ['note', note]),
       ...comparisonRows(comparison),
-      ['reproducer', reproducer === undefined ? '' : `A single node shows this bug too: ${reproducer.seen}`],
+      [
+        'reproducer',
+        reproducer === undefined ? '' : `A single node shows this bug too: ${reproducer.seen}`,
+        'detail',
+      ],
       ['note', source?.stalls ?? ''],
-      ['similar', story.isDiagnosisObserved ? (info.known ?? '') : ''],
+      ['similar', story.isDiagnosisObserved ? (info.known ?? '') : '', 'detail'],
     ],
     node: testedOf(info),
     replay,
@@ -93,7 +97,7 @@ function explanation(story: Story, steps: readonly ScreenStep[], language: Langu
   const isViolation = violation !== undefined && evidence.summary.includes(violation.slice(0, -1));
   const observed = language === 'en' && !isViolation ? evidence.summary : '';
   const rows: Row[] = [
-    [expected === undefined ? labels.observed[language] : 'anomaly', observed],
+    expected === undefined ? [labels.observed[language], observed] : ['anomaly', observed, 'detail'],
     [labels.violation[language], violation ?? ''],
     [labels[rule === undefined ? 'expected' : 'rule'][language], (rule ?? expected)?.[language] ?? ''],
   ];
@@ -152,7 +156,7 @@ function countRows({ properties, skipped, notJudged }: Judgement): Row[] {
     );
   return Object.entries({ passed: having('pass'), inconclusive: having('undecided'), skipped: skippedNames })
     .filter(([, names]) => names.length > 0)
-    .map(([label, names]) => [label, `${names.length}: ${names.join(', ')}`]);
+    .map(([label, names]) => [label, `${names.length}: ${names.join(', ')}`, 'detail']);
 }
 
 function scenarioCommand({ shrunkScenario: shrunk }: RunInfo): string | undefined {
@@ -169,9 +173,9 @@ function replayOf(info: RunInfo): string | undefined {
 function otherCommands(info: RunInfo): Row[] {
   const { reproducer, replay, playground } = info;
   return [
-    ['shrunk', scenarioCommand(info) ?? ''],
-    ['single node', reproducer?.again ?? ''],
-    ['rerun', replay ?? ''],
+    ['shrunk', scenarioCommand(info) ?? '', 'detail'],
+    ['single node', reproducer?.again ?? '', 'detail'],
+    ['rerun', replay ?? '', 'detail'],
     ['recheck', replay === undefined ? checkCommand(info) : ''],
     ['playground', playground ?? ''],
   ];

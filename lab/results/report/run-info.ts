@@ -23,6 +23,7 @@ export interface RunInfo {
   readonly expectedFailures?: string | undefined;
   /** Notes for the user, for example that the run was interrupted or the last history line is incomplete. */
   readonly notes?: readonly string[];
+  readonly isInterrupted?: boolean;
   /** The lines that tell the user of a YAML adapter how to test more. */
   readonly additions?: readonly string[];
   /** For a simulated run, the command that opens the run in the playground, the simulator's web page. */

@@ -22,7 +22,7 @@ export function groupSkips(skipped: readonly SkippedCheck[]): SkipGroup[] {
 }
 
 export function hasRemedy({ remedy }: Skip): boolean {
-  return !remedy.startsWith(nothingToFix);
+  return remedy !== nothingToFix;
 }
 
 /** Returns one line per skip reason. */

@@ -33,7 +33,9 @@ test('a pass leaves four of 20 lines to the start of its command, and the rest t
 });
 
 test('an interrupt leaves three of 10 lines to the signal and to make', () => {
-  expect(shown(whole, { notes: [...notes, interruptedNote] }).rows).toBeLessThanOrEqual(7);
+  expect(shown(whole, { notes: [...notes, interruptedNote], isInterrupted: true }).rows).toBeLessThanOrEqual(
+    7,
+  );
 });
 
 test.each([
@@ -45,6 +47,6 @@ test.each([
     .write('a', { process: 0, from: 1_000, to: 2_000, outcome: 'info' })
     .write('b', { process: 1, from: 146_000, to: 147_000, outcome })
     .phase(148_000, 'stop');
-  const { text, results } = shown(judge(run.build()), { notes: [interruptedNote] });
+  const { text, results } = shown(judge(run.build()), { notes: [interruptedNote], isInterrupted: true });
   for (const each of [text, results.headline]) expect(each.includes('147 s')).toBe(isReported);
 });

@@ -43,7 +43,7 @@ export function renderSummary(
   const run = { judgement, results, info, language };
   if (judgement.verdict === 'pass')
     return ['', ...outcomeLines(passScreen(run), passLines - 1, options), ''].join('\n');
-  const isInterrupted = judgement.verdict === 'undecided' && info.notes?.includes(interruptedNote) === true;
+  const isInterrupted = judgement.verdict === 'undecided' && info.isInterrupted === true;
   const lines = isInterrupted
     ? outcomeLines(interruptScreen(run), interruptLines, options)
     : openLines(run, options);

@@ -1,7 +1,7 @@
 /**
  * Checks that nodes with the same applied index have the same state hash (Raft §5.4.3, State Machine Safety).
  */
-import { conclude, nothingToFix, type Skip } from '../../../support/check-outcome.ts';
+import { conclude, type Skip } from '../../../support/check-outcome.ts';
 import { ruleOfDifferentHashes } from '../../diagnosis/different-hashes.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { violation, type Check, type PropertyFinding } from '../../property.ts';
@@ -29,7 +29,7 @@ function withoutHashes({ hasAdapter, history }: Facts): Skip {
   return {
     reason: "the store's status has no hash of its state",
     remedy: history.some(({ f }) => f === 'digest')
-      ? `${nothingToFix}: the lab uses the adapter's digest instead.`
+      ? "The lab uses the adapter's digest instead."
       : 'If the adapter has a digest, the lab compares the states at the end of a run (docs/reference/damage.md).',
   };
 }

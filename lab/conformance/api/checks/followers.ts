@@ -1,11 +1,11 @@
 /** Checks that a follower either forwards a request to the leader, or rejects it without any effect. */
+import { nothingToFix } from '../../../support/check-outcome.ts';
 import { cas, read, write } from '../requests.ts';
 import type { ApiCheck, ExaminedCounts } from '../check.ts';
 import { responseOf, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { holds, isMaybe, problemTypeOf, refused, swapped, written } from '../expectations.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
-import { optionalForStores } from '../unreported.ts';
 
 /** A stale read must win a race against replication, so one attempt would often miss it. */
 const readRounds = 10;
@@ -141,11 +141,7 @@ export const followerChecks: readonly ApiCheck[] = [
         const response = await send();
         if (problemTypeOf(response) === 'not-leader') refusals += 1;
         if (!nodes.guarantees.forwardsOrRedirects && namesAnother(response))
-          throw new SkipError(
-            'unreported',
-            'the adapter’s refusals do not name the leader',
-            optionalForStores,
-          );
+          throw new SkipError('unreported', 'the adapter’s refusals do not name the leader', nothingToFix);
         if (!namesAnother(response)) continue;
         // A follower names the previous leader until the new one has contacted it.
         if (await nodes.eventually(nodes.limits.effectMs, async () => !namesAnother(await send()))) continue;
