@@ -107,6 +107,7 @@ test('verify stores its files with the reports, and its summary has the failure'
     'api',
     'drill-mistakes',
     'junit.xml',
+    'last-failures',
     'output.txt',
     'summary.md',
     'verify.html',

@@ -33,7 +33,7 @@ testWithGo(
   'lists all bugs with their lines, lists them again in the next call, and sees the fix',
   async () => {
     const repository = await folder();
-    const reproducer = join(repository, 'store/drill-mistakes/conformance.json');
+    const reproducer = join(repository, 'store/last-failures/conformance.json');
     const raft = await writeSolution(repository);
     for (const [file, from, to] of planted)
       writeFileSync(join(raft, file), readFileSync(join(raft, file), 'utf8').replace(from, to));

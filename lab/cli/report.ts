@@ -6,6 +6,7 @@ import { phasesOf } from '../check/facts/facts.ts';
 import { nsPerMs } from '../check/format.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import type { Row } from '../results/report/failure-screen.ts';
+import { interruptedNote } from '../results/report/run-info.ts';
 import { renderSummary } from '../results/report/summary.ts';
 import { readNodeRecord, testedNode } from '../results/run-store/node-record.ts';
 import { readRecording } from '../results/report/stored-recording.ts';
@@ -76,6 +77,7 @@ export async function storedInfo(directory: string, history: readonly HistoryEve
     search,
     shrunkScenario,
     notes,
+    isInterrupted: notes.includes(interruptedNote),
     ...(replay !== null && { replay }),
     ...(reproducer !== null && { reproducer }),
   };

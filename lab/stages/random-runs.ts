@@ -100,7 +100,13 @@ async function storeLimitsOf(spec: NodeSpec): Promise<StoreLimits> {
 function unfitScenarios({ kinds }: StoreLimits, nodes: number): Omission[] {
   const [min, max] = [3, 14];
   if (kinds.length === 0 || (nodes >= min && nodes <= max)) return [];
-  return [{ kinds, reason: `this store needs ${min} to ${max} nodes for that`, remedy: 'Change --nodes.' }];
+  return [
+    {
+      kinds,
+      reason: `this store needs ${min} to ${max} nodes for that`,
+      remedy: 'Choose another size with test --nodes.',
+    },
+  ];
 }
 
 async function lossyFaults({ adapter }: NodeSpec): Promise<Omission[]> {

@@ -2,8 +2,8 @@
  * Stores the failures that `raft-lab verify` has found. Every later call tries these first,
  * until the bugs are fixed.
  */
-import { existsSync } from 'node:fs';
-import { readFile, rm } from 'node:fs/promises';
+import { existsSync, lstatSync } from 'node:fs';
+import { readFile, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
@@ -18,20 +18,33 @@ export interface SavedReproducer {
   readonly test: Reproducer;
 }
 
-const folderIn = (store: string): string => join(store, 'drill-mistakes');
+const folderName = 'last-failures';
+const formerName = 'drill-mistakes';
+
+/** The folder of an earlier release stays in use, because its reports name the files in it. */
+function folderIn(out: string): string {
+  const former = join(out, formerName);
+  return existsSync(former) && lstatSync(former).isDirectory() ? former : join(out, folderName);
+}
+
+/** Lets scripts find the failures under their released path. The link may exist, or the file system have none. */
+export async function linkFormerFolder(out: string): Promise<void> {
+  if (existsSync(join(out, folderName)))
+    await symlink(folderName, join(out, formerName)).catch(() => undefined);
+}
 
 /** @param name the name of a stage, or `part-item` for an item of a rubric */
-export function savedReproducerFile(store: string, name: string): string {
-  return join(folderIn(store), `${name}.json`);
+export function savedReproducerFile(out: string, name: string): string {
+  return join(folderIn(out), `${name}.json`);
 }
 
 /** Returns the reproducers of these names that were saved for this node. The results folder may also hold those of other nodes. */
 export async function savedReproducersOf(
-  store: string,
+  out: string,
   { node }: NodeRecord,
   names: readonly string[],
 ): Promise<readonly SavedReproducer[]> {
-  const files = names.map((name) => savedReproducerFile(store, name)).filter((file) => existsSync(file));
+  const files = names.map((name) => savedReproducerFile(out, name)).filter((file) => existsSync(file));
   const found = await Promise.all(files.map(async (file) => ({ file, test: await readReproducer(file) })));
   return found.filter(({ test }) => test.node !== undefined && isSameNode(test.node.node, node));
 }
@@ -60,20 +73,20 @@ const rerunSchema = z.object({
 });
 export type Rerun = z.infer<typeof rerunSchema>;
 
-const rerunFile = (store: string, stage: string): string =>
-  join(folderIn(store), `${storedStageName(stage)}.rerun`);
+const rerunFile = (out: string, stage: string): string =>
+  join(folderIn(out), `${storedStageName(stage)}.rerun`);
 
-export function saveRerun(store: string, stage: string, rerun: Rerun): Promise<void> {
-  return replaceFile(rerunFile(store, stage), `${JSON.stringify(rerun)}\n`);
+export function saveRerun(out: string, stage: string, rerun: Rerun): Promise<void> {
+  return replaceFile(rerunFile(out, stage), `${JSON.stringify(rerun)}\n`);
 }
 
 /** Ignores a damaged file, because the stage then runs anyway, only later. */
 export async function savedRerunOf(
-  store: string,
+  out: string,
   { node }: NodeRecord,
   stage: string,
 ): Promise<(Rerun & { readonly file: string }) | undefined> {
-  const file = rerunFile(store, stage);
+  const file = rerunFile(out, stage);
   const { data } = rerunSchema.safeParse(parseJson(await readFile(file, 'utf8').catch(() => '')));
   return data !== undefined && isSameNode(data.node, node) ? { ...data, file } : undefined;
 }

@@ -14,7 +14,7 @@ export const allData = property('all-data', 'coverage', (facts) => {
   if (all.length === 0)
     return notApplicable({
       reason: 'the workload left no keys to read',
-      remedy: 'Run longer, or with a higher --rate.',
+      remedy: 'Run longer or faster (test --time, --rate).',
     });
   if (dataLossIn(facts) !== undefined)
     return {

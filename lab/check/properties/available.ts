@@ -18,7 +18,7 @@ export const available = property('available', 'liveness', (facts) => {
   const time = seconds(suspicionMsOf(facts.plan) * nsPerMs);
   const unserved = {
     reason: `no healthy majority was seen to serve requests for longer than ${time}, the time allowed for an election`,
-    remedy: 'Run longer, or leave enough time for an election between two faults of the plan.',
+    remedy: 'Run longer (test --time), or leave enough time for an election between two faults of the plan.',
   };
   const requested = checksFor(facts, 'available').filter(
     ({ demand, outcome }) => demand.isRequested === true && outcome === 'met',

@@ -39,7 +39,7 @@ export const compaction = property('compaction', 'safety', (facts) => {
   const caughtUp = behind.filter((lagging) => hasCaughtUp(facts, lagging));
   const tooFew = {
     reason: 'no node took a snapshot, and no log grew long enough to require one',
-    remedy: 'Run longer, or with a higher --rate.',
+    remedy: 'Run longer or faster (test --time, --rate).',
   };
   // Only a log with a snapshot shows that compaction works. A short log without one proves nothing.
   const logs = finalPolls.filter(({ status }) => (status.snapshotIndex ?? 0) > 0).length;

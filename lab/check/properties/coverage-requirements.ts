@@ -55,7 +55,7 @@ export function describeRequirement(need: string): string {
 export function adviceOn(need: string): string {
   return need === 'scripted-writes'
     ? 'Let the test write a value, for example with cluster.writeAtLeader, or run random clients with runWorkload.'
-    : 'Run longer, or with another seed.';
+    : 'Run longer (test --time), or with another seed.';
 }
 
 /** The node features that a coverage requirement needs, by the prefix of the requirement's name. */

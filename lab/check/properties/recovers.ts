@@ -52,7 +52,7 @@ export function checkLeaderReported(
     leading === 0 && facts.progressWithinMs !== undefined ? { writes: 1 } : { 'leader statuses': leading },
     {
       reason: `${took}, but not every voter was polled for its role afterwards`,
-      remedy: 'Run longer.',
+      remedy: 'Run longer (test --time).',
     },
   );
   if ('examined' in outcome) return { ...outcome, holds: `${took}.`, events: [write] };

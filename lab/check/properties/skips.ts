@@ -68,7 +68,7 @@ export function withoutChanges(facts: Facts): Skip | undefined {
     return withoutFeature('membership', facts);
   return {
     reason: 'this run requested no membership change',
-    remedy: 'Add membership faults to the plan, or run longer.',
+    remedy: 'Run a plan with such changes (test --nemesis membership).',
   };
 }
 
@@ -86,7 +86,7 @@ export function withoutChange(
     withoutChanges(facts) ?? {
       reason,
       remedy: facts.guarantees.completesAdminRequests
-        ? 'Run longer, or add this kind of membership change to the plan.'
+        ? 'Run longer (test --time), or add this kind of membership change to the plan.'
         : ofStore,
     }
   );

@@ -58,11 +58,7 @@ export async function simSearch(
     return await printRun({ ...result, evidence: run }, { json });
   const runs = result?.evidence.passed;
   const next = runs === undefined ? '' : ` To continue it, add --first-seed ${firstSeed + runs}.`;
-  const stopped = inconclusiveStage(
-    'seeds',
-    'node',
-    `The search was interrupted, and no run had failed.${next}`,
-  );
+  const stopped = inconclusiveStage('seeds', 'node', `Interrupted before the search had a verdict.${next}`);
   logLine(stopped.summary);
   return exitCodeOf(stopped);
 }

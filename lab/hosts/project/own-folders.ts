@@ -57,13 +57,13 @@ export const sourceFile =
 export async function isPackage(folder: string): Promise<boolean> {
   const namesIn = (path: string): Promise<string[]> => readdir(path).catch(() => []);
   const names = await namesIn(folder);
-  if (names.includes('latest') || names.includes('drill-mistakes')) return false;
+  if (['latest', 'last-failures', 'drill-mistakes'].some((name) => names.includes(name))) return false;
   const below = await Promise.all(names.map((name) => namesIn(join(folder, name))));
   return [...names, ...below.flat()].some((name) => sourceFile.test(name));
 }
 
 const labEntry =
-  /^(?:\d{8}T\d{6}-.*|latest|drill-mistakes|drill\.json|steps\.json|junit\.xml|summary\.md|(?:verify|findings|failure)\.html)$/;
+  /^(?:\d{8}T\d{6}-.*|latest|last-failures|drill-mistakes|drill\.json|steps\.json|junit\.xml|summary\.md|(?:verify|findings|failure)\.html)$/;
 /** A folder of reports has one of these files. */
 const labReports = ['rules.json', 'api.json', 'reproducer.json', 'journal.jsonl'];
 

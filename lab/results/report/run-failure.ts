@@ -13,6 +13,8 @@ import {
 } from '../../explain/story/source-story.ts';
 import type { Story, StoryStep } from '../../explain/story/story.ts';
 import { timeOf, type Language } from '../../explain/story/text.ts';
+import { countOf } from '../../support/count-of.ts';
+import { titleOfCheck } from './check-titles.ts';
 import { comparisonRows } from './comparison.ts';
 import { exitIn, linesWithoutException } from './crash-lines.ts';
 import { describeFailureFaults } from './failure-faults.ts';
@@ -147,16 +149,23 @@ function sourceSteps(story: Story, source: SourceStory, language: Language): Scr
 /** Names the other properties by outcome. The report says why each was inconclusive or skipped. */
 function countRows({ properties, skipped, notJudged }: Judgement): Row[] {
   const having = (verdict: PropertyResult['verdict']): string[] =>
-    properties.filter((each) => each.verdict === verdict).map(({ name }) => name);
+    properties.filter((each) => each.verdict === verdict).map(({ name }) => titleOfCheck(name));
   // A requirement of the plan, such as a fault, keeps its reason, because the user can enable it.
   const skippedNames = skipped
     .filter((check) => !isSubCheck(check))
     .map(({ name, reason }) =>
-      notJudged.some((property) => property.name === name) ? name : `${name} (${reason})`,
+      notJudged.some((property) => property.name === name) ? titleOfCheck(name) : `${name} (${reason})`,
     );
-  return Object.entries({ passed: having('pass'), inconclusive: having('undecided'), skipped: skippedNames })
-    .filter(([, names]) => names.length > 0)
-    .map(([label, names]) => [label, `${names.length}: ${names.join(', ')}`, 'detail']);
+  const passed = having('pass').length;
+  const list = (names: readonly string[]): string =>
+    names.length === 0 ? '' : `${names.length}: ${names.join(', ')}`;
+  return Object.entries({
+    passed: passed === 0 ? '' : countOf(passed, 'check'),
+    inconclusive: list(having('undecided')),
+    skipped: list(skippedNames),
+  })
+    .filter(([, text]) => text !== '')
+    .map(([label, text]) => [label, text, 'detail']);
 }
 
 function scenarioCommand({ shrunkScenario: shrunk }: RunInfo): string | undefined {

@@ -11,8 +11,8 @@ import { skipped, type Resolution, type ResolvedFault, type NemesisView } from '
 export type Pins = ReadonlyMap<string, Resolution>;
 
 /**
- * Returns the key in `Pins` for one round (`turn`) of a partition that changes its sides periodically. Rounds
- * count from 1, and the key of the first round is the plain step id.
+ * Returns the key in `Pins` for one turn of a partition that changes its sides periodically. Turns
+ * count from 1, and the key of the first turn is the plain step id.
  */
 export function turnOf(step: string, turn: number): string {
   return turn === 1 ? step : `${step}, turn ${turn}`;

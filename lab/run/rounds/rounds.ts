@@ -73,7 +73,7 @@ export class Rounds {
     if (!isReplayed && !this.#budget.admits(scenario)) {
       recorder.observe({
         f: 'scenario',
-        value: { name: scenario.name, stage: 'skipped', reason: 'the time was used up (see --time)' },
+        value: { name: scenario.name, stage: 'skipped', reason: 'the time was used up (see test --time)' },
       });
       return;
     }

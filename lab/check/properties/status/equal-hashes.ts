@@ -14,7 +14,7 @@ export function differentHashes(facts: Facts): Check {
   const uncompared = facts.polls.some(({ status }) => applied(status) !== undefined)
     ? {
         reason: 'no two nodes reported a hash at the same appliedIndex',
-        remedy: 'Run longer, with two nodes or more.',
+        remedy: 'Run longer (test --time), with two nodes or more.',
       }
     : withoutHashes(facts);
   return {

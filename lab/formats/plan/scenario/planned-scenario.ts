@@ -35,9 +35,21 @@ export function isEpisode({ name }: Pick<PlannedScenario, 'name'>): boolean {
 
 type Written = Pick<PlannedScenario, 'name' | 'text'>;
 
+/** Graded plans contain the built-in scenarios with their comments, so these are reworded only when they are shown. */
+const faultClauses = new Map([
+  ['a kill', 'is killed'],
+  ['a partition', 'is isolated'],
+  ['a write and a kill', 'is killed after a write'],
+  ['a write and a power cut', 'loses power after a write'],
+  ['an election that needs it', 'is needed to elect a leader'],
+  ['closed connections', 'loses its connections'],
+]);
+
 /** Returns the comment on the first line, or else the name. */
 export function titleOf({ name, text }: Written): string {
-  return /^# *(\S.*)/.exec(text)?.[1] ?? name;
+  const title = /^# *(\S.*)/.exec(text)?.[1] ?? name;
+  const [, state, fault = ''] = /^(a node .*); then (.*)$/.exec(title) ?? [];
+  return faultClauses.has(fault) ? `${state}, and then ${faultClauses.get(fault)}` : title;
 }
 
 export function lineText({ text }: Written, line: number): string {

@@ -13,8 +13,8 @@ export function calculationSection(grade: ReviewedGrade): Markup[] {
   );
   const headings = ['part', 'functional tests', 'worst failure', 'points × min(share, cap)'];
   const rule = grade.isByHarm
-    ? 'Only a counterexample sets a cap: a run of your own nodes that shows harm. It caps the first part that has all that the run needs.'
-    : 'A failure caps the part of the Raft rule that it violates, or else the part of its test.';
+    ? 'Only a counterexample sets a cap: a run of your own nodes that ends in harm, such as two leaders or a lost write. It counts against the earliest part in which that run can happen.'
+    : 'A failure limits the score of one part: a second vote in a term counts against elections, whichever test found it. If no Raft rule is named, it counts against the part whose test failed.';
   return [
     markup`<section class="calculation"><table><thead><tr>${headings.map((text) => markup`<th scope="col">${text}</th>`)}</tr></thead>`,
     markup`<tbody>${rows}</tbody></table>`,
