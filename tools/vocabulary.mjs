@@ -1,6 +1,19 @@
 /**
- * Rejects retired words in file names, identifiers, comments, messages and docs (`make check`). The glossary is in
- * docs/reference. Released names (`compat/*.txt`) keep their spelling and are accepted.
+ * Rejects retired words in file names, identifiers, comments, messages and docs, and exported types of the lab that
+ * share a name (`make check`). Released names (`compat/*.txt`) keep their spelling and are accepted.
+ *
+ * The glossary in docs/reference has the terms for users. These terms have one meaning too, which only a reader can check:
+ *
+ *     part     of an assignment                    not a substep of the tutorial
+ *     store    the key-value service under test    not the results folder
+ *     hint     help towards a fix                  not a test case's advice, or the field map of `--hint`
+ *     journal  a write-ahead file                  to users, `journal.jsonl` is the grading record
+ *     process  of the operating system             not a client
+ *     round    of faults, or of Raft's messages
+ *     turn     a share of time in a rotation       a node's input with its effects is a transition
+ *     topic    an area of Raft, such as elections
+ *     harm     an effect of a bug that shows outside the nodes
+ *     guest    a node that uses the simulation protocol; only in code
  *
  *     node tools/vocabulary.mjs [FILE or FOLDER ...]
  */
@@ -34,6 +47,11 @@ const retired = [
   ['disturb(s|ed|ing|ances?)?|undisturbed', 'inject a fault'],
   ['in force', 'active, in effect'],
   ['whoever|anew', 'a named subject; again'],
+  ['landmarks?', 'caption'],
+  ['keepers?', 'controller'],
+  ['(?<!-)hint files?', 'field map'],
+  ['grading journals?', 'grading record'],
+  ["(?<!['`])parts? \\d\\.\\d[a-z]", 'substep'],
 ];
 
 /** Words that are allowed in sentences, but not in names. */
@@ -45,6 +63,9 @@ const retiredInNames = [
   ['in words', 'describe, format'],
 ];
 
+/** Words of the code that users must not read. */
+const internal = [['(?<=[a-z] )guests?(?=[ ,:]|\\.(?!\\w)|$)', 'starter, node']];
+
 /** The files that are not checked: captured output, files and paths of released versions, and this file. */
 const exempt =
   /^(compat\/(testdata\/|.*\.txt)|bench\/(results|checker\/recorded)\/|lab\/teach\/grade\/rubrics\/default\.yaml|docs\/\.vitepress\/former-pages\.yaml|tools\/vocabulary|LICENSE)|package-lock\.json$|\.(jsonl|log|edn|sum|lock)$/;
@@ -52,6 +73,8 @@ const exempt =
 const compile = (rules) => rules.map(([words, use]) => [new RegExp(`\\b(${words})\\b`, 'g'), use]);
 const everywhere = compile(retired);
 const inNames = [...everywhere, ...compile(retiredInNames)];
+
+const forUsers = compile(internal);
 
 const token = /[A-Za-z][A-Za-z0-9]*(?:[-_][A-Za-z0-9]+)*/g;
 const released = new Set(
@@ -93,6 +116,15 @@ function check(line) {
   return [...found, ...matches(sentence, everywhere)];
 }
 
+const isLabSource = (file) => /^lab\/.*\.ts$/.test(file) && !/\.test\.ts$|\/test(data|ing)\//.test(file);
+
+/** Returns what users may read of a line: all of it in the manual, and its strings in the lab's source. */
+function textsForUsers(file, line) {
+  if (/^(README|docs\/(?!adr\/).*)\.md$/.test(file)) return [line];
+  if (!isLabSource(file) || /^\s*(\/\/|\/?\*)/.test(line)) return [];
+  return [...line.matchAll(/(['"`])(.*?)\1/g)].map(([, , text]) => text);
+}
+
 const listing = [
   'ls-files',
   '--cached',
@@ -111,10 +143,25 @@ function linesOf(file) {
   return text.includes('\0') ? [] : text.split('\n');
 }
 
-const problems = files.flatMap((file) =>
+function sharedTypeNames() {
+  const types = files.filter(isLabSource).flatMap((file) =>
+    linesOf(file).flatMap((line, at) => {
+      const name = /^export (?:interface|type|(?:abstract )?class) (\w+)/.exec(line)?.[1];
+      return name === undefined ? [] : { name, place: `${file}:${at + 1}` };
+    }),
+  );
+  return [...Map.groupBy(types, ({ name }) => name)].flatMap(([name, [first, ...others]]) =>
+    others.map(({ place }) => `${place}: ${first.place} exports a type ${name} too. Rename one of them.`),
+  );
+}
+
+const retiredWords = files.flatMap((file) =>
   [file, ...linesOf(file)].flatMap((line, number) =>
-    check(line).map(({ word, use }) => `${file}:${number || 'name'}: "${word}" is retired. Use: ${use}.`),
+    [...check(line), ...textsForUsers(file, line).flatMap((text) => matches(text, forUsers))].map(
+      ({ word, use }) => `${file}:${number || 'name'}: "${word}" is retired. Use: ${use}.`,
+    ),
   ),
 );
+const problems = [...retiredWords, ...sharedTypeNames()];
 for (const problem of problems) console.log(problem);
 process.exitCode = problems.length === 0 ? 0 : 1;

@@ -5,7 +5,7 @@ import './site.css';
 
 const { Layout } = defaultTheme;
 const { frontmatter, lang } = useData();
-/** The home layout has no main landmark for screen readers. */
+/** The home layout has no `main` element for screen readers. */
 const markMain = (child) => child?.parentElement?.setAttribute('role', 'main');
 </script>
 

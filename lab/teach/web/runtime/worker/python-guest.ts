@@ -84,7 +84,7 @@ class Interpreter {
     let process: number | undefined = this.#idle.pop() ?? this.#processes++;
     return {
       exchange: (event, print) => {
-        if (process === undefined) throw new Error('the guest is closed');
+        if (process === undefined) throw new Error('the node has stopped');
         this.use(source);
         return this.#run(process, event, print);
       },
