@@ -98,7 +98,10 @@ function matches(text, rules) {
 function check(line) {
   const found = [];
   const sentence = line
-    .replaceAll(/https?:\/\/\S+|raft-lab small test|ErrWrongLeader|(?<=['"`])contradicting answer/g, '')
+    .replaceAll(
+      /https?:\/\/\S+|raft-lab small test|ErrWrongLeader|RaftKeeper|(?<=['"`])contradicting answer/g,
+      '',
+    )
     .replaceAll(token, (name, at, text) => {
       const words = wordsOf(name);
       if (words.includes(' ')) {

@@ -122,7 +122,7 @@ export class NodeController implements NodeControl {
       return;
     }
     // The simulator reports a failed start as an exit, and a store may crash while the lab tries out its API.
-    const mayBeLost = this.damaged.has(node) || !guaranteesOf(this.#cluster).speaksLabProtocols;
+    const mayBeLost = this.damaged.has(node) || !guaranteesOf(this.#cluster).usesLabProtocols;
     if (mayBeLost && this.state(node) === 'lost') return;
     entry.state = 'up';
     this.#recorder.observe({ f: 'life', node, value: { life, state: 'up' } });

@@ -14,7 +14,7 @@ import type { ApiOptions } from './testbed/host.ts';
 import { requireHost, type Testbed } from './testbed/testbed.ts';
 
 export function applicableChecks(spec: NodeSpec): readonly ApiCheck[] {
-  return guaranteesOfSpec(spec).speaksLabProtocols ? catalogue : checksOfSystems;
+  return guaranteesOfSpec(spec).usesLabProtocols ? catalogue : checksOfSystems;
 }
 
 /** Without `checks`, runs all that apply to the node. The reports are in `<out>/api`. */

@@ -251,7 +251,7 @@ function seededRuns(
     cluster(context, seed) {
       // A node of the lab's contract keeps the whole plan, many of whose scenarios need its messages under load.
       const isShort =
-        !guaranteesOfSpec(testbed.node.spec).speaksLabProtocols &&
+        !guaranteesOfSpec(testbed.node.spec).usesLabProtocols &&
         stages?.includes('search') !== false &&
         context.isThorough !== true;
       return randomRunsStage(testbed, context, seed, isShort);

@@ -33,7 +33,7 @@ export const messages = property('messages', 'safety', (whole) => {
   const { messages: captured = [], features, plan, played: fakePeers = [] } = facts;
   if (!features.has('rpc'))
     return notApplicable(
-      facts.guarantees.speaksLabProtocols ? { ...withoutFeature('rpc'), remedy: useRpc } : unknownProtocol,
+      facts.guarantees.usesLabProtocols ? { ...withoutFeature('rpc'), remedy: useRpc } : unknownProtocol,
     );
   if (facts.captureSkipped !== undefined) return { skipped: facts.captureSkipped };
   // Events and responses are only compared with messages, so a run without messages does not need them.

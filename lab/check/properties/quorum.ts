@@ -214,7 +214,7 @@ function evidenceOf(
     events: [invoke.index, completion?.index ?? invoke.index],
     details: [
       ...obstacles(connectivity, voters),
-      ...(guarantees.speaksLabProtocols ? [sideChannelHint] : []),
+      ...(guarantees.usesLabProtocols ? [sideChannelHint] : []),
       describeOperation(operation, timeText),
     ],
   };

@@ -22,11 +22,11 @@ test('verify shrinks the plan of a failed seed, its replay repeats the run exact
 
   const files = () => Promise.all(['history.jsonl', 'nodes/messages.jsonl'].map((file) => latest(cwd, file)));
   const recorded = await files();
-  const replay = new Map(failure.links).get('replay') ?? '';
+  const replay = failure.links.find(([label]) => label === 'replay')?.[1] ?? '';
   expect(await raftLab(replay.split(' ').slice(-2), cwd)).toMatchObject({ exitCode: 1 });
   expect(await files()).toEqual(recorded);
 
-  const shrunk = new Map(failure.links).get('shrunk') ?? '';
+  const shrunk = failure.links.find(([label]) => label === 'shrunk')?.[1] ?? '';
   expect(await raftLab(shrunk.split(' ').slice(-2), cwd)).toMatchObject({ exitCode: 1 });
   expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({
     cluster: 'sim',

@@ -278,7 +278,7 @@ export class ExaminedNodes {
 
   async #exchange(node: NodeId, via: AccessPath, request: EndpointRequest): Promise<Exchange> {
     this.#signal?.throwIfAborted();
-    const send = this.guarantees.speaksLabProtocols ? exchange : exchangeWithStore;
+    const send = this.guarantees.usesLabProtocols ? exchange : exchangeWithStore;
     const response = await send(node, this.cluster.endpoint(node, via), request);
     this.records.addExchange(response);
     return response;

@@ -21,7 +21,7 @@ const exitNoticeMs = 1_000;
 export async function runCheck(nodes: ExaminedNodes, check: ApiCheck): Promise<CheckFinding> {
   const finding = await checkAndWatchNodes(
     nodes,
-    nodes.guarantees.speaksLabProtocols ? check : wordedForStores(check),
+    nodes.guarantees.usesLabProtocols ? check : wordedForStores(check),
   );
   if (nodes.cluster.hasAdapter === true) return referringToAdapter(finding);
   const design = finding.outcome === 'failed' ? unsupportedDesignIn(finding.output ?? '') : undefined;
@@ -59,7 +59,7 @@ async function checkAndWatchNodes(nodes: ExaminedNodes, check: ApiCheck): Promis
   }
   if (unresponsive === undefined) return withMalformedMessage(finding, nodes);
   const output = await nodes.cluster.output(unresponsive);
-  const event = `${unresponsive} stopped responding${nodes.guarantees.speaksLabProtocols ? ' to GET /status' : ''}`;
+  const event = `${unresponsive} stopped responding${nodes.guarantees.usesLabProtocols ? ' to GET /status' : ''}`;
   return nodeFailure(check, finding, nodes, event, output);
 }
 

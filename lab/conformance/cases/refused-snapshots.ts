@@ -16,7 +16,7 @@ export const refusedSnapshots: CaseDefinitions = {
     sendsNoSnapshot: true,
     cluster: { snapshotEntries: 8 },
     async run(harness) {
-      if (harness.isCourseCode || !guaranteesOf(harness.cluster).speaksLabProtocols)
+      if (harness.isCourseCode || !guaranteesOf(harness.cluster).usesLabProtocols)
         throw notApplicable('the protocol of n1 has no nextOffset');
       harness.peers.deliveryFilter = once(
         'discarded',

@@ -9,7 +9,7 @@ import { lostTo, votesRefused } from './delivery.ts';
 import type { Harness } from './harness.ts';
 import type { NodeHabits } from './profile.ts';
 
-/** Each costs an election. Most of them may be disturbed, and still leave `timeoutsInRange`. */
+/** Each costs an election. Most of them may be unusable, and still leave `timeoutsInRange`. */
 const timeoutsMeasured = 7;
 /** A node with other timeouts hits the configured range now and then, but rarely this often. */
 const timeoutsInRange = 3;

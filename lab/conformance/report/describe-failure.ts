@@ -17,7 +17,7 @@ export interface FailureDescription {
   /** What went wrong, for the terminal. */
   readonly headline: string;
   /** Pairs of a label and a short text. */
-  readonly rows: readonly (readonly [string, string])[];
+  readonly rows: readonly Row[];
   readonly location?: FailedResult['location'];
   /** The actions of a reproducer. */
   readonly steps?: readonly string[] | undefined;

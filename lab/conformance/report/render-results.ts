@@ -141,7 +141,7 @@ export function renderSkip(title: string, { reason, remedy }: Skip): string {
   return [`skip  ${title}`, ...Object.entries({ reason, remedy }).map(renderRow)].join('\n');
 }
 
-function renderRow([label, text]: readonly [string, string]): string {
+function renderRow([label, text]: Row): string {
   return `      ${label.padEnd(labelWidth)}${text}`;
 }
 

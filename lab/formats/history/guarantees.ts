@@ -5,8 +5,8 @@
 import type { RunSetup } from './setup.ts';
 
 export interface Guarantees {
-  /** It speaks the lab's HTTP API, and the lab's RPCs if it lists `rpc`, so nothing is translated. */
-  readonly speaksLabProtocols: boolean;
+  /** It serves the lab's HTTP API, and the lab's RPCs if it lists `rpc`, so nothing is translated. */
+  readonly usesLabProtocols: boolean;
   /** Its status has a role, a term and the leader, and its terms and indexes are those of its log and messages. */
   readonly reportsExactStatus: boolean;
   /** It starts, responds, retries, elects and stops within the time limits of the contract and the plan. */
@@ -39,7 +39,7 @@ export interface Guarantees {
 
 /** Those of a node that implements `docs/reference/contract.md`. */
 export const contractGuarantees: Guarantees = {
-  speaksLabProtocols: true,
+  usesLabProtocols: true,
   reportsExactStatus: true,
   keepsTimeLimits: true,
   keepsSizeLimits: true,
@@ -56,7 +56,7 @@ export const contractGuarantees: Guarantees = {
 
 /** Those of any correct Raft store. */
 const storeGuarantees: Guarantees = {
-  speaksLabProtocols: false,
+  usesLabProtocols: false,
   reportsExactStatus: false,
   keepsTimeLimits: false,
   keepsSizeLimits: false,

@@ -325,7 +325,7 @@ export class NodeSupervisor {
   ): NodeStartError | LabError {
     if (failure !== undefined) return failure;
     const { id, log, guarantees = contractGuarantees } = this.#options;
-    const readiness = guarantees.speaksLabProtocols ? 'GET /status returned 200' : 'it was ready';
+    const readiness = guarantees.usesLabProtocols ? 'GET /status returned 200' : 'it was ready';
     const how = signal === null ? `exit code ${code}` : `signal ${signal}`;
     const why = limit === undefined ? '' : `, because ${limit},`;
     const message = `${id} exited with ${how}${why} before ${readiness}. See its last output for the cause.`;

@@ -119,7 +119,7 @@ function notReady(
   wasAsleep: boolean,
 ): NodeStartError {
   const { node, readyTimeoutMs, output } = options;
-  const expected = options.guarantees.speaksLabProtocols
+  const expected = options.guarantees.usesLabProtocols
     ? 'GET /status at RAFT_LISTEN_CLIENT must return 200'
     : 'it must respond on its client port';
   const why = options.whyUnreachable?.() ?? `${expected}. Last seen: ${lastProblem ?? 'nothing'}.`;

@@ -64,10 +64,10 @@ export async function clusterPlans(
             ? 'The feature is optional (docs/reference/contract.md).'
             : adapterRemedy,
       });
-  const { keepsSizeLimits, speaksLabProtocols } = guaranteesOfSpec(spec);
+  const { keepsSizeLimits, usesLabProtocols } = guaranteesOfSpec(spec);
   // A store compacts its log even if the lab cannot see that.
   if (!keepsSizeLimits) skips.delete('fall-behind');
-  if (!speaksLabProtocols && skips.has('message')) skips.set('message', unreadable);
+  if (!usesLabProtocols && skips.has('message')) skips.set('message', unreadable);
   if (clusterKindOf(spec) === 'docker') skips.set('held-connection', inContainers);
   if (probe.captureSkipped !== undefined) skips.set('message', probe.captureSkipped);
   for (const { kinds, ...skip } of leftOut) for (const kind of kinds) skips.set(kind, skip);

@@ -1,7 +1,7 @@
 /** The stage `course-tests`: the course's own Go tests, for Raft or a later lab, by seed and in virtual time. */
 import { availableParallelism } from 'node:os';
 import { nodeSpec } from '../../cluster/node-spec.ts';
-import { listTests, type RunOptions } from '../raftgo/go-test/run-test.ts';
+import { listTests, type GoTestRunOptions } from '../raftgo/go-test/run-test.ts';
 import { searchSeeds, type FailedSeeds, type Tally } from '../raftgo/go-test/search-seeds.ts';
 import { readTestSuite, whyOptional } from '../raftgo/go-test/test-suite.ts';
 import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
@@ -24,7 +24,7 @@ import {
 import { skippedStage, type StageResult } from '../../stages/result.ts';
 import type { StageContext, TestRequest } from '../../stages/stage.ts';
 
-interface Choice extends Pick<RunOptions, 'env'> {
+interface Choice extends Pick<GoTestRunOptions, 'env'> {
   /** The folder of a raft.go, or of a later lab. */
   readonly course: string;
 }
@@ -34,7 +34,7 @@ type Context = Pick<
   'signal' | 'isThorough' | 'stopsAtFailure' | 'onProgress' | 'logLine' | 'findings'
 >;
 
-interface CourseTestsOptions extends Pick<RunOptions, 'stalls' | 'output'> {
+interface CourseTestsOptions extends Pick<GoTestRunOptions, 'stalls' | 'output'> {
   /** As for `go test -run`. By default, all tests run except the optional ones. */
   readonly pattern?: string | undefined;
   readonly firstSeed?: number | undefined;
@@ -171,7 +171,7 @@ async function runTests(
 async function selectTests(
   program: ListedProgram,
   pattern: string | undefined,
-  options: RunOptions,
+  options: GoTestRunOptions,
 ): Promise<string[]> {
   if (pattern === undefined)
     return program.tests.filter((test) => whyOptional(program.suite, test) === undefined);

@@ -22,7 +22,7 @@ async function screenOf(id: string, check: string, [from, to]: readonly [string,
   const unmet = await firstUnmet(threadGuest(edited(source, from, to)), only);
   expect(unmet).toMatchObject({ check });
   const { facts = [], links = [], steps: events = [] } = unmet?.screen ?? {};
-  return { events, rows: new Map([...facts, ...links]) };
+  return { events, rows: new Map([...facts, ...links].map(([label, text]) => [label, text])) };
 }
 
 const truncation = 'this.position(index), Infinity';

@@ -17,7 +17,7 @@ export const nodesStart: ApiCheck = {
     for (const [node, start] of nodes.starts) {
       if (start === 'up') continue;
       throw new Mismatch(
-        `${node} to ${nodes.guarantees.speaksLabProtocols ? 'respond to GET /status with 200' : 'serve its client port'}`,
+        `${node} to ${nodes.guarantees.usesLabProtocols ? 'respond to GET /status with 200' : 'serve its client port'}`,
         start.message,
         [],
         {

@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals';
 import { runBuild } from '../../../hosts/project/run-build.ts';
 import { testWith } from '../../../support/testing/test-with.ts';
 import { withVariables } from '../../../support/testing/with-variables.ts';
-import { programFile, runTest, type RunOptions } from './run-test.ts';
+import { programFile, runTest, type GoTestRunOptions } from './run-test.ts';
 import { testLimits } from './test-limits.ts';
 import { TestOutput } from './test-output.ts';
 import type { TestSuite } from './test-suite.ts';
@@ -15,7 +15,7 @@ test('a sandboxed test that dumps many goroutines is still recognized as a hang'
   const script = '#!/bin/sh\necho "panic: test timed out"\nseq 300000\nexit 2\n';
   await writeFile(join(folder.path, programFile), script, { mode: 0o755 });
   const suite = { course: { root: '/course' } } as TestSuite;
-  const sandbox: RunOptions['sandbox'] = (line, directory) =>
+  const sandbox: GoTestRunOptions['sandbox'] = (line, directory) =>
     runBuild({
       line,
       directory,

@@ -28,7 +28,7 @@ export const programFile = 'raft.test';
 /** This environment variable holds the folder of the test program. The watchdog finds running tests by it. */
 export const programVariable = 'RAFT_LAB_TESTS';
 
-export interface RunOptions {
+export interface GoTestRunOptions {
   /** Whether the student's goroutines are stalled at random. True by default. */
   readonly stalls?: boolean | undefined;
   /** Variables that the test gets besides those of this process. */
@@ -48,7 +48,7 @@ export async function runTest(
   program: TestProgram,
   test: string,
   seed: number,
-  options: RunOptions = {},
+  options: GoTestRunOptions = {},
 ): Promise<TestEnd | undefined> {
   const { limits = program.suite.isLaterLab ? laterLabLimits : testLimits, output } = options;
   const reader = new TestOutput(test, program.suite);
@@ -66,7 +66,7 @@ export async function runTest(
 export async function listTests(
   program: TestProgram,
   pattern: string,
-  options: RunOptions = {},
+  options: GoTestRunOptions = {},
 ): Promise<{ readonly tests: string[] } | { readonly problem: string }> {
   let output = '';
   const limits = { ...testLimits, realMs: listMs };
@@ -90,7 +90,7 @@ async function runProgram(
   { folder, clock, suite }: TestProgram,
   args: readonly string[],
   seed: number,
-  options: RunOptions,
+  options: GoTestRunOptions,
   onOutput: OnOutput,
 ): Promise<Exit> {
   const { stalls = true, limits = testLimits, sandbox, signal } = options;
@@ -138,7 +138,7 @@ const streamEvents = ['drain', 'error', 'close'];
 function runChild(
   line: string,
   cwd: string,
-  { env, limits = testLimits, signal }: RunOptions,
+  { env, limits = testLimits, signal }: GoTestRunOptions,
   onOutput: OnOutput,
 ): Promise<Exit> {
   const child = spawn('/bin/sh', ['-c', line], {

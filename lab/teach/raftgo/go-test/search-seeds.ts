@@ -1,5 +1,5 @@
 /** Runs tests with many seeds in parallel, and counts how they end. */
-import { runTest, type RunOptions, type TestProgram } from './run-test.ts';
+import { runTest, type GoTestRunOptions, type TestProgram } from './run-test.ts';
 import type { GoTestFailure } from './test-output.ts';
 import { searchLoop } from '../../../search/search-loop.ts';
 
@@ -32,7 +32,7 @@ const emptyTally = (): Tally => ({
   passes: new Map(),
 });
 
-interface Search extends RunOptions {
+interface Search extends GoTestRunOptions {
   readonly tests: readonly string[];
   readonly firstSeed: number;
   readonly seeds: number;

@@ -1,5 +1,5 @@
 /** Gives each of the course's tests a result for a grade. Unlike the stage, it does not search further seeds. */
-import { runTest, type RunOptions, type TestProgram } from '../../raftgo/go-test/run-test.ts';
+import { runTest, type GoTestRunOptions, type TestProgram } from '../../raftgo/go-test/run-test.ts';
 import type { FailedSeeds } from '../../raftgo/go-test/search-seeds.ts';
 import { inParallel } from '../../../support/in-parallel.ts';
 import { interrupted, type StageContext } from '../../../stages/stage.ts';
@@ -61,7 +61,7 @@ export async function togetherOrAlone<Test, Result extends Pick<JudgedProblem, '
 async function problemOf(
   program: TestProgram,
   test: string,
-  options: RunOptions,
+  options: GoTestRunOptions,
 ): Promise<FailedSeeds | undefined> {
   const { firstSeed: seed, stalls } = gradedRuns;
   const end = await runTest(program, test, seed, { ...options, stalls });

@@ -4,7 +4,7 @@ import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
 import { giveToSandboxUser, isRoot } from '../../../os/sandbox-user.ts';
 import { CompileError } from '../../raftgo/go-build.ts';
 import { buildTests } from '../../raftgo/go-test/build-tests.ts';
-import { listTests, type RunOptions, type TestProgram } from '../../raftgo/go-test/run-test.ts';
+import { listTests, type GoTestRunOptions, type TestProgram } from '../../raftgo/go-test/run-test.ts';
 import { testLimits } from '../../raftgo/go-test/test-limits.ts';
 import type { TestSuite } from '../../raftgo/go-test/test-suite.ts';
 import { runBuild } from '../../../hosts/project/run-build.ts';
@@ -32,7 +32,7 @@ export function isObstacle(error: unknown): error is LabError {
 }
 
 export class TestPrograms implements AsyncDisposable {
-  readonly runOptions: RunOptions & { readonly signal: AbortSignal };
+  readonly runOptions: GoTestRunOptions & { readonly signal: AbortSignal };
   /** Under root, the end of an isolated process kills all others of the submission's user. */
   readonly allowsParallelRuns: boolean;
   readonly #suite: TestSuite;
@@ -40,7 +40,7 @@ export class TestPrograms implements AsyncDisposable {
   #real: Promise<ListedProgram> | undefined;
 
   constructor(suite: TestSuite, options: TestPrograms['runOptions'], isolation: Isolation | undefined) {
-    const sandbox: RunOptions['sandbox'] =
+    const sandbox: GoTestRunOptions['sandbox'] =
       isolation &&
       ((line, directory, signal = options.signal) =>
         runBuild({ ...isolation, line, directory, limits: sandboxLimits, signal }));

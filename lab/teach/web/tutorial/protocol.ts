@@ -1,4 +1,5 @@
 /** The messages between the page and the worker that runs the checks. */
+import type { Row } from '../../../results/report/failure-screen.ts';
 import type { ProgrammingLanguage } from '../runtime/languages.ts';
 
 export type Locale = 'en' | 'zh';
@@ -34,8 +35,6 @@ export interface StageLine {
   /** The waived recommendations that the node does not follow. */
   readonly waived: readonly string[];
 }
-
-type Row = readonly [label: string, text: string];
 
 /** Why the check stopped. */
 export interface PageFailure {
