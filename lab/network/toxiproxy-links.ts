@@ -1,6 +1,6 @@
 import { Proxy, type ICreateProxyBody, type Toxiproxy } from 'toxiproxy-node-client';
 import { LabError } from '../support/lab-error.ts';
-import { inParallel } from './in-parallel.ts';
+import { inParallel } from '../support/in-parallel.ts';
 import type { Flow, LinkRule, Links, MessageListener, TrafficGoal } from './links.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import type { MessageLine } from '../formats/history/messages.ts';
@@ -84,11 +84,10 @@ export class ToxiproxyLinks implements Links {
   /** Creates further proxies, disabled and with the active faults. No fault may change meanwhile. */
   async addProxies(server: ProxyServer, proxies: readonly DirectedProxy[]): Promise<void> {
     const active = [...this.#imposed.values()].flat();
-    const calls = proxies.map((ends) => () => {
+    await inParallel(proxies, this.#linksMax, (ends) => {
       const toxics = active.filter((placement) => isFor(ends, placement)).flatMap(({ toxics }) => toxics);
       return this.#register(server, ends).create(toxics);
     });
-    await inParallel(this.#linksMax, calls);
   }
 
   async impose(name: string, rules: readonly LinkRule[]): Promise<void> {
@@ -160,10 +159,8 @@ export class ToxiproxyLinks implements Links {
 
   /** Opens or closes the selected proxies. */
   async enable(isSelected: (ends: DirectedProxy) => boolean, enabled: boolean): Promise<void> {
-    const calls = this.#links.flatMap(({ ends, link }) =>
-      isSelected(ends) ? [() => link.enable(enabled)] : [],
-    );
-    await inParallel(this.#linksMax, calls);
+    const selected = this.#links.filter(({ ends }) => isSelected(ends));
+    await inParallel(selected, this.#linksMax, ({ link }) => link.enable(enabled));
   }
 
   async #nextTraffic(
@@ -200,10 +197,8 @@ export class ToxiproxyLinks implements Links {
   }
 
   async #recreate(restarted: ProxyServer): Promise<void> {
-    const calls = this.#links.flatMap(({ server, link }) =>
-      server === restarted ? [() => link.recreate()] : [],
-    );
-    await inParallel(this.#linksMax, calls);
+    const lost = this.#links.filter(({ server }) => server === restarted);
+    await inParallel(lost, this.#linksMax, ({ link }) => link.recreate());
   }
 
   #activePlacements(name: string): readonly Placement[] {
@@ -228,8 +223,7 @@ export class ToxiproxyLinks implements Links {
   }
 
   async #add(placements: readonly Placement[]): Promise<void> {
-    const calls = this.#onLinks(placements).map((part) => () => part.link.add(part.toxics));
-    await inParallel(this.#linksMax, calls);
+    await inParallel(this.#onLinks(placements), this.#linksMax, ({ link, toxics }) => link.add(toxics));
   }
 
   /**
@@ -238,11 +232,9 @@ export class ToxiproxyLinks implements Links {
    */
   async #remove(placements: readonly Placement[]): Promise<void> {
     const byLink = Map.groupBy(this.#onLinks(placements), ({ link }) => link);
-    const calls = [...byLink].map(([link, parts]) => {
-      const names = parts.flatMap(({ toxics }) => toxics.map(({ name }) => name));
-      return () => link.remove(names);
-    });
-    await inParallel(this.#linksMax, calls);
+    await inParallel(byLink, this.#linksMax, ([link, parts]) =>
+      link.remove(parts.flatMap(({ toxics }) => toxics.map(({ name }) => name))),
+    );
   }
 
   /** Two ends have one link for each port. */

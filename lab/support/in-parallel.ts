@@ -1,16 +1,24 @@
-/** Calls `work` for each element, `workers` at a time. An error is thrown only after all calls have ended. */
-export async function inParallel<T>(
-  elements: Iterable<T>,
-  workers: number,
-  work: (element: T) => Promise<void>,
-): Promise<void> {
-  // A worker that throws closes the shared generator, so the others stop after their current element.
-  const shared = (function* () {
-    yield* elements;
-  })();
-  const worker = async (): Promise<void> => {
-    for (const element of shared) await work(element);
+import pMap, { pMapSkip } from 'p-map';
+
+/**
+ * Maps `concurrency` elements at a time. After an error it starts no further call and, unlike `pMap`, waits for the
+ * running ones before it rejects, so that the caller can release what they use.
+ */
+export async function inParallel<Element, Result>(
+  elements: Iterable<Element>,
+  concurrency: number,
+  work: (element: Element, index: number) => Promise<Result>,
+): Promise<Result[]> {
+  const errors: unknown[] = [];
+  const attempt = async (element: Element, index: number): Promise<Result | typeof pMapSkip> => {
+    try {
+      if (errors.length === 0) return await work(element, index);
+    } catch (error) {
+      errors.push(error);
+    }
+    return pMapSkip;
   };
-  const ends = await Promise.allSettled(Array.from({ length: workers }, worker));
-  for (const end of ends) if (end.status === 'rejected') throw end.reason;
+  const results = await pMap(elements, attempt, { concurrency });
+  if (errors.length > 0) throw errors[0];
+  return results;
 }

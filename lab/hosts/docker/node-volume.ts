@@ -4,7 +4,7 @@ import type Docker from 'dockerode';
 import type { MountSettings } from 'dockerode';
 import type { DataEntry } from '../../adapters/data-files.ts';
 import type { StoredFile } from '../../disks/file-damage.ts';
-import { filesInTar, tarArchive, tarMember } from './tar.ts';
+import { filesInTar, tarArchive } from './tar.ts';
 
 const mountPoint = '/data';
 
@@ -37,21 +37,23 @@ export async function makeDataDirectory(
   entries: readonly DataEntry[],
 ): Promise<void> {
   const members = [
-    tarMember('node'),
-    ...entries.map(({ path, content }) => tarMember(`node/${path}`, content)),
+    { name: 'node' },
+    ...entries.map(({ path, content }) => ({ name: `node/${path}`, content })),
   ];
-  await container.putArchive(tarArchive(members), { path: mountPoint });
+  await container.putArchive(await tarArchive(members), { path: mountPoint });
 }
 
 /** Reads the files in `dataDirectory` through the engine, which needs neither root nor a program in the image. */
 export async function volumeFiles(container: Docker.Container): Promise<StoredFile[]> {
   const archive = await buffer(await container.getArchive({ path: dataDirectory }));
-  return filesInTar(archive).map(({ name, modifiedMs, content, withContent }) => ({
-    path: name.slice(name.indexOf('/') + 1),
-    modifiedMs,
-    content,
+  return (await filesInTar(archive)).map((file) => ({
+    path: file.name.slice(file.name.indexOf('/') + 1),
+    modifiedMs: file.modifiedMs,
+    content: file.content,
     async replace(changed) {
-      await container.putArchive(tarArchive([withContent(changed)]), { path: mountPoint });
+      await container.putArchive(await tarArchive([{ ...file, content: Buffer.from(changed) }]), {
+        path: mountPoint,
+      });
     },
   }));
 }

@@ -7,7 +7,7 @@ import { messageOf, usage } from '../../../support/lab-error.ts';
 import { entriesOf } from '../../compose/folder-contents.ts';
 import { isWithin, type FreshVolume } from '../../compose/storage.ts';
 import { isRootless, securityOptionsOf } from '../security-options.ts';
-import { tarMember, type TarAttributes } from '../tar.ts';
+import type { TarAttributes, TarMember } from '../tar.ts';
 
 const copyMebibytesMax = 512;
 
@@ -17,8 +17,8 @@ export async function copyOf(
   source: string,
   name: string,
   { copied, except = [] }: Pick<FreshVolume, 'copied' | 'except'> = { copied: 'all' },
-): Promise<Buffer[]> {
-  if (!existsSync(source)) return [tarMember(name)];
+): Promise<TarMember[]> {
+  if (!existsSync(source)) return [{ name }];
   const options = await securityOptionsOf(engine);
   const isWanted = (path: string): boolean =>
     !except.includes(dirname(path)) &&
@@ -37,7 +37,7 @@ export async function copyOf(
       const link = stats.isSymbolicLink() ? await readlink(path) : undefined;
       const attributes = { ...attributesOf(stats, isRootless(options)), link };
       if (stats.isDirectory() || (content ?? link) !== undefined)
-        members.push(tarMember(join(name, relative(source, path)), content, attributes));
+        members.push({ name: join(name, relative(source, path)), content, ...attributes });
     }
     return members;
   } catch (error) {

@@ -5,7 +5,7 @@ import type { ServiceMount } from '../../compose/storage.ts';
 import type { OutputSink } from '../container-output.ts';
 import { labelsOf } from '../engine.ts';
 import { LabContainer } from '../lab-container.ts';
-import { tarArchive, tarMember } from '../tar.ts';
+import { tarArchive } from '../tar.ts';
 import { copyOf } from './file-copies.ts';
 import type { ServiceVolumes } from './service-volumes.ts';
 
@@ -67,9 +67,9 @@ export function containerOfService(
     for (const mount of mounts) {
       const path = mount.target.slice(1);
       if (mount.kind === 'file') members.push(...(await copyOf(engine, mount.source, path)));
-      if (mount.kind === 'content') members.push(tarMember(path, mount.content, mount));
+      if (mount.kind === 'content') members.push({ ...mount, name: path });
     }
-    if (members.length > 0) await created.putArchive(tarArchive(members), { path: '/' });
+    if (members.length > 0) await created.putArchive(await tarArchive(members), { path: '/' });
     await onCopied?.();
   });
 }

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import type { FreshVolume } from '../../compose/storage.ts';
 import { allFinished, labelsOf } from '../engine.ts';
 import { prepareRouterImage } from '../images/router-image.ts';
-import { tarArchive, tarMember } from '../tar.ts';
+import { tarArchive } from '../tar.ts';
 import { boundTo } from './bound-volumes.ts';
 import { copyOf } from './file-copies.ts';
 import type Docker from 'dockerode';
@@ -56,8 +56,8 @@ export class ServiceVolumes {
     });
     for (const volume of filled) {
       const [{ folder }, name] = [volume, idOf(volume)];
-      const members = folder === undefined ? [tarMember(name)] : await copyOf(engine, folder, name, volume);
-      await container.putArchive(tarArchive(members), { path: '/' });
+      const members = folder === undefined ? [{ name }] : await copyOf(engine, folder, name, volume);
+      await container.putArchive(await tarArchive(members), { path: '/' });
     }
     await container.remove();
   }

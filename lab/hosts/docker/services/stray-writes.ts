@@ -76,8 +76,10 @@ async function writtenToVolumes(
   sinceMs: number,
 ): Promise<string[]> {
   const paths = [];
-  for (const { target } of mounts)
-    for (const { name, modifiedMs } of filesInTar(await buffer(await container.getArchive({ path: target }))))
+  for (const { target } of mounts) {
+    const archive = await buffer(await container.getArchive({ path: target }));
+    for (const { name, modifiedMs } of await filesInTar(archive))
       if (modifiedMs >= sinceMs) paths.push(posix.join(posix.dirname(target), name));
+  }
   return paths.filter((path) => !runtimeFile.test(path));
 }

@@ -1,7 +1,7 @@
 import { realpath } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { usage } from '../../../support/lab-error.ts';
-import { inParallel } from '../../../network/in-parallel.ts';
+import { inParallel } from '../../../support/in-parallel.ts';
 import { outputFolders, type StudentEntries, type IgnoredEntry } from './class-entries.ts';
 import { layoutOf } from './class-layout.ts';
 import { looseKey } from '../../../hosts/project/file-names.ts';
@@ -71,8 +71,9 @@ export async function readClass(directory: string, options: ClassOptions): Promi
   });
   const roster = await readRoster(byName ? undefined : folder, students);
   const submissions = await inParallel(
+    shareOf(students, share),
     readAtOnceMax,
-    shareOf(students, share).map((studentEntries) => async (): Promise<ReadSubmission> => {
+    async (studentEntries): Promise<ReadSubmission> => {
       const submission = await readSubmission(studentEntries, {
         staging,
         byName,
@@ -80,7 +81,7 @@ export async function readClass(directory: string, options: ClassOptions): Promi
       });
       const owners = byName ? [] : await studentsOf(studentEntries, roster);
       return owners.length === 0 ? submission : { ...submission, students: owners };
-    }),
+    },
   );
   // A submission's directory has no links.
   const realOut = await withoutLinks(out);

@@ -13,7 +13,7 @@ test('limits the concurrency and returns the results in order', async () => {
     running -= 1;
     return index;
   });
-  expect(await inParallel(3, tasks)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
+  expect(await inParallel(tasks, 3, (task) => task())).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);
   expect(most).toBe(3);
 });
 
@@ -27,7 +27,7 @@ test('starts no task after a failure, and waits for the running ones', async () 
     await turn();
     ended.push(index);
   });
-  await expect(inParallel(2, tasks)).rejects.toThrow('the second fails');
+  await expect(inParallel(tasks, 2, (task) => task())).rejects.toThrow('the second fails');
   expect(begun).toEqual([0, 1]);
   expect(ended).toEqual([0]);
 });
