@@ -7,7 +7,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import type { Judgement } from '../../lab/check/verdict.ts';
 import { allCases } from '../../lab/conformance/cases/all-cases.ts';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
-import { judgeItem } from '../../lab/teach/grade/score/judge-item.ts';
+import { judgeItem } from '../../lab/teach/grade/work/judge-item.ts';
 import { buildCourseWasm } from '../../lab/teach/raftgo/build-wasm.ts';
 import type { Results } from '../../lab/results/report/results.ts';
 import { loadGoProgram, type GoProgram } from '../../lab/teach/sim/go/go-program.ts';

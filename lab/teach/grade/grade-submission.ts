@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { countOf } from '../../support/count-of.ts';
 import { jobAttemptsMax } from '../../support/overload.ts';
 import { describeSkip } from '../../support/check-outcome.ts';
-import { taskOf, type TaskSettings } from './job-task.ts';
+import { taskOf, type TaskSettings } from './jobs/job-task.ts';
 import type { Rubric } from './rubric/rubric.ts';
 import { nextRetry } from './retries.ts';
 import { gradeOf, itemsOf, ungradedPoints } from './score/grade.ts';
-import { firstJob } from './score/required-jobs.ts';
+import { firstJob } from './jobs/required-jobs.ts';
 import { hasCachedCopy, markCopy, unmarkCopy } from './submission/copy-cache.ts';
 import type { Submission, SubmissionRecord } from './submission/submission.ts';
 import {
@@ -24,7 +24,7 @@ import { isOpen } from './work/attempts.ts';
 import type { Journal } from './work/journal.ts';
 import { readsSource, type TaskFolders } from './work/task.ts';
 import type { TaskResult, WorkerPool } from './work/worker-pool.ts';
-import { findBlocker } from './score/blocker.ts';
+import { findBlocker } from './jobs/blocker.ts';
 import { courseTestsJob } from './review/low-grade.ts';
 
 export interface Grading extends TaskSettings {

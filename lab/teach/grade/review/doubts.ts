@@ -1,7 +1,7 @@
 /** Finds the reasons why an instructor should review a grade. */
 import type { Item, Rubric } from '../rubric/rubric.ts';
 import type { Grade, ItemGrade } from '../score/grade.ts';
-import { planJobs, testFor } from '../score/item-jobs.ts';
+import { planJobs, testFor } from '../jobs/item-jobs.ts';
 import { isCourse, type SubmissionRecord } from '../submission/submission.ts';
 import { checksOf, finalOutcome, jobKey, type JobCheck, type SubmissionProgress } from '../work/job.ts';
 import type { Doubt } from './doubt.ts';

@@ -11,13 +11,13 @@ import {
   type SubmissionRecord,
 } from '../submission/submission.ts';
 import type { SubmissionProgress } from '../work/job.ts';
-import { findBlocker } from './blocker.ts';
+import { findBlocker } from '../jobs/blocker.ts';
 import { clockOf, starterClockOf } from './clock.ts';
-import { missingFeatures, testFor } from './item-jobs.ts';
+import { missingFeatures, testFor } from '../jobs/item-jobs.ts';
 import { type GradedStatus, isUngraded, type ItemGrade, rounded, unmapped } from './item-score.ts';
 import { itemGrades } from './legacy/item-grades.ts';
 import { partScores } from './part-scores.ts';
-import { isGradedByHarm } from './required-jobs.ts';
+import { isGradedByHarm } from '../jobs/required-jobs.ts';
 import { describeWaivers } from './waivers.ts';
 
 export { isUngraded, rounded, type GradedStatus, type ItemGrade };

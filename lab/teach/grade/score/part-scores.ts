@@ -5,14 +5,14 @@ import { lastTopicOf } from '../rubric/counterexample-names.ts';
 import { wholePart, type Caps, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isAttempted, isCourse } from '../submission/submission.ts';
 import { finalOutcome, jobKey, noEvidence, type Job } from '../work/job.ts';
-import type { Blocker } from './blocker.ts';
+import type { Blocker } from '../jobs/blocker.ts';
 import { scoreOf, type Calculation } from './calculation.ts';
-import { missingFeatures } from './item-jobs.ts';
+import { missingFeatures } from '../jobs/item-jobs.ts';
 import { isUngraded, notAttempted, type GradedStatus, type ItemGrade } from './item-score.ts';
 import { flagsNeeding, skippedStatus, unsupported, type ItemEvidence } from './item-status.ts';
 import { testsOfParts, type PartTests } from './part-tests.ts';
-import { firstJob, requiredJobs, type Graded } from './required-jobs.ts';
-import { failuresIn, isDecided, type ScoredFailure, type GradedTest } from './test-results.ts';
+import { firstJob, requiredJobs, type Graded } from '../jobs/required-jobs.ts';
+import { failuresIn, isDecided, type ScoredFailure, type TestResult } from './test-results.ts';
 import { takesNoSnapshots } from '../../../sim/counterexamples/features.ts';
 
 type Scored = Pick<ItemGrade, 'status' | 'calculation'>;

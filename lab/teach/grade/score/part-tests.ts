@@ -2,12 +2,18 @@
 import type { Item, Part, Rubric } from '../rubric/rubric.ts';
 import { isCourse } from '../submission/submission.ts';
 import type { Calculation } from './calculation.ts';
-import { checksOfItem } from './case-tally.ts';
+import { checksOfItem } from '../jobs/case-tally.ts';
 import { counterexampleResults, isHandwritten, aimedResults } from './counterexample-results.ts';
-import { testFor } from './item-jobs.ts';
+import { testFor } from '../jobs/item-jobs.ts';
 import { unmapped } from './item-score.ts';
 import type { ItemFinding } from './item-status.ts';
-import { gradedItems, implementedParts, isGradedByHarm, searchJobsOf, type Graded } from './required-jobs.ts';
+import {
+  gradedItems,
+  implementedParts,
+  isGradedByHarm,
+  searchJobsOf,
+  type Graded,
+} from '../jobs/required-jobs.ts';
 import {
   combined,
   failuresIn,

@@ -13,8 +13,8 @@ import {
   type JobSkip,
   type SubmissionProgress,
 } from '../work/job.ts';
-import { checksOfItem } from './case-tally.ts';
-import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
+import { checksOfItem } from '../jobs/case-tally.ts';
+import { featuresOf, missingFeatures, planJobs, testFor } from '../jobs/item-jobs.ts';
 import {
   findingOf,
   flagsNeeding,

@@ -7,7 +7,7 @@ import { selectionStage } from '../../../stages/selection/selection-stage.ts';
 import { selectionOf, type SelectedPlan } from '../../../stages/selection/selection.ts';
 import { interrupted, type StageContext } from '../../../stages/stage.ts';
 import { simulatorIn, type Testbed } from '../../../stages/testbed/testbed.ts';
-import { judgeItem, judgeSearchRun } from '../score/judge-item.ts';
+import { judgeItem, judgeSearchRun } from './judge-item.ts';
 import { clockFields, type JobFinding, type JobOutcome } from './job.ts';
 import { storedLocation } from './stored-location.ts';
 

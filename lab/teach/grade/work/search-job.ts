@@ -9,7 +9,7 @@ import { selectionStage } from '../../../stages/selection/selection-stage.ts';
 import { selectionOf } from '../../../stages/selection/selection.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import { simulatorIn, type Testbed } from '../../../stages/testbed/testbed.ts';
-import { violationsOf, worstFindings } from '../score/judge-item.ts';
+import { violationsOf, worstFindings } from './judge-item.ts';
 import { asOneFailure } from '../score/test-results.ts';
 import { notSimulable } from './graded-testbed.ts';
 import { clockFields, inconclusiveOutcome, noEvidence, type JobOutcome } from './job.ts';

@@ -5,7 +5,7 @@ import { countOf } from '../../../../support/count-of.ts';
 import type { Item, Rubric } from '../../rubric/rubric.ts';
 import type { SubmissionProgress } from '../../work/job.ts';
 import { bugsOf, type Bug, type Failure } from './bugs.ts';
-import { checksOfItem, tallyOf } from '../case-tally.ts';
+import { checksOfItem, tallyOf } from '../../jobs/case-tally.ts';
 import type { ItemFinding } from '../item-status.ts';
 import { isUngraded, rounded, type ItemScore } from '../item-score.ts';
 import { bypassedLinks } from '../../../../check/judged-by.ts';

@@ -5,8 +5,8 @@
 import type { Item, Part, Rubric } from '../../rubric/rubric.ts';
 import { isAttempted, isCourse, type SubmissionRecord } from '../../submission/submission.ts';
 import type { SubmissionProgress } from '../../work/job.ts';
-import type { Blocker } from '../blocker.ts';
-import { testFor } from '../item-jobs.ts';
+import type { Blocker } from '../../jobs/blocker.ts';
+import { testFor } from '../../jobs/item-jobs.ts';
 import {
   isUngraded,
   notAttempted,

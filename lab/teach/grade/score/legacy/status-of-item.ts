@@ -9,8 +9,8 @@ import {
   type JobSkip,
   type SubmissionProgress,
 } from '../../work/job.ts';
-import { checksOfItem, isMostlyDecided, tallyOf } from '../case-tally.ts';
-import { planJobs, testFor } from '../item-jobs.ts';
+import { checksOfItem, isMostlyDecided, tallyOf } from '../../jobs/case-tally.ts';
+import { planJobs, testFor } from '../../jobs/item-jobs.ts';
 import { findingOf, skippedStatus, unsupported, type ItemEvidence, type ItemStatus } from '../item-status.ts';
 
 export function itemStatus(part: string, item: Item, progress: SubmissionProgress): ItemStatus {

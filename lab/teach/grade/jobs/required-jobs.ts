@@ -4,8 +4,8 @@ import { hasCheckpoints, type Item, type Part, type Rubric } from '../rubric/rub
 import { isAttempted, isCourse, isLabNode, type SubmissionRecord } from '../submission/submission.ts';
 import { searchJobs, type Job, type SubmissionProgress } from '../work/job.ts';
 import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
-import { runsPlans } from './test-results.ts';
-import { aimFor } from './aimed-results.ts';
+import { runsPlans } from '../score/test-results.ts';
+import { aimFor } from '../score/aimed-results.ts';
 
 export interface Graded {
   readonly submission: SubmissionRecord;

@@ -1,16 +1,16 @@
 /** Turns a job into a task, which has everything that a worker on another machine needs. */
 import { join } from 'node:path';
-import { nodesElectLeader, nodesStart } from '../../conformance/api/checks/start.ts';
-import { features } from '../../formats/plan/features.ts';
-import { loadPlan } from '../../legacy/graded-plans/load-plan.ts';
-import type { Plan } from '../../formats/plan/plan.ts';
-import type { Skeleton } from '../raftgo/go-test/skeleton.ts';
-import { runReproducer } from '../../stages/cluster-stage.ts';
-import { clusterPlan } from '../../legacy/graded-plans/cluster-plan.ts';
-import { labCommand, replayCommand } from '../../support/lab-command.ts';
-import { shellWord } from '../../support/shell-word.ts';
-import { counterexampleNames } from './rubric/counterexample-names.ts';
-import { apiChecksOf } from './rubric/item-selection.ts';
+import { nodesElectLeader, nodesStart } from '../../../conformance/api/checks/start.ts';
+import { features } from '../../../formats/plan/features.ts';
+import { loadPlan } from '../../../legacy/graded-plans/load-plan.ts';
+import type { Plan } from '../../../formats/plan/plan.ts';
+import type { Skeleton } from '../../raftgo/go-test/skeleton.ts';
+import { runReproducer } from '../../../stages/cluster-stage.ts';
+import { clusterPlan } from '../../../legacy/graded-plans/cluster-plan.ts';
+import { labCommand, replayCommand } from '../../../support/lab-command.ts';
+import { shellWord } from '../../../support/shell-word.ts';
+import { counterexampleNames } from '../rubric/counterexample-names.ts';
+import { apiChecksOf } from '../rubric/item-selection.ts';
 import {
   caseNamesOf,
   fittedSearch,
@@ -18,17 +18,17 @@ import {
   itemFileName,
   stepOf,
   type Rubric,
-} from './rubric/rubric.ts';
-import { featuresOf } from './score/item-jobs.ts';
-import { gradedItems, implementedParts, isGradedByHarm } from './score/required-jobs.ts';
+} from '../rubric/rubric.ts';
+import { featuresOf } from './item-jobs.ts';
+import { gradedItems, implementedParts, isGradedByHarm } from './required-jobs.ts';
 import {
   isAttempted,
   isCourse,
   isLabNode,
   isSimulatedStarter,
   type Submission,
-} from './submission/submission.ts';
-import { jobKey, plumbingIn, type Job, type SubmissionProgress } from './work/job.ts';
+} from '../submission/submission.ts';
+import { jobKey, plumbingIn, type Job, type SubmissionProgress } from '../work/job.ts';
 import {
   buildLogOf,
   type ChecksTask,
@@ -36,8 +36,8 @@ import {
   type GradingCluster,
   type PlanTask,
   type Task,
-} from './work/task.ts';
-import { aimFor } from './score/aimed-results.ts';
+} from '../work/task.ts';
+import { aimFor } from '../score/aimed-results.ts';
 
 export interface TaskSettings {
   readonly skeleton?: Skeleton | undefined;

@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { loadPlan } from '../../legacy/graded-plans/load-plan.ts';
-import { readStarter } from '../sources/starters.ts';
-import { clusterPlan } from '../../legacy/graded-plans/cluster-plan.ts';
+import { loadPlan } from '../../../legacy/graded-plans/load-plan.ts';
+import { readStarter } from '../../sources/starters.ts';
+import { clusterPlan } from '../../../legacy/graded-plans/cluster-plan.ts';
 import { taskOf } from './job-task.ts';
-import { defaultRubric, readRubric } from './rubric/read-rubric.ts';
-import { progressWith } from './testdata/built-in-grade.ts';
-import { pass, skipped, submission } from './testdata/small-class.ts';
-import { noEvidence, type JobOutcome } from './work/job.ts';
+import { defaultRubric, readRubric } from '../rubric/read-rubric.ts';
+import { progressWith } from '../testdata/built-in-grade.ts';
+import { pass, skipped, submission } from '../testdata/small-class.ts';
+import { noEvidence, type JobOutcome } from '../work/job.ts';
 
 const rubric = await readRubric(defaultRubric);
 const { manifest } = await readStarter('python');
