@@ -143,6 +143,11 @@ module.exports = {
       to: { path: '^lab/(os|adapters|network|disks|cluster|hosts|run)/' },
     },
     {
+      name: 'grading-jobs-never-score',
+      from: { path: '^lab/teach/grade/(jobs|work|queue)/', pathNot: '\\.test\\.ts$' },
+      to: { path: '^lab/teach/grade/score/', reachable: true },
+    },
+    {
       name: 'packages-have-one-entry-point',
       from: { path: '^(checker|workloads|node|lab)/' },
       to: {

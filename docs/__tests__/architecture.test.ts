@@ -43,6 +43,7 @@ const planted: Record<string, { file: string; imports: string }> = {
   },
   'verdicts-never-touch-a-cluster': { file: 'lab/results/report/x.ts', imports: '../../run/a.ts' },
   'grades-never-touch-a-cluster': { file: 'lab/teach/grade/score/x.ts', imports: '../../../run/a.ts' },
+  'grading-jobs-never-score': { file: 'lab/teach/grade/jobs/x.ts', imports: '../score/y.ts' },
   'packages-have-one-entry-point': { file: 'workloads/x.ts', imports: '../checker/model.ts' },
   'only-tests-import-tests': { file: 'lab/run/c.ts', imports: './d.test.ts' },
 };
@@ -54,6 +55,7 @@ const otherFiles: Record<string, string> = {
   'lab/explain/marks/main.ts': '',
   'lab/teach/grade/main.ts': '',
   'lab/teach/sim/simulator/main.ts': '',
+  'lab/teach/grade/score/y.ts': '',
   'lab/conformance/runner/test-node.ts': '',
   'lab/formats/history/main.ts': '',
   'lab/results/serve/main.ts': '',

@@ -1,4 +1,4 @@
-/** Chooses the grading jobs to retry for rubric items that were inconclusive or skipped. */
+/** Chooses the jobs to repeat for the points that a grade leaves open, because they were inconclusive or skipped. */
 import { jobAttemptsMax } from '../../support/overload.ts';
 import { selectsCheck } from './rubric/item-selection.ts';
 import type { Item, Rubric } from './rubric/rubric.ts';
@@ -18,7 +18,7 @@ export interface RetryBudget {
   readonly hasDiskFaults: boolean;
 }
 
-/** Returns the next job to retry. Call it once no job is pending. */
+/** Returns the next job to retry. Call it once no listed job is due. */
 export function nextRetry(
   rubric: Rubric,
   submission: SubmissionRecord,

@@ -1,7 +1,7 @@
 /** Chooses between the test cases of a rubric item and its plan. */
 import { needsFallback } from '../../../stages/selection/fallback.ts';
-import type { Item, PlanItem } from '../rubric/rubric.ts';
-import type { Job, SubmissionProgress } from '../work/job.ts';
+import type { Item, Part, PlanItem } from '../rubric/rubric.ts';
+import { finalOutcome, type Job, type SubmissionProgress } from '../work/job.ts';
 import { checksOfItem, tallyOf } from './case-tally.ts';
 
 /**
@@ -21,6 +21,12 @@ export function testFor<I extends Item>(item: I, progress: SubmissionProgress): 
     ? checks.length > 0 && needsFallback({ ...counts, isUnreadable })
     : isUnreadable && tally.failed.length === 0;
   return needsRun ? (item.otherwise ?? item) : item;
+}
+
+/** The plans of a rubric are functional tests. The course's own replace them, if they build with the submission. */
+export function runsPlans({ courseTests }: Part, progress: SubmissionProgress): boolean {
+  const verdict = finalOutcome(progress, 'skeleton-tests')?.verdict;
+  return courseTests === undefined || verdict === undefined || verdict === 'skipped';
 }
 
 /** Returns one job for each seed. */

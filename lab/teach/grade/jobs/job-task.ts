@@ -37,7 +37,7 @@ import {
   type PlanTask,
   type Task,
 } from '../work/task.ts';
-import { aimFor } from '../score/aimed-results.ts';
+import { aimFor } from './aim.ts';
 
 export interface TaskSettings {
   readonly skeleton?: Skeleton | undefined;

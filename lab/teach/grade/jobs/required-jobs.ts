@@ -1,11 +1,9 @@
-/** Lists the jobs that grade a submission by a rubric with caps. None is left out because another has failed. */
+/** Decides which parts, items and searches of a rubric with caps apply to a submission. */
 import { hasScenariosThroughout } from '../rubric/counterexample-names.ts';
 import { hasCheckpoints, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isAttempted, isCourse, isLabNode, type SubmissionRecord } from '../submission/submission.ts';
-import { searchJobs, type Job, type SubmissionProgress } from '../work/job.ts';
-import { featuresOf, missingFeatures, planJobs, testFor } from './item-jobs.ts';
-import { runsPlans } from '../score/test-results.ts';
-import { aimFor } from '../score/aimed-results.ts';
+import { searchJobs, type SubmissionProgress } from '../work/job.ts';
+import { missingFeatures } from './item-jobs.ts';
 
 export interface Graded {
   readonly submission: SubmissionRecord;
@@ -24,39 +22,12 @@ export function implementedParts({ parts }: Rubric, { submission, progress }: Gr
   );
 }
 
-const isSimulated = ({ progress }: Graded): boolean => progress.get('prepare')?.outcome.isSimulated === true;
+export const isSimulated = (progress: SubmissionProgress): boolean =>
+  progress.get('prepare')?.outcome.isSimulated === true;
 
 /** Whether only the course's tests and counterexamples count. Call this once the submission is built. */
 export function isGradedByHarm(rubric: Rubric, graded: Graded): boolean {
-  return isCourse(graded.submission) && isSimulated(graded) && hasScenariosThroughout(rubric);
-}
-
-/** Returns the job after the build, which finds the features of the node. */
-export function firstJob(
-  rubric: Rubric,
-  graded: Graded,
-): Extract<Job, { kind: 'contract' | 'counterexamples' }> {
-  return { kind: isGradedByHarm(rubric, graded) ? 'counterexamples' : 'contract' };
-}
-
-/** Call this once the features of the node are known. */
-export function requiredJobs(rubric: Rubric, graded: Graded): Job[] {
-  const { submission, progress } = graded;
-  const parts = implementedParts(rubric, graded);
-  const hasCases = parts.some(({ items }) =>
-    items.some((item) => item.kind === 'rules' && item.questions.length > 0),
-  );
-  const jobs: Job[] = hasCases && featuresOf(progress).includes('rpc') ? [{ kind: 'rules' }] : [];
-  if (isCourse(submission) && parts.some(({ courseTests }) => courseTests))
-    jobs.push({ kind: 'skeleton-tests' });
-  if (isGradedByHarm(rubric, graded))
-    return aimFor(parts, progress).rules.length > 0 ? [...jobs, { kind: 'aimed' }] : jobs;
-  if (isSimulated(graded) && parts.some(({ scenarios }) => scenarios)) jobs.push({ kind: 'counterexamples' });
-  for (const part of parts.filter((each) => runsPlans(each, progress)))
-    for (const test of part.items.map((item) => testFor(item, progress)))
-      if (test?.kind === 'plan' && missingFeatures(test, progress).length === 0)
-        jobs.push(...planJobs(part.name, test));
-  return [...jobs, ...searchJobsOf(rubric, graded)];
+  return isCourse(graded.submission) && isSimulated(graded.progress) && hasScenariosThroughout(rubric);
 }
 
 /**
@@ -70,7 +41,7 @@ export function searchJobsOf(rubric: Rubric, graded: Graded): ReturnType<typeof 
   const parts = implementedParts(rubric, graded).filter(
     (each) => each.search && (gap < 0 || rubric.parts.indexOf(each) < gap),
   );
-  const isVirtual = isSimulated(graded);
+  const isVirtual = isSimulated(graded.progress);
   // A raft.go has no server and no files of its own, which a real cluster would test.
   return parts
     .slice(hasCheckpoints(rubric) ? 0 : -1)

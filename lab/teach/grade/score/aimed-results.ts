@@ -1,30 +1,7 @@
-/** Derives the job `aimed` from the test cases, and says what became of each proven violation. */
-import { type JobCheck, type SubmissionProgress, checksOf } from '../work/job.ts';
-import type { Aim } from '../../../sim/counterexamples/aimed-search.ts';
-import { type ItemFinding, findingOf } from './item-status.ts';
-import type { Part } from '../rubric/rubric.ts';
-import { hasEpisodes } from '../rubric/counterexample-names.ts';
-import { raftRuleNames } from '../../../check/rules/rules.ts';
-import { raftTopics } from '../../../scenario/topics.ts';
-import { topicIn } from '../../../sim/counterexamples/tests.ts';
-
-/** A crash or a timeout proves no violation. */
-function dataRuleOf({ outcome, diagnosis }: JobCheck): string | undefined {
-  return outcome === 'fail' && diagnosis?.severity === 'data' && diagnosis.symptom === undefined
-    ? diagnosis.rule
-    : undefined;
-}
-
-export function aimFor(parts: readonly Part[], progress: SubmissionProgress): Aim {
-  const proven = parts.some(hasEpisodes) ? checksOf(progress, 'rules').map(dataRuleOf) : [];
-  return {
-    rules: raftRuleNames.filter((rule) => proven.includes(rule)),
-    topics: raftTopics.filter((topic) =>
-      parts.some(({ scenarios = [] }) => scenarios.map(topicIn).includes(topic)),
-    ),
-    earlier: checksOf(progress, 'counterexamples').flatMap(({ counterexample }) => counterexample ?? []),
-  };
-}
+/** Says what the job `aimed` has made of a failed test case. */
+import { dataRuleOf } from '../jobs/aim.ts';
+import { checksOf, type CheckResult, type SubmissionProgress } from '../work/job.ts';
+import { findingOf, type ItemFinding } from './item-status.ts';
 
 /** Returns a failed test case as feedback. */
 export function withAimedSearch(check: JobCheck, progress: SubmissionProgress): ItemFinding {

@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { type Topic, raftTopics, serviceTopics } from '../../../scenario/topics.ts';
 import { usualTests } from '../../../stages/counterexamples/select-tests.ts';
-import { nextJob } from '../grade-submission.ts';
+import { firstDueJob } from '../testdata/first-due-job.ts';
 import { feedbackOf, lossesOf } from '../outputs/feedback.ts';
 import { renderSubmissionPage } from '../outputs/submission-page.ts';
 import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';
@@ -12,8 +12,8 @@ import { caseNamesOf, withDigest, type Rubric } from '../rubric/rubric.ts';
 import { passed, progressWith } from '../testdata/built-in-grade.ts';
 import { student } from '../testdata/course-class.ts';
 import { pass, progress } from '../testdata/small-class.ts';
-import type { JobCheck, JobOutcome } from '../work/job.ts';
-import { aimFor } from './aimed-results.ts';
+import type { CheckResult, JobOutcome } from '../work/job.ts';
+import { aimFor } from '../jobs/aim.ts';
 import { chosenRubric } from '../rubric/chosen-rubric.ts';
 import { renderClassPage } from '../outputs/class-page.ts';
 import { scenarioNames } from '../../../sim/counterexamples/tests.ts';
@@ -55,7 +55,7 @@ function gradeWith(rubric: Rubric, changes: readonly JobCheck[], aimed: JobCheck
     rules: examined(caseNamesOf(rubric)),
     'skeleton-tests': examined(rubric.parts.flatMap(({ courseTests = [] }) => courseTests)),
   });
-  expect(nextJob(rubric, student, done)).toBeUndefined();
+  expect(firstDueJob(rubric, student, done)).toBeUndefined();
   const grade = reviewedGrade({ rubric, cluster: 'process', decisions: [] }, student, done);
   return { ...grade, scores: grade.parts.map(({ earned }) => earned) };
 }

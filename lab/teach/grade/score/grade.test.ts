@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { jobKey, type Job } from '../work/job.ts';
-import { nextJob } from '../grade-submission.ts';
+import { firstDueJob } from '../testdata/first-due-job.ts';
 import {
   examined,
   fail,
@@ -16,7 +16,7 @@ import { gradeOf, type Grade } from './grade.ts';
 type Outcomes = Parameters<typeof progress>[0];
 
 const next = (outcomes: Outcomes, student = submission()): string | undefined => {
-  const job: Job | undefined = nextJob(smallRubric, student, progress(outcomes));
+  const job: Job | undefined = firstDueJob(smallRubric, student, progress(outcomes));
   return job === undefined ? undefined : jobKey(job);
 };
 const graded = (outcomes: Outcomes, student = submission()): Grade =>

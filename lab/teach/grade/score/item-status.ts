@@ -4,7 +4,7 @@ import { failureLines } from '../../../conformance/api/doctor.ts';
 import { allCases } from '../../../conformance/cases/all-cases.ts';
 import type { ReproducerInfo } from '../../../results/report/run-info.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
-import type { JobCheck, Job, JobEvidence, JobFinding, JobSkip } from '../work/job.ts';
+import type { CheckResult, JobEvidence, JobFinding, JobSkip } from '../work/job.ts';
 
 export interface Replayable {
   readonly replay?: string | undefined;
@@ -55,7 +55,7 @@ export interface ItemEvidence extends Omit<JobEvidence, 'smallTest' | 'findings'
  * - `unsupported`: the node does not list a required feature;
  * - `not-graded`: inconclusive because of the lab or its machine;
  * - `skipped`: the lab cannot test it on this machine;
- * - `pending`, with the next job to run.
+ * - `pending`: one of its jobs has no final outcome.
  */
 export type ItemStatus =
   | { readonly state: 'earned'; readonly shown: readonly ItemEvidence[] }
@@ -76,7 +76,7 @@ export type ItemStatus =
     }
   | { readonly state: 'not-graded'; readonly why: string }
   | { readonly state: 'skipped'; readonly why: string; readonly skipped: JobSkip }
-  | { readonly state: 'pending'; readonly next: Job | undefined };
+  | { readonly state: 'pending' };
 
 export function skippedStatus(skipped: JobSkip): ItemStatus {
   return { state: 'skipped', why: `Not tested: ${describeSkip(skipped)}`, skipped };

@@ -4,14 +4,15 @@ import { isAfter } from '../../../scenario/topics.ts';
 import { lastTopicOf } from '../rubric/counterexample-names.ts';
 import { wholePart, type Caps, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isAttempted, isCourse } from '../submission/submission.ts';
-import { finalOutcome, jobKey, noEvidence, type Job } from '../work/job.ts';
+import { finalOutcome, noEvidence } from '../work/job.ts';
 import type { Blocker } from '../jobs/blocker.ts';
 import { scoreOf, type Calculation } from './calculation.ts';
 import { missingFeatures } from '../jobs/item-jobs.ts';
 import { isUngraded, notAttempted, type GradedStatus, type ItemGrade } from './item-score.ts';
 import { flagsNeeding, skippedStatus, unsupported, type ItemEvidence } from './item-status.ts';
 import { testsOfParts, type PartTests } from './part-tests.ts';
-import { firstJob, requiredJobs, type Graded } from '../jobs/required-jobs.ts';
+import { isDue, listTestJobs } from '../jobs/list-jobs.ts';
+import type { Graded } from '../jobs/required-jobs.ts';
 import { failuresIn, isDecided, type ScoredFailure, type TestResult } from './test-results.ts';
 import { takesNoSnapshots } from '../../../sim/counterexamples/features.ts';
 
@@ -23,15 +24,14 @@ export function partScores(
 ): ItemGrade[] {
   const { submission, progress, blocker } = graded;
   // Any test can set the cap of any part, so no part has a score before the last job.
-  const jobs: Job[] = [firstJob(rubric, graded), ...requiredJobs(rubric, graded)];
-  const next = jobs.find((job) => finalOutcome(progress, jobKey(job)) === undefined);
-  const tested = (blocker ?? next) === undefined ? testsOfParts(rubric, graded) : [];
+  const isPending = listTestJobs(rubric, submission).some((listed) => isDue(listed, progress));
+  const tested = blocker === undefined && !isPending ? testsOfParts(rubric, graded) : [];
   const failures = failuresByPart(tested);
   const score = (part: Part): Scored => {
     if (!isAttempted(submission, part)) return { status: notAttempted };
     if (blocker !== undefined)
       return { status: { state: blocker.cause === 'lab' ? 'not-graded' : 'out-of-reach', why: blocker.why } };
-    if (next !== undefined) return { status: { state: 'pending', next } };
+    if (isPending) return { status: { state: 'pending' } };
     const tests = tested.find((each) => each.part === part);
     return tests === undefined
       ? { status: notImplemented(part, graded) }

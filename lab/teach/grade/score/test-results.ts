@@ -1,20 +1,20 @@
 /** Turns the outcomes of jobs into the results of single tests, whichever stage ran them. */
-import { worstFirst, type Severity } from '../../../check/rules/impacts.ts';
+import type { Severity } from '../../../check/rules/impacts.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
 import { selectsCheck } from '../rubric/item-selection.ts';
 import { stepOf, type Item, type Part } from '../rubric/rubric.ts';
 import {
+  asOneFailure,
   checksOf,
   finalOutcome,
   jobKey,
   type JobCheck,
   type Job,
-  type JobFinding,
   type JobSkip,
   type SubmissionProgress,
 } from '../work/job.ts';
 import { checksOfItem } from '../jobs/case-tally.ts';
-import { featuresOf, missingFeatures, planJobs, testFor } from '../jobs/item-jobs.ts';
+import { featuresOf, missingFeatures, planJobs, runsPlans, testFor } from '../jobs/item-jobs.ts';
 import {
   findingOf,
   flagsNeeding,
@@ -113,13 +113,9 @@ export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgre
 }
 
 /** Returns undefined if the part has no tests in the skeleton, or if they do not build with this submission. */
-export function resultsOfCourseTests(
-  { courseTests }: Part,
-  progress: SubmissionProgress,
-): GradedTest[] | undefined {
-  const verdict = finalOutcome(progress, 'skeleton-tests')?.verdict;
-  if (verdict === undefined || verdict === 'skipped') return undefined;
-  return courseTests?.flatMap((name): GradedTest[] => {
+export function resultsOfCourseTests(part: Part, progress: SubmissionProgress): TestResult[] | undefined {
+  if (runsPlans(part, progress)) return undefined;
+  return part.courseTests?.flatMap((name): TestResult[] => {
     const check = checksOf(progress, 'skeleton-tests').find((result) => result.check === name);
     if (check === undefined) return [withoutResult(name, progress, 'skeleton-tests')];
     // A test that ends on neither clock has not passed. The grade is then marked for review.
@@ -129,12 +125,7 @@ export function resultsOfCourseTests(
   });
 }
 
-/** The plans of a rubric are functional tests, which the course's own replace. */
-export function runsPlans(part: Part, progress: SubmissionProgress): boolean {
-  return resultsOfCourseTests(part, progress) === undefined;
-}
-
-export function withoutResult(name: string, progress: SubmissionProgress, job: string): GradedTest {
+export function withoutResult(name: string, progress: SubmissionProgress, job: string): TestResult {
   const outcome = finalOutcome(progress, job);
   const why = outcome?.verdict === 'undecided' ? outcome.findings[0]?.summary : undefined;
   return {
@@ -219,13 +210,4 @@ function bySeed(evidence: ItemEvidence): ItemEvidence[] {
     run: `${evidence.run}/seed-${seed}`,
     replay: `${evidence.replay}/seed-${seed}`,
   }));
-}
-
-/** As in `verify`, a run is one failure, however many properties it violates. */
-export function asOneFailure(findings: readonly JobFinding[]): Pick<ScoredFailure, 'rule' | 'severity'> {
-  const [worst] = findings.map(({ severity = 'data' }) => ({ severity })).toSorted(worstFirst);
-  return {
-    rule: findings.find(({ violated }) => violated !== undefined)?.violated,
-    severity: worst?.severity ?? 'data',
-  };
 }

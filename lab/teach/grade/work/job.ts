@@ -3,7 +3,7 @@
  * rerun.
  */
 import * as z from 'zod';
-import { severities } from '../../../check/rules/impacts.ts';
+import { severities, worstFirst, type Severity } from '../../../check/rules/impacts.ts';
 import { failureSchema } from '../../../conformance/api/doctor.ts';
 import { manifestSchema } from '../../../formats/manifest.ts';
 import type { Plan } from '../../../formats/plan/plan.ts';
@@ -87,6 +87,18 @@ const findingSchema = z.strictObject({
   seed: z.number().optional(),
 });
 export type JobFinding = z.infer<typeof findingSchema>;
+
+/** As in `verify`, a run is one failure, however many properties it violates. */
+export function asOneFailure(findings: readonly JobFinding[]): {
+  rule: string | undefined;
+  severity: Severity;
+} {
+  const [worst] = findings.map(({ severity = 'data' }) => ({ severity })).toSorted(worstFirst);
+  return {
+    rule: findings.find(({ violated }) => violated !== undefined)?.violated,
+    severity: worst?.severity ?? 'data',
+  };
+}
 
 /** Why a job or check was skipped, and the remedy. Mirrors the type `Skip` in `check-outcome.ts`. */
 const skipSchema = z.strictObject({

@@ -5,8 +5,8 @@
 import { describe, expect, test } from '@jest/globals';
 import type { RulesItem, Rubric } from '../../rubric/rubric.ts';
 import { examined, fail, pass, progress, smallRubric, submission } from '../../testdata/small-class.ts';
-import { jobKey, type JobCheck, type JobOutcome } from '../../work/job.ts';
-import { nextJob } from '../../grade-submission.ts';
+import { jobKey, type CheckResult, type JobOutcome } from '../../work/job.ts';
+import { firstDueJob } from '../../testdata/first-due-job.ts';
 import { gradeOf } from '../grade.ts';
 
 type Outcomes = Parameters<typeof progress>[0];
@@ -42,7 +42,7 @@ const casesOutcome = (outcome: JobCheck['outcome'], why = 'earlier-failure'): Jo
 const withRpc = { prepare: pass, contract: examined({}, ['rpc']) };
 const withoutRpc = { prepare: pass, contract: examined({}, []) };
 const next = (rubric: Rubric, outcomes: Outcomes): string | undefined => {
-  const job = nextJob(rubric, submission(), progress(outcomes));
+  const job = firstDueJob(rubric, submission(), progress(outcomes));
   return job === undefined ? undefined : jobKey(job);
 };
 const status = (rubric: Rubric, outcomes: Outcomes) =>

@@ -15,7 +15,7 @@ import { findingOf, skippedStatus, unsupported, type ItemEvidence, type ItemStat
 
 export function itemStatus(part: string, item: Item, progress: SubmissionProgress): ItemStatus {
   const contract = finalOutcome(progress, 'contract');
-  if (contract?.verdict !== 'examined') return { state: 'pending', next: { kind: 'contract' } };
+  if (contract?.verdict !== 'examined') return { state: 'pending' };
   const { checks, features } = contract;
   if (item.kind === 'contract') {
     const itemChecks = checks.filter(({ section }) => item.sections.includes(section));
@@ -42,7 +42,7 @@ function rulesStatus(item: RulesItem, progress: SubmissionProgress): ItemStatus 
       remedy: 'In the rubric, select a Raft rule whose test cases can fail a node.',
     });
   const outcome = finalOutcome(progress, 'rules');
-  if (outcome === undefined) return { state: 'pending', next: { kind: 'rules' } };
+  if (outcome === undefined) return { state: 'pending' };
   if (outcome.verdict !== 'examined')
     return { state: 'not-graded', why: outcome.findings[0]?.summary ?? 'The test cases were not run.' };
   const itemChecks = checksOfItem(item, progress);
@@ -144,7 +144,7 @@ function planStatus(part: string, item: PlanItem, progress: SubmissionProgress):
   let skipped: JobSkip | undefined;
   for (const job of planJobs(part, item)) {
     const jobProgress = progress.get(jobKey(job));
-    if (jobProgress?.settled !== true) return { state: 'pending', next: job };
+    if (jobProgress?.settled !== true) return { state: 'pending' };
     const { outcome, attempts } = jobProgress;
     if (outcome.verdict === 'examined')
       throw new TypeError(`${jobKey(job)} is a plan, but its outcome is a list of checks`);
