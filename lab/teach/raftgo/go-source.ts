@@ -1,4 +1,9 @@
-/** A minimal parser for students' Go files. It recognises imports, top-level declarations and empty methods. */
+/**
+ * A minimal parser for students' Go files. It recognises imports, top-level declarations and empty methods.
+ *
+ * It does not use go/ast, because it also runs where Go is not installed: `grade` reads a class on one machine, and
+ * may build it in containers or on workers.
+ */
 
 export interface Import {
   readonly path: string;

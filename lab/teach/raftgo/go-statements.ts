@@ -1,4 +1,10 @@
-/** Finds the functions and statements of a Go file. It accepts any text, and leaves syntax errors to the compiler. */
+/**
+ * Finds the functions and statements of a Go file. It accepts any text, and leaves syntax errors to the compiler.
+ *
+ * go/ast would need a helper program, built and started before each build of a student's code. It would also have to
+ * give exactly these statements in this order: `instrument.ts` numbers its sites by them, and a seed's stalls, and so
+ * replays and grades, depend on the sites.
+ */
 import { token } from './go-source.ts';
 
 export interface Token {
