@@ -13,6 +13,7 @@ import { readOverrides, requireSafePlace } from '../teach/grade/review/read-over
 import { needsReview, type ReviewedGrade } from '../teach/grade/review/reviewed-grade.ts';
 import { chosenRubric, type RubricChoice } from '../teach/grade/rubric/chosen-rubric.ts';
 import { courseRubric } from '../teach/grade/rubric/read-rubric.ts';
+import { serviceRubrics } from '../teach/grade/rubric/read-rubric.ts';
 import { rubricPoints, waiversOf } from '../teach/grade/rubric/rubric.ts';
 import type { SlurmOptions } from '../teach/grade/slurm/grade-with-slurm.ts';
 import { classListing } from '../teach/grade/submission/class-listing.ts';
@@ -269,7 +270,7 @@ function slurmJobs(
   const lab = [process.execPath, ...process.execArgv, process.argv[1] ?? ''];
   const absolute = (path?: string): string | undefined => (path === undefined ? undefined : resolve(path));
   const shared = {
-    rubric: absolute(rubric),
+    rubric: serviceRubrics.has(rubric ?? '') ? rubric : absolute(rubric),
     step,
     waive,
     part,
