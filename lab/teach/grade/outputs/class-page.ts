@@ -7,6 +7,7 @@ import { htmlPage, inlineScripts, moduleScript } from '../../../results/report/h
 import { pageScript, styleSheet } from '../../../results/report/page-script.ts';
 import { wholePart } from '../rubric/rubric.ts';
 import { ungradedPoints, type GradedStatus } from '../score/grade.ts';
+import type { ItemFinding } from '../score/item-status.ts';
 import {
   needsReview,
   type ReviewedGrade,
@@ -87,11 +88,7 @@ function unchargedSection(grades: readonly ReviewedGrade[]): Markup[] {
       items
         .flatMap(feedbackOf)
         .filter(({ isUncharged }) => isUncharged)
-        .map(({ property, rule }) =>
-          rule === undefined
-            ? `${name}: ${property} fails, but that is attributed to the student’s Raft.`
-            : `${name}: ${property} violates ${rule}, which can lose data, but no run showed harm.`,
-        ),
+        .map((finding) => `${name}: ${finding.property} ${describeUncharged(finding)}.`),
     );
   const affected = grades.filter((grade) => describe(grade).length > 0);
   if (affected.length === 0) return [];
@@ -270,4 +267,10 @@ function lostIn({ name, items }: ReviewedPart): string[] {
 function partLink({ id }: ReviewedGrade, part?: string): string {
   const page = `submissions/${encodeURIComponent(id)}/index.html`;
   return part === undefined ? page : `${page}#${part}`;
+}
+
+function describeUncharged({ rule, provesInstead }: ItemFinding): string {
+  if (rule === undefined) return 'fails, but that is attributed to the student’s Raft';
+  if (provesInstead === undefined) return `violates ${rule}, which can lose data, but no run showed harm`;
+  return `${provesInstead === null ? 'fails' : `violates ${provesInstead}`}, but no run showed harm`;
 }

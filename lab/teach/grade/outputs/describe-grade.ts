@@ -163,7 +163,7 @@ function findingLines(finding: ItemFinding, item: ReviewedItem): string[] {
   return [
     `${property}:`,
     ...factLines(factsOf(finding, item)),
-    ...(why === undefined ? [] : [`Probable cause: ${why}`]),
+    ...(why === undefined ? [] : [`Rule to check: ${why}`]),
     ...details.slice(0, detailsMax).map((line) => `  ${line}`),
   ];
 }

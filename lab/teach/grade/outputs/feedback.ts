@@ -1,7 +1,7 @@
 /** The start of a student's feedback: for each loss, what was expected, what was seen, and how to replay it. */
 import { describeProperty } from '../../../check/verdict.ts';
 import { severityLabels, worstFirst, type Severity } from '../../../check/rules/impacts.ts';
-import { describeRule, isRaftRule } from '../../../check/rules/rules.ts';
+import { describeRule, isRaftRule, raftRules } from '../../../check/rules/rules.ts';
 import type { ReviewedGrade, ReviewedItem } from '../review/reviewed-grade.ts';
 import { itemsOf, rounded } from '../score/grade.ts';
 import type { ItemFinding } from '../score/item-status.ts';
@@ -123,7 +123,7 @@ function findingsOf({ status }: ReviewedItem): ItemFinding[] {
 }
 
 export function factsOf(finding: ItemFinding, { says }: ReviewedItem): Fact[] {
-  const { property, summary, expected, seen, replay, severity, consequence, source, events, harm } = finding;
+  const { property, summary, expected, seen, replay, source, events, harm } = finding;
   const meaning = isRaftRule(finding.violated) ? describeRule(finding.violated) : describeProperty(property);
   return known({
     counterexample: harm && events?.join('\n'),
@@ -132,8 +132,7 @@ export function factsOf(finding: ItemFinding, { says }: ReviewedItem): Fact[] {
     seen: seen ?? summary,
     events: harm === undefined ? events?.join('\n') : undefined,
     replay,
-    severity: severity && severityLabels[severity],
-    consequence,
+    ...impactFacts(finding),
     'at fault': finding.atFault,
     cost: finding.cost,
     ...(finding.isSourceSuggested === true
@@ -142,6 +141,22 @@ export function factsOf(finding: ItemFinding, { says }: ReviewedItem): Fact[] {
     code: finding.excerpt?.join('\n'),
     view: finding.view,
   });
+}
+
+/** The filed rule's severity sets the cap, so it is always shown. Its consequence is claimed only with proof. */
+function impactFacts({
+  severity,
+  consequence,
+  symptom,
+  provesInstead,
+}: ItemFinding): Record<string, string | undefined> {
+  const label = severity && severityLabels[severity];
+  if (provesInstead === undefined || symptom !== undefined) return { severity: label, consequence };
+  const proven = provesInstead ?? undefined;
+  return {
+    severity: label && `${label} (as this test is rated)`,
+    consequence: isRaftRule(proven) ? raftRules[proven].impact.consequence : undefined,
+  };
 }
 
 /** Leaves out what only the submission's page can show. */

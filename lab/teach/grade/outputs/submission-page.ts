@@ -214,7 +214,7 @@ function findingBlocks(findings: readonly ItemFinding[], item: ReviewedItem): Ma
 
 function findingBlock(finding: ItemFinding, item: ReviewedItem): Markup {
   const { property, why, details } = finding;
-  const cause = why === undefined ? '' : markup`<p><b>Probable cause:</b> ${lines(why)}</p>`;
+  const cause = why === undefined ? '' : markup`<p><b>Rule to check:</b> ${lines(why)}</p>`;
   return markup`<div class="finding"><p><b>${property}</b></p>${factList(factsOf(finding, item))}${cause}${detailsBlock(details)}</div>`;
 }
 

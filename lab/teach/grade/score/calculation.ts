@@ -8,7 +8,7 @@ export interface Calculation {
   readonly source: 'course tests' | 'checkpoints' | 'scenarios' | 'tests';
   /** A percentage. */
   readonly cap: number;
-  /** The failure that sets the cap. Its name is that of its rule, or else of its test. */
+  /** The failure that sets the cap. Its name is that of the rule that it proves, or else of its test. */
   readonly worst: { readonly name: string; readonly severity: Severity } | undefined;
 }
 

@@ -16,6 +16,7 @@ import type { CheckResult, JobOutcome } from '../work/job.ts';
 import { aimFor } from '../jobs/aim.ts';
 import { chosenRubric } from '../rubric/chosen-rubric.ts';
 import { renderClassPage } from '../outputs/class-page.ts';
+import { formatItem } from '../outputs/describe-grade.ts';
 import { scenarioNames } from '../../../sim/counterexamples/tests.ts';
 
 let plain: Rubric;
@@ -77,6 +78,20 @@ test('a proven violation costs points only if the aimed search shows harm, and i
   expect([harmful.scores, listsUncharged(harmful)]).toEqual([[20, 30, 20, 25], false]);
   expect([harmless.earned, listsUncharged(harmless)]).toEqual([100, true]);
 });
+
+test.each([null, 'terms-grow'])(
+  'a failure that proves %s is not said to violate the rule of its test',
+  (provesInstead) => {
+    const filed = failed('one-vote');
+    const check = { ...filed, diagnosis: { ...filed.diagnosis, consequence: 'Unproven.', provesInstead } };
+    const grade = gradeWith(plain, [check], [{ ...open('aimed'), section: 'one-vote-a-term' }]);
+    const page = renderClassPage([grade], { title: '', cluster: 'process', workers: [] });
+    for (const text of [page, grade.parts.flatMap(({ items }) => items.map(formatItem)).join()]) {
+      expect(text).toContain(provesInstead ?? 'one-vote');
+      expect(text).not.toMatch(/one-vote-a-term|Unproven/);
+    }
+  },
+);
 
 test.each([
   ['service', [48, 40]],

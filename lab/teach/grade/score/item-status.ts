@@ -116,6 +116,11 @@ export function findingOf(result: JobCheck): ItemFinding {
   };
 }
 
+/** Returns the rule that a failed check may be said to violate. A crash or a timeout proves none. */
+export function provenRuleOf({ rule, provesInstead = rule, symptom }: ItemFinding): string | undefined {
+  return symptom === undefined ? (provesInstead ?? undefined) : undefined;
+}
+
 /** The checks and sections of the contract that test a Raft rule, and thus fail together with its test cases. */
 const contractRules: Readonly<Partial<Record<string, RaftRuleName>>> = {
   'restart-keeps-data': 'log-remembered',

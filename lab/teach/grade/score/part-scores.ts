@@ -4,7 +4,7 @@ import { isAfter } from '../../../scenario/topics.ts';
 import { lastTopicOf } from '../rubric/counterexample-names.ts';
 import { wholePart, type Caps, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isAttempted, isCourse } from '../submission/submission.ts';
-import { finalOutcome, noEvidence } from '../work/job.ts';
+import { asOneFailure, finalOutcome, noEvidence } from '../work/job.ts';
 import type { Blocker } from '../jobs/blocker.ts';
 import { scoreOf, type Calculation } from './calculation.ts';
 import { missingFeatures } from '../jobs/item-jobs.ts';
@@ -118,7 +118,7 @@ function calculate(tests: PartTests, failures: readonly ScoredFailure[], caps: C
     source,
     cap: worst === undefined ? 100 : caps[worst.severity],
     worst: worst && {
-      name: worst.counterexample?.harm ?? worst.rule ?? worst.test,
+      name: worst.counterexample?.harm ?? asOneFailure(worst.evidence.findings).rule ?? worst.test,
       severity: worst.severity,
     },
   };

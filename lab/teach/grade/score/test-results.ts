@@ -18,6 +18,7 @@ import { featuresOf, missingFeatures, planJobs, runsPlans, testFor } from '../jo
 import {
   findingOf,
   flagsNeeding,
+  provenRuleOf,
   type ItemEvidence,
   type Replayable,
   type ItemFinding,
@@ -26,7 +27,7 @@ import { afterWaivers } from './waivers.ts';
 
 export interface ScoredFailure extends Pick<JobCheck, 'counterexample'> {
   readonly test: string;
-  /** The rule that the failure proves to be violated. A crash or a timeout proves none. */
+  /** The rule whose part the failure caps. A crash or a timeout has none. */
   readonly rule: string | undefined;
   readonly severity: Severity;
   readonly evidence: ItemEvidence;
@@ -150,7 +151,7 @@ function resultOfCheck(check: JobCheck, usualFlags = `--only ${check.check}`): G
   const finding = findingOf(check);
   const { severity = 'progress', symptom } = finding;
   const rule = symptom === undefined ? finding.rule : undefined;
-  const evidence = { findings: [{ ...finding, violated: rule, replayFlags }], remarks: [] };
+  const evidence = { findings: [{ ...finding, violated: provenRuleOf(finding), replayFlags }], remarks: [] };
   const hasPassed = outcome === 'pass' || severity === 'harmless';
   return [
     { name, outcome: hasPassed ? 'passed' : 'failed', failures: [{ test: name, rule, severity, evidence }] },

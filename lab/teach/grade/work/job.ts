@@ -53,8 +53,10 @@ export function searchJobs({ name: part, search }: Part): Extract<Job, { search:
 
 /** What a failure shows about the node's bug. Missing in the journals of earlier releases. */
 const diagnosisSchema = z.strictObject({
-  /** The violated Raft rule, if it is known. */
+  /** The Raft rule under which the failure is filed, which decides its severity and its part. */
   rule: z.string().optional(),
+  /** Set if a test case's evidence does not prove `rule`: the rule that it proves instead, or null. */
+  provesInstead: z.string().nullable().optional(),
   severity: z.enum(severities).optional(),
   /** What can happen to a cluster of such nodes. */
   consequence: z.string().optional(),
@@ -76,7 +78,7 @@ const findingSchema = z.strictObject({
   /** The name of the violated property or the failed check. */
   property: z.string(),
   summary: z.string(),
-  /** The Raft rule that is probably violated, and the evidence for it. */
+  /** The violation that the run shows, and its evidence. Earlier releases also stored an inferred one. */
   why: z.string().optional(),
   /** Operations with their times, or a node's output. */
   details: z.array(z.string()),

@@ -5,6 +5,7 @@ import type { PropertyResult } from '../../../check/property.ts';
 import { stuck, worstFirst } from '../../../check/rules/impacts.ts';
 import { isRaftRule } from '../../../check/rules/rules.ts';
 import type { Judgement } from '../../../check/verdict.ts';
+import { isObserved } from '../../../explain/story/select-finding.ts';
 import { impactsOf } from '../../../stages/run-finding.ts';
 import { planOutcome } from '../../../stages/selection/plan-outcome.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
@@ -82,11 +83,12 @@ function withHintAboutWrites(finding: JobFinding): JobFinding {
   return { ...finding, details: [...finding.details, notCausedByReads] };
 }
 
-/** Adds the probable cause, if one is known, to the first finding. */
+/** Files the first finding under the run's probable cause. That is explained only if it was observed. */
 function explained([first, ...others]: readonly JobFinding[], { cause }: Judgement): JobFinding[] {
   if (first === undefined) return [];
-  const why = cause === undefined ? {} : { rule: cause.rule, why: [cause.says, ...cause.proof].join('\n') };
-  return [{ ...first, ...why }, ...others];
+  if (cause === undefined) return [first, ...others];
+  const why = isObserved(cause) && { why: [cause.says, ...cause.proof].join('\n') };
+  return [{ ...first, rule: cause.rule, ...why }, ...others];
 }
 
 /** Later violations of a run are often consequences of its first. Evidence without events is in order already. */

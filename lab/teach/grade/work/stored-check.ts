@@ -78,6 +78,7 @@ function evidenceOf(
     seen,
     diagnosis: {
       rule,
+      ...(result.provenRule !== rule && { provesInstead: result.provenRule ?? null }),
       expected,
       ...impact,
       ...(isTimeout && { symptom: 'timeout' }),
