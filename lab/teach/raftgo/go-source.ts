@@ -1,8 +1,8 @@
 /**
  * A minimal parser for students' Go files. It recognises imports, top-level declarations and empty methods.
  *
- * It does not use go/ast, because it also runs where Go is not installed: `grade` reads a class on one machine, and
- * may build it in containers or on workers.
+ * It does not use go/ast, because it also runs where Go is not installed: a grader reads the skeleton and
+ * rewrites a submission's imports on a machine that may leave all compiling to containers or workers.
  */
 
 export interface Import {

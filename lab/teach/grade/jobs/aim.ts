@@ -1,5 +1,5 @@
 /** Derives the job `aimed` from the test cases. */
-import { type CheckResult, type SubmissionProgress, checksOf } from '../work/job.ts';
+import { type JobCheck, type SubmissionProgress, checksOf } from '../work/job.ts';
 import type { Aim } from '../../../sim/counterexamples/aimed-search.ts';
 import type { Part } from '../rubric/rubric.ts';
 import { hasEpisodes } from '../rubric/counterexample-names.ts';
@@ -8,7 +8,7 @@ import { raftTopics } from '../../../scenario/topics.ts';
 import { topicIn } from '../../../sim/counterexamples/tests.ts';
 
 /** A crash or a timeout proves no violation. */
-export function dataRuleOf({ outcome, diagnosis }: CheckResult): string | undefined {
+export function dataRuleOf({ outcome, diagnosis }: JobCheck): string | undefined {
   return outcome === 'fail' && diagnosis?.severity === 'data' && diagnosis.symptom === undefined
     ? diagnosis.rule
     : undefined;

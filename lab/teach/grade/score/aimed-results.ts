@@ -1,10 +1,10 @@
 /** Says what the job `aimed` has made of a failed test case. */
 import { dataRuleOf } from '../jobs/aim.ts';
-import { checksOf, type CheckResult, type SubmissionProgress } from '../work/job.ts';
+import { checksOf, type JobCheck, type SubmissionProgress } from '../work/job.ts';
 import { findingOf, provenRuleOf, type ItemFinding } from './item-status.ts';
 
 /** Returns a failed test case as feedback. */
-export function withAimedSearch(check: CheckResult, progress: SubmissionProgress): ItemFinding {
+export function withAimedSearch(check: JobCheck, progress: SubmissionProgress): ItemFinding {
   const finding = findingOf(check);
   const rule = dataRuleOf(check);
   const aimed = checksOf(progress, 'aimed').find(({ section }) => section === rule);

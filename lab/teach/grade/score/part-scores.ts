@@ -13,7 +13,7 @@ import { flagsNeeding, skippedStatus, unsupported, type ItemEvidence } from './i
 import { testsOfParts, type PartTests } from './part-tests.ts';
 import { isDue, listTestJobs } from '../jobs/list-jobs.ts';
 import type { Graded } from '../jobs/required-jobs.ts';
-import { failuresIn, isDecided, type ScoredFailure, type TestResult } from './test-results.ts';
+import { failuresIn, isDecided, type ScoredFailure, type GradedTest } from './test-results.ts';
 import { takesNoSnapshots } from '../../../sim/counterexamples/features.ts';
 
 type Scored = Pick<ItemGrade, 'status' | 'calculation'>;

@@ -8,7 +8,7 @@ import { chosenRubric } from '../../rubric/chosen-rubric.ts';
 import { caseNamesOf, type Rubric } from '../../rubric/rubric.ts';
 import { passed, progressWith, type Results } from '../../testdata/built-in-grade.ts';
 import { pass, submission } from '../../testdata/small-class.ts';
-import { jobKey, type CheckResult, type JobFinding, type JobOutcome } from '../../work/job.ts';
+import { jobKey, type JobCheck, type JobFinding, type JobOutcome } from '../../work/job.ts';
 import { requiredJobs } from '../../jobs/required-jobs.ts';
 
 export const { rubric: general } = await chosenRubric({});
