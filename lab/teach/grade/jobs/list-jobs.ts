@@ -110,7 +110,7 @@ function jobsWithoutCaps(part: Part, item: Item): ListedJob[] {
     const earlier = all.slice(0, at).map(jobKey);
     return {
       job,
-      dependsOn: ['contract', 'rules', ...earlier],
+      dependsOn: ['contract', ...(item.kind === 'rules' ? ['rules'] : []), ...earlier],
       isNeeded: (results) =>
         isTestedBy('plan', item, results) && !earlier.some((key) => hasFailed(key, results)),
     };
