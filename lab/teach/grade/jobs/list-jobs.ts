@@ -1,7 +1,14 @@
 /** Lists the jobs of a submission before any has run. The list depends only on the rubric and the submission. */
 import { caseNamesOf, type Item, type Part, type Rubric } from '../rubric/rubric.ts';
 import { isAttempted, isCourse, type SubmissionRecord } from '../submission/submission.ts';
-import { finalOutcome, jobKey, searchJobs, type Job, type SubmissionProgress } from '../work/job.ts';
+import {
+  finalOutcome,
+  jobKey,
+  searchJobs,
+  type Job,
+  type JobProgress,
+  type SubmissionProgress,
+} from '../work/job.ts';
 import { aimFor } from './aim.ts';
 import { findBlocker } from './blocker.ts';
 import { featuresOf, missingFeatures, planJobs, runsPlans, testFor } from './item-jobs.ts';
@@ -49,7 +56,12 @@ export function* dueJobs(
 /** Whether the job is needed and has no final outcome. The answer holds only if no earlier job is due. */
 export function isDue({ job, dependsOn = [], isNeeded }: ListedJob, progress: SubmissionProgress): boolean {
   if (finalOutcome(progress, jobKey(job)) !== undefined) return false;
-  return isNeeded?.(new Map([...progress].filter(([key]) => dependsOn.includes(key)))) ?? true;
+  const results = new Map<string, JobProgress>();
+  for (const key of dependsOn) {
+    const result = progress.get(key);
+    if (result !== undefined) results.set(key, result);
+  }
+  return isNeeded?.(results) ?? true;
 }
 
 /** Any test can set a cap, so none is left out because another has failed. */

@@ -13,7 +13,7 @@ import { clusterPlan } from '../../../legacy/graded-plans/cluster-plan.ts';
 import { casesNamed } from '../../../stages/selection/selection.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import { taskOf } from '../jobs/job-task.ts';
-import { requiredJobs } from '../jobs/required-jobs.ts';
+import { requiredJobs } from '../testdata/due-jobs.ts';
 import { isAttempted, type SubmissionRecord } from '../submission/submission.ts';
 import { progressWith } from '../testdata/built-in-grade.ts';
 import { submission } from '../testdata/small-class.ts';

@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { type Topic, raftTopics, serviceTopics } from '../../../scenario/topics.ts';
 import { usualTests } from '../../../stages/counterexamples/select-tests.ts';
-import { firstDueJob } from '../testdata/first-due-job.ts';
+import { firstDueJob } from '../testdata/due-jobs.ts';
 import { feedbackOf, lossesOf } from '../outputs/feedback.ts';
 import { renderSubmissionPage } from '../outputs/submission-page.ts';
 import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';

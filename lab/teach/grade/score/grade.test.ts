@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { jobKey, type Job } from '../work/job.ts';
-import { firstDueJob } from '../testdata/first-due-job.ts';
+import { firstDueJob } from '../testdata/due-jobs.ts';
 import {
   examined,
   fail,

@@ -5,7 +5,7 @@ import type { Rubric } from '../rubric/rubric.ts';
 import { lossesOf, passed, type Results } from '../testdata/built-in-grade.ts';
 import { pass, skipped } from '../testdata/small-class.ts';
 import { jobKey, type JobCheck, type JobOutcome } from '../work/job.ts';
-import { requiredJobs } from '../jobs/required-jobs.ts';
+import { requiredJobs } from '../testdata/due-jobs.ts';
 import {
   general,
   steps,

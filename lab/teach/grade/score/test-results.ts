@@ -114,9 +114,9 @@ export function resultsOfItem(part: Part, item: Item, progress: SubmissionProgre
 }
 
 /** Returns undefined if the part has no tests in the skeleton, or if they do not build with this submission. */
-export function resultsOfCourseTests(part: Part, progress: SubmissionProgress): TestResult[] | undefined {
+export function resultsOfCourseTests(part: Part, progress: SubmissionProgress): GradedTest[] | undefined {
   if (runsPlans(part, progress)) return undefined;
-  return part.courseTests?.flatMap((name): TestResult[] => {
+  return part.courseTests?.flatMap((name): GradedTest[] => {
     const check = checksOf(progress, 'skeleton-tests').find((result) => result.check === name);
     if (check === undefined) return [withoutResult(name, progress, 'skeleton-tests')];
     // A test that ends on neither clock has not passed. The grade is then marked for review.
@@ -126,7 +126,7 @@ export function resultsOfCourseTests(part: Part, progress: SubmissionProgress): 
   });
 }
 
-export function withoutResult(name: string, progress: SubmissionProgress, job: string): TestResult {
+export function withoutResult(name: string, progress: SubmissionProgress, job: string): GradedTest {
   const outcome = finalOutcome(progress, job);
   const why = outcome?.verdict === 'undecided' ? outcome.findings[0]?.summary : undefined;
   return {

@@ -6,7 +6,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { RulesItem, Rubric } from '../../rubric/rubric.ts';
 import { examined, fail, pass, progress, smallRubric, submission } from '../../testdata/small-class.ts';
 import { jobKey, type JobCheck, type JobOutcome } from '../../work/job.ts';
-import { firstDueJob } from '../../testdata/first-due-job.ts';
+import { firstDueJob } from '../../testdata/due-jobs.ts';
 import { gradeOf } from '../grade.ts';
 
 type Outcomes = Parameters<typeof progress>[0];

@@ -9,7 +9,7 @@ import { caseNamesOf, type Rubric } from '../../rubric/rubric.ts';
 import { passed, progressWith, type Results } from '../../testdata/built-in-grade.ts';
 import { pass, submission } from '../../testdata/small-class.ts';
 import { jobKey, type JobCheck, type JobFinding, type JobOutcome } from '../../work/job.ts';
-import { requiredJobs } from '../../jobs/required-jobs.ts';
+import { requiredJobs } from '../../testdata/due-jobs.ts';
 
 export const { rubric: general } = await chosenRubric({});
 export const { rubric: steps } = await chosenRubric({ step: '1,2,3,4,5,6' });
