@@ -7,7 +7,7 @@ import type { Clock } from '../cluster/cluster.ts';
 const promptMs = 300;
 /**
  * The maximum total time by which plan steps are postponed, as a fraction of the schedule's duration. So a run
- * ends even if its faults never find their targets.
+ * ends in time even if every fault is slow.
  */
 const delayShareMax = 0.5;
 
