@@ -24,7 +24,7 @@ import { isDoneBefore } from './is-done-before.ts';
 import type { NemesisRunner } from './nemesis-runner.ts';
 import { viewOf } from './nemesis-view.ts';
 import { resolveTarget } from './nemesis/targets.ts';
-import type { RunDriver } from './phases.ts';
+import type { RunDriver } from './phases/inputs.ts';
 import { PreconditionError } from './precondition-error.ts';
 import { noRoles } from './rounds/waits.ts';
 import type { RunContext } from './run-context.ts';

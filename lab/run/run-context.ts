@@ -115,6 +115,22 @@ export class RunContext implements Parts {
     this.stopWith(error instanceof LabError ? error : new LabError('environment', message, { cause: error }));
   }
 
+  /** Whether the run must stop early. */
+  isOver(): boolean {
+    return this.signal.aborted;
+  }
+
+  /** Starts a task whose error stops the run at once. Returns a function that stops the task, and waits for it. */
+  inBackground(task: (stopped: AbortSignal) => Promise<void>): () => Promise<void> {
+    const stop = new AbortController();
+    const running = task(stop.signal);
+    running.catch((error: unknown) => this.fail(error));
+    return () => {
+      stop.abort();
+      return running;
+    };
+  }
+
   /** Awaits `work`, but rejects with `failure` as soon as the lab fails. The work could hang on the same cause. */
   unlessFailed<T>(work: Promise<T>): Promise<T> {
     if (this.isSimulated) return work;

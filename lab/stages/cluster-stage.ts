@@ -19,7 +19,7 @@ import { nodeRecord, testedNode, type NodeRecord } from '../results/run-store/no
 import { createRunDirectory, fillRunDirectory, writePlanFile } from '../results/run-store/run-directory.ts';
 import { runInto } from '../results/run-store/run-into.ts';
 import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';
-import type { RunDriver } from '../run/phases.ts';
+import type { RunDriver } from '../run/phases/inputs.ts';
 import type { RunOutcome, RunnerSettings } from '../run/run.ts';
 import { loadWorkload } from '../run/workload/custom-workload.ts';
 import { flag, labCommand, replayCommand } from '../support/lab-command.ts';

@@ -3,7 +3,7 @@ import { relative } from 'node:path';
 import { requireSize } from '../hosts/cluster-size.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { buildNode } from '../prepare/build-node.ts';
-import type { RunDriver } from '../run/phases.ts';
+import type { RunDriver } from '../run/phases/inputs.ts';
 import type { RunOutcome } from '../run/run.ts';
 import { openRun as openStage, type ClusterEvidence, type RunOptions } from '../stages/cluster-stage.ts';
 import { runCopies } from '../stages/pool/run-copies.ts';

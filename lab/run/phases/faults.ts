@@ -1,0 +1,51 @@
+/** The phase `faults`: those of the plan or the driver, and then those that coverage and the checks still need. */
+import { isTriggered, type Plan } from '../../formats/plan/plan.ts';
+import { completeChecks } from '../complete-checks.ts';
+import { forceFailovers } from '../failovers.ts';
+import { forceInstall } from '../force-install.ts';
+import type { NemesisRunner } from '../nemesis-runner.ts';
+import { revertWithinMs, type Operator } from '../operator.ts';
+import { retryForCoverage } from '../retry-steps.ts';
+import { writeBallast } from '../workload/unchecked-writes.ts';
+import type { PhaseSettings, RunActors } from './inputs.ts';
+
+/** A run with a plan of at least this length gives every check something to examine, even if that takes longer. */
+const completeFromMs = 40_000;
+
+export async function injectFaults(
+  actors: RunActors,
+  settings: PhaseSettings,
+  { ballastBytes }: Plan['workload'],
+): Promise<void> {
+  const { context, clients, operator, nemesis } = actors;
+  const { plan, recorder, signal } = context;
+  const { conductor: driver, lacking, checkNeeds } = settings;
+  if (ballastBytes !== undefined) await writeBallast(context, clients, ballastBytes);
+  recorder.enter('faults');
+  const leastMs = plan.schedule.some(isTriggered) ? 0 : plan.durationMs;
+  await (driver?.drive() ?? Promise.all([nemesis.run(signal), context.sleep(leastMs)]));
+
+  // Finding what is missing needs the whole history in memory. A longer run is assumed to lack nothing.
+  const mayExtend = (): boolean => recorder.hasAll && !context.isOver();
+  const isPlanned = driver === undefined;
+  if (lacking !== undefined && mayExtend()) {
+    const unmet = (): readonly string[] => lacking(recorder.events);
+    if (isPlanned && !context.guarantees.keepsTimeLimits) await forceFailovers(nemesis, unmet);
+    await retrySteps(nemesis, operator, unmet);
+    if (isPlanned && plan.schedule.some(({ fault }) => 'writes' in fault)) await forceInstall(nemesis);
+  }
+  if (checkNeeds !== undefined && isPlanned && leastMs >= completeFromMs && mayExtend())
+    await completeChecks(context, nemesis, operator, checkNeeds(recorder.events));
+}
+
+async function retrySteps(
+  nemesis: NemesisRunner,
+  operator: Operator,
+  lacking: () => readonly string[],
+): Promise<void> {
+  const unmet = lacking();
+  // A change that could not be reverted may have left the spare node in the configuration.
+  if (unmet.some((name) => name === 'fault:membership' || name.startsWith('change:')))
+    await operator.settle(revertWithinMs);
+  if (unmet.length > 0) await retryForCoverage(nemesis, lacking, nemesis.context.signal);
+}
