@@ -53,7 +53,7 @@ export function* dueJobs(
     }
 }
 
-/** Whether the job is needed and has no final outcome. The answer holds only if no earlier job is due. */
+/** Whether the job is needed and has no final outcome. That holds only if no earlier job is due. */
 export function isDue({ job, dependsOn = [], isNeeded }: ListedJob, progress: SubmissionProgress): boolean {
   if (finalOutcome(progress, jobKey(job)) !== undefined) return false;
   const results = new Map<string, JobProgress>();
