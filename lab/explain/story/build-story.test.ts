@@ -243,3 +243,13 @@ test.each([16, 60, 1_024])(
     for (const text of textsAfter(`${value}x`)) expect(text).toContain(value.slice(0, 12));
   },
 );
+
+test('a run that fails for bypassing the links says so, and does not blame the lab', () => {
+  const run = new RunBuilder({ judgedBy: ['quorum', 'links'] })
+    .allUp(1)
+    .phase(2, 'faults')
+    .step(1_000, 3_000, 'cut-1', cut, { nodes: ['n1'], rules: cutBetween(['n1'], ['n2', 'n3']) })
+    .write('v', { process: 0, node: 'n1', from: 1_500, to: 1_510 })
+    .read('v', { process: 1, node: 'n2', from: 2_000, to: 2_010 });
+  expect(buildStory(judge(run.build()))?.headline.en).toMatch(/\bbypass/);
+});

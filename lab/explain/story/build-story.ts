@@ -29,7 +29,7 @@ import { isShrunkPlan } from '../../formats/plan/scenario/shrunk.ts';
  */
 export function failureToExplain(properties: readonly PropertyResult[]): PropertyResult | undefined {
   const failures = properties.filter(({ verdict }) => verdict === 'fail');
-  const [first] = failures;
+  const first = failures.find(({ concern }) => concern !== 'lab') ?? failures[0];
   const lineOf = ({ evidence }: PropertyResult): number => evidence[0]?.events.at(-1) ?? Infinity;
   if (first?.name === 'alive') {
     const violations = failures.filter(

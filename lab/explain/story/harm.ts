@@ -160,6 +160,7 @@ const headlines: Readonly<Record<string, Text>> = {
     zh: '集群缺了某个投票节点就不能工作。',
   },
   compaction: { en: 'A node’s log or disk usage grows without bound.', zh: '日志或磁盘占用无限增长。' },
+  links: { en: 'The nodes bypass the links of the lab.', zh: '节点绕过了 Raft Lab 的链路。' },
   budget: { en: 'A node sends far too much data to its peers.', zh: '有节点向其他节点发送了过多数据。' },
 };
 

@@ -1,4 +1,5 @@
 /** Turns a failed run into a short scenario that fails in the same way, on any host. */
+import { bypassedLinks } from '../../check/judged-by.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { episodeOf } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
@@ -46,8 +47,9 @@ export function describeWait(ms = shrinkMs): string {
   return `Shrinking the run for up to ${ms / 1_000} s. Ctrl-C keeps the best so far.`;
 }
 
-export function whyUnshrinkable({ facts }: Judgement): string | undefined {
-  return facts.phases.has('faults') ? undefined : 'the run failed before its first fault could begin';
+export function whyUnshrinkable(failed: Judgement): string | undefined {
+  if (failureKind(failed) === bypassedLinks) return 'the nodes bypass the links, whatever the faults are';
+  return failed.facts.phases.has('faults') ? undefined : 'the run failed before its first fault could begin';
 }
 
 /** Returns the regression test for a real run of one scenario, without running anything. */
