@@ -22,7 +22,7 @@ export interface Interference {
 }
 
 /** The node's clock runs, and it can reach only its peers. */
-interface OnClock {
+export interface OnClock {
   node: Nodes;
   peers?: Nodes;
 }
@@ -62,7 +62,7 @@ function interferenceOf(line: Line): { interference: Interference } | undefined 
   return how && { interference: { how, what: line.oneOf(['requests', 'responses']) } };
 }
 
-interface Stall {
+export interface StallAction {
   kind: 'stall';
   nodes: Nodes;
   point: (typeof stallPoints)[number] | 'applyCh';
@@ -70,7 +70,7 @@ interface Stall {
   ordinal?: number;
 }
 
-function stall(line: Line): Stall {
+function stall(line: Line): StallAction {
   const nodes = line.nodes();
   line.oneOf(['at']);
   const point = line.oneOf([...stallPoints, 'applyCh']);
@@ -83,7 +83,7 @@ function stall(line: Line): Stall {
 }
 
 /** A clerk reaches a node. Without an operation, or if its last one has not returned, it retries that one. */
-interface Call {
+export interface CallAction {
   kind: 'call';
   clerk: number;
   node: Nodes;
@@ -91,7 +91,7 @@ interface Call {
   interference?: Interference;
 }
 
-function call(line: Line): Call {
+function call(line: Line): CallAction {
   const clerk = Number(line.match(/^c([1-9])$/, 'a clerk, such as c1')[1]);
   const f = line.oneOf([...clerkMethods, 'again']);
   const begins = f !== 'again' && { operation: { f, key: keyOf(line) } };

@@ -33,7 +33,7 @@ export function newName(line: Line): string {
   return name;
 }
 
-interface Let {
+export interface LetAction {
   kind: 'let';
   name: string;
   selector: (typeof selectors)[number];
@@ -41,7 +41,7 @@ interface Let {
   except?: Nodes;
 }
 
-function bind(line: Line): Let {
+function bind(line: Line): LetAction {
   const name = newName(line);
   line.oneOf(['=']);
   const count = line.startsWithNumber ? line.count(votersMax) : undefined;

@@ -1,7 +1,7 @@
 /** The actions of clients. */
 import type { Line, Nodes } from '../line.ts';
 
-interface Operation {
+export interface LineOperation {
   f: 'read' | 'write';
   at: Nodes;
   key?: string;
@@ -9,10 +9,10 @@ interface Operation {
 }
 
 /** Repeats an operation until it succeeds. */
-type Perform = Operation & { kind: 'perform'; withinMs?: number };
+type Perform = LineOperation & { kind: 'perform'; withinMs?: number };
 
 /** Sends operations once, and does not wait for their responses. */
-type Send = Operation & { kind: 'send'; count: number; bytes?: number };
+type Send = LineOperation & { kind: 'send'; count: number; bytes?: number };
 
 export function keyOf(line: Line): string {
   const [key] = line.match(

@@ -9,7 +9,7 @@ export const nodeEvents = [...nodeStates, ...eventNames, 'prints'] as const;
 
 const chunksMax = 10_000;
 
-interface Wait {
+export interface WaitAction {
   kind: 'wait';
   until: (typeof nodeEvents | typeof clusterStates)[number] | 'traffic' | 'progress';
   nodes?: Nodes;
@@ -22,7 +22,7 @@ interface Wait {
   withinMs?: number;
 }
 
-function wait(line: Line): Wait {
+function wait(line: Line): WaitAction {
   // `progress` may also be a name, which an event then follows.
   if (line.peek(1) === undefined && line.has('progress')) return { kind: 'wait', until: 'progress' };
   const isOfLeader = line.peek() === 'leader' && ![undefined, 'within'].includes(line.peek(1));
@@ -39,7 +39,7 @@ function wait(line: Line): Wait {
   };
 }
 
-function trafficOf(line: Line): Partial<Wait> {
+function trafficOf(line: Line): Partial<WaitAction> {
   const isCounted = line.peek(1) === 'chunks' || line.peek(1) === 'chunk';
   const amount = isCounted
     ? { chunks: line.count(chunksMax) }
