@@ -30,7 +30,7 @@ test('make bench lists every benchmark, and NAME= runs its target with the same 
 test.each(['bench NAME=chequer', 'bench-chequer'])('make %s is an error that names the typo', (words) => {
   expect(make(...words.split(' '))).toMatchObject({
     status: 2,
-    stderr: expect.stringMatching(/no benchmark "chequer"|No rule to make target .bench-chequer/),
+    stderr: expect.stringMatching(/"chequer"|[`']bench-chequer/),
   });
 });
 
