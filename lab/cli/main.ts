@@ -6,6 +6,7 @@ import './exit-on-crash.cjs';
 import { registerHooks } from 'node:module';
 import { resolveOwnModules } from './resolve-own-modules.ts';
 
+/** Lets pending output drain before an open handle is ignored. */
 const exitGraceMs = 2_000;
 
 // Ignore EPIPE, which occurs if a reader such as `head` closes the pipe early. The run then continues, and

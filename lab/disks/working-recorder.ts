@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { buildProgram } from '../os/c-program.ts';
 import { RecordedDisk } from './recorded-disk.ts';
 
+/** Only ends a hang, so it is far above what a busy machine needs. */
 const runTimeoutMs = 60_000;
 
 let working: Promise<string> | undefined;

@@ -25,6 +25,7 @@ import type { StageContext } from './stage.ts';
 import { steadyPlan } from './steady-plan.ts';
 import type { Testbed } from './testbed/testbed.ts';
 
+/** Five nodes tolerate two faults at once, and a minute leaves room for scenarios. The rate is more than two cores reach. */
 export const defaultRun = { nodes: 5, durationMs: 60_000, rate: 400 };
 
 /** Faults that a default plan leaves out. */

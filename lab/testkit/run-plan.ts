@@ -21,6 +21,7 @@ export interface PlanSettings extends NodeSettings {
 }
 
 const rateDefault = 200;
+/** Room for a few faults and their elections, and still short for a user's suite. */
 const durationMsDefault = 10_000;
 
 /**

@@ -24,6 +24,7 @@ export interface WorkloadSettings {
   readonly keys?: number;
 }
 
+/** Room for several elections, and still short for a user's suite. */
 const durationMsDefault = 5_000;
 
 /**

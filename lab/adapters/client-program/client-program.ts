@@ -25,6 +25,7 @@ type ClientMethods = Pick<
   dispose(token: string): Promise<void>;
 };
 
+/** A program may compile itself when it starts, and its library may overrun a timeout without being hung. */
 const defaultLimits: ClientLimits = { startMs: 60_000, lateMs: 1_000, hungMs: 10_000 };
 /** The variable by which the watchdog finds descendants that have left their process group. */
 const markName = 'RAFT_LAB_CLIENT';

@@ -7,6 +7,7 @@ export type ProbedAdapter = Pick<Adapter, 'read' | 'write' | 'status'>;
 export type HandleOf = (node: NodeId, timeoutMs: number) => NodeHandle;
 
 const markerKey = 'labmembers0';
+/** One node that hangs must not use up a change's time. A write gets more, because it may wait for an election. */
 const limitsMs = { write: 3_000, read: 1_000 };
 
 export class ChangeProbes {

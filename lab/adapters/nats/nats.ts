@@ -10,6 +10,7 @@ import { NatsConnection, type NatsReply } from './connection.ts';
 const stream = 'registers';
 /** JetStream's maximum number of replicas of a stream. */
 const replicasMax = 5;
+/** A stream without a leader may not respond, which must not hold up the status. */
 const statusMs = 300;
 /** JetStream's error code for "no message found". All codes are in `server/errors.json` of nats-server. */
 const noMessage = 10_037;

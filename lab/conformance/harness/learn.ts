@@ -46,7 +46,9 @@ const fillerBatch = 10;
  * latency. The result is clamped between `paceMsMin` and `paceMsMax`.
  */
 const paceRounds = 4;
+/** Above one heartbeat interval, because a node may act only when its timer fires. */
 export const paceMsMin = 60;
+/** Keeps one slow measurement from lengthening every wait of the suite. */
 const paceMsMax = 400;
 
 /**

@@ -6,6 +6,7 @@ import { retry } from '../../support/retry.ts';
 import type { Adapter, LaunchSettings, NodeHandle } from '../../adapters/adapter.ts';
 import type { Endpoint } from '../../adapters/endpoint.ts';
 
+/** The default timeout of a request in the node contract. */
 const requestTimeoutMs = 2_000;
 /** Keeps immediate refusals from becoming a busy loop, and is short beside an election. */
 const pauseMs = 100;

@@ -29,6 +29,7 @@ const votersMin = 3;
 const retryMs = 100;
 /** The pauses between the tests of the joiners. Consul promotes a node only after it has been reachable for 10 to 20 s. */
 const promotionPausesMs = [0, 1_000, 2_000, 4_000, 8_000, 30_000];
+/** A few heartbeats, in which a follower learns of the preceding write. */
 const casDelayMs = 200;
 /** These mean a wrong request. They get some time all the same, because a server may add its routes late. */
 const wrongRequestStatuses = [401, 404, 405, 415, 501];

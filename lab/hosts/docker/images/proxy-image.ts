@@ -33,6 +33,7 @@ const goBuildTimeoutMs = 300_000;
  * later clusters read this file instead of trying again at once.
  */
 const failureFile = '.cache/toxiproxy-unavailable';
+/** A series of runs waits only once for a failing download, and a repaired network is soon tried again. */
 const retryAfterMs = 15 * 60_000;
 
 export type ProxyImage = ProxyInfo & { readonly image: string };

@@ -7,6 +7,7 @@ import { LabError, messageOf } from '../../../support/lab-error.ts';
 import type { ServiceModel } from '../../compose/model.ts';
 import type { HostedIncarnation, NodeEnd } from '../../supervisor/node-host.ts';
 
+/** The window covers the start of the peers and a few elections. The pause prevents a busy loop. */
 const defaultTimes = { windowMs: 15_000, pauseMs: 500 };
 
 /**

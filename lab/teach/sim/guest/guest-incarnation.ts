@@ -20,9 +20,11 @@ import { LimitExceeded } from '../../../sim/incarnation/limits.ts';
 import { dataFolder, type DiskFile } from '../../../sim/incarnation/memory-disk.ts';
 import { sourcesOf, stuckLine } from '../../../explain/marks/source-lines.ts';
 
+/** The simulation protocol promises this interval. */
 const tickNs = 10 * nsPerMs;
 /** How many times longer an event may take if the guest also reports its statements or its state. */
 const reportingFactor = 5;
+/** The simulation protocol sends `timeout` after this time. */
 const clientTimeoutNs = 10_000 * nsPerMs;
 const journalPath = `${dataFolder}/journal`;
 const problemStatus = { unsupported: 501, 'precondition-required': 428 };

@@ -30,6 +30,7 @@ interface Control {
   readonly signal: AbortSignal;
 }
 
+/** A failure in the search's first runs may still be rare. Too few seeds only leave it unconfirmed. */
 const controlSeedsMin = 20;
 const notRepeated = 'the stage ended before it could confirm that';
 
@@ -79,13 +80,13 @@ export async function confirmInRealTime(
   const rerun = { ...problem, inRealTime: end.outcome };
   if (end.outcome !== 'failed')
     return unconfirmed(rerun, `it ${end.outcome === 'passed' ? 'passed' : 'had no result'} ${repeated}`);
-  // A test that fails at once has not waited for anything.
   const load = meter.lap();
   if (end.kind !== 'safety' && load.ms >= shortestWaitMs && wasOverloaded(load))
     return unconfirmed({ ...problem, inRealTime: 'overloaded' }, `the machine was overloaded ${repeated}`);
   return { ...rerun, ...(problem.outcome !== 'failed' && end), control: `it also failed ${repeated}` };
 }
 
+/** A test that fails sooner has not waited for anything, so load cannot explain it. */
 const shortestWaitMs = 1_000;
 
 function unconfirmed(problem: JudgedProblem, control: string): JudgedProblem {

@@ -16,6 +16,7 @@ import { compileScript, scriptNode, type NodeClass, type RaftModule } from './sc
 const defaultEventMsMax = 150;
 const callsPerClockReading = 32;
 const eventsPerHeapReading = 64;
+/** The node shares the lab's heap, and the lab needs room to hand it to a process. */
 const heapShareMax = 0.5;
 
 export interface ThreadGuestOptions {
