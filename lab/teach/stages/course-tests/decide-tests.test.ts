@@ -9,7 +9,7 @@ async function outcomes(room: number, width: number) {
   const results = await togetherOrAlone(['a', 'b', 'c'], width, async () => {
     runs += 1;
     running += 1;
-    await Promise.resolve();
+    await setImmediate();
     const isOverloaded = running > room;
     await setImmediate();
     running -= 1;
