@@ -13,7 +13,7 @@ const root = resolve(import.meta.dirname, '../../..');
 export const directory = mkdtempSync(join(tmpdir(), 'raft-lab-mit-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-export const testWithGo = testWith('go');
+export const testWithGo: ReturnType<typeof testWith> = testWith('go');
 
 interface Exit {
   readonly code: number | null;

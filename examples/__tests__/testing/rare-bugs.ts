@@ -10,7 +10,7 @@ import { coursePlanLimits } from '../../../lab/teach/sim/simulator/go-simulator.
 import { leadsToLine, type RareBugName } from '../../mit/bugs.ts';
 import { writeSolution } from '../../mit/write-solution.ts';
 
-export const describeWithGo = describeWithWasm();
+export const describeWithGo: ReturnType<typeof describeWithWasm> = describeWithWasm();
 
 /** A seed that exposes each bug with the Go version of CI. */
 const knownSeeds: Readonly<Record<RareBugName, number>> = {

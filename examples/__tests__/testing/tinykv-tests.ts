@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { testWithWasm } from '../../../lab/teach/raftgo/testing/test-with-wasm.ts';
 import { testWith } from '../../../lab/support/testing/test-with.ts';
 
-export const testWithGo = testWith('go');
+export const testWithGo: ReturnType<typeof testWith> = testWith('go');
 export const hasSimulator = testWithWasm() === test;
 if (!hasSimulator)
   process.stderr.write('\nSKIPPED: examples/tinykv was not simulated. That needs Go 1.24.\n\n');

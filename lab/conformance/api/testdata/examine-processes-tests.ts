@@ -11,7 +11,7 @@ import type { FailedCheck, CheckFinding } from '../finding.ts';
 import type { DoctorLimits } from '../limits.ts';
 
 /** These tests mostly wait, so they run concurrently, each with its own cluster. */
-export const test = jestTest.concurrent;
+export const test: typeof jestTest.concurrent = jestTest.concurrent;
 
 export const pathOf = (relative: string): string => fileURLToPath(new URL(`../${relative}`, import.meta.url));
 

@@ -10,7 +10,7 @@ export { launchBrowser } from './chromium.ts';
 if (!hasChromium)
   process.stderr.write('SKIPPED: the browser tests need Chromium (apt-get install chromium).\n');
 
-export const describeInBrowser = hasChromium ? describe : describe.skip;
+export const describeInBrowser: typeof describe.skip = hasChromium ? describe : describe.skip;
 
 /** If set, screenshots of the tested pages are saved in this folder for manual review. */
 const pictures = process.env.RAFT_LAB_PICTURES;

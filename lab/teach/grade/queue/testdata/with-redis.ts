@@ -8,4 +8,4 @@ if (!found)
     'SKIPPED: the queue tests, because redis-server is not installed (apt-get install redis-server).\n',
   );
 
-export const describeWithRedis = found ? describe : describe.skip;
+export const describeWithRedis: typeof describe.skip = found ? describe : describe.skip;

@@ -14,4 +14,4 @@ if (!isAvailable)
     'SKIPPED: the Slurm tests, because no Slurm cluster is available (make slurm starts one).\n',
   );
 
-export const describeWithSlurm = isAvailable ? describe : describe.skip;
+export const describeWithSlurm: typeof describe.skip = isAvailable ? describe : describe.skip;
