@@ -69,7 +69,9 @@ async function campaignsDespiteRisingTerms(harness: Harness, last: Position): Pr
   }
 }
 
+/** One to make a candidate step down, one for it to accept, and one to spare. */
 const appendsPerTerm = 3;
+/** More rounds would catch few more nodes, and each takes two elections. */
 const lateVoteRounds = 3;
 
 export const elections: CaseDefinitions = {

@@ -36,6 +36,7 @@ async function leadWithReadIndex(harness: Harness, follower?: NodeId): Promise<n
   throw notApplicable('n1 does not serve ReadIndex requests');
 }
 
+/** A node that serves read indexes rarely loses its leadership at that moment three times in a row. */
 const triesMax = 3;
 
 async function mustNotReturnReadIndex(harness: Harness, term: number, why: string): Promise<void> {

@@ -14,6 +14,7 @@ const processesMax = 512;
  * the kernel would throttle the Raft node for most of a heartbeat interval.
  */
 const cpusMax = 2;
+/** Four times the default of Linux: enough for a connection from every client and peer, and a store's files. */
 const openFilesMax = 4_096;
 const temporaryBytes = 64 * 1024 * 1024;
 

@@ -5,6 +5,7 @@
  */
 import type { ExceededLimit } from '../../formats/recording/program-run.ts';
 
+/** Far more than the log of a test needs, and little enough that the nodes of several clusters fit into a laptop. */
 export const memoryMebibytesMax = 256;
 /** The simulator's own effort, in units of work. Each byte of a frame adds one. */
 export const workOf = { start: 500_000, step: 1_000, request: 15_000, frame: 200 };

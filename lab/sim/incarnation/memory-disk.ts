@@ -10,6 +10,7 @@ export interface DiskFile {
 }
 
 export const dataFolder = 'data';
+/** The files are in the lab's memory. A node needs a few, and a test writes far less, so only a leak fills the disk. */
 const bytesMax = 64 * 2 ** 20;
 const filesMax = 100;
 const empty = new Uint8Array();

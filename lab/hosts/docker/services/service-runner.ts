@@ -12,6 +12,7 @@ import { startWithRestarts } from './restart-policy.ts';
 import type { PreparedService } from './service-container.ts';
 import type Docker from 'dockerode';
 
+/** A health check gets ten seconds in all, so that one that hangs counts as unhealthy and is run again. */
 const healthPollMs = 100;
 const healthPollsMax = 100;
 

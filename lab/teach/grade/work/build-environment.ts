@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import type { BuildEnd } from '../../../hosts/build-watch.ts';
 import { ownTemporaryFolder } from '../../../os/work-folder.ts';
 
+/** A compiler that fails on a full disk deletes its partial output, so the disk then has a little room again. */
 const freeBytesMin = 16 * 2 ** 20;
 
 /**

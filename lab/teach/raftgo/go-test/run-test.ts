@@ -80,6 +80,7 @@ export async function listTests(
 }
 
 const listBytesMax = 2 ** 18;
+/** Listing runs no test, so even on a busy machine only a program that hangs at its start takes this long. */
 const listMs = 60_000;
 
 /** Returns a stream if the program must wait until that stream has drained. */

@@ -58,6 +58,7 @@ const nullDevice: NodeFile = {
 };
 const folder: NodeFile = { ...nullDevice, kind: 'folder', write: () => errno.isFolder };
 
+/** Stops a node that creates files in a loop. It leaves room for folders and debug logs beside the data files. */
 const entriesMax = 1_000;
 /** A file outside the data folder stops growing at these limits, although writes succeed and are printed. */
 const keptBytesMax = { perFile: 4 * 2 ** 20, inAll: 32 * 2 ** 20 };

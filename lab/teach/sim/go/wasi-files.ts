@@ -6,6 +6,7 @@ import { errno, type NodeFile, type NodeFiles } from './node-files.ts';
 /** The descriptors below `rootFd` are the standard streams. `idleFd` is `idle` in the bridge's package `host`. */
 const rootFd = 3;
 const idleFd = 4;
+/** About the default of Linux, so that a node that leaks descriptors fails as it would there. */
 const openFilesMax = 1_000;
 const pathBytesMax = 1_024;
 const fileType = { device: 2, folder: 3, regular: 4 };
