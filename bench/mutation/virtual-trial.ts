@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { casesWithoutCrashPoints } from '../../lab/conformance/cases/all-cases.ts';
 import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
-import { violationOf } from '../../lab/conformance/shrink/shrink-plan.ts';
+import { violationOf } from '../../lab/sim/simulator/shrink-plan.ts';
 import { loadGoProgram } from '../../lab/teach/sim/go/go-program.ts';
 import { simulate } from '../../lab/sim/sim-run.ts';
 import { goSimulator } from '../../lab/teach/sim/simulator/go-simulator.ts';

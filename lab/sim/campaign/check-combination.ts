@@ -8,7 +8,7 @@ import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
 import { runSuite } from '../../conformance/runner/run-suite.ts';
 import { isDeviation, type TestResult } from '../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
-import { violationOf } from '../../conformance/shrink/shrink-plan.ts';
+import { violationOf } from '../simulator/shrink-plan.ts';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { failureToExplain } from '../../explain/story/build-story.ts';
 import { shrinkList } from '../../search/shrinker.ts';

@@ -2,7 +2,7 @@
  * Runs a seed of the stage `search`, and judges it by harm alone. It has one clock, but it stalls
  * goroutines, and so finds the races that a scenario cannot.
  */
-import { shrinkPlan } from '../../conformance/shrink/shrink-plan.ts';
+import { shrinkPlan } from '../simulator/shrink-plan.ts';
 import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
 import { faultTraits, restartsNodes, type Plan } from '../../formats/plan/plan.ts';
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';

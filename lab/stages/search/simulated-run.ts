@@ -1,5 +1,5 @@
 /** Runs one plan in virtual time, shrinks and explains its failure, and stores the run like that of a real cluster. */
-import { shrinkPlan, violationOf } from '../../conformance/shrink/shrink-plan.ts';
+import { shrinkPlan, violationOf } from '../../sim/simulator/shrink-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { RunInfo } from '../../results/report/run-info.ts';
 import type { SeedResult } from '../../sim/simulator/seed-result.ts';

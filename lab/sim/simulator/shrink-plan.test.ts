@@ -1,8 +1,8 @@
 import { beforeAll, expect, jest, test } from '@jest/globals';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
-import { referencePlanLimits, referenceSimulator } from '../../sim/simulator/reference-simulator.ts';
-import type { SimulatedRun } from '../../sim/simulator/simulator.ts';
+import { referencePlanLimits, referenceSimulator } from './reference-simulator.ts';
+import type { SimulatedRun } from './simulator.ts';
 import { shrinkPlan, violationOf } from './shrink-plan.ts';
 
 async function failedRun(mutant: string): Promise<SimulatedRun> {
