@@ -127,9 +127,9 @@ export class EpisodeWriter {
     while (!this.hasMajority) this.end(this.active.filter(({ absent }) => absent > 0).slice(0, 1));
   }
 
-  /** No later write hides the loss of this key. */
+  /** No later write of this episode or of the workload, whose keys are `x0` and so on, hides the loss of this key. */
   newKey(): string {
-    const key = `x${this.keys.length + 1}`;
+    const key = `k${this.keys.length + 1}`;
     this.keys.push(key);
     return key;
   }

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { registerKeys } from '@raft-lab/workloads';
 import type { EpisodeLimits } from '../../../scenario/generate/limits.ts';
 import { generatedKinds, planSchema, type Plan } from '../plan.ts';
 import { plannedFaults } from '../scenario/plan-scenarios.ts';
@@ -63,4 +64,16 @@ test('only a node that can change several voters at once gets such changes', () 
   expect(textsOf(plansOf({ sizes: [5], abilities: allAbilities, changesJointly: true }, 60)).join()).toMatch(
     joint,
   );
+});
+
+test('an episode writes each of its keys once, and none of the workload', () => {
+  const plans = plansOf({}, 60).filter(({ scenarios }) => !scenarios?.[0]?.text.includes('begins with'));
+  const written = textsOf(plans).map((text) =>
+    [...text.matchAll(/^try write (\S+)/gm)].map(([, key]) => key),
+  );
+  expect(written.flat()).not.toEqual([]);
+  for (const [at, { workload }] of plans.entries()) {
+    const keys = [...registerKeys(workload.keys), ...written[at]];
+    expect([...new Set(keys)]).toEqual(keys);
+  }
 });
