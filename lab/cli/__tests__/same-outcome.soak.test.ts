@@ -86,7 +86,7 @@ test('grading a lab runs its search', async () => {
   expect(score).toBeLessThan(5);
   expect(feedback).toContain(`raft.py:${line}`);
   expect(replays).toEqual([1]);
-  expect((await raftLab(['sim', 'node', '--seeds', '1', '--no-shrink'], lab.cwd)).stdout).toContain(
-    `raft.py:${line}`,
-  );
+  // The node persists nothing yet, so a kill would fail it for another reason.
+  const search = ['sim', 'node', '--seeds', '1', '--nemesis', 'partition', '--no-shrink'];
+  expect((await raftLab(search, lab.cwd)).stdout).toContain(`raft.py:${line}`);
 });
