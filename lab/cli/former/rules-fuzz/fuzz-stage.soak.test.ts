@@ -15,6 +15,8 @@ import { testbedOf } from '../../../stages/testbed/testbed-of.ts';
 
 /** For a search that ends at its first failure. */
 const searchMsMax = 300_000;
+/** A bug that an episode with one voter, and so without messages, cannot show. */
+const betweenNodes = 'counts-itself-twice';
 
 const out = mkdtempSync(join(tmpdir(), 'raft-lab-fuzz-'));
 const file = join(out, 'small-test.json');
@@ -41,7 +43,7 @@ test('fuzzing that is interrupted before its first run is no pass', async () => 
 
 test('a failure can be replayed, even if its shrinking is interrupted', async () => {
   const interrupt = new AbortController();
-  const { failure } = await fuzz(searchMsMax, 'forgets-log', {
+  const { failure } = await fuzz(searchMsMax, betweenNodes, {
     signal: interrupt.signal,
     logLine: (_, kind) => kind === 'progress' && interrupt.abort(),
   });
@@ -52,7 +54,7 @@ test('a failure can be replayed, even if its shrinking is interrupted', async ()
 
 test('a failure is shrunk to a reproducer', () =>
   retryTest(3, async () => {
-    const { failure } = await fuzz(searchMsMax, 'forgets-log');
+    const { failure } = await fuzz(searchMsMax, betweenNodes);
     retryIf(failure?.isUnconfirmed === true, 'no candidate failed reliably');
     expect((await readReproducer(file)).steps).not.toEqual([]);
   }));
