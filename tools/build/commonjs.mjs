@@ -22,14 +22,19 @@ function importMetaOf(file) {
   return { filename, dirname: nodePath.dirname(filename), url: nodeUrl.pathToFileURL(filename).href, resolve };
 }`;
 
+const ownPackageImport = /\b(?:from |import[ (])['"]@raft-lab\/(\w+)(?:\/([^'"]+)\.ts)?['"]/g;
+
 export async function buildCommonJs(root, manifest) {
   const dist = join(root, 'dist');
   const out = join(dist, 'commonjs');
   const declarations = Object.values(manifest.exports).map(({ types }) => join(root, types));
-  copyDeclarations(declarations, dist, out);
-  // The declarations also import this package, which has only ES modules.
-  const workloads = join(root, 'workloads/dist');
-  copyDeclarations([join(workloads, 'index.d.ts')], workloads, join(out, 'node_modules/@raft-lab/workloads'));
+  const copied = copyDeclarations(declarations, dist, out);
+  // The declarations also import our other packages, which have only ES modules.
+  for (const file of copied)
+    for (const [, name, module = 'index'] of readFileSync(file, 'utf8').matchAll(ownPackageImport)) {
+      const folder = join(root, name, 'dist');
+      copyDeclarations([join(folder, `${module}.d.ts`)], folder, join(out, 'node_modules/@raft-lab', name));
+    }
   writeFileSync(join(out, 'package.json'), '{ "type": "commonjs" }\n');
 
   // All entry points share one bundle, so that they share classes and state. Each is loaded on first use,
@@ -84,7 +89,7 @@ function licencesOf(files, root) {
 
 /**
  * Copies the declarations of the entry points, and those that they import. TypeScript takes a declaration file's
- * module format from the nearest package.json, so it cannot use the originals.
+ * module format from the nearest package.json, so it cannot use the originals. Returns the originals' paths.
  */
 function copyDeclarations(entries, from, to) {
   const files = new Set(entries);
@@ -95,6 +100,7 @@ function copyDeclarations(entries, from, to) {
     ))
       files.add(join(dirname(file), `${path}.d.ts`));
   }
+  return files;
 }
 
 function replaceImportMeta(dist) {
