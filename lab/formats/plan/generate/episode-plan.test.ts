@@ -73,7 +73,7 @@ test('an episode writes each of its keys once, and none of the workload', () => 
   );
   expect(written.flat()).not.toEqual([]);
   for (const [at, { workload }] of plans.entries()) {
-    const keys = [...registerKeys(workload.keys), ...written[at]];
+    const keys = [...registerKeys(workload.keys), ...(written[at] ?? [])];
     expect([...new Set(keys)]).toEqual(keys);
   }
 });
