@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { NodeStartError, type Cluster } from '../cluster/cluster.ts';
+import { NodeStartError, type Cluster, type NodeExit } from '../cluster/cluster.ts';
 import { NodeController } from './node-controller.ts';
 import type { Recorder } from './recorder.ts';
 
@@ -20,4 +20,27 @@ test('a run that stops because one node failed does not wait for another that is
   hanging.reject(lost('n1'));
   await hanging.promise.catch(() => undefined);
   expect(recorded).toEqual(['n2']);
+});
+
+test('a node that exits while it is starting is not recorded as up', async () => {
+  const listeners: ((exit: NodeExit) => void)[] = [];
+  const cluster = {
+    onExit: (listener: (exit: NodeExit) => void) => listeners.push(listener),
+    start: (node: string) => {
+      for (const listener of listeners) listener({ node, code: 1, signal: null, output: '' });
+      return Promise.resolve();
+    },
+  } as unknown as Cluster;
+  const recorded: string[] = [];
+  const recorder = { observe: ({ f }: { f: string }) => recorded.push(f) } as unknown as Recorder;
+  const controller = new NodeController(
+    cluster,
+    recorder,
+    ['n1'],
+    () => undefined,
+    new AbortController().signal,
+  );
+  await controller.start('n1');
+  expect(recorded).toEqual(['exit']);
+  expect(controller.state('n1')).toBe('lost');
 });

@@ -1,7 +1,6 @@
 import { NodeStartError, type Cluster, type DamageData } from '../cluster/cluster.ts';
 import { unsupportedDesignIn } from '../cluster/unsupported-design.ts';
 import { unsupportedDesign } from '../formats/history/limits.ts';
-import { guaranteesOf } from '../formats/history/guarantees.ts';
 import type { NodeId } from '../formats/history/history.ts';
 import type { NodeControl } from './nemesis/nemesis.ts';
 import { isDoneBefore } from './is-done-before.ts';
@@ -122,8 +121,7 @@ export class NodeController implements NodeControl {
       return;
     }
     // The simulator reports a failed start as an exit, and a store may crash while the lab tries out its API.
-    const mayBeLost = this.damaged.has(node) || !guaranteesOf(this.#cluster).usesLabProtocols;
-    if (mayBeLost && this.state(node) === 'lost') return;
+    if (this.state(node) === 'lost') return;
     entry.state = 'up';
     this.#recorder.observe({ f: 'life', node, value: { life, state: 'up' } });
   }
