@@ -22,19 +22,13 @@ function importMetaOf(file) {
   return { filename, dirname: nodePath.dirname(filename), url: nodeUrl.pathToFileURL(filename).href, resolve };
 }`;
 
-const ownPackageImport = /\b(?:from |import[ (])['"]@raft-lab\/(\w+)(?:\/([^'"]+)\.ts)?['"]/g;
+const importedName = /\b(?:from |import[ (])['"]([^'"]+)['"]/g;
 
 export async function buildCommonJs(root, manifest) {
   const dist = join(root, 'dist');
   const out = join(dist, 'commonjs');
   const declarations = Object.values(manifest.exports).map(({ types }) => join(root, types));
-  const copied = copyDeclarations(declarations, dist, out);
-  // The declarations also import our other packages, which have only ES modules.
-  for (const file of copied)
-    for (const [, name, module = 'index'] of readFileSync(file, 'utf8').matchAll(ownPackageImport)) {
-      const folder = join(root, name, 'dist');
-      copyDeclarations([join(folder, `${module}.d.ts`)], folder, join(out, 'node_modules/@raft-lab', name));
-    }
+  copyDeclarations(declarations, root, out);
   writeFileSync(join(out, 'package.json'), '{ "type": "commonjs" }\n');
 
   // All entry points share one bundle, so that they share classes and state. Each is loaded on first use,
@@ -88,19 +82,26 @@ function licencesOf(files, root) {
 }
 
 /**
- * Copies the declarations of the entry points, and those that they import. TypeScript takes a declaration file's
- * module format from the nearest package.json, so it cannot use the originals. Returns the originals' paths.
+ * Copies the declarations of the entry points, and those that they import, also from our other packages. TypeScript
+ * takes a declaration file's module format from the nearest package.json, so it cannot use the originals.
  */
-function copyDeclarations(entries, from, to) {
+function copyDeclarations(entries, root, out) {
   const files = new Set(entries);
   for (const file of files) {
-    cpSync(file, join(to, relative(from, file)));
-    for (const [, path] of readFileSync(file, 'utf8').matchAll(
-      /\b(?:from |import[ (])['"](\.[^'"]+)\.ts['"]/g,
-    ))
-      files.add(join(dirname(file), `${path}.d.ts`));
+    const [, name, path] = /^(?:(\w+)\/)?dist\/(.+)/.exec(relative(root, file));
+    cpSync(file, join(out, name === undefined ? '' : `node_modules/@raft-lab/${name}`, path));
+    for (const [, specifier] of readFileSync(file, 'utf8').matchAll(importedName)) {
+      const module = ownModule(specifier, file, root);
+      if (module !== undefined) files.add(module.replace(/\.ts$/, '.d.ts'));
+    }
   }
-  return files;
+}
+
+/** Resolves an import of one of our modules. Returns undefined for a library. */
+function ownModule(specifier, importer, root) {
+  if (/^\..*\.ts$/.test(specifier)) return join(dirname(importer), specifier);
+  const [, name, path = 'index.ts'] = /^@raft-lab\/(\w+)(?:\/(.+\.ts))?$/.exec(specifier) ?? [];
+  return name === undefined ? undefined : join(root, name, 'dist', path);
 }
 
 function replaceImportMeta(dist) {
