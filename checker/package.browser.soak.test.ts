@@ -1,7 +1,4 @@
-/**
- * The main entry point must not depend on Node, and must give the same results in a browser.
- * @background
- */
+/** The main entry point must not depend on Node, and must give the same results in a browser. */
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { build } from 'esbuild';

@@ -1,7 +1,4 @@
-/**
- * Builds the site once, serves it under an arbitrary URL prefix, and opens every page in a real browser.
- * @background
- */
+/** Builds the site once, serves it under an arbitrary URL prefix, and opens every page in a real browser. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,4 @@
-/**
- * The simulator runs in a browser: it imports no Node built-ins, and a seed gives the same run as in Node.
- * @background
- */
+/** The simulator runs in a browser: it imports no Node built-ins, and a seed gives the same run as in Node. */
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { build } from 'esbuild';

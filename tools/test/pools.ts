@@ -3,6 +3,7 @@
  * them at a lower priority, and uses the idle time.
  */
 import { getPriority, setPriority } from 'node:os';
+import { basename } from 'node:path';
 import * as jestRunner from 'jest-runner';
 import {
   EmittingTestRunner,
@@ -46,8 +47,10 @@ export default class Pools extends EmittingTestRunner {
       if (pool.length > 0) await this.#runner.runTests(pool, watcher, options);
     };
     if (options.serial) return run(tests);
-    const { foreground, background, exclusive = [] } = Object.groupBy(tests, poolOf);
+    const { foreground, background, browser, exclusive = [] } = Object.groupBy(tests, poolOf);
     for (const test of exclusive) await run([test]);
+    // Chromium aborts its requests when a network interface appears (ERR_NETWORK_CHANGED), as one does for a container.
+    await run(browser);
     const running = run(foreground);
     // Workers inherit this process's priority when they start, so those above keep theirs.
     if (background !== undefined) setPriority(Math.min(getPriority() + nicer, nicest));
@@ -56,7 +59,8 @@ export default class Pools extends EmittingTestRunner {
   }
 }
 
-function poolOf({ path }: Test): 'foreground' | 'background' | 'exclusive' {
+function poolOf({ path }: Test): 'foreground' | 'background' | 'browser' | 'exclusive' {
   if (hasTag(path, '@exclusive')) return 'exclusive';
+  if (basename(path).includes('.browser.')) return 'browser';
   return tierOf(path) === 'sim' || hasTag(path, '@background') ? 'background' : 'foreground';
 }

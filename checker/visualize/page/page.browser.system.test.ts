@@ -1,7 +1,4 @@
-/**
- * Tests the visualization in a browser, as a user would use it.
- * @background
- */
+/** Tests the visualization in a browser, as a user would use it. */
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import {

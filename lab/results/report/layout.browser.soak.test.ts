@@ -1,7 +1,4 @@
-/**
- * Tests the section order and the accessibility of `report.html`, at desktop and phone widths.
- * @background
- */
+/** Tests the section order and the accessibility of `report.html`, at desktop and phone widths. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,7 +1,4 @@
-/**
- * Tests zooming, hovering and selecting in `report.html`.
- * @background
- */
+/** Tests zooming, hovering and selecting in `report.html`. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

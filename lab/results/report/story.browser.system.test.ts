@@ -1,7 +1,6 @@
 /**
  * Pages through the explanation of a failure on a phone-sized screen, and compares each displayed step with
  * the result of `buildStory`.
- * @background
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

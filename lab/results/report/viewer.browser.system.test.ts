@@ -1,7 +1,4 @@
-/**
- * Steps through a recording.
- * @background
- */
+/** Steps through a recording. */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
 import type { Recording } from '../../formats/recording/recording.ts';

@@ -1,7 +1,4 @@
-/**
- * Tests the run list and the live page in a real browser.
- * @background
- */
+/** Tests the run list and the live page in a real browser. */
 import { appendFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

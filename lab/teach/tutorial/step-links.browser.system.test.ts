@@ -1,7 +1,4 @@
-/**
- * Pages through the report of a checkpoint that has a failed and an inconclusive test case, on a laptop's screen.
- * @background
- */
+/** Pages through the report of a checkpoint that has a failed and an inconclusive test case, on a laptop's screen. */
 import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -19,7 +19,7 @@ const flags = [
 
 export const hasChromium = executablePath !== undefined;
 
-/** Playwright's 30 s are too short for a browser with a low priority on a busy machine. */
+/** Playwright's 30 s are too short for a page that runs a whole check on a busy machine. */
 const waitMsMax = 450_000;
 
 export async function launchBrowser(): Promise<Browser> {

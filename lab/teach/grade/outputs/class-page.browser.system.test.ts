@@ -1,7 +1,4 @@
-/**
- * Tests sorting, filtering and auto-refresh of the class's grade overview page in a real browser.
- * @background
- */
+/** Tests sorting, filtering and auto-refresh of the class's grade overview page in a real browser. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,7 +1,4 @@
-/**
- * Tests the generated pages in a real browser.
- * @background
- */
+/** Tests the generated pages in a real browser. */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

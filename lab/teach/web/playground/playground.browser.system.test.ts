@@ -1,7 +1,4 @@
-/**
- * Tests the playground in a real browser: scenarios, mouse and keyboard input, and shareable links.
- * @background
- */
+/** Tests the playground in a real browser: scenarios, mouse and keyboard input, and shareable links. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

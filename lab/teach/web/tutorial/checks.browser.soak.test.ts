@@ -1,7 +1,4 @@
-/**
- * Repeats the page's checks for each lab, and grades its downloads in each language.
- * @background
- */
+/** Repeats the page's checks for each lab, and grades its downloads in each language. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';

@@ -1,7 +1,4 @@
-/**
- * Tests the verdicts and messages of the tutorial's page, and compares them with the command line's.
- * @background
- */
+/** Tests the verdicts and messages of the tutorial's page, and compares them with the command line's. */
 import { writeFile } from 'node:fs/promises';
 import { expect, test } from '@jest/globals';
 import { folder, raftLab } from '../../../cli/testdata/command-line.ts';

@@ -1,7 +1,4 @@
-/**
- * Tests what follows the editor besides the checks: the live cluster, the language service and the viewer's frame.
- * @background
- */
+/** Tests what follows the editor besides the checks: the live cluster, the language service and the viewer's frame. */
 import { extname } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';

@@ -1,7 +1,4 @@
-/**
- * Opens the playground from the tutorial's page, with the code in the editor.
- * @background
- */
+/** Opens the playground from the tutorial's page, with the code in the editor. */
 import { expect, test } from '@jest/globals';
 import { loadTutorialSite } from '../../../cli/handout/tutorial-site.ts';
 import { describeInBrowser, launchBrowser } from '../../../results/report/testdata/browser.ts';

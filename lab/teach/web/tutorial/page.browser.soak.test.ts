@@ -1,7 +1,4 @@
-/**
- * Tests how the tutorial's page keeps a student's work, what it loads, and its accessibility.
- * @background
- */
+/** Tests how the tutorial's page keeps a student's work, what it loads, and its accessibility. */
 import { execFileSync } from 'node:child_process';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
