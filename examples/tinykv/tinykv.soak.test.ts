@@ -3,6 +3,10 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
 import { runWorkload, startCluster } from '../../lab/jest/index.ts';
+import { buildVirtualTestbed } from '../../lab/prepare/build-testbed.ts';
+import { findNode } from '../../lab/prepare/find-node.ts';
+import { counterexampleStage } from '../../lab/stages/counterexamples/counterexample-stage.ts';
+import { usualTests } from '../../lab/stages/counterexamples/select-tests.ts';
 import { buildCourse } from '../../lab/teach/raftgo/build-course.ts';
 import { buildCourseWasm } from '../../lab/teach/raftgo/build-wasm.ts';
 import { loadGoProgram } from '../../lab/teach/sim/go/go-program.ts';
@@ -80,4 +84,11 @@ testWithGo('a missing module is reported, with the command that fetches it', asy
     code: 'environment',
     message: expect.stringMatching(/go build -mod=mod \.\/raft\n[^]*example\.com\/missing/),
   });
+});
+
+testWithSimulator('the sample reaches the state of every scenario without harm', async () => {
+  const context = { out, signal: new AbortController().signal };
+  const testbed = await buildVirtualTestbed(await findNode({ folder: course }), context);
+  const { checks } = await counterexampleStage(testbed, context, usualTests({ hasRaces: false }));
+  expect(checks.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
 });

@@ -1,15 +1,13 @@
 /** Expected failures from the command line and the test API, with real processes. */
-import { spawnSync } from 'node:child_process';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { reproducerOfCase } from '../conformance/shrink/shrink-run.ts';
 import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { readExpectedFailures } from '../conformance/expected/read-file.ts';
-import { writeClass } from '../teach/grade/testdata/write-class.ts';
 import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { replayReproducer, runConformanceTests } from '../testkit/index.ts';
-import { folder, latest, main, raftLab, testSingleNode } from './testdata/command-line.ts';
+import { folder, latest, raftLab, testSingleNode } from './testdata/command-line.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
 
 const file = 'expected-failures.yaml';
@@ -63,32 +61,3 @@ test('a run continues after an expected violation, and check reaches the same re
     expect(await raftLab(['check', 'store/latest'], cwd)).toMatchObject({ exitCode: 1 });
     expect(await latest(cwd, 'summary.md')).toMatch(/^## FAIL[^]*^ +[\d.]+ m?s +\S/m);
   }));
-
-test('grade and drill ignore a file of expected failures in a submission', async () => {
-  const cwd = await folder();
-  const [mutant, name] = ['votes-for-any-log', 'newer-last-term-wins'];
-  const item = { name: 'votes', points: 1, says: 'Votes.', rules: [name] };
-  const rubric = {
-    version: 1,
-    title: 'Small',
-    parts: [{ name: 'election', says: 'Elects.', items: [item] }],
-  };
-  await writeClass(cwd, { ada: { name: 'Ada', mutant } }, JSON.stringify(rubric));
-  const submission = join(cwd, 'class/ada');
-  await writeFile(join(submission, file), JSON.stringify([{ case: name, reason: 'Hard to fix.' }]));
-  const node = ['--mutant', mutant, '--cluster', 'process', '--out', '../../store'];
-  expect(await raftLab(['rules', ...node, '--only', name, ...accept], submission)).toMatchObject({
-    exitCode: 0,
-  });
-
-  const drill = ['drill', ...node, '--rubric', '../../rubric.yaml'];
-  expect(await raftLab(drill, submission)).toMatchObject({ exitCode: 1 });
-  expect(await raftLab([...drill, ...accept], submission)).toMatchObject({ exitCode: 64 });
-  const grade = ['grade', 'class', '--rubric', 'rubric.yaml', '--cluster', 'process'];
-  const env = { ...process.env, XDG_STATE_HOME: cwd };
-  spawnSync(process.execPath, ['--conditions=raft-lab:source', main, ...grade], { cwd, env });
-  expect(JSON.parse(await readFile(join(cwd, 'grades/submissions/ada/results.json'), 'utf8'))).toMatchObject({
-    score: 0,
-    tests: [{ status: 'failed', output: expect.stringContaining(name) }],
-  });
-});

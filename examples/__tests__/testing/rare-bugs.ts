@@ -1,4 +1,4 @@
-/** Shared by `simulation.sim.test.ts` and `rare-bugs.soak.test.ts`. */
+/** Searches for the rare bugs of the sample solution. */
 import { join } from 'node:path';
 import { searchPlan } from '../../../lab/formats/plan/generate/plan-shape.ts';
 import { buildCourseWasm } from '../../../lab/teach/raftgo/build-wasm.ts';

@@ -1,9 +1,11 @@
-/** Grades course code with the course's tests, with reviews, and in real time. */
+/** Grades course code with the course's tests, with reviews and in real time, and a key-value service. */
 import { appendFile, cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
+import { writeService } from '../../../examples/mit/services/write-service.ts';
+import { faultOfLayer } from '../../sim/counterexamples/layer.ts';
 import { describeWith } from '../../support/testing/test-with.ts';
 import { raftLab } from '../testdata/command-line.ts';
 import { at, grade, writeWrongSolution } from '../testdata/grade-course-tests.ts';
@@ -132,6 +134,25 @@ describeWith('go')('with Go', () => {
     const { clock, scores, outcomes } = await grade('alone', 'real', '--clock', 'real');
     expect({ clock, scores }).toEqual({ clock: 'real', scores: { wrong: 4 } });
     expect([...outcomes.values()].map(({ simulatedWith }) => simulatedWith)).toEqual([undefined, undefined]);
+  });
+
+  test('a key-value service is graded only by the rubric of its API, and its failure repeats', async () => {
+    await writeService(at('service'), 'kvraft', 'forgets-retries');
+    const grade = (part: string) =>
+      raftLab(['grade', 'service', '--single', '--part', part, '--out', `kv-${part}`]);
+    expect(await grade('4c')).toMatchObject({ exitCode: 3 });
+    expect(await grade('4b')).toMatchObject({ exitCode: 0 });
+    const { score, output } = JSON.parse(
+      await readFile(at('kv-4b/submissions/service/results.json'), 'utf8'),
+    ) as { score: number; output: string };
+    expect(score).toBe(32);
+    expect(output).toContain(faultOfLayer.service);
+    const [, headline, command = ''] = /seen: (.*)\n +replay: raft-lab (.*)/.exec(output) ?? [];
+    const file = 'kv-4b/submissions/service/scenarios/kv-snapshots-retry-after-restart/failed.scenario';
+    for (const args of [command.split(' '), ['replay', file]]) {
+      const { exitCode, stdout } = await raftLab([...args, '--json']);
+      expect([exitCode, JSON.parse(stdout)]).toMatchObject([1, { failure: { headline } }]);
+    }
   });
 });
 

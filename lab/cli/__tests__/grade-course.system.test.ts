@@ -6,8 +6,6 @@ import { readGradedFolder } from '../../teach/grade/merge/gather.ts';
 import { describeWith } from '../../support/testing/test-with.ts';
 import { raftLab } from '../testdata/command-line.ts';
 import { at } from '../testdata/grade-course-tests.ts';
-import { writeService } from '../../../examples/mit/services/write-service.ts';
-import { faultOfLayer } from '../../sim/counterexamples/layer.ts';
 
 describeWith('go')('with Go', () => {
   test('a counterexample leads the grade and verify, and its command and its file repeat it', async () => {
@@ -30,24 +28,5 @@ describeWith('go')('with Go', () => {
       expect([exitCode, JSON.parse(stdout)]).toMatchObject([1, { failure: { headline } }]);
     }
     expect(await raftLab(['replay', file, '--course', 'class/right'])).toMatchObject({ exitCode: 0 });
-  });
-
-  test('a key-value service is graded only by the rubric of its API, and its failure repeats', async () => {
-    await writeService(at('service'), 'kvraft', 'forgets-retries');
-    const grade = (part: string) =>
-      raftLab(['grade', 'service', '--single', '--part', part, '--out', `kv-${part}`]);
-    expect(await grade('4c')).toMatchObject({ exitCode: 3 });
-    expect(await grade('4b')).toMatchObject({ exitCode: 0 });
-    const { score, output } = JSON.parse(
-      await readFile(at('kv-4b/submissions/service/results.json'), 'utf8'),
-    ) as { score: number; output: string };
-    expect(score).toBe(32);
-    expect(output).toContain(faultOfLayer.service);
-    const [, headline, command = ''] = /seen: (.*)\n +replay: raft-lab (.*)/.exec(output) ?? [];
-    const file = 'kv-4b/submissions/service/scenarios/kv-snapshots-retry-after-restart/failed.scenario';
-    for (const args of [command.split(' '), ['replay', file]]) {
-      const { exitCode, stdout } = await raftLab([...args, '--json']);
-      expect([exitCode, JSON.parse(stdout)]).toMatchObject([1, { failure: { headline } }]);
-    }
   });
 });

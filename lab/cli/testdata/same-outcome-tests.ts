@@ -1,4 +1,4 @@
-/** Shared by `same-outcome.system.test.ts` and `same-outcome.soak.test.ts`. */
+/** Runs one node through every entry point, and compares the outcomes. */
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';

@@ -1,10 +1,9 @@
-/** Runs the stage on a starter and on TinyKV. `examples/mit/counterexamples.sim.test.ts` has the bugs of each scenario. */
+/** Runs the stage on a starter. `examples/mit/counterexamples.sim.test.ts` has the bugs of each scenario. */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { findNode } from '../../prepare/find-node.ts';
-import { testWithWasm } from '../../teach/raftgo/testing/test-with-wasm.ts';
 import { writeSolution } from '../../teach/tutorial/testing/solution.ts';
 import { outcomeOf } from '../result.ts';
 import { buildVirtualTestbed } from '../../prepare/build-testbed.ts';
@@ -28,11 +27,6 @@ async function starter(lastStep: string, edit = (source: string) => source): Pro
 
 test('the finished starter, which has PreVote and CheckQuorum, reaches every state without harm', async () => {
   const { checks } = await stageOn(await starter('6.5'));
-  expect(checks.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
-});
-
-testWithWasm()('so does the sample for TinyKV', async () => {
-  const { checks } = await stageOn(join(import.meta.dirname, '../../../examples/tinykv'));
   expect(checks.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
 });
 

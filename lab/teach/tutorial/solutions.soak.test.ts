@@ -2,8 +2,8 @@
  * The solution of each step against every earlier checkpoint.
  * @background
  */
-import { testCheckpoints, halfDone, testEarlierSearch } from './testdata/solutions-tests.ts';
+import { steps, testCheckpoints, halfDone, testEarlierSearch } from './testdata/solutions-tests.ts';
 
-testCheckpoints(() => true);
+for (const language of ['typescript', 'python']) testCheckpoints(language, steps, { repeatsEarlier: true });
 
 testEarlierSearch(halfDone);

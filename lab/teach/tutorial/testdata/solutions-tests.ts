@@ -10,16 +10,20 @@ import { threadGuest } from '../../web/runtime/testing/thread-guest.ts';
 
 export const steps = await readSteps();
 
-export function testCheckpoints(repeatsEarlier: (at: number, language: string) => boolean): void {
-  describe.each(['typescript', 'python'])('in %s', (language) => {
-    test.each(steps.map(({ id }, at) => [id, at] as const))(
-      'the solution of step %s passes its checkpoint and the earlier ones, but not the next',
+export function testCheckpoints(
+  language: string,
+  selected: typeof steps,
+  { repeatsEarlier = false } = {},
+): void {
+  describe(`in ${language}`, () => {
+    test.each(selected.map((step) => [step.id, steps.indexOf(step)] as const))(
+      'the solution of step %s passes its checkpoint, but not the next',
       async (id, at) => {
         await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-solution-'));
         const { source } = await writeSolution(language, folder.path, id);
         const program =
           language === 'typescript' ? threadGuest(source) : (await buildGuest(folder.path)).program;
-        const first = repeatsEarlier(at, language) ? 0 : at;
+        const first = repeatsEarlier ? 0 : at;
         const unmet = await firstUnmet(program, steps.slice(first, at + 2));
         expect([unmet?.step, unmet]).toEqual([steps[at + 1]?.id, unmet]);
       },

@@ -96,3 +96,6 @@ export class TutorialPage {
     }`);
   }
 }
+
+export const lineOf = (source: string, text: string): number =>
+  source.slice(0, source.indexOf(text)).split('\n').length;

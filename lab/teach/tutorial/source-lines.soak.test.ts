@@ -1,4 +1,7 @@
-/** Bugs that only stop progress, or that an API check finds, also name a line of the student's file. */
+/**
+ * Bugs that only stop progress, or that an API check finds, also name a line of the student's file.
+ * @background
+ */
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

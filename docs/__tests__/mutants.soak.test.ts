@@ -1,6 +1,7 @@
 /**
  * Verifies bench/results/mutants.md: the simulator still catches each listed mutant, and each Raft rule that the
  * simulator checks catches at least one mutant.
+ * @background
  */
 import { describe, expect, test } from '@jest/globals';
 import { mutantNamed } from '../../lab/support/mutants.ts';

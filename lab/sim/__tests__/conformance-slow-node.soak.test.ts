@@ -1,4 +1,7 @@
-/** Checks in virtual time that a node's speed changes no verdict of the conformance tests. */
+/**
+ * Checks in virtual time that a node's speed changes no verdict of the conformance tests.
+ * @background
+ */
 import { expect, test } from '@jest/globals';
 import { casesWithoutCrashPoints, selectCases } from '../../conformance/cases/all-cases.ts';
 import type { Harness } from '../../conformance/harness/harness.ts';

@@ -1,4 +1,7 @@
-/** The starters in TypeScript and Python record what a node of any design really did. */
+/**
+ * The starters in TypeScript and Python record what a node of any design really did.
+ * @background
+ */
 import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,5 @@
 /**
- * Builds student-style raft.go folders with the installed Go. Also runs gofmt, go vet and go test on the
- * lab's own Go code in `bridge/`.
+ * Builds student-style raft.go folders with the installed Go, also unusual ones.
  * @background
  */
 import { spawnSync } from 'node:child_process';
@@ -14,7 +13,6 @@ import { buildCourse } from './build-course.ts';
 import { goCaches } from './go-environment.ts';
 import { describeMapping, readFieldMap, readMapping } from './mapping.ts';
 import { writeBridgeInto } from './write-bridge.ts';
-import { goSettings } from './go-tool.ts';
 
 const sample = join(import.meta.dirname, '../../../examples/mit');
 const fullyMapped = { fatal: [], partial: [] };
@@ -37,18 +35,6 @@ describeWith('go')('with Go', () => {
       await writeFile(join(folder, name), text.replaceAll(from, to));
     }
   };
-
-  test('the bridge passes its own tests', () => {
-    const cwd = join(import.meta.dirname, 'bridge');
-    const env = { ...process.env, ...goSettings, GOFLAGS: '-trimpath' };
-    const run = (command: string, ...args: string[]) => {
-      const { status, stdout, stderr } = spawnSync(command, args, { cwd, env, encoding: 'utf8' });
-      return { status, output: stdout + stderr };
-    };
-    const tests = run('go', 'test', '-vet=off', '-v', './...');
-    expect(tests.status === 0 ? '' : tests.output).toBe('');
-    expect(tests.output.match(/^--- PASS/gm)?.length).toBeGreaterThan(5);
-  });
 
   test('builds a folder without changing it, and recognises its messages', async () => {
     const before = await readdir(folder);

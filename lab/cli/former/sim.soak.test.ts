@@ -1,5 +1,6 @@
 /**
  * The alias `sim` end to end: a failing seed prints a command that reproduces the same run in another process.
+ * @background
  */
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';

@@ -1,3 +1,7 @@
+/**
+ * Runs a graded plan under load on a starter, with and without a bug.
+ * @background
+ */
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
  * Mutation tests: each injects a bug into a copy of the checker, and expects the comparison with brute force
  * to detect it.
+ * @background
  */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { spawnSync } from 'node:child_process';

@@ -1,4 +1,7 @@
-/** Runs conformance test cases on the changes of `samples.ts`, in virtual time. */
+/**
+ * Runs conformance test cases on the changes of `samples.ts`, in virtual time.
+ * @background
+ */
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
