@@ -25,7 +25,7 @@ const chunkBytes = 1_024 * pageBytes;
 const zeroChunk = Buffer.alloc(chunkBytes);
 /** The limit on the total length of the files. It is higher than the record's, because holes take no memory. */
 const lengthMax = 16 * recordBytesMax;
-/** Bounds the time to list a directory. A store's data has far fewer files. */
+/** Bounds the time to list a directory. */
 const entriesMax = 100_000;
 
 /** How long the calls may keep the event loop from other work. */

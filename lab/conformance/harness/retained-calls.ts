@@ -6,7 +6,7 @@ import { isSameJson } from '../../check/invariants/messages/entries.ts';
 import type { Call } from '../../formats/history/rpc.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 
-/** Room for about 250,000 RPCs, which only a node that sends without a pause reaches. */
+/** Room for about 250,000 RPCs without a payload, and fewer with one. */
 const mebibytesMax = 128;
 /** About what the harness and the monitor keep for each RPC, and for each reference to a payload. */
 const [callBytes, referenceBytes] = [512, 8];
