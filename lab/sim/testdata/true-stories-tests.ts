@@ -1,0 +1,52 @@
+/** Shared by `true-stories.sim.test.ts` and `true-stories.soak.test.ts`. */
+import { expect, test } from '@jest/globals';
+import type { Judgement } from '../../check/verdict.ts';
+import { buildStory } from '../../explain/story/build-story.ts';
+import { contradictions } from '../../explain/story/testdata/contradictions.ts';
+import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
+import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
+import { mutantNamed } from '../../support/mutants.ts';
+import { simDefaults } from '../sim-plan.ts';
+import { simulate } from '../sim-run.ts';
+
+const mutants = [
+  'stale-reads',
+  'early-ack',
+  'forgets-log',
+  'never-flushes',
+  'votes-for-any-log',
+  'never-truncates',
+  'empty-snapshots',
+  'forgets-snapshot',
+  'never-rejects',
+];
+const kindsOfRun = mutants.flatMap((mutant) =>
+  [false, true].flatMap((traced) => [false, true].map((blackBox) => ({ mutant, traced, blackBox }))),
+);
+
+/** Any run can be presented as a shrunk one, whose story has all its faults. */
+function asShrunk({ facts, ...judgement }: Judgement): Judgement {
+  const { scenarios } = scenarioPlan(`${shrunkHeader}\nsleep 1s`, 'failed.scenario', facts.plan);
+  return { ...judgement, facts: { ...facts, plan: { ...facts.plan, scenarios } } };
+}
+
+/** Consecutive seeds take the kinds of run in turn. */
+export function testStories(seeds: readonly number[]): void {
+  test('no story contradicts its history, or hides a fault of its time', async () => {
+    let told = 0;
+    for (const seed of seeds) {
+      const { mutant = '', ...options } = kindsOfRun[seed % kindsOfRun.length] ?? {};
+      const { judgement } = await simulate({ ...simDefaults, ...options, seed }, mutantNamed(mutant));
+      for (const shown of [judgement, asShrunk(judgement)]) {
+        const story = buildStory(shown);
+        if (story === undefined) continue;
+        told += 1;
+        expect({ seed, contradictions: contradictions(story, judgement.facts) }).toEqual({
+          seed,
+          contradictions: [],
+        });
+      }
+    }
+    expect(told).toBeGreaterThan(seeds.length);
+  });
+}
