@@ -100,8 +100,10 @@ function follow({ page, actions }: Walkthrough): void {
 function run({ command, ...expected }: ShellCommand, cwd: string): void {
   const [, flags = ''] = shortenedBy.find(([pattern]) => pattern.test(command)) ?? [];
   const userFolder = command.includes(' --skeleton ') ? instructorFolder : readerFolder;
+  // The lab rejects a repeated flag.
+  const shortened = flags.startsWith('--for ') ? command.replace(/ --for \S+/, '') : command;
   // Another HOME would lose Go's build cache.
-  const line = `exec 2>&1; PATH=$PATH:${checkout}; ${command.replaceAll('~/', `${userFolder}/`)} ${flags}`;
+  const line = `exec 2>&1; PATH=$PATH:${checkout}; ${shortened.replaceAll('~/', `${userFolder}/`)} ${flags}`;
   const limit = ['--signal=INT', `--kill-after=${killAfterSeconds}`, String(finishWithinSeconds)];
   const { status, stdout } = spawnSync('timeout', [...limit, 'bash', '-c', line], { cwd, encoding: 'utf8' });
   if (status !== expected.status || !expected.output.test(stdout))
