@@ -1,10 +1,14 @@
 /** Checks that the docs show only listed commands, and that their options and make targets exist. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { CommanderError } from 'commander';
 import { commands, everyCommand } from '../../lab/cli/commands.ts';
 import { buildProgram } from '../../lab/cli/program.ts';
 import { messageOf } from '../../lab/support/lab-error.ts';
+import { labRoot } from '../../lab/support/lab-root.ts';
 import { commandsIn, everyPage, fencesIn, inlineCodeIn, readPage } from './testing/markdown.ts';
+import { runElsewhere } from './testing/walkthroughs.ts';
 
 const program = await everyCommand();
 const names = commands.map(({ name }) => name);
@@ -133,4 +137,8 @@ test('every make target exists', () => {
   expect(
     targets.filter((target) => !new RegExp(`^(?:[\\w-]+ )*${target}(?: [\\w-]+)*:`, 'm').test(makefile)),
   ).toEqual([]);
+});
+
+test('the files that run the commands which the shell tests skip exist', () => {
+  expect(Object.keys(runElsewhere).filter((file) => !existsSync(join(labRoot, file)))).toEqual([]);
 });

@@ -5,21 +5,29 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, test } from '@jest/globals';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
+import { labRoot } from '../../../lab/support/lab-root.ts';
 import type { ShellCommand, Walkthrough } from './walkthroughs.ts';
 
-export const home = join(import.meta.dirname, '../../..');
 const finishWithinSeconds = 600;
 const killAfterSeconds = 60;
 
-/** Flags that are appended to a command that would take minutes. The first match applies. */
-const shortenedBy: readonly (readonly [RegExp, string])[] = [
-  [/(?<!--mutant .*) --stage search\b/, '--for 2s'],
-  [/ verify (?:~\S+|--cmd \S+|--mutant votes-twice)(?: --stage conformance)?$/, '--only one-vote'],
+/** A flag that is set on a command that would take minutes. The first match applies. */
+const shortenedBy: readonly (readonly [command: RegExp, flag: string, value?: string])[] = [
+  [/(?<!--mutant .*) --stage search\b/, '--for', '2s'],
+  [/ verify (?:~\S+|--cmd \S+|--mutant votes-twice)(?: --stage conformance)?$/, '--only', 'one-vote'],
   [/raft-lab test .*--mutant /, '--no-shrink'],
-  [/ grade .* --share /, '--rubric my-rubric.yaml'],
+  [/ grade .* --share /, '--rubric', 'my-rubric.yaml'],
 ];
 
-const node = `exec python3 ${join(home, 'examples/python/node.py')}`;
+/** Replaces the flag if the command has it, because the lab rejects a repeated one. */
+function shorten(command: string): string {
+  const [, flag, value] = shortenedBy.find(([pattern]) => pattern.test(command)) ?? [];
+  if (flag === undefined) return command;
+  if (value === undefined) return `${command.replace(` ${flag}`, '')} ${flag}`;
+  return `${command.replace(new RegExp(` ${flag} \\S+`), '')} ${flag} ${value}`;
+}
+
+const node = `exec python3 ${join(labRoot, 'examples/python/node.py')}`;
 /** Input files that the docs assume: a rubric, and a reproducer. */
 const rubric = {
   version: 1,
@@ -59,20 +67,20 @@ beforeAll(async () => {
   courseFolder = join(readerFolder, 'course');
   const leftOut = ['node_modules', 'dist', 'store', '.cache', '.git'];
   // What a developer has left from following a guide would be in the way of that guide.
-  const leftOver = join(home, 'my-raft');
+  const leftOver = join(labRoot, 'my-raft');
   const filter = (source: string) => !leftOut.includes(basename(source)) && source !== leftOver;
   // Preserves timestamps, so that make considers everything installed.
-  cpSync(home, checkout, { recursive: true, preserveTimestamps: true, filter });
-  for (const folder of ['node_modules', '.cache']) symlinkSync(join(home, folder), join(checkout, folder));
+  cpSync(labRoot, checkout, { recursive: true, preserveTimestamps: true, filter });
+  for (const folder of ['node_modules', '.cache']) symlinkSync(join(labRoot, folder), join(checkout, folder));
   writeFileSync(join(checkout, 'my-node'), `#!/bin/sh\n${node}\n`, { mode: 0o755 });
   writeFileSync(join(checkout, 'my-bug.json'), JSON.stringify(reproducer));
   await writeSolution(join(readerFolder, '6.5840'));
   const skeleton = join(instructorFolder, '6.5840');
   await writeSolution(skeleton, { year: 2018 });
-  cpSync(join(home, 'lab/teach/raftgo/go-test/testdata/one-process'), join(skeleton, 'src'), {
+  cpSync(join(labRoot, 'lab/teach/raftgo/go-test/testdata/one-process'), join(skeleton, 'src'), {
     recursive: true,
   });
-  cpSync(join(home, 'examples/tinykv'), join(readerFolder, 'tinykv'), { recursive: true });
+  cpSync(join(labRoot, 'examples/tinykv'), join(readerFolder, 'tinykv'), { recursive: true });
   symlinkSync(checkout, join(readerFolder, 'raft-lab'));
   givenFiles = readdirSync(checkout);
 });
@@ -80,7 +88,7 @@ beforeEach(() => {
   for (const name of readdirSync(checkout))
     if (!givenFiles.includes(name)) rmSync(join(checkout, name), { recursive: true });
   rmSync(courseFolder, { recursive: true, force: true });
-  cpSync(join(home, 'examples/python'), join(courseFolder, 'submissions/ann'), { recursive: true });
+  cpSync(join(labRoot, 'examples/python'), join(courseFolder, 'submissions/ann'), { recursive: true });
   writeFileSync(join(courseFolder, 'my-rubric.yaml'), JSON.stringify(rubric));
 });
 afterAll(() => rmSync(checkout, { recursive: true, force: true }));
@@ -98,17 +106,15 @@ function follow({ page, actions }: Walkthrough): void {
 }
 
 function run({ command, ...expected }: ShellCommand, cwd: string): void {
-  const [, flags = ''] = shortenedBy.find(([pattern]) => pattern.test(command)) ?? [];
+  const shortened = shorten(command);
   const userFolder = command.includes(' --skeleton ') ? instructorFolder : readerFolder;
-  // The lab rejects a repeated flag.
-  const shortened = flags.startsWith('--for ') ? command.replace(/ --for \S+/, '') : command;
   // Another HOME would lose Go's build cache.
-  const line = `exec 2>&1; PATH=$PATH:${checkout}; ${shortened.replaceAll('~/', `${userFolder}/`)} ${flags}`;
+  const line = `exec 2>&1; PATH=$PATH:${checkout}; ${shortened.replaceAll('~/', `${userFolder}/`)}`;
   const limit = ['--signal=INT', `--kill-after=${killAfterSeconds}`, String(finishWithinSeconds)];
   const { status, stdout } = spawnSync('timeout', [...limit, 'bash', '-c', line], { cwd, encoding: 'utf8' });
   if (status !== expected.status || !expected.output.test(stdout))
     throw new Error(
-      `${command} ${flags}\nmust exit with ${expected.status} and print ${expected.output}, but exited with ${status} and printed:\n${stdout}`,
+      `${shortened}\nmust exit with ${expected.status} and print ${expected.output}, but exited with ${status} and printed:\n${stdout}`,
     );
 }
 

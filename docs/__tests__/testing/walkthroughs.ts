@@ -51,7 +51,7 @@ export const runElsewhere: Readonly<Record<string, RegExp>> = {
   'docs/__tests__/tutorial.system.test.ts': /^\.\.\/raft-lab verify/,
   'lab/cli/__tests__/slurm.soak.test.ts': / --slurm /,
   'lab/teach/grade/outputs/outputs.test.ts': /\/autograder\//,
-  'lab/cli/__tests__/command-in-image.system.test.ts': / --image /,
+  'lab/cli/__tests__/command-in-image.soak.test.ts': / --image /,
 };
 
 function actionsIn(fence: Fence): Action[] {
