@@ -2,11 +2,10 @@
  * Tests `raft-lab sim --course` on the sample solution, with and without a rare bug.
  * @background
  */
-import { spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { directory, interruptAt, latest, raftLab } from '../../lab/cli/testdata/command-line.ts';
 import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
 import type { Results } from '../../lab/results/report/results.ts';
 import { coursePlanLimits } from '../../lab/teach/sim/simulator/go-simulator.ts';
@@ -14,26 +13,7 @@ import { describeWithGo, search, seedsMax } from '../__tests__/testing/rare-bugs
 import { leadsToLine } from './bugs.ts';
 import { writeSolution } from './write-solution.ts';
 
-const root = resolve(import.meta.dirname, '../..');
-const directory = mkdtempSync(join(tmpdir(), 'raft-lab-sim-course-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
-
-/** @param interruptAt sends SIGINT once standard error matches it */
-function raftLab(args: readonly string[], interruptAt?: RegExp) {
-  return new Promise<{ code: number | null; stdout: string; stderr: string }>((done) => {
-    const lab = spawn(join(root, 'raft-lab'), args, { cwd: directory });
-    const output = { stdout: '', stderr: '' };
-    for (const stream of ['stdout', 'stderr'] as const)
-      lab[stream].on('data', (text) => {
-        output[stream] += String(text);
-        if (!lab.killed && interruptAt?.test(output.stderr) === true) lab.kill('SIGINT');
-      });
-    lab.on('close', (code) => done({ code, ...output }));
-  });
-}
-
-const latest = () =>
-  JSON.parse(readFileSync(join(directory, 'store/latest/results.json'), 'utf8')) as Results;
+const results = async () => JSON.parse(await latest(directory, 'results.json')) as Results;
 
 const race = 'goroutine-uses-current-term';
 
@@ -44,26 +24,25 @@ describeWithGo('a rare bug', () => {
     const plan = join(directory, 'race.json');
     writeFileSync(plan, JSON.stringify(searchPlan(coursePlanLimits, seed)));
     const args = ['sim', '--course', course, '--plan', plan];
-    const { code, stdout, stderr } = await raftLab(args);
-    expect({ code, isOneScreen: stdout.split('\n').length <= 41 }).toEqual({ code: 1, isOneScreen: true });
-    const found = latest();
+    const { exitCode, stdout, stderr } = await raftLab(args);
+    expect({ exitCode, isOneScreen: stdout.split('\n').length <= 41 }).toEqual({
+      exitCode: 1,
+      isOneScreen: true,
+    });
+    const found = await results();
     expect(leadsToLine(found.source, race)).toBe(true);
     expect(found.source?.steps.map(({ kind }) => kind)).toContain('stall');
 
-    expect(await raftLab(['check', 'store/latest'])).toMatchObject({ code: 1 });
-    expect(latest()).toMatchObject({ source: found.source, cause: found.cause, replay: found.replay });
+    expect(await raftLab(['check', 'store/latest'])).toMatchObject({ exitCode: 1 });
+    expect(await results()).toMatchObject({ source: found.source, cause: found.cause, replay: found.replay });
 
     const file = join(course, 'replication.go');
     const printing = '\tprintln("marker", rf.currentTerm)\n\tterm = rf.currentTerm\n';
     writeFileSync(file, readFileSync(file, 'utf8').replace('\tterm = rf.currentTerm\n', printing));
     const again = await raftLab(['replay', 'store/latest', '--no-shrink']);
     const [digest] = /digest\s\w+/.exec(stderr) ?? [];
-    expect(again).toMatchObject({ code: 1, stderr: expect.stringContaining(String(digest)) });
-    expect(
-      latest()
-        .source?.steps.flatMap(({ printed }) => printed)
-        .join(),
-    ).toContain('marker');
+    expect(again).toMatchObject({ exitCode: 1, stderr: expect.stringContaining(String(digest)) });
+    expect((await results()).source?.steps.flatMap(({ printed }) => printed).join()).toContain('marker');
   });
 });
 
@@ -72,9 +51,9 @@ describeWithGo('the correct solution', () => {
     const course = await writeSolution(join(directory, 'correct'));
     expect(
       await raftLab(['sim', '--course', course, '--seeds', '2', '--time', '5', '--workers', '1']),
-    ).toMatchObject({ code: 0 });
+    ).toMatchObject({ exitCode: 0 });
     const lines = readFileSync(join(course, 'raft.go'), 'utf8').split('\n');
-    const { runs, unreached = [] } = latest().search ?? {};
+    const { runs, unreached = [] } = (await results()).search ?? {};
     const code = unreached.flatMap(({ file, from, to }) =>
       file === 'raft.go' ? lines.slice(from - 1, to) : [],
     );
@@ -92,13 +71,16 @@ describeWithGo('the correct solution', () => {
     expect(text.split(polling)).toHaveLength(2);
     writeFileSync(file, text.replace(polling, sleep));
     const args = ['sim', '--course', course, '--rules', '--only', 'candidate-votes-for-itself-only'];
-    expect(await raftLab(args)).toMatchObject({ code: 0 });
+    expect(await raftLab(args)).toMatchObject({ exitCode: 0 });
   });
 
   test('is inconclusive if the search is interrupted', async () => {
     const course = await writeSolution(join(directory, 'correct'));
     const args = ['sim', '--course', course, '--for', '10m', '--workers', '1'];
-    expect(await raftLab(args, /Searching/)).toMatchObject({ code: 3, stdout: '' });
+    expect(await raftLab(args, directory, interruptAt('Searching'))).toMatchObject({
+      exitCode: 3,
+      stdout: '',
+    });
   });
 
   test('without persistence fails at a restart, and passes with the suggested faults', async () => {
@@ -106,8 +88,8 @@ describeWithGo('the correct solution', () => {
     const file = join(course, 'raft.go');
     writeFileSync(file, readFileSync(file, 'utf8').replace('rf.persister.Save(', '// rf.persister.Save('));
     const args = ['sim', '--course', course, '--time', '8', '--workers', '1', '--no-shrink'];
-    expect(await raftLab([...args, '--seeds', String(seedsMax)])).toMatchObject({ code: 1 });
-    const [, faults = ''] = /--nemesis\s([\w,]+)/.exec(latest().notes.join()) ?? [];
-    expect(await raftLab([...args, '--seed', '1', '--nemesis', faults])).toMatchObject({ code: 0 });
+    expect(await raftLab([...args, '--seeds', String(seedsMax)])).toMatchObject({ exitCode: 1 });
+    const [, faults = ''] = /--nemesis\s([\w,]+)/.exec((await results()).notes.join()) ?? [];
+    expect(await raftLab([...args, '--seed', '1', '--nemesis', faults])).toMatchObject({ exitCode: 0 });
   });
 });

@@ -13,6 +13,7 @@ import {
   brief,
   directory,
   folder,
+  interruptAt,
   latest,
   testSingleNode,
   singleNodeCommand,
@@ -216,14 +217,9 @@ describe('a run', () => {
   });
 
   test('that is interrupted stops cleanly, writes its results and is inconclusive', async () => {
-    let interrupted = false;
     const cwd = await folder();
     const args = ['test', '--cmd', singleNodeCommand, ...brief('--time', '60')];
-    const output = await raftLab(args, cwd, (pid, stdout) => {
-      if (interrupted || !stdout().includes(phaseLabels.faults)) return;
-      interrupted = true;
-      process.kill(pid, 'SIGINT');
-    });
+    const output = await raftLab(args, cwd, interruptAt(phaseLabels.faults));
     expect(output.stderr).toMatch(/^SIGINT: /m);
     expect(rowsFrom('SIGINT', output.stderr) + rowsFrom('UNDECIDED', output.stdout)).toBeLessThanOrEqual(8);
     expect(output.exitCode).toBe(3);

@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { readReproducer } from '../conformance/reproducer/reproducer.ts';
-import { brief, folder, latest, raftLab } from './testdata/command-line.ts';
+import { brief, folder, interruptAt, latest, raftLab } from './testdata/command-line.ts';
 
 test('shrink confirms a failed test case against the node that `rules` recorded', async () => {
   const cwd = await folder();
@@ -24,15 +24,10 @@ test('shrink confirms a failed test case against the node that `rules` recorded'
 
 test('Ctrl-C ends the search for a reproducer without changing the verdict', async () => {
   const cwd = await folder();
-  let isInterrupted = false;
   const result = await raftLab(
     ['test', '--cluster', 'process', '--mutant', 'elected-by-half', ...brief('--nodes', '3')],
     cwd,
-    (pid, _, stderr) => {
-      if (isInterrupted || !stderr().includes('--no-shrink')) return;
-      isInterrupted = true;
-      process.kill(pid, 'SIGINT');
-    },
+    interruptAt('--no-shrink'),
   );
   expect(result).toMatchObject({
     exitCode: 1,

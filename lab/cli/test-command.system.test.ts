@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import type { Results } from '../results/report/results.ts';
 import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
-import { brief, folder, raftLab, singleNodeCommand } from './testdata/command-line.ts';
+import { brief, folder, interruptAt, raftLab, singleNodeCommand } from './testdata/command-line.ts';
 
 const search = ['test', '--cmd', singleNodeCommand, ...brief(), '--no-shrink', '--json'];
 const resultsIn = (stdout: string): Results[] =>
@@ -11,13 +11,10 @@ const resultsIn = (stdout: string): Results[] =>
 
 test.concurrent('--thorough goes on with consecutive seeds until Ctrl-C', () =>
   retryTest(3, async () => {
-    let isStopped = false;
-    const { exitCode, stdout } = await raftLab(
+    const { exitCode, stdout, stderr } = await raftLab(
       [...search, '--thorough'],
       await folder(),
-      (pid, _, stderr) => {
-        if (!isStopped && stderr().includes('Run 3')) isStopped = process.kill(pid, 'SIGINT');
-      },
+      interruptAt('Run 3'),
     );
     retryIf(
       resultsIn(stdout)
@@ -25,7 +22,7 @@ test.concurrent('--thorough goes on with consecutive seeds until Ctrl-C', () =>
         .some(({ verdict }) => verdict === 'undecided'),
       `exit code ${exitCode}`,
     );
-    expect(isStopped).toBe(true);
+    expect(stderr).toContain('Run 3');
     expect(resultsIn(stdout).slice(0, 2)).toMatchObject([1, 2].map((seed) => ({ seed, verdict: 'pass' })));
     expect(resultsIn(stdout).length).toBeLessThanOrEqual(3);
   }));

@@ -32,12 +32,23 @@ interface Output {
   readonly stderr: string;
 }
 
+/** Is called after each piece of output. */
+type Observer = (pid: number, stdout: () => string, stderr: () => string) => void;
+
+/** Sends one SIGINT, as soon as either stream contains `text`. */
+export function interruptAt(text: string): Observer {
+  let isSent = false;
+  return (pid, stdout, stderr) => {
+    if (!isSent && (stdout().includes(text) || stderr().includes(text))) isSent = process.kill(pid, 'SIGINT');
+  };
+}
+
 export const folder = () => mkdtemp(join(directory, 'run-'));
 
 export function raftLab(
   args: readonly string[],
   cwd = directory,
-  during: (pid: number, stdout: () => string, stderr: () => string) => void = () => undefined,
+  during: Observer = () => undefined,
 ): Promise<Output> {
   return new Promise((resolve) => {
     const child = spawn(process.execPath, ['--conditions=raft-lab:source', main, ...args], {
