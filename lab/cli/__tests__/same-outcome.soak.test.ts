@@ -6,10 +6,10 @@ import { writeSolution } from '../../../examples/mit/write-solution.ts';
 import { testWith } from '../../support/testing/test-with.ts';
 import { readSteps, stepsNamed } from '../../teach/tutorial/steps.ts';
 import { firstUnmet } from '../../teach/tutorial/testing/first-unmet.ts';
-import { buildGuest } from '../../teach/tutorial/testing/solution.ts';
+import { buildGuest, lineOf } from '../../teach/tutorial/testing/solution.ts';
 import { raftLab } from '../testdata/command-line.ts';
 import { LabFixture, outcomeIn } from '../testdata/lab-fixture.ts';
-import { expectSameOutcome, lineOf, rubric, rubricFor, gradedCases } from '../testdata/same-outcome-tests.ts';
+import { expectSameOutcome, rubric, rubricFor, gradedCases } from '../testdata/same-outcome-tests.ts';
 
 test('a starter', async () => {
   const lab = await LabFixture.create({ 'rubric.yaml': rubric });

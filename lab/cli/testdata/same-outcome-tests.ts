@@ -49,6 +49,3 @@ export async function expectSameOutcome(
   expect(/shows at: \S+:(\d+)/.exec(graded.feedback)?.[1]).toBe(line?.toString());
   expect(outcomeIn(await lab.read(`${gradedCases}/rules.json`))).toEqual(expected);
 }
-
-export const lineOf = (source: string, text: string): number =>
-  source.split('\n').findIndex((line) => line.includes(text)) + 1;

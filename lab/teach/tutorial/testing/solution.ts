@@ -61,3 +61,9 @@ export function edited(source: string, from: string, to: string): string {
   if (!source.includes(from)) throw new Error(`the solution no longer contains: ${from}`);
   return source.replace(from, to);
 }
+
+/** Returns the line of the first occurrence of `text`, and throws if there is none. */
+export function lineOf(source: string, text: string): number {
+  if (!source.includes(text)) throw new Error(`the source no longer contains: ${text}`);
+  return source.slice(0, source.indexOf(text)).split('\n').length;
+}

@@ -2,7 +2,8 @@
 import { expect, test } from '@jest/globals';
 import { describeInBrowser } from '../../../results/report/testdata/browser.ts';
 import { readSteps } from '../../tutorial/steps.ts';
-import { explained, inTick, lineOf, solutionOf } from './testing/tutorial-page.ts';
+import { lineOf } from '../../tutorial/testing/solution.ts';
+import { explained, inTick, solutionOf } from './testing/tutorial-page.ts';
 import { serveSite } from './testdata/served-site.ts';
 
 const steps = await readSteps();

@@ -9,8 +9,8 @@ import type { ProgrammingLanguage } from '../runtime/languages.ts';
 import { guestPlanLimits, guestSimulator } from '../../sim/simulator/guest-simulator.ts';
 import { seedResult } from '../../../sim/simulator/seed-result.ts';
 import { readSteps } from '../../tutorial/steps.ts';
-import { buildGuest, edited, writeSolution } from '../../tutorial/testing/solution.ts';
-import { lineOf, solutionOf, TutorialPage } from './testing/tutorial-page.ts';
+import { buildGuest, edited, lineOf, writeSolution } from '../../tutorial/testing/solution.ts';
+import { solutionOf, TutorialPage } from './testing/tutorial-page.ts';
 import { serveSite } from './testdata/served-site.ts';
 
 const steps = await readSteps();

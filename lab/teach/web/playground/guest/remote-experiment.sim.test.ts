@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { labRoot } from '../../../../support/lab-root.ts';
-import { buildGuest, edited, writeSolution } from '../../../tutorial/testing/solution.ts';
+import { buildGuest, edited, lineOf, writeSolution } from '../../../tutorial/testing/solution.ts';
 import { defaultSetup, inNs, nodeNames } from '../setup.ts';
 import { NodeWorker } from './node-worker.ts';
 import { RemoteExperiment } from './remote-experiment.ts';
@@ -20,8 +20,6 @@ import {
 } from './testdata/remote-experiment-tests.ts';
 
 const starter = await readFile(join(labRoot, 'examples/starters/typescript/raft.ts'), 'utf8');
-const lineOf = (source: string, text: string): number =>
-  source.split('\n').findIndex((line) => line.includes(text)) + 1;
 
 test('the bare starter runs, with an unknown vote and log', async () => {
   const experiment = await open(starter);

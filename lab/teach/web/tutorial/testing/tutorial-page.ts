@@ -96,6 +96,3 @@ export class TutorialPage {
     }`);
   }
 }
-
-export const lineOf = (source: string, text: string): number =>
-  source.slice(0, source.indexOf(text)).split('\n').length;
