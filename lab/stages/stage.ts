@@ -33,6 +33,8 @@ export interface StageContext {
   readonly logLine?: LogLine | undefined;
   /** Receives the text for the stage's line while it runs. */
   readonly onProgress?: ((text: string) => void) | undefined;
+  /** Called when a cluster of the set-up has formed, with the time since the start of its first node. */
+  readonly onClusterFormed?: ((ms: number) => void) | undefined;
   /** Called for each real cluster that `signal` has stopped. */
   readonly onClusterInterrupted?: ((outage: Outage | undefined) => void) | undefined;
 }

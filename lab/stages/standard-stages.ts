@@ -173,7 +173,7 @@ function fixedRuns(
   testbed: Testbed,
   group: readonly string[],
   selections: Record<FixedStage, Selection>,
-  { only }: StageRequest,
+  { only, stages = stageNames }: StageRequest,
 ): Record<FixedStage, Stage['run']> {
   const run = selectionStage(testbed);
   // The API checks explain best why a node does not start, so the test cases report only after the first of them.
@@ -212,6 +212,7 @@ function fixedRuns(
       return run(context, selections.api, {
         name: 'api',
         isCoursework: isCoursework(testbed.node.spec),
+        checksChanges: only === undefined && (stages.includes('search') || stages.includes('cluster')),
         onFinding,
       }).finally(onStart);
     },

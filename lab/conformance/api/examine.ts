@@ -65,10 +65,11 @@ export function examinedOutput(logDirectory: string): Promise<NodeOutput> {
 export async function examinedFeatures(
   cluster: Cluster,
   timeoutMs: number,
+  voters = cluster.nodes,
 ): Promise<{ readonly features: readonly Feature[]; readonly hasTimedOut: boolean }> {
   const request = { method: 'GET', path: '/status', timeoutMs } as const;
   const statuses = await Promise.all(
-    cluster.nodes.map((name) => exchange(name, cluster.endpoint(name, 'observer'), request)),
+    voters.map((name) => exchange(name, cluster.endpoint(name, 'observer'), request)),
   );
   return {
     features: [...featuresIn(statuses.filter((status) => jsonObjectOf(status) !== undefined))],
@@ -82,6 +83,8 @@ export interface ExamineOptions {
   readonly signal?: AbortSignal;
   /** The checks to run. The default is all checks. */
   readonly checks?: readonly ApiCheck[] | undefined;
+  /** The nodes to examine, if the cluster also has spares. */
+  readonly voters?: Cluster['nodes'];
 }
 
 /**
@@ -91,7 +94,7 @@ export interface ExamineOptions {
  */
 export async function* examine(cluster: Cluster, options: ExamineOptions = {}): AsyncGenerator<CheckFinding> {
   const { signal } = options;
-  const nodes = new ExaminedNodes(cluster, { ...defaultLimits, ...options.limits }, signal);
+  const nodes = new ExaminedNodes(cluster, { ...defaultLimits, ...options.limits }, signal, options.voters);
   const interruption = new SkipError('lab', 'the examination was interrupted');
   const unlessInterrupted = async <T>(work: () => Promise<T>, otherwise: T): Promise<T> => {
     const isAborted = (): boolean => signal?.aborted === true;

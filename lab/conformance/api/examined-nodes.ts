@@ -39,7 +39,7 @@ export class ExaminedNodes {
   #keysUsed = 0;
 
   /** @param signal once it has aborted, every request, start and poll rejects */
-  constructor(cluster: Cluster, limits: DoctorLimits, signal?: AbortSignal) {
+  constructor(cluster: Cluster, limits: DoctorLimits, signal?: AbortSignal, names = cluster.nodes) {
     this.#signal = signal;
     this.cluster = cluster;
     this.guarantees = guaranteesOf(cluster);
@@ -47,7 +47,7 @@ export class ExaminedNodes {
     this.limits = this.guarantees.keepsTimeLimits
       ? limits
       : { ...limits, leaderMs, checkMs: leaderWaitsMax * leaderMs };
-    this.names = cluster.nodes;
+    this.names = names;
     this.leaderMs = this.limits.leaderMs;
     cluster.onExit((exit) => {
       this.#running.delete(exit.node);

@@ -3,11 +3,12 @@ import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { adapterLimitMs } from '../../formats/history/limits.ts';
 import { isolating } from '../../run/final-reads/isolated-reads.ts';
+import type { StageContext } from '../stage.ts';
 import { AdapterProbe, type ProbeCall } from './probe.ts';
 import type { SetupProblem } from './setup-error.ts';
 
 /** The fewest that keep a majority without one of them. */
-const votersMin = 3;
+export const changeVotersMin = 3;
 /** A store may wait before it promotes a node, but it rejects a wrong request at once. */
 const rejectedMs = 20_000;
 const clientError = 400;
@@ -20,10 +21,10 @@ export async function checkMembership(
   cluster: Cluster,
   { nodes, voters }: Pick<ClusterOptions, 'nodes' | 'voters'>,
   signal: AbortSignal,
-  onProgress?: AdapterProbe['onProgress'],
+  onProgress?: StageContext['onProgress'],
 ): Promise<void> {
-  if (voters.length < votersMin) return;
   const probe = new AdapterProbe(cluster, voters, adapterLimitMs, signal, onProgress);
+  probe.show("checking the adapter's members: looking for the leader");
   const [leader] = await leadersAmong(probe, voters);
   const removed = voters.findLast((node) => node !== leader) ?? '';
   const kept = voters.filter((node) => node !== removed);
@@ -52,7 +53,7 @@ async function writeWithout(
   problem: SetupProblem,
 ): Promise<void> {
   const { links } = probe.cluster;
-  probe.onProgress?.(`waiting for ${rest.join(', ')} to accept a write without ${cut.join(', ')}`);
+  probe.show(`waiting for ${rest.join(', ')} to accept a write without ${cut.join(', ')}`);
   await links.impose(
     'adapter-check',
     cut.flatMap((node) => isolating(node, rest)),
@@ -71,7 +72,7 @@ async function change(
   from: readonly NodeId[],
   to: readonly NodeId[],
 ): Promise<void> {
-  probe.onProgress?.(
+  probe.show(
     `checking the adapter's members: waiting for ${subject} to ${problem === 'remove' ? 'leave' : 'join'}`,
   );
   let first: ProbeCall | undefined;
@@ -88,7 +89,7 @@ async function change(
     const isRejected = (call.exchanges.at(-1)?.status ?? 0) >= clientError;
     const calls = first.result === call.result ? [call] : [first, call];
     const outputOf = problem === 'remove' ? node : subject;
-    return { problem, calls, outputOf, ...(isRejected && { limitMs: rejectedMs }) };
+    return { problem, calls, outputOf, reason: call.result, ...(isRejected && { limitMs: rejectedMs }) };
   });
 }
 

@@ -5,6 +5,7 @@
 import { partialStatusSchema, type NodeId } from '../../formats/history/history.ts';
 import { adapterLimitMs } from '../../formats/history/limits.ts';
 import { isolating } from '../../run/final-reads/isolated-reads.ts';
+import type { StageContext } from '../stage.ts';
 import { AdapterProbe, type ProbeCall, type ProbedCluster, type Setback } from './probe.ts';
 import type { SetupProblem } from './setup-error.ts';
 
@@ -16,7 +17,7 @@ export interface CheckOptions {
   /** Whether the other nodes have joined the first one. */
   readonly hasJoiners: boolean;
   readonly signal: AbortSignal;
-  readonly onProgress?: AdapterProbe['onProgress'];
+  readonly onProgress?: StageContext['onProgress'];
 }
 
 /** A step may have to wait for a node's start, for which the node contract allows this long. */
@@ -46,6 +47,7 @@ export async function checkOperations(cluster: ProbedCluster, options: CheckOpti
   const stepMs = stepMsOf(options);
   const probe = new AdapterProbe(cluster, voters, stepMs, signal, options.onProgress);
   await acceptsWrite(probe, hasStatus, stepMs);
+  probe.show("checking the adapter's reads and writes");
   await readsBack(probe, 'old-1', 'lost-write');
   const missing = await readsMissing(probe);
   await readsBack(probe, 'new-2', 'overwrite');
@@ -70,6 +72,7 @@ export async function awaitFormation(cluster: ProbedCluster, options: CheckOptio
   const stepMs = stepMsOf(options);
   const probe = new AdapterProbe(cluster, voters, stepMs, signal, options.onProgress);
   await acceptsWrite(probe, hasStatus, stepMs);
+  probe.show('waiting for all nodes to join');
   await readsBack(probe, 'old-1', 'lost-write');
   await Promise.all(voters.map((node) => hasJoined(probe, node, hasStatus)));
   if (hasJoiners && voters.length >= votersMin) await joinersVote(probe, stepMs, signal);
@@ -80,6 +83,7 @@ function stepMsOf({ electionMs }: CheckOptions): number {
 }
 
 async function acceptsWrite(probe: AdapterProbe, hasStatus: boolean, stepMs: number): Promise<void> {
+  probe.show('waiting for a node to accept a write');
   await probe.eventually(async () => {
     // An adapter may finish setting up its cluster during the status polls, as that of NATS does.
     if (hasStatus) await Promise.all(probe.nodes.map((node) => probe.status(node)));
@@ -185,9 +189,7 @@ async function joinersVote(probe: AdapterProbe, stepMs: number, signal: AbortSig
   let elections = 0;
   await probe.eventually(async () => {
     const pauseMs = pausesMs.shift() ?? 0;
-    probe.onProgress?.(
-      `waiting for ${joiners.join(', ')} to become voters, and to elect a leader without ${first}`,
-    );
+    probe.show(`waiting for ${joiners.join(', ')} to become voters, and to elect a leader without ${first}`);
     await clock.sleep(pauseMs, signal);
     await links.impose('adapter-check', isolating(first, joiners));
     // A store with a bug also writes alone, so the first and the last attempt wait for an election anyway.
@@ -209,6 +211,7 @@ async function joinersVote(probe: AdapterProbe, stepMs: number, signal: AbortSig
 
 /** Each case must succeed on some node, and no node may give a wrong result. */
 async function comparesAndSets(probe: AdapterProbe): Promise<void> {
+  probe.show("checking the adapter's compare-and-set");
   let attempts = 0;
   await probe.eventually(async () => {
     attempts += 1;
@@ -254,6 +257,7 @@ async function casCases(probe: AdapterProbe, node: NodeId, attempt: number): Pro
 }
 
 async function reportsLeader(probe: AdapterProbe): Promise<void> {
+  probe.show('waiting for the statuses to agree on a leader');
   await probe.eventually(async () => {
     const calls = await Promise.all(probe.nodes.map((node) => probe.status(node)));
     const named = new Set(calls.flatMap(({ body }) => body.leader ?? []));

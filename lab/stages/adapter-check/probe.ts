@@ -28,6 +28,8 @@ export interface Setback {
   /** How long after the first attempt this becomes an error. */
   readonly limitMs?: number;
   readonly outputOf?: NodeId | undefined;
+  /** What the progress line gives in place of the problem's description. */
+  readonly reason?: string;
 }
 
 /** Longer than a run's default, so that a slow first request is not taken for a wrong adapter. */
@@ -42,26 +44,32 @@ const attemptsMin = 3;
 export class AdapterProbe {
   readonly cluster: ProbedCluster;
   readonly nodes: readonly NodeId[];
-  /** Receives what the check waits for. */
-  readonly onProgress: StageContext['onProgress'];
+  readonly #onProgress: StageContext['onProgress'];
   readonly #limitMs: number;
   readonly #signal: AbortSignal;
   /** The key to which each value was sent. */
   readonly #keys = new Map<unknown, string>();
   #preferred: NodeId | undefined;
+  #activity = '';
 
   constructor(
     cluster: ProbedCluster,
     nodes: readonly NodeId[],
     limitMs: number,
     signal: AbortSignal,
-    onProgress?: AdapterProbe['onProgress'],
+    onProgress?: StageContext['onProgress'],
   ) {
-    this.onProgress = onProgress;
+    this.#onProgress = onProgress;
     this.cluster = cluster;
     this.nodes = nodes;
     this.#limitMs = limitMs;
     this.#signal = signal;
+  }
+
+  /** Says what the check waits for. */
+  show(activity: string): void {
+    this.#activity = activity;
+    this.#onProgress?.(activity);
   }
 
   read(node: NodeId, key: string): Promise<ProbeCall> {
@@ -129,18 +137,26 @@ export class AdapterProbe {
       const [elapsedMs, lostMs] = [(cluster.clock.nowNs() - beganNs) / 1e6, waitedMs() - waitedBeforeMs];
       const hasPassed = (limitMs = this.#limitMs): boolean => elapsedMs >= extendedLimitMs(limitMs, lostMs);
       const setback = await attempt(hasPassed());
-      if (setback === undefined) return;
-      const { problem, calls, limitMs, outputOf: node } = setback;
+      if (setback === undefined) {
+        if (counts.size > 0) this.show(this.#activity);
+        return;
+      }
+      const { problem, calls, limitMs = this.#limitMs, outputOf: node, reason } = setback;
       const count = (counts.get(problem) ?? 0) + 1;
       counts.set(problem, count);
       if (count >= attemptsMin && hasPassed(limitMs)) {
         const printed = node === undefined ? undefined : { node, output: await cluster.output(node) };
         throw new SetupError(problem, calls, printed);
       }
-      if (limitMs !== Infinity)
-        this.onProgress?.(
-          `retrying for ${Math.ceil((limitMs ?? this.#limitMs) / 1_000)} s: ${describeSetupProblem(problem)}`,
+      if (limitMs !== Infinity) {
+        const spent = describeWait(
+          (cluster.clock.nowNs() - beganNs) / 1e6,
+          limitMs,
+          waitedMs() - waitedBeforeMs,
         );
+        const why = reason === undefined ? describeSetupProblem(problem) : `${this.#activity}; ${reason}`;
+        this.#onProgress?.(`retrying (${spent}): ${why}`);
+      }
       await cluster.clock.sleep(retryMs, this.#signal);
     }
   }
@@ -179,4 +195,13 @@ export class AdapterProbe {
       body,
     };
   }
+}
+
+/** The limit grows while the machine is busy, and the attempts go on past it until there were enough of them. */
+function describeWait(elapsedMs: number, limitMs: number, lostMs: number): string {
+  const extendedMs = extendedLimitMs(limitMs, lostMs);
+  if (elapsedMs >= extendedMs) return 'last attempts';
+  const seconds = (ms: number): number => Math.round(ms / 1_000);
+  const busy = seconds(extendedMs) > seconds(limitMs) ? ' on this busy machine' : '';
+  return `${seconds(elapsedMs)} of ${seconds(extendedMs)} s${busy}`;
 }

@@ -61,7 +61,7 @@ const problems = {
   ],
   add: [
     'a new node could not be added to a healthy cluster',
-    "Check the adapter's members: the requests, the responses that count as a success, and the list. A new node's arguments must not bootstrap a cluster.",
+    "Check the adapter's members: the requests, the responses that count as a success, and the list. A new node's arguments must not bootstrap a cluster, and must not assume that n1 is the leader.",
   ],
   remove: [
     'a follower could not be removed from a healthy cluster',

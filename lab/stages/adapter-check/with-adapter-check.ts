@@ -1,107 +1,107 @@
 /** Keeps the faults of an adapter, and of its client program, apart from those of the store. */
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Adapter } from '../../adapters/adapter.ts';
 import { clientListeners, type ClientListener } from '../../adapters/client-program/client-events.ts';
 import { adapterFor } from '../../adapters/load-adapter.ts';
-import { allowsAnyChange } from '../../adapters/membership/steps.ts';
 import { ExchangeLog } from '../../adapters/transcript.ts';
 import { NodeStartError, type Cluster, type ClusterOptions, type NodeExit } from '../../cluster/cluster.ts';
 import { isCrash } from '../../cluster/exits.ts';
+import { clearLogs } from '../../conformance/api/node-logs.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { startsInOrder } from '../../hosts/supervisor/ordered-start.ts';
 import { isDoneBefore } from '../../run/is-done-before.ts';
 import { usage, type LabError } from '../../support/lab-error.ts';
 import { interrupted, type StageContext } from '../stage.ts';
-import { checkMembership } from './check-membership.ts';
 import { awaitFormation, checkOperations } from './check-operations.ts';
 import { SetupError } from './setup-error.ts';
+import { setupRecordOf, type SetupRecord } from './setup-record.ts';
+import { needsChangeCheck, tryChanges } from './try-changes.ts';
 
-type OnProgress = StageContext['onProgress'];
+type CheckContext = Pick<StageContext, 'signal' | 'onProgress' | 'onClusterFormed'>;
 
 /** Each includes those before it. `formation` only waits until all nodes have joined, for an adapter that is known to work. */
 export type AdapterCheck = 'formation' | 'operations' | 'changes';
 
-interface CheckSettings {
-  readonly scope?: AdapterCheck;
-  readonly onProgress: OnProgress;
+interface CheckSettings extends CheckContext {
+  readonly scope: AdapterCheck;
+  readonly record: SetupRecord;
   readonly trialCrash?: NodeExit | undefined;
 }
 
+/** A smaller cluster does not show how followers respond, but a larger one shows nothing new. */
+const tellingVoters = 3;
+
+/** Whether a cluster with this scope would only wait for its formation. That also holds for a node without an adapter. */
+export async function isAdapterChecked(node: Pick<BuiltNode, 'spec'>, scope: AdapterCheck): Promise<boolean> {
+  if (node.spec.adapter === undefined || scope === 'formation') return true;
+  const { checkedVoters, crash } = setupRecordOf(node);
+  const hasChanges =
+    scope === 'operations' || (crash === undefined && !(await needsChangeCheck(node, checkedVoters)));
+  return checkedVoters > 0 && hasChanges;
+}
+
 /**
- * Returns the node with clusters that check its adapter, if it has one. The check is part of the start of the last
- * voter, so it needs no cluster of its own. Until it has passed, whatever goes wrong makes `start` reject with a
- * usage error. Only the crash of a node that has started is the store's, and ends the check.
+ * Returns the node with clusters that check its adapter, if it has one, in whatever has not passed the check before.
+ * The check of operations is part of the start of the last voter. Until the cluster has formed, whatever goes wrong
+ * makes `start` reject with a usage error. Only the crash of a node that has started is the store's, and ends the check.
  * @param onProgress receives what the set-up waits for
  */
 export function withAdapterCheck(
   node: BuiltNode,
   signal: AbortSignal,
   scope: AdapterCheck,
-  onProgress?: OnProgress,
+  onProgress?: CheckContext['onProgress'],
+  onClusterFormed?: CheckContext['onClusterFormed'],
 ): BuiltNode {
   const { adapter: source } = node.spec;
   if (source === undefined) return node;
+  const record = setupRecordOf(node);
+  const context = { signal, onProgress, onClusterFormed };
   const create: BuiltNode['create'] = async (options) => {
-    const adapter = await adapterFor(source);
     let trialCrash: NodeExit | undefined;
-    if (
-      scope === 'changes' &&
-      adapter.members !== undefined &&
-      !allowsAnyChange(adapter.members) &&
-      !changed.has(node.spec)
-    ) {
-      trialCrash = await tryChanges(node, adapter, options, signal, onProgress);
-      if (trialCrash === undefined) changed.add(node.spec);
+    if (scope === 'changes') {
+      const logDirectory = join(options.logDirectory, '..', 'adapter-check', 'nodes');
+      // The run's cluster waits, because two clusters of an unknown store may share a port, a file or a subnet.
+      await checkChangesAlone(node, { ...options, runId: `${options.runId}-check`, logDirectory }, context);
+      [trialCrash, record.crash] = [record.crash, undefined];
     }
-    return checked(await node.create(options), adapter, options, signal, { scope, onProgress, trialCrash });
+    const adapter = await adapterFor(source);
+    return checked(await node.create(options), adapter, options, { ...context, scope, record, trialCrash });
   };
   return { ...node, create };
 }
 
-/** The nodes whose membership changes have passed the check. */
-const changed = new WeakSet<BuiltNode['spec']>();
-
-/** A change uses up a node's name, so this check has its own cluster. Returns the crash that ended it, if any. */
-async function tryChanges(
+/**
+ * Checks the adapter's membership changes on a cluster of their own, unless that is done.
+ * @throws SetupError
+ */
+export async function checkChangesAlone(
   node: BuiltNode,
-  adapter: Adapter,
-  ofRun: ClusterOptions,
-  signal: AbortSignal,
-  onProgress: OnProgress,
-): Promise<NodeExit | undefined> {
-  const logDirectory = join(ofRun.logDirectory, '..', 'adapter-check', 'nodes');
-  await mkdir(logDirectory, { recursive: true });
-  const options = { ...ofRun, runId: `${ofRun.runId}-check`, logDirectory, powerCuts: false };
-  await using cluster = checked(await node.create(options), adapter, options, signal, { onProgress });
-  const failed = new AbortController();
-  let crash: NodeExit | undefined;
-  cluster.onExit((exit) => {
-    const note = `[raft-lab] This happened while the lab tried membership changes. See ${logDirectory}.`;
-    // Wrong arguments may make a new node panic at once.
-    if (isCrash(exit) && exit.isDuringStart !== true)
-      crash ??= { ...exit, output: `${note}\n${exit.output}` };
-    failed.abort(new SetupError('exited', [], exit));
-  });
-  void cluster.failure?.then((error) => failed.abort(error));
-  const either = AbortSignal.any([signal, failed.signal]);
-  const check = async (): Promise<void> => {
-    await Promise.all(options.voters.map((voter) => cluster.start(voter)));
-    await checkMembership(cluster, options, either, onProgress);
-  };
-  const isDone = await isDoneBefore(either, check());
-  if (isDone || crash !== undefined) return crash;
-  failed.signal.throwIfAborted();
-  throw interrupted('before the adapter was checked');
+  options: ClusterOptions,
+  context: CheckContext,
+): Promise<void> {
+  const { voters, logDirectory } = options;
+  if (!(await needsChangeCheck(node, voters.length))) return;
+  await clearLogs(logDirectory);
+  const { create } = withAdapterCheck(
+    node,
+    context.signal,
+    'operations',
+    context.onProgress,
+    context.onClusterFormed,
+  );
+  await using cluster = await create({ ...options, powerCuts: false });
+  await tryChanges(node, cluster, options, context, () =>
+    Promise.all(voters.map((voter) => cluster.start(voter))),
+  );
 }
 
 function checked(
   cluster: Cluster,
   adapter: Adapter,
   { voters, electionMs }: ClusterOptions,
-  interruption: AbortSignal,
-  { scope, onProgress, trialCrash }: CheckSettings,
+  { signal: interruption, scope, record, trialCrash, onProgress, onClusterFormed }: CheckSettings,
 ): Cluster {
   const start = cluster.start.bind(cluster);
   const onExit = cluster.onExit.bind(cluster);
@@ -115,6 +115,7 @@ function checked(
   const crashed = new AbortController();
   const exitListeners: ((exit: NodeExit) => void)[] = [];
   let isChecked = false;
+  let beganNs: number | undefined;
 
   void cluster.failure?.then((error) => {
     setup.abort(error);
@@ -140,6 +141,7 @@ function checked(
   });
 
   async function startAndCheck(node: NodeId): Promise<void> {
+    beganNs ??= cluster.clock.nowNs();
     showUnstarted();
     await firstStart(() => start(node)).catch(async (error: unknown) => {
       if (!crashed.signal.aborted) throw error;
@@ -169,9 +171,9 @@ function checked(
   }
 
   async function check(signal: AbortSignal): Promise<void> {
-    onProgress?.("checking the adapter's operations");
+    const isKnown = scope === 'formation' || record.checkedVoters >= Math.min(voters.length, tellingVoters);
     const [hasStatus, hasCas] = [adapter.status !== undefined, adapter.compareAndSet !== undefined];
-    await (scope === 'formation' ? awaitFormation : checkOperations)(cluster, {
+    await (isKnown ? awaitFormation : checkOperations)(cluster, {
       voters,
       electionMs,
       hasStatus,
@@ -180,7 +182,11 @@ function checked(
       signal,
       onProgress,
     });
-    isChecked ||= !signal.aborted;
+    if (signal.aborted) return;
+    isChecked = true;
+    if (!isKnown) record.checkedVoters = Math.max(record.checkedVoters, voters.length);
+    record.formationMs = (cluster.clock.nowNs() - (beganNs ?? 0)) / 1e6;
+    onClusterFormed?.(record.formationMs);
   }
 
   return Object.assign(cluster, {

@@ -1,7 +1,6 @@
 /** Runs the API checks on real nodes. */
-import { randomBytes } from 'node:crypto';
-import { planOptionsForAdapter } from '../../adapters/load-adapter.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
+import { nodesElectLeader } from '../../conformance/api/checks/start.ts';
 import {
   clusterToExamine,
   examine,
@@ -11,15 +10,18 @@ import {
 import { isExpectedFinding } from '../../conformance/api/expected-findings.ts';
 import type { CheckFinding, FailedCheck } from '../../conformance/api/finding.ts';
 import { courseworkLeaderMs, defaultLimits } from '../../conformance/api/limits.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import { fixedSizeOf } from '../../hosts/cluster-size.ts';
 import { LabError } from '../../support/lab-error.ts';
+import { setupRecordOf } from '../adapter-check/setup-record.ts';
+import { needsChangeCheck, tryChanges } from '../adapter-check/try-changes.ts';
 import { withAdapterCheck } from '../adapter-check/with-adapter-check.ts';
 import type { ApiEvidence } from '../evidence.ts';
 import { despiteOverload, startLoadMeter, type Load, type TimedAttempt } from '../overload.ts';
-import { readyTimeoutMs, toleratingCleanup, type StageContext } from '../stage.ts';
+import { toleratingCleanup, type StageContext } from '../stage.ts';
 import { apiLogFolder } from './file-store.ts';
 import type { ApiOptions, Host } from './host.ts';
+import { setupClusterOptions } from './setup-cluster.ts';
 
 type Examination = TimedAttempt<Omit<ApiEvidence, 'output'>>;
 
@@ -62,25 +64,20 @@ async function examineOnce(
   options: ApiOptions,
   logDirectory: string,
 ): Promise<Examination> {
-  const { adapter, env } = node.spec;
   await using cleanup = new AsyncDisposableStack();
-  const size = await fixedSizeOf(node.spec);
-  const nodes = size === undefined ? undefined : Array.from({ length: size }, (_, at) => `n${at + 1}`);
+  const checksChanges = options.checksChanges === true;
+  const clusterOptions = await setupClusterOptions(node, context, logDirectory, checksChanges);
+  const { voters } = clusterOptions;
   const checked = withAdapterCheck(
     toleratingCleanup(node, context),
     context.signal,
     'operations',
     context.onProgress,
+    context.onClusterFormed,
   );
   context.onProgress?.('starting nodes');
-  const cluster = await clusterToExamine(cleanup, checked, {
-    runId: `api-${process.pid}-${randomBytes(4).toString('hex')}`,
-    readyTimeoutMs: readyTimeoutMs(context),
-    ...(await planOptionsForAdapter(adapter)).times,
-    ...(nodes && { nodes, voters: nodes }),
-    env,
-    logDirectory,
-  });
+  const cluster = await clusterToExamine(cleanup, checked, clusterOptions);
+  const beganMs = performance.now();
 
   const failed = new AbortController();
   void cluster.failure?.then((error) => failed.abort(error));
@@ -90,12 +87,34 @@ async function examineOnce(
     // A late client program explains a missing response, but no wrong one.
     if (stall !== undefined && finding.outcome === 'failed' && !hasWrongResponse(finding) && !isExit(finding))
       throw stall;
+    // With an adapter, its check has reported the formation.
+    if (
+      node.spec.adapter === undefined &&
+      finding.check === nodesElectLeader.name &&
+      finding.outcome === 'passed'
+    ) {
+      const ms = (setupRecordOf(node).formationMs = performance.now() - beganMs);
+      context.onClusterFormed?.(ms);
+    }
     options.onFinding?.(finding);
   };
   const signal = AbortSignal.any([context.signal, failed.signal]);
-  const attempt = await runChecks(cluster, { ...context, signal }, { ...options, onFinding });
+  const attempt = await runChecks(cluster, voters, { ...context, signal }, { ...options, onFinding });
   failed.signal.throwIfAborted();
+  const isUsable =
+    !signal.aborted && attempt.result.findings.every((finding) => leavesHealthy(finding, context));
+  if (checksChanges && isUsable && (await needsChangeCheck(node, voters.length)))
+    await tryChanges(node, cluster, clusterOptions, context);
   return attempt;
+}
+
+/** Whether the command goes on after this finding, with all nodes up. Otherwise a new cluster checks the changes, if needed. */
+function leavesHealthy(finding: CheckFinding, { expected }: StageContext): boolean {
+  if (finding.outcome === 'skipped') return finding.cause !== 'earlier-failure' && finding.cause !== 'lab';
+  return (
+    finding.outcome === 'passed' ||
+    (isExpectedFinding(expected, finding) && hasWrongResponse(finding) && !isExit(finding))
+  );
 }
 
 function hasWrongResponse({ exchanges }: FailedCheck): boolean {
@@ -105,6 +124,7 @@ function hasWrongResponse({ exchanges }: FailedCheck): boolean {
 
 async function runChecks(
   cluster: Cluster,
+  voters: readonly NodeId[],
   {
     limitFactor,
     stopsAtFailure,
@@ -120,7 +140,7 @@ async function runChecks(
   const findings: CheckFinding[] = [];
   const timeouts: Load[] = [];
   using meter = startLoadMeter(cluster);
-  for await (const finding of examine(cluster, { limits, checks, signal })) {
+  for await (const finding of examine(cluster, { limits, checks, signal, voters })) {
     const load = meter.lap();
     findings.push(finding);
     if (!signal.aborted) onFinding?.(finding);
@@ -139,7 +159,11 @@ async function runChecks(
     };
   if (findings.some((finding) => finding.outcome === 'skipped' && finding.cause === 'lab'))
     return { result: { findings, features: [] }, timeouts: [] };
-  const { features, hasTimedOut } = await examinedFeatures(cluster, limitFactor * defaultLimits.callMs);
+  const { features, hasTimedOut } = await examinedFeatures(
+    cluster,
+    limitFactor * defaultLimits.callMs,
+    voters,
+  );
   // Without this, a node on an overloaded machine would seem to have no features.
   if (hasTimedOut) timeouts.push(meter.lap());
   return { result: { findings, features }, timeouts };

@@ -35,6 +35,8 @@ export interface ApiOptions {
   readonly checks: readonly ApiCheck[];
   /** Whether the node may be a student's unfinished work, which should fail soon if it elects no leader. */
   readonly isCoursework?: boolean;
+  /** Whether a later stage changes the membership. A real host then checks the adapter's changes on the same cluster. */
+  readonly checksChanges?: boolean;
   readonly onFinding?: (finding: CheckFinding) => void;
 }
 

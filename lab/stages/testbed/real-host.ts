@@ -16,6 +16,7 @@ import { withShrunkFailure } from '../shrink/shrink-on-clusters.ts';
 import { interrupted, readyTimeoutMs, toleratingCleanup, type StageContext } from '../stage.ts';
 import { examineCluster } from './examine-cluster.ts';
 import { noSeparateClocks, type Host, type Test } from './host.ts';
+import { ensureChangesChecked } from './setup-cluster.ts';
 
 export const searchRemedy = 'To search on real clusters, add --for 5m.';
 
@@ -38,7 +39,10 @@ export function realHost(node: BuiltNode): Host {
         ...(times && { times }),
       }),
     runPlan: (...args) => runPlan(node, ...args),
-    openSearch: (context, search) => clusterSearcher(node, context, search),
+    async openSearch(context, search) {
+      await ensureChangesChecked(node, context);
+      return clusterSearcher(node, context, search);
+    },
   };
 }
 
