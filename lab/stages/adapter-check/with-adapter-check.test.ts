@@ -263,7 +263,7 @@ test('the set-up says what it waits for, and goes on soon after the joiners are 
   expect(cluster.clock.nowNs()).toBeLessThan(30e9);
   expect(shown[0]).toContain('n1, n2, n3');
   expect(shown.join()).toContain(describeSetupProblem('no-write'));
-  expect(shown.at(-2)).toMatch(/n2, n3.*n1/);
+  expect(shown).toContainEqual(expect.stringMatching(/voters.*without n1/));
 });
 
 test('a failure of the client program is a set-up error at first, and later a failure of the cluster', async () => {
