@@ -112,7 +112,7 @@ async function runWithProgress(
   });
   try {
     const stop = driver === undefined ? signal : finishOnInterrupt(driver, signal);
-    return await run.start(stop, driver, (event) => progress.see(event));
+    return await run.start(stop, driver, { onEvent: (event) => progress.see(event) });
   } finally {
     driver?.finish();
     screen.close();

@@ -11,6 +11,7 @@ import { verdictToJson, verifyFile } from '../stages/stage-reports.ts';
 import type { Stage, StageContext } from '../stages/stage.ts';
 import { interruptScreen, passScreen } from '../stages/verdict-screen.ts';
 import { verifyStages, withOneReport, type Subject } from '../stages/verify.ts';
+import { estimatePrinter } from './estimates.ts';
 import { logLine, printerFor, printLine } from './log-line.ts';
 import { failureText, printOutcome, printFailure, terminalOptions } from './print-failure.ts';
 import { progressLine } from './progress-line.ts';
@@ -46,7 +47,8 @@ export async function showStages(
   const node = built.description ?? describeNode(built.node.spec);
   reportBuilt();
   print(title);
-  const verdict = await withProgress(built, groups, context, presentation);
+  const { onEstimate, estimates } = estimatePrinter(logLine);
+  const verdict = await withProgress(built, groups, { ...context, onEstimate }, presentation);
   const { exitCode, stages, screen, stopped } = verdict;
   const rerun = typeof presentation.rerun === 'string' ? presentation.rerun : presentation.rerun();
   const report: Row = ['report', join(context.out, verifyFile)];
@@ -59,7 +61,7 @@ export async function showStages(
       needsFix ? ['after a fix', rerun] : ['rerun', rerun, 'detail'],
       ...afterFailure,
     ];
-    printLine(verdictToJson(node, { ...verdict, screen: screen && { ...screen, links } }));
+    printLine(verdictToJson(node, { ...verdict, screen: screen && { ...screen, links } }, estimates));
   } else if (screen === undefined) {
     const above = isStore(built) ? stages.filter((stage) => hasLine(built, stage)).length : 0;
     printOutcome(passScreen(verdict, [report, ...afterPass]), Math.max(passLinesMin, passLines - above));

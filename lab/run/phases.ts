@@ -35,6 +35,7 @@ export async function runPhases(
   try {
     const hasLeader = await awaitFirstLeader(actors);
     const workload = await prepareWorkload(actors, settings, hasLeader);
+    if (hasLeader && settings.onFormed !== undefined) await settings.onFormed(recorder.events);
     const stopLoad = startLoad(actors, settings, workload);
     try {
       // 2. Inject the faults.

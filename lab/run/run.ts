@@ -150,9 +150,8 @@ export async function run(settings: RunnerSettings): Promise<RunOutcome> {
       heartbeatMs: plan.heartbeatMs,
       electionMs: plan.electionMs,
       snapshotEntries: plan.snapshotEntries,
-      // Prepare the disks for power cuts if the plan has a disk fault, or if a user could inject one
-      // manually.
-      powerCuts: settings.conductor !== undefined || plannedFaults(plan).some(affectsDisks),
+      // A user who injects faults manually may cut the power too.
+      powerCuts: settings.conductor !== undefined || plansDiskFaults(settings),
       // A round uses captured messages if there are any, but leaves a node its own protocol.
       strikesMessages: plan.schedule.some(
         (step) => (step.fault.kind === 'message' && step.round === undefined) || isTriggered(step),
@@ -245,6 +244,11 @@ function startRecorder(
   return { recorder: new Recorder(() => Number(process.hrtime.bigint() - originNs), sink, 0), originNs };
 }
 
+/** A scenario that is chosen during the run may have any fault. */
+function plansDiskFaults({ plan, nextScenario }: RunnerSettings): boolean {
+  return nextScenario !== undefined || plannedFaults(plan).some(affectsDisks);
+}
+
 /** Records the set-up. The returned function records it again if the cluster has given up its disk faults since. */
 function trackSetup(recorder: Recorder, cluster: Cluster, settings: RunnerSettings): () => void {
   let recorded = cluster.diskFaultsSkipped;
@@ -267,9 +271,10 @@ function recordSetup(
     diskFaultsSkipped,
     onSnapshotInstall,
   }: Cluster,
-  { plan, diskFaultsOptional = false }: RunnerSettings,
+  settings: RunnerSettings,
 ): void {
-  const skipsDiskFaults = diskFaultsSkipped !== undefined && plannedFaults(plan).some(affectsDisks);
+  const { diskFaultsOptional = false } = settings;
+  const skipsDiskFaults = diskFaultsSkipped !== undefined && plansDiskFaults(settings);
   const value = {
     checksProgress: true as const,
     ...(proxy && { proxy }),

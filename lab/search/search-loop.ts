@@ -35,6 +35,18 @@ const overtimeWorkMax = 2e9;
 /** Spreads the starts, so that the load of one can show before the next. A run takes seconds. */
 const admissionIntervalMs = 100;
 
+/** Returns tasks that are chosen one at a time. After `next` had none, the result of a running task may bring more. */
+export function whileAvailable<Task>(next: () => Task | undefined): Iterable<Task> {
+  return {
+    [Symbol.iterator]: () => ({
+      next() {
+        const value = next();
+        return value === undefined ? { done: true, value } : { value };
+      },
+    }),
+  };
+}
+
 /**
  * Yields the result of each task, or throws its error in its place. A task is taken only when a lane is free and the
  * caller has handled all results that are due. However the loop ends, it waits for the runs that have started.

@@ -54,6 +54,8 @@ export interface RunOptions {
   readonly notes?: readonly string[] | undefined;
 }
 
+export type RunHooks = Pick<RunnerSettings, 'onEvent' | 'onFormed' | 'nextScenario'>;
+
 export interface ClusterEvidence extends CheckedRun {
   readonly outcome: RunOutcome;
 }
@@ -65,7 +67,7 @@ export interface OpenRun {
   /** The plan, with only the data that the node can take. */
   readonly plan: Plan;
   /** Resolves when the run is over and its cluster is removed. After an abort, the partial history counts. */
-  start(signal: AbortSignal, driver?: RunDriver, onEvent?: RunnerSettings['onEvent']): Promise<RunOutcome>;
+  start(signal: AbortSignal, driver?: RunDriver, hooks?: RunHooks): Promise<RunOutcome>;
   /** @param executed the plan with the faults that a driver chose */
   finish(outcome: RunOutcome, executed?: Plan): Promise<StageResult<ClusterEvidence>>;
 }
@@ -76,10 +78,10 @@ const removalTimeoutMs = 30_000;
 export async function clusterStage(
   node: BuiltNode,
   context: StageContext,
-  options: RunOptions & Pick<RunnerSettings, 'onEvent'>,
+  { onEvent, ...options }: RunOptions & Pick<RunHooks, 'onEvent'>,
 ): Promise<StageResult<ClusterEvidence>> {
   const run = await openRun(node, context, options);
-  return run.finish(await run.start(context.signal, undefined, options.onEvent));
+  return run.finish(await run.start(context.signal, undefined, onEvent && { onEvent }));
 }
 
 export async function openRun(node: BuiltNode, context: StageContext, options: RunOptions): Promise<OpenRun> {
@@ -94,7 +96,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
     runId,
     directory,
     plan,
-    async start(signal, driver, onEvent) {
+    async start(signal, driver, hooks) {
       const outcome = await runInto(
         directory,
         withAdapterCheck(node, signal, adapterCheck, context.onProgress),
@@ -116,7 +118,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
           customWorkload,
           ...(driver && { conductor: driver }),
           ...(replayed && { pins: replayed.pins }),
-          ...(onEvent && { onEvent }),
+          ...hooks,
         },
       );
       // The nodes' logs are complete only after the cluster is removed.

@@ -73,6 +73,18 @@ export interface Finding extends RatedFailure {
   readonly related?: readonly Finding[];
 }
 
+/** What a search on real clusters has done. Only the runs that were decided count. */
+export interface SearchWork {
+  /** The handwritten scenarios that apply, those that ran, and those that were also seen to reach their state. */
+  readonly scenarios: { readonly planned: number; readonly played: number; readonly reached: number };
+  /** The random episodes. */
+  readonly episodes: number;
+  /** The clusters that were started. */
+  readonly clusters: number;
+  /** The time until the first of them had formed. */
+  readonly setupMs: number;
+}
+
 export interface StageResult<Evidence = unknown> {
   readonly checks: readonly CheckResult[];
   /** The text of the stage's line. */
@@ -95,6 +107,7 @@ export interface StageResult<Evidence = unknown> {
   readonly scenarioLines?: readonly string[];
   /** What the clusters of a stage that passed went through. `text` is for the reports. */
   readonly survived?: { readonly counts: Survived; readonly text: string } | undefined;
+  readonly work?: SearchWork;
   /** Remarks on a stage that passed, such as a warning about low throughput. */
   readonly notes?: readonly string[] | undefined;
   /** For a run that passed: what it did not test, and the lines that show how a YAML adapter can add it. */

@@ -91,13 +91,25 @@ export function toMarkdown(node: string, verdict: VerifyOutcome): string {
   ]);
 }
 
+/** How long a command expected to take, and when it said so. Both count from its start. */
+export interface Estimate {
+  readonly atMs: number;
+  readonly totalMs: number;
+}
+
 /** Formats the output of `--json`. */
-export function verdictToJson(node: string, { exitCode, stages, findings, screen }: VerifyOutcome): string {
+export function verdictToJson(
+  node: string,
+  { exitCode, stages, findings, screen }: VerifyOutcome,
+  estimates?: readonly Estimate[],
+): string {
   const listed = stages.map((stage) => ({
     name: storedStageName(stage.name),
     outcome: outcomeOf(stage),
     summary: stage.summary,
     failed: failedName(stage),
+    work: stage.work,
+    survived: stage.survived?.counts,
     expectedFailures: countExpected(stage),
     items: Object.fromEntries(stage.checks.map(({ name, outcome }) => [storedStageName(name), outcome])),
     notTested: skippedChecks(stage).map(({ name, reason, remedy }) => ({
@@ -111,7 +123,7 @@ export function verdictToJson(node: string, { exitCode, stages, findings, screen
     related: finding.related?.map(findingToJson),
   }));
   return JSON.stringify(
-    { exitCode, node, stages: listed, findings: bugs, failure: screenToJson(screen) },
+    { exitCode, node, stages: listed, findings: bugs, failure: screenToJson(screen), estimates },
     undefined,
     2,
   );

@@ -35,6 +35,8 @@ export interface StageContext {
   readonly onProgress?: ((text: string) => void) | undefined;
   /** Called when a cluster of the set-up has formed, with the time since the start of its first node. */
   readonly onClusterFormed?: ((ms: number) => void) | undefined;
+  /** Receives how much longer the command will probably take. */
+  readonly onEstimate?: ((leftMs: number) => void) | undefined;
   /** Called for each real cluster that `signal` has stopped. */
   readonly onClusterInterrupted?: ((outage: Outage | undefined) => void) | undefined;
 }

@@ -243,7 +243,7 @@ function seededRuns(
         (stages ?? ms) === undefined && context.isThorough !== true && isHost(testbed.virtual);
       return selectionStage(testbed)(
         context,
-        selectionOf({ search: { ms, firstSeed, stalls, isOptional } }),
+        selectionOf({ search: { ms, firstSeed, stalls, isOptional, hasCore: true } }),
         { name: 'search' },
       );
     },

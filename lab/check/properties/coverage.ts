@@ -95,8 +95,11 @@ export const coverage = property('coverage', 'coverage', (facts) => {
 
 /** A default run may miss the states of some scenarios, but it must try them all, and get through half of them. */
 function abandonedScenarios(facts: Facts): PropertyFinding[] {
+  const excused = new Set(facts.plan.scenarios?.flatMap(({ name, mayMiss }) => (mayMiss ? name : [])));
   const tried = scenarioOutcomes(facts).filter(({ outcome }) => outcome !== 'skipped');
-  const open = tried.filter(({ outcome }) => outcome === 'missed' || outcome === 'unfinished');
+  const open = tried.filter(
+    ({ name, outcome }) => (outcome === 'missed' && !excused.has(name)) || outcome === 'unfinished',
+  );
   return 2 * open.length > tried.length || open.some(({ outcome }) => outcome === 'unfinished')
     ? [unreached(open)]
     : [];
@@ -165,7 +168,7 @@ export function coverageCounts(facts: Facts): CoverageCount[] {
 }
 
 /** If the cluster has accepted a write without each of its voters, then its leader must have changed. */
-function failovers(facts: Facts): CoverageCount {
+export function failovers(facts: Facts): CoverageCount {
   const { finalVoters, operations } = facts;
   const intervals = connectivityOf(facts, []);
   const writes = operations.filter(({ completion }) => hasWritten(completion));

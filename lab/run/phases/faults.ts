@@ -1,5 +1,6 @@
 /** The phase `faults`: those of the plan or the driver, and then those that coverage and the checks still need. */
 import { isTriggered, type Plan } from '../../formats/plan/plan.ts';
+import { parsePlanned } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { completeChecks } from '../complete-checks.ts';
 import { forceFailovers } from '../failovers.ts';
 import { forceInstall } from '../force-install.ts';
@@ -7,7 +8,7 @@ import type { NemesisRunner } from '../nemesis-runner.ts';
 import { revertWithinMs, type Operator } from '../operator.ts';
 import { retryForCoverage } from '../retry-steps.ts';
 import { writeBallast } from '../workload/unchecked-writes.ts';
-import type { PhaseSettings, RunActors } from './inputs.ts';
+import type { NextScenario, PhaseSettings, RunActors } from './inputs.ts';
 
 /** A run with a plan of at least this length gives every check something to examine, even if that takes longer. */
 const completeFromMs = 40_000;
@@ -19,11 +20,12 @@ export async function injectFaults(
 ): Promise<void> {
   const { context, clients, operator, nemesis } = actors;
   const { plan, recorder, signal } = context;
-  const { conductor: driver, lacking, checkNeeds } = settings;
+  const { conductor: driver, lacking, checkNeeds, nextScenario } = settings;
   if (ballastBytes !== undefined) await writeBallast(context, clients, ballastBytes);
   recorder.enter('faults');
   const leastMs = plan.schedule.some(isTriggered) ? 0 : plan.durationMs;
   await (driver?.drive() ?? Promise.all([nemesis.run(signal), context.sleep(leastMs)]));
+  if (nextScenario !== undefined) await playFurtherScenarios(actors, nextScenario);
 
   // Finding what is missing needs the whole history in memory. A longer run is assumed to lack nothing.
   const mayExtend = (): boolean => recorder.hasAll && !context.isOver();
@@ -36,6 +38,18 @@ export async function injectFaults(
   }
   if (checkNeeds !== undefined && isPlanned && leastMs >= completeFromMs && mayExtend())
     await completeChecks(context, nemesis, operator, checkNeeds(recorder.events));
+}
+
+async function playFurtherScenarios({ context, nemesis }: RunActors, next: NextScenario): Promise<void> {
+  const { plan, recorder } = context;
+  const { rounds } = nemesis;
+  const scenarios = (plan.scenarios ??= []);
+  while (rounds.isAsPlanned && recorder.hasAll) {
+    const scenario = await next({ history: recorder.events, spares: rounds.spares });
+    if (scenario === undefined) return;
+    const at = scenarios.push(scenario) - 1;
+    await rounds.run(parsePlanned(scenario, plan, at), false, false);
+  }
 }
 
 async function retrySteps(

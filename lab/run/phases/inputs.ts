@@ -1,6 +1,7 @@
 import type { Workload } from '@raft-lab/workloads';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
+import type { PlannedScenario } from '../../formats/plan/scenario/planned-scenario.ts';
 import type { Clients } from '../clients.ts';
 import type { CheckNeeds } from '../complete-checks.ts';
 import type { NemesisRunner } from '../nemesis-runner.ts';
@@ -22,6 +23,16 @@ export interface RunDriver {
   drive(): Promise<void>;
 }
 
+/** A cluster that has recovered from its latest scenario, and has as many voters as it began with. */
+export interface IdleCluster {
+  readonly history: readonly HistoryEvent[];
+  /** How many nodes can still join. */
+  readonly spares: number;
+}
+
+/** Resolves with the scenario that the cluster plays next, or with undefined to end its faults. */
+export type NextScenario = (cluster: IdleCluster) => Promise<PlannedScenario | undefined>;
+
 /** The settings that affect the phases of a run. */
 export interface PhaseSettings {
   /** The workload of a plan whose workload is `custom`. */
@@ -32,6 +43,13 @@ export interface PhaseSettings {
    * Set if a test or a user injects the faults manually. The plan's schedule and workload are then ignored.
    */
   readonly conductor?: RunDriver;
+  /** Called once the cluster has a leader. The load and the faults wait for it. */
+  readonly onFormed?: ((history: readonly HistoryEvent[]) => Promise<void>) | undefined;
+  /**
+   * Supplies further scenarios after the plan's faults. Each is appended to the plan's `scenarios`, so that the checks
+   * and a replay know it.
+   */
+  readonly nextScenario?: NextScenario | undefined;
   /**
    * Returns the names of the plan's coverage requirements that are still unmet, such as a kind of fault that
    * must occur. Plan steps that could meet them are retried.

@@ -136,6 +136,24 @@ export class Rounds {
     return this.#tools.faults.lacksMajority(node);
   }
 
+  /** Whether the cluster is as fit for a further scenario as a new one: complete, and without a stall so far. */
+  get isAsPlanned(): boolean {
+    const { plan, configurations, controller, progress } = this.#tools.context;
+    const { voters = [], learners = [] } = configurations.certain ?? {};
+    return (
+      this.#mayGoOn &&
+      progress.unmet.length === 0 &&
+      voters.length === plan.voters.length &&
+      learners.length === 0 &&
+      voters.every((node) => controller.isThere(node) && !controller.damaged.has(node))
+    );
+  }
+
+  /** How many nodes can still join. */
+  get spares(): number {
+    return new Names(this.#tools.context, []).spares.length;
+  }
+
   get #mayGoOn(): boolean {
     const { progress, signal } = this.#tools.context;
     return Math.max(progress.unmet.length, this.#tools.operations.timeouts) < stallsMax && !signal.aborted;

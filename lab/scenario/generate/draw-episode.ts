@@ -22,7 +22,7 @@ export interface Opening {
 }
 
 /** An opening reaches a state that chance seldom does, but always the same one. So most episodes have none. */
-const openingChance = 0.3;
+const usualOpeningChance = 0.3;
 
 /** A node of an opening may have to fall behind a snapshot. */
 const openingCompactEveryMax = 20;
@@ -38,6 +38,7 @@ export function drawEpisode(
 ): string {
   const random = seededRandom(forkSeed(seed, 'episode'));
   let profile = drawProfile(limits, random);
+  const { openingChance = usualOpeningChance } = limits;
   const [opening] = random.chance(openingChance) ? random.sample(openingsFor(profile.nodes), 1) : [];
   if (opening?.text.includes('fall-behind') === true)
     profile = { ...profile, compactEvery: Math.min(profile.compactEvery, openingCompactEveryMax) };

@@ -35,6 +35,8 @@ export interface EpisodeLimits {
   readonly sizes?: readonly number[] | undefined;
   /** Whether some episodes write large values. Default true. */
   readonly largeValues?: boolean | undefined;
+  /** The chance that the episode begins with a handwritten scenario or state. By default, about a third. */
+  readonly openingChance?: number;
   /** How often the episode injects faults and then demands service. By default, two to four times. */
   readonly rounds?: number | undefined;
 }

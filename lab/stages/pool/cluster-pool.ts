@@ -2,27 +2,33 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { cp, rm } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
-import { reportedJudgement, withExpectedFailures } from '../../check/expected/compare-run.ts';
+import { basename, join } from 'node:path';
+import { needsWholeRun, reportedJudgement, withExpectedFailures } from '../../check/expected/compare-run.ts';
 import { finalOutage } from '../../check/facts/outage.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { judgeStored } from '../../results/run-store/stored-run.ts';
 import type { RunOutcome } from '../../run/run.ts';
+import { formationMsOf } from '../adapter-check/setup-record.ts';
 import { openRun, type ClusterEvidence, type OpenRun, type RunOptions } from '../cluster-stage.ts';
 import type { StageResult } from '../result.ts';
 import type { StageContext } from '../stage.ts';
+import { Coexistence, type Tenant } from './coexistence.ts';
 import { DriverProcess } from './driver-process/driver-process.ts';
-import { beginsFaults, LocalDriver, type DrivenRun, type Driver } from './driver.ts';
+import { LocalDriver, type DrivenRun, type Driver, type LocalHooks } from './driver.ts';
 
 /** A run that has ended. Its files last until it is discarded, or until the pool is closed. */
 export interface PooledRun {
+  /** Includes the scenarios that were chosen during the run. */
+  readonly plan: Plan;
   readonly outcome: RunOutcome;
   /** Whether the run was ended from outside, before it had a reason of its own. It then cannot pass. */
   readonly wasCancelled: boolean;
   /** Whether the cluster started and elected a leader. If not, the load or its size may be the cause. */
   readonly hasFormed: boolean;
+  /** Whether it started alone, before any had formed. If it has not formed, nothing but the node explains that. */
+  readonly isFirst: boolean;
   /** Returns the verdict without the expected failures. */
   judge(): Promise<Judgement>;
   /** Copies the files into a folder of the results folder. */
@@ -38,7 +44,12 @@ export interface PooledOptions extends Pick<
   RunOptions,
   'workload' | 'keepGoing' | 'diskFaultsOptional' | 'adapterCheck'
 > {
-  readonly onFormed?: () => void;
+  readonly hooks?: LocalHooks;
+}
+
+interface PoolSettings {
+  /** The cores that the drivers may use. By default, those of the machine. */
+  readonly cores?: number;
 }
 
 /** A driver's nodes and proxy need at least as much CPU time as it does. */
@@ -47,8 +58,6 @@ const coresPerDriver = 2;
 const driversMax = 8;
 
 export class ClusterPool implements Disposable {
-  /** Set if two clusters of the node cannot run at once. */
-  isSerial = false;
   running = 0;
   /** The most clusters that have run at once. */
   peak = 0;
@@ -57,12 +66,16 @@ export class ClusterPool implements Disposable {
   readonly #folder: string;
   readonly #local: LocalDriver;
   readonly #drivers: Driver[];
+  readonly #coexistence: Coexistence;
+  readonly #cores: number;
   /** The driver that has admitted the next run. */
   #next: Driver | undefined;
   #isLocal: boolean;
   #started = 0;
 
-  constructor(node: BuiltNode, context: StageContext) {
+  constructor(node: BuiltNode, context: StageContext, { cores = availableParallelism() }: PoolSettings = {}) {
+    this.#cores = cores;
+    this.#coexistence = new Coexistence(node.spec, formationMsOf(node) !== undefined);
     this.#node = node;
     this.#context = context;
     mkdirSync(context.out, { recursive: true });
@@ -75,37 +88,45 @@ export class ClusterPool implements Disposable {
     process.once('exit', this.#remove);
   }
 
-  get isInterrupted(): boolean {
-    return this.#context.signal.aborted;
+  /** Whether two clusters of the node cannot run at once. */
+  get isSerial(): boolean {
+    return this.#coexistence.isSerial;
   }
 
   /** The `lanes` of a search loop. */
   readonly admits = (): boolean => {
-    if (this.isSerial) return false;
+    this.#next = undefined;
+    if (!this.#coexistence.admits) return false;
     if (this.#drivers.every(({ isSaturated }) => isSaturated)) this.#addDriver();
     this.#next = this.#drivers.find((driver) => driver.admits());
     return this.#next !== undefined;
   };
 
-  /** Resolves when the cluster has been removed. By default, a run ends at its first violation, even if that is expected. */
-  async run(
-    plan: Plan,
-    cancelled: AbortSignal,
-    { onFormed, ...options }: PooledOptions = {},
-  ): Promise<PooledRun> {
+  /**
+   * Resolves when the cluster has been removed. The run ends at its first violation, unless that may be an expected one.
+   * Until a cluster has formed, each run also checks the adapter.
+   */
+  async run(plan: Plan, cancelled: AbortSignal, { hooks, ...given }: PooledOptions = {}): Promise<PooledRun> {
+    using tenant = this.#coexistence.enter();
     const signal = AbortSignal.any([this.#context.signal, cancelled]);
-    const fixed = { runId: `${this.#started++}` };
-    const request = { adapterCheck: 'formation', ...options, plan, fixed, isPooled: true } as const;
+    const { hasFormed, isParallel } = this.#coexistence;
+    const options = { ...given, keepGoing: given.keepGoing === true || needsWholeRun(this.#context.expected) };
+    const request: RunOptions = {
+      ...options,
+      plan,
+      adapterCheck: hasFormed ? 'formation' : (options.adapterCheck ?? 'operations'),
+      fixed: { runId: tenant.isFirst ? join('..', this.#setupFolder) : `${this.#started++}` },
+      isPooled: true,
+    };
     // A function cannot be sent to another process.
     this.#isLocal ||= typeof options.workload === 'object';
-    const driver = onFormed === undefined ? this.#next : undefined;
+    const driver = hooks === undefined && hasFormed && isParallel ? this.#next : undefined;
     this.running += 1;
     this.peak = Math.max(this.peak, this.running);
     try {
-      return this.#ended(
-        await (driver?.run(request, signal) ?? this.#local.run(request, signal, onFormed)),
-        options,
-      );
+      const driven = await (driver?.run(request, signal) ??
+        this.#local.run(request, signal, this.#guarded(hooks, tenant, signal)));
+      return this.#ended(driven, options, tenant.isFirst);
     } finally {
       this.running -= 1;
     }
@@ -121,29 +142,57 @@ export class ClusterPool implements Disposable {
     this.#remove();
   }
 
-  readonly #remove = (): void => rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
+  /** The first cluster runs beside the pool's folder. If it does not form, the error names its logs, so they stay. */
+  get #setupFolder(): string {
+    return basename(this.#folder).replace('.running-', 'set-up-');
+  }
+
+  readonly #remove = (): void => {
+    const setup = this.#coexistence.hasFormed ? [join(this.#context.out, this.#setupFolder)] : [];
+    for (const folder of [this.#folder, ...setup])
+      rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+  };
+
+  /** Makes a run's faults wait until no other cluster can be in its way. */
+  #guarded({ nextScenario, ...hooks }: LocalHooks = {}, tenant: Tenant, signal: AbortSignal): LocalHooks {
+    return {
+      ...hooks,
+      async onFormed(history) {
+        await hooks.onFormed?.(history);
+        await tenant.untilSafe(signal);
+      },
+      nextScenario:
+        nextScenario &&
+        (async (cluster) => {
+          await tenant.untilSafe(signal);
+          return nextScenario(cluster);
+        }),
+    };
+  }
 
   #addDriver(): void {
     const { spec, program } = this.#node;
     const { logLine, limitFactor } = this.#context;
     const hasCores =
-      this.#drivers.length + 1 <= Math.min(driversMax, availableParallelism() / coresPerDriver);
+      this.#drivers.length + 1 <= Math.min(driversMax, this.#cores / coresPerDriver);
     if (hasCores && !this.#isLocal && program.kind !== 'course')
       this.#drivers.push(new DriverProcess({ spec, program, out: this.#folder, limitFactor }, logLine));
   }
 
-  #ended({ plan, directory, outcome }: DrivenRun, options: PooledOptions): PooledRun {
+  #ended({ plan, directory, outcome }: DrivenRun, options: PooledOptions, isFirst: boolean): PooledRun {
     const { history, rest, interrupted, stoppedBy, endedSince } = outcome;
-    if (this.isInterrupted) this.#context.onClusterInterrupted?.(finalOutage(history));
+    if (this.#context.signal.aborted) this.#context.onClusterInterrupted?.(finalOutage(history));
     const store: PooledRun['store'] = async (folder) => {
       const stored = await openRun(this.#node, this.#context, { ...options, ...folder, plan });
       await cp(directory, stored.directory, { recursive: true, force: false });
       return stored;
     };
     return {
+      plan,
       outcome,
+      isFirst,
       wasCancelled: interrupted && (stoppedBy ?? endedSince) === undefined,
-      hasFormed: history.some(beginsFaults),
+      hasFormed: history.some(({ f, value }) => f === 'phase' && value === 'faults'),
       judge: async () =>
         reportedJudgement(
           withExpectedFailures(await judgeStored({ plan, history, rest }, directory), this.#context.expected),

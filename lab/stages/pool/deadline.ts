@@ -1,19 +1,25 @@
 import type { ClusterPool } from './cluster-pool.ts';
 
-/** A store's stall is confirmed after 20 s. */
-const graceMs = 20_000;
+/** When the time is up, a run may go on for this long. A store's stall is confirmed after 20 s. */
+const overtimeMs = 20_000;
 /** Small beside a search's time, which is given in seconds. */
 const intervalMs = 250;
 
 /**
- * Ends the pool's runs after `ms`, and those that seem stalled after a further `graceMs`.
- * @param hasResult until this holds, the runs go on, so that too short a time still gives a verdict
+ * Cancels the pool's runs once `isUp` holds. Those that seem stalled get `overtimeMs` more.
+ * @param needsResults while this holds, all runs get that time
  */
-export function deadline(pool: Pick<ClusterPool, 'stop'>, ms: number, hasResult: () => boolean): Disposable {
-  const endMs = performance.now() + ms;
+export function deadline(
+  pool: Pick<ClusterPool, 'stop'>,
+  isUp: () => boolean,
+  needsResults: () => boolean = () => false,
+): Disposable {
+  let upSinceMs: number | undefined;
   const timer = setInterval(() => {
-    const overMs = performance.now() - endMs;
-    if (overMs > 0 && hasResult()) pool.stop(overMs < graceMs);
+    if (isUp()) upSinceMs ??= performance.now();
+    if (upSinceMs === undefined) return;
+    const hasOvertime = performance.now() - upSinceMs < overtimeMs;
+    if (!hasOvertime || !needsResults()) pool.stop(hasOvertime);
   }, intervalMs);
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }

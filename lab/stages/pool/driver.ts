@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { RunOutcome } from '../../run/run.ts';
-import { openRun, type OpenRun, type RunOptions } from '../cluster-stage.ts';
+import { openRun, type OpenRun, type RunHooks, type RunOptions } from '../cluster-stage.ts';
 import type { StageContext } from '../stage.ts';
 import { Admission } from './admission.ts';
 import { PoolMeter } from './pool-meter.ts';
@@ -24,6 +24,9 @@ export interface Driver extends Disposable {
 }
 
 export type DriverContext = Pick<StageContext, 'out' | 'logLine' | 'limitFactor'>;
+
+/** A function cannot be sent to another process, so a run with these has the local driver. */
+export type LocalHooks = RunHooks & Pick<StageContext, 'onProgress'>;
 
 interface Member {
   readonly stop: AbortController;
@@ -67,16 +70,19 @@ export class LocalDriver implements Driver {
     });
   }
 
-  async run(options: RunOptions, cancelled: AbortSignal, onFormed?: () => void): Promise<DrivenRun> {
+  async run(options: RunOptions, cancelled: AbortSignal, { onProgress, ...hooks }: LocalHooks = {}): Promise<DrivenRun> {
     const member: Member = { stop: new AbortController(), isStarting: true, checkedSinceMs: undefined };
     const signal = AbortSignal.any([cancelled, member.stop.signal]);
     this.#members.add(member);
     try {
-      const run = await openRun(this.#node, { ...this.#context, signal }, options);
-      const outcome = await run.start(signal, undefined, (event) => {
-        this.#meter.see(event);
-        follow(member, event);
-        if (beginsFaults(event)) onFormed?.();
+      const run = await openRun(this.#node, { ...this.#context, signal, onProgress }, options);
+      const outcome = await run.start(signal, undefined, {
+        ...hooks,
+        onEvent: (event) => {
+          this.#meter.see(event);
+          follow(member, event);
+          hooks.onEvent?.(event);
+        },
       });
       return { plan: run.plan, directory: run.directory, outcome };
     } finally {
@@ -91,10 +97,6 @@ export class LocalDriver implements Driver {
   [Symbol.dispose](): void {
     this.#meter[Symbol.dispose]();
   }
-}
-
-export function beginsFaults({ f, value }: HistoryEvent): boolean {
-  return f === 'phase' && value === 'faults';
 }
 
 function follow(member: Member, { f, value }: HistoryEvent): void {

@@ -1,80 +1,96 @@
 /** Runs the copies of a scenario side by side, and reports one of them. */
-import { needsWholeRun } from '../../check/expected/compare-run.ts';
 import { describeOutages, type Outage } from '../../check/facts/outage.ts';
 import type { Judgement } from '../../check/verdict.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
 import { copiesOf, copyOf } from '../../formats/plan/scenario/copies.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import { searchLoop, type Slot } from '../../search/search-loop.ts';
+import { searchLoop, whileAvailable, type Slot } from '../../search/search-loop.ts';
+import { LabError } from '../../support/lab-error.ts';
 import { clusterStage, type ClusterEvidence, type RunOptions } from '../cluster-stage.ts';
 import type { StageResult } from '../result.ts';
 import type { StageContext } from '../stage.ts';
-import { ClusterPool, crashedAfterStart, type PooledRun } from './cluster-pool.ts';
+import { ClusterPool, crashedAfterStart, type PooledOptions, type PooledRun } from './cluster-pool.ts';
 import { deadline } from './deadline.ts';
-import { ensureProbed } from './probe.ts';
 
 type CopiesOptions = Pick<RunOptions, 'plan' | 'workload' | 'name' | 'keepGoing' | 'diskFaultsOptional'>;
+type Pool = Pick<ClusterPool, 'run' | 'admits' | 'stop' | 'running'>;
 
-interface Copy {
-  readonly run: PooledRun;
-  readonly outcome: (typeof outcomes)[number];
+/** `unusable` means that not even a single cluster forms. A `cancelled` or `unformed` copy has not tested the node. */
+type Outcome = 'fail' | 'unusable' | 'expected' | 'pass' | 'error' | 'undecided' | 'unformed' | 'cancelled';
+
+export interface Copies {
+  /** The copy whose verdict is that of the scenario. Undefined if too few have run for any to stand for them. */
+  readonly decisive: PooledRun | undefined;
+  readonly hasFailed: boolean;
+  readonly ended: number;
+  readonly passed: number;
 }
 
-/** The first of these that any copy has is reported. */
-const outcomes = ['fail', 'expected', 'pass', 'error', 'undecided', 'unformed'] as const;
-
-/** @param ms no copy starts after this time */
+/** @param ms no copy starts after this time, once one has ended */
 export async function runCopies(
   node: BuiltNode,
   context: StageContext,
   { plan, name, workload, keepGoing, diskFaultsOptional }: CopiesOptions,
   ms = Infinity,
 ): Promise<StageResult<ClusterEvidence>> {
-  const { signal, expected, onProgress } = context;
-  const options = { workload, diskFaultsOptional, keepGoing: keepGoing === true || needsWholeRun(expected) };
-  const total = copiesOf(plan);
+  const options = { workload, diskFaultsOptional, keepGoing };
   const outages: (Outage | undefined)[] = [];
   using pool = new ClusterPool(node, {
     ...context,
     onClusterInterrupted: (outage) => void outages.push(outage),
   });
-  const forms = await ensureProbed(node, pool, plan, { workload, adapterCheck: 'operations' });
-  const plans = Array.from({ length: forms ? total : 0 }, (_, index) => copyOf(plan, index));
-  let decisive: Copy | undefined;
-  let [ended, passed] = [0, 0];
-  using _ = deadline(pool, ms, () => ended > 0);
-
-  async function runCopy(copy: typeof plan, { cancelled }: Slot): Promise<Copy | undefined> {
-    const run = await pool.run(copy, cancelled, options);
-    return cancelled.aborted || run.wasCancelled
-      ? undefined
-      : { run, outcome: outcomeOf(run, await run.judge()) };
-  }
-
-  for await (const copy of searchLoop(plans, runCopy, {
-    lanes: pool.admits,
-    order: 'completion',
-    signal,
-    ms,
-  })) {
-    if (copy === undefined) continue;
-    ended += 1;
-    passed += Number(copy.outcome === 'pass');
-    onProgress?.(`${ended} of ${total} copies done, ${pool.running} running`);
-    if (outcomes.indexOf(copy.outcome) < outcomes.indexOf(decisive?.outcome ?? 'unformed')) decisive = copy;
-    else await copy.run.discard();
-    if (copy.outcome === 'fail') break;
-  }
-  const notes = [
-    `Of ${total} copies of the scenario, ${ended} ended and ${passed} passed. ${describeOutages(outages)}`.trim(),
-  ];
-  // An ordinary run explains why the cluster does not form. After Ctrl-C it ends at once, and is inconclusive.
-  if (decisive === undefined || (signal.aborted && decisive.outcome !== 'fail'))
+  const { decisive, hasFailed, ended, passed } = await decideCopies(pool, context, plan, options, ms);
+  const counts = `Of ${copiesOf(plan)} copies of the scenario, ${ended} ended and ${passed} passed.`;
+  const notes = [`${counts} ${describeOutages(outages)}`.trim()];
+  // After Ctrl-C, an ordinary run ends at once, and is inconclusive.
+  if (context.signal.aborted && !hasFailed)
     return await clusterStage(node, context, { ...options, plan, name, notes });
-  return await decisive.run.report({ name, notes });
+  if (decisive !== undefined) return await decisive.report({ name, notes });
+  const cause = pool.limitedBy ?? "the machine's load";
+  throw new LabError('environment', `${counts} The other clusters did not form. Check ${cause}.`);
 }
 
-function outcomeOf({ hasFormed }: PooledRun, judgement: Judgement): Copy['outcome'] {
-  const { verdict, comparison } = judgement;
+/** Runs copies until one fails. Without a failure, the scenario passes only if most of its copies have passed. */
+export async function decideCopies(
+  pool: Pool,
+  { signal, onProgress }: Pick<StageContext, 'signal' | 'onProgress'>,
+  plan: Plan,
+  options: PooledOptions = {},
+  ms = Infinity,
+): Promise<Copies> {
+  const total = copiesOf(plan);
+  const endMs = performance.now() + ms;
+  const first: Partial<Record<Outcome, PooledRun>> = {};
+  let [started, repeats, ended, passed] = [0, 0, 0, 0];
+  const isUp = (): boolean => ended > 0 && performance.now() > endMs;
+  const plans = whileAvailable(() =>
+    started < total + repeats && !isUp() ? copyOf(plan, started++) : undefined,
+  );
+  const runCopy = async (copy: Plan, { cancelled }: Slot): Promise<[Outcome, PooledRun] | undefined> => {
+    const run = await pool.run(copy, cancelled, options);
+    return cancelled.aborted ? undefined : [outcomeOf(run, await run.judge()), run];
+  };
+  using _ = deadline(pool, isUp);
+  for await (const copy of searchLoop(plans, runCopy, { lanes: pool.admits, order: 'completion', signal })) {
+    if (copy === undefined) continue;
+    const [outcome, run] = copy;
+    if ((first[outcome] ??= run) !== run) await run.discard();
+    if (outcome === 'cancelled' || outcome === 'unformed') repeats = Math.min(total, repeats + 1);
+    else ended += 1;
+    passed += Number(outcome === 'pass' || outcome === 'expected');
+    onProgress?.(`${ended} of ${total} copies done, ${pool.running} running`);
+    if (outcome === 'fail' || outcome === 'unusable') break;
+  }
+  const hasPassed = 2 * passed > (isUp() ? ended : total);
+  const others = hasPassed ? (first.expected ?? first.pass) : (first.error ?? first.undecided);
+  return { decisive: first.fail ?? first.unusable ?? others, hasFailed: 'fail' in first, ended, passed };
+}
+
+function outcomeOf({ hasFormed, isFirst, wasCancelled }: PooledRun, judgement: Judgement): Outcome {
+  const { verdict, exitCode, comparison } = judgement;
+  // Half a copy cannot pass, but it can violate safety.
+  if (wasCancelled) return hasFormed && exitCode === 1 ? 'fail' : 'cancelled';
+  if (!hasFormed && isFirst) return 'unusable';
   if (!hasFormed && !crashedAfterStart(judgement)) return 'unformed';
   return verdict === 'pass' && (comparison?.expected.length ?? 0) > 0 ? 'expected' : verdict;
 }

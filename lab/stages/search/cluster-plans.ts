@@ -1,16 +1,16 @@
 /** Fits the episodes of the search to a real node. */
-import { adapterFor, planOptionsForAdapter } from '../../adapters/load-adapter.ts';
+import { adapterFor } from '../../adapters/load-adapter.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 import { guaranteesOfSpec, type NodeSpec } from '../../cluster/node-spec.ts';
-import { planWithoutFaults } from '../../formats/plan/generate/generate-plan.ts';
-import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
+import { features } from '../../formats/plan/features.ts';
+import type { EpisodePlanLimits } from '../../formats/plan/generate/episode-plan.ts';
+import { searchPlan, type PlanLimits, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
 import { allAbilities } from '../../formats/plan/generate/scenarios/source.ts';
 import { faultKinds, faultTraits, storageKinds, type Plan } from '../../formats/plan/plan.ts';
 import { clusterKindOf } from '../../hosts/choose-cluster.ts';
-import { allowsSpares, fixedSizeOf } from '../../hosts/cluster-size.ts';
+import { fixedSizeOf } from '../../hosts/cluster-size.ts';
 import { startsInOrder } from '../../hosts/supervisor/ordered-start.ts';
-import { numberedNodes } from '../../scenario/node-ids.ts';
 import { defaultRun, planRequest } from '../random-runs.ts';
 
 const adapterRemedy =
@@ -26,31 +26,23 @@ const inContainers = {
 };
 
 export interface ClusterPlans {
-  readonly planOf: (seed: number) => Plan;
+  /** What the node and the machine allow. */
+  readonly limits: EpisodePlanLimits;
+  /** The voters of most clusters. */
+  readonly voters: number;
+  /** @param voters set for an episode that follows others on a cluster of this size */
+  readonly planOf: (seed: number, voters?: number) => Plan;
   /** The kinds of faults that the plans leave out. */
   readonly skippedFaults: readonly SkippedCheck[];
 }
 
-/** Returns a plan without faults, whose run shows what the node and the machine support. */
-export async function probePlan(spec: NodeSpec, seed: number): Promise<Plan> {
-  const { times } = await planOptionsForAdapter(spec.adapter);
-  const nodes = (await fixedSizeOf(spec)) ?? 3;
-  const plan = planWithoutFaults({
-    seed,
-    nodes,
-    durationMs: 1_000,
-    kinds: [],
-    rate: 20,
-    ...(times && { times }),
-  });
-  // The check of an adapter adds the spare.
-  return { ...plan, nodes: numberedNodes(nodes + Number(await allowsSpares(spec))), coverage: [] };
-}
+/** Three voters cost least of the sizes that survive a fault. */
+const usualVoters = 3;
 
-/** @param probe the run of `probePlan` */
+/** @param probe what a cluster has shown. Without it, the node is taken to have every feature. */
 export async function clusterPlans(
   spec: NodeSpec,
-  probe: Pick<Facts, 'features' | 'captureSkipped'>,
+  probe: Pick<Facts, 'features' | 'captureSkipped'> = { features: new Set(features) },
   shape: PlanShape = {},
 ): Promise<ClusterPlans> {
   const { options, leftOut } = await planRequest(spec, { ...defaultRun, seed: 0 });
@@ -72,17 +64,22 @@ export async function clusterPlans(
   if (probe.captureSkipped !== undefined) skips.set('message', probe.captureSkipped);
   for (const { kinds, ...skip } of leftOut) for (const kind of kinds) skips.set(kind, skip);
   const { times, abilities = allAbilities } = options;
+  const sizes = await sizesOf(spec, shape);
   const limits = {
     times,
     abilities: { ...abilities, capture: abilities.capture && !skips.has('message') },
     changesJointly: probe.features.has('joint'),
-    sizes: await sizesOf(spec, shape),
+    sizes,
+    kinds: faultKinds.filter(
+      (kind) => !skips.has(kind) && (!storageKinds.includes(kind) || options.kinds.includes(kind)),
+    ),
   };
-  const possible = faultKinds.filter(
-    (kind) => !skips.has(kind) && (!storageKinds.includes(kind) || options.kinds.includes(kind)),
-  );
+  // Large values would stay in the registers, and slow down every later snapshot.
+  const inSequence = (voters: number): PlanLimits => ({ ...limits, sizes: [voters], largeValues: false, rounds: 2 });
   return {
-    planOf: (seed) => searchPlan({ ...limits, kinds: possible }, seed, shape),
+    limits,
+    voters: (await fixedSizeOf(spec)) ?? usualVoters,
+    planOf: (seed, voters) => searchPlan(voters === undefined ? limits : inSequence(voters), seed, shape),
     skippedFaults: [...skips].map(([name, skip]) => ({ name, ...skip })),
   };
 }

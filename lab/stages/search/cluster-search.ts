@@ -1,24 +1,31 @@
-/** The search on real nodes: random episodes, on as many clusters at once as the machine can run. */
+/** The search on real nodes: scenarios and random episodes, on as many clusters at once as the machine can run. */
 import { join } from 'node:path';
-import { randomSeed } from '../../formats/plan/generate/generate-plan.ts';
+import { defaultTimes, randomSeed } from '../../formats/plan/generate/generate-plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import { whileAvailable, type Slot } from '../../search/search-loop.ts';
 import { countOf } from '../../support/count-of.ts';
-import { clusterStage } from '../cluster-stage.ts';
-import { ClusterPool } from '../pool/cluster-pool.ts';
+import { messageOf } from '../../support/lab-error.ts';
+import { formationMsOf } from '../adapter-check/setup-record.ts';
+import { needsChangeCheck } from '../adapter-check/try-changes.ts';
+import { ClusterPool, type PooledRun } from '../pool/cluster-pool.ts';
 import { deadline } from '../pool/deadline.ts';
-import { probe } from '../pool/probe.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import { savedReproducerFile } from '../saved-failures.ts';
 import { findingKey } from '../shrink/failure-kind.ts';
 import { withShrunkFailure } from '../shrink/shrink-on-clusters.ts';
-import { interrupted, type StageContext } from '../stage.ts';
-import { clusterPlans, probePlan } from './cluster-plans.ts';
-import { Episodes, folderOf, verdictOf } from './episodes.ts';
+import type { StageContext } from '../stage.ts';
+import { clusterPlans } from './cluster-plans.ts';
+import { ClusterRunner, type Assignment } from './cluster-runner.ts';
+import { Episodes, verdictOf } from './episodes.ts';
+import { Pace } from './pace.ts';
+import { SearchReporter } from './search-reporter.ts';
+import { SearchTime } from './search-time.ts';
 import { searchMs, type Search, type Searcher, type SeedRun } from './search.ts';
 
 /** What a default `verify` keeps for the last suspicions, and for the stage `cluster`, which mostly waits for elections. */
 const reserve = { ms: 25_000, timeouts: 75 };
+const progressIntervalMs = 500;
 
 export async function clusterSearcher(
   node: BuiltNode,
@@ -29,63 +36,110 @@ export async function clusterSearcher(
     firstSeed = randomSeed(),
     folder = join(outer.out, 'search'),
     reproducerFile = savedReproducerFile(outer.out, 'search'),
+    hasCore = false,
+    seeds,
+    shape,
   } = search;
   const context = { ...outer, out: folder, shrinks: search.shrink ?? outer.shrinks };
-  const common = { firstSeed, runsMin: 1, requiresEach: false };
+  const assumed = await clusterPlans(node.spec, undefined, shape);
+  const isChecked = formationMsOf(node) !== undefined && !(await needsChangeCheck(node, assumed.voters));
+  const [, timeoutMs] = (assumed.limits.times ?? defaultTimes).electionMs;
+  const pace = new Pace(timeoutMs, formationMsOf(node));
+  const time = new SearchTime(pace, hasCore && search.ms !== undefined);
+  const episodes = new Episodes(assumed.voters);
   using cleanup = new DisposableStack();
   const pool = cleanup.use(new ClusterPool(node, context));
+  const runner = new ClusterRunner({
+    pool,
+    pace,
+    time,
+    assumed,
+    isChecked,
+    goal: { firstSeed, hasCore, seeds },
+    onSetUp(facts) {
+      const spareMs = (outer.endMs ?? 0) - performance.now() - reserve.ms - reserve.timeouts * timeoutMs;
+      time.start(searchMs('real', outer, search, spareMs));
+      pace.aloneMs = formationMsOf(node) ?? pace.aloneMs;
+      return clusterPlans(node.spec, facts, shape);
+    },
+  });
+  const isSettled = (): boolean => runner.agenda?.isSettled === true;
+  const isUp = (): boolean => time.leftMs === 0 && (time.isLimited || isSettled());
+  cleanup.use(deadline(pool, isUp, () => pace.isDear || !isSettled()));
+  const reporter = new SearchReporter({ pool, runner, episodes, pace, time }, context);
+  const ticks = cleanup.adopt(
+    setInterval(() => reporter.showProgress(), progressIntervalMs),
+    clearInterval,
+  );
 
-  context.onProgress?.('starting the first clusters');
-  const plan = await probePlan(node.spec, firstSeed);
-  const spareMs = (outer.endMs ?? 0) - performance.now() - reserve.ms - reserve.timeouts * plan.electionMs[1];
-  const endMs = performance.now() + searchMs('real', outer, search, spareMs);
-  let facts = await probe(node, pool, plan, { adapterCheck: 'changes' });
-  if (context.signal.aborted) throw interrupted('before the first episode');
-  if (facts === undefined) {
-    // An ordinary run explains why the cluster does not form.
-    const alone = await clusterStage(node, context, {
-      plan,
-      adapterCheck: 'changes',
-      fixed: { runId: 'probe' },
-    });
-    const { judgement, outcome } = alone.evidence;
-    if (judgement.verdict !== 'fail' && outcome.failure !== undefined) throw outcome.failure;
-    if (judgement.verdict !== 'pass')
-      return { ...common, ms: 0, lanes: 1, run: () => Promise.resolve(clusterSeedRun(alone)) };
-    [facts, pool.isSerial] = [judgement.facts, true];
+  const assigned = new Map<number, Assignment>();
+  function nextSeed(): number | undefined {
+    const assignment = runner.assign();
+    if (assignment !== undefined) assigned.set(assignment.plan.seed, assignment);
+    return assignment?.plan.seed;
   }
 
-  const plans = await clusterPlans(node.spec, facts, search.shape);
-  const episodes = new Episodes(pool, plans, plan.voters.length, async (run, seed) =>
-    withShrunkFailure(node, context, await run.report(folderOf(seed)), reproducerFile),
-  );
-  const ms = endMs - performance.now();
-  cleanup.use(deadline(pool, ms, () => episodes.hasResult));
-  const showProgress = (): void => {
-    const left = Math.max(0, Math.ceil((endMs - performance.now()) / 1_000));
-    const { passed, ...others } = episodes.counts;
-    const rest = Object.entries(others).map(([word, count]) => (count === 0 ? '' : `, ${count} ${word}`));
-    if (pool.running > 0)
-      context.onProgress?.(
-        `${countOf(passed, 'episode')} passed${rest.join('')}, ${pool.running} running${left < Infinity ? `, ${left} s left` : ''}`,
-      );
-  };
-  cleanup.adopt(setInterval(showProgress, 500), clearInterval);
+  async function runCluster(seed: number, { cancelled }: Slot): Promise<SeedRun | undefined> {
+    const assignment = assigned.get(seed);
+    if (assignment === undefined) throw new RangeError(`no cluster has the seed ${seed}`);
+    assigned.delete(seed);
+    const run = await runner.run(assignment, cancelled);
+    if (cancelled.aborted) return undefined;
+    if (run.isFirst && !run.hasFormed && !run.wasCancelled) {
+      runner.isUnusable = true;
+      return await whyUnusable(run);
+    }
+    const verdict = await episodes.judge(run, runner.agenda, assignment.booking);
+    if (verdict === undefined) {
+      // The logs of a set-up that the user has interrupted show what it was waiting for.
+      if (run.hasFormed || !run.isFirst) await run.discard();
+      return undefined;
+    }
+    const own = { fixed: { runId: `seed-${seed}` } };
+    const report = async (shrinks: boolean | undefined): Promise<StageResult<CheckedRun>> =>
+      withShrunkFailure(node, { ...context, shrinks }, await run.report(own), reproducerFile);
+    return {
+      ...verdict,
+      report: () => report(context.shrinks),
+      keep: () => (verdict.verdict === 'fail' ? report(false) : run.store(own)),
+      discard: () => run.discard(),
+    };
+  }
+
   const resources = cleanup.move();
   return {
-    ...common,
-    ms,
-    lanes: pool.admits,
+    firstSeed,
+    seeds: whileAvailable(nextSeed),
+    ms: Infinity,
+    runsMin: 1,
+    lanes: runner.admits,
     order: 'completion',
     unit: 'episode',
-    skippedFaults: plans.skippedFaults,
+    get requiresEach() {
+      return runner.isUnusable;
+    },
+    get skippedFaults() {
+      return runner.plans.skippedFaults;
+    },
     ...(context.stopsAtFailure === false && { kindOf: findingKey }),
     onFailure: ({ seed, failed }) =>
       context.logLine?.(`Episode ${seed} failed: ${failed[0]?.evidence[0]?.summary}`),
-    run: (seed, slot) => episodes.run(seed, slot),
-    annotate: (result) => episodes.annotate(result),
+    onError: (error) => context.logLine?.(`The search ends early: ${messageOf(error)}`),
+    run: runCluster,
+    annotate: (result) => reporter.annotate(result),
+    close: () => Promise.resolve(clearInterval(ticks)),
     release: () => resources.dispose(),
   };
+}
+
+/** Reports the first cluster, which did not form although nothing else was running. */
+async function whyUnusable(run: PooledRun): Promise<SeedRun> {
+  const { failure } = run.outcome;
+  if (failure?.code === 'usage') throw failure;
+  const result = await run.report({ fixed: { runId: 'probe' } });
+  if (result.evidence.judgement.verdict !== 'fail' && failure !== undefined) throw failure;
+  await run.discard();
+  return clusterSeedRun(result);
 }
 
 /** Describes a stored run for the search, which reports it as it is. */

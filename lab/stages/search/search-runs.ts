@@ -13,10 +13,11 @@ export async function searchRuns(
   signal: AbortSignal,
 ): Promise<SearchResult> {
   using _ = { [Symbol.dispose]: () => searcher.release?.() };
-  let tally: SearchEvidence = { ...emptyTally, skippedFaults: searcher.skippedFaults ?? [] };
+  let tally: SearchEvidence = emptyTally;
   const failed = new Map<string | undefined, SeedRun>();
   /** The first run with each other verdict. */
   const first: Partial<Record<OverallVerdict, SeedRun>> = {};
+  try {
   for await (const run of seedRuns(searcher, signal, seeds, workMax)) {
     if (run.verdict === 'fail') {
       const kind = kindOf?.(run.failed);
@@ -24,6 +25,8 @@ export async function searchRuns(
       else {
         failed.set(kind, run);
         searcher.onFailure?.(run);
+        // The search goes on, and may be killed before it reports.
+        if (kindOf !== undefined) await run.keep?.();
       }
       if (kindOf === undefined) break;
       continue;
@@ -35,19 +38,25 @@ export async function searchRuns(
     if (first[run.verdict] !== run) await run.discard?.();
     if (stopsAtLimit === true && run.hasExceededLimit === true) break;
   }
+  } catch (error) {
+    if (failed.size === 0) throw error;
+    searcher.onError?.(error);
+  }
+  tally = { ...tally, skippedFaults: searcher.skippedFaults ?? [] };
   const doubted = searcher.requiresEach ? (first.error ?? first.undecided) : undefined;
   const other = doubted ?? (reportsPass === true && !signal.aborted ? first.pass : undefined);
   const reports: StageResult<CheckedRun>[] = [];
   for (const run of failed.size > 0 || other === undefined ? failed.values() : [other])
     reports.push(await run.report(tally));
   const [decisive] = reports;
-  if (decisive !== undefined)
-    return {
-      ...decisive,
-      findings: reports.flatMap(({ findings = [] }) => findings),
-      evidence: { ...tally, runs: reports.map(({ evidence }) => evidence) },
-    };
-  const result = concludeSearch(tally, searcher.unit);
+  const result =
+    decisive === undefined
+      ? concludeSearch(tally, searcher.unit)
+      : {
+          ...decisive,
+          findings: reports.flatMap(({ findings = [] }) => findings),
+          evidence: { ...tally, runs: reports.map(({ evidence }) => evidence) },
+        };
   return searcher.annotate?.(result) ?? result;
 }
 
@@ -61,7 +70,7 @@ async function* seedRuns(
   function* consecutive(): Generator<number> {
     for (let at = 0; at < seeds; at += 1) yield (firstSeed + at) % (seedMax + 1);
   }
-  const runs = searchLoop(consecutive(), (seed, slot) => searcher.run(seed, slot), {
+  const runs = searchLoop(searcher.seeds ?? consecutive(), (seed, slot) => searcher.run(seed, slot), {
     lanes,
     order,
     signal,

@@ -15,6 +15,11 @@ export interface Search {
   readonly seeds?: number | undefined;
   /** No run starts after this time. If it is given, Ctrl-C ends the search with the result of the runs so far. */
   readonly ms?: number | undefined;
+  /**
+   * Whether real clusters first play the handwritten scenarios, and pass only with those and with enough coverage.
+   * Without `ms`, the search then takes as long as that needs.
+   */
+  readonly hasCore?: boolean;
   /** Each further run uses the next seed. By default, 1 in virtual time, and random on real clusters. */
   readonly firstSeed?: number | undefined;
   /** Set if the search is skipped unless it can run in virtual time. */
@@ -48,9 +53,11 @@ export interface Search {
 
 export interface SeedRun extends SeedVerdict, Pick<SearchEvidence, 'examined' | 'skippedDiskFaults'> {
   readonly work?: number;
+  /** How many episodes the run's cluster has played. By default, one. */
+  readonly episodes?: number;
   /** Stores and explains the run. */
   report(tally: SearchEvidence): Promise<StageResult<CheckedRun>>;
-  /** Stores the run without reports. */
+  /** Stores the run without shrinking it. Only a failed one gets reports. */
   keep?(): Promise<unknown>;
   /** Removes the run's temporary files. */
   discard?(): Promise<void>;
@@ -62,6 +69,8 @@ export interface Searcher
   /** What the summary calls a run. By default, a seed. */
   readonly unit?: string;
   readonly firstSeed: number;
+  /** Replaces the seeds that follow `firstSeed`. */
+  readonly seeds?: Iterable<number>;
   readonly ms: number;
   /** This many runs start even if the time is up, unless they take too much work. */
   readonly runsMin: number;
@@ -72,7 +81,9 @@ export interface Searcher
   run(seed: number, slot: Slot): Promise<SeedRun | undefined>;
   /** Called at once for each failure that will be reported. */
   onFailure?(run: SeedRun): void;
-  /** Adds what the host knows about a search in which no run is reported. */
+  /** Called for an error that ends the search after a failure, which is reported all the same. */
+  onError?(error: unknown): void;
+  /** Adds what the host knows about the search. */
   annotate?(result: SearchResult): SearchResult;
   /** Called after the last run. */
   close?(): Promise<void>;

@@ -8,7 +8,7 @@ import type { CheckedRun } from '../run-result.ts';
 import { inconclusiveStage, type CheckResult, type StageResult } from '../result.ts';
 
 export interface SearchEvidence {
-  /** The number of runs that passed. */
+  /** The number of runs that passed. A cluster that has played several episodes counts once for each. */
   readonly passed: number;
   /** What those runs examined, by kind. */
   readonly examined: Readonly<Record<string, number>>;
@@ -28,6 +28,7 @@ export type SearchResult = StageResult<SearchEvidence>;
 /** A run that found no new failure. */
 interface CountedRun extends Pick<SearchEvidence, 'examined' | 'expected' | 'skippedDiskFaults'> {
   readonly seed: number;
+  readonly episodes?: number;
   /** Why the run proved nothing. Undefined if it passed. */
   readonly doubt: string | undefined;
 }
@@ -49,7 +50,7 @@ export function addRun(tally: SearchEvidence, run: CountedRun): SearchEvidence {
   }
   const common = { ...tally, expected, skippedDiskFaults: tally.skippedDiskFaults ?? run.skippedDiskFaults };
   return run.doubt === undefined
-    ? { ...common, passed: tally.passed + 1, examined: sumCounts([tally.examined, run.examined]) }
+    ? { ...common, passed: tally.passed + (run.episodes ?? 1), examined: sumCounts([tally.examined, run.examined]) }
     : { ...common, inconclusive: [...tally.inconclusive, `${label}: ${run.doubt}`] };
 }
 
@@ -78,7 +79,7 @@ export function concludeSearch(tally: SearchEvidence, unit = 'seed'): SearchResu
       name: 'inconclusive seeds',
       outcome: 'skipped',
       cause: 'no-evidence',
-      reason: `${inconclusive.length} of ${passed + inconclusive.length} runs proved nothing (${doubt})`,
+      reason: `${countOf(inconclusive.length, 'run')} proved nothing (${doubt})`,
       remedy: 'If the machine was busy, search again.',
     });
   return {

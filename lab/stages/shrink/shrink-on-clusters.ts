@@ -6,7 +6,6 @@ import { fixedSizeOf } from '../../hosts/cluster-size.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
 import { withReproducer } from '../cluster-stage.ts';
 import { ClusterPool, type PooledRun } from '../pool/cluster-pool.ts';
-import { ensureProbed } from '../pool/probe.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import type { StageContext } from '../stage.ts';
@@ -74,20 +73,17 @@ export async function shrinkOnClusters(
 ): Promise<{ readonly shrunk: ShrunkScenario; readonly example: CheckedRun | undefined }> {
   const size = await fixedSizeOf(node.spec);
   using pool = new ClusterPool(node, context);
-  let probing: Promise<boolean> | undefined;
-  let forms = false;
   let heavyRuns = 0;
   let example: CheckedRun | undefined;
   const failures = new WeakMap<Judgement, PooledRun>();
   const runner: ScenarioRunner = {
     isExact: false,
-    lanes: () => forms && heavyRuns < availableParallelism() && pool.admits(),
+    lanes: () => heavyRuns < availableParallelism() && pool.admits(),
     async run(plan, signal) {
       if (size !== undefined && plan.nodes.length !== size) return undefined;
       const weight = Number(plan.workload.rate >= heavyRate);
       heavyRuns += weight;
       using _ = { [Symbol.dispose]: () => (heavyRuns -= weight) };
-      forms = await (probing ??= ensureProbed(node, pool, plan, { adapterCheck: 'operations' }));
       const run = await pool.run(plan, signal);
       await using cleanup = new AsyncDisposableStack();
       cleanup.defer(() => run.discard());

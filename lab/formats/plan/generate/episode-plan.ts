@@ -2,7 +2,7 @@
 import { drawEpisode } from '../../../scenario/generate/draw-episode.ts';
 import type { EpisodeLimits } from '../../../scenario/generate/limits.ts';
 import type { Plan } from '../plan.ts';
-import { type Times, planWithoutFaults } from './generate-plan.ts';
+import { defaultTimes, type Times, planWithoutFaults } from './generate-plan.ts';
 import { openingsFor } from './scenarios/catalogue.ts';
 import { scenarioPlan } from '../scenario/scenario-file.ts';
 
@@ -14,12 +14,21 @@ export interface EpisodePlanLimits extends EpisodeLimits {
   readonly hasFewOperations?: boolean;
 }
 
-/** A single episode is not required to reach any particular state. */
 export function episodePlan(limits: EpisodePlanLimits, seed: number): Plan {
-  const base = planWithoutFaults({ seed, nodes: 3, durationMs: 1, kinds: [], rate: 1, times: limits.times });
+  const [, timeoutMs] = (limits.times ?? defaultTimes).electionMs;
   const text = drawEpisode(limits, seed, (nodes) =>
-    limits.openings === false ? [] : openingsFor({ ...limits, nodes, timeoutMs: base.electionMs[1] }),
+    limits.openings === false ? [] : openingsFor({ ...limits, nodes, timeoutMs }),
   );
+  return planOfEpisode(text, limits, seed);
+}
+
+/** A single episode is not required to reach any particular state. */
+export function planOfEpisode(
+  text: string,
+  limits: Pick<EpisodePlanLimits, 'times' | 'hasFewOperations'>,
+  seed: number,
+): Plan {
+  const base = planWithoutFaults({ seed, nodes: 3, durationMs: 1, kinds: [], rate: 1, times: limits.times });
   const plan = scenarioPlan(text, `episode-${seed}.scenario`, base);
   if (limits.hasFewOperations !== true) return { ...plan, coverage: [{ name: 'operations-ok', atLeast: 1 }] };
   const { rate } = plan.workload;

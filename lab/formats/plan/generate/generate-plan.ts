@@ -97,7 +97,6 @@ export function planWithoutFaults(options: PlanOptions): Plan {
   const { seed, durationMs, times = defaultTimes, operationsPerSecondMin = 5 } = options;
   const voters = numberedNodes(options.nodes);
   const nodes = hasSpare(options) ? numberedNodes(options.nodes + 1) : voters;
-  const [, longestMs] = times.electionMs;
   return {
     version: 1,
     seed,
@@ -108,7 +107,7 @@ export function planWithoutFaults(options: PlanOptions): Plan {
     electionMs: times.electionMs,
     snapshotEntries: defaultSnapshotEntries,
     requestTimeoutMs,
-    recoverWithinMs: Math.max(recoverWithinMs, recoverWithinElections * longestMs),
+    recoverWithinMs: recoveryMsOf(times),
     workload: {
       name: options.workload ?? 'registers',
       rate: options.rate,
@@ -124,6 +123,10 @@ export function planWithoutFaults(options: PlanOptions): Plan {
       },
     ],
   };
+}
+
+export function recoveryMsOf({ electionMs: [, longestMs] }: Times): number {
+  return Math.max(recoverWithinMs, recoverWithinElections * longestMs);
 }
 
 /** Returns whether the plan is that of a default run, which begins with the core's scenarios. */

@@ -13,6 +13,8 @@ export const scenarioSchema = z.strictObject({
    * A plan has more of them than fit.
    */
   fillsTime: z.literal(true).optional(),
+  /** Set if the run can pass although the scenario misses its state. A search sums up the coverage of all its runs. */
+  mayMiss: z.literal(true).optional(),
   /** The start of its faults' ids, which also seed its random choices. Default: `r1.` for the first, and so on. */
   idPrefix: z.string().min(1).max(32).optional(),
   /** The id of the step that follows it. By default, it follows all steps. */

@@ -38,7 +38,7 @@ export function scenarioPlan(text: string, file: string, base: Plan): Plan {
       keylessWrites: true,
       data: dataKinds,
       rate,
-      concurrency: 2 * size + Math.min(8 * nodes, Math.ceil(rate / 10)),
+      concurrency: clientsFor(size, nodes, rate),
     },
     schedule: [],
     scenarios: [{ name, text: scenario.text, idPrefix: 's' }],
@@ -47,4 +47,9 @@ export function scenarioPlan(text: string, file: string, base: Plan): Plan {
       { name: 'scenarios', atLeast: 1 },
     ],
   };
+}
+
+/** Two clients are pinned to each node, and the others follow the leader. */
+export function clientsFor(nodes: number, voters: number, rate: number): number {
+  return 2 * nodes + Math.min(8 * voters, Math.ceil(rate / 10));
 }

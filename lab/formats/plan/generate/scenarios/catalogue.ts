@@ -131,3 +131,21 @@ export function openingsFor(limits: ScenarioLimits): Opening[] {
     ...furtherScenarios(nodes, abilities),
   ].filter((source) => chooser.canRun(source));
 }
+
+/** Returns every scenario and state for a cluster of this size, the most valuable first. A name may occur twice. */
+export function handwrittenScenarios(
+  { nodes, abilities, timeoutMs }: ScenarioLimits,
+  recoverWithinMs: number,
+): (ScenarioSource & Opening)[] {
+  const core = coreScenarios(nodes, abilities, timeoutMs);
+  return [
+    ...core.flatMap((alternatives) => alternatives.slice(0, 1)),
+    longOutage(recoverWithinMs),
+    ...core.flatMap((alternatives) => alternatives.slice(1)),
+    ...firstScenarios(nodes, false),
+    builtIn('partitions/two-majorities'),
+    ...furtherScenarios(nodes, abilities),
+    builtIn('membership/last-of-two', { nodesMax: 3, needs: ['contract'] }),
+    ...stateScenarios(nodes, abilities).map((state) => ({ ...state, focus: 'a' })),
+  ];
+}

@@ -16,7 +16,7 @@ interface Wanted {
 }
 
 /** The rarest kind is in about a fifth of the episodes that allow only it. */
-const drawsMax = 200;
+export const drawsMax = 200;
 
 /** Returns an episode that the chooser can take next, or nothing if the cluster can run none. */
 export function nextEpisode(

@@ -1,0 +1,84 @@
+/** The plans that a search of real nodes owes: one for each handwritten scenario, and some for missing coverage. */
+import { forkSeed } from '@raft-lab/workloads';
+import { alphabet } from '../../../scenario/generate/alphabet.ts';
+import { drawEpisode } from '../../../scenario/generate/draw-episode.ts';
+import { allows } from '../../../scenario/generate/limits.ts';
+import { withSettings } from '../../../scenario/settings.ts';
+import type { FaultKind, Plan } from '../plan.ts';
+import { plannedFaults } from '../scenario/plan-scenarios.ts';
+import { episodePlan, planOfEpisode, type EpisodePlanLimits } from './episode-plan.ts';
+import { defaultTimes, recoveryMsOf } from './generate-plan.ts';
+import { handwrittenScenarios } from './scenarios/catalogue.ts';
+import { Chooser } from './scenarios/chooser.ts';
+import { drawsMax } from './scenarios/episodes.ts';
+
+export interface CoreScenario {
+  readonly name: string;
+  readonly planOf: (seed: number) => Plan;
+}
+
+/** Enough load for an operation to meet most faults, and a snapshot after a few seconds of it. */
+export const coreSettings = { rate: 10, compactEvery: 20 };
+/** Each scenario gets the first of these sizes that it fits. */
+const usualSizes = [3, 5];
+
+/** Returns each handwritten scenario that the node can run, the most valuable first. A state gets one random fault. */
+export function coreOf(limits: EpisodePlanLimits): CoreScenario[] {
+  const times = limits.times ?? defaultTimes;
+  const sizes = limits.sizes?.length === 1 ? limits.sizes : usualSizes;
+  const ofSizes = sizes.map((nodes) => {
+    const chooser = new Chooser({ ...limits, nodes, timeoutMs: times.electionMs[1] });
+    return { nodes, chooser, sources: handwrittenScenarios(chooser.limits, recoveryMsOf(times)) };
+  });
+  const names = new Set(ofSizes.flatMap(({ sources }) => sources.map(({ name }) => name)));
+  return [...names].flatMap((name) => {
+    const [fit] = ofSizes.flatMap(({ nodes, chooser, sources }) =>
+      sources.filter((each) => each.name === name && chooser.canRun(each)).map((source) => ({ nodes, source })),
+    );
+    if (fit === undefined) return [];
+    const { nodes, source } = fit;
+    const ofState = { ...limits, ...coreSettings, sizes: [nodes], largeValues: false, rounds: 1, openingChance: 1 };
+    const textOf = (seed: number): string =>
+      source.focus === undefined
+        ? withSettings(source.text, { ...coreSettings, nodes, seed })
+        : drawEpisode(ofState, seed, () => [source]);
+    return { name, planOf: (seed) => named(name, planOfEpisode(textOf(seed), limits, seed)) };
+  });
+}
+
+/** Returns the kinds of fault that the episodes of a cluster of this size can have. */
+export function kindsOfEpisodes(limits: EpisodePlanLimits, voters: number): FaultKind[] {
+  const moves = [...alphabet.faults, ...alphabet.requests].filter((move) => allows(limits, voters, move));
+  return [...new Set(moves.flatMap(({ kinds = [] }) => kinds))];
+}
+
+/** Returns a short random episode with a fault of the kind, unless there is none. */
+export function planWithFault(
+  kind: FaultKind,
+  limits: EpisodePlanLimits,
+  voters: number,
+  seed: number,
+): Plan | undefined {
+  const short = { ...limits, ...coreSettings, kinds: [kind], sizes: [voters], rounds: 1, openings: false };
+  for (let draw = 0; draw < drawsMax; draw += 1) {
+    const plan = episodePlan({ ...short, largeValues: false }, forkSeed(seed, `draw ${draw}`));
+    if (plannedFaults(plan).some((fault) => fault.kind === kind)) return plan;
+  }
+  return undefined;
+}
+
+/** Returns an episode that deposes the leader, even if the lab cannot tell which node that is. */
+export function failoverPlan(limits: EpisodePlanLimits, voters: number, seed: number): Plan {
+  const names = Array.from({ length: voters }, (_, at) => `voter${at + 1}`);
+  const lines = [
+    '# each voter is away in turn',
+    ...names.map((name, at) => `let ${name} = ${at === 0 ? 'leader' : 'follower'}`),
+    ...names.flatMap((name) => [`isolate ${name}`, `write without${name}`, 'heal', 'converge']),
+  ];
+  const text = withSettings(lines.join('\n'), { ...coreSettings, nodes: voters, seed });
+  return named('failovers', planOfEpisode(text, limits, seed));
+}
+
+function named(name: string, plan: Plan): Plan {
+  return { ...plan, scenarios: plan.scenarios?.map((each) => ({ ...each, name, mayMiss: true })) };
+}

@@ -1,0 +1,83 @@
+/** Decides whether a search on real clusters that found no failure has done enough to pass, and words its result. */
+import { describeRequirement } from '../../check/properties/coverage-requirements.ts';
+import { countOf } from '../../support/count-of.ts';
+import { describeTime } from '../../support/describe-time.ts';
+import { inconclusiveStage, type CheckResult, type SearchWork } from '../result.ts';
+import type { Agenda } from './agenda.ts';
+import type { SearchResult } from './tally.ts';
+
+export interface Circumstances {
+  /** How the clusters ran, such as "one at a time". */
+  readonly pool: string;
+  /** Set if the user's time limit ended the search: how long all of its work would take. */
+  readonly neededMs: number | undefined;
+}
+
+/** The names in a message, before the rest is only counted. */
+const namesMax = 3;
+
+export function scenarioCounts({ core, outcomes }: Agenda): SearchWork['scenarios'] {
+  const all = [...outcomes.values()].map(({ outcome }) => outcome);
+  const skipped = all.filter((outcome) => outcome === 'skipped').length;
+  const reached = all.filter((outcome) => outcome === 'reached').length;
+  return { planned: core.length - skipped, played: all.length - skipped, reached };
+}
+
+export function concludeWork(result: SearchResult, agenda: Agenda, { pool, neededMs }: Circumstances): SearchResult {
+  const { inconclusive } = result.evidence;
+  const checks = [...result.checks, ...skipsOf(agenda)];
+  if (agenda.isComplete) {
+    const done = `${countOf(scenarioCounts(agenda).played, 'scenario')} and ${countOf(agenda.episodes, 'episode')} passed`;
+    const doubts = inconclusive.length === 0 ? '' : `, ${inconclusive.length} inconclusive`;
+    return { ...result, checks, summary: `${done}${doubts}, ${pool}` };
+  }
+  const [doubt] = inconclusive;
+  const cause = [
+    neededMs === undefined ? [] : adviceOnTime(neededMs),
+    doubt === undefined ? [] : `${countOf(inconclusive.length, 'run')} proved nothing (${doubt})`,
+  ].flat();
+  const headline = `${neededMs === undefined ? 'the search is incomplete' : 'the search was too short'}: ${shortfallOf(agenda)}.`;
+  const stage = inconclusiveStage('coverage', 'node', [headline, ...cause].join(' '));
+  return {
+    ...stage,
+    summary: neededMs === undefined ? stage.summary : `too short; it needs about ${describeTime(neededMs)}`,
+    checks: [...stage.checks, ...checks.filter(({ name }) => name !== 'seeds')],
+    evidence: result.evidence,
+    // The later stages could not make up for it, and the user has little time.
+    blocks: neededMs !== undefined,
+  };
+}
+
+function adviceOnTime(neededMs: number): string {
+  const minutes = Math.ceil((1.25 * neededMs) / 60_000);
+  return `It needs about ${describeTime(neededMs)}: use --for ${minutes}m, or omit --for.`;
+}
+
+function shortfallOf(agenda: Agenda): string {
+  const { planned, played } = scenarioCounts(agenda);
+  const [abandoned] = agenda.abandoned;
+  if (abandoned !== undefined)
+    return `${someOf([...agenda.abandoned.keys()])} got no verdict, because ${abandoned[1].replace(/\.$/, '')}`;
+  if (played < planned) return `${played} of ${countOf(planned, 'scenario')} ran to a verdict`;
+  if (agenda.lacking.length > 0) return `its runs lack ${someOf(agenda.lacking.map(describeRequirement))}`;
+  return `only ${countOf(agenda.episodes, 'random episode')} ran to a verdict`;
+}
+
+function skipsOf({ outcomes, skipped }: Agenda): CheckResult[] {
+  const ofScenarios = [...outcomes].flatMap(([name, { outcome, reason = '' }]): CheckResult[] => {
+    if (outcome === 'reached' || outcome === 'unconfirmed') return [];
+    const remedy = 'The scenarios are described in docs/reference/scenarios.md.';
+    return outcome === 'skipped'
+      ? [{ name, outcome: 'skipped', cause: 'feature', reason, remedy }]
+      : [{ name, outcome: 'skipped', cause: 'no-evidence', reason: `it missed its state (${reason})`, remedy }];
+  });
+  return [
+    ...skipped.map(([name, skip]): CheckResult => ({ name, outcome: 'skipped', cause: 'feature', ...skip })),
+    ...ofScenarios,
+  ];
+}
+
+function someOf(names: readonly string[]): string {
+  const more = names.length - namesMax;
+  return `${names.slice(0, namesMax).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}

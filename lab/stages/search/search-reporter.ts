@@ -1,0 +1,103 @@
+/** Says how far a search on real clusters is, how long it will take, and what it has done. */
+import { countOf } from '../../support/count-of.ts';
+import { describeTime } from '../../support/describe-time.ts';
+import type { ClusterPool } from '../pool/cluster-pool.ts';
+import type { CheckResult } from '../result.ts';
+import type { StageContext } from '../stage.ts';
+import type { Agenda } from './agenda.ts';
+import type { ClusterRunner } from './cluster-runner.ts';
+import { concludeWork, scenarioCounts } from './conclude-work.ts';
+import type { Episodes } from './episodes.ts';
+import type { Pace } from './pace.ts';
+import type { SearchTime } from './search-time.ts';
+import type { SearchResult } from './tally.ts';
+
+interface Parts {
+  readonly pool: ClusterPool;
+  readonly runner: ClusterRunner;
+  readonly episodes: Episodes;
+  readonly pace: Pace;
+  readonly time: SearchTime;
+}
+
+const serialNote =
+  'Two clusters of this node did not start side by side, so the search ran one at a time. Look for a fixed port, address or path in its command.';
+
+export class SearchReporter {
+  readonly #parts: Parts;
+  readonly #context: StageContext;
+
+  constructor(parts: Parts, context: StageContext) {
+    this.#parts = parts;
+    this.#context = context;
+  }
+
+  showProgress(): void {
+    const { pool, runner, episodes, time, pace } = this.#parts;
+    const { agenda, position } = runner;
+    if (agenda === undefined) {
+      this.#context.onProgress?.(`first cluster: ${position ?? 'starting nodes'}`);
+      return;
+    }
+    if (process.env.DEBUG_PACE) console.error('PACE', JSON.stringify({t: Math.round(performance.now()/1000), run: pool.running, owed: agenda.owed, f: Math.round(pace.msOf('formation')), e: Math.round(pace.msOf('episode')), end: Math.round(pace.msOf('ending')), alone: Math.round(pace.aloneMs ?? 0), lacking: agenda.lacking.length, bad: episodes.counts.inconclusive}));
+    const workMs = pace.workMs(agenda.owed, pool.running);
+    const leftMs = time.isLimited ? time.leftMs : Math.max(time.leftMs, workMs);
+    if (leftMs < Infinity) this.#context.onEstimate?.(leftMs);
+    const { scenarios, others } = agenda.begun;
+    const done =
+      scenarios < agenda.core.length
+        ? `scenario ${scenarios} of ${agenda.core.length}`
+        : `${agenda.core.length === 0 ? '' : `${countOf(scenarios, 'scenario')}, `}episode ${others}`;
+    const rest = Object.entries(episodes.counts).map(([word, count]) => (count === 0 ? '' : `, ${count} ${word}`));
+    const left = leftMs > 0 && leftMs < Infinity ? `about ${describeTime(leftMs)} left` : 'waiting for their runs to end';
+    const waiting = agenda.owed === 0 && leftMs === 0 && position !== undefined;
+    this.#context.onProgress?.(
+      waiting
+        ? `${countOf(pool.running, 'cluster')} left: ${position}`
+        : `${done}${rest.join('')}, on ${countOf(pool.running, 'cluster')}; ${left}`,
+    );
+  }
+
+  annotate(result: SearchResult): SearchResult {
+    const { pool, runner, episodes, time } = this.#parts;
+    const { agenda, started: clusters } = runner;
+    if (agenda === undefined) return result;
+    const work = {
+      scenarios: scenarioCounts(agenda),
+      episodes: agenda.episodes,
+      clusters,
+      setupMs: Math.round(time.setupMs ?? 0),
+    };
+    if (result.evidence.runs.length > 0) return { ...result, work };
+    const { untested: topics } = episodes.reach;
+    const concluded = this.#conclude(result, agenda);
+    return {
+      ...concluded,
+      work,
+      checks: [...concluded.checks, ...[...episodes.unfitSizes].map(unfitSize)],
+      untested: topics && { topics, additions: [] },
+      survived: episodes.reach.survived(result.evidence.examined.operations ?? 0),
+      notes: [episodes.advice ?? [], pool.isSerial ? serialNote : []].flat(),
+    };
+  }
+
+  #conclude(result: SearchResult, agenda: Agenda): SearchResult {
+    const { pool, time, pace } = this.#parts;
+    const howMany = pool.isSerial || pool.peak === 1 ? 'one at a time' : `on up to ${pool.peak} clusters at once`;
+    if (agenda.core.length === 0)
+      return result.evidence.passed === 0 ? result : { ...result, summary: `${result.summary}, ${howMany}` };
+    const wasCut = time.isLimited && agenda.abandoned.size === 0 && agenda.owed > 0;
+    const neededMs = wasCut ? time.spentMs + pace.workMs(agenda.owed, pool.peak) : undefined;
+    return concludeWork(result, agenda, { pool: howMany, neededMs });
+  }
+}
+
+function unfitSize(size: number): CheckResult {
+  return {
+    name: countOf(size, 'voter'),
+    outcome: 'skipped',
+    cause: 'feature',
+    reason: 'no cluster of that size formed',
+    remedy: 'If the node should support it, find the cause with test --nodes.',
+  };
+}
