@@ -135,3 +135,7 @@ bench-storage-bugs: $(RUNTIME) ## count how many of twelve storage bugs the conf
 .PHONY: bench-explanations
 bench-explanations: $(TOOLS) ## score the rules, links and marks of failures; OPTIONS=
 	$(RUN_TS) bench/explanations/run.ts $(OPTIONS)
+
+.PHONY: bench-stores
+bench-stores: $(RUNTIME) ## run a default verify on released stores, and print its verdict, work, time and memory; STORES= OPTIONS= CACHE= OUT= LAB= INSTALL_ONLY=1
+	$(RUN_TS) bench/stores/run.ts $(if $(STORES),--stores $(STORES)) $(if $(CACHE),--cache $(CACHE)) $(if $(OUT),--out $(OUT)) $(if $(LAB),--lab $(LAB)) $(if $(INSTALL_ONLY),--install-only) -- $(OPTIONS)
