@@ -21,14 +21,15 @@ interface VerifyJson {
     readonly expectedFailures?: number;
     readonly work?: Work;
   }[];
-  readonly findings?: readonly { readonly headline: string }[];
+  readonly failure?: { readonly headline: string } | null;
   readonly estimates?: readonly Estimate[];
 }
 
 export interface Figures {
   /** False if `verify` ended without its JSON, and so without a verdict. */
   readonly hasVerdict: boolean;
-  readonly finding: string | undefined;
+  /** Why it did not pass. */
+  readonly headline: string | undefined;
   readonly expectedFailures: number;
   readonly scenarios: Work['scenarios'] | undefined;
   readonly episodes: number | undefined;
@@ -42,13 +43,13 @@ export interface Figures {
 
 /** @param summary the text of `summary.md`, because the JSON does not say what the clusters survived */
 export function readFigures(json: string, summary: string): Figures {
-  const { stages = [], findings = [], estimates = [] } = (parseJson(json) ?? {}) as VerifyJson;
+  const { stages = [], failure, estimates = [] } = (parseJson(json) ?? {}) as VerifyJson;
   // The stage `search` has its former name in JSON.
   const search = stages.find(({ name }) => name === 'simulation' || name === 'search');
   const survived = summary.match(/\bsurvived \d.*/g)?.join('\n') ?? '';
   return {
     hasVerdict: stages.length > 0,
-    finding: findings[0]?.headline,
+    headline: failure?.headline,
     expectedFailures: stages.reduce((sum, { expectedFailures = 0 }) => sum + expectedFailures, 0),
     scenarios: search?.work?.scenarios,
     episodes: search?.work?.episodes ?? countIn(search?.summary ?? '', 'episodes? passed'),

@@ -34,7 +34,9 @@ export function installed(cache: string, { name, remedy, install }: Release): st
     install(folder);
     writeFileSync(join(folder, completeMark), '');
   } catch (error) {
-    throw new Error(`${name} could not be installed. ${remedy}\n${messageOf(error).trim()}`, { cause: error });
+    throw new Error(`${name} could not be installed. ${remedy}\n${messageOf(error).trim()}`, {
+      cause: error,
+    });
   }
   return folder;
 }
@@ -78,7 +80,8 @@ export function goProgram(name: string, module: string, version: string): Releas
   return {
     name: `${name}-${version}`,
     remedy: `Put ${name} on the PATH, or Go 1.24 or newer, which builds it.`,
-    install: (folder) => void run('env', [`GOBIN=${join(folder, 'bin')}`, 'go', 'install', `${module}@v${version}`]),
+    install: (folder) =>
+      void run('env', [`GOBIN=${join(folder, 'bin')}`, 'go', 'install', `${module}@v${version}`]),
   };
 }
 
@@ -86,6 +89,7 @@ export function pythonPackage(name: string, version: string): Release {
   return {
     name: `${name}-${version}`,
     remedy: 'Install python3 with pip (Debian: apt install python3-pip).',
-    install: (folder) => void run('python3', ['-m', 'pip', 'install', '--target', folder, `${name}==${version}`]),
+    install: (folder) =>
+      void run('python3', ['-m', 'pip', 'install', '--target', folder, `${name}==${version}`]),
   };
 }

@@ -34,9 +34,16 @@ interface Call {
   readonly signal: AbortSignal;
 }
 
-export async function measure(store: PreparedStore, { lab, flags, folder, signal }: Call): Promise<Measurement> {
+export async function measure(
+  store: PreparedStore,
+  { lab, flags, folder, signal }: Call,
+): Promise<Measurement> {
   const program = join(lab, 'raft-lab');
-  const [results, json, log] = [join(folder, 'results'), join(folder, 'verify.json'), join(folder, 'output.log')];
+  const [results, json, log] = [
+    join(folder, 'results'),
+    join(folder, 'verify.json'),
+    join(folder, 'output.log'),
+  ];
   const args = ['verify', ...store.flags, '--json', '--out', results, ...flags];
   const env = { ...store.env, PATH: pathWith(store.programs) };
   const words = ['env', ...Object.entries(env).map(([name, value]) => `${name}=${value}`), program, ...args];

@@ -28,7 +28,8 @@ const chosen = [...new Set(values.stores.split(','))].map((store) => {
   return { store, prepare: prepare ?? refuse(`There is no store "${store}". Choose from ${names}.`) };
 });
 const lab = resolve(values.lab);
-if (!existsSync(join(lab, 'raft-lab'))) refuse(`LAB must be a checkout of Raft Lab, but ${lab} has no raft-lab.`);
+if (!existsSync(join(lab, 'raft-lab')))
+  refuse(`LAB must be a checkout of Raft Lab, but ${lab} has no raft-lab.`);
 
 // All installations come first, so that a missing store shows at once.
 const prepared = new Map<string, PreparedStore>();
@@ -57,8 +58,8 @@ for (const [store, ready] of prepared) {
     ? { store, notRun: 'The benchmark was interrupted.' }
     : { store, ...(await measure(ready, { lab, flags, folder: join(out, store), signal })) };
   results.push(result);
-  const finding = 'finding' in result ? result.finding : undefined;
-  print(`${store}: ${verdictOf(result)}${finding === undefined ? '' : `. ${finding}`}`);
+  const headline = 'headline' in result ? result.headline : undefined;
+  print(`${store}: ${verdictOf(result)}${headline === undefined ? '' : `. ${headline}`}`);
   writeResults(join(out, 'results.json'), { machine, lab, flags: positionals, results });
 }
 

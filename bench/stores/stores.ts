@@ -36,7 +36,11 @@ const findEtcd = (cache: string): string => programOf(cache, 'etcd', condaPackag
 export const stores: Readonly<Record<string, Prepare>> = {
   etcd(cache) {
     const etcd = findEtcd(cache);
-    return { release: `etcd ${versionOf(etcd)}`, flags: adapter('examples/etcd/etcd.yaml'), programs: [etcd] };
+    return {
+      release: `etcd ${versionOf(etcd)}`,
+      flags: adapter('examples/etcd/etcd.yaml'),
+      programs: [etcd],
+    };
   },
 
   async 'etcd-compose'(cache) {
@@ -67,12 +71,18 @@ export const stores: Readonly<Record<string, Prepare>> = {
     const demo = onPath('dqlite-demo');
     if (demo === undefined)
       throw new Error('dqlite-demo is not on the PATH. Install it (Debian: apt install go-dqlite).');
-    return { release: `go-dqlite ${debianVersionOf('go-dqlite')}`, flags: ownAdapter('dqlite'), programs: [demo] };
+    return {
+      release: `go-dqlite ${debianVersionOf('go-dqlite')}`,
+      flags: ownAdapter('dqlite'),
+      programs: [demo],
+    };
   },
 
   microraft(cache) {
     if (onPath('java') === undefined)
-      throw new Error('java is not on the PATH. Install a JDK 17 or newer (Debian: apt install default-jdk-headless).');
+      throw new Error(
+        'java is not on the PATH. Install a JDK 17 or newer (Debian: apt install default-jdk-headless).',
+      );
     const server = join(installed(cache, microRaftServer()), 'bin/microraft-server');
     return { release: `MicroRaft ${microRaftVersion}`, flags: ownAdapter('microraft'), programs: [server] };
   },

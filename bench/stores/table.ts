@@ -57,7 +57,9 @@ function cellsOf(result: StoreResult): string[] {
 
 export function formatTable(results: readonly StoreResult[]): string {
   const rows = results.map(cellsOf);
-  const widths = headings.map((heading, at) => Math.max(heading.length, ...rows.map((row) => row[at]?.length ?? 0)));
+  const widths = headings.map((heading, at) =>
+    Math.max(heading.length, ...rows.map((row) => row[at]?.length ?? 0)),
+  );
   const line = (cells: readonly string[]): string =>
     `| ${widths.map((width, at) => (cells[at] ?? unknown).padEnd(width)).join(' | ')} |`;
   return [headings, widths.map((width) => '-'.repeat(width)), ...rows].map(line).join('\n');
