@@ -1,5 +1,7 @@
 /** Shortens the default plan to what episodes lack: steady load, and more data than any of them writes. */
+import { builtIn } from '../formats/plan/generate/scenarios/source.ts';
 import type { Plan } from '../formats/plan/plan.ts';
+import type { PlannedScenario } from '../formats/plan/scenario/planned-scenario.ts';
 
 /** A third of the default run, because the episodes have tried the other faults. */
 const durationMs = 20_000;
@@ -14,7 +16,6 @@ const keptScenarios = [
   'joined/',
   'crashes/full-disks',
   'crashes/restart-all',
-  'partitions/long-outage',
 ];
 
 export function steadyPlan(plan: Plan): Plan {
@@ -28,9 +29,17 @@ export function steadyPlan(plan: Plan): Plan {
   return {
     ...rest,
     durationMs,
-    // The last of them takes seconds and needs no data, so it writes the data for the others.
-    scenarios: [...kept.slice(-1), ...kept.slice(0, -1)].map(({ before: _step, ...scenario }) => scenario),
+    scenarios: [firstScenario(), ...kept.map(({ before: _step, ...scenario }) => scenario)],
     schedule: [...oneOfEachKind.values()].map((step) => ({ ...step, afterMs: calmMs })),
     coverage: coverage.filter(({ name }) => name === 'operations-ok'),
   };
+}
+
+/**
+ * The outage needs no data, so the clients write the data for the other scenarios during it. The search has played it
+ * for ten election timeouts, so here it ends once the majority is seen to serve.
+ */
+function firstScenario(): PlannedScenario {
+  const { name, text } = builtIn('partitions/long-outage');
+  return { name, text: `${text}\ntry wait progress`, isCore: true };
 }

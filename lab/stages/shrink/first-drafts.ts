@@ -78,6 +78,28 @@ export function ownDraft({ facts: { plan, history } }: Judgement): Draft | undef
   return { nodes, rate, seed, compactEvery, lines };
 }
 
+/** Returns the episodes that one cluster of a search had begun when it failed, as one scenario. */
+export function sequenceDraft(judgement: Judgement): Draft | undefined {
+  const { plan } = judgement.facts;
+  const begun = begunScenarios(judgement.facts, failureTimeNs(judgement));
+  if (plan.schedule.length > 0 || plan.durationMs > 1 || begun.length === 0) return undefined;
+  // In the run, a scenario that missed its state did not keep the later ones from playing.
+  const tried = begun.map((actions, at) => (at === begun.length - 1 ? actions : actions.map(asOptional)));
+  return repaired({
+    nodes: plan.voters.length,
+    rate: Math.ceil(plan.workload.rate),
+    seed: plan.seed,
+    compactEvery: plan.snapshotEntries,
+    lines: inSequence(tried),
+  });
+}
+
+/** An operation waits for its success only if it is not optional, or has a time limit. */
+function asOptional(action: ScenarioLine): ScenarioLine {
+  const mayMiss = !action.isOptional && ['let', 'wait', 'elect'].includes(action.kind);
+  return mayMiss ? { ...action, text: `try ${action.text}` } : action;
+}
+
 /** Returns the lines of each scenario that had begun by this time. A line that did not succeed would end the draft. */
 function begunScenarios({ plan, history }: Facts, untilNs: number): ScenarioLine[][] {
   const latest = new Map(

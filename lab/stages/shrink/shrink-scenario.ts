@@ -18,7 +18,7 @@ import {
   type Draft,
 } from './draft.ts';
 import { failureKind } from './failure-kind.ts';
-import { firstDrafts, ownDraft } from './first-drafts.ts';
+import { firstDrafts, ownDraft, sequenceDraft } from './first-drafts.ts';
 import { randomCuts } from './random-cuts.ts';
 import { copiesFor, copiesMax, mostReliable } from './reliability.ts';
 import { savedText, Trials, type ScenarioRunner } from './trials.ts';
@@ -52,12 +52,14 @@ export function whyUnshrinkable(failed: Judgement): string | undefined {
   return failed.facts.phases.has('faults') ? undefined : 'the run failed before its first fault could begin';
 }
 
-/** Returns the regression test for a real run of one scenario, without running anything. */
+/** Returns the regression test for a real run that consists of scenarios, without running anything. */
 export function unshrunkScenario(failed: Judgement): ShrunkScenario | undefined {
-  const [kind, draft] = [failureKind(failed), ownDraft(failed)];
+  const [kind, draft] = [failureKind(failed), ownDraft(failed) ?? sequenceDraft(failed)];
   if (kind === undefined || draft === undefined) return undefined;
+  // All copies of a sequence together take as long as those of one episode.
+  const copies = Math.ceil(copiesMax / (failed.facts.plan.scenarios?.length ?? 1));
   return {
-    text: savedText({ ...draft, copies: copiesMax }, kind, savedHeader),
+    text: savedText({ ...draft, copies }, kind, savedHeader),
     runs: 0,
     failures: 0,
   };
