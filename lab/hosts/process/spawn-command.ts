@@ -28,6 +28,8 @@ const prepareTimeoutMs = 60_000;
  */
 const lastOutputTimeoutMs = 500;
 const outputKeptCharacters = 1_000;
+/** Without memory, the kernel would kill the largest process, which is often the lab. */
+const killedFirst = '{ echo 1000 > /proc/self/oom_score_adj; } 2>/dev/null';
 
 export interface Command {
   readonly argv: Argv;
@@ -128,7 +130,7 @@ function requestFor(command: Command, tag: number): SpawnRequest {
 
 function wrap({ argv, environment, user, hostsFile, entry = [], recorder }: Command, tag: number): Argv {
   const script = [
-    ...(hasLinuxFacilities() ? [tagCommand(tag)] : []),
+    ...(hasLinuxFacilities() ? [tagCommand(tag), killedFirst] : []),
     ...(hostsFile === undefined ? [] : ['mount --bind "$1" /etc/hosts || exit', 'shift']),
     'echo prepared >&3',
     // The trap runs only if `exec` fails. Bash needs `execfail` for that.

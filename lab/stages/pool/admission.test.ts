@@ -1,19 +1,18 @@
 import { expect, test } from '@jest/globals';
 import { Admission, type LoadSample } from './admission.ts';
 
-const gibibyte = 2 ** 30;
 const idle = {
   ms: 100,
   starting: 0,
   hasSuspect: false,
   lateShare: 0,
   busyShare: 0,
-  freeBytes: 64 * gibibyte,
+  waiting: 0,
 };
 
 /** Returns how many clusters run in each second of two minutes, if each lasts 15 s. */
-function sizes(machine: (running: number, second: number) => Partial<LoadSample>): number[] {
-  const admission = new Admission(64);
+function sizes(machine: (running: number, second: number) => Partial<LoadSample>, cores = 2): number[] {
+  const admission = new Admission(64, cores);
   let ends: number[] = [];
   return Array.from({ length: 1_200 }, (_, tick) => {
     ends = ends.filter((end) => end > tick);
@@ -26,7 +25,6 @@ function sizes(machine: (running: number, second: number) => Partial<LoadSample>
 test.each([
   ['late statuses', (running: number) => ({ lateShare: running > 20 ? 0.9 : 0 })],
   ['a busy event loop', (running: number) => ({ busyShare: running / 22 })],
-  ['memory', (running: number) => ({ freeBytes: (32 - running) * gibibyte })],
 ])('the pool soon stays near the limit that is set by %s', (_, machine) => {
   expect(
     sizes(machine)
@@ -46,4 +44,18 @@ test('the pool gives way to another program, and grows again', () => {
 test('a suspected stall keeps new clusters out only while nodes are late', () => {
   expect(sizes(() => ({ hasSuspect: true, lateShare: 0.4 })).at(-1)).toBe(0);
   expect(sizes(() => ({ hasSuspect: true })).at(-1)).toBeGreaterThan(60);
+});
+
+test.each([
+  [2, 4],
+  [1, 2],
+  [0.4, 1],
+])('with %d cores and late statuses, the pool shrinks to %i', (cores, size) => {
+  expect(Math.max(...sizes(() => ({ lateShare: 1 }), cores).slice(60))).toBe(size);
+});
+
+test('more clusters start at once if they only wait', () => {
+  const most = (share: number): number =>
+    Math.max(...sizes((running) => ({ starting: running, waiting: share * running })));
+  expect([most(0), most(1)]).toEqual([8, 24]);
 });

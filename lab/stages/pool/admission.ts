@@ -1,6 +1,7 @@
 /**
  * Decides how many clusters run at once. Like a congestion window, the limit grows while everything responds promptly,
  * and shrinks otherwise. Delays show any shortage of CPU time, whether the cause is a quota or another program.
+ * `budget.ts` has the limits that all drivers share.
  */
 
 /** The pool and its machine since the previous reading. */
@@ -9,13 +10,14 @@ export interface LoadSample {
   readonly running: number;
   /** The clusters whose nodes are not up yet, so that the other fields do not show their cost. */
   readonly starting: number;
+  /** Those of the starting clusters that have taken so long that they probably wait for a timer. */
+  readonly waiting: number;
   /** Whether a cluster seems to have stalled. Only the time in which its nodes are prompt can confirm that. */
   readonly hasSuspect: boolean;
   /** The share of the responses that were late, or of the time in which the lab was. */
   readonly lateShare: number;
   /** The share of the time in which the lab's event loop was busy. */
   readonly busyShare: number;
-  readonly freeBytes: number;
 }
 
 /** A cluster that starts or stops causes a short peak, so the shares are averaged over about this long. */
@@ -27,23 +29,25 @@ const busyShares = { grows: 0.88, shrinks: 0.96 };
 /** In clusters per second. The limit grows quickly until it first has to shrink. */
 const rates = { rampUp: 4, growth: 1.5, decline: 1 };
 /** On a machine that others keep busy, fewer clusters would only get less of it. */
-const limitMin = 4;
-/** A failure takes up to half a minute to show, so the first clusters do not wait for measurements. */
-const firstLimit = 12;
+const limitMin = { perCore: 2, max: 4 };
+/** A failure takes up to half a minute to show, so the first clusters do not wait for delays to be measured. */
+const firstLimit = { perCore: 6, max: 12 };
 /** The readings do not show the cost of a starting cluster, so this bounds the overshoot. */
-const startingMax = 8;
-/** Stays free for the lab's checks and for other programs. */
-const reservedBytes = 512 * 2 ** 20;
+const startingMax = { perCore: 4, max: 8 };
+/** A store that takes a minute to form would leave the machine idle, so its starts have a wider bound. */
+const waitingMax = { perCore: 12, max: 24 };
 
 export class Admission {
   readonly #clustersMax: number;
-  #limit = firstLimit;
+  readonly #cores: number;
+  #limit: number;
   #hasShrunk = false;
   #lateShare = 0;
   #busyShare = 0;
-  #freeBytesMax = 0;
 
-  constructor(clustersMax: number) {
+  constructor(clustersMax: number, cores: number) {
+    this.#cores = cores;
+    this.#limit = this.#scaled(firstLimit);
     this.#clustersMax = clustersMax;
   }
 
@@ -53,7 +57,7 @@ export class Admission {
 
   /** Returns whether one more cluster may start. */
   admits(reading: LoadSample): boolean {
-    const { ms, running, starting, hasSuspect, lateShare, busyShare } = reading;
+    const { ms, running, starting, waiting, hasSuspect, lateShare, busyShare } = reading;
     const weight = Math.min(1, ms / smoothingMs);
     this.#lateShare += weight * (lateShare - this.#lateShare);
     this.#busyShare += weight * (busyShare - this.#busyShare);
@@ -61,24 +65,20 @@ export class Admission {
     const isCongested = this.#lateShare > lateShares.shrinks || this.#busyShare > busyShares.shrinks;
     const seconds = Math.min(ms, smoothingMs) / 1_000;
     if (isCongested) {
-      this.#limit = Math.max(limitMin, this.#limit - rates.decline * seconds);
+      this.#limit = Math.max(this.#scaled(limitMin), this.#limit - rates.decline * seconds);
       // The first clusters start at once and run cold code, which says little about the machine.
-      this.#hasShrunk ||= this.#limit > firstLimit;
+      this.#hasShrunk ||= this.#limit > this.#scaled(firstLimit);
     } else if (isPrompt && running + 1 > this.#limit)
       this.#limit += (this.#hasShrunk ? rates.growth : rates.rampUp) * seconds;
     return (
-      this.#hasMemory(reading) &&
       running + 1 <= Math.min(this.#limit, this.#clustersMax) &&
-      starting < startingMax &&
+      starting - waiting < this.#scaled(startingMax) &&
+      starting < this.#scaled(waitingMax) &&
       (isPrompt || !hasSuspect)
     );
   }
 
-  /** Running clusters grow, so half of what they use now stays free. */
-  #hasMemory({ running, starting, freeBytes }: LoadSample): boolean {
-    this.#freeBytesMax = Math.max(this.#freeBytesMax, freeBytes);
-    const usedBytes = this.#freeBytesMax - freeBytes;
-    const clusterBytes = usedBytes / Math.max(1, running - starting);
-    return freeBytes > reservedBytes + usedBytes / 2 + (starting + 1) * clusterBytes;
+  #scaled({ perCore, max }: typeof limitMin): number {
+    return Math.max(1, Math.min(max, Math.floor(perCore * this.#cores)));
   }
 }

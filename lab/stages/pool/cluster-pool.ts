@@ -17,6 +17,7 @@ import type { StageContext } from '../stage.ts';
 import { Coexistence, type Tenant } from './coexistence.ts';
 import { DriverProcess } from './driver-process/driver-process.ts';
 import { LocalDriver, type DrivenRun, type Driver, type LocalHooks } from './driver.ts';
+import { PoolLimits } from './pool-limits.ts';
 
 /** A run that has ended. Its files last until it is discarded, or until the pool is closed. */
 export interface PooledRun {
@@ -68,6 +69,7 @@ export class ClusterPool implements Disposable {
   readonly #drivers: Driver[];
   readonly #coexistence: Coexistence;
   readonly #cores: number;
+  readonly #limits = new PoolLimits();
   /** The driver that has admitted the next run. */
   #next: Driver | undefined;
   #isLocal: boolean;
@@ -93,13 +95,18 @@ export class ClusterPool implements Disposable {
     return this.#coexistence.isSerial;
   }
 
+  /** The limit that has kept the pool small, such as "the limit on open files (ulimit -n 200)". Never the CPU. */
+  get limitedBy(): string | undefined {
+    return this.#limits.limitedBy;
+  }
+
   /** The `lanes` of a search loop. */
   readonly admits = (): boolean => {
     this.#next = undefined;
     if (!this.#coexistence.admits) return false;
     if (this.#drivers.every(({ isSaturated }) => isSaturated)) this.#addDriver();
     this.#next = this.#drivers.find((driver) => driver.admits());
-    return this.#next !== undefined;
+    return this.#next !== undefined && this.#limits.admits();
   };
 
   /**
@@ -108,7 +115,8 @@ export class ClusterPool implements Disposable {
    */
   async run(plan: Plan, cancelled: AbortSignal, { hooks, ...given }: PooledOptions = {}): Promise<PooledRun> {
     using tenant = this.#coexistence.enter();
-    const signal = AbortSignal.any([this.#context.signal, cancelled]);
+    using lease = this.#limits.lease(plan);
+    const signal = AbortSignal.any([this.#context.signal, cancelled, lease.revoked]);
     const { hasFormed, isParallel } = this.#coexistence;
     const options = { ...given, keepGoing: given.keepGoing === true || needsWholeRun(this.#context.expected) };
     const request: RunOptions = {
@@ -138,6 +146,7 @@ export class ClusterPool implements Disposable {
 
   [Symbol.dispose](): void {
     for (const driver of this.#drivers) driver[Symbol.dispose]();
+    this.#limits[Symbol.dispose]();
     process.off('exit', this.#remove);
     this.#remove();
   }
@@ -175,7 +184,7 @@ export class ClusterPool implements Disposable {
     const { logLine, limitFactor } = this.#context;
     const hasCores =
       this.#drivers.length + 1 <= Math.min(driversMax, this.#cores / coresPerDriver);
-    if (hasCores && !this.#isLocal && program.kind !== 'course')
+    if (hasCores && this.limitedBy === undefined && !this.#isLocal && program.kind !== 'course')
       this.#drivers.push(new DriverProcess({ spec, program, out: this.#folder, limitFactor }, logLine));
   }
 

@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import { thisMachine } from '../../os/limits/machine.ts';
 import type { RunOutcome } from '../../run/run.ts';
 import { openRun, type OpenRun, type RunHooks, type RunOptions } from '../cluster-stage.ts';
 import type { StageContext } from '../stage.ts';
@@ -30,18 +31,21 @@ export type LocalHooks = RunHooks & Pick<StageContext, 'onProgress'>;
 
 interface Member {
   readonly stop: AbortController;
+  readonly sinceMs: number;
   isStarting: boolean;
   /** Since when a progress check has been open. */
   checkedSinceMs: number | undefined;
 }
 
 /**
- * Ports and open files limit processes, and an engine's address pools limit containers. The pool cannot see that the
+ * Ports limit processes, and an engine's address pools limit containers. The pool cannot see that the
  * engine is busy, so the cores limit those too.
  */
 const clustersMax = { process: 64, docker: Math.min(8, availableParallelism() + 1) };
 /** A healthy cluster meets most progress checks sooner. */
 const suspectAfterMs = 2_000;
+/** A small store has formed by then. */
+const waitingAfterMs = 4_000;
 
 export class LocalDriver implements Driver {
   readonly #node: BuiltNode;
@@ -53,7 +57,7 @@ export class LocalDriver implements Driver {
   constructor(node: BuiltNode, context: DriverContext) {
     this.#node = node;
     this.#context = context;
-    this.#admission = new Admission(clustersMax[node.kind]);
+    this.#admission = new Admission(clustersMax[node.kind], thisMachine().cores);
   }
 
   get isSaturated(): boolean {
@@ -62,16 +66,18 @@ export class LocalDriver implements Driver {
 
   admits(): boolean {
     const members = [...this.#members];
+    const starting = members.filter(({ isStarting }) => isStarting);
     return this.#admission.admits({
       ...this.#meter.read(),
       running: members.length,
-      starting: members.filter(({ isStarting }) => isStarting).length,
+      starting: starting.length,
+      waiting: starting.filter(({ sinceMs }) => performance.now() - sinceMs > waitingAfterMs).length,
       hasSuspect: members.some(isSuspect),
     });
   }
 
   async run(options: RunOptions, cancelled: AbortSignal, { onProgress, ...hooks }: LocalHooks = {}): Promise<DrivenRun> {
-    const member: Member = { stop: new AbortController(), isStarting: true, checkedSinceMs: undefined };
+    const member: Member = { stop: new AbortController(), sinceMs: performance.now(), isStarting: true, checkedSinceMs: undefined };
     const signal = AbortSignal.any([cancelled, member.stop.signal]);
     this.#members.add(member);
     try {

@@ -1,5 +1,4 @@
 /** Measures what `Admission` needs to know about the machine. */
-import { freemem, totalmem } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import { processorWaitMs } from '../../os/proc.ts';
@@ -29,7 +28,7 @@ export class PoolMeter implements Disposable {
   }
 
   /** Returns the figures since the previous call. */
-  read(): Omit<LoadSample, 'running' | 'starting' | 'hasSuspect'> {
+  read(): Omit<LoadSample, 'running' | 'starting' | 'waiting' | 'hasSuspect'> {
     const [last, now] = [this.#last, this.#totals()];
     const ms = Math.max(1, now.ms - last.ms);
     const shareOf = (total: keyof typeof now): number => Math.min(1, (now[total] - last[total]) / ms);
@@ -40,7 +39,6 @@ export class PoolMeter implements Disposable {
       ms,
       lateShare: Math.max(ofNodes, shareOf('stalledMs')),
       busyShare: shareOf('busyMs'),
-      freeBytes: freeBytes(),
     };
   }
 
@@ -56,9 +54,4 @@ export class PoolMeter implements Disposable {
       waitMs: processorWaitMs(),
     };
   }
-}
-
-/** `availableMemory` knows a cgroup's limit. macOS counts its caches as used, so its figure says nothing. */
-function freeBytes(): number {
-  return process.platform === 'darwin' ? totalmem() : Math.min(freemem(), process.availableMemory());
 }

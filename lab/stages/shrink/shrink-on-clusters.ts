@@ -87,7 +87,8 @@ export async function shrinkOnClusters(
       const run = await pool.run(plan, signal);
       await using cleanup = new AsyncDisposableStack();
       cleanup.defer(() => run.discard());
-      if (signal.aborted) return undefined;
+      // A run that had to make room in the pool says nothing about its candidate.
+      if (signal.aborted || run.wasCancelled) return undefined;
       if (run.outcome.failure !== undefined) throw run.outcome.failure;
       const judgement = await run.judge();
       if (judgement.verdict !== 'fail') return judgement;
