@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { defaultTimes, randomSeed } from '../../formats/plan/generate/generate-plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { whileAvailable, type Slot } from '../../search/search-loop.ts';
-import { countOf } from '../../support/count-of.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { formationMsOf } from '../adapter-check/setup-record.ts';
 import { needsChangeCheck } from '../adapter-check/try-changes.ts';
