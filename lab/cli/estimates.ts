@@ -16,10 +16,13 @@ export function estimatePrinter(
     const totalMs = Math.round(atMs + leftMs);
     const isNews =
       last === undefined ||
-      (atMs - last.atMs >= revision.afterMs && Math.abs(totalMs - last.totalMs) >= revision.shareMin * last.totalMs);
+      (atMs - last.atMs >= revision.afterMs &&
+        Math.abs(totalMs - last.totalMs) >= revision.shareMin * last.totalMs);
     if (!isNews) return;
     estimates.push({ atMs, totalMs });
-    print(`${last === undefined ? 'Estimate' : 'New estimate'}: about ${describeTime(totalMs)} in all, ${describeTime(leftMs)} from now.`);
+    print(
+      `${last === undefined ? 'Estimate' : 'New estimate'}: about ${describeTime(totalMs)} in all, ${describeTime(leftMs)} from now.`,
+    );
   }
   return { estimates, onEstimate };
 }

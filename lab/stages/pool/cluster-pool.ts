@@ -118,7 +118,10 @@ export class ClusterPool implements Disposable {
     using lease = this.#limits.lease(plan);
     const signal = AbortSignal.any([this.#context.signal, cancelled, lease.revoked]);
     const { hasFormed, isParallel } = this.#coexistence;
-    const options = { ...given, keepGoing: given.keepGoing === true || needsWholeRun(this.#context.expected) };
+    const options = {
+      ...given,
+      keepGoing: given.keepGoing === true || needsWholeRun(this.#context.expected),
+    };
     const request: RunOptions = {
       ...options,
       plan,
@@ -182,8 +185,7 @@ export class ClusterPool implements Disposable {
   #addDriver(): void {
     const { spec, program } = this.#node;
     const { logLine, limitFactor } = this.#context;
-    const hasCores =
-      this.#drivers.length + 1 <= Math.min(driversMax, this.#cores / coresPerDriver);
+    const hasCores = this.#drivers.length + 1 <= Math.min(driversMax, this.#cores / coresPerDriver);
     if (hasCores && this.limitedBy === undefined && !this.#isLocal && program.kind !== 'course')
       this.#drivers.push(new DriverProcess({ spec, program, out: this.#folder, limitFactor }, logLine));
   }

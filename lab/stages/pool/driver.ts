@@ -76,8 +76,17 @@ export class LocalDriver implements Driver {
     });
   }
 
-  async run(options: RunOptions, cancelled: AbortSignal, { onProgress, ...hooks }: LocalHooks = {}): Promise<DrivenRun> {
-    const member: Member = { stop: new AbortController(), sinceMs: performance.now(), isStarting: true, checkedSinceMs: undefined };
+  async run(
+    options: RunOptions,
+    cancelled: AbortSignal,
+    { onProgress, ...hooks }: LocalHooks = {},
+  ): Promise<DrivenRun> {
+    const member: Member = {
+      stop: new AbortController(),
+      sinceMs: performance.now(),
+      isStarting: true,
+      checkedSinceMs: undefined,
+    };
     const signal = AbortSignal.any([cancelled, member.stop.signal]);
     this.#members.add(member);
     try {

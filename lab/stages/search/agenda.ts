@@ -5,7 +5,12 @@
  */
 import { forkSeed } from '@raft-lab/workloads';
 import type { ScenarioOutcome } from '../../check/facts/scenarios.ts';
-import { coreOf, failoverPlan, planWithFault, type CoreScenario } from '../../formats/plan/generate/core-plans.ts';
+import {
+  coreOf,
+  failoverPlan,
+  planWithFault,
+  type CoreScenario,
+} from '../../formats/plan/generate/core-plans.ts';
 import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Skip } from '../../support/check-outcome.ts';
@@ -103,7 +108,9 @@ export class Agenda {
 
   get isComplete(): boolean {
     return (
-      this.outcomes.size === this.core.length && this.lacking.length === 0 && this.episodes >= this.#episodesMin
+      this.outcomes.size === this.core.length &&
+      this.lacking.length === 0 &&
+      this.episodes >= this.#episodesMin
     );
   }
 
@@ -260,7 +267,8 @@ export class Agenda {
     const bookings = [...this.#bookings];
     const running = bookings.flatMap(({ episodes, seen }) => episodes.slice(seen.episodes));
     return this.#lacking(sumCounts([this.#counts, ...bookings.map(({ seen }) => seen.counts)])).filter(
-      (need) => (this.#attempts.get(need) ?? 0) < attemptsMax && !running.some(({ aims }) => aims.includes(need)),
+      (need) =>
+        (this.#attempts.get(need) ?? 0) < attemptsMax && !running.some(({ aims }) => aims.includes(need)),
     );
   }
 
@@ -273,7 +281,11 @@ export class Agenda {
   }
 
   get #owedEpisodes(): number {
-    if (this.#lostEpisodes >= attemptsMax * this.#episodesMin || this.#drawn >= (this.#goal.seeds ?? Infinity)) return 0;
+    if (
+      this.#lostEpisodes >= attemptsMax * this.#episodesMin ||
+      this.#drawn >= (this.#goal.seeds ?? Infinity)
+    )
+      return 0;
     const booked = this.#booked.filter(({ core, isRequired }) => core === undefined && isRequired).length;
     return Math.max(0, this.#episodesMin - this.episodes - booked);
   }

@@ -75,7 +75,12 @@ export async function clusterPlans(
     ),
   };
   // Large values would stay in the registers, and slow down every later snapshot.
-  const inSequence = (voters: number): PlanLimits => ({ ...limits, sizes: [voters], largeValues: false, rounds: 2 });
+  const inSequence = (voters: number): PlanLimits => ({
+    ...limits,
+    sizes: [voters],
+    largeValues: false,
+    rounds: 2,
+  });
   return {
     limits,
     voters: (await fixedSizeOf(spec)) ?? usualVoters,

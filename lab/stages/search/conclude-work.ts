@@ -11,6 +11,8 @@ export interface Circumstances {
   readonly pool: string;
   /** Set if the user's time limit ended the search: how long all of its work would take. */
   readonly neededMs: number | undefined;
+  /** Says what has kept the pool small, unless that was the CPU. */
+  readonly whyFew: string | undefined;
 }
 
 /** The names in a message, before the rest is only counted. */
@@ -23,7 +25,11 @@ export function scenarioCounts({ core, outcomes }: Agenda): SearchWork['scenario
   return { planned: core.length - skipped, played: all.length - skipped, reached };
 }
 
-export function concludeWork(result: SearchResult, agenda: Agenda, { pool, neededMs }: Circumstances): SearchResult {
+export function concludeWork(
+  result: SearchResult,
+  agenda: Agenda,
+  { pool, neededMs, whyFew }: Circumstances,
+): SearchResult {
   const { inconclusive } = result.evidence;
   const checks = [...result.checks, ...skipsOf(agenda)];
   if (agenda.isComplete) {
@@ -34,6 +40,7 @@ export function concludeWork(result: SearchResult, agenda: Agenda, { pool, neede
   const [doubt] = inconclusive;
   const cause = [
     neededMs === undefined ? [] : adviceOnTime(neededMs),
+    whyFew ?? [],
     doubt === undefined ? [] : `${countOf(inconclusive.length, 'run')} proved nothing (${doubt})`,
   ].flat();
   const headline = `${neededMs === undefined ? 'the search is incomplete' : 'the search was too short'}: ${shortfallOf(agenda)}.`;
@@ -69,7 +76,15 @@ function skipsOf({ outcomes, skipped }: Agenda): CheckResult[] {
     const remedy = 'The scenarios are described in docs/reference/scenarios.md.';
     return outcome === 'skipped'
       ? [{ name, outcome: 'skipped', cause: 'feature', reason, remedy }]
-      : [{ name, outcome: 'skipped', cause: 'no-evidence', reason: `it missed its state (${reason})`, remedy }];
+      : [
+          {
+            name,
+            outcome: 'skipped',
+            cause: 'no-evidence',
+            reason: `it missed its state (${reason})`,
+            remedy,
+          },
+        ];
   });
   return [
     ...skipped.map(([name, skip]): CheckResult => ({ name, outcome: 'skipped', cause: 'feature', ...skip })),

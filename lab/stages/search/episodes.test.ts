@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge } from '../../check/verdict.ts';
-import type { ClusterPool } from '../pool/cluster-pool.ts';
+import type { PooledRun } from '../pool/cluster-pool.ts';
 import { Episodes } from './episodes.ts';
 
 test.each([
@@ -10,10 +10,11 @@ test.each([
 ])('an episode that reads %s before the deadline cancels it has the verdict %s', async (value, verdict) => {
   const at = (from: number) => ({ process: 0, node: 'n1', from, to: from + 5 });
   const run = new RunBuilder().allUp(1).write('a', at(10)).write('b', at(20)).read(value, at(30)).build();
-  const ended = { wasCancelled: true, hasFormed: true, judge: () => Promise.resolve(judge(run)) };
-  const pool = { run: () => Promise.resolve(ended) } as unknown as ClusterPool;
-  const plans = { planOf: () => run.plan, skippedFaults: [] };
-  const episodes = new Episodes(pool, plans, 3, () => Promise.reject(new Error('no report is due')));
-  const result = await episodes.run(1, { lane: 0, leftMs: 0, cancelled: new AbortController().signal });
-  expect(result?.verdict).toBe(verdict);
+  const ended = {
+    plan: run.plan,
+    wasCancelled: true,
+    hasFormed: true,
+    judge: () => Promise.resolve(judge(run)),
+  };
+  expect((await new Episodes(3).judge(ended as PooledRun))?.verdict).toBe(verdict);
 });

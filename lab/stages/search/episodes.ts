@@ -73,7 +73,9 @@ export class Episodes {
   /** Notes that a cluster has not formed. */
   #isUnfit(size: number): boolean {
     this.#unformed.push(size);
-    return !this.#formedSizes.has(size) && this.#unformed.filter((each) => each === size).length >= unformedMax;
+    return (
+      !this.#formedSizes.has(size) && this.#unformed.filter((each) => each === size).length >= unformedMax
+    );
   }
 }
 

@@ -39,7 +39,21 @@ export class SearchReporter {
       this.#context.onProgress?.(`first cluster: ${position ?? 'starting nodes'}`);
       return;
     }
-    if (process.env.DEBUG_PACE) console.error('PACE', JSON.stringify({t: Math.round(performance.now()/1000), run: pool.running, owed: agenda.owed, f: Math.round(pace.msOf('formation')), e: Math.round(pace.msOf('episode')), end: Math.round(pace.msOf('ending')), alone: Math.round(pace.aloneMs ?? 0), lacking: agenda.lacking.length, bad: episodes.counts.inconclusive}));
+    if (process.env.DEBUG_PACE)
+      console.error(
+        'PACE',
+        JSON.stringify({
+          t: Math.round(performance.now() / 1000),
+          run: pool.running,
+          owed: agenda.owed,
+          f: Math.round(pace.msOf('formation')),
+          e: Math.round(pace.msOf('episode')),
+          end: Math.round(pace.msOf('ending')),
+          alone: Math.round(pace.aloneMs ?? 0),
+          lacking: agenda.lacking.length,
+          bad: episodes.counts.inconclusive,
+        }),
+      );
     const workMs = pace.workMs(agenda.owed, pool.running);
     const leftMs = time.isLimited ? time.leftMs : Math.max(time.leftMs, workMs);
     if (leftMs < Infinity) this.#context.onEstimate?.(leftMs);
@@ -48,8 +62,13 @@ export class SearchReporter {
       scenarios < agenda.core.length
         ? `scenario ${scenarios} of ${agenda.core.length}`
         : `${agenda.core.length === 0 ? '' : `${countOf(scenarios, 'scenario')}, `}episode ${others}`;
-    const rest = Object.entries(episodes.counts).map(([word, count]) => (count === 0 ? '' : `, ${count} ${word}`));
-    const left = leftMs > 0 && leftMs < Infinity ? `about ${describeTime(leftMs)} left` : 'waiting for their runs to end';
+    const rest = Object.entries(episodes.counts).map(([word, count]) =>
+      count === 0 ? '' : `, ${count} ${word}`,
+    );
+    const left =
+      leftMs > 0 && leftMs < Infinity
+        ? `about ${describeTime(leftMs)} left`
+        : 'waiting for their runs to end';
     const waiting = agenda.owed === 0 && leftMs === 0 && position !== undefined;
     this.#context.onProgress?.(
       waiting
@@ -77,19 +96,25 @@ export class SearchReporter {
       checks: [...concluded.checks, ...[...episodes.unfitSizes].map(unfitSize)],
       untested: topics && { topics, additions: [] },
       survived: episodes.reach.survived(result.evidence.examined.operations ?? 0),
-      notes: [episodes.advice ?? [], pool.isSerial ? serialNote : []].flat(),
+      notes: [episodes.advice ?? [], whyFewClusters(pool) ?? []].flat(),
     };
   }
 
   #conclude(result: SearchResult, agenda: Agenda): SearchResult {
     const { pool, time, pace } = this.#parts;
-    const howMany = pool.isSerial || pool.peak === 1 ? 'one at a time' : `on up to ${pool.peak} clusters at once`;
+    const howMany =
+      pool.isSerial || pool.peak === 1 ? 'one at a time' : `on up to ${pool.peak} clusters at once`;
     if (agenda.core.length === 0)
       return result.evidence.passed === 0 ? result : { ...result, summary: `${result.summary}, ${howMany}` };
     const wasCut = time.isLimited && agenda.abandoned.size === 0 && agenda.owed > 0;
     const neededMs = wasCut ? time.spentMs + pace.workMs(agenda.owed, pool.peak) : undefined;
-    return concludeWork(result, agenda, { pool: howMany, neededMs });
+    return concludeWork(result, agenda, { pool: howMany, neededMs, whyFew: whyFewClusters(pool) });
   }
+}
+
+function whyFewClusters({ isSerial, limitedBy }: ClusterPool): string | undefined {
+  if (isSerial) return serialNote;
+  return limitedBy && `The search ran fewer clusters at once because of ${limitedBy}.`;
 }
 
 function unfitSize(size: number): CheckResult {

@@ -18,26 +18,26 @@ export async function searchRuns(
   /** The first run with each other verdict. */
   const first: Partial<Record<OverallVerdict, SeedRun>> = {};
   try {
-  for await (const run of seedRuns(searcher, signal, seeds, workMax)) {
-    if (run.verdict === 'fail') {
-      const kind = kindOf?.(run.failed);
-      if (failed.has(kind)) await run.discard?.();
-      else {
-        failed.set(kind, run);
-        searcher.onFailure?.(run);
-        // The search goes on, and may be killed before it reports.
-        if (kindOf !== undefined) await run.keep?.();
+    for await (const run of seedRuns(searcher, signal, seeds, workMax)) {
+      if (run.verdict === 'fail') {
+        const kind = kindOf?.(run.failed);
+        if (failed.has(kind)) await run.discard?.();
+        else {
+          failed.set(kind, run);
+          searcher.onFailure?.(run);
+          // The search goes on, and may be killed before it reports.
+          if (kindOf !== undefined) await run.keep?.();
+        }
+        if (kindOf === undefined) break;
+        continue;
       }
-      if (kindOf === undefined) break;
-      continue;
+      const before = tally;
+      tally = addRun(tally, run);
+      first[run.verdict] ??= run;
+      if (isWorthKeeping(before, tally)) await run.keep?.();
+      if (first[run.verdict] !== run) await run.discard?.();
+      if (stopsAtLimit === true && run.hasExceededLimit === true) break;
     }
-    const before = tally;
-    tally = addRun(tally, run);
-    first[run.verdict] ??= run;
-    if (isWorthKeeping(before, tally)) await run.keep?.();
-    if (first[run.verdict] !== run) await run.discard?.();
-    if (stopsAtLimit === true && run.hasExceededLimit === true) break;
-  }
   } catch (error) {
     if (failed.size === 0) throw error;
     searcher.onError?.(error);

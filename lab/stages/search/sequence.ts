@@ -14,9 +14,11 @@ const spareCounts = { rejoining: 2, once: 5 };
 
 /** Returns the plan of a cluster that has no episode yet. It has the size and the settings of `first`. */
 export function sequencePlan({ limits, voters }: ClusterPlans, seed: number, first?: Plan): Plan {
-  const plan = first ?? planOfEpisode(withSettings('converge', { ...coreSettings, nodes: voters }), limits, seed);
+  const plan =
+    first ?? planOfEpisode(withSettings('converge', { ...coreSettings, nodes: voters }), limits, seed);
   const { spares, rejoin } = limits.abilities;
-  const wanted = spares && limits.kinds.includes('membership') ? spareCounts[rejoin ? 'rejoining' : 'once'] : 0;
+  const wanted =
+    spares && limits.kinds.includes('membership') ? spareCounts[rejoin ? 'rejoining' : 'once'] : 0;
   const size = Math.max(plan.nodes.length, Math.min(nodesMax, plan.voters.length + wanted));
   const concurrency = clientsFor(size, plan.voters.length, plan.workload.rate);
   return { ...plan, nodes: numberedNodes(size), workload: { ...plan.workload, concurrency }, scenarios: [] };

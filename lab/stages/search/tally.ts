@@ -50,7 +50,11 @@ export function addRun(tally: SearchEvidence, run: CountedRun): SearchEvidence {
   }
   const common = { ...tally, expected, skippedDiskFaults: tally.skippedDiskFaults ?? run.skippedDiskFaults };
   return run.doubt === undefined
-    ? { ...common, passed: tally.passed + (run.episodes ?? 1), examined: sumCounts([tally.examined, run.examined]) }
+    ? {
+        ...common,
+        passed: tally.passed + (run.episodes ?? 1),
+        examined: sumCounts([tally.examined, run.examined]),
+      }
     : { ...common, inconclusive: [...tally.inconclusive, `${label}: ${run.doubt}`] };
 }
 

@@ -33,11 +33,20 @@ export function coreOf(limits: EpisodePlanLimits): CoreScenario[] {
   const names = new Set(ofSizes.flatMap(({ sources }) => sources.map(({ name }) => name)));
   return [...names].flatMap((name) => {
     const [fit] = ofSizes.flatMap(({ nodes, chooser, sources }) =>
-      sources.filter((each) => each.name === name && chooser.canRun(each)).map((source) => ({ nodes, source })),
+      sources
+        .filter((each) => each.name === name && chooser.canRun(each))
+        .map((source) => ({ nodes, source })),
     );
     if (fit === undefined) return [];
     const { nodes, source } = fit;
-    const ofState = { ...limits, ...coreSettings, sizes: [nodes], largeValues: false, rounds: 1, openingChance: 1 };
+    const ofState = {
+      ...limits,
+      ...coreSettings,
+      sizes: [nodes],
+      largeValues: false,
+      rounds: 1,
+      openingChance: 1,
+    };
     const textOf = (seed: number): string =>
       source.focus === undefined
         ? withSettings(source.text, { ...coreSettings, nodes, seed })
