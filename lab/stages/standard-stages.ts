@@ -22,6 +22,7 @@ import { asRequired, skippedStage } from './result.ts';
 import { requireFakePeers, runCases } from './run-cases.ts';
 import type { StageGroups } from './run-stages.ts';
 import { savedReproducerFile } from './saved-failures.ts';
+import { firstEstimateMs } from './search/forecast.ts';
 import { selectionStage } from './selection/selection-stage.ts';
 import { selectionNamed, selectionOf, type Selection } from './selection/selection.ts';
 import type { Stage, StageContext, TestRequest } from './stage.ts';
@@ -163,8 +164,10 @@ export function isExact({ only, seed }: StageRequest): boolean {
   return (only ?? seed) !== undefined;
 }
 
-/** With the lab's start and its reports, that is four minutes. */
+/** A quick node's search goes on beyond its work, until the command has taken about four minutes. */
 const defaultVerifyMs = 230_000;
+/** If a cluster takes this long to form, the search's own estimate would come after minutes. */
+const slowFormationMs = 15_000;
 
 const virtualStages: readonly StageName[] = ['scenarios', 'conformance', 'search', 'course-tests'];
 
@@ -173,7 +176,7 @@ function fixedRuns(
   testbed: Testbed,
   group: readonly string[],
   selections: Record<FixedStage, Selection>,
-  { only, stages = stageNames }: StageRequest,
+  { only, stages = stageNames, searchMs }: StageRequest,
 ): Record<FixedStage, Stage['run']> {
   const run = selectionStage(testbed);
   // The API checks explain best why a node does not start, so the test cases report only after the first of them.
@@ -209,7 +212,12 @@ function fixedRuns(
       const onFinding = ({ outcome }: CheckFinding): void => {
         if (outcome === 'passed') onStart();
       };
-      return run(context, selections.api, {
+      const onClusterFormed = (ms: number): void => {
+        const searches = only === undefined && stages.includes('search') && searchMs === undefined;
+        if (searches && ms >= slowFormationMs)
+          void firstEstimateMs(testbed.node.spec, ms, stages.includes('cluster')).then(context.onEstimate);
+      };
+      return run({ ...context, onClusterFormed }, selections.api, {
         name: 'api',
         isCoursework: isCoursework(testbed.node.spec),
         checksChanges: only === undefined && (stages.includes('search') || stages.includes('cluster')),
@@ -243,7 +251,16 @@ function seededRuns(
         (stages ?? ms) === undefined && context.isThorough !== true && isHost(testbed.virtual);
       return selectionStage(testbed)(
         context,
-        selectionOf({ search: { ms, firstSeed, stalls, isOptional, hasCore: true } }),
+        selectionOf({
+          search: {
+            ms,
+            firstSeed,
+            stalls,
+            isOptional,
+            hasCore: true,
+            precedesRun: stages?.includes('cluster') !== false,
+          },
+        }),
         { name: 'search' },
       );
     },

@@ -7,7 +7,8 @@ const idle = {
   hasSuspect: false,
   lateShare: 0,
   busyShare: 0,
-  waiting: 0,
+  startMs: 1_000,
+  idleCores: 0,
 };
 
 /** Returns how many clusters run in each second of two minutes, if each lasts 15 s. */
@@ -54,8 +55,12 @@ test.each([
   expect(Math.max(...sizes(() => ({ lateShare: 1 }), cores).slice(60))).toBe(size);
 });
 
-test('more clusters start at once if they only wait', () => {
-  const most = (share: number): number =>
-    Math.max(...sizes((running) => ({ starting: running, waiting: share * running })));
-  expect([most(0), most(1)]).toEqual([8, 24]);
+test.each([
+  ['quick starts', 1_000, 1, 8],
+  ['slow starts that need a core each', Infinity, 1, 2],
+  ['slow starts that need a fifth of a core', Infinity, 0.2, 8],
+  ['slow starts that only wait', 45_000, 0, 24],
+])('%s overlap as far as the CPU allows', (_, startMs, coresEach, most) => {
+  const machine = (running: number) => ({ starting: running, startMs, idleCores: 2 - coresEach * running });
+  expect(Math.max(...sizes(machine))).toBe(most);
 });

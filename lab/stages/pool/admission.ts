@@ -10,14 +10,16 @@ export interface LoadSample {
   readonly running: number;
   /** The clusters whose nodes are not up yet, so that the other fields do not show their cost. */
   readonly starting: number;
-  /** Those of the starting clusters that have taken so long that they probably wait for a timer. */
-  readonly waiting: number;
+  /** How long the latest start took, or Infinity before the first. */
+  readonly startMs: number;
   /** Whether a cluster seems to have stalled. Only the time in which its nodes are prompt can confirm that. */
   readonly hasSuspect: boolean;
   /** The share of the responses that were late, or of the time in which the lab was. */
   readonly lateShare: number;
   /** The share of the time in which the lab's event loop was busy. */
   readonly busyShare: number;
+  /** How many of the machine's cores were idle. */
+  readonly idleCores: number;
 }
 
 /** A cluster that starts or stops causes a short peak, so the shares are averaged over about this long. */
@@ -32,10 +34,18 @@ const rates = { rampUp: 4, growth: 1.5, decline: 1 };
 const limitMin = { perCore: 2, max: 4 };
 /** A failure takes up to half a minute to show, so the first clusters do not wait for delays to be measured. */
 const firstLimit = { perCore: 6, max: 12 };
-/** The readings do not show the cost of a starting cluster, so this bounds the overshoot. */
-const startingMax = { perCore: 4, max: 8 };
-/** A store that takes a minute to form would leave the machine idle, so its starts have a wider bound. */
-const waitingMax = { perCore: 12, max: 24 };
+/**
+ * How many clusters may start at once. Statuses do not show the cost of a start, and too many costly ones all miss
+ * their time limits. A slow start may as well wait for a timer, so further ones follow while the machine is idle.
+ */
+const startingMax = {
+  quick: { perCore: 4, max: 8 },
+  slow: { perCore: 1, max: 8 },
+  whileIdle: { perCore: 12, max: 24 },
+};
+const quickStartMs = 3_000;
+/** The machine counts as idle once it has had this many cores to spare for this long since the latest start. */
+const idle = { cores: 0.5, ms: 300 };
 
 export class Admission {
   readonly #clustersMax: number;
@@ -44,6 +54,8 @@ export class Admission {
   #hasShrunk = false;
   #lateShare = 0;
   #busyShare = 0;
+  #idleMs = 0;
+  #starting = 0;
 
   constructor(clustersMax: number, cores: number) {
     this.#cores = cores;
@@ -57,7 +69,7 @@ export class Admission {
 
   /** Returns whether one more cluster may start. */
   admits(reading: LoadSample): boolean {
-    const { ms, running, starting, waiting, hasSuspect, lateShare, busyShare } = reading;
+    const { ms, running, hasSuspect, lateShare, busyShare } = reading;
     const weight = Math.min(1, ms / smoothingMs);
     this.#lateShare += weight * (lateShare - this.#lateShare);
     this.#busyShare += weight * (busyShare - this.#busyShare);
@@ -71,11 +83,17 @@ export class Admission {
     } else if (isPrompt && running + 1 > this.#limit)
       this.#limit += (this.#hasShrunk ? rates.growth : rates.rampUp) * seconds;
     return (
+      this.#admitsStart(reading) &&
       running + 1 <= Math.min(this.#limit, this.#clustersMax) &&
-      starting - waiting < this.#scaled(startingMax) &&
-      starting < this.#scaled(waitingMax) &&
       (isPrompt || !hasSuspect)
     );
+  }
+
+  #admitsStart({ ms, starting, startMs, idleCores }: LoadSample): boolean {
+    this.#idleMs = starting <= this.#starting && idleCores >= idle.cores ? this.#idleMs + ms : 0;
+    this.#starting = starting;
+    const pace = startMs < quickStartMs ? 'quick' : 'slow';
+    return starting < this.#scaled(startingMax[this.#idleMs >= idle.ms ? 'whileIdle' : pace]);
   }
 
   #scaled({ perCore, max }: typeof limitMin): number {

@@ -21,8 +21,6 @@ const reserves: Readonly<Record<Resource, readonly [min: number, max: number]>> 
   threads: [16, 256],
   files: [16, 256],
 };
-/** The starts in progress must fit into this much time of all cores, which is half the contract's limit for a start. */
-const startWindowMs = 5_000;
 /** The nodes may keep this share of the cores busy. The lab and its proxy need the rest. */
 const busyShareMax = 0.75;
 
@@ -33,8 +31,6 @@ export class Budget {
   readonly #cost = new NodeCost();
   #limits: readonly Limit[] = [];
   #measuredMs = 0;
-  /** The CPU time that the admitted starts still need. */
-  #backlogMs = 0;
 
   constructor(cores: number) {
     this.#cores = cores;
@@ -45,12 +41,6 @@ export class Budget {
     this.#cost.see(sample);
     this.#limits = limits;
     if (sample.nodes > 0) this.#measuredMs += sample.ms;
-    this.#backlogMs =
-      sample.nodes === 0 ? 0 : Math.max(0, this.#backlogMs - busyShareMax * this.#cores * sample.ms);
-  }
-
-  onStart(nodes: number): void {
-    this.#backlogMs += nodes * this.#cost.startCpuMs;
   }
 
   /** Returns whether a further cluster of `nodes` fits, even when all nodes have grown to their peak. */
@@ -96,11 +86,8 @@ export class Budget {
   }
 
   #hasCpu(running: number, added: number): boolean {
-    const { busyCores, steadyCores, startCpuMs } = this.#cost;
-    return (
-      Math.max(busyCores, (running + added) * steadyCores) <= busyShareMax * this.#cores &&
-      (this.#backlogMs === 0 || this.#backlogMs + added * startCpuMs <= this.#cores * startWindowMs)
-    );
+    const { busyCores, steadyCores } = this.#cost;
+    return Math.max(busyCores, (running + added) * steadyCores) <= busyShareMax * this.#cores;
   }
 }
 

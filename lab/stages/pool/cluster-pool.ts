@@ -1,13 +1,13 @@
 /** Runs plans on many real clusters at once, for the search, the shrinker and the copies of a scenario. */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { cp, rm } from 'node:fs/promises';
-import { availableParallelism } from 'node:os';
 import { basename, join } from 'node:path';
 import { needsWholeRun, reportedJudgement, withExpectedFailures } from '../../check/expected/compare-run.ts';
 import { finalOutage } from '../../check/facts/outage.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import { thisMachine } from '../../os/limits/machine.ts';
 import { judgeStored } from '../../results/run-store/stored-run.ts';
 import type { RunOutcome } from '../../run/run.ts';
 import { formationMsOf } from '../adapter-check/setup-record.ts';
@@ -51,6 +51,7 @@ export interface PooledOptions extends Pick<
 interface PoolSettings {
   /** The cores that the drivers may use. By default, those of the machine. */
   readonly cores?: number;
+  readonly clustersPerDriver?: number;
 }
 
 /** A driver's nodes and proxy need at least as much CPU time as it does. */
@@ -68,26 +69,36 @@ export class ClusterPool implements Disposable {
   readonly #local: LocalDriver;
   readonly #drivers: Driver[];
   readonly #coexistence: Coexistence;
-  readonly #cores: number;
+  readonly #settings: PoolSettings;
   readonly #limits = new PoolLimits();
   /** The driver that has admitted the next run. */
   #next: Driver | undefined;
   #isLocal: boolean;
   #started = 0;
 
-  constructor(node: BuiltNode, context: StageContext, { cores = availableParallelism() }: PoolSettings = {}) {
-    this.#cores = cores;
+  constructor(node: BuiltNode, context: StageContext, settings: PoolSettings = {}) {
+    this.#settings = settings;
     this.#coexistence = new Coexistence(node.spec, formationMsOf(node) !== undefined);
     this.#node = node;
     this.#context = context;
     mkdirSync(context.out, { recursive: true });
     this.#folder = mkdtempSync(join(context.out, '.running-'));
     const { logLine, limitFactor } = context;
-    this.#local = new LocalDriver(node, { out: this.#folder, logLine, limitFactor });
+    this.#local = new LocalDriver(node, {
+      out: this.#folder,
+      logLine,
+      limitFactor,
+      clustersMax: settings.clustersPerDriver,
+    });
     this.#drivers = [this.#local];
     this.#isLocal = node.kind !== 'process' || typeof node.spec.adapter === 'object';
     // A second Ctrl-C exits at once.
     process.once('exit', this.#remove);
+  }
+
+  /** How many processes drive the clusters. */
+  get drivers(): number {
+    return this.#drivers.length;
   }
 
   /** Whether two clusters of the node cannot run at once. */
@@ -100,10 +111,14 @@ export class ClusterPool implements Disposable {
     return this.#limits.limitedBy;
   }
 
-  /** The `lanes` of a search loop. */
-  readonly admits = (): boolean => {
+  /**
+   * The `lanes` of a search loop.
+   * @param hasHooks whether the next run will have hooks, which only the driver in this process can call
+   */
+  readonly admits = (hasHooks = false): boolean => {
     this.#next = undefined;
     if (!this.#coexistence.admits) return false;
+    if (hasHooks) return this.#local.admits() && this.#limits.admits();
     if (this.#drivers.every(({ isSaturated }) => isSaturated)) this.#addDriver();
     this.#next = this.#drivers.find((driver) => driver.admits());
     return this.#next !== undefined && this.#limits.admits();
@@ -185,9 +200,12 @@ export class ClusterPool implements Disposable {
   #addDriver(): void {
     const { spec, program } = this.#node;
     const { logLine, limitFactor } = this.#context;
-    const hasCores = this.#drivers.length + 1 <= Math.min(driversMax, this.#cores / coresPerDriver);
+    const { cores = thisMachine().cores, clustersPerDriver: clustersMax } = this.#settings;
+    const hasCores = this.drivers + 1 <= Math.min(driversMax, cores / coresPerDriver);
     if (hasCores && this.limitedBy === undefined && !this.#isLocal && program.kind !== 'course')
-      this.#drivers.push(new DriverProcess({ spec, program, out: this.#folder, limitFactor }, logLine));
+      this.#drivers.push(
+        new DriverProcess({ spec, program, out: this.#folder, limitFactor, clustersMax }, logLine),
+      );
   }
 
   #ended({ plan, directory, outcome }: DrivenRun, options: PooledOptions, isFirst: boolean): PooledRun {

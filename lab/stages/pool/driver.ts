@@ -24,7 +24,10 @@ export interface Driver extends Disposable {
   stop(sparesSuspects: boolean): void;
 }
 
-export type DriverContext = Pick<StageContext, 'out' | 'logLine' | 'limitFactor'>;
+export interface DriverContext extends Pick<StageContext, 'out' | 'logLine' | 'limitFactor'> {
+  /** By default, as many as the kind of cluster allows. */
+  readonly clustersMax?: number | undefined;
+}
 
 /** A function cannot be sent to another process, so a run with these has the local driver. */
 export type LocalHooks = RunHooks & Pick<StageContext, 'onProgress'>;
@@ -44,8 +47,6 @@ interface Member {
 const clustersMax = { process: 64, docker: Math.min(8, availableParallelism() + 1) };
 /** A healthy cluster meets most progress checks sooner. */
 const suspectAfterMs = 2_000;
-/** A small store has formed by then. */
-const waitingAfterMs = 4_000;
 
 export class LocalDriver implements Driver {
   readonly #node: BuiltNode;
@@ -53,11 +54,12 @@ export class LocalDriver implements Driver {
   readonly #admission: Admission;
   readonly #meter = new PoolMeter();
   readonly #members = new Set<Member>();
+  #startMs = Infinity;
 
   constructor(node: BuiltNode, context: DriverContext) {
     this.#node = node;
     this.#context = context;
-    this.#admission = new Admission(clustersMax[node.kind], thisMachine().cores);
+    this.#admission = new Admission(context.clustersMax ?? clustersMax[node.kind], thisMachine().cores);
   }
 
   get isSaturated(): boolean {
@@ -66,12 +68,11 @@ export class LocalDriver implements Driver {
 
   admits(): boolean {
     const members = [...this.#members];
-    const starting = members.filter(({ isStarting }) => isStarting);
     return this.#admission.admits({
       ...this.#meter.read(),
       running: members.length,
-      starting: starting.length,
-      waiting: starting.filter(({ sinceMs }) => performance.now() - sinceMs > waitingAfterMs).length,
+      starting: members.filter(({ isStarting }) => isStarting).length,
+      startMs: this.#startMs,
       hasSuspect: members.some(isSuspect),
     });
   }
@@ -95,6 +96,7 @@ export class LocalDriver implements Driver {
         ...hooks,
         onEvent: (event) => {
           this.#meter.see(event);
+          if (member.isStarting && isStatus(event)) this.#startMs = performance.now() - member.sinceMs;
           follow(member, event);
           hooks.onEvent?.(event);
         },
@@ -114,8 +116,13 @@ export class LocalDriver implements Driver {
   }
 }
 
-function follow(member: Member, { f, value }: HistoryEvent): void {
-  if (f === 'status' || f === 'partial-status') member.isStarting = false;
+function isStatus({ f }: HistoryEvent): boolean {
+  return f === 'status' || f === 'partial-status';
+}
+
+function follow(member: Member, event: HistoryEvent): void {
+  const { f, value } = event;
+  if (isStatus(event)) member.isStarting = false;
   if (f === 'progress-check' && value.stage !== 'waits')
     member.checkedSinceMs = value.stage === 'begins' ? performance.now() : undefined;
 }

@@ -16,11 +16,6 @@ export interface UseSample {
   readonly openFiles: number;
 }
 
-interface Start {
-  readonly ms: number;
-  readonly cpuMs: number;
-}
-
 /** The CPU time that a node uses in this long counts as that of its start. It is the contract's limit for a start. */
 const startMs = 10_000;
 /** Faults make a cluster's use of the CPU uneven, so it is averaged over about this long. */
@@ -41,13 +36,9 @@ export class NodeCost {
   busyCores = 0;
   /** The cores that one node keeps busy after its start. */
   steadyCores = 0;
-  /** The mean CPU time of a node's start, so far. */
-  startCpuMs = 0;
   readonly #most = { memory: 0, threads: 0, nodes: 1, upNodes: 1, files: 0 };
   /** By the tag of each running incarnation. */
-  readonly #starts = new Map<unknown, Start>();
-  /** The starts of the incarnations that have ended. */
-  #ended = { count: 0, cpuMs: 0 };
+  #agesMs = new Map<unknown, number>();
 
   see({ ms, nodes, processes, dataBytes, openFiles }: UseSample): void {
     const counted = processes.filter(({ owner }) => owner !== 'lab');
@@ -88,27 +79,16 @@ export class NodeCost {
   }
 
   #seeCpu(incarnations: ReadonlyMap<unknown, readonly ProcessUse[]>, ms: number): void {
-    const steady: number[] = [];
-    for (const [tag, processes] of incarnations) {
-      const start = this.#starts.get(tag) ?? { ms: 0, cpuMs: 0 };
-      if (start.ms >= startMs) steady.push(cpuMsIn(processes) / ms);
-      else this.#starts.set(tag, { ms: start.ms + ms, cpuMs: start.cpuMs + cpuMsIn(processes) });
-    }
-    for (const [tag, start] of this.#starts) {
-      if (incarnations.has(tag)) continue;
-      this.#starts.delete(tag);
-      this.#ended = { count: this.#ended.count + 1, cpuMs: this.#ended.cpuMs + start.cpuMs };
-    }
-    const meanOf = (starts: readonly Start[]): number =>
-      (this.#ended.cpuMs + cpuMsIn(starts)) / Math.max(1, this.#ended.count + starts.length);
-    // A start that has just begun must not lower the mean.
-    const starts = [...this.#starts.values()];
-    this.startCpuMs = Math.max(meanOf(starts), meanOf(starts.filter((start) => start.ms >= startMs)));
+    const ageOf = (tag: unknown): number => this.#agesMs.get(tag) ?? 0;
+    const steady = [...incarnations]
+      .filter(([tag]) => ageOf(tag) >= startMs)
+      .map(([, processes]) => cpuMsIn(processes) / ms);
+    this.#agesMs = new Map([...incarnations.keys()].map((tag) => [tag, ageOf(tag) + ms]));
     if (steady.length > 0) this.steadyCores = smoothed(this.steadyCores, sum(steady) / steady.length, ms);
   }
 }
 
-function cpuMsIn(uses: readonly Pick<ProcessUse, 'cpuMs'>[]): number {
+function cpuMsIn(uses: readonly ProcessUse[]): number {
   return sum(uses.map(({ cpuMs }) => cpuMs));
 }
 

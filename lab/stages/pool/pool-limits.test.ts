@@ -100,13 +100,6 @@ test('one cluster always runs', () => {
   expect(simulate(() => ({ threads: 40 }), { threads: 100 })).toMatchObject({ last: 1, revoked: [] });
 });
 
-test('starts that need much CPU time follow each other, and those that wait do not', () => {
-  const startedSoon = (store: Store): number | undefined =>
-    simulate(store, {}, { probeSeconds: 10 }).sizes[12];
-  expect(startedSoon((age) => ({ cores: age < 4 ? 0.6 : 0.01 }))).toBe(2);
-  expect(startedSoon(() => ({ cores: 0.001 }))).toBeGreaterThan(20);
-});
-
 test.each([
   [2, 3],
   [0.4, 1],

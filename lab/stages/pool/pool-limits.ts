@@ -56,7 +56,6 @@ export class PoolLimits implements Disposable {
     const tenant = { nodes, sinceMs: performance.now(), revoke: new AbortController() };
     this.#nodesMax = Math.max(this.#nodesMax, nodes);
     this.#tenants.add(tenant);
-    this.#budget.onStart(nodes);
     return { revoked: tenant.revoke.signal, [Symbol.dispose]: () => void this.#tenants.delete(tenant) };
   }
 

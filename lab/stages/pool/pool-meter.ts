@@ -1,4 +1,5 @@
 /** Measures what `Admission` needs to know about the machine. */
+import { cpus } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import { processorWaitMs } from '../../os/proc.ts';
@@ -28,7 +29,7 @@ export class PoolMeter implements Disposable {
   }
 
   /** Returns the figures since the previous call. */
-  read(): Omit<LoadSample, 'running' | 'starting' | 'waiting' | 'hasSuspect'> {
+  read(): Omit<LoadSample, 'running' | 'starting' | 'startMs' | 'hasSuspect'> {
     const [last, now] = [this.#last, this.#totals()];
     const ms = Math.max(1, now.ms - last.ms);
     const shareOf = (total: keyof typeof now): number => Math.min(1, (now[total] - last[total]) / ms);
@@ -39,6 +40,7 @@ export class PoolMeter implements Disposable {
       ms,
       lateShare: Math.max(ofNodes, shareOf('stalledMs')),
       busyShare: shareOf('busyMs'),
+      idleCores: (now.idleMs - last.idleMs) / ms,
     };
   }
 
@@ -46,12 +48,13 @@ export class PoolMeter implements Disposable {
     this.#stalls[Symbol.dispose]();
   }
 
-  #totals(): Readonly<Record<'ms' | 'busyMs' | 'stalledMs' | 'waitMs', number>> {
+  #totals(): Readonly<Record<'ms' | 'busyMs' | 'stalledMs' | 'waitMs' | 'idleMs', number>> {
     return {
       ms: performance.now(),
       busyMs: performance.eventLoopUtilization().active,
       stalledMs: this.#stalls.stalledMs,
       waitMs: processorWaitMs(),
+      idleMs: cpus().reduce((sum, { times }) => sum + times.idle, 0),
     };
   }
 }

@@ -11,8 +11,9 @@ import { buildNode } from '../../prepare/build-node.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { eventually } from '../../support/testing/eventually.ts';
 import { exitCodeOf } from '../result.ts';
+import { ClusterPool } from './cluster-pool.ts';
 import { DriverProcess } from './driver-process/driver-process.ts';
-import { runCopies } from './run-copies.ts';
+import { decideCopies, runCopies } from './run-copies.ts';
 
 const { signal } = new AbortController();
 const base = generatePlan({ seed: 1, nodes: 1, durationMs: 1, kinds: [], rate: 1 });
@@ -48,4 +49,29 @@ test('a driver in another process runs and cancels plans', async () => {
   ]);
   expect(judge({ plan, history: whole.outcome.history }).verdict).toBe('pass');
   expect(cancelled.outcome.interrupted).toBe(true);
+});
+
+test.each([
+  [undefined, 'pass'],
+  ['forgets-log', 'fail'],
+])('with several driver processes, the copies on the mutant %s %s', async (mutant, verdict) => {
+  await using out = await folder();
+  const node = await buildNode(nodeSpec({ cluster: 'process', mutant }));
+  using pool = new ClusterPool(node, { out: out.path, signal }, { cores: 6, clustersPerDriver: 1 });
+  const idle = scenarioPlan('copies 3\nwrite x', 'idle.scenario', base);
+  // Two clusters must have run side by side before a further driver gets one.
+  await decideCopies(pool, { signal }, idle);
+  const idlers = new AbortController();
+  const asleep = scenarioPlan('sleep 600s', 'asleep.scenario', base);
+  const occupying = [];
+  for (let driver = 0; driver < 2; driver += 1) {
+    await eventually(() => expect(pool.admits()).toBe(true));
+    occupying.push(pool.run(asleep, idlers.signal));
+  }
+  await eventually(() => expect(pool.admits()).toBe(true));
+  const run = await pool.run(plan, signal);
+  idlers.abort();
+  expect(pool.drivers).toBe(3);
+  expect((await Promise.all(occupying)).map(({ wasCancelled }) => wasCancelled)).toEqual([true, true]);
+  expect((await run.report()).evidence.judgement.verdict).toBe(verdict);
 });

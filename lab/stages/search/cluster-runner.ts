@@ -37,8 +37,8 @@ interface Parts {
   readonly isChecked: boolean;
 }
 
-/** The most clusters that start before one has formed. The core has work for about this many sequences. */
-const earlyMax = 10;
+/** The most clusters that start before one has formed. With more, most would play only one or two episodes. */
+const earlyMax = 16;
 
 export class ClusterRunner {
   /** Undefined until the first cluster has formed. */
@@ -67,7 +67,7 @@ export class ClusterRunner {
   readonly admits = (): boolean => {
     const { pool, isChecked } = this.#parts;
     const isWanted = this.agenda !== undefined || (isChecked && this.#reuses && this.started < earlyMax);
-    return pool.admits() && isWanted;
+    return pool.admits(this.#reuses) && isWanted;
   };
 
   /** Returns a further cluster, unless there is no work for one. */

@@ -14,9 +14,11 @@ import { savedReproducerFile } from '../saved-failures.ts';
 import { findingKey } from '../shrink/failure-kind.ts';
 import { withShrunkFailure } from '../shrink/shrink-on-clusters.ts';
 import type { StageContext } from '../stage.ts';
+import { Agenda } from './agenda.ts';
 import { clusterPlans } from './cluster-plans.ts';
 import { ClusterRunner, type Assignment } from './cluster-runner.ts';
 import { Episodes, verdictOf } from './episodes.ts';
+import { Forecast } from './forecast.ts';
 import { Pace } from './pace.ts';
 import { SearchReporter } from './search-reporter.ts';
 import { SearchTime } from './search-time.ts';
@@ -46,6 +48,7 @@ export async function clusterSearcher(
   const pace = new Pace(timeoutMs, formationMsOf(node));
   const time = new SearchTime(pace, hasCore && search.ms !== undefined);
   const episodes = new Episodes(assumed.voters);
+  const goal = { firstSeed, hasCore, seeds };
   using cleanup = new DisposableStack();
   const pool = cleanup.use(new ClusterPool(node, context));
   const runner = new ClusterRunner({
@@ -54,7 +57,7 @@ export async function clusterSearcher(
     time,
     assumed,
     isChecked,
-    goal: { firstSeed, hasCore, seeds },
+    goal,
     onSetUp(facts) {
       const spareMs = (outer.endMs ?? 0) - performance.now() - reserve.ms - reserve.timeouts * timeoutMs;
       time.start(searchMs('real', outer, search, spareMs));
@@ -65,7 +68,9 @@ export async function clusterSearcher(
   const isSettled = (): boolean => runner.agenda?.isSettled === true;
   const isUp = (): boolean => time.leftMs === 0 && (time.isLimited || isSettled());
   cleanup.use(deadline(pool, isUp, () => pace.isDear || !isSettled()));
-  const reporter = new SearchReporter({ pool, runner, episodes, pace, time }, context);
+  const { owed } = new Agenda(assumed, goal);
+  const forecast = new Forecast({ pool, pace, time, owed, precedesRun: search.precedesRun === true });
+  const reporter = new SearchReporter({ pool, runner, episodes, pace, time, forecast }, context);
   const ticks = cleanup.adopt(
     setInterval(() => reporter.showProgress(), progressIntervalMs),
     clearInterval,

@@ -3,8 +3,11 @@
 /** A cluster forms, plays its episodes, and ends with the final reads and its removal. */
 export type Part = 'formation' | 'episode' | 'ending';
 
-/** A cluster that takes longer to form on its own plays several episodes. A small store needs about a second. */
-const dearFromMs = 3_000;
+/**
+ * A cluster plays several episodes if it takes this long to form on its own, or to form and end among others. A small
+ * store needs a third of each.
+ */
+const dearFromMs = { alone: 3_000, overhead: 12_000 };
 /** The assumed time of a part counts as this many measurements, because the first ones to end are the short ones. */
 const assumedWeight = 4;
 
@@ -25,7 +28,7 @@ export class Pace {
   }
 
   get isDear(): boolean {
-    return (this.aloneMs ?? 0) >= dearFromMs;
+    return (this.aloneMs ?? 0) >= dearFromMs.alone || this.msOf('formation', 'ending') >= dearFromMs.overhead;
   }
 
   add(part: Part, ms: number): void {
@@ -41,17 +44,10 @@ export class Pace {
     }, 0);
   }
 
-  /** Returns how long `clusters` at once need for so many episodes, if `running` of them have begun. */
-  workMs(episodes: number, clusters: number): number {
-    if (episodes === 0) return 0;
-    const rounds = Math.max(1, episodes / Math.max(1, clusters));
-    const clustersEach = this.isDear ? Math.ceil(rounds / 12) : rounds;
-    return rounds * this.msOf('episode') + clustersEach * this.msOf('formation', 'ending');
-  }
-
   #assumedMs(part: Part): number {
     const aloneMs = this.aloneMs ?? 0;
     if (part === 'formation') return aloneMs;
-    return part === 'episode' ? 2_000 + 4 * this.#timeoutMs : 2_000 + 6 * this.#timeoutMs;
+    const [baseMs, timeouts] = part === 'episode' ? [5_000, 4] : [2_000, 6];
+    return baseMs + timeouts * this.#timeoutMs;
   }
 }

@@ -8,6 +8,7 @@ import type { Agenda } from './agenda.ts';
 import type { ClusterRunner } from './cluster-runner.ts';
 import { concludeWork, scenarioCounts } from './conclude-work.ts';
 import type { Episodes } from './episodes.ts';
+import type { Forecast } from './forecast.ts';
 import type { Pace } from './pace.ts';
 import type { SearchTime } from './search-time.ts';
 import type { SearchResult } from './tally.ts';
@@ -17,6 +18,7 @@ interface Parts {
   readonly runner: ClusterRunner;
   readonly episodes: Episodes;
   readonly pace: Pace;
+  readonly forecast: Forecast;
   readonly time: SearchTime;
 }
 
@@ -33,8 +35,11 @@ export class SearchReporter {
   }
 
   showProgress(): void {
-    const { pool, runner, episodes, time, pace } = this.#parts;
+    const { pool, runner, episodes, forecast, pace } = this.#parts;
     const { agenda, position } = runner;
+    const leftMs = forecast.searchMs(agenda);
+    if (forecast.isMeasured && leftMs < Infinity)
+      this.#context.onEstimate?.(leftMs + forecast.laterMs(agenda));
     if (agenda === undefined) {
       this.#context.onProgress?.(`first cluster: ${position ?? 'starting nodes'}`);
       return;
@@ -46,17 +51,16 @@ export class SearchReporter {
           t: Math.round(performance.now() / 1000),
           run: pool.running,
           owed: agenda.owed,
-          f: Math.round(pace.msOf('formation')),
-          e: Math.round(pace.msOf('episode')),
-          end: Math.round(pace.msOf('ending')),
+          f: Math.round(pace.msOf('formation') / 1000),
+          e: Math.round(pace.msOf('episode') / 1000),
+          end: Math.round(pace.msOf('ending') / 1000),
           alone: Math.round(pace.aloneMs ?? 0),
           lacking: agenda.lacking.length,
           bad: episodes.counts.inconclusive,
+          left: Math.round(leftMs / 1000),
+          later: Math.round(forecast.laterMs(agenda) / 1000),
         }),
       );
-    const workMs = pace.workMs(agenda.owed, pool.running);
-    const leftMs = time.isLimited ? time.leftMs : Math.max(time.leftMs, workMs);
-    if (leftMs < Infinity) this.#context.onEstimate?.(leftMs);
     const { scenarios, others } = agenda.begun;
     const done =
       scenarios < agenda.core.length
@@ -69,7 +73,8 @@ export class SearchReporter {
       leftMs > 0 && leftMs < Infinity
         ? `about ${describeTime(leftMs)} left`
         : 'waiting for their runs to end';
-    const waiting = agenda.owed === 0 && leftMs === 0 && position !== undefined;
+    const waiting =
+      agenda.owed === 0 && !this.#parts.time.allows('episode', 'ending') && position !== undefined;
     this.#context.onProgress?.(
       waiting
         ? `${countOf(pool.running, 'cluster')} left: ${position}`
@@ -101,13 +106,13 @@ export class SearchReporter {
   }
 
   #conclude(result: SearchResult, agenda: Agenda): SearchResult {
-    const { pool, time, pace } = this.#parts;
+    const { pool, time, forecast } = this.#parts;
     const howMany =
       pool.isSerial || pool.peak === 1 ? 'one at a time' : `on up to ${pool.peak} clusters at once`;
     if (agenda.core.length === 0)
       return result.evidence.passed === 0 ? result : { ...result, summary: `${result.summary}, ${howMany}` };
     const wasCut = time.isLimited && agenda.abandoned.size === 0 && agenda.owed > 0;
-    const neededMs = wasCut ? time.spentMs + pace.workMs(agenda.owed, pool.peak) : undefined;
+    const neededMs = wasCut ? forecast.neededMs() : undefined;
     return concludeWork(result, agenda, { pool: howMany, neededMs, whyFew: whyFewClusters(pool) });
   }
 }

@@ -41,7 +41,8 @@ async function search(script: readonly string[], host: Partial<Searcher> = {}, o
     new AbortController().signal,
   );
   expect(isClosed).toBe(true);
-  return { started, reported, exitCode: exitCodeOf(result), passed: result.evidence.passed };
+  const { passed, runs } = result.evidence;
+  return { started, reported, exitCode: exitCodeOf(result), passed, runs: runs.length };
 }
 
 const all: Search = { kindOf: ([first]) => first?.name ?? '' };
@@ -90,6 +91,34 @@ test('an error in a run ends the search', async () => {
   await expect(
     search(['pass', 'pass'], { lanes: 2, run: () => Promise.reject(new Error('no engine')) }),
   ).rejects.toThrow('no engine');
+});
+
+test('a search for all failures stores each at once, and reports them although a later run throws', async () => {
+  const [kept, errors] = [[] as string[], [] as unknown[]];
+  const failure = { verdict: 'fail', doubt: 'alive', expected: [], examined: {} } as const;
+  const result = await search(
+    ['alive', 'pass'],
+    {
+      onError: (error) => errors.push(error),
+      run: (seed) =>
+        seed === 0
+          ? Promise.resolve({
+              ...failure,
+              seed,
+              failed: [{ name: 'alive' } as PropertyResult],
+              keep: () => Promise.resolve(kept.push('stored')),
+              report: () =>
+                Promise.resolve({
+                  ...inconclusiveStage(kept.join(), 'node', ''),
+                  evidence: {} as CheckedRun,
+                }),
+            })
+          : Promise.reject(new Error(`the driver died after the first run was ${kept.join()}`)),
+    },
+    all,
+  );
+  expect(errors).toEqual([new Error('the driver died after the first run was stored')]);
+  expect(result.runs).toBe(1);
 });
 
 test('without admission, one run at a time still goes on', async () => {

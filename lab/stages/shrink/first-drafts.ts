@@ -94,7 +94,7 @@ export function sequenceDraft(judgement: Judgement): Draft | undefined {
   });
 }
 
-/** An operation waits for its success only if it is not optional, or has a time limit. */
+/** Only the lines that wait for a state get `try`, because an operation with it would not wait for its success. */
 function asOptional(action: ScenarioLine): ScenarioLine {
   const mayMiss = !action.isOptional && ['let', 'wait', 'elect'].includes(action.kind);
   return mayMiss ? { ...action, text: `try ${action.text}` } : action;

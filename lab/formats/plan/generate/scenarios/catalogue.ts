@@ -142,6 +142,7 @@ export function handwrittenScenarios(
     ...core.flatMap((alternatives) => alternatives.slice(0, 1)),
     longOutage(recoverWithinMs),
     ...core.flatMap((alternatives) => alternatives.slice(1)),
+    ...coreScenarios(nodes, { ...abilities, capture: false }, timeoutMs).flat(),
     ...firstScenarios(nodes, false),
     builtIn('partitions/two-majorities'),
     ...furtherScenarios(nodes, abilities),

@@ -1,0 +1,120 @@
+import { expect, test } from '@jest/globals';
+import { nodeSpec } from '../../cluster/node-spec.ts';
+import { Agenda, type DecidedRun, type Episode } from './agenda.ts';
+import { clusterPlans } from './cluster-plans.ts';
+import { concludeWork } from './conclude-work.ts';
+import { neededCoverage, type Counts } from './search-coverage.ts';
+import { concludeSearch, emptyTally } from './tally.ts';
+import { exitCodeOf } from '../result.ts';
+
+const loadPlans = () => clusterPlans(nodeSpec({}));
+
+/** Plays one required episode on each new cluster, until none is left. */
+function play(agenda: Agenda, decide: (episode: Episode) => Partial<DecidedRun> | string, max = 500) {
+  const played: Episode[] = [];
+  for (let episode; played.length < max && (episode = agenda.next(false)) !== undefined;) {
+    played.push(episode);
+    const booking = agenda.book(episode.plan.voters.length);
+    booking.episodes.push(episode);
+    const run = decide(episode);
+    if (typeof run === 'string') agenda.reject(booking, run);
+    else
+      agenda.accept(booking, {
+        outcomes: [{ outcome: 'reached' }],
+        counts: {},
+        whyUnmeetable: () => undefined,
+        ...run,
+      });
+  }
+  return played;
+}
+
+async function setUp(hasCore = true) {
+  const plans = await loadPlans();
+  return { agenda: new Agenda(plans, { firstSeed: 7, hasCore }), all: neededCoverage(plans) };
+}
+
+const without = (counts: Counts, need: string) => ({ ...counts, [need]: 0 });
+
+function conclude(agenda: Agenda, neededMs?: number) {
+  const passed = concludeSearch({ ...emptyTally, passed: 1 });
+  return concludeWork(passed, agenda, { pool: '', neededMs, whyFew: 'The disk is small.' });
+}
+
+test('a search plays each scenario once, and then random episodes with consecutive seeds', async () => {
+  const { agenda, all } = await setUp();
+  const played = play(agenda, () => ({ counts: all }));
+  const core = agenda.core.map(({ name }) => name);
+  expect(played.slice(0, core.length).map((episode) => episode.core?.name)).toEqual(core);
+  expect(played.slice(core.length).map(({ plan }) => plan.seed)).toEqual([
+    7, 8, 9, 10, 11, 12, 13, 14, 15, 16,
+  ]);
+  expect(exitCodeOf(conclude(agenda))).toBe(0);
+});
+
+test('a search that ends within the core is inconclusive, and says how long it needs and why', async () => {
+  const { agenda, all } = await setUp();
+  play(agenda, () => ({ counts: all }), 5);
+  const result = conclude(agenda, 200_000);
+  expect([exitCodeOf(result), result.blocks]).toEqual([3, true]);
+  expect(result.screen?.headline).toMatch(/5 of \d+ scenarios.*--for 5m.*The disk is small/s);
+});
+
+test.each(['elections', 'operations-ok', 'change:add', 'snapshot-installs', 'fault:pause'])(
+  'without %s, three episodes aim at it, and the search is inconclusive',
+  async (need) => {
+    const { agenda, all } = await setUp();
+    const played = play(agenda, () => ({ counts: without(all, need) }));
+    expect(played.filter(({ core, aims }) => core === undefined && aims[0] === need)).toHaveLength(3);
+    expect([agenda.isSettled, agenda.lacking, exitCodeOf(conclude(agenda))]).toEqual([true, [need], 3]);
+  },
+);
+
+test('coverage that the node cannot have is skipped', async () => {
+  const { agenda, all } = await setUp();
+  const skip = { reason: 'no counter', remedy: '' };
+  play(agenda, () => ({ counts: without(all, 'snapshot-installs'), whyUnmeetable: () => skip }));
+  const result = conclude(agenda);
+  expect(exitCodeOf(result)).toBe(0);
+  expect(result.checks).toContainEqual(expect.objectContaining({ name: 'snapshot-installs', ...skip }));
+});
+
+test.each([
+  [2, 0],
+  [3, 3],
+])('a scenario whose first %i runs prove nothing gives exit code %i', async (doubts, exitCode) => {
+  const { agenda, all } = await setUp();
+  let left = doubts;
+  play(agenda, ({ core }) => (core === agenda.core[1] && left-- > 0 ? 'overload' : { counts: all }));
+  expect([agenda.isSettled, exitCodeOf(conclude(agenda))]).toEqual([true, exitCode]);
+});
+
+test('the scenarios of a cancelled cluster come first again, however often that happens', async () => {
+  const { agenda } = await setUp();
+  for (let round = 0; round < 5; round += 1) {
+    const booking = agenda.book(3);
+    booking.episodes.push(...[1, 2].flatMap(() => agenda.next(false) ?? []));
+    expect(booking.episodes.map(({ core }) => core)).toEqual(agenda.core.slice(0, 2));
+    agenda.reject(booking);
+  }
+});
+
+test('a cluster that has formed gets only episodes that fit its size and its spares', async () => {
+  const { agenda } = await setUp();
+  const sizes = new Set<number>();
+  for (let episode; (episode = agenda.next(false, { voters: 3, spares: 0 })) !== undefined;)
+    sizes.add(episode.plan.nodes.length);
+  expect([[...sizes], agenda.needsOtherSize]).toEqual([[3], true]);
+});
+
+test('a search whose runs all prove nothing comes to an end', async () => {
+  const { agenda } = await setUp();
+  expect(play(agenda, () => 'overload').length).toBeLessThan(500);
+  expect([agenda.isSettled, agenda.isComplete]).toEqual([true, false]);
+});
+
+test('without a core, one episode is enough', async () => {
+  const { agenda } = await setUp(false);
+  expect(play(agenda, () => ({}))).toHaveLength(1);
+  expect(agenda.isComplete).toBe(true);
+});
