@@ -25,6 +25,7 @@ async function startAll(
         settings: () => ({ id }) as LaunchSettings,
         endpoint: { send: () => send(id) },
         handle: () => ({ id }) as NodeHandle,
+        hasContactedPeers: () => Promise.resolve(false),
       }),
     ),
   );
@@ -53,4 +54,42 @@ test('a join that keeps failing is a set-up error', async () => {
     code: 'usage',
     message: expect.stringMatching(/^n2 .* n1: 404/),
   });
+});
+
+/** Returns the events of a start whose timer outlasts the statuses. `leaders` has the results of each node's status polls. */
+async function settle(leaders: Record<string, (string | null)[]>, hasContactedPeers: boolean) {
+  using ordered = new OrderedStart({ status: () => Promise.resolve({}) }, 60_000, 20_000);
+  const events: string[] = [];
+  const send = (id: string, path: string) => {
+    const leader = path === '/status' ? leaders[id]?.shift() : undefined;
+    if (path !== '/status') events.push('write');
+    else if (leader !== undefined) events.push(`${id} names ${leader}`);
+    return Promise.resolve({ status: 200, headers: {}, body: JSON.stringify({ id, features: [], leader: leader ?? null }) });
+  };
+  for (const id of Object.keys(leaders))
+    await ordered.start({
+      id,
+      start: () => Promise.resolve(),
+      settings: () => ({ id }) as LaunchSettings,
+      endpoint: { send: ({ path }) => send(id, path) },
+      handle: () => ({ id }) as NodeHandle,
+      hasContactedPeers: () => Promise.resolve(hasContactedPeers),
+    });
+  return events;
+}
+
+test('a new node gets no write until it knows the leader of the cluster', async () => {
+  expect(await settle({ n1: [null, 'n1'], n2: ['n2', 'n1'] }, false)).toEqual([
+    'n1 names null',
+    'n1 names n1',
+    'write',
+    'n2 names n2',
+    'n2 names n1',
+  ]);
+});
+
+test('a joiner that names no leader has settled soon after it has contacted a peer', async () => {
+  const unasked = Array.from({ length: 100 }, () => null);
+  await settle({ n1: ['n1'], n2: unasked }, true);
+  expect(unasked).not.toEqual([]);
 });

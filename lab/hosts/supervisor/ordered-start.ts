@@ -1,7 +1,8 @@
 /** Forms a new cluster one node at a time, for systems in which the first node bootstraps and the others join it. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeId } from '../../formats/history/history.ts';
+import { partialStatusSchema, type NodeId } from '../../formats/history/history.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
+import { parseJson } from '../../support/parse-json.ts';
 import { retry } from '../../support/retry.ts';
 import type { Adapter, LaunchSettings, NodeHandle } from '../../adapters/adapter.ts';
 import type { Endpoint } from '../../adapters/endpoint.ts';
@@ -10,6 +11,8 @@ import type { Endpoint } from '../../adapters/endpoint.ts';
 const requestTimeoutMs = 2_000;
 /** Keeps immediate refusals from becoming a busy loop, and is short beside an election. */
 const pauseMs = 100;
+/** A cluster that has a leader answers a join without an election, in a few round trips. */
+const joinMs = 1_000;
 
 export interface StartingNode {
   readonly id: NodeId;
@@ -17,6 +20,8 @@ export interface StartingNode {
   readonly settings: () => LaunchSettings;
   readonly endpoint: Endpoint;
   readonly handle: (timeoutMs: number) => NodeHandle;
+  /** Whether the node has sent anything to a peer. */
+  readonly hasContactedPeers: () => Promise<boolean>;
 }
 
 export function startsInOrder(adapter: Adapter): boolean {
@@ -24,7 +29,7 @@ export function startsInOrder(adapter: Adapter): boolean {
 }
 
 export class OrderedStart implements Disposable {
-  readonly #adapter: Pick<Adapter, 'join'>;
+  readonly #adapter: Pick<Adapter, 'join' | 'status'>;
   readonly #limitMs: number;
   readonly #settleMs: number;
   readonly #started = new Map<NodeId, StartingNode>();
@@ -34,9 +39,9 @@ export class OrderedStart implements Disposable {
 
   /**
    * @param limitMs how long to wait for a write, and for a join
-   * @param settleMs how long a new node gets no requests. Many listen before they have bootstrapped or joined.
+   * @param settleMs how long a new node gets no operations at most. Many listen before they have bootstrapped or joined.
    */
-  constructor(adapter: Pick<Adapter, 'join'>, limitMs: number, settleMs = 0) {
+  constructor(adapter: Pick<Adapter, 'join' | 'status'>, limitMs: number, settleMs = 0) {
     this.#settleMs = settleMs;
     this.#adapter = adapter;
     this.#limitMs = limitMs;
@@ -67,7 +72,7 @@ export class OrderedStart implements Disposable {
     if (first !== undefined && !this.#hasGivenUp)
       await this.#repeat(() => write(members)).catch(() => this.#giveUp());
     await node.start();
-    if (!this.#hasGivenUp) await sleep(this.#settleMs);
+    if (!this.#hasGivenUp) await this.#settle(node);
     this.#started.set(node.id, node);
     if (first === undefined) return;
     const join = async (): Promise<void> =>
@@ -75,6 +80,26 @@ export class OrderedStart implements Disposable {
     await this.#repeat(join).catch((error: unknown) => {
       throw usage(`${node.id} could not join ${first.id}: ${messageOf(error)}\nCheck the adapter's "join".`);
     });
+  }
+
+  /** Waits until the node knows a leader. If it shows none, a joiner gets a moment after its first message. */
+  async #settle(node: StartingNode): Promise<void> {
+    let untilMs = performance.now() + this.#settleMs;
+    while (!this.#isDisposed && performance.now() < untilMs && !(await this.#knowsLeader(node))) {
+      if (this.#started.size > 0 && (await node.hasContactedPeers().catch(() => false)))
+        untilMs = Math.min(untilMs, performance.now() + joinMs);
+      await sleep(pauseMs);
+    }
+  }
+
+  async #knowsLeader({ id, endpoint }: StartingNode): Promise<boolean> {
+    if (this.#adapter.status === undefined) return false;
+    const request = { method: 'GET', path: '/status', timeoutMs: requestTimeoutMs } as const;
+    const response = await endpoint.send(request).catch(() => undefined);
+    const { leader } = partialStatusSchema.safeParse(parseJson(response?.body ?? '')).data ?? {};
+    // A joiner that leads has a cluster of its own. Only the adapter's `join` can end that.
+    const mayLead = this.#started.size === 0 || this.#adapter.join !== undefined;
+    return typeof leader === 'string' && (leader !== id || mayLead);
   }
 
   #giveUp(): void {

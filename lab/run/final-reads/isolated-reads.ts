@@ -45,10 +45,10 @@ export async function readWithout(
   return isRead || isOptional;
 }
 
-export function isolating(node: NodeId, rest: readonly NodeId[]): LinkRule[] {
+export function isolating(node: NodeId, rest: readonly NodeId[], kind: 'black-hole' | 'close' = 'black-hole'): LinkRule[] {
   return rest.flatMap((other): LinkRule[] => [
-    { flow: { from: node, to: other }, effect: { kind: 'black-hole' } },
-    { flow: { from: other, to: node }, effect: { kind: 'black-hole' } },
+    { flow: { from: node, to: other }, effect: { kind } },
+    { flow: { from: other, to: node }, effect: { kind } },
   ]);
 }
 

@@ -191,7 +191,8 @@ async function joinersVote(probe: AdapterProbe, stepMs: number, signal: AbortSig
     const pauseMs = pausesMs.shift() ?? 0;
     probe.show(`waiting for ${joiners.join(', ')} to become voters, and to elect a leader without ${first}`);
     await clock.sleep(pauseMs, signal);
-    await links.impose('adapter-check', isolating(first, joiners));
+    // Across a silent cut, a joiner would wait for its own timeout on each request to the first node.
+    await links.impose('adapter-check', isolating(first, joiners, 'close'));
     // A store with a bug also writes alone, so the first and the last attempt wait for an election anyway.
     const isAlone = pauseMs > 0 && pausesMs.length > 0 && (await write(first)).isOk;
     const untilNs = clock.nowNs() + (isAlone ? 0 : ++elections * stepMs * 1e6);
