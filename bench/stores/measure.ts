@@ -14,6 +14,8 @@ import type { PreparedStore } from './stores.ts';
 const verifyMsMax = 60 * 60_000;
 /** The time that `verify` gets to write its reports after SIGTERM. */
 const stopMsMax = 60_000;
+/** Heavy stores have hundreds of processes, and need all the CPU time that they can get. */
+const sampleMs = 1_000;
 
 export interface Measurement extends Figures {
   readonly release: string;

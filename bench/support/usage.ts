@@ -9,7 +9,6 @@ import type { ChildProcess } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuMsOf, fileLockLimitOf, livingProcesses, readProc } from '../../lab/os/proc.ts';
 
-const sampleMs = 250;
 /** Reading the memory of a process walks its page tables. */
 const samplesPerMemory = 8;
 
@@ -26,8 +25,11 @@ const sum = (values: Iterable<number>): number => [...values].reduce((a, b) => a
 const fieldOf = (pid: number, file: string, name: string): number =>
   Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(readProc(`${pid}/${file}`))?.[1] ?? 0);
 
-/** Resolves when the command has exited. */
-export async function usageOf(command: ChildProcess): Promise<Usage> {
+/**
+ * Resolves when the command has exited.
+ * @param sampleMs a short interval misses less of the nodes' CPU time, but takes some from them
+ */
+export async function usageOf(command: ChildProcess, sampleMs = 250): Promise<Usage> {
   /** The CPU time by pid and start time. */
   const cpuMs = { node: new Map<string, number>(), recorder: new Map<string, number>() };
   const peakKiB = { lab: 0, node: 0, both: 0 };

@@ -13,7 +13,7 @@ const killAfterSeconds = 60;
 
 /** A flag that is set on a command that would take minutes. The first match applies. */
 const shortenedBy: readonly (readonly [command: RegExp, flag: string, value?: string])[] = [
-  [/(?<!--mutant .*) --stage search\b/, '--for', '2s'],
+  [/(?<!--(?:mutant|cmd) .*) --stage search\b/, '--for', '2s'],
   [/ verify (?:~\S+|--cmd \S+|--mutant votes-twice)(?: --stage conformance)?$/, '--only', 'one-vote'],
   [/raft-lab test .*--mutant /, '--no-shrink'],
   [/ grade .* --share /, '--rubric', 'my-rubric.yaml'],

@@ -64,7 +64,11 @@ async function settle(leaders: Record<string, (string | null)[]>, hasContactedPe
     const leader = path === '/status' ? leaders[id]?.shift() : undefined;
     if (path !== '/status') events.push('write');
     else if (leader !== undefined) events.push(`${id} names ${leader}`);
-    return Promise.resolve({ status: 200, headers: {}, body: JSON.stringify({ id, features: [], leader: leader ?? null }) });
+    return Promise.resolve({
+      status: 200,
+      headers: {},
+      body: JSON.stringify({ id, features: [], leader: leader ?? null }),
+    });
   };
   for (const id of Object.keys(leaders))
     await ordered.start({

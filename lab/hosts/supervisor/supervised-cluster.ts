@@ -201,7 +201,14 @@ export class SupervisedCluster implements Cluster {
     const ordered = supervisor.isEmpty && this.#joins?.hasChanged !== true ? this.#orderedStart : undefined;
     if (ordered === undefined || !this.#voters.includes(node)) return start();
     const hasContactedPeers = async (): Promise<boolean> => ((await this.peerBytesSent()).get(node) ?? 0) > 0;
-    await ordered.start({ id: node, start, settings, handle, hasContactedPeers, endpoint: endpoints.observer });
+    await ordered.start({
+      id: node,
+      start,
+      settings,
+      handle,
+      hasContactedPeers,
+      endpoint: endpoints.observer,
+    });
   }
 
   async keepRemoved(node: NodeId, isKept: boolean): Promise<void> {

@@ -45,7 +45,11 @@ export async function readWithout(
   return isRead || isOptional;
 }
 
-export function isolating(node: NodeId, rest: readonly NodeId[], kind: 'black-hole' | 'close' = 'black-hole'): LinkRule[] {
+export function isolating(
+  node: NodeId,
+  rest: readonly NodeId[],
+  kind: 'black-hole' | 'close' = 'black-hole',
+): LinkRule[] {
   return rest.flatMap((other): LinkRule[] => [
     { flow: { from: node, to: other }, effect: { kind } },
     { flow: { from: other, to: node }, effect: { kind } },
