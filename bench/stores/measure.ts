@@ -71,7 +71,7 @@ export async function measure(
   }
   signal.addEventListener('abort', stop);
   const exited = once(command, 'exit').then(() => performance.now() - startMs);
-  const [ms, { peakKiB }] = await Promise.all([exited, usageOf(command)]).finally(() => {
+  const [ms, { peakKiB }] = await Promise.all([exited, usageOf(command, sampleMs)]).finally(() => {
     clearTimeout(timer);
     signal.removeEventListener('abort', stop);
   });
