@@ -64,3 +64,11 @@ test.each([
   const machine = (running: number) => ({ starting: running, startMs, idleCores: 2 - coresEach * running });
   expect(Math.max(...sizes(machine))).toBe(most);
 });
+
+test.each([
+  [0.3, 6],
+  [1, 4],
+])('clusters that start slowly and then need %d cores each grow to %i', (coresEach, most) => {
+  const machine = (running: number) => ({ startMs: 8_000, idleCores: 2 - coresEach * running });
+  expect(Math.max(...sizes(machine))).toBe(most);
+});

@@ -36,7 +36,7 @@ const limitMin = { perCore: 2, max: 4 };
 const firstLimit = { perCore: 6, max: 12 };
 /**
  * How many clusters may start at once. Statuses do not show the cost of a start, and too many costly ones all miss
- * their time limits. A slow start may as well wait for a timer, so further ones follow while the machine is idle.
+ * their time limits. So beyond the pool's least size, a slow start needs an idle machine.
  */
 const startingMax = {
   quick: { perCore: 4, max: 8 },
@@ -89,11 +89,12 @@ export class Admission {
     );
   }
 
-  #admitsStart({ ms, starting, startMs, idleCores }: LoadSample): boolean {
+  #admitsStart({ ms, running, starting, startMs, idleCores }: LoadSample): boolean {
     this.#idleMs = starting <= this.#starting && idleCores >= idle.cores ? this.#idleMs + ms : 0;
     this.#starting = starting;
-    const pace = startMs < quickStartMs ? 'quick' : 'slow';
-    return starting < this.#scaled(startingMax[this.#idleMs >= idle.ms ? 'whileIdle' : pace]);
+    if (this.#idleMs >= idle.ms) return starting < this.#scaled(startingMax.whileIdle);
+    if (startMs < quickStartMs) return starting < this.#scaled(startingMax.quick);
+    return starting < this.#scaled(startingMax.slow) && running < this.#scaled(limitMin);
   }
 
   #scaled({ perCore, max }: typeof limitMin): number {
