@@ -44,3 +44,42 @@ test('a node that exits while it is starting is not recorded as up', async () =>
   expect(recorded).toEqual(['exit']);
   expect(controller.state('n1')).toBe('lost');
 });
+
+/** Kills a node during its first start, which then fails with this exit, and starts it again. */
+async function killInStart(exit?: NodeExit) {
+  const events: unknown[] = [];
+  const [first, begun] = [Promise.withResolvers<undefined>(), Promise.withResolvers<undefined>()];
+  const starts = [first.promise];
+  const cluster = {
+    kind: 'process',
+    onExit: () => undefined,
+    start() {
+      begun.resolve(undefined);
+      return starts.shift() ?? Promise.resolve();
+    },
+    kill() {
+      events.push('kill');
+      first.reject(new NodeStartError('n1', 'exited', 'n1 exited', '', exit));
+      return Promise.resolve();
+    },
+  } as unknown as Cluster;
+  const recorder = { observe: ({ f }: { f: string }) => events.push(f) } as unknown as Recorder;
+  const { signal } = new AbortController();
+  const controller = new NodeController(cluster, recorder, ['n1'], () => undefined, signal);
+  const starting = controller.start('n1');
+  await begun.promise;
+  await controller.kill('n1');
+  first.resolve(undefined);
+  await starting;
+  await controller.start('n1');
+  return { events, state: controller.state('n1') };
+}
+
+test('a kill ends a start at once, and the node starts again', async () => {
+  expect(await killInStart()).toEqual({ events: ['life', 'kill', 'life'], state: 'up' });
+});
+
+test('a kill does not hide that the node had crashed in its start', async () => {
+  const exit = { node: 'n1', code: 2, signal: null, output: '' };
+  expect(await killInStart(exit)).toEqual({ events: ['life', 'kill', 'start-failed'], state: 'lost' });
+});

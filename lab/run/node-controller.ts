@@ -19,6 +19,8 @@ interface NodeRecord {
   life: number;
   /** Settles when all processes of the node's previous incarnation have exited. */
   ending: Promise<void>;
+  /** The cluster's start of the current incarnation, once that has begun. */
+  start?: Promise<void> | undefined;
 }
 
 /**
@@ -87,6 +89,11 @@ export class NodeController implements NodeControl {
     return state === 'up' || state === 'paused';
   }
 
+  /** A store's node may run for long before it is ready, and a kill does not wait for that. A simulated start is short. */
+  isKillableInStart(node: NodeId): boolean {
+    return this.state(node) === 'starting' && this.#cluster.kind !== 'sim';
+  }
+
   life(node: NodeId): number {
     return this.#of(node).life;
   }
@@ -97,17 +104,24 @@ export class NodeController implements NodeControl {
     entry.state = 'starting';
     entry.life += 1;
     const { life } = entry;
+    const isEnded = (): boolean => entry.life !== life || entry.state === 'down';
+    entry.start = undefined;
     try {
       // Wait until the old process has exited. If two plan steps kill the same node, the shorter step can
       // request a restart before the kill has finished.
       await entry.ending;
-      const starting = this.#cluster.start(node, lacksMajority);
-      if (!(await isDoneBefore(this.#signal, starting))) {
+      if (isEnded()) return;
+      entry.start = this.#cluster.start(node, lacksMajority);
+      const isDone = await isDoneBefore(this.#signal, entry.start);
+      if (isEnded()) return;
+      if (!isDone) {
         // The run is stopping. The half-started node will be killed when the cluster is torn down.
         entry.state = 'down';
         return;
       }
     } catch (error) {
+      // A start that the lab has ended is no failure, unless the node had already exited by itself.
+      if (isEnded() && error instanceof NodeStartError && error.exit === undefined) return;
       entry.state = 'lost';
       if (!(error instanceof NodeStartError)) throw error;
       const { reason, message, output } = error;
@@ -187,10 +201,12 @@ export class NodeController implements NodeControl {
 
   async #end(node: NodeId, end: () => Promise<void>): Promise<void> {
     const entry = this.#of(node);
-    if (entry.state === 'up' || entry.state === 'paused') {
+    const isStarting = this.isKillableInStart(node);
+    if (this.isThere(node) || isStarting) {
       entry.state = 'down';
       this.#recorder.observe({ f: 'life', node, value: { life: entry.life, state: 'down' } });
-      entry.ending = end();
+      if (!isStarting) entry.ending = end();
+      else if (entry.start !== undefined) entry.ending = endDuring(entry.start, end);
     }
     await entry.ending;
   }
@@ -233,4 +249,11 @@ export class NodeController implements NodeControl {
     if (entry === undefined) throw new RangeError(`${node} is not a node of this run`);
     return entry;
   }
+}
+
+/** Ends a node that is starting. A start that had no process yet may still succeed, and is then ended again. */
+async function endDuring(start: Promise<void>, end: () => Promise<void>): Promise<void> {
+  await end();
+  const [{ status }] = await Promise.allSettled([start]);
+  if (status === 'fulfilled') await end();
 }

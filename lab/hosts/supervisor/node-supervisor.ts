@@ -257,6 +257,9 @@ export class NodeSupervisor {
       this.#onEnd(running, whole);
     });
     try {
+      // A kill that came before the process existed must not wait until the node is ready.
+      if (this.#isEndWanted) await this.#kill();
+      giveUp.signal.throwIfAborted();
       // Open the links only now, when the node has an IP address. Toxiproxy's connection attempts are then
       // refused at once until the node listens. Without an address, those attempts would hang.
       await gate.resume(id);

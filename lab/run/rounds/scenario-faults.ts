@@ -156,6 +156,7 @@ export class ScenarioFaults {
   #canSuffer(fault: Fault, node: NodeId): boolean {
     const { controller } = this.#tools.context;
     if (fault.kind === 'pause') return controller.state(node) === 'up';
+    if (['kill', 'power-cut'].includes(fault.kind) && controller.isKillableInStart(node)) return true;
     return !affectsProcesses(fault) || fault.kind === 'corrupt' || controller.isThere(node);
   }
 
