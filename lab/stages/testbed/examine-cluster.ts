@@ -13,6 +13,7 @@ import { courseworkLeaderMs, defaultLimits } from '../../conformance/api/limits.
 import type { NodeId } from '../../formats/history/history.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { LabError } from '../../support/lab-error.ts';
+import { wasOverloaded } from '../../support/overload.ts';
 import { setupRecordOf } from '../adapter-check/setup-record.ts';
 import { needsChangeCheck, tryChanges } from '../adapter-check/try-changes.ts';
 import { withAdapterCheck } from '../adapter-check/with-adapter-check.ts';
@@ -23,7 +24,10 @@ import { apiLogFolder } from './file-store.ts';
 import type { ApiOptions, Host } from './host.ts';
 import { setupClusterOptions } from './setup-cluster.ts';
 
-type Examination = TimedAttempt<Omit<ApiEvidence, 'output'>>;
+interface Examination extends TimedAttempt<Omit<ApiEvidence, 'output'>> {
+  /** What may have timed out while the machine was overloaded. */
+  readonly late?: readonly string[];
+}
 
 /** Repeats the checks with longer limits if overload may explain a failure. */
 export async function examineCluster(
@@ -33,12 +37,14 @@ export async function examineCluster(
 ): ReturnType<Host['examine']> {
   const logDirectory = apiLogFolder(context);
   const exits = new Map<string, CheckFinding>();
+  let late: readonly string[] = [];
   const examined = await despiteOverload(async (more) => {
     const limitFactor = (context.limitFactor ?? 1) * more;
-    const onProgress = (text: string): void =>
-      context.onProgress?.(more > 1 ? `again, with longer timeouts: ${text}` : text);
+    const again = `again, since ${late.join(', ')} timed out on a busy machine: `;
+    const onProgress = (text: string): void => context.onProgress?.(more > 1 ? again + text : text);
     const attempt = await examineOnce(node, { ...context, limitFactor, onProgress }, options, logDirectory);
     for (const finding of attempt.result.findings.filter(isExit)) exits.set(finding.check, finding);
+    late = attempt.late ?? [];
     return attempt;
   });
   const output = await examinedOutput(logDirectory);
@@ -138,7 +144,7 @@ async function runChecks(
   const baseLimits = Object.entries({ ...defaultLimits, leaderMs });
   const limits = Object.fromEntries(baseLimits.map(([name, ms]) => [name, ms * limitFactor]));
   const findings: CheckFinding[] = [];
-  const timeouts: Load[] = [];
+  const timeouts = new Map<string, Load>();
   using meter = startLoadMeter(cluster);
   for await (const finding of examine(cluster, { limits, checks, signal, voters })) {
     const load = meter.lap();
@@ -147,14 +153,17 @@ async function runChecks(
     onProgress?.(
       `${findings.length} of ${checks.length} checks; now ${checks[findings.length]?.name ?? 'done'}`,
     );
-    if (mayBeTimeout(finding, load.ms, Math.min(leaderMs, defaultLimits.callMs))) timeouts.push(load);
+    // A store may take its time, for example to shut down. Longer limits would not give such a check evidence.
+    const isStoresOwn = cluster.hasAdapter === true && finding.outcome === 'skipped' && finding.cause === 'no-evidence';
+    if (!isStoresOwn && mayBeTimeout(finding, load.ms, Math.min(leaderMs, defaultLimits.callMs)))
+      timeouts.set(finding.check, load);
     if (stopsAtFailure === true && finding.outcome === 'failed' && !isExpectedFinding(expected, finding))
       break;
   }
   // A failure that overload may explain must be confirmed, which an aborted stage cannot do.
   if (signal.aborted)
     return {
-      result: { findings: timeouts.length > 0 ? findings.filter(isExit) : findings, features: [] },
+      result: { findings: timeouts.size > 0 ? findings.filter(isExit) : findings, features: [] },
       timeouts: [],
     };
   if (findings.some((finding) => finding.outcome === 'skipped' && finding.cause === 'lab'))
@@ -165,8 +174,9 @@ async function runChecks(
     voters,
   );
   // Without this, a node on an overloaded machine would seem to have no features.
-  if (hasTimedOut) timeouts.push(meter.lap());
-  return { result: { findings, features }, timeouts };
+  if (hasTimedOut) timeouts.set('a status', meter.lap());
+  const late = [...timeouts].flatMap(([name, load]) => (wasOverloaded(load) ? [name] : []));
+  return { result: { findings, features }, timeouts: [...timeouts.values()], late };
 }
 
 const serverError = 500;

@@ -6,7 +6,9 @@ import { AdapterEndpoint } from '../../adapters/adapter-endpoint.ts';
 import type { Adapter } from '../../adapters/adapter.ts';
 import type { Endpoint } from '../../adapters/endpoint.ts';
 import type { Cluster, ClusterOptions, NodeExit } from '../../cluster/cluster.ts';
+import type { ApiCheck } from '../../conformance/api/check.ts';
 import { nodesStart } from '../../conformance/api/checks/start.ts';
+import { SkipError } from '../../conformance/api/mismatch.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { formationMsOf } from '../adapter-check/setup-record.ts';
 import { isAdapterChecked, withAdapterCheck } from '../adapter-check/with-adapter-check.ts';
@@ -21,8 +23,9 @@ const context: StageContext = { out, signal: new AbortController().signal };
 /**
  * A store in memory, whose clock advances only by starts and sleeps.
  * @param onChange returns whether a membership change succeeds
+ * @param isBusy whether some process always waits for a CPU
  */
-function fakeStore(onChange: (exit: (exit: NodeExit) => void) => boolean = () => true) {
+function fakeStore(onChange: (exit: (exit: NodeExit) => void) => boolean = () => true, isBusy = false) {
   const counts = { clusters: 0, operationChecks: 0, changes: 0 };
   const data = new Map<string, string>();
   const adapter: Adapter = {
@@ -57,6 +60,7 @@ function fakeStore(onChange: (exit: (exit: NodeExit) => void) => boolean = () =>
       nodes,
       hasAdapter: true,
       clock: { nowNs: () => nowMs * 1e6, sleep: () => Promise.resolve(void (nowMs += 10_000)) },
+      processorWaitMs: () => (isBusy ? nowMs : 0),
       links: {
         impose: () => Promise.resolve(),
         lift: () => Promise.resolve(),
@@ -160,4 +164,23 @@ test('a crash during the check of changes reaches the next run', async () => {
   await examine(node, true);
   expect(await formRun(node)).toMatchObject([{ node: 'n2', signal: 'SIGABRT' }]);
   expect(counts.clusters).toBe(2);
+});
+
+test.each([
+  ['no-evidence', 1],
+  ['earlier-failure', 2],
+] as const)('on a busy machine, a slow check that is skipped for %s takes %i clusters', async (cause, clusters) => {
+  const { node, counts } = fakeStore(undefined, true);
+  const slow: ApiCheck = {
+    ...nodesStart,
+    name: 'slow-check',
+    run({ cluster }) {
+      void cluster.clock.sleep(10_000);
+      return Promise.reject(new SkipError(cause, 'it took long'));
+    },
+  };
+  const shown: string[] = [];
+  await examineCluster(node, { ...context, onProgress: (text) => shown.push(text) }, { checks: [slow] });
+  expect(counts.clusters).toBe(clusters);
+  expect(shown.some((text) => /again.*slow-check/.test(text))).toBe(clusters > 1);
 });
