@@ -7,6 +7,8 @@ import { expect, test } from '@jest/globals';
 import { livingProcesses } from '../../os/proc.ts';
 import { listWithPs } from '../../os/ps.ts';
 import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
+import type { NodeHandle } from '../adapter.ts';
+import { ChangeProbes } from '../membership/probes.ts';
 import { clientListeners } from './client-events.ts';
 import type { ClientLimits } from './client-pool.ts';
 import { clientProgram, type ClientProgramOptions } from './client-program.ts';
@@ -55,7 +57,7 @@ test('responses become results, refusals and unknown outcomes', async () => {
   await using client = open({ operations: ['cas', 'status'] });
   const node = client.node();
   expect(await client.compareAndSet?.(node, 'x', null, '1')).toBe(false);
-  expect(await client.status?.(node)).toEqual({ role: 'leader', leader: 'n1' });
+  expect(await client.status?.(node)).toEqual({ role: 'leader', leader: null });
   await expect(client.write(node, 'refuse', '1')).rejects.toMatchObject({ name: 'Refusal' });
   await expect(client.write(node, 'error', '1')).rejects.toMatchObject({ name: 'Error', message: 'lost' });
   expect(client.failures).toEqual([]);
@@ -136,4 +138,16 @@ test('a hung program does not outlive kill -9 of the lab', async () => {
   expect(await living(client.hung())).toHaveLength(1);
   lab.kill('SIGKILL');
   await until(async () => (await living(client.hung())).length === 0);
+});
+
+test('a status with only a role does not count as evidence that a new node was not reached', async () => {
+  await using client = open({ operations: ['status'] });
+  const adapter = {
+    ...client,
+    read: () => Promise.reject(new Error('not the leader')),
+    status: async (node: NodeHandle) =>
+      node.id === 'n1' ? { ...(await client.status?.(node)) } : { role: 'follower' as const, leader: null },
+  };
+  const probes = new ChangeProbes(adapter, (id) => client.node(id));
+  expect(await probes.isReached('n4', 'n1', false)).toBeUndefined();
 });

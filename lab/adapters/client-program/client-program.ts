@@ -86,7 +86,8 @@ export function clientProgram(options: ClientProgramOptions, limits = defaultLim
         const { role, leader, term, ...counts } = await call(node, { op: 'status' });
         return {
           role,
-          leader: leader ?? (role === 'leader' ? node.id : null),
+          // If a leader named itself here, a membership change would wait for a new node to name it too.
+          leader: leader ?? null,
           // No leader has the term 0, but an unset number is often serialized as 0.
           ...(typeof term === 'number' && term > 0 && { term }),
           ...Object.fromEntries(Object.entries(counts).filter(([, count]) => typeof count === 'number')),
