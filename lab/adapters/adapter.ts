@@ -179,6 +179,8 @@ export interface CasMismatch {
 export interface Adapter {
   /** The heartbeat interval and election timeout. Defaults to those of the lab. */
   readonly times?: Times;
+  /** How long a node may take to start, if it needs more than 20 s. A restart gets three times as long. */
+  readonly startMs?: number;
   /**
    * Set this if the system's documentation says that it acknowledges writes before flushing them to disk. The
    * lab then injects power cuts and disk failures only if the user selects these faults explicitly.

@@ -68,6 +68,7 @@ const members = z
   .refine(({ remove, set }) => (remove ?? set) !== undefined, { path: ['remove'], error: 'a function' });
 const optionalFields = z.object({
   times: times.optional(),
+  startMs: milliseconds.optional(),
   acknowledgesUnflushed: flag.optional(),
   inMemory: flag.optional(),
   survivesPartialPartitions: flag.optional(),

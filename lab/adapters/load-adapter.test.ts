@@ -57,6 +57,7 @@ test.each([
   [{ times: { heartbeatMs: 50, electionMs: [300, '600'] } }, 'times.electionMs.1'],
   [{ times: { heartbeatMs: 50, electionMs: [300, 6e8] } }, 'times.electionMs.1'],
   [{ times: null }, 'times'],
+  [{ startMs: '90s' }, 'startMs'],
   [{ acknowledgesUnflushed: 'yes' }, 'acknowledgesUnflushed'],
   [{ snapshot: true }, 'snapshot'],
   [{ members: { ...etcd.members, remove: undefined } }, 'members.remove'],

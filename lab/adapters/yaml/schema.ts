@@ -204,6 +204,7 @@ export const storeSchema = fieldsOf({
     .tuple([milliseconds, milliseconds], 'expected [shortest, longest], such as [150, 300]')
     .refine(([min, max]) => min <= max, 'expected the shortest timeout first')
     .describe('The shortest and the longest election timeout'),
+  startMs: milliseconds.describe('How long a node may take to start, if it needs more than 20 s'),
   durability: z.enum(['flushed', 'unflushed', 'none']).describe('How the store keeps acknowledged writes'),
   bootstrap: text.describe('Arguments for the first start of n1'),
   join: text.describe('Arguments for the first start of each other node'),

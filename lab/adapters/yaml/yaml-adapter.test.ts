@@ -6,6 +6,10 @@ import { outcomeOf, settings, start } from './testdata/mock-node.ts';
 import { folder } from './testdata/store-files.ts';
 
 describe('starting a node', () => {
+  test('may take longer', async () => {
+    expect((await start('command: kv\nstartMs: 90000')).adapter.startMs).toBe(90_000);
+  });
+
   test.each([
     ['{id} {n-1} {n1.ip}:{port+1} {count}', "''", ['n2', '1', '10.0.0.1:8001', '3']],
     ['{data} {v}', "'-d {data}'", ['/a b/{n}', '-d', '/a b/{n}']],

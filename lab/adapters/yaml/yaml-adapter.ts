@@ -15,7 +15,7 @@ import type { Store } from './schema.ts';
 import { portOf } from './scope.ts';
 
 export function yamlAdapter(store: Store): Adapter {
-  const { port, peerPort, electionMs = defaultElectionMs, nodes, wire, folder } = store;
+  const { port, peerPort, electionMs = defaultElectionMs, nodes, wire, folder, startMs } = store;
   const { client, joinRequest, joinCommand, durability, tls, snapshotInstallLine } = store;
   const clusters = new Clusters(store);
   const operations =
@@ -50,6 +50,7 @@ export function yamlAdapter(store: Store): Adapter {
     inMemory: durability === 'none',
     survivesPartialPartitions: store.survivesPartialPartitions ?? false,
     ...(nodes !== undefined && { nodes }),
+    ...(startMs !== undefined && { startMs }),
     ...(wire && { wire }),
     ...(Object.keys(store.files).length + store.copies.length > 0 && {
       prepareNode: (settings) => filesOf(clusters.scopeFor(settings)),

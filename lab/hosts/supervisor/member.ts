@@ -133,6 +133,7 @@ export function createMember(id: NodeId, parts: MemberParts, shared: SharedByMem
     gate: links,
     endpoint: joins === undefined ? endpoints.observer : endpointAt('observer', false),
     readyTimeoutMs: options.readyTimeoutMs,
+    startMs: adapter?.startMs,
     // A store's longer limits are for finding its peers, which does not apply if they are fake.
     guarantees: hasFakePeers ? contractGuarantees : shared.guarantees,
     afterStart: adapter?.afterStart && ((ended) => beginAfterStart(adapter, settings(), handle, ended)),

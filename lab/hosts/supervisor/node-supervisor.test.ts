@@ -82,3 +82,43 @@ test('a power cut first kills a node that its host is still starting', async () 
   await both;
   expect(calls).toEqual(['kill', 'cut']);
 });
+
+/** A node that responds with this status, and ends only when it is killed. */
+function supervise(status: () => number, startMs?: number): NodeSupervisor {
+  const nothing = () => Promise.resolve();
+  const start = () => {
+    const { promise: ended, resolve } = Promise.withResolvers<NodeEnd>();
+    const kill = () => Promise.resolve(resolve({ code: null, signal: 'SIGKILL' }));
+    return Promise.resolve({ ended, kill, stop: kill, pause: nothing, resume: nothing });
+  };
+  return new NodeSupervisor({
+    id: 'n1',
+    disk: undefined,
+    readyTimeoutMs: 10,
+    startMs,
+    host: { start, wipe: nothing, diskBytes: () => Promise.resolve(0) },
+    log: { startIncarnation: () => undefined, tail: () => '' } as unknown as NodeLog,
+    gate: { suspend: nothing, resume: nothing },
+    endpoint: { send: () => Promise.resolve({ status: status(), headers: {}, body: '{}' }) },
+    onExit: () => undefined,
+    onFailure: () => undefined,
+  });
+}
+
+test("the adapter's startMs is the limit of a first start, and a restart gets more", async () => {
+  let status = 503;
+  const supervisor = supervise(() => status, 40);
+  await expect(supervisor.start()).rejects.toThrow('not ready 40 ms');
+  status = 200;
+  await supervisor.start();
+  await supervisor.kill();
+  status = 503;
+  await expect(supervisor.start()).rejects.toThrow('not ready 120 ms');
+});
+
+test('a kill ends a start that has no process yet', async () => {
+  const supervisor = supervise(() => 200);
+  const starting = supervisor.start();
+  await supervisor.kill();
+  await expect(starting).rejects.toMatchObject({ reason: 'exited', exit: undefined });
+});

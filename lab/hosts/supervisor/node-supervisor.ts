@@ -33,6 +33,8 @@ export interface SupervisorOptions {
   /** The node's HTTP endpoint for readiness polls. Injected faults never affect it. */
   readonly endpoint: Endpoint;
   readonly readyTimeoutMs: number;
+  /** The adapter's limit for a first start. It never shortens the lab's own. */
+  readonly startMs?: number | undefined;
   /** Defaults to those of the contract. */
   readonly guarantees?: Guarantees;
   /** Called when the node's process has started. The function that it returns is awaited once the node is ready. */
@@ -243,9 +245,11 @@ export class NodeSupervisor {
 
   async #launch(lacksMajority: (() => boolean) | undefined): Promise<void> {
     const { id, host, log, gate, endpoint, guarantees = contractGuarantees } = this.#options;
-    const factor = guarantees.keepsTimeLimits
-      ? 1
-      : adapterStartFactors[this.#wasEverReady ? 'restart' : 'first'];
+    const factor = adapterStartFactors[this.#wasEverReady ? 'restart' : 'first'];
+    const readyTimeoutMs = Math.max(
+      (guarantees.keepsTimeLimits ? 1 : factor) * this.#options.readyTimeoutMs,
+      (factor / adapterStartFactors.first) * (this.#options.startMs ?? 0),
+    );
     this.#creating = host.start().finally(() => (this.#creating = undefined));
     const incarnation = await this.#creating;
     const running: Running = { incarnation, isEndedByLab: false, wasReady: false };
@@ -268,7 +272,7 @@ export class NodeSupervisor {
         node: id,
         endpoint,
         guarantees,
-        readyTimeoutMs: factor * this.#options.readyTimeoutMs,
+        readyTimeoutMs,
         signal: giveUp.signal,
         output: () => log.tail(),
         lacksMajority,

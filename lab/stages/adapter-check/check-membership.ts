@@ -22,8 +22,9 @@ export async function checkMembership(
   { nodes, voters }: Pick<ClusterOptions, 'nodes' | 'voters'>,
   signal: AbortSignal,
   onProgress?: StageContext['onProgress'],
+  startMs = 0,
 ): Promise<void> {
-  const probe = new AdapterProbe(cluster, voters, adapterLimitMs, signal, onProgress);
+  const probe = new AdapterProbe(cluster, voters, adapterLimitMs + startMs, signal, onProgress);
   probe.show("checking the adapter's members: looking for the leader");
   const [leader] = await leadersAmong(probe, voters);
   const removed = voters.findLast((node) => node !== leader) ?? '';

@@ -12,6 +12,8 @@ import type { SetupProblem } from './setup-error.ts';
 export interface CheckOptions {
   readonly voters: readonly NodeId[];
   readonly electionMs: readonly [min: number, max: number];
+  /** The adapter's time for a start. A node may listen long before it serves. */
+  readonly startMs?: number | undefined;
   readonly hasStatus: boolean;
   readonly hasCas: boolean;
   /** Whether the other nodes have joined the first one. */
@@ -46,7 +48,7 @@ export async function checkOperations(cluster: ProbedCluster, options: CheckOpti
   const { voters, hasStatus, hasCas, signal } = options;
   const stepMs = stepMsOf(options);
   const probe = new AdapterProbe(cluster, voters, stepMs, signal, options.onProgress);
-  await acceptsWrite(probe, hasStatus, stepMs);
+  await acceptsWrite(probe, options, stepMs);
   probe.show("checking the adapter's reads and writes");
   await readsBack(probe, 'old-1', 'lost-write');
   const missing = await readsMissing(probe);
@@ -71,7 +73,7 @@ export async function awaitFormation(cluster: ProbedCluster, options: CheckOptio
   const { voters, hasStatus, hasJoiners, signal } = options;
   const stepMs = stepMsOf(options);
   const probe = new AdapterProbe(cluster, voters, stepMs, signal, options.onProgress);
-  await acceptsWrite(probe, hasStatus, stepMs);
+  await acceptsWrite(probe, options, stepMs);
   probe.show('waiting for all nodes to join');
   await readsBack(probe, 'old-1', 'lost-write');
   await Promise.all(voters.map((node) => hasJoined(probe, node, hasStatus)));
@@ -82,7 +84,7 @@ function stepMsOf({ electionMs }: CheckOptions): number {
   return Math.max(stepMsMin, electionsInStep * electionMs[1]);
 }
 
-async function acceptsWrite(probe: AdapterProbe, hasStatus: boolean, stepMs: number): Promise<void> {
+async function acceptsWrite(probe: AdapterProbe, { hasStatus, startMs = 0 }: CheckOptions, stepMs: number): Promise<void> {
   probe.show('waiting for a node to accept a write');
   await probe.eventually(async () => {
     // An adapter may finish setting up its cluster during the status polls, as that of NATS does.
@@ -97,7 +99,7 @@ async function acceptsWrite(probe: AdapterProbe, hasStatus: boolean, stepMs: num
     if (statuses.every((status) => wrongRequestStatuses.includes(status)))
       return { problem: 'no-write', calls, limitMs: stepMs / 2 };
     const mayBeElecting = statuses.every((status) => status >= 500);
-    const limitMs = Math.max(2 * stepMs, mayBeElecting ? adapterLimitMs : 0);
+    const limitMs = Math.max(2 * stepMs, mayBeElecting ? adapterLimitMs : 0, startMs);
     return { problem: 'no-write', calls, limitMs, outputOf: probe.nodes[0] };
   });
 }

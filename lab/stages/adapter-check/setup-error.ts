@@ -12,7 +12,7 @@ const problems = {
   ],
   'not-ready': [
     'a node did not become ready at its first start',
-    "Check that it listens on the address and port that the adapter gives it, and check the adapter's requests.",
+    "Check that it listens on the address and port that the adapter gives it, and check the adapter's requests. If it is only slow, set startMs in the adapter.",
   ],
   'no-write': [
     'no node accepted a write',

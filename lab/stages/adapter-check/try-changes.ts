@@ -44,7 +44,8 @@ export async function tryChanges(
   const either = AbortSignal.any([signal, failed.signal]);
   const check = async (): Promise<void> => {
     await start?.();
-    await checkMembership(cluster, options, either, onProgress);
+    const adapter = node.spec.adapter === undefined ? undefined : await adapterFor(node.spec.adapter);
+    await checkMembership(cluster, options, either, onProgress, adapter?.startMs);
   };
   try {
     if (await isDoneBefore(either, check())) record.hasCheckedChanges = true;

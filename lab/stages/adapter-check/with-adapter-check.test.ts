@@ -90,6 +90,10 @@ test.each<[string, Change]>([
     (right, nowMs) => ({ write: (...all) => (nowMs() < 40_000 ? fail() : right.write(...all)) }),
   ],
   [
+    'the nodes serve only after the startMs of the adapter',
+    (right, nowMs) => ({ startMs: 100_000, write: (...all) => (nowMs() < 90_000 ? fail() : right.write(...all)) }),
+  ],
+  [
     'the store loses its first writes',
     (right, nowMs) => ({ write: (...all) => (nowMs() < 3_000 ? Promise.resolve() : right.write(...all)) }),
   ],

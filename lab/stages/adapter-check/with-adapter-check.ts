@@ -176,6 +176,7 @@ function checked(
     await (isKnown ? awaitFormation : checkOperations)(cluster, {
       voters,
       electionMs,
+      startMs: adapter.startMs,
       hasStatus,
       hasCas,
       hasJoiners: startsInOrder(adapter),
