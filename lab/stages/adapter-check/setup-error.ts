@@ -87,6 +87,16 @@ export function describeSetupProblem(problem: SetupProblem): string {
   return problems[problem][0];
 }
 
+/** The problems that a service causes if it runs, but is no member of the cluster. */
+const problemsOfOutsiders: readonly SetupProblem[] = ['not-ready', 'not-replicated', 'not-joined', 'not-voters', 'status'];
+
+/** Adds the advice for a Compose file, whose nodes the lab may have inferred. */
+export function suggestServices(error: unknown): void {
+  if (error instanceof SetupError && problemsOfOutsiders.includes(error.problem))
+    error.message +=
+      '\n\nIf the Compose file has spare services that do not join the cluster, list only the members as "services" in the adapter.';
+}
+
 /** An operation, what the adapter sent and received for it, and what the adapter made of that. */
 export interface ShownCall {
   readonly node: NodeId;

@@ -33,6 +33,7 @@ function create(
   change: Change,
   overrides: Partial<Cluster> = {},
   onProgress?: (text: string) => void,
+  kind = 'command',
 ): Promise<Cluster> {
   let nowMs = 0;
   const right = memoryAdapter();
@@ -49,7 +50,7 @@ function create(
     [Symbol.asyncDispose]: () => Promise.resolve(),
     ...overrides,
   };
-  const node = { spec: { adapter }, create: () => Promise.resolve(cluster) } as unknown as BuiltNode;
+  const node = { spec: { adapter, program: { kind } }, create: () => Promise.resolve(cluster) } as unknown as BuiltNode;
   const options: Partial<ClusterOptions> = { voters, electionMs: [150, 300] };
   return withAdapterCheck(node, new AbortController().signal, 'operations', onProgress).create(
     options as ClusterOptions,
@@ -303,4 +304,14 @@ test.each([
   );
   expect([outcome, faults.size]).toEqual([expected, 0]);
   expect(cluster.clock.nowNs()).toBeGreaterThanOrEqual(20e9);
+});
+
+test.each([
+  ['compose', true],
+  ['command', false],
+])('the error for a node of a %s that has not joined suggests "services": %s', async (kind, isSuggested) => {
+  await using cluster = await create(followersMiss('not a member'), {}, undefined, kind);
+  const error = (await startAll(cluster).catch((error: unknown) => error)) as LabError;
+  expect(error).toMatchObject({ problem: 'not-replicated' });
+  expect(error.message.includes('"services"')).toBe(isSuggested);
 });

@@ -14,7 +14,7 @@ import { isDoneBefore } from '../../run/is-done-before.ts';
 import { usage, type LabError } from '../../support/lab-error.ts';
 import { interrupted, type StageContext } from '../stage.ts';
 import { awaitFormation, checkOperations } from './check-operations.ts';
-import { SetupError } from './setup-error.ts';
+import { SetupError, suggestServices } from './setup-error.ts';
 import { setupRecordOf, type SetupRecord } from './setup-record.ts';
 import { needsChangeCheck, tryChanges } from './try-changes.ts';
 
@@ -26,6 +26,7 @@ export type AdapterCheck = 'formation' | 'operations' | 'changes';
 interface CheckSettings extends CheckContext {
   readonly scope: AdapterCheck;
   readonly record: SetupRecord;
+  readonly isCompose: boolean;
   readonly trialCrash?: NodeExit | undefined;
 }
 
@@ -67,7 +68,8 @@ export function withAdapterCheck(
       [trialCrash, record.crash] = [record.crash, undefined];
     }
     const adapter = await adapterFor(source);
-    return checked(await node.create(options), adapter, options, { ...context, scope, record, trialCrash });
+    const isCompose = node.spec.program.kind === 'compose';
+    return checked(await node.create(options), adapter, options, { ...context, scope, record, trialCrash, isCompose });
   };
   return { ...node, create };
 }
@@ -101,7 +103,7 @@ function checked(
   cluster: Cluster,
   adapter: Adapter,
   { voters, electionMs }: ClusterOptions,
-  { signal: interruption, scope, record, trialCrash, onProgress, onClusterFormed }: CheckSettings,
+  { signal: interruption, scope, record, trialCrash, isCompose, onProgress, onClusterFormed }: CheckSettings,
 ): Cluster {
   const start = cluster.start.bind(cluster);
   const onExit = cluster.onExit.bind(cluster);
@@ -196,7 +198,11 @@ function checked(
     onExit: (listener) => void exitListeners.push(listener),
     async start(node) {
       if (isChecked) return start(node);
-      if (await isDoneBefore(signal, startAndCheck(node))) return;
+      const started = startAndCheck(node).catch((error: unknown) => {
+        if (isCompose) suggestServices(error);
+        throw error;
+      });
+      if (await isDoneBefore(signal, started)) return;
       setup.signal.throwIfAborted();
       throw interrupted('before the adapter was checked');
     },
