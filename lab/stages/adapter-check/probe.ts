@@ -154,8 +154,7 @@ export class AdapterProbe {
           limitMs,
           waitedMs() - waitedBeforeMs,
         );
-        const why = reason === undefined ? describeSetupProblem(problem) : `${this.#activity}; ${reason}`;
-        this.#onProgress?.(`retrying (${spent}): ${why}`);
+        this.#onProgress?.(`retrying (${spent}): ${reason ?? describeSetupProblem(problem)}`);
       }
       await cluster.clock.sleep(retryMs, this.#signal);
     }
@@ -202,6 +201,6 @@ function describeWait(elapsedMs: number, limitMs: number, lostMs: number): strin
   const extendedMs = extendedLimitMs(limitMs, lostMs);
   if (elapsedMs >= extendedMs) return 'last attempts';
   const seconds = (ms: number): number => Math.round(ms / 1_000);
-  const busy = seconds(extendedMs) > seconds(limitMs) ? ' on this busy machine' : '';
+  const busy = seconds(extendedMs) > seconds(limitMs) ? ', under load' : '';
   return `${seconds(elapsedMs)} of ${seconds(extendedMs)} s${busy}`;
 }

@@ -40,7 +40,7 @@ export async function examineCluster(
   let late: readonly string[] = [];
   const examined = await despiteOverload(async (more) => {
     const limitFactor = (context.limitFactor ?? 1) * more;
-    const again = `again, since ${late.join(', ')} timed out on a busy machine: `;
+    const again = `again, since ${late.join(', ')} timed out under load: `;
     const onProgress = (text: string): void => context.onProgress?.(more > 1 ? again + text : text);
     const attempt = await examineOnce(node, { ...context, limitFactor, onProgress }, options, logDirectory);
     for (const finding of attempt.result.findings.filter(isExit)) exits.set(finding.check, finding);
