@@ -12,6 +12,7 @@ import { generateSimRun, simDefaults } from '../lab/sim/sim-plan.ts';
 import { simulateReference } from '../lab/sim/sim-run.ts';
 
 const stored = (path: string): string => join(import.meta.dirname, 'testdata/77fd8581', path);
+const later = (path: string): string => join(import.meta.dirname, 'testdata/4b30e0a2', path);
 const setup = generateSimRun({ ...simDefaults, seed: 1, isDefaultRun: true });
 
 test.each([
@@ -68,4 +69,25 @@ test('a saved built-in scenario passes, although its heal has no effect', async 
   writeFileSync(file, scenarios.find(({ name }) => name === 'joined/write-and-kill')?.text ?? '');
   const plan = await readPlanFile(file, setup.plan);
   expect((await simulateReference(undefined, { ...setup, plan })).verdict).toBe('pass');
+});
+
+test.each([
+  'scenarios/every-new-line.scenario',
+  'scenarios/stop-hold-wipe.scenario',
+  'scenarios/copies.scenario',
+  'runs/simulated-episode/failed.scenario',
+  'search/seed-2700017648/failed.scenario',
+])('4b30e0a2/%s is valid', async (file) => {
+  expect((await readPlanFile(later(file), setup.plan)).scenarios).toHaveLength(1);
+});
+
+test.each([
+  ['scenarios/every-new-clocked-line.scenario', undefined, 0],
+  ['scenarios/clerks.scenario', 'ann', 0],
+  ['counterexamples/lost-response.scenario', 'bob', 1],
+])('4b30e0a2/%s on the submission %s exits with %i', async (file, submission, exitCode) => {
+  const course = await folder();
+  if (submission !== undefined) cpSync(later(`class/${submission}`), course, { recursive: true });
+  const node = submission === undefined ? ['--reference'] : ['--course', join(course, 'kvraft1')];
+  expect(await raftLab(['replay', later(file), ...node], await folder())).toMatchObject({ exitCode });
 });

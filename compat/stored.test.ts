@@ -1,5 +1,5 @@
 /** Checks that files written by earlier releases can still be read, and give the same verdicts. */
-import { cp, mkdtemp, readFile, rm, stat } from 'node:fs/promises';
+import { cp, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
@@ -8,6 +8,7 @@ import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globa
 import { testOnLinux } from '../lab/support/testing/test-with.ts';
 import { run as checkHistory } from '../checker/cli/run.ts';
 import { adapterFor } from '../lab/adapters/load-adapter.ts';
+import { raftLab } from '../lab/cli/testdata/command-line.ts';
 import { readExpectedFailures } from '../lab/conformance/expected/read-file.ts';
 import { grade } from '../lab/teach/grade/grade.ts';
 import { formerDigest } from '../lab/teach/grade/rubric/former-digest.ts';
@@ -16,6 +17,9 @@ import { findSubmissions } from '../lab/teach/grade/submission/find-submissions.
 import { jobContents } from '../lab/teach/grade/work/journal.ts';
 import { keyVariable } from '../lab/teach/grade/work/journal-key.ts';
 import { generatePlan } from '../lab/formats/plan/generate/generate-plan.ts';
+import type { Plan } from '../lab/formats/plan/plan.ts';
+import { readStoredPlan } from '../lab/formats/plan/read-plan-file.ts';
+import { plannedFaults } from '../lab/formats/plan/scenario/plan-scenarios.ts';
 import { readPlan } from '../lab/formats/plan/read-plan.ts';
 import type { Results } from '../lab/results/report/results.ts';
 import { verifyRecord } from '../lab/results/run-store/stored-verify.ts';
@@ -29,6 +33,7 @@ const second = join(stored, 'd14cd4e');
 const third = join(stored, '6d462f2c');
 const withRounds = join(stored, '7a3bd828');
 const withScenarios = join(stored, '77fd8581');
+const withSignatures = join(stored, '4b30e0a2');
 const entriesOf = (...folders: string[]): [name: string, path: string][] =>
   folders.flatMap((folder) =>
     readdirSync(folder).map((name): [string, string] => [
@@ -42,7 +47,7 @@ beforeEach(async () => (copy = await mkdtemp(join(tmpdir(), 'raft-lab-released-'
 afterEach(() => rm(copy, { recursive: true, force: true }));
 
 test.each(
-  entriesOf(...[first, second, third, withRounds, withScenarios].map((version) => join(version, 'runs'))),
+  entriesOf(...[first, second, third, withRounds, withScenarios, withSignatures].map((version) => join(version, 'runs'))),
 )('the run %s', async (_, folder) => {
   await cp(folder, copy, { recursive: true });
   const then = JSON.parse(await readFile(join(folder, 'results.json'), 'utf8')) as Results;
@@ -124,6 +129,31 @@ test('the expected failure of an API check', async () => {
   expect(list?.entries).toMatchObject([{ api: 'one-leader' }, { rule: 'runs-on' }]);
 });
 
+test.each([
+  ['in open_log', true],
+  ['in close_log', false],
+])('a signature that ends with "%s" accepts the crash of a stored search: %s', async (place, isAccepted) => {
+  await cp(join(withSignatures, 'search/seed-2700017648'), copy, { recursive: true });
+  const list = join(copy, 'crash.yaml');
+  const text = await readFile(join(withSignatures, 'signatures/crash.yaml'), 'utf8');
+  await writeFile(list, text.replace('in open_log', place));
+  const { exitCode } = await raftLab(['check', copy, '--expected-failures', list], copy);
+  // The episode ended at the crash, so its other checks may be inconclusive.
+  expect(isAccepted ? [0, 3] : [1]).toContain(exitCode);
+});
+
+test.each(entriesOf(join(withSignatures, 'plans')))('the plan %s, whose scenarios are only text', async (_, file) => {
+  const then = JSON.parse(await readFile(file, 'utf8')) as Plan;
+  const plan = await readStoredPlan(file);
+  expect(plan.scenarios).toEqual(then.scenarios);
+  expect(plannedFaults(plan).length).toBeGreaterThan(then.schedule.length);
+});
+
+test('a YAML adapter that survives partial partitions', async () => {
+  const adapter = await adapterFor(join(withSignatures, 'adapters/partial-partitions.yaml'));
+  expect(adapter.survivesPartialPartitions).toBe(true);
+});
+
 test('the record of a call of verify', async () => {
   const folder = join(withScenarios, 'verify-reports/20270102T015941-verify');
   const record: unknown = JSON.parse(await readFile(join(folder, 'verify.json'), 'utf8'));
@@ -138,7 +168,7 @@ test('a YAML adapter with members and actions', async () => {
 
 testOnLinux('grading').each([
   ...['7d7b012', 'd14cd4e', '6d462f2c'].map((version) => [version, 'class', 'class-rubric.yaml']),
-  ...['7a3bd828', '77fd8581'].map((version) => [
+  ...['7a3bd828', '77fd8581', '4b30e0a2'].map((version) => [
     version,
     `${version}/class`,
     `${version}/rubric/rubric.yaml`,
