@@ -28,6 +28,7 @@ import type { Evidence, UnjudgedProperty, Property, PropertyResult, SkippedCheck
 import { quorum } from './properties/quorum.ts';
 import { recovers } from './properties/recovers.ts';
 import { statusInvariantsIfReported } from './properties/status/status-invariants.ts';
+import { withShortage } from './shortage.ts';
 import { withoutUnfairTiming } from './unfair-timing.ts';
 
 export type OverallVerdict = 'pass' | 'fail' | 'undecided' | 'error';
@@ -140,7 +141,7 @@ export interface JudgedRun extends Run {
 export function judge(run: JudgedRun): Judgement {
   const facts = factsOf(run);
   const simViolation = simViolationOf(run);
-  const checked = withoutUnfairTiming(
+  const timed = withoutUnfairTiming(
     facts,
     [
       ...Object.values(properties),
@@ -150,6 +151,7 @@ export function judge(run: JudgedRun): Judgement {
       .map(([property]) => property(facts))
       .map((result) => run.amend?.(result, facts) ?? result),
   );
+  const checked = withShortage(facts, timed);
   const bypass = findBypass(facts);
   const linked = withDamage(facts, bypass === undefined ? checked : withBypass(bypass, checked));
   const { results: selected, ignored } = selectResults(facts, linked, bypass);

@@ -266,6 +266,15 @@ export interface Cluster extends AsyncDisposable {
   onClientStall?(listener: (stall: { readonly node: NodeId; readonly message: string }) => void): void;
   /** Resolves if the infrastructure fails, for example if the container engine is stopped. */
   readonly failure?: Promise<LabError>;
+  /** Tells whether the machine has run out of memory, disk space, threads or open files during the cluster's life. */
+  readonly shortages?: {
+    /** Resolves with the description of the first shortage, which names the limit and the remedy. */
+    readonly seen: Promise<string>;
+    /** Returns that description, after a new reading. */
+    check(): string | undefined;
+    /** Returns an error that names the limit as the cause of `error`. Undefined without a shortage. */
+    explain(error: unknown): LabError | undefined;
+  };
   /** The last lines that a node printed, since it was last started. */
   output(node: NodeId): Promise<string>;
   /** Returns all of a node's output with timestamps. A marker line precedes each start of the node. */

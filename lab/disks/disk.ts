@@ -7,6 +7,8 @@ import { type ProgramIdentity, recorderFindings } from './recorder-findings.ts';
 
 /** `LoopDisk` and `RecordedDisk` implement this. `testing/disks.conformance.ts` tests both. */
 export interface Disk {
+  /** Whether the node may get write errors that the lab has injected. */
+  readonly injectsErrors?: boolean;
   /** Attaches the disk to the node's directory. The files that are already there count as flushed. */
   mount(): Promise<void>;
   /** Discards all unflushed data, and repairs a failed disk. The node must be down. */

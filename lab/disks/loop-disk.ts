@@ -140,6 +140,7 @@ umount -l "$directory"
 rm -f "$image" "$3"`;
 
 export class LoopDisk implements Disk {
+  injectsErrors = false;
   readonly #shell: RootShell;
   readonly #directory: string;
   readonly #imagePrefix: string;
@@ -168,6 +169,7 @@ export class LoopDisk implements Disk {
   async losePower(): Promise<void> {
     const image = this.#image;
     await this.#shell(powerCutScript, this.#directory, image, this.#nextImage());
+    this.injectsErrors = false;
   }
 
   /** Freezing the file system also flushes all earlier writes. */
@@ -189,12 +191,14 @@ export class LoopDisk implements Disk {
   }
 
   async fail(how: DiskFailure): Promise<void> {
+    this.injectsErrors = true;
     await this.#shell(how === 'full' ? fillScript : readOnlyScript, this.#directory);
   }
 
   async renew(): Promise<void> {
     await this.remove();
     await this.mount();
+    this.injectsErrors = false;
   }
 
   /** Unmounts and deletes the disk. The directory has its original contents again. */

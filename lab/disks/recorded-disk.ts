@@ -51,6 +51,7 @@ export class RecordedDisk implements Disk, DiskRecording {
   #mountedChannel: Channel | undefined;
   #incarnation: Incarnation | undefined;
   #stallTimer: NodeJS.Timeout | undefined;
+  #isFailing = false;
   #holders = 0;
   #faults = 0;
   #isFaultSpent = false;
@@ -63,6 +64,10 @@ export class RecordedDisk implements Disk, DiskRecording {
 
   get isRebuilt(): boolean {
     return this.#directory.isRebuilt;
+  }
+
+  get injectsErrors(): boolean {
+    return this.#isFailing || this.#fault !== undefined;
   }
 
   /** Why the recorder has lost track of the running node's files, if it has. */
@@ -120,7 +125,7 @@ export class RecordedDisk implements Disk, DiskRecording {
   }
 
   async losePower(): Promise<void> {
-    this.#channel.setFailure(undefined);
+    this.#setFailure(undefined);
     await this.#endIncarnation();
     if (!this.#isBypassed) await this.#directory.replace((await this.#directory.verified()).durable());
   }
@@ -145,7 +150,7 @@ export class RecordedDisk implements Disk, DiskRecording {
   }
 
   fail(how: DiskFailure): Promise<void> {
-    this.#channel.setFailure(how);
+    this.#setFailure(how);
     return Promise.resolve();
   }
 
@@ -193,7 +198,7 @@ export class RecordedDisk implements Disk, DiskRecording {
   }
 
   async restore(state: DirectoryState): Promise<void> {
-    this.#channel.setFailure(undefined);
+    this.#setFailure(undefined);
     await this.resume();
     await this.#endIncarnation();
     await this.#directory.replace(state);
@@ -202,6 +207,11 @@ export class RecordedDisk implements Disk, DiskRecording {
   get #channel(): Channel {
     if (this.#mountedChannel === undefined) throw new Error('the disk is not mounted');
     return this.#mountedChannel;
+  }
+
+  #setFailure(how: DiskFailure | undefined): void {
+    this.#isFailing = how !== undefined;
+    this.#channel.setFailure(how);
   }
 
   #schedulePoll(incarnation: Incarnation): void {

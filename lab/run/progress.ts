@@ -125,6 +125,7 @@ export class Progress {
       case 'lag':
       case 'violation':
       case 'client-stall':
+      case 'shortage':
       case 'processor-wait':
       case 'emptied':
       case 'snapshot-install':

@@ -108,7 +108,10 @@ export async function run(settings: RunnerSettings): Promise<RunOutcome> {
   // Aborts when the run must stop early. The reason is a `LabError` if the lab is the cause, and a string
   // otherwise.
   const stopping = new AbortController();
-  const stopWith = (reason: LabError | string) => stopping.abort(reason);
+  let shortages: Cluster['shortages'];
+  const stopWith = (reason: LabError | string): void =>
+ stopping.abort(typeof reason === 'string' ? reason : (shortages?.explain(reason) ?? reason));
+  let recordShortage: (() => void) | undefined;
   const signal = AbortSignal.any([settings.signal, stopping.signal]);
   const sink = settings.openHistory(stopWith);
   const { recorder, originNs } = startRecorder(sink, virtualClock);
@@ -160,6 +163,8 @@ export async function run(settings: RunnerSettings): Promise<RunOutcome> {
     // A busy container engine may need a minute to create the cluster, and Ctrl-C must not wait for that.
     if (await isDoneBefore(signal, creating)) {
       const own = await creating;
+      ({ shortages } = own);
+      recordShortage = shortages && recordsShortage(shortages, recorder);
       void own.failure?.then(stopWith);
       own.onClientStall?.(({ node, message }) => {
         recorder.observe({ f: 'client-stall', node, value: { message } });
@@ -198,9 +203,11 @@ export async function run(settings: RunnerSettings): Promise<RunOutcome> {
       );
     }
   } catch (error) {
-    if (!(error instanceof LabError)) throw error;
-    stopWith(error);
+    const failure = error instanceof LabError ? error : shortages?.explain(error);
+    if (failure === undefined) throw error;
+    stopWith(failure);
   } finally {
+    recordShortage?.();
     stalls?.[Symbol.dispose]();
     context?.release();
     // Do not await the teardown, so that the caller can check the history in the meantime. The caller awaits
@@ -242,6 +249,17 @@ function startRecorder(
   if (virtualClock !== undefined) return { recorder: new Recorder(() => virtualClock.nowNs(), sink) };
   const originNs = process.hrtime.bigint();
   return { recorder: new Recorder(() => Number(process.hrtime.bigint() - originNs), sink, 0), originNs };
+}
+
+/** Records the first shortage. Call the returned function at the end of the run, for a last reading. */
+function recordsShortage(shortages: NonNullable<Cluster['shortages']>, recorder: Recorder): () => void {
+  let isOver = false;
+  const record = (message: string | undefined): void => {
+    if (!isOver && message !== undefined) recorder.observe({ f: 'shortage', value: { message } });
+    isOver = true;
+  };
+  void shortages.seen.then(record);
+  return () => record(shortages.check());
 }
 
 /** A scenario that is chosen during the run may have any fault. */

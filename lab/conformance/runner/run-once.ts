@@ -47,6 +47,7 @@ export async function runOnce<Rule extends CheckName>(
   await using harness = new Harness(options);
   const outcome = await withinTimeBudget(harness, outcomeOf(testCase, harness, hasKnownFormat))
     .then((found) => unlessRecorderDied(found, harness))
+    .then((found) => unlessShortage(found, harness))
     .catch((error: unknown) => {
       if (!isAborted()) throw error;
     });
@@ -69,6 +70,14 @@ async function unlessRecorderDied<Outcome>(
 ): Promise<Outcome | PassedOrSkipped> {
   const failure = await Promise.race([cluster.failure, Promise.resolve(undefined)]);
   return failure instanceof RecorderLimit ? skipped(new Skipped('disk-faults', failure.skip)) : outcome;
+}
+
+/** A shortage explains a node's silence or refusal, but no message that violates a rule. */
+function unlessShortage<Rule extends CheckName>(outcome: TestOutcome<Rule>, { cluster }: Harness): TestOutcome<Rule> {
+  const isExplained = outcome.outcome === 'inconclusive' || (isDeviation(outcome) && (outcome.isTimeout ?? outcome.isCrash ?? outcome.isRefusedVote) === true);
+  const error = isExplained ? cluster.shortages?.explain('a conformance test case.') : undefined;
+  if (error !== undefined) throw error;
+  return outcome;
 }
 
 async function outcomeOf<Rule extends CheckName>(

@@ -362,6 +362,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
   }),
   /** The lab or its environment failed. This never counts against a node. */
   aboutRun('lab-failure', { message: z.string() }),
+  /** The machine ran out of memory, disk space, threads or open files. `message` names the limit and the remedy. */
+  aboutRun('shortage', { message: z.string() }),
   /** The run was stopped because what it had recorded up to the time `until` violates `property`. */
   aboutRun('violation', { property: z.string(), until: z.number() }),
   /** An adapter's client program was late or crashed, for the first time at this node. */

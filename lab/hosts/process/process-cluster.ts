@@ -7,8 +7,9 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { sentBytes } from '../../network/sent-bytes.ts';
 import type { ClusterOptions } from '../../cluster/cluster.ts';
 import { runningNodes } from '../supervisor/launch.ts';
-import { SupervisedCluster } from '../supervisor/supervised-cluster.ts';
+import { SupervisedCluster, type SupervisedClusterOptions } from '../supervisor/supervised-cluster.ts';
 import { Watchdog } from '../../os/watchdog/watchdog.ts';
+import { ShortageWatch } from '../../os/limits/shortage-watch.ts';
 import { killMarked } from '../../os/kill-all.ts';
 import { environmentFor, sandboxUserOf, runAs } from '../../os/sandbox-user.ts';
 import { makeOutputPipes } from './output-pipe.ts';
@@ -19,6 +20,24 @@ import { createProcessNetwork } from './process-network.ts';
 import { Infrastructure } from './infrastructure.ts';
 import { dataDirectoryIn, removeRunDirectory, runDirectoryOf } from '../../os/run-directory.ts';
 
+/** Its nodes share the lab's limits, so a start that fails during a shortage is an error of the environment. */
+class ProcessCluster extends SupervisedCluster {
+  readonly shortages: ShortageWatch;
+
+  constructor(shortages: ShortageWatch, parts: SupervisedClusterOptions) {
+    super(parts);
+    this.shortages = shortages;
+  }
+
+  override async start(node: NodeId, lacksMajority?: () => boolean): Promise<void> {
+    try {
+      await super.start(node, lacksMajority);
+    } catch (error) {
+      throw this.shortages.explain(error) ?? error;
+    }
+  }
+}
+
 /**
  * Creates a cluster of child processes. Each node runs in its own Unix session, and its
  * links go through a proxy in a separate process.
@@ -26,6 +45,20 @@ import { dataDirectoryIn, removeRunDirectory, runDirectoryOf } from '../../os/ru
  * cluster cannot be set up
  */
 export const createProcessCluster = async (options: ClusterOptions): Promise<SupervisedCluster> => {
+  await using building = new AsyncDisposableStack();
+  const shortages = building.use(new ShortageWatch());
+  try {
+    return new ProcessCluster(shortages, await prepare(options, shortages, building));
+  } catch (error) {
+    throw shortages.explain(error) ?? error;
+  }
+};
+
+async function prepare(
+  options: ClusterOptions,
+  shortages: ShortageWatch,
+  building: AsyncDisposableStack,
+): Promise<SupervisedClusterOptions> {
   if (options.source.kind !== 'command') {
     throw usage(
       `the process cluster needs a command, but was given the image ${options.source.image}; specify a command, or use the docker cluster`,
@@ -33,7 +66,6 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   }
   const { argv, directory = process.cwd() } = options.source;
   const user = await sandboxUserOf(directory);
-  await using building = new AsyncDisposableStack();
   const infrastructure = Infrastructure.join(options, user, building);
   const { spawn } = infrastructure;
   if (options.adapter !== undefined) await infrastructure.requireOwnHosts();
@@ -69,7 +101,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   }
   const outputPipes = await makeOutputPipes(runDirectory, runningNodes(options), user, spawn);
 
-  return new SupervisedCluster({
+  return {
     kind: 'process',
     create: createProcessCluster,
     options,
@@ -89,6 +121,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
         user,
         spawn,
         watchdog,
+        shortages,
         dataDirectory: dataDirectoryOf(hosted.id),
         clientAddress: addressesOf(hosted.id).listenClient,
         namespace: namespaces?.get(hosted.id),
@@ -108,5 +141,5 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
       releaseMarked();
     },
     resources: building,
-  });
-};
+  };
+}

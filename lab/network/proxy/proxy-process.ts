@@ -68,6 +68,11 @@ export class ProxyProcess extends ProxyClient implements AsyncDisposable {
       stdio: ['pipe', 'pipe', 'pipe', entry.length > 0 ? 'ipc' : 'ignore'],
       env: { ...inherited, ...environment },
     }) as ChildProcessWithoutNullStreams;
+    // Without free descriptors, the child has no pipes either.
+    if (child.pid === undefined) {
+      const [cause] = (await once(child, 'error')) as [Error];
+      throw new LabError('links', `the network proxy did not start: ${cause.message}`, { cause });
+    }
     serveSockets(child);
     let errorOutput = '';
     child.stderr.on('data', (chunk: Buffer) => {
@@ -82,7 +87,7 @@ export class ProxyProcess extends ProxyClient implements AsyncDisposable {
       const lines = createInterface({ input: child.stdout });
       const [line] = (await Promise.race([once(lines, 'line', { signal: limit }), ended])) as [string];
       const { listening } = JSON.parse(line) as { listening: string };
-      return new ProxyProcess(child, child.pid ?? 0, `http://${listening}`);
+      return new ProxyProcess(child, child.pid, `http://${listening}`);
     } catch (error) {
       child.kill('SIGKILL');
       throw new LabError('links', `the network proxy did not start: ${String(error)} ${errorOutput}`.trim(), {

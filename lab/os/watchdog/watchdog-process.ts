@@ -115,6 +115,8 @@ export class WatchdogProcess {
     };
     this.#child = child;
     child.on('error', (error) => onEnd(error.message));
+    // Without free descriptors, the child has no pipes either.
+    if (child.pid === undefined) return;
     child.on('exit', (code, signal) => onEnd(`it exited with ${signal ?? `code ${code}`}`));
     child.stdin.on('error', () => undefined);
     createInterface({ input: child.stdout }).on('line', (id) => this.#requests.get(Number(id))?.());
@@ -124,6 +126,6 @@ export class WatchdogProcess {
   }
 
   #send(message: WatchdogMessage): void {
-    this.#child?.stdin.write(`${JSON.stringify(message)}\n`);
+    if (this.#child?.pid !== undefined) this.#child.stdin.write(`${JSON.stringify(message)}\n`);
   }
 }

@@ -86,13 +86,15 @@ async function examineOnce(
   const beganMs = performance.now();
 
   const failed = new AbortController();
-  void cluster.failure?.then((error) => failed.abort(error));
+  void cluster.failure?.then((error) => failed.abort(cluster.shortages?.explain(error) ?? error));
   let stall: LabError | undefined;
   cluster.onClientStall?.(({ message }) => (stall ??= new LabError('environment', message)));
   const onFinding = (finding: CheckFinding): void => {
-    // A late client program explains a missing response, but no wrong one.
-    if (stall !== undefined && finding.outcome === 'failed' && !hasWrongResponse(finding) && !isExit(finding))
-      throw stall;
+    // A shortage or a late client program explains a missing response, but no wrong one.
+    if (finding.outcome === 'failed' && !hasWrongResponse(finding) && !isExit(finding)) {
+      const excuse = cluster.shortages?.explain(`the API check ${finding.check}.`) ?? stall;
+      if (excuse !== undefined) throw excuse;
+    }
     // With an adapter, its check has reported the formation.
     if (
       node.spec.adapter === undefined &&
@@ -104,13 +106,16 @@ async function examineOnce(
     }
     options.onFinding?.(finding);
   };
+  const rethrow = (error: unknown): never => {
+ throw cluster.shortages?.explain(error) ?? error;
+};
   const signal = AbortSignal.any([context.signal, failed.signal]);
-  const attempt = await runChecks(cluster, voters, { ...context, signal }, { ...options, onFinding });
+  const attempt = await runChecks(cluster, voters, { ...context, signal }, { ...options, onFinding }).catch(rethrow);
   failed.signal.throwIfAborted();
   const isUsable =
     !signal.aborted && attempt.result.findings.every((finding) => leavesHealthy(finding, context));
   if (checksChanges && isUsable && (await needsChangeCheck(node, voters.length)))
-    await tryChanges(node, cluster, clusterOptions, context);
+    await tryChanges(node, cluster, clusterOptions, context).catch(rethrow);
   return attempt;
 }
 
