@@ -5,7 +5,10 @@ import type { PropertyResult, UnjudgedProperty } from './property.ts';
 type Result = PropertyResult | UnjudgedProperty;
 
 /** Makes liveness failures inconclusive, and names the limit first in whatever else has not passed. */
-export function withShortage({ history }: Pick<Facts, 'history'>, results: readonly Result[]): readonly Result[] {
+export function withShortage(
+  { history }: Pick<Facts, 'history'>,
+  results: readonly Result[],
+): readonly Result[] {
   const shortage = history.find((event) => event.f === 'shortage');
   if (shortage === undefined) return results;
   const { message } = shortage.value;
@@ -15,6 +18,10 @@ export function withShortage({ history }: Pick<Facts, 'history'>, results: reado
     const { verdict, concern, evidence } = result;
     if ((verdict === 'fail' && concern === 'safety') || evidence[0]?.summary.includes(message) === true)
       return result;
-    return { ...result, verdict: concern === 'liveness' ? 'undecided' : verdict, evidence: [excuse, ...evidence] };
+    return {
+      ...result,
+      verdict: concern === 'liveness' ? 'undecided' : verdict,
+      evidence: [excuse, ...evidence],
+    };
   });
 }

@@ -110,7 +110,7 @@ export async function run(settings: RunnerSettings): Promise<RunOutcome> {
   const stopping = new AbortController();
   let shortages: Cluster['shortages'];
   const stopWith = (reason: LabError | string): void =>
- stopping.abort(typeof reason === 'string' ? reason : (shortages?.explain(reason) ?? reason));
+    stopping.abort(typeof reason === 'string' ? reason : (shortages?.explain(reason) ?? reason));
   let recordShortage: (() => void) | undefined;
   const signal = AbortSignal.any([settings.signal, stopping.signal]);
   const sink = settings.openHistory(stopWith);

@@ -73,8 +73,13 @@ async function unlessRecorderDied<Outcome>(
 }
 
 /** A shortage explains a node's silence or refusal, but no message that violates a rule. */
-function unlessShortage<Rule extends CheckName>(outcome: TestOutcome<Rule>, { cluster }: Harness): TestOutcome<Rule> {
-  const isExplained = outcome.outcome === 'inconclusive' || (isDeviation(outcome) && (outcome.isTimeout ?? outcome.isCrash ?? outcome.isRefusedVote) === true);
+function unlessShortage<Rule extends CheckName>(
+  outcome: TestOutcome<Rule>,
+  { cluster }: Harness,
+): TestOutcome<Rule> {
+  const isExplained =
+    outcome.outcome === 'inconclusive' ||
+    (isDeviation(outcome) && (outcome.isTimeout ?? outcome.isCrash ?? outcome.isRefusedVote) === true);
   const error = isExplained ? cluster.shortages?.explain('a conformance test case.') : undefined;
   if (error !== undefined) throw error;
   return outcome;

@@ -125,7 +125,8 @@ export class ShortageWatch implements Disposable {
       const { exhausted, low, lacking, remedy } = signs[resource];
       const [tightest] = limits.filter((each) => each.resource === resource).sort((a, b) => a.free - b.free);
       const wasRefused = (refusals[resource] ?? 0) > (this.#refusedBefore[resource] ?? Infinity);
-      if (!wasRefused && (tightest?.free ?? Infinity) >= (named.includes(resource) ? low : exhausted)) continue;
+      if (!wasRefused && (tightest?.free ?? Infinity) >= (named.includes(resource) ? low : exhausted))
+        continue;
       const limit = tightest?.name ?? 'a limit of its container or cgroup';
       this.#shortage = `The machine ran out of ${lacking}, at ${limit}. ${remedy}`;
       this.#seen.resolve(this.#shortage);

@@ -89,7 +89,8 @@ export async function shrinkOnClusters(
       cleanup.defer(() => run.discard());
       // A run that had to make room in the pool, or that a shortage has ended, says nothing about its candidate.
       if (signal.aborted || run.wasCancelled) return undefined;
-      if (run.outcome.failure !== undefined && run.outcome.history.some(({ f }) => f === 'shortage')) return undefined;
+      if (run.outcome.failure !== undefined && run.outcome.history.some(({ f }) => f === 'shortage'))
+        return undefined;
       if (run.outcome.failure !== undefined) throw run.outcome.failure;
       const judgement = await run.judge();
       if (judgement.verdict !== 'fail') return judgement;

@@ -107,10 +107,12 @@ async function examineOnce(
     options.onFinding?.(finding);
   };
   const rethrow = (error: unknown): never => {
- throw cluster.shortages?.explain(error) ?? error;
-};
+    throw cluster.shortages?.explain(error) ?? error;
+  };
   const signal = AbortSignal.any([context.signal, failed.signal]);
-  const attempt = await runChecks(cluster, voters, { ...context, signal }, { ...options, onFinding }).catch(rethrow);
+  const attempt = await runChecks(cluster, voters, { ...context, signal }, { ...options, onFinding }).catch(
+    rethrow,
+  );
   failed.signal.throwIfAborted();
   const isUsable =
     !signal.aborted && attempt.result.findings.every((finding) => leavesHealthy(finding, context));
