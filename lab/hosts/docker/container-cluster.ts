@@ -13,6 +13,7 @@ import { NodeLog } from '../supervisor/node-log.ts';
 import { SupervisedCluster, type SupervisedClusterOptions } from '../supervisor/supervised-cluster.ts';
 import { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { assignedTopology } from './assigned-topology.ts';
+import { watchEngine } from './engine-shortages.ts';
 import { prepareProxyImage } from './images/proxy-image.ts';
 import type { EngineSystem } from './lab-machine.ts';
 import type { EngineCpus } from './limits.ts';
@@ -61,6 +62,7 @@ export async function createContainerCluster(
     prepareProxyImage(engine),
   ]);
   await using resources = new AsyncDisposableStack();
+  const shortages = resources.use(watchEngine(engine, system));
   const watchdog = resources.use(await Watchdog.start());
   const remover = siblingModule(import.meta.url, './remove-labelled');
   const release = watchdog.guard({ kind: 'command', argv: [process.execPath, remover, runId] });
@@ -87,6 +89,7 @@ export async function createContainerCluster(
       token: randomBytes(16).toString('hex'),
       links,
       captureSkipped,
+      shortages,
       proxy,
       failure: failure.promise,
       addressesOf: (id) => ({
@@ -122,7 +125,8 @@ export async function createContainerCluster(
     });
     return cluster;
   } catch (error) {
-    if (error instanceof LabError) throw error;
+    const known = shortages.explain(error) ?? error;
+    if (known instanceof LabError) throw known;
     throw new LabError('engine', `The container engine could not set up the cluster: ${messageOf(error)}`, {
       cause: error,
     });

@@ -15,9 +15,10 @@ import type { StartedToxiproxy } from './toxiproxy-container.ts';
  */
 const probeTimeoutMs = 5_000;
 
-/** The operating system field of the container engine's `/info` response. */
+/** The fields of the container engine's `/info` response that describe its machine. */
 export interface EngineSystem {
   readonly OperatingSystem?: string;
+  readonly DockerRootDir?: string;
 }
 
 export interface LabMachine {

@@ -20,24 +20,6 @@ import { createProcessNetwork } from './process-network.ts';
 import { Infrastructure } from './infrastructure.ts';
 import { dataDirectoryIn, removeRunDirectory, runDirectoryOf } from '../../os/run-directory.ts';
 
-/** Its nodes share the lab's limits, so a start that fails during a shortage is an error of the environment. */
-class ProcessCluster extends SupervisedCluster {
-  readonly shortages: ShortageWatch;
-
-  constructor(shortages: ShortageWatch, parts: SupervisedClusterOptions) {
-    super(parts);
-    this.shortages = shortages;
-  }
-
-  override async start(node: NodeId, lacksMajority?: () => boolean): Promise<void> {
-    try {
-      await super.start(node, lacksMajority);
-    } catch (error) {
-      throw this.shortages.explain(error) ?? error;
-    }
-  }
-}
-
 /**
  * Creates a cluster of child processes. Each node runs in its own Unix session, and its
  * links go through a proxy in a separate process.
@@ -48,7 +30,7 @@ export const createProcessCluster = async (options: ClusterOptions): Promise<Sup
   await using building = new AsyncDisposableStack();
   const shortages = building.use(new ShortageWatch());
   try {
-    return new ProcessCluster(shortages, await prepare(options, shortages, building));
+    return new SupervisedCluster(await prepare(options, shortages, building));
   } catch (error) {
     throw shortages.explain(error) ?? error;
   }
@@ -106,6 +88,7 @@ async function prepare(
     create: createProcessCluster,
     options,
     token,
+    shortages,
     ...network,
     proxy: proxy === undefined ? undefined : { name: 'built-in' },
     disks: await processDisks(options, runDirectory, user, spawn),
@@ -121,7 +104,6 @@ async function prepare(
         user,
         spawn,
         watchdog,
-        shortages,
         dataDirectory: dataDirectoryOf(hosted.id),
         clientAddress: addressesOf(hosted.id).listenClient,
         namespace: namespaces?.get(hosted.id),

@@ -11,7 +11,6 @@ import { IncompleteRecord } from '../../disks/recording.ts';
 import { stopLimitMs, type HostedIncarnation, type NodeEnd, type NodeHost } from '../supervisor/node-host.ts';
 import type { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { diskUseOf } from '../../os/disk-bytes.ts';
-import { ShortageError, type ShortageWatch } from '../../os/limits/shortage-watch.ts';
 import { listenersOn } from './listeners.ts';
 import type { Namespace } from './namespaces/namespace.ts';
 import type { SandboxUser } from '../../os/sandbox-user.ts';
@@ -47,7 +46,6 @@ export interface ProcessHostOptions extends HostedNode {
   readonly outputPipe: string | undefined;
   readonly spawn: Spawn;
   readonly watchdog: Watchdog;
-  readonly shortages: ShortageWatch;
 }
 
 /** Runs a node as a process tree: its command and all descendants. */
@@ -185,10 +183,7 @@ class ProcessIncarnation implements HostedIncarnation {
       await this.kill();
       release();
       const { output, wasExecuted } = await finish();
-      const { disk, id, shortages } = this.#options;
-      const shortage = isOwnEnd ? shortages.check() : undefined;
-      if (shortage !== undefined)
-        throw new ShortageError(shortage, `${id} exited with ${end.signal ?? `exit code ${end.code}`}.`);
+      const { disk, id } = this.#options;
       if (isOwnEnd && disk instanceof RecordedDisk && (await disk.hasRecorderDied()))
         throw new IncompleteRecord(`the recorder was killed, and ${id} with it`);
       if (wasExecuted && (this.#node.hasServed || !isOwnEnd)) return end;
@@ -231,7 +226,7 @@ class ProcessIncarnation implements HostedIncarnation {
 
 /** Builds the node's command. With an adapter, it gets a hosts file in which each node's name leads to that node. */
 function commandOf(options: ProcessHostOptions): Command {
-  const { id, command, launch, hosts, hostsFile, namespace, outputPipe, user, log, disk } = options;
+  const { id, command, launch, hosts, hostsFile, namespace, outputPipe, user, log } = options;
   const { arguments: more, environment, startsInData } = launch();
   if (hosts !== undefined) {
     // Many programs find their own address by resolving the machine's name.
@@ -252,10 +247,7 @@ function commandOf(options: ProcessHostOptions): Command {
     hostsFile: hosts && hostsFile,
     outputPipe,
     spawn: options.spawn,
-    onOutput(chunk) {
-      options.shortages.onOutput(chunk, disk?.injectsErrors === true ? 'disk' : undefined);
-      log.write(chunk);
-    },
+    onOutput: (chunk) => log.write(chunk),
   };
 }
 

@@ -46,6 +46,13 @@ test('a node that never becomes ready during a shortage is not to blame', async 
   await expect(node.cluster.start('n1')).rejects.toMatchObject(named);
 });
 
+test('a node that exceeds its own disk limit is to blame, even during a shortage', async () => {
+  setFreeDisk(0);
+  const script = `head -c 2000000 /dev/zero > "$RAFT_DATA/leak"; exec sleep 60`;
+  await using node = await singleNode(['sh', '-c', script], {}, { diskBytesMax: mebibyte });
+  await expect(node.cluster.start('n1')).rejects.toMatchObject({ exit: { limit: expect.any(String) } });
+});
+
 test('on a small disk, a crash counts unless the node has lacked space', async () => {
   setFreeDisk(60);
   const script = `${echoCommand} & until [ -s last ]; do sleep 0.05; done; . ./last; exit 1`;

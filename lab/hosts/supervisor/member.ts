@@ -12,6 +12,7 @@ import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import type { ExitExcuse, NodeId } from '../../formats/history/history.ts';
 import { contractGuarantees, type Guarantees } from '../../formats/history/guarantees.ts';
 import type { Links } from '../../network/links.ts';
+import type { ShortageWatch } from '../../os/limits/shortage-watch.ts';
 import type { LabError } from '../../support/lab-error.ts';
 import { beginAfterStart } from './after-start.ts';
 import { hostsOf, launchOf, settingsOf } from './launch.ts';
@@ -56,6 +57,7 @@ export interface MemberParts {
   readonly options: ClusterOptions;
   readonly token: string;
   readonly disks: NodeDisks;
+  readonly shortages: ShortageWatch;
   readonly links: Links & LinkGate;
   readonly addressesOf: (node: NodeId) => NodeAddresses;
   /** The lab's environment variables that a node needs to run, such as `PATH`. */
@@ -131,6 +133,7 @@ export function createMember(id: NodeId, parts: MemberParts, shared: SharedByMem
     control: disk instanceof RecordedDisk ? (start) => shared.control.start(id, disk, start) : undefined,
     log,
     gate: links,
+    shortages: parts.shortages,
     endpoint: joins === undefined ? endpoints.observer : endpointAt('observer', false),
     readyTimeoutMs: options.readyTimeoutMs,
     startMs: adapter?.startMs,
@@ -142,7 +145,7 @@ export function createMember(id: NodeId, parts: MemberParts, shared: SharedByMem
   });
   let ownPorts: ReturnType<typeof portsAt> | undefined;
   const handle: Member['handle'] = (timeoutMs) => createHandle((ownPorts ??= portsAt('observer')), timeoutMs);
-  log.onOutput = lineReader(
+  const readLines = lineReader(
     (line) => {
       for (const listener of printListeners) listener(id, line);
       if (adapter?.snapshotInstallLine === undefined || line.search(adapter.snapshotInstallLine) < 0) return;
@@ -152,6 +155,10 @@ export function createMember(id: NodeId, parts: MemberParts, shared: SharedByMem
     },
     () => printListeners.size + installListeners.length > 0,
   );
+  log.onOutput = (chunk) => {
+    parts.shortages.onOutput(chunk, disk?.injectsErrors === true ? 'disk' : undefined);
+    readLines(chunk);
+  };
   return { host, supervisor, log, endpoints, settings, handle, initialData };
 }
 

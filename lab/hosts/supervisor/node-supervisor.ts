@@ -2,7 +2,7 @@ import type { LabError } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { contractGuarantees, type Guarantees } from '../../formats/history/guarantees.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
-import { NodeStartError, type DamageData, type NodeExit } from '../../cluster/cluster.ts';
+import { NodeStartError, type Cluster, type DamageData, type NodeExit } from '../../cluster/cluster.ts';
 import type { Endpoint } from '../../adapters/endpoint.ts';
 import type { Disk } from '../../disks/disk.ts';
 import { areAsleep } from '../../os/asleep.ts';
@@ -30,6 +30,7 @@ export interface SupervisorOptions {
   readonly control?: ((start: NodeStart) => Promise<void>) | undefined;
   readonly log: NodeLog;
   readonly gate: LinkGate;
+  readonly shortages?: Cluster['shortages'];
   /** The node's HTTP endpoint for readiness polls. Injected faults never affect it. */
   readonly endpoint: Endpoint;
   readonly readyTimeoutMs: number;
@@ -54,7 +55,7 @@ interface Running {
   /** Whether `GET /status` has returned 200 since this start. */
   wasReady: boolean;
   /** The resource limit that the node exceeded. Set before the lab kills it. */
-  exceededLimit?: string;
+  exceededLimit?: string | undefined;
 }
 
 /** Starts, stops and restarts one node, and distinguishes unexpected exits from those that the lab caused. */
@@ -256,7 +257,10 @@ export class NodeSupervisor {
     this.#running = running;
     const giveUp = new AbortController();
     const ended = incarnation.ended.then((end) => {
-      const whole = { ...end, limit: running.exceededLimit ?? end.limit };
+      running.exceededLimit ??= end.limit;
+      const exit = `${id} exited with ${end.signal ?? `exit code ${end.code}`}.`;
+      const failure = this.#shortageBehind(running, end.failure ?? exit) ?? end.failure;
+      const whole = { ...end, limit: running.exceededLimit, failure };
       giveUp.abort(this.#endedEarly(running, whole));
       this.#onEnd(running, whole);
     });
@@ -287,10 +291,16 @@ export class NodeSupervisor {
       giveUp.signal.throwIfAborted();
       running.wasReady = true;
     } catch (error) {
+      const shortage = this.#shortageBehind(running, error);
       await this.#kill();
       await ended;
-      throw error;
+      throw shortage ?? error;
     }
+  }
+
+  /** A shortage of the machine explains neither what the lab has done, nor a node's own limit. */
+  #shortageBehind({ isEndedByLab, exceededLimit }: Running, error: unknown): LabError | undefined {
+    return isEndedByLab || exceededLimit !== undefined ? undefined : this.#options.shortages?.explain(error);
   }
 
   async #kill(): Promise<void> {

@@ -64,6 +64,7 @@ export class SupervisedCluster implements Cluster {
   readonly links: Links;
   readonly proxy: Cluster['proxy'];
   readonly captureSkipped: Cluster['captureSkipped'];
+  readonly shortages: Cluster['shortages'];
   readonly token: string;
   readonly hasAdapter: boolean;
   readonly inMemory: boolean;
@@ -136,6 +137,7 @@ export class SupervisedCluster implements Cluster {
     this.links = links;
     void parts.failure?.then(this.#failure.resolve);
     this.proxy = parts.proxy;
+    this.shortages = parts.shortages;
     this.captureSkipped = parts.captureSkipped;
     this.peerBytesSent = parts.peerBytesSent;
     const { originOf, fakePeersOf } = parts;

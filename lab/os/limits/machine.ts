@@ -56,7 +56,7 @@ export class Machine {
 
   /** Returns the limits that all processes share. A limit that cannot be read is left out. */
   limits(): Limit[] {
-    return [...this.#memory(), ...this.#threads(), ...temporaryDisk()];
+    return [...this.#memory(), ...this.#threads(), ...diskSpace('TMPDIR', tmpdir())];
   }
 
   /** Returns what is left for the process that has the most open files. */
@@ -82,15 +82,18 @@ export class Machine {
     };
   }
 
-  #memory(): Limit[] {
+  /** Returns the memory of the whole machine, which the containers of a local engine share too. */
+  wholeMemory(): Limit {
     const info = this.#read('/proc/meminfo');
     const total = 1_024 * (fieldIn(info, 'MemTotal') ?? totalmem() / 1_024);
     // Other systems count their caches as used, so their figure says nothing.
     const free = 1_024 * (fieldIn(info, 'MemAvailable') ?? total / 1_024);
-    return [
-      { resource: 'memory', name: `the machine's memory (${inMebibytes(total)})`, total, free },
-      ...this.#memoryGroups.flatMap((folder) => this.#groupMemory(folder, total)),
-    ];
+    return { resource: 'memory', name: `the machine's memory (${inMebibytes(total)})`, total, free };
+  }
+
+  #memory(): Limit[] {
+    const whole = this.wholeMemory();
+    return [whole, ...this.#memoryGroups.flatMap((folder) => this.#groupMemory(folder, whole.total))];
   }
 
   #groupMemory(folder: string, machineBytes: number): Limit[] {
@@ -141,11 +144,12 @@ export function thisMachine(): Machine {
   return (shared ??= new Machine());
 }
 
-function temporaryDisk(): Limit[] {
+/** @param label how the user knows the folder */
+export function diskSpace(label: string, folder: string): Limit[] {
   try {
-    const { bsize, blocks, bavail, type } = statfsSync(tmpdir());
+    const { bsize, blocks, bavail, type } = statfsSync(folder);
     const total = bsize * blocks;
-    const name = `the disk space of TMPDIR (${tmpdir()}, ${inMebibytes(total)})`;
+    const name = `the disk space of ${label} (${folder}, ${inMebibytes(total)})`;
     // Some virtual file systems report no size.
     return total === 0
       ? []

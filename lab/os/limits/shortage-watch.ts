@@ -4,7 +4,7 @@ import { LabError, messageOf } from '../../support/lab-error.ts';
 import { mebibyte, thisMachine, type Limit, type Machine, type Resource } from './machine.ts';
 import { descendants } from './process-use.ts';
 
-export interface MachineReading {
+interface MachineReading {
   readonly limits: readonly Limit[];
   readonly refusals: ReturnType<Machine['refusals']>;
 }
@@ -39,7 +39,7 @@ const signs: Readonly<Record<Resource, Signs>> = {
     low: 1_024 * mebibyte,
     error: /ENOSPC|no space left on device/i,
     lacking: 'disk space',
-    remedy: 'Free some space, or set TMPDIR to a folder on a larger disk.',
+    remedy: 'Free some space there, or move that folder to a larger disk.',
   },
   threads: {
     exhausted: 4,
@@ -64,7 +64,7 @@ const intervalMs = 500;
 const errorReadingAgeMsMax = 20;
 
 /** A failure that a shortage may have caused. Its message names the limit first. */
-export class ShortageError extends LabError {
+class ShortageError extends LabError {
   constructor(shortage: string, cause: unknown) {
     super('environment', `${shortage} What failed: ${messageOf(cause)}`, { cause });
   }
