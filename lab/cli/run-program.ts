@@ -1,4 +1,5 @@
 import { CommanderError } from 'commander';
+import { explainShortage } from '../os/limits/shortage-watch.ts';
 import { firstCause, LabError } from '../support/lab-error.ts';
 import { commandLineWith } from '../support/lab-command.ts';
 import { holdFailures } from './last-screen.ts';
@@ -24,6 +25,11 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
       logLine(`raft-lab: ${error.message}`);
       if (Object.keys(error.fixedBy).length > 0) logLine(`\n  ${commandLineWith(error.fixedBy)}\n`);
       return error.code === 'usage' ? usageExitCode : labExitCode;
+    }
+    const shortage = explainShortage(error);
+    if (shortage !== undefined) {
+      logLine(`raft-lab: ${shortage.message}`);
+      return labExitCode;
     }
     // `exit-on-crash.cjs` reports an internal error.
     eraseProgress();

@@ -6,7 +6,7 @@ import { watchEngine } from './engine-shortages.ts';
 
 afterEach(() => void Reflect.deleteProperty(thisMachine(), 'wholeMemory'));
 
-testOnLinux('only an engine on this machine shares its shortages', () => {
+testOnLinux('a local container engine')('only an engine on this machine shares its shortages', () => {
   thisMachine().wholeMemory = () => ({ resource: 'memory', name: '<memory>', total: 2 ** 30, free: 0 });
   const socket = new Docker({ socketPath: 'unused' });
   using local = watchEngine(socket, {});

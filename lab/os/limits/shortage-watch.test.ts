@@ -20,6 +20,7 @@ const errors = [
   ['threads', 40, 'runtime/cgo: pthread_create failed: Resource temporarily unavailable'],
   ['threads', 90, 'java.lang.OutOfMemoryError: unable to create native thread'],
   ['files', 120, 'accept4: too many open files'],
+  ['files', 20, 'file descriptor limit[90] of etcd process is too low'],
   ['memory', 200 * mebibyte, 'fatal error: runtime: out of memory'],
 ] as const;
 

@@ -22,7 +22,6 @@ interface Signs {
   readonly low: number;
   /** How the C library and the common runtimes report a refusal. */
   readonly error: RegExp;
-  readonly lacking: string;
   readonly remedy: string;
 }
 
@@ -31,14 +30,12 @@ const signs: Readonly<Record<Resource, Signs>> = {
     exhausted: 16 * mebibyte,
     low: 512 * mebibyte,
     error: /ENOMEM|cannot allocate memory|out of memory|insufficient memory/i,
-    lacking: 'memory',
     remedy: 'Provide more memory, or give the nodes smaller heaps.',
   },
   disk: {
     exhausted: mebibyte,
     low: 1_024 * mebibyte,
     error: /ENOSPC|no space left on device/i,
-    lacking: 'disk space',
     remedy: 'Free some space there, or move that folder to a larger disk.',
   },
   threads: {
@@ -46,14 +43,12 @@ const signs: Readonly<Record<Resource, Signs>> = {
     low: 256,
     error:
       /EAGAIN|resource temporarily unavailable|cannot fork|thread_create|(?:create|start) (?:new )?(?:OS |native )?thread/i,
-    lacking: 'threads',
     remedy: "Raise ulimit -u, or the container's or service's limit (--pids-limit, TasksMax).",
   },
   files: {
     exhausted: 4,
     low: 4_097,
-    error: /EMFILE|too many open files/i,
-    lacking: 'open files',
+    error: /EMFILE|too many open files|file descriptor limit.{0,40} too low/i,
     remedy: "Raise the hard limit (ulimit -Hn), or the container's (--ulimit nofile).",
   },
 };
@@ -66,7 +61,9 @@ const errorReadingAgeMsMax = 20;
 /** A failure that a shortage may have caused. Its message names the limit first. */
 class ShortageError extends LabError {
   constructor(shortage: string, cause: unknown) {
-    super('environment', `${shortage} What failed: ${messageOf(cause)}`, { cause });
+    // The later sentences of a message suggest other remedies.
+    const [first] = messageOf(cause).split(/(?<=\.) |\n/);
+    super('environment', `${shortage} What failed: ${first}`, { cause });
   }
 }
 
@@ -122,17 +119,23 @@ export class ShortageWatch implements Disposable {
     if (this.#shortage !== undefined) return;
     const { limits, refusals } = this.#read(ageMsMax);
     for (const resource of resources) {
-      const { exhausted, low, lacking, remedy } = signs[resource];
+      const { exhausted, low, remedy } = signs[resource];
       const [tightest] = limits.filter((each) => each.resource === resource).sort((a, b) => a.free - b.free);
       const wasRefused = (refusals[resource] ?? 0) > (this.#refusedBefore[resource] ?? Infinity);
       if (!wasRefused && (tightest?.free ?? Infinity) >= (named.includes(resource) ? low : exhausted))
         continue;
-      const limit = tightest?.name ?? 'a limit of its container or cgroup';
-      this.#shortage = `The machine ran out of ${lacking}, at ${limit}. ${remedy}`;
+      const limit = tightest?.name ?? `a cgroup's limit on ${resource}`;
+      this.#shortage = `The machine ran out of resources: ${limit} was not enough. ${remedy}`;
       this.#seen.resolve(this.#shortage);
       return;
     }
   }
+}
+
+/** Explains an error outside any cluster's life, by what is free now. */
+export function explainShortage(error: unknown): LabError | undefined {
+  using watch = new ShortageWatch();
+  return watch.explain(error);
 }
 
 function namedIn(text: string): Resource[] {
