@@ -2,6 +2,7 @@
 import { clearInterval, clearTimeout, setInterval, setTimeout } from 'node:timers';
 import type { ClusterOptions } from '../../cluster/cluster.ts';
 import { ProxyProcess } from '../../network/proxy/proxy-process.ts';
+import { requireThreads } from '../../os/limits/shortage-watch.ts';
 import type { SandboxUser } from '../../os/sandbox-user.ts';
 import { spawnDirectly, type Spawn } from '../../os/spawner/spawn.ts';
 import { SpawnerProcess } from '../../os/spawner/spawner-process.ts';
@@ -13,6 +14,9 @@ import { requireOwnHosts } from './spawn-command.ts';
 const clustersMax = 64;
 /** How long a pool's infrastructure waits for its next cluster. It does not keep the lab alive meanwhile. */
 const idleMs = 10_000;
+
+/** A process of Node.js that cannot create its threads hangs. Each has seven, and a pool starts four instead of two. */
+const helperThreads = { alone: 16, pooled: 32 };
 
 /** The infrastructures that further clusters may join. */
 const joinable = new Set<Infrastructure>();
@@ -31,6 +35,7 @@ export class Infrastructure {
   #idleTimer: NodeJS.Timeout | undefined;
 
   private constructor(poolKey: string | undefined, user: SandboxUser | undefined) {
+    requireThreads(helperThreads[poolKey === undefined ? 'alone' : 'pooled'], "starting the lab's helpers");
     this.#poolKey = poolKey;
     this.#user = user;
     if (poolKey === undefined) return;

@@ -40,6 +40,11 @@ test.each([
   expect(judge({ plan, history }).exitCode).toBe(exitCode);
 });
 
+test('a cluster is refused if the lab’s helpers would lack threads', async () => {
+  thisMachine().limits = () => [{ resource: 'threads', name: 'the test’s limit', total: 30, free: 10 }];
+  await expect(singleNode(['true'])).rejects.toThrow('the test’s limit');
+});
+
 test('a node that never becomes ready during a shortage is not to blame', async () => {
   setFreeDisk(0);
   await using node = await singleNode(['sleep', '60'], {}, { readyTimeoutMs: 200 });

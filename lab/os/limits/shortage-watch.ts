@@ -119,13 +119,12 @@ export class ShortageWatch implements Disposable {
     if (this.#shortage !== undefined) return;
     const { limits, refusals } = this.#read(ageMsMax);
     for (const resource of resources) {
-      const { exhausted, low, remedy } = signs[resource];
+      const { exhausted, low } = signs[resource];
       const [tightest] = limits.filter((each) => each.resource === resource).sort((a, b) => a.free - b.free);
       const wasRefused = (refusals[resource] ?? 0) > (this.#refusedBefore[resource] ?? Infinity);
       if (!wasRefused && (tightest?.free ?? Infinity) >= (named.includes(resource) ? low : exhausted))
         continue;
-      const limit = tightest?.name ?? `a cgroup's limit on ${resource}`;
-      this.#shortage = `The machine ran out of resources: ${limit} was not enough. ${remedy}`;
+      this.#shortage = describe(resource, tightest);
       this.#seen.resolve(this.#shortage);
       return;
     }
@@ -136,6 +135,26 @@ export class ShortageWatch implements Disposable {
 export function explainShortage(error: unknown): LabError | undefined {
   using watch = new ShortageWatch();
   return watch.explain(error);
+}
+
+/**
+ * @param purpose what needs the threads, such as "starting the proxy"
+ * @throws LabError `environment` if fewer than `count` are left
+ */
+export function requireThreads(count: number, purpose: string): void {
+  const short = thisMachine()
+    .limits()
+    .find(({ resource, free }) => resource === 'threads' && free < count);
+  if (short !== undefined)
+    throw new ShortageError(
+      describe('threads', short),
+      `${purpose} takes ${count} threads, and ${short.free} were left.`,
+    );
+}
+
+function describe(resource: Resource, limit: Limit | undefined): string {
+  const name = limit?.name ?? `a cgroup's limit on ${resource}`;
+  return `The machine ran out of resources: ${name} was not enough. ${signs[resource].remedy}`;
 }
 
 function namedIn(text: string): Resource[] {
