@@ -9,8 +9,12 @@ import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import { workingRecorder } from '../../disks/working-recorder.ts';
 import { runningNodes } from '../supervisor/launch.ts';
 import { dataDirectoryIn, imagesOf, removeOldImages } from '../../os/run-directory.ts';
+import { requireThreads } from '../../os/limits/shortage-watch.ts';
 import { isRoot, type SandboxUser } from '../../os/sandbox-user.ts';
 import type { Spawn } from '../../os/spawner/spawn.ts';
+
+/** The C compiler runs several processes, and retries a refused fork for a long time. */
+const compilerThreads = 8;
 
 /** Gives each node a disk that supports power cuts. */
 export async function processDisks(
@@ -26,6 +30,7 @@ export async function processDisks(
       `they need Linux, and ${noLinux}`,
       'Run the lab on Linux, or the nodes in containers (docs/reference/systems.md).',
     );
+  requireThreads(compilerThreads, 'preparing the disks');
   const nodes = runningNodes(options);
   return mountDisks(options, {
     async loop() {
