@@ -15,7 +15,7 @@ test('a shortage makes a liveness failure inconclusive, and is its first reason'
   run.observe(15_000, shortage);
   expect(judge(run.build()).exitCode).toBe(3);
   expect(resultOf(run, 'alive')?.evidence[0]).toMatchObject({
-    summary: 'the disk is full',
+    events: [0],
     overloaded: true,
   });
 });

@@ -64,7 +64,7 @@ export class SupervisedCluster implements Cluster {
   readonly links: Links;
   readonly proxy: Cluster['proxy'];
   readonly captureSkipped: Cluster['captureSkipped'];
-  readonly shortages: Cluster['shortages'];
+  readonly shortages: NonNullable<Cluster['shortages']>;
   readonly token: string;
   readonly hasAdapter: boolean;
   readonly inMemory: boolean;
