@@ -174,7 +174,7 @@ test.each([
   const slow: ApiCheck = {
     ...nodesStart,
     name: 'slow-check',
-    run({ cluster }) {
+    run({ cluster }): Promise<void> {
       void cluster.clock.sleep(10_000);
       return Promise.reject(new SkipError(cause, 'it took long'));
     },
