@@ -47,7 +47,11 @@ beforeEach(async () => (copy = await mkdtemp(join(tmpdir(), 'raft-lab-released-'
 afterEach(() => rm(copy, { recursive: true, force: true }));
 
 test.each(
-  entriesOf(...[first, second, third, withRounds, withScenarios, withSignatures].map((version) => join(version, 'runs'))),
+  entriesOf(
+    ...[first, second, third, withRounds, withScenarios, withSignatures].map((version) =>
+      join(version, 'runs'),
+    ),
+  ),
 )('the run %s', async (_, folder) => {
   await cp(folder, copy, { recursive: true });
   const then = JSON.parse(await readFile(join(folder, 'results.json'), 'utf8')) as Results;
@@ -142,12 +146,15 @@ test.each([
   expect(isAccepted ? [0, 3] : [1]).toContain(exitCode);
 });
 
-test.each(entriesOf(join(withSignatures, 'plans')))('the plan %s, whose scenarios are only text', async (_, file) => {
-  const then = JSON.parse(await readFile(file, 'utf8')) as Plan;
-  const plan = await readStoredPlan(file);
-  expect(plan.scenarios).toEqual(then.scenarios);
-  expect(plannedFaults(plan).length).toBeGreaterThan(then.schedule.length);
-});
+test.each(entriesOf(join(withSignatures, 'plans')))(
+  'the plan %s, whose scenarios are only text',
+  async (_, file) => {
+    const then = JSON.parse(await readFile(file, 'utf8')) as Plan;
+    const plan = await readStoredPlan(file);
+    expect(plan.scenarios).toEqual(then.scenarios);
+    expect(plannedFaults(plan).length).toBeGreaterThan(then.schedule.length);
+  },
+);
 
 test('a YAML adapter that survives partial partitions', async () => {
   const adapter = await adapterFor(join(withSignatures, 'adapters/partial-partitions.yaml'));

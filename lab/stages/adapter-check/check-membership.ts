@@ -90,7 +90,13 @@ async function change(
     const isRejected = (call.exchanges.at(-1)?.status ?? 0) >= clientError;
     const calls = first.result === call.result ? [call] : [first, call];
     const outputOf = problem === 'remove' ? node : subject;
-    return { problem, calls, outputOf, reason: `${call.operation}: ${call.result}`, ...(isRejected && { limitMs: rejectedMs }) };
+    return {
+      problem,
+      calls,
+      outputOf,
+      reason: `${call.operation}: ${call.result}`,
+      ...(isRejected && { limitMs: rejectedMs }),
+    };
   });
 }
 

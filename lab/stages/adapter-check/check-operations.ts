@@ -84,7 +84,11 @@ function stepMsOf({ electionMs }: CheckOptions): number {
   return Math.max(stepMsMin, electionsInStep * electionMs[1]);
 }
 
-async function acceptsWrite(probe: AdapterProbe, { hasStatus, startMs = 0 }: CheckOptions, stepMs: number): Promise<void> {
+async function acceptsWrite(
+  probe: AdapterProbe,
+  { hasStatus, startMs = 0 }: CheckOptions,
+  stepMs: number,
+): Promise<void> {
   probe.show('waiting for a node to accept a write');
   await probe.eventually(async () => {
     // An adapter may finish setting up its cluster during the status polls, as that of NATS does.

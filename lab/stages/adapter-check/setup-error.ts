@@ -88,7 +88,13 @@ export function describeSetupProblem(problem: SetupProblem): string {
 }
 
 /** The problems that a service causes if it runs, but is no member of the cluster. */
-const problemsOfOutsiders: readonly SetupProblem[] = ['not-ready', 'not-replicated', 'not-joined', 'not-voters', 'status'];
+const problemsOfOutsiders: readonly SetupProblem[] = [
+  'not-ready',
+  'not-replicated',
+  'not-joined',
+  'not-voters',
+  'status',
+];
 
 /** Adds the advice for a Compose file, whose nodes the lab may have inferred. */
 export function suggestServices(error: unknown): void {

@@ -50,7 +50,10 @@ function create(
     [Symbol.asyncDispose]: () => Promise.resolve(),
     ...overrides,
   };
-  const node = { spec: { adapter, program: { kind } }, create: () => Promise.resolve(cluster) } as unknown as BuiltNode;
+  const node = {
+    spec: { adapter, program: { kind } },
+    create: () => Promise.resolve(cluster),
+  } as unknown as BuiltNode;
   const options: Partial<ClusterOptions> = { voters, electionMs: [150, 300] };
   return withAdapterCheck(node, new AbortController().signal, 'operations', onProgress).create(
     options as ClusterOptions,
@@ -92,7 +95,10 @@ test.each<[string, Change]>([
   ],
   [
     'the nodes serve only after the startMs of the adapter',
-    (right, nowMs) => ({ startMs: 100_000, write: (...all) => (nowMs() < 90_000 ? fail() : right.write(...all)) }),
+    (right, nowMs) => ({
+      startMs: 100_000,
+      write: (...all) => (nowMs() < 90_000 ? fail() : right.write(...all)),
+    }),
   ],
   [
     'the store loses its first writes',

@@ -69,7 +69,13 @@ export function withAdapterCheck(
     }
     const adapter = await adapterFor(source);
     const isCompose = node.spec.program.kind === 'compose';
-    return checked(await node.create(options), adapter, options, { ...context, scope, record, trialCrash, isCompose });
+    return checked(await node.create(options), adapter, options, {
+      ...context,
+      scope,
+      record,
+      trialCrash,
+      isCompose,
+    });
   };
   return { ...node, create };
 }

@@ -161,7 +161,8 @@ async function runChecks(
       `${findings.length} of ${checks.length} checks; now ${checks[findings.length]?.name ?? 'done'}`,
     );
     // A store may take its time, for example to shut down. Longer limits would not give such a check evidence.
-    const isStoresOwn = cluster.hasAdapter === true && finding.outcome === 'skipped' && finding.cause === 'no-evidence';
+    const isStoresOwn =
+      cluster.hasAdapter === true && finding.outcome === 'skipped' && finding.cause === 'no-evidence';
     if (!isStoresOwn && mayBeTimeout(finding, load.ms, Math.min(leaderMs, defaultLimits.callMs)))
       timeouts.set(finding.check, load);
     if (stopsAtFailure === true && finding.outcome === 'failed' && !isExpectedFinding(expected, finding))

@@ -169,18 +169,21 @@ test('a crash during the check of changes reaches the next run', async () => {
 test.each([
   ['no-evidence', 1],
   ['earlier-failure', 2],
-] as const)('on a busy machine, a slow check that is skipped for %s takes %i clusters', async (cause, clusters) => {
-  const { node, counts } = fakeStore(undefined, true);
-  const slow: ApiCheck = {
-    ...nodesStart,
-    name: 'slow-check',
-    run({ cluster }): Promise<void> {
-      void cluster.clock.sleep(10_000);
-      return Promise.reject(new SkipError(cause, 'it took long'));
-    },
-  };
-  const shown: string[] = [];
-  await examineCluster(node, { ...context, onProgress: (text) => shown.push(text) }, { checks: [slow] });
-  expect(counts.clusters).toBe(clusters);
-  expect(shown.some((text) => /again.*slow-check/.test(text))).toBe(clusters > 1);
-});
+] as const)(
+  'on a busy machine, a slow check that is skipped for %s takes %i clusters',
+  async (cause, clusters) => {
+    const { node, counts } = fakeStore(undefined, true);
+    const slow: ApiCheck = {
+      ...nodesStart,
+      name: 'slow-check',
+      run({ cluster }): Promise<void> {
+        void cluster.clock.sleep(10_000);
+        return Promise.reject(new SkipError(cause, 'it took long'));
+      },
+    };
+    const shown: string[] = [];
+    await examineCluster(node, { ...context, onProgress: (text) => shown.push(text) }, { checks: [slow] });
+    expect(counts.clusters).toBe(clusters);
+    expect(shown.some((text) => /again.*slow-check/.test(text))).toBe(clusters > 1);
+  },
+);
