@@ -88,7 +88,10 @@ function supervise(status: () => number, startMs?: number): NodeSupervisor {
   const nothing = () => Promise.resolve();
   const start = () => {
     const { promise: ended, resolve } = Promise.withResolvers<NodeEnd>();
-    const kill = () => Promise.resolve(resolve({ code: null, signal: 'SIGKILL' }));
+    const kill = () => {
+      resolve({ code: null, signal: 'SIGKILL' });
+      return nothing();
+    };
     return Promise.resolve({ ended, kill, stop: kill, pause: nothing, resume: nothing });
   };
   return new NodeSupervisor({

@@ -10,6 +10,7 @@ import {
 import { isExpectedFinding } from '../../conformance/api/expected-findings.ts';
 import type { CheckFinding, FailedCheck } from '../../conformance/api/finding.ts';
 import { courseworkLeaderMs, defaultLimits } from '../../conformance/api/limits.ts';
+import { guaranteesOf } from '../../formats/history/guarantees.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { LabError } from '../../support/lab-error.ts';
@@ -162,7 +163,9 @@ async function runChecks(
     );
     // A store may take its time, for example to shut down. Longer limits would not give such a check evidence.
     const isStoresOwn =
-      cluster.hasAdapter === true && finding.outcome === 'skipped' && finding.cause === 'no-evidence';
+      !guaranteesOf(cluster).keepsTimeLimits &&
+      finding.outcome === 'skipped' &&
+      finding.cause === 'no-evidence';
     if (!isStoresOwn && mayBeTimeout(finding, load.ms, Math.min(leaderMs, defaultLimits.callMs)))
       timeouts.set(finding.check, load);
     if (stopsAtFailure === true && finding.outcome === 'failed' && !isExpectedFinding(expected, finding))
