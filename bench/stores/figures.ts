@@ -2,7 +2,7 @@
 import { parseJson } from '../../lab/support/parse-json.ts';
 
 interface Work {
-  readonly scenarios: { readonly planned: number; readonly played: number };
+  readonly scenarios: { readonly planned: number; readonly ran: number };
   readonly episodes: number;
   readonly clusters: number;
   readonly setupMs: number;

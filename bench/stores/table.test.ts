@@ -17,7 +17,7 @@ function cellsOf(result: StoreResult): string[] {
 }
 
 test('a row has the work, the sums over all stages, and the error of the first estimate', () => {
-  const work = { scenarios: { planned: 35, played: 34 }, episodes: 7, clusters: 4, setupMs: 9_000 };
+  const work = { scenarios: { planned: 35, ran: 34 }, episodes: 7, clusters: 4, setupMs: 9_000 };
   const json = {
     stages: [
       { name: 'api', expectedFailures: 1 },

@@ -47,7 +47,7 @@ function cellsOf(result: StoreResult): string[] {
     store,
     release,
     verdictOf(result),
-    scenarios === undefined ? unknown : `${scenarios.played} of ${scenarios.planned}`,
+    scenarios === undefined ? unknown : `${scenarios.ran} of ${scenarios.planned}`,
     ...[episodes, membershipChanges, snapshotInstalls].map((count) => String(count ?? unknown)),
     seconds(ms),
     firstEstimate(result),

@@ -76,7 +76,7 @@ export interface Finding extends RatedFailure {
 /** What a search on real clusters has done. Only the runs that were decided count. */
 export interface SearchWork {
   /** The handwritten scenarios that apply, those that ran, and those that were also seen to reach their state. */
-  readonly scenarios: { readonly planned: number; readonly played: number; readonly reached: number };
+  readonly scenarios: { readonly planned: number; readonly ran: number; readonly reached: number };
   /** The random episodes. */
   readonly episodes: number;
   /** The clusters that were started. */

@@ -36,7 +36,7 @@ export function steadyPlan(plan: Plan): Plan {
 }
 
 /**
- * The outage needs no data, so the clients write the data for the other scenarios during it. The search has played it
+ * The outage needs no data, so the clients write the data for the other scenarios during it. The search has run it
  * for ten election timeouts, so here it ends once the majority is seen to serve.
  */
 function firstScenario(): PlannedScenario {

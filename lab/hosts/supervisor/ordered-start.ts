@@ -11,7 +11,7 @@ import type { Endpoint } from '../../adapters/endpoint.ts';
 const requestTimeoutMs = 2_000;
 /** Keeps immediate refusals from becoming a busy loop, and is short beside an election. */
 const pauseMs = 100;
-/** A cluster that has a leader answers a join without an election, in a few round trips. */
+/** A cluster that has a leader accepts a join without an election, in a few round trips. */
 const joinMs = 1_000;
 
 export interface StartingNode {

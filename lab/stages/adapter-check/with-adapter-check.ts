@@ -31,7 +31,7 @@ interface CheckSettings extends CheckContext {
 }
 
 /** A smaller cluster does not show how followers respond, but a larger one shows nothing new. */
-const tellingVoters = 3;
+const checkedVotersMax = 3;
 
 /** Whether a cluster with this scope would only wait for its formation. That also holds for a node without an adapter. */
 export async function isAdapterChecked(node: Pick<BuiltNode, 'spec'>, scope: AdapterCheck): Promise<boolean> {
@@ -179,7 +179,7 @@ function checked(
   }
 
   async function check(signal: AbortSignal): Promise<void> {
-    const isKnown = scope === 'formation' || record.checkedVoters >= Math.min(voters.length, tellingVoters);
+    const isKnown = scope === 'formation' || record.checkedVoters >= Math.min(voters.length, checkedVotersMax);
     const [hasStatus, hasCas] = [adapter.status !== undefined, adapter.compareAndSet !== undefined];
     await (isKnown ? awaitFormation : checkOperations)(cluster, {
       voters,

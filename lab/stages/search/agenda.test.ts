@@ -1,19 +1,19 @@
 import { expect, test } from '@jest/globals';
 import { nodeSpec } from '../../cluster/node-spec.ts';
-import { Agenda, type DecidedRun, type Episode } from './agenda.ts';
+import { Agenda, type DecidedRun, type AgendaItem } from './agenda.ts';
 import { clusterPlans } from './cluster-plans.ts';
 import { concludeWork } from './conclude-work.ts';
-import { neededCoverage, type Counts } from './search-coverage.ts';
+import { neededCoverage, type Coverage } from './search-coverage.ts';
 import { concludeSearch, emptyTally } from './tally.ts';
 import { exitCodeOf } from '../result.ts';
 
 const loadPlans = () => clusterPlans(nodeSpec({}));
 
 /** Plays one required episode on each new cluster, until none is left. */
-function play(agenda: Agenda, decide: (episode: Episode) => Partial<DecidedRun> | string, max = 500) {
-  const played: Episode[] = [];
-  for (let episode; played.length < max && (episode = agenda.next(false)) !== undefined;) {
-    played.push(episode);
+function play(agenda: Agenda, decide: (episode: AgendaItem) => Partial<DecidedRun> | string, max = 500) {
+  const begun: AgendaItem[] = [];
+  for (let episode; begun.length < max && (episode = agenda.next(false)) !== undefined;) {
+    begun.push(episode);
     const booking = agenda.book(episode.plan.voters.length);
     booking.episodes.push(episode);
     const run = decide(episode);
@@ -26,7 +26,7 @@ function play(agenda: Agenda, decide: (episode: Episode) => Partial<DecidedRun> 
         ...run,
       });
   }
-  return played;
+  return begun;
 }
 
 async function setUp(hasCore = true) {
@@ -34,7 +34,7 @@ async function setUp(hasCore = true) {
   return { agenda: new Agenda(plans, { firstSeed: 7, hasCore }), all: neededCoverage(plans) };
 }
 
-const without = (counts: Counts, need: string) => ({ ...counts, [need]: 0 });
+const without = (counts: Coverage, need: string) => ({ ...counts, [need]: 0 });
 
 function conclude(agenda: Agenda, neededMs?: number) {
   const passed = concludeSearch({ ...emptyTally, passed: 1 });
@@ -43,10 +43,10 @@ function conclude(agenda: Agenda, neededMs?: number) {
 
 test('a search plays each scenario once, and then random episodes with consecutive seeds', async () => {
   const { agenda, all } = await setUp();
-  const played = play(agenda, () => ({ counts: all }));
+  const begun = play(agenda, () => ({ counts: all }));
   const core = agenda.core.map(({ name }) => name);
-  expect(played.slice(0, core.length).map((episode) => episode.core?.name)).toEqual(core);
-  expect(played.slice(core.length).map(({ plan }) => plan.seed)).toEqual([
+  expect(begun.slice(0, core.length).map((episode) => episode.core?.name)).toEqual(core);
+  expect(begun.slice(core.length).map(({ plan }) => plan.seed)).toEqual([
     7, 8, 9, 10, 11, 12, 13, 14, 15, 16,
   ]);
   expect(exitCodeOf(conclude(agenda))).toBe(0);
@@ -64,8 +64,8 @@ test.each(['elections', 'operations-ok', 'change:add', 'snapshot-installs', 'fau
   'without %s, three episodes aim at it, and the search is inconclusive',
   async (need) => {
     const { agenda, all } = await setUp();
-    const played = play(agenda, () => ({ counts: without(all, need) }));
-    expect(played.filter(({ core, aims }) => core === undefined && aims[0] === need)).toHaveLength(3);
+    const begun = play(agenda, () => ({ counts: without(all, need) }));
+    expect(begun.filter(({ core, aims }) => core === undefined && aims[0] === need)).toHaveLength(3);
     expect([agenda.isSettled, agenda.lacking, exitCodeOf(conclude(agenda))]).toEqual([true, [need], 3]);
   },
 );

@@ -16,9 +16,9 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 import type { ClusterPlans } from './cluster-plans.ts';
-import { aimsOf, kindOfNeed, neededCoverage, type Counts } from './search-coverage.ts';
+import { aimsOf, kindOfNeed, neededCoverage, type Coverage } from './search-coverage.ts';
 
-export interface Episode {
+export interface AgendaItem {
   readonly plan: Plan;
   /** Set if it plays a scenario of the core. */
   readonly core?: CoreScenario;
@@ -31,9 +31,9 @@ export interface Episode {
 /** The episodes of one cluster whose run is not decided yet. */
 export interface Booking {
   readonly voters: number;
-  readonly episodes: Episode[];
+  readonly episodes: AgendaItem[];
   /** The coverage so far, and how many of the episodes that includes. */
-  seen: { readonly counts: Counts; readonly episodes: number };
+  seen: { readonly counts: Coverage; readonly episodes: number };
 }
 
 /** What a cluster that has already formed can play. */
@@ -47,18 +47,18 @@ type Outcome = Pick<ScenarioOutcome, 'outcome' | 'reason'>;
 export interface DecidedRun {
   /** Of each episode of the booking. */
   readonly outcomes: readonly Outcome[];
-  readonly counts: Counts;
+  readonly counts: Coverage;
   readonly whyUnmeetable: (need: string) => Skip | undefined;
 }
 
-export interface Goal {
+export interface SearchGoal {
   readonly firstSeed: number;
   readonly hasCore: boolean;
   /** The most random episodes. */
   readonly seeds?: number | undefined;
 }
 
-/** How often a scenario is played until a run is decided, and how many episodes aim at one requirement. */
+/** How often a scenario runs until a run is decided, and how many episodes aim at one requirement. */
 const attemptsMax = 3;
 /** The fewest random episodes after the core. */
 const episodesMin = 10;
@@ -76,19 +76,19 @@ export class Agenda {
   /** The other episodes whose run was decided. */
   episodes = 0;
   readonly #plans: ClusterPlans;
-  readonly #goal: Goal;
-  readonly #needed: Counts;
+  readonly #goal: SearchGoal;
+  readonly #needed: Coverage;
   readonly #bookings = new Set<Booking>();
   /** By the name of a scenario or a requirement. */
   readonly #attempts = new Map<string, number>();
   readonly #unfitSizes = new Set<number>();
-  #pending: Episode[];
-  #counts: Counts = {};
-  #drawn = 0;
+  #pending: AgendaItem[];
+  #counts: Coverage = {};
+  #generated = 0;
   #forks = 0;
   #lostEpisodes = 0;
 
-  constructor(plans: ClusterPlans, goal: Goal) {
+  constructor(plans: ClusterPlans, goal: SearchGoal) {
     this.#plans = plans;
     this.#goal = goal;
     this.core = goal.hasCore ? coreOf(plans.limits) : [];
@@ -119,7 +119,7 @@ export class Agenda {
     return this.#pending.length + Math.max(this.#owedEpisodes, this.#unaimed.length > 0 ? 1 : 0);
   }
 
-  /** How many scenarios and other episodes have been played, or are being played. */
+  /** How many scenarios and other episodes have begun. */
   get begun(): { readonly scenarios: number; readonly others: number } {
     const others = this.episodes + this.#booked.filter(({ core }) => core === undefined).length;
     return { scenarios: this.core.length - this.#pending.length, others };
@@ -146,7 +146,7 @@ export class Agenda {
    * @param hasSpareTime whether an episode may begin that is not required
    * @param fit undefined for a new cluster
    */
-  next(hasSpareTime: boolean, fit?: Fit): Episode | undefined {
+  next(hasSpareTime: boolean, fit?: Fit): AgendaItem | undefined {
     const fits = ({ voters, nodes }: Plan): boolean =>
       fit === undefined
         ? !this.#unfitSizes.has(voters.length)
@@ -170,8 +170,8 @@ export class Agenda {
     const isRequired = this.#owedEpisodes > 0;
     if (!isRequired && !hasSpareTime) return undefined;
     const { firstSeed, seeds = Infinity } = this.#goal;
-    for (let left = drawsMax; left > 0 && this.#drawn < seeds; left -= 1) {
-      const plan = this.#plans.planOf((firstSeed + this.#drawn++) % (seedMax + 1), fit?.voters);
+    for (let left = drawsMax; left > 0 && this.#generated < seeds; left -= 1) {
+      const plan = this.#plans.planOf((firstSeed + this.#generated++) % (seedMax + 1), fit?.voters);
       if (fits(plan)) return { plan, aims: [], isRequired };
     }
     return undefined;
@@ -232,7 +232,7 @@ export class Agenda {
     return attempts;
   }
 
-  #episodeOf(core: CoreScenario): Episode {
+  #episodeOf(core: CoreScenario): AgendaItem {
     const plan = core.planOf(this.#forkSeed());
     return { plan, core, aims: aimsOf(plan), isRequired: true };
   }
@@ -241,8 +241,8 @@ export class Agenda {
     const [{ limits }, kind, seed] = [this.#plans, kindOfNeed(need), this.#forkSeed()];
     if (need === 'elections') return failoverPlan(limits, Math.max(voters, this.#plans.voters), seed);
     if (need === 'operations-ok') return this.#plans.planOf(seed, voters);
-    const drawn = kind && planWithFault(kind, limits, Math.max(voters, this.#plans.voters), seed);
-    if (drawn !== undefined) return drawn;
+    const generated = kind && planWithFault(kind, limits, Math.max(voters, this.#plans.voters), seed);
+    if (generated !== undefined) return generated;
     const aiming = this.core.map(({ planOf }) => planOf(seed)).filter((plan) => aimsOf(plan).includes(need));
     return aiming[(this.#attempts.get(need) ?? 0) % aiming.length];
   }
@@ -252,13 +252,13 @@ export class Agenda {
     return forkSeed(this.#goal.firstSeed, `required ${this.#forks++}`);
   }
 
-  #lacking(counts: Counts): string[] {
+  #lacking(counts: Coverage): string[] {
     return Object.entries(this.#needed).flatMap(([need, atLeast]) =>
       (counts[need] ?? 0) >= atLeast || this.unmeetable.has(need) ? [] : need,
     );
   }
 
-  #hasClusterFor({ plan }: Episode): boolean {
+  #hasClusterFor({ plan }: AgendaItem): boolean {
     return [...this.#bookings].some(({ voters }) => voters === plan.voters.length);
   }
 
@@ -272,7 +272,7 @@ export class Agenda {
     );
   }
 
-  get #booked(): Episode[] {
+  get #booked(): AgendaItem[] {
     return [...this.#bookings].flatMap(({ episodes }) => episodes);
   }
 
@@ -283,7 +283,7 @@ export class Agenda {
   get #owedEpisodes(): number {
     if (
       this.#lostEpisodes >= attemptsMax * this.#episodesMin ||
-      this.#drawn >= (this.#goal.seeds ?? Infinity)
+      this.#generated >= (this.#goal.seeds ?? Infinity)
     )
       return 0;
     const booked = this.#booked.filter(({ core, isRequired }) => core === undefined && isRequired).length;

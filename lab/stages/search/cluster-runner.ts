@@ -8,7 +8,7 @@ import type { IdleCluster } from '../../run/phases/inputs.ts';
 import { Progress } from '../../run/progress.ts';
 import type { ClusterPool, PooledRun } from '../pool/cluster-pool.ts';
 import type { LocalHooks } from '../pool/driver.ts';
-import { Agenda, type Booking, type Episode, type Goal } from './agenda.ts';
+import { Agenda, type Booking, type AgendaItem, type SearchGoal } from './agenda.ts';
 import type { ClusterPlans } from './cluster-plans.ts';
 import type { Pace } from './pace.ts';
 import { coverageOf } from './search-coverage.ts';
@@ -26,7 +26,7 @@ export interface Assignment {
 
 interface Parts {
   readonly pool: Pick<ClusterPool, 'run' | 'admits' | 'running'>;
-  readonly goal: Goal;
+  readonly goal: SearchGoal;
   readonly pace: Pace;
   readonly time: SearchTime;
   /** The plans for a node that has every feature. */
@@ -163,14 +163,14 @@ export class ClusterRunner {
     return (this.agenda = new Agenda(this.plans, goal));
   }
 
-  #nextEpisode({ plan, booking }: Assignment, { history, spares }: IdleCluster): Episode | undefined {
+  #nextEpisode({ plan, booking }: Assignment, { history, spares }: IdleCluster): AgendaItem | undefined {
     const { time, goal } = this.#parts;
-    const played = plan.scenarios?.length ?? 0;
+    const ended = plan.scenarios?.length ?? 0;
     if (booking === undefined || !goal.hasCore) return undefined;
-    if (played < booking.episodes.length) return booking.episodes[played];
-    if (played > 0) booking.seen = { counts: coverageOf(factsOf({ plan, history })), episodes: played };
-    const hasTime = played === 0 ? time.leftMs > 0 : time.allows('episode', 'ending');
-    if (played >= (this.#reuses ? sequenceMax : 1) || (time.isLimited && !hasTime)) return undefined;
+    if (ended < booking.episodes.length) return booking.episodes[ended];
+    if (ended > 0) booking.seen = { counts: coverageOf(factsOf({ plan, history })), episodes: ended };
+    const hasTime = ended === 0 ? time.leftMs > 0 : time.allows('episode', 'ending');
+    if (ended >= (this.#reuses ? sequenceMax : 1) || (time.isLimited && !hasTime)) return undefined;
     const episode = this.agenda?.next(hasTime, { voters: plan.voters.length, spares });
     if (episode !== undefined) booking.episodes.push(episode);
     return episode;

@@ -6,7 +6,7 @@ import { inconclusiveStage, type CheckResult, type SearchWork } from '../result.
 import type { Agenda } from './agenda.ts';
 import type { SearchResult } from './tally.ts';
 
-export interface Circumstances {
+export interface SearchEnding {
   /** How the clusters ran, such as "one at a time". */
   readonly pool: string;
   /** Set if the user's time limit ended the search: how long all of its work would take. */
@@ -22,18 +22,18 @@ export function scenarioCounts({ core, outcomes }: Agenda): SearchWork['scenario
   const all = [...outcomes.values()].map(({ outcome }) => outcome);
   const skipped = all.filter((outcome) => outcome === 'skipped').length;
   const reached = all.filter((outcome) => outcome === 'reached').length;
-  return { planned: core.length - skipped, played: all.length - skipped, reached };
+  return { planned: core.length - skipped, ran: all.length - skipped, reached };
 }
 
 export function concludeWork(
   result: SearchResult,
   agenda: Agenda,
-  { pool, neededMs, whyFew }: Circumstances,
+  { pool, neededMs, whyFew }: SearchEnding,
 ): SearchResult {
   const { inconclusive } = result.evidence;
   const checks = [...result.checks, ...skipsOf(agenda)];
   if (agenda.isComplete) {
-    const done = `${countOf(scenarioCounts(agenda).played, 'scenario')} and ${countOf(agenda.episodes, 'episode')} passed`;
+    const done = `${countOf(scenarioCounts(agenda).ran, 'scenario')} and ${countOf(agenda.episodes, 'episode')} passed`;
     const doubts = inconclusive.length === 0 ? '' : `, ${inconclusive.length} inconclusive`;
     return { ...result, checks, summary: `${done}${doubts}, ${pool}` };
   }
@@ -61,11 +61,11 @@ function adviceOnTime(neededMs: number): string {
 }
 
 function shortfallOf(agenda: Agenda): string {
-  const { planned, played } = scenarioCounts(agenda);
+  const { planned, ran } = scenarioCounts(agenda);
   const [abandoned] = agenda.abandoned;
   if (abandoned !== undefined)
     return `${someOf([...agenda.abandoned.keys()])} got no verdict, because ${abandoned[1].replace(/\.$/, '')}`;
-  if (played < planned) return `${played} of ${countOf(planned, 'scenario')} ran to a verdict`;
+  if (ran < planned) return `${ran} of ${countOf(planned, 'scenario')} ran to a verdict`;
   if (agenda.lacking.length > 0) return `its runs lack ${someOf(agenda.lacking.map(describeRequirement))}`;
   return `only ${countOf(agenda.episodes, 'random episode')} ran to a verdict`;
 }

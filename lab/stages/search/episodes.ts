@@ -13,7 +13,7 @@ import type { SeedRun } from './search.ts';
 /** A size is given up after this many of its clusters have not formed, and none has. One may be the machine's fault. */
 const unformedMax = 2;
 
-export type Verdict = Omit<SeedRun, 'report'>;
+export type ClusterVerdict = Omit<SeedRun, 'report'>;
 
 export class Episodes {
   readonly reach = new Reach();
@@ -32,7 +32,7 @@ export class Episodes {
   }
 
   /** Settles the run's booking. Returns undefined if the run was cancelled before it had failed. */
-  async judge(run: PooledRun, agenda?: Agenda, booking?: Booking): Promise<Verdict | undefined> {
+  async judge(run: PooledRun, agenda?: Agenda, booking?: Booking): Promise<ClusterVerdict | undefined> {
     const size = run.plan.voters.length;
     if (run.hasFormed) this.#formedSizes.add(size);
     const judgement = run.wasCancelled && !run.hasFormed ? undefined : await run.judge();
@@ -58,7 +58,7 @@ export class Episodes {
     return verdict;
   }
 
-  #accept(verdict: Verdict, { facts }: Judgement, agenda?: Agenda, booking?: Booking): Verdict {
+  #accept(verdict: ClusterVerdict, { facts }: Judgement, agenda?: Agenda, booking?: Booking): ClusterVerdict {
     const outcomes = scenarioOutcomes(facts);
     this.reach.add(facts);
     if (booking !== undefined)
@@ -79,14 +79,14 @@ export class Episodes {
   }
 }
 
-function unformedVerdict({ outcome, plan }: PooledRun, judgement: Judgement): Verdict {
+function unformedVerdict({ outcome, plan }: PooledRun, judgement: Judgement): ClusterVerdict {
   const verdict = verdictOf(judgement);
   const [why] = (outcome.failure?.message ?? verdict.doubt ?? 'no leader').split('\n');
   const doubt = `a cluster of size ${plan.voters.length} did not form: ${why}`;
   return { ...verdict, verdict: 'undecided', expected: [], doubt };
 }
 
-export function verdictOf(judgement: Judgement): Verdict {
+export function verdictOf(judgement: Judgement): ClusterVerdict {
   const { steps, operations, messages = [], skippedDiskFaults: disks } = judgement.facts;
   const [verdict, faults] = [seedVerdict(judgement), injectedSteps(steps)];
   return {

@@ -11,12 +11,12 @@ import type { Skip } from '../../support/check-outcome.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 import type { ClusterPlans } from './cluster-plans.ts';
 
-export type Counts = Readonly<Record<string, number>>;
+export type Coverage = Readonly<Record<string, number>>;
 
 /** As in the default run. */
 const [operationsMin, electionsMin] = [300, 3];
 
-export function neededCoverage({ limits, voters }: Pick<ClusterPlans, 'limits' | 'voters'>): Counts {
+export function neededCoverage({ limits, voters }: Pick<ClusterPlans, 'limits' | 'voters'>): Coverage {
   const kinds = kindsOfEpisodes(limits, voters);
   const survivesFault = voters >= 3;
   const once = [
@@ -32,7 +32,7 @@ export function neededCoverage({ limits, voters }: Pick<ClusterPlans, 'limits' |
 }
 
 /** Faults and changes count even if no request was open, because scenarios stop the clients on purpose. */
-export function coverageOf(facts: Facts): Counts {
+export function coverageOf(facts: Facts): Coverage {
   const seen = seenCounts(facts);
   const once = [
     ...injectedSteps(facts.steps).map(({ fault }) => `fault:${fault.kind}`),

@@ -1,5 +1,5 @@
 /** Says what may still begin in the time of a search. Its clock starts when the first cluster has formed. */
-import type { Pace, Part } from './pace.ts';
+import type { Pace, ClusterPhase } from './pace.ts';
 
 export class SearchTime {
   /** Whether the user has set the time. Otherwise it only bounds the episodes beyond the search's work. */
@@ -30,7 +30,7 @@ export class SearchTime {
   }
 
   /** A cheap episode begins until the last moment. A cluster that plays several would lose them all if it is cancelled. */
-  allows(...parts: readonly Part[]): boolean {
-    return this.leftMs > (this.#pace.isDear ? this.#pace.msOf(...parts) : 0);
+  allows(...phases: readonly ClusterPhase[]): boolean {
+    return this.leftMs > (this.#pace.isDear ? this.#pace.msOf(...phases) : 0);
   }
 }

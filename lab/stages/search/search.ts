@@ -55,7 +55,7 @@ export interface Search {
 
 export interface SeedRun extends SeedVerdict, Pick<SearchEvidence, 'examined' | 'skippedDiskFaults'> {
   readonly work?: number;
-  /** How many episodes the run's cluster has played. By default, one. */
+  /** How many episodes the run's cluster has run. By default, one. */
   readonly episodes?: number;
   /** Stores and explains the run. */
   report(tally: SearchEvidence): Promise<StageResult<CheckedRun>>;

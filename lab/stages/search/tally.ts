@@ -8,7 +8,7 @@ import type { CheckedRun } from '../run-result.ts';
 import { inconclusiveStage, type CheckResult, type StageResult } from '../result.ts';
 
 export interface SearchEvidence {
-  /** The number of runs that passed. A cluster that has played several episodes counts once for each. */
+  /** The number of runs that passed. A cluster that has run several episodes counts once for each. */
   readonly passed: number;
   /** What those runs examined, by kind. */
   readonly examined: Readonly<Record<string, number>>;
