@@ -95,5 +95,6 @@ test('a new node gets no write until it knows the leader of the cluster', async 
 test('a joiner that names no leader has settled soon after it has contacted a peer', async () => {
   const unasked = Array.from({ length: 100 }, () => null);
   await settle({ n1: ['n1'], n2: unasked }, true);
+  expect(unasked.length).toBeLessThan(100);
   expect(unasked).not.toEqual([]);
 });
