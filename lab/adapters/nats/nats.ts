@@ -6,6 +6,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import type { FullAdapter, NodeHandle, StatusWithRole } from '../adapter.ts';
 import { NatsConnection, type NatsReply } from './connection.ts';
+import { SyntheticTerms } from './synthetic-terms.ts';
 
 const stream = 'registers';
 /** JetStream's maximum number of replicas of a stream. */
@@ -28,21 +29,9 @@ interface ApiResponse {
   readonly state?: { readonly last_seq: number };
 }
 
-interface Leadership {
-  readonly leader: NodeId | null;
-  readonly term: number;
-}
-
 interface Cluster {
   readonly replicas: number;
-  /** A synthetic term, incremented at each change of leader, because JetStream does not report terms. */
-  term: number;
-  leader: NodeId | null;
-  /**
-   * The last leader that each node reported, with the synthetic term assigned to that leader. A partitioned
-   * leader keeps reporting itself as leader, so it keeps its old term.
-   */
-  readonly leaderships: Map<NodeId, Leadership>;
+  readonly terms: SyntheticTerms;
 }
 
 const clusters = new Map<string, Cluster>();
@@ -58,7 +47,7 @@ export const nats: FullAdapter = {
     // Keep the synthetic term counter when a node restarts, so that two leaders never get the same term.
     if (!clusters.has(token)) {
       const replicas = Math.min(replicasMax, members.length);
-      clusters.set(token, { replicas, term: 0, leader: null, leaderships: new Map() });
+      clusters.set(token, { replicas, terms: new SyntheticTerms() });
     }
     const [host, port] = listenClient.split(':');
     const others = members.filter((node) => node !== id);
@@ -106,13 +95,7 @@ export const nats: FullAdapter = {
 function statusOf(node: NodeHandle, leader: NodeId | null, lastIndex: number | undefined): StatusWithRole {
   const cluster = clusters.get(node.token);
   if (cluster === undefined || leader === null) return { role: 'follower', leader: null };
-  const before = cluster.leaderships.get(node.id);
-  if (before?.leader !== leader && cluster.leader !== leader) {
-    cluster.term += 1;
-    cluster.leader = leader;
-  }
-  const term = before?.leader === leader ? before.term : cluster.term;
-  cluster.leaderships.set(node.id, { leader, term });
+  const term = cluster.terms.termOf(node.id, leader);
   const role = leader === node.id ? 'leader' : 'follower';
   return { role, leader, term, ...(lastIndex !== undefined && { lastLogIndex: lastIndex }) };
 }
