@@ -51,6 +51,7 @@ export default {
         'cc',
         'chrt',
         'diff',
+        'dpkg-query',
         'etcd',
         'go',
         'make',

@@ -179,7 +179,8 @@ function checked(
   }
 
   async function check(signal: AbortSignal): Promise<void> {
-    const isKnown = scope === 'formation' || record.checkedVoters >= Math.min(voters.length, checkedVotersMax);
+    const isKnown =
+      scope === 'formation' || record.checkedVoters >= Math.min(voters.length, checkedVotersMax);
     const [hasStatus, hasCas] = [adapter.status !== undefined, adapter.compareAndSet !== undefined];
     await (isKnown ? awaitFormation : checkOperations)(cluster, {
       voters,

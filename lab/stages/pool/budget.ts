@@ -57,7 +57,7 @@ export class Budget {
     const hasCpu = this.#hasCpu(nodesOf(running), nodes);
     // A refusal by the assumption alone is temporary, and says nothing about the store.
     const isMeasured = short && (!isVisible || costOf(short.resource) > doubt * assumed[short.resource]);
-    if (hasCpu && isMeasured === true) this.limitedBy = short?.name;
+    if (hasCpu && isMeasured === true) this.limitedBy = short.name;
     return hasCpu && short === undefined;
   }
 

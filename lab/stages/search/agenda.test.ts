@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { mentioning } from '../../check/testdata/evidence.ts';
 import { nodeSpec } from '../../cluster/node-spec.ts';
 import { Agenda, type DecidedRun, type AgendaItem } from './agenda.ts';
 import { clusterPlans } from './cluster-plans.ts';
@@ -38,7 +39,7 @@ const without = (counts: Coverage, need: string) => ({ ...counts, [need]: 0 });
 
 function conclude(agenda: Agenda, neededMs?: number) {
   const passed = concludeSearch({ ...emptyTally, passed: 1 });
-  return concludeWork(passed, agenda, { pool: '', neededMs, whyFew: 'The disk is small.' });
+  return concludeWork(passed, agenda, { pool: '', neededMs, whyFew: 'TMPDIR' });
 }
 
 test('a search plays each scenario once, and then random episodes with consecutive seeds', async () => {
@@ -57,7 +58,7 @@ test('a search that ends within the core is inconclusive, and says how long it n
   play(agenda, () => ({ counts: all }), 5);
   const result = conclude(agenda, 200_000);
   expect([exitCodeOf(result), result.blocks]).toEqual([3, true]);
-  expect(result.screen?.headline).toMatch(/5 of \d+ scenarios.*--for 5m.*The disk is small/s);
+  expect(result.screen?.headline).toMatch(mentioning('5', '--for 5m', 'TMPDIR'));
 });
 
 test.each(['elections', 'operations-ok', 'change:add', 'snapshot-installs', 'fault:pause'])(

@@ -43,9 +43,10 @@ export async function clusterSearcher(
   } = search;
   const context = { ...outer, out: folder, shrinks: search.shrink ?? outer.shrinks };
   const assumed = await clusterPlans(node.spec, undefined, shape);
-  const isChecked = formationMsOf(node) !== undefined && !(await needsChangeCheck(node, assumed.voters));
+  const aloneMs = formationMsOf(node);
+  const isChecked = aloneMs !== undefined && !(await needsChangeCheck(node, assumed.voters));
   const [, timeoutMs] = (assumed.limits.times ?? defaultTimes).electionMs;
-  const pace = new Pace(timeoutMs, formationMsOf(node));
+  const pace = new Pace(timeoutMs, aloneMs);
   const time = new SearchTime(pace, hasCore && search.ms !== undefined);
   const episodes = new Episodes(assumed.voters);
   const goal = { firstSeed, hasCore, seeds };
@@ -61,7 +62,8 @@ export async function clusterSearcher(
     onSetUp(facts) {
       const spareMs = (outer.endMs ?? 0) - performance.now() - reserve.ms - reserve.timeouts * timeoutMs;
       time.start(searchMs('real', outer, search, spareMs));
-      pace.aloneMs = formationMsOf(node) ?? pace.aloneMs;
+      // The first cluster's own time may include the check of the adapter.
+      pace.aloneMs = aloneMs ?? formationMsOf(node) ?? pace.aloneMs;
       return clusterPlans(node.spec, facts, shape);
     },
   });
@@ -131,7 +133,10 @@ export async function clusterSearcher(
     onError: (error) => context.logLine?.(`The search ends early: ${messageOf(error)}`),
     run: runCluster,
     annotate: (result) => reporter.annotate(result),
-    close: () => Promise.resolve(clearInterval(ticks)),
+    close() {
+      clearInterval(ticks);
+      return Promise.resolve();
+    },
     release: () => resources.dispose(),
   };
 }

@@ -15,7 +15,7 @@ import { sequenceMax } from './sequence.ts';
 interface Parts {
   readonly pool: Pick<ClusterPool, 'running' | 'peak' | 'isSerial' | 'limitedBy'>;
   readonly pace: Pace;
-  readonly time: Pick<SearchTime, 'isLimited' | 'leftMs' | 'spentMs' | 'setupMs'>;
+  readonly time: Pick<SearchTime, 'isLimited' | 'leftMs' | 'spentMs'>;
   /** The required episodes, as far as they are known before a cluster has formed. */
   readonly owed: number;
   /** Whether the stage `cluster` follows. */

@@ -113,11 +113,11 @@ test('a search for all failures stores each at once, and reports them although a
                   evidence: {} as CheckedRun,
                 }),
             })
-          : Promise.reject(new Error(`the driver died after the first run was ${kept.join()}`)),
+          : Promise.reject(new Error(kept.join())),
     },
     all,
   );
-  expect(errors).toEqual([new Error('the driver died after the first run was stored')]);
+  expect(errors).toEqual([new Error('stored')]);
   expect(result.runs).toBe(1);
 });
 
