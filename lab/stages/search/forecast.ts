@@ -28,8 +28,10 @@ type Work = Pick<Agenda, 'owed'> | undefined;
 const tailEpisodes = 4;
 /** The stage `cluster` takes its load's time, and that of this many episodes. */
 const laterRun = { ms: 20_000, episodes: 5 };
-/** The pool's size is worth a forecast after the first time, and no longer grows much after the second. */
-const growthMs = { first: 12_000, last: 60_000 };
+/** The first estimate comes this long after the start of the command, even if the pool is still growing. */
+const estimateByMs = 100_000;
+/** A pool has about its final size after this long. */
+const growthMs = 40_000;
 /** Until then, the pool is expected to reach this many clusters for each core. */
 const clustersPerCore = 4;
 /** About what the core and the random episodes of a store add up to. */
@@ -49,7 +51,9 @@ export class Forecast {
   }
 
   get isMeasured(): boolean {
-    return this.#parts.pace.aloneMs !== undefined && this.#ageMs >= growthMs.first;
+    return (
+      this.#parts.pace.aloneMs !== undefined && (this.#ageMs >= growthMs || this.#nowMs() >= estimateByMs)
+    );
   }
 
   /** Returns how much longer the search will take. */
@@ -72,7 +76,7 @@ export class Forecast {
   /** Returns how long a new search would need for its work, after its set-up. */
   neededMs(): number {
     const { pace, pool, owed, time } = this.#parts;
-    const clusters = time.spentMs < growthMs.last ? Math.max(pool.peak, this.#expectedClusters) : pool.peak;
+    const clusters = time.spentMs < growthMs ? Math.max(pool.peak, this.#expectedClusters) : pool.peak;
     return Math.max(1.5 * time.spentMs, dealingMs(pace, owed, clusters) + tailMs(pace));
   }
 
@@ -80,7 +84,7 @@ export class Forecast {
     const { pace, pool } = this.#parts;
     const owed = work?.owed ?? this.#parts.owed;
     if (owed > 0) this.#owedMs = this.#nowMs();
-    const clusters = Math.max(pool.running, this.#ageMs < growthMs.last ? this.#expectedClusters : 1);
+    const clusters = Math.max(pool.running, this.#ageMs < growthMs ? this.#expectedClusters : 1);
     const lastMs = Math.max(pace.msOf('ending') / 2, tailMs(pace) - (this.#nowMs() - this.#owedMs));
     return dealingMs(pace, owed, clusters) + lastMs;
   }

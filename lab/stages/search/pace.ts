@@ -9,7 +9,7 @@ export type ClusterPhase = 'formation' | 'episode' | 'ending';
  */
 const dearFromMs = { alone: 3_000, overhead: 12_000 };
 /** The assumed time of a phase counts as this many measurements, because the first ones to end are the short ones. */
-const assumedWeight = 4;
+const assumedWeight = 8;
 
 export class Pace {
   /** How long one cluster took to form, without others beside it. */
@@ -47,7 +47,7 @@ export class Pace {
   #assumedMs(phase: ClusterPhase): number {
     const aloneMs = this.aloneMs ?? 0;
     if (phase === 'formation') return aloneMs;
-    const [baseMs, timeouts] = phase === 'episode' ? [5_000, 4] : [2_000, 6];
+    const [baseMs, timeouts] = phase === 'episode' ? [10_000, 1.8] : [2_000, 5];
     return baseMs + timeouts * this.#timeoutMs;
   }
 }
