@@ -74,25 +74,27 @@ test('translates the requests of the contract into adapter calls', async () => {
   });
 });
 
-test('reports the old term of a node that rejoins with an empty disk until it has caught up', async () => {
+test.each([
+  ['with-data', [7, 7, 7, 7, 8, 3]],
+  // A candidate that was cut off had a term that the cluster may never reach.
+  ['empty', [7, 7, undefined, 5, 8, 3]],
+])('the terms of a node that rejoins %s are %j', async (rejoin, expected) => {
   const membership = { isOutside: false, timesJoined: 0, term: 7 };
   const joins = {
+    rejoin,
     standingOf: () => (membership.isOutside ? 'outside' : 'member'),
     timesJoined: () => membership.timesJoined,
   } as unknown as MembershipCoordinator;
   const status = () => Promise.resolve({ role: 'follower', leader: null, term: membership.term } as const);
   const node = endpoint({ status }, undefined, joins);
-  const termAfter = async (change: Partial<typeof membership>) => {
+  const terms = [];
+  // Once the node has caught up, a decrease of its term is its bug, and shows.
+  const later = [{ isOutside: false, term: 0 }, { term: 5 }, { term: 8 }, { term: 3 }];
+  for (const change of [{}, { isOutside: true, timesJoined: 1 }, ...later]) {
     Object.assign(membership, change);
-    return call(node, 'GET', '/status');
-  };
-  expect(await termAfter({})).toMatchObject({ term: 7 });
-  expect(await termAfter({ isOutside: true, timesJoined: 1 })).toMatchObject({ term: 7 });
-  expect(await termAfter({ isOutside: false, term: 0 })).toMatchObject({ term: 7 });
-  expect(await termAfter({ term: 8 })).toMatchObject({ term: 8 });
-  // Once the node has caught up, the endpoint no longer hides a decrease of the term. Such a decrease is a
-  // bug in the node.
-  expect(await termAfter({ term: 3 })).toMatchObject({ term: 3 });
+    terms.push(((await call(node, 'GET', '/status')) as { term?: number }).term);
+  }
+  expect(terms).toEqual(expected);
 });
 
 test.each<[AdapterStatus, object]>([

@@ -51,8 +51,8 @@ export class AdapterEndpoint implements Endpoint {
   #term = 0;
   #timesJoined = 0;
   /**
-   * A lower bound on the reported term. A node that rejoins with an empty disk needs a moment to learn the
-   * current term. Until then its old term is reported, so that the term does not appear to decrease.
+   * A lower bound on the reported term. A node that rejoins with its data is restarted without the history showing it,
+   * and may have lost its latest term. One with an empty disk gets none: its old term may be one that no other node has.
    */
   #termAtLeast = 0;
 
@@ -161,7 +161,7 @@ export class AdapterEndpoint implements Endpoint {
     const isOutside = ofMember === undefined;
     const own: AdapterStatus = ofMember ?? { role: 'idle', leader: null };
     const configuration = await this.#listed(ofMember);
-    if (timesJoined > this.#timesJoined) this.#termAtLeast = this.#term;
+    if (timesJoined > this.#timesJoined && joins?.rejoin !== 'empty') this.#termAtLeast = this.#term;
     this.#timesJoined = timesJoined;
     const { term, ...fields } = own;
     const terms = this.#terms(own, isOutside);

@@ -23,13 +23,16 @@ type Peaks = Map<Field, Peak>;
 
 /** Reports the first forbidden decrease of each status field on each node. */
 export function decreasedFields(facts: Facts): Check {
-  const { history, polls, pollsByNode } = facts;
+  const { history, polls, pollsByNode, guarantees } = facts;
   // A node forgets everything when the lab wipes its disk, so compare only the statuses between two wipes.
   const wipes = history.filter((event) => event.f === 'emptied');
   const perDisk = [...pollsByNode].flatMap(([node, nodePolls]) => {
     const diskAt = (atNs: number): number =>
       wipes.filter((wipe) => wipe.node === node && wipe.time <= atNs).length;
-    const certain = nodePolls.filter(({ askedNs, answeredNs }) => diskAt(askedNs) === diskAt(answeredNs));
+    const certain = nodePolls
+      // The lab makes up the status of a store's node that is no member.
+      .filter(({ status }) => guarantees.runsAsNonMember || status.role !== 'idle')
+      .filter(({ askedNs, answeredNs }) => diskAt(askedNs) === diskAt(answeredNs));
     return [...Map.groupBy(certain, ({ askedNs }) => diskAt(askedNs)).values()];
   });
   return {

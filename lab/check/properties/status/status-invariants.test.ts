@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Status } from '../../../formats/history/history.ts';
-import { contractGuarantees } from '../../../formats/history/guarantees.ts';
+import { contractGuarantees, guaranteesOf } from '../../../formats/history/guarantees.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { linesOf, MonitorScript } from '../../invariants/messages/testing/transcript.ts';
 import { RunBuilder } from '../../testdata/run-builder.ts';
@@ -22,6 +22,17 @@ test('a node whose disk the lab has wiped may report a lower snapshotIndex', () 
     new RunBuilder().allUp(1).status(10, 'n1', { snapshotIndex: 90 }).status(30, 'n1', { snapshotIndex: 0 });
   expect(reasons(run().build())).toHaveLength(1);
   expect(reasons(run().observe(20, { f: 'emptied', node: 'n1', value: {} }).build())).toEqual([]);
+});
+
+test.each([
+  [false, 1],
+  [true, 0],
+])('with hasAdapter %s, a term below that of an idle status is %i violations', (hasAdapter, count) => {
+  const run = new RunBuilder()
+    .allUp(1)
+    .status(10, 'n1', { role: 'idle', term: 44 })
+    .status(30, 'n1', { term: 41 });
+  expect(reasons({ ...run.build(), guarantees: guaranteesOf({ hasAdapter }) })).toHaveLength(count);
 });
 
 /** Checks a run without progress checks, as earlier releases stored them. */
