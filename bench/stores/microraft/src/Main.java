@@ -32,7 +32,7 @@ final class Main {
     TcpTransport transport = new TcpTransport();
     JournalStore store = new JournalStore(new Journal(Path.of(flags.get("--dir"), "journal")));
     RaftConfig config = RaftConfig.newBuilder()
-        .setLeaderElectionTimeoutMillis(250)
+        .setLeaderElectionTimeoutMillis(2000)
         .setLeaderHeartbeatPeriodSecs(1)
         .setLeaderHeartbeatTimeoutSecs(2)
         .setCommitCountToTakeSnapshot(Integer.parseInt(flags.get("--snapshot-entries")))
