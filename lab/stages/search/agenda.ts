@@ -61,7 +61,7 @@ export interface SearchGoal {
 /** How often a scenario runs until a run is decided, and how many episodes aim at one requirement. */
 const attemptsMax = 3;
 /** The fewest random episodes after the core. */
-const episodesMin = 10;
+export const episodesMin = 10;
 /** Bounds the search for a random episode that fits a cluster. */
 const drawsMax = 50;
 

@@ -72,7 +72,7 @@ export async function clusterSearcher(
   cleanup.use(deadline(pool, isUp, () => pace.isDear || !isSettled()));
   const { owed } = new Agenda(assumed, goal);
   const forecast = new Forecast({ pool, pace, time, owed, precedesRun: search.precedesRun === true });
-  const reporter = new SearchReporter({ pool, runner, episodes, pace, time, forecast }, context);
+  const reporter = new SearchReporter({ pool, runner, episodes, time, forecast }, context);
   const ticks = cleanup.adopt(
     setInterval(() => reporter.showProgress(), progressIntervalMs),
     clearInterval,

@@ -7,7 +7,7 @@ import type { NodeSpec } from '../../cluster/node-spec.ts';
 import { defaultTimes } from '../../formats/plan/generate/generate-plan.ts';
 import { thisMachine } from '../../os/limits/machine.ts';
 import type { ClusterPool } from '../pool/cluster-pool.ts';
-import type { Agenda } from './agenda.ts';
+import { episodesMin, type Agenda } from './agenda.ts';
 import { Pace } from './pace.ts';
 import type { SearchTime } from './search-time.ts';
 import { sequenceMax } from './sequence.ts';
@@ -24,8 +24,8 @@ interface Parts {
 
 type Work = Pick<Agenda, 'owed'> | undefined;
 
-/** The search ends with its longest episode, which takes this many times the mean. */
-const tailEpisodes = 4;
+/** A random episode takes about as long as this many scenarios. The search ends with one. */
+const scenariosPerEpisode = 4;
 /** The stage `cluster` takes its load's time, and that of this many episodes. */
 const laterRun = { ms: 20_000, episodes: 5 };
 /** The first estimate comes this long after the start of the command, even if the pool is still growing. */
@@ -33,7 +33,7 @@ const estimateByMs = 100_000;
 /** A pool has about its final size after this long. */
 const growthMs = 40_000;
 /** Until then, the pool is expected to reach this many clusters for each core. */
-const clustersPerCore = 4;
+const clustersPerCore = 5;
 /** About what the core and the random episodes of a store add up to. */
 const usualEpisodes = 55;
 
@@ -116,11 +116,13 @@ export async function firstEstimateMs(
 /** Returns how long it takes until the last of the episodes has begun. */
 function dealingMs(pace: Pace, episodes: number, clusters: number): number {
   const overheadMs = pace.msOf('formation', 'ending') / (pace.isDear ? sequenceMax : 1);
-  return (episodes / Math.max(1, clusters)) * (pace.msOf('episode') + overheadMs);
+  const random = Math.min(episodes, episodesMin);
+  const scenarios = episodes - random + scenariosPerEpisode * random;
+  return (scenarios * pace.msOf('episode') + episodes * overheadMs) / Math.max(1, clusters);
 }
 
 function tailMs(pace: Pace): number {
-  return tailEpisodes * pace.msOf('episode') + pace.msOf('ending');
+  return (scenariosPerEpisode - 1) * pace.msOf('episode') + pace.msOf('ending');
 }
 
 function laterRunMs(pace: Pace): number {

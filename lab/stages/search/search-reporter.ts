@@ -9,7 +9,6 @@ import type { ClusterRunner } from './cluster-runner.ts';
 import { concludeWork, scenarioCounts } from './conclude-work.ts';
 import type { Episodes } from './episodes.ts';
 import type { Forecast } from './forecast.ts';
-import type { Pace } from './pace.ts';
 import type { SearchTime } from './search-time.ts';
 import type { SearchResult } from './tally.ts';
 
@@ -17,7 +16,6 @@ interface Parts {
   readonly pool: ClusterPool;
   readonly runner: ClusterRunner;
   readonly episodes: Episodes;
-  readonly pace: Pace;
   readonly forecast: Forecast;
   readonly time: SearchTime;
 }
@@ -35,7 +33,7 @@ export class SearchReporter {
   }
 
   showProgress(): void {
-    const { pool, runner, episodes, forecast, pace } = this.#parts;
+    const { pool, runner, episodes, forecast, time } = this.#parts;
     const { agenda, position } = runner;
     const leftMs = forecast.searchMs(agenda);
     if (forecast.isMeasured && leftMs < Infinity)
@@ -44,23 +42,6 @@ export class SearchReporter {
       this.#context.onProgress?.(`first cluster: ${position ?? 'starting nodes'}`);
       return;
     }
-    if (process.env.DEBUG_PACE)
-      console.error(
-        'PACE',
-        JSON.stringify({
-          t: Math.round(performance.now() / 1000),
-          run: pool.running,
-          owed: agenda.owed,
-          f: Math.round(pace.msOf('formation') / 1000),
-          e: Math.round(pace.msOf('episode') / 1000),
-          end: Math.round(pace.msOf('ending') / 1000),
-          alone: Math.round(pace.aloneMs ?? 0),
-          lacking: agenda.lacking.length,
-          bad: episodes.counts.inconclusive,
-          left: Math.round(leftMs / 1000),
-          later: Math.round(forecast.laterMs(agenda) / 1000),
-        }),
-      );
     const { scenarios, others } = agenda.begun;
     const done =
       scenarios < agenda.core.length
@@ -73,8 +54,7 @@ export class SearchReporter {
       leftMs > 0 && leftMs < Infinity
         ? `about ${describeTime(leftMs)} left`
         : 'waiting for their runs to end';
-    const waiting =
-      agenda.owed === 0 && !this.#parts.time.allows('episode', 'ending') && position !== undefined;
+    const waiting = agenda.owed === 0 && !time.allows('episode', 'ending') && position !== undefined;
     this.#context.onProgress?.(
       waiting
         ? `${countOf(pool.running, 'cluster')} left: ${position}`
