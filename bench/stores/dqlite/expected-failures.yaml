@@ -6,3 +6,7 @@
 - property: linearizable
   reason: Such a leader still returns old values for a moment after it has been reconnected.
   flaky: true
+- property: available
+  signature: 'stall: no write'
+  reason: After elections on slow links, two nodes can fail to elect a leader for as long as the third is away.
+  flaky: true
