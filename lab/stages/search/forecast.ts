@@ -118,15 +118,15 @@ function dealingMs(pace: Pace, episodes: number, clusters: number): number {
   const overheadMs = pace.msOf('formation', 'ending') / (pace.isDear ? sequenceMax : 1);
   const random = Math.min(episodes, episodesMin);
   const scenarios = episodes - random + scenariosPerEpisode * random;
-  return (scenarios * pace.msOf('episode') + episodes * overheadMs) / Math.max(1, clusters);
+  return (scenarios * pace.finalEpisodeMs + episodes * overheadMs) / Math.max(1, clusters);
 }
 
 function tailMs(pace: Pace): number {
-  return (scenariosPerEpisode - 1) * pace.msOf('episode') + pace.msOf('ending');
+  return (scenariosPerEpisode - 1) * pace.finalEpisodeMs + pace.msOf('ending');
 }
 
 function laterRunMs(pace: Pace): number {
-  return laterRun.ms + laterRun.episodes * pace.msOf('episode') + (pace.aloneMs ?? 0) + pace.msOf('ending');
+  return laterRun.ms + laterRun.episodes * pace.finalEpisodeMs + (pace.aloneMs ?? 0) + pace.msOf('ending');
 }
 
 function usualClusters(): number {

@@ -1,4 +1,4 @@
-/** Measures how long the phases of a cluster's life take. That decides how the search uses clusters, never a verdict. */
+/** Measures how long a cluster's phases take. That decides how the search uses clusters, never a verdict. */
 
 /** A cluster forms, plays its episodes, and ends with the final reads and its removal. */
 export type ClusterPhase = 'formation' | 'episode' | 'ending';
@@ -8,7 +8,7 @@ export type ClusterPhase = 'formation' | 'episode' | 'ending';
  * store needs a third of each.
  */
 const dearFromMs = { alone: 3_000, overhead: 12_000 };
-/** The assumed time of a phase counts as this many measurements, because the first ones to end are the short ones. */
+/** The assumed time of a phase counts as this many measurements. */
 const assumedWeight = 8;
 
 export class Pace {
@@ -42,6 +42,11 @@ export class Pace {
       const { count, ms } = this.#measured[phase];
       return sum + (ms + assumedWeight * this.#assumedMs(phase)) / (count + assumedWeight);
     }, 0);
+  }
+
+  /** The mean that all episodes will probably have. Short ones end first, so the mean so far is too low for minutes. */
+  get finalEpisodeMs(): number {
+    return Math.max(this.msOf('episode'), this.#assumedMs('episode'));
   }
 
   #assumedMs(phase: ClusterPhase): number {
