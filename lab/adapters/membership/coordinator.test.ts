@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { eventually } from '../../support/testing/eventually.ts';
 import { Refusal } from '../refusal.ts';
 import { exited, fakeStore, voting } from './testdata/fake-store.ts';
 
@@ -103,6 +104,17 @@ test('a node that may have been removed may exit, and restarts with its data', a
   await joins.start('n3');
   await new Promise(setImmediate);
   expect(done).toEqual(['with-data n3', 'start n3']);
+});
+
+test('a node that has exited without leaving is restarted, because only it may take the request', async () => {
+  const { joins, change, members, store, done } = await fakeStore(undefined, { remove: timeout });
+  await expect(change(two)).rejects.toThrow('timeout');
+  joins.onExit('n3');
+  Object.assign(members, {
+    remove: () => (done.includes('start n3') ? Promise.resolve(void (store.listed = two)) : timeout()),
+  });
+  await eventually(async () => expect(await change(two)).toMatchObject(two));
+  expect(done).toEqual(['with-data n3', 'start n3', 'kill n3']);
 });
 
 test.each([

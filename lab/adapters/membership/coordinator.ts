@@ -234,6 +234,9 @@ export class MembershipCoordinator {
     // Some libraries expect the operator to wait for a learner, and would be blamed for an early promotion.
     if (kind === 'promote' && step.state === 'unsent') await this.#untilReached(node, subject);
     const listed = step.state === 'unsent' ? undefined : await this.#list(node);
+    // A node that is asked to leave may exit although its removal was lost.
+    const isStillListed = kind === 'remove' && listed !== undefined && !isShownBy(listed, step);
+    if (isStillListed && this.#processes.ageMs(subject, 'ended') !== undefined) this.#launch(subject);
     const isTrusted = (): boolean =>
       step.state === 'acknowledged' && (isLearner || members.list === undefined);
     if (!isTrusted() && !(listed !== undefined && isShownBy(listed, step))) await this.#request(node, step);
