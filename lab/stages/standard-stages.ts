@@ -167,7 +167,7 @@ export function isExact({ only, seed }: StageRequest): boolean {
 /** A quick node's search goes on beyond its work, until the command has taken about four minutes. */
 const defaultVerifyMs = 230_000;
 /** If a cluster takes this long to form, the search's own estimate would come after minutes. */
-const slowFormationMs = 15_000;
+const slowFormationMs = 30_000;
 
 const virtualStages: readonly StageName[] = ['scenarios', 'conformance', 'search', 'course-tests'];
 
