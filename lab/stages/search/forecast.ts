@@ -76,7 +76,8 @@ export class Forecast {
   /** Returns how long a new search would need for its work, after its set-up. */
   neededMs(): number {
     const { pace, pool, owed, time } = this.#parts;
-    const clusters = time.spentMs < growthMs ? Math.max(pool.peak, this.#expectedClusters) : pool.peak;
+    // A short search starts few clusters, because they could not finish.
+    const clusters = Math.max(pool.peak, this.#expectedClusters);
     return Math.max(1.5 * time.spentMs, dealingMs(pace, owed, clusters) + tailMs(pace));
   }
 
