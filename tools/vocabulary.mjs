@@ -99,7 +99,7 @@ function check(line) {
   const found = [];
   const sentence = line
     .replaceAll(
-      /https?:\/\/\S+|raft-lab small test|ErrWrongLeader|RaftKeeper|(?<=['"`])contradicting answer/g,
+      /https?:\/\/\S+|raft-lab small test|ErrWrongLeader|RaftKeeper|ZooKeeper|(?<=['"`])contradicting answer/g,
       '',
     )
     .replaceAll(token, (name, at, text) => {
