@@ -73,6 +73,8 @@ export class Agenda {
   readonly abandoned = new Map<string, string>();
   /** The requirements that the node or the machine cannot meet. */
   readonly unmeetable = new Map<string, Skip>();
+  /** The sizes of which no cluster forms. */
+  readonly unfitSizes = new Set<number>();
   /** The other episodes whose run was decided. */
   episodes = 0;
   readonly #plans: ClusterPlans;
@@ -81,7 +83,6 @@ export class Agenda {
   readonly #bookings = new Set<Booking>();
   /** By the name of a scenario or a requirement. */
   readonly #attempts = new Map<string, number>();
-  readonly #unfitSizes = new Set<number>();
   #pending: AgendaItem[];
   #counts: Coverage = {};
   #generated = 0;
@@ -149,7 +150,7 @@ export class Agenda {
   next(hasSpareTime: boolean, fit?: Fit): AgendaItem | undefined {
     const fits = ({ voters, nodes }: Plan): boolean =>
       fit === undefined
-        ? !this.#unfitSizes.has(voters.length)
+        ? !this.unfitSizes.has(voters.length)
         : voters.length === fit.voters && nodes.length - voters.length <= fit.spares;
     if (this.#pending.length > 0) {
       // Without this, the last cluster would start for a scenario that no other one fits.
@@ -211,7 +212,7 @@ export class Agenda {
 
   /** Leaves out all episodes with this many voters. */
   dropSize(voters: number): void {
-    this.#unfitSizes.add(voters);
+    this.unfitSizes.add(voters);
     for (const { core, plan } of this.#pending)
       if (core !== undefined && plan.voters.length === voters)
         this.outcomes.set(core.name, { outcome: 'skipped', reason: `no cluster of size ${voters} formed` });

@@ -49,8 +49,8 @@ export class ClusterRunner {
   /** Set if not even a single cluster forms. */
   isUnusable = false;
   readonly #parts: Parts;
-  /** What each cluster that plays a sequence waits for, the oldest first. */
-  readonly #positions = new Map<Assignment, string>();
+  /** What each cluster that plays a sequence waits for, the oldest first. Only that one's is ever formatted. */
+  readonly #positions = new Map<Assignment, () => string>();
   #settingUp: Promise<Agenda> | undefined;
 
   constructor(parts: Parts) {
@@ -60,7 +60,7 @@ export class ClusterRunner {
 
   /** What the oldest cluster waits for, if it is known. */
   get position(): string | undefined {
-    return this.#positions.values().next().value;
+    return this.#positions.values().next().value?.();
   }
 
   /** The `lanes` of a search loop. */
@@ -128,15 +128,20 @@ export class ClusterRunner {
     const { pace } = this.#parts;
     const { plan } = assignment;
     const progress = new Progress();
-    const show = (position: string): void => void this.#positions.set(assignment, position);
+    const show = (position: string): void => void this.#positions.set(assignment, () => position);
     let sinceMs = performance.now();
-    const lap = (): number => -sinceMs + (sinceMs = performance.now());
+    const lap = (): number => {
+      const beganMs = sinceMs;
+      sinceMs = performance.now();
+      return sinceMs - beganMs;
+    };
     show('starting nodes');
     return {
       onProgress: show,
-      onEvent(event) {
+      onEvent: (event) => {
         progress.see(event);
-        if (progress.phase !== 'start') show(describePosition(plan, progress, event.time));
+        if (progress.phase !== 'start')
+          this.#positions.set(assignment, () => describePosition(plan, progress, event.time));
       },
       onFormed: async (history) => {
         const ms = lap();

@@ -17,8 +17,6 @@ export type ClusterVerdict = Omit<SeedRun, 'report'>;
 
 export class Episodes {
   readonly reach = new Reach();
-  /** The sizes of which no cluster forms. */
-  readonly unfitSizes = new Set<number>();
   /** How many runs have failed, and how many have proved nothing. */
   readonly counts = { failed: 0, inconclusive: 0 };
   advice: string | undefined;
@@ -51,10 +49,7 @@ export class Episodes {
       if (verdict.verdict === 'fail') agenda?.fail(booking);
       else agenda?.reject(booking, verdict.doubt);
     }
-    if (!counts && this.#isUnfit(size)) {
-      this.unfitSizes.add(size);
-      agenda?.dropSize(size);
-    }
+    if (!counts && this.#isUnfit(size)) agenda?.dropSize(size);
     return verdict;
   }
 

@@ -78,7 +78,7 @@ export class SearchReporter {
     return {
       ...concluded,
       work,
-      checks: [...concluded.checks, ...[...episodes.unfitSizes].map(unfitSize)],
+      checks: [...concluded.checks, ...[...agenda.unfitSizes].map(unfitSize)],
       untested: topics && { topics, additions: [] },
       survived: episodes.reach.survived(result.evidence.examined.operations ?? 0),
       notes: [episodes.advice ?? [], whyFewClusters(pool) ?? []].flat(),
