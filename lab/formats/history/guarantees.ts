@@ -22,6 +22,8 @@ export interface Guarantees {
   readonly forwardsOrRedirects: boolean;
   /** Every majority has all data, and its new leader serves reads without waiting for a client's write. */
   readonly readsFromAnyMajority: boolean;
+  /** It commits only on more than half of the voters. With flexible quorums, exactly half are enough. */
+  readonly commitsOnMajority: boolean;
   /** It becomes ready without reaching a peer. */
   readonly startsAlone: boolean;
   /** It runs before it is added and after it is removed. Otherwise it may exit then, or the lab stops it. */
@@ -46,6 +48,7 @@ export const contractGuarantees: Guarantees = {
   hasFullRegisters: true,
   forwardsOrRedirects: true,
   readsFromAnyMajority: true,
+  commitsOnMajority: true,
   startsAlone: true,
   runsAsNonMember: true,
   completesAdminRequests: true,
@@ -63,6 +66,7 @@ const storeGuarantees: Guarantees = {
   hasFullRegisters: false,
   forwardsOrRedirects: false,
   readsFromAnyMajority: false,
+  commitsOnMajority: false,
   startsAlone: false,
   runsAsNonMember: false,
   completesAdminRequests: false,
