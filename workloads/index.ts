@@ -2,7 +2,15 @@
  * Generates client requests, and defines the model that the responses must satisfy. The package does no I/O,
  * and all its randomness comes from a seed.
  */
-export { checkRegisters, registersModel, toOperations, type RegisterEvent } from './registers/check.ts';
+export { appendedValues, Appends } from './appends/appends.ts';
+export { checkKeys } from './check-keys.ts';
+export {
+  checkRegisters,
+  registersModel,
+  toKeyOperations,
+  toOperations,
+  type RegisterEvent,
+} from './registers/check.ts';
 export { registersMonitor, type LiveViolation, type RegistersMonitor } from './registers/monitor.ts';
 export { registerOperations } from './registers/operations.ts';
 export type { RegisterResult } from './registers/requests.ts';
@@ -19,6 +27,8 @@ export {
   type DataKind,
 } from './mixed/unusual-data.ts';
 export type {
+  KeyOperation,
+  KeyRequest,
   ClientRole,
   Completion,
   Generator,

@@ -55,6 +55,20 @@ export type RegisterRequest =
   | { readonly f: 'write'; readonly key: string; readonly value: string }
   | { readonly f: 'cas'; readonly key: string; readonly from: string | null; readonly to: string };
 
+/** Adds to the end of the key's value. Only a store whose adapter has `append` gets this request. */
+export interface AppendRequest {
+  readonly f: 'append';
+  readonly key: string;
+  readonly value: string;
+}
+
+export type KeyRequest = RegisterRequest | AppendRequest;
+
+export type KeyOperation = Operation<
+  CasRegisterInput<string | null> | AppendRequest,
+  RegisterOutput<string | null>
+>;
+
 /**
  * How a client picks its node: it is pinned to one node, or it follows the leader. With `isLoyal`, it keeps
  * using the node that served its last request, until that node rejects one.

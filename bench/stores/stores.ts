@@ -1,5 +1,8 @@
 /** The stores of the benchmark: where each comes from, and how `verify` is told about it. */
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { parseDocument } from 'yaml';
 import { findCompose } from '../../lab/hosts/compose/compose-cli.ts';
 import { home } from '../support/session.ts';
 import { etcdImage } from './etcd-compose/image.ts';
@@ -33,6 +36,16 @@ const adapter = (file: string): string[] => ['--adapter', join(home, file)];
 const ownAdapter = (name: string): string[] => adapter(`bench/stores/${name}/adapter.yaml`);
 const findEtcd = (cache: string): string => programOf(cache, 'etcd', condaPackage('etcd', '3.4.16'));
 
+/** Writes the example's adapter with serializable reads, which each node serves from its own state. */
+function serializableEtcd(): string {
+  const document = parseDocument(readFileSync(join(home, 'examples/etcd/etcd.yaml'), 'utf8'));
+  document.setIn(['read', 'request'], 'POST /v3/kv/range {"key":"{key|base64}","serializable":true}');
+  document.set('localReads', 'all');
+  const file = join(mkdtempSync(join(tmpdir(), 'etcd-serializable-')), 'etcd.yaml');
+  writeFileSync(file, document.toString());
+  return file;
+}
+
 export const stores: Readonly<Record<string, Prepare>> = {
   etcd(cache) {
     const etcd = findEtcd(cache);
@@ -41,6 +54,11 @@ export const stores: Readonly<Record<string, Prepare>> = {
       flags: adapter('examples/etcd/etcd.yaml'),
       programs: [etcd],
     };
+  },
+
+  'etcd-serializable'(cache) {
+    const etcd = findEtcd(cache);
+    return { release: `etcd ${versionOf(etcd)}`, flags: ['--adapter', serializableEtcd()], programs: [etcd] };
   },
 
   async 'etcd-compose'(cache) {

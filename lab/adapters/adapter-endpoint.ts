@@ -103,6 +103,10 @@ export class AdapterEndpoint implements Endpoint {
         const done = await adapter.compareAndSet(node, decodeURIComponent(key), from, to);
         return typeof done === 'boolean' ? { swapped: done } : { swapped: false, value: done.found };
       }
+      case 'POST registers/append':
+        if (adapter.append === undefined) break;
+        await adapter.append(node, decodeURIComponent(key), fields().value ?? '');
+        return {};
       case 'POST leader':
         if (adapter.transfer === undefined) break;
         await adapter.transfer(

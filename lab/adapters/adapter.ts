@@ -4,7 +4,7 @@
  * an adapter translates the requests. Nodes that implement the contract need no adapter, and are launched by
  * `contract.ts`.
  */
-import type { Digest, Membership, Status, NodeId } from '../formats/history/history.ts';
+import type { Digest, LocalReads, Membership, Status, NodeId } from '../formats/history/history.ts';
 import type { Times } from '../formats/plan/generate/generate-plan.ts';
 import type { KnownProtocol } from './protocols/known-protocols.ts';
 import type { EndpointRequest, TlsOptions } from './endpoint.ts';
@@ -194,6 +194,11 @@ export interface Adapter {
    */
   readonly survivesPartialPartitions?: boolean;
   /**
+   * Declares that `all` nodes, or the `followers`, serve reads from their own state, which may be behind. The lab
+   * then allows stale reads there, and still checks everything else.
+   */
+  readonly localReads?: LocalReads;
+  /**
    * With `transparent` links, each node has one address in a private network, and may use any port. With
    * `assigned` links, it must use the addresses in its settings, and a process stays in this machine's network.
    * By default, clusters have transparent links if the machine supports them.
@@ -247,6 +252,11 @@ export interface Adapter {
     from: string | null,
     to: string,
   ): Promise<boolean | CasMismatch>;
+  /**
+   * Adds `value` to the end of the key's value in one atomic operation, and creates a missing key. `read` must
+   * return the concatenation.
+   */
+  append?(node: NodeHandle, key: string, value: string): Promise<void>;
   /** Returns the node's role and term from its local state. This must also work while there is no leader. */
   status?(node: NodeHandle): Promise<AdapterStatus>;
   /** Transfers leadership to the node `to`, whose handle is `subject`. */

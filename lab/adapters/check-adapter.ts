@@ -4,6 +4,7 @@
  */
 import { inspect, types } from 'node:util';
 import * as z from 'zod';
+import { localReads } from '../formats/history/history.ts';
 import { usage } from '../support/lab-error.ts';
 import { protocolNames } from './protocols/known-protocols.ts';
 import type { Adapter } from './adapter.ts';
@@ -72,6 +73,7 @@ const optionalFields = z.object({
   acknowledgesUnflushed: flag.optional(),
   inMemory: flag.optional(),
   survivesPartialPartitions: flag.optional(),
+  localReads: z.enum(localReads.options, '"all" or "followers"').optional(),
   links: z.enum(['transparent', 'assigned'], '"transparent" or "assigned"').optional(),
   ports: method.optional(),
   localhost: flag.optional(),
@@ -80,6 +82,7 @@ const optionalFields = z.object({
   join: method.optional(),
   dispose: method.optional(),
   compareAndSet: method.optional(),
+  append: method.optional(),
   status: method.optional(),
   extraPorts: extraPorts.optional(),
   prepareNode: method.optional(),

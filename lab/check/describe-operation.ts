@@ -62,6 +62,8 @@ export function callOf({ invoke, completion }: Operation): string {
       return `read ${invoke.key}${response?.f === 'read' ? ` → ${shown(response.value)}` : ''}`;
     case 'write':
       return `write ${invoke.key} := ${shown(invoke.value)}`;
+    case 'append':
+      return `append ${invoke.key} += ${shown(invoke.value)}`;
     case 'cas': {
       if (invoke.type === 'ok') return `cas ${invoke.key}`;
       const request = `cas ${invoke.key} ${shown(invoke.value.from)} → ${shown(invoke.value.to)}`;

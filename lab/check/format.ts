@@ -46,3 +46,7 @@ export function escapeInvisible(text: string): string {
     (character) => `\\u{${character.codePointAt(0)?.toString(16)}}`,
   );
 }
+
+export function firstSentence(text: string): string {
+  return text.split(/(?<=[^.]\.) (?=\p{Lu})/u, 1)[0] ?? text;
+}

@@ -13,6 +13,7 @@ import {
 import { exceededLimit, spinningMs } from '../formats/history/delays.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
+import type { HarmName } from './harms/harm.ts';
 import type { Impact } from './rules/impacts.ts';
 import type { RaftRuleName } from './rules/rules.ts';
 import type { HasDetails } from './violation-formats.ts';
@@ -39,6 +40,8 @@ export interface Evidence extends HasDetails {
   readonly signature?: string;
   /** The kind of violation, if a history is not linearizable. */
   readonly anomaly?: Anomaly;
+  /** What such a history proves. */
+  readonly harm?: HarmName;
   /** The result is inconclusive because the machine was overloaded. */
   readonly overloaded?: true;
 }

@@ -116,7 +116,7 @@ const workloadProperties: Readonly<
   'all-data': [
     allData,
     'At the end, all keys of the workload are read through every voter.',
-    ({ plan }) => plan.workload.name !== 'registers',
+    ({ plan, guarantees }) => plan.workload.name !== 'registers' || guarantees.localReads !== 'none',
   ],
   workload: [
     workload,

@@ -8,7 +8,7 @@ import type { Endpoint } from '../adapters/endpoint.ts';
 import type { PeerEvents, PeerSimulator } from '../adapters/peers/peer-simulator.ts';
 import type { StoredData } from '../disks/file-damage.ts';
 import type { DiskRecording } from '../disks/recording.ts';
-import type { Damage, ExitExcuse, NodeId } from '../formats/history/history.ts';
+import type { Damage, ExitExcuse, LocalReads, NodeId } from '../formats/history/history.ts';
 import type { MessageLine } from '../formats/history/messages.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
 import type { Links } from '../network/links.ts';
@@ -159,6 +159,10 @@ export interface Cluster extends AsyncDisposable {
   readonly inMemory?: boolean;
   /** Whether the adapter declares that the nodes have pre-vote and check-quorum. */
   readonly survivesPartialPartitions?: boolean;
+  /** The nodes that the adapter declares to read from their own state. */
+  readonly localReads?: LocalReads | undefined;
+  /** Whether the adapter has `append`. */
+  readonly hasAppend?: boolean;
   /** Whether the adapter has `digest`. */
   readonly hasDigests?: boolean;
   /** Whether all network traffic between the nodes passes the links, whatever address they dial. */

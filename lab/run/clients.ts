@@ -4,6 +4,7 @@ import {
   forkSeed,
   registerKeys,
   seededRandom,
+  type KeyRequest,
   type ClientRole,
   type Random,
   type RegisterRequest,
@@ -21,6 +22,7 @@ import type { ClientControl } from './nemesis/nemesis.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { RunContext } from './run-context.ts';
 import { ActiveWorkload } from './workload/active-workload.ts';
+import { LastingWrites } from './workload/lasting-writes.ts';
 import { progressKey } from '../check/progress/rule.ts';
 
 /** How long a client waits before trying again if no suitable node is running. */
@@ -64,6 +66,7 @@ const scriptedRoundMs = 5_000;
 /** Runs the clients, assigns their process numbers, and records their operations in the history. */
 export class Clients implements ClientControl {
   readonly workload: ActiveWorkload;
+  readonly lasting: LastingWrites;
   readonly #context: RunContext;
   readonly #client: RegisterClient;
   /** Bursts and scripted operations. The run waits for them when the workload ends. */
@@ -86,6 +89,7 @@ export class Clients implements ClientControl {
     this.#settings = plan.workload;
     this.#context = context;
     this.workload = new ActiveWorkload(context);
+    this.lasting = new LastingWrites(context);
     this.#client = registerClient({
       endpoint: (node) => context.endpoint(node, 'clients'),
       timeNs: () => recorder.timeNs(),
@@ -95,6 +99,11 @@ export class Clients implements ClientControl {
   /** The contended registers, and the keys of scripted operations. */
   get keys(): readonly string[] {
     return [...new Set([...registerKeys(this.#settings.keys), ...this.#scriptedKeys])];
+  }
+
+  get allKeys(): readonly string[] {
+    const { lists, onceKeys } = this.lasting;
+    return [...new Set([...this.workload.finalReads(), ...this.keys, ...lists, ...onceKeys])];
   }
 
   /** Runs the workload until the signal is aborted and all pending operations have completed. */
@@ -199,8 +208,21 @@ export class Clients implements ClientControl {
     return this.#performExtra(request, this.#once(node));
   }
 
+  /** Like `performChosen`, for an operation on a contended register, which a lasting one may replace. */
+  performContended(request: RegisterRequest, node: NodeId): Promise<ClientOutcome> {
+    const varied = this.#isWorking ? this.lasting.vary(request) : request;
+    return varied === request ? this.performChosen(request, node) : this.#performExtra(varied, this.#once(node));
+  }
+
+  /** Sends an append, if the store has that operation, and does not wait for it. */
+  appendAt(node: NodeId): void {
+    const request = this.#isWorking ? this.lasting.nextAppend() : undefined;
+    if (request !== undefined)
+      this.#performExtra(request, this.#once(node)).catch((error: unknown) => this.#context.fail(error));
+  }
+
   async #performExtra(
-    request: RegisterRequest,
+    request: KeyRequest,
     policy: RetryPolicy,
     origin?: { readonly scripted: true },
   ): Promise<ClientOutcome> {
@@ -235,6 +257,7 @@ export class Clients implements ClientControl {
     let process = this.#newProcess();
     let lastNode: NodeId | undefined;
     let hasFailed = false;
+    const registers = registerKeys(this.#settings.keys);
     const isDispensable = route.kind === 'leader' && client < concurrency - slowStoreClients;
     for (let n = 1; ; n += 1) {
       await this.#context.sleep(Math.max(0, (dueNs - clock.nowNs()) / 1e6), signal);
@@ -245,10 +268,11 @@ export class Clients implements ClientControl {
         continue;
       }
       dueNs = Math.max(dueNs + everyNs, clock.nowNs());
-      const request =
+      const wanted =
         this.#hasCompareAndSet || this.#settings.name === 'custom'
           ? next()
           : registerOperations.withoutCompareAndSet(next(), hasFailed, random);
+      const request = registers.includes(wanted.key) ? this.lasting.vary(wanted) : wanted;
       const performed = await this.#perform(process, request, this.#policy(node, role, process, n, random));
       hasFailed = performed.outcome.type !== 'ok';
       if (route.kind === 'leader' && route.isLoyal)
@@ -315,12 +339,12 @@ export class Clients implements ClientControl {
 
   async #perform(
     process: number,
-    wanted: RegisterRequest,
+    wanted: KeyRequest,
     policy: RetryPolicy,
     origin?: { readonly scripted: true },
   ): Promise<OperationResult> {
     const { key } = wanted;
-    const request: RegisterRequest = this.#settings.readOnly === true ? { f: 'read', key } : wanted;
+    const request: KeyRequest = this.#settings.readOnly === true ? { f: 'read', key } : wanted;
     const { recorder } = this.#context;
     const invoked = registerOperations.invocation(request);
     recorder.record({ process, type: 'invoke', ...invoked, key, node: policy.first, ...origin });
@@ -338,14 +362,14 @@ export class Clients implements ClientControl {
   }
 
   /** Sends a request, and learns from its outcome what is not guaranteed: speed, leader and compare-and-set. */
-  #send(request: RegisterRequest, policy: RetryPolicy): Promise<OperationResult> {
+  #send(request: KeyRequest, policy: RetryPolicy): Promise<OperationResult> {
     const { guarantees, observer, recorder } = this.#context;
     if (guarantees.keepsTimeLimits && guarantees.reportsExactStatus && guarantees.hasFullRegisters)
       return this.#client.perform(request, policy);
     const sentNs = recorder.timeNs();
     return this.#client.perform(request, policy).then((performed) => {
       const { node, outcome } = performed;
-      if (request.f === 'write') observer.writes.see(node, outcome.type === 'ok', sentNs, recorder.timeNs());
+      if (request.f === 'write' || request.f === 'append') observer.writes.see(node, outcome.type === 'ok', sentNs, recorder.timeNs());
       if (registerOperations.comparesWithValue(request) && isUnsupported(outcome))
         this.#hasCompareAndSet = false;
       return performed;

@@ -2,17 +2,17 @@
  * Executes one run and records its history: starts the cluster, runs clients and the nemesis, heals all
  * faults, waits for recovery, and reads all keys. The verdict is computed elsewhere, from the history alone.
  */
-import { registersMonitor, type LiveViolation } from '@raft-lab/workloads';
+import type { LiveViolation } from '@raft-lab/workloads';
 import type { Clock, Cluster, ClusterOptions } from '../cluster/cluster.ts';
 import { withFallbacks, type CreateCustomCluster } from '../cluster/custom-cluster.ts';
 import type { CertainViolation, HistoryEvent } from '../formats/history/history.ts';
 import type { HistoryTail, StoredHistory } from '../formats/history/read-history.ts';
-import { isClientEvent } from '../formats/history/operations.ts';
+import { historyMonitor } from '../formats/history/history-monitor.ts';
 import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
 import { upgradePlan } from '../formats/plan/scenario/upgrade.ts';
 import { LabError } from '../support/lab-error.ts';
 import { affectsDisks, isTriggered, type Plan } from '../formats/plan/plan.ts';
-import { readAfterViolation } from './final-reads/read-back.ts';
+import { hasViolation, lookForLosses } from './final-reads/look-for-losses.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import { startLiveCheck, type LiveCheck } from './live-check.ts';
 import { OpenRequests } from './open-requests.ts';
@@ -127,7 +127,8 @@ export async function run(settings: RunnerSettings): Promise<RunOutcome> {
     if (requests !== undefined)
       void context?.sleep(lastResponsesMs, settings.signal).then(() => requests.abandon());
   };
-  if (settings.keepGoing !== true && settings.plan.judgedBy?.includes('linearizable') !== false) {
+  const judgesReads = plan.judgedBy?.includes('linearizable') !== false;
+  if (settings.keepGoing !== true && judgesReads) {
     watchForViolation(recorder, (violation) => {
       if (stoppedAt === undefined) stoppedBy = violation;
       stopAt(
@@ -191,9 +192,12 @@ export async function run(settings: RunnerSettings): Promise<RunOutcome> {
         onStarted: updateSetup,
         async onClientsEnded(clients) {
           updateSetup();
-          if (context === undefined || !showingDataLoss.has(stoppedAt?.property)) return;
+          if (context === undefined) return;
+          // The monitor does not check appends.
+          const isUnwatched = judgesReads && (settings.keepGoing === true || cluster.hasAppend === true);
+          if (!showingDataLoss.has(stoppedAt?.property) && !(isUnwatched && hasViolation(context))) return;
           requests?.reopen();
-          await readAfterViolation(context, clients, settings.signal);
+          await lookForLosses(context, clients, settings.signal);
         },
       });
     } else {
@@ -284,6 +288,7 @@ function recordSetup(
     hasAdapter,
     hasTransparentLinks,
     survivesPartialPartitions,
+    localReads,
     captureSkipped,
     timingSkipped,
     diskFaultsSkipped,
@@ -299,6 +304,7 @@ function recordSetup(
     ...(hasAdapter === true && { hasAdapter, progressWithinMs: adapterLimitMs }),
     ...(hasTransparentLinks === true && { hasTransparentLinks }),
     ...(survivesPartialPartitions === true && { survivesPartialPartitions }),
+    ...(localReads && { localReads }),
     ...(onSnapshotInstall && { logsInstalls: true as const }),
     ...(captureSkipped && { captureSkipped }),
     ...(timingSkipped && { timingSkipped }),
@@ -314,9 +320,9 @@ function recordSetup(
  * only to stop the run early. The verdict still comes from checking the stored history.
  */
 function watchForViolation(recorder: Recorder, onViolation: (violation: LiveViolation) => void): void {
-  const monitor = registersMonitor();
+  const monitor = historyMonitor();
   recorder.onEvent((event) => {
-    const violation = isClientEvent(event) ? monitor.see(event) : undefined;
+    const violation = monitor(event);
     if (violation !== undefined) onViolation(violation);
   });
 }

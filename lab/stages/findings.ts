@@ -60,10 +60,8 @@ export function withScreenOf<Evidence>(
   { screen, findings: [shown] = [] }: StageResult,
 ): StageResult<Evidence> {
   if (screen === undefined) return result;
-  const findings = (result.findings ?? []).map((finding) => ({
-    ...finding,
-    screen,
-    provenRule: shown?.provenRule,
-  }));
+  const findings = (result.findings ?? []).map((finding, at) =>
+    at === 0 ? { ...finding, screen, provenRule: shown?.provenRule } : finding,
+  );
   return { ...result, screen, findings };
 }

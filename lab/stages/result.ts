@@ -1,10 +1,12 @@
 /** The result of a stage, and the exit code that follows from it. Every entry point gets its verdict from here. */
 import { exitCodeOfChecks, type CheckStatus, type ExitCode } from '../check/exit-code.ts';
 import type { Comparison } from '../check/expected/expected-failures.ts';
+import type { HarmName } from '../check/harms/harm.ts';
 import type { RatedFailure } from '../check/rules/group-failures.ts';
 import type { Impact } from '../check/rules/impacts.ts';
 import type { RaftRuleName } from '../check/rules/rules.ts';
 import type { Survived } from '../check/survived.ts';
+import type { LocalReads } from '../formats/history/history.ts';
 import type { Recording } from '../formats/recording/recording.ts';
 import type { SourceLocation } from '../formats/source-location.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
@@ -22,6 +24,7 @@ interface Passed extends Status<'passed'> {
 interface Failed extends Status<'failed'> {
   readonly seen: string;
   readonly rule?: string | undefined;
+  readonly harm?: HarmName;
   /** The check's own evidence, for JUnit. */
   readonly details?: readonly string[];
   /** Set for a test case. */
@@ -114,6 +117,8 @@ export interface StageResult<Evidence = unknown> {
   readonly untested?:
     | { readonly topics: readonly string[]; readonly additions: readonly string[] }
     | undefined;
+  /** Set if the stage allowed stale reads. */
+  readonly localReads?: LocalReads | undefined;
   /** What failed, if that is more specific than the name of the failed check. */
   readonly failed?: string | undefined;
   /** Set if the user gave a file of expected failures. */

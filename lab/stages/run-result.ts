@@ -13,10 +13,11 @@ import { renderResults, type Results } from '../results/report/results.ts';
 import { runFailure } from '../results/report/run-failure.ts';
 import { testedOf, type RunInfo } from '../results/report/run-info.ts';
 import { scenarioLines } from '../results/report/scenario-table.ts';
+import { buildStory } from '../explain/story/build-story.ts';
 import type { Language } from '../explain/story/text.ts';
 import type { SimulatedRun } from '../sim/simulator/simulator.ts';
 import { countOf } from '../support/count-of.ts';
-import type { CheckResult, StageResult } from './result.ts';
+import type { CheckResult, Finding, StageResult } from './result.ts';
 import { findingOfRun } from './run-finding.ts';
 
 export interface CheckedRun {
@@ -39,13 +40,14 @@ export function runResult(
   const judgement = reportedJudgement(whole);
   const { verdict, properties, skipped, comparison, facts } = judgement;
   const { seed, voters } = facts.plan;
-  const accepted = (comparison?.expected ?? []).map(({ property: name = '', rule, seen }): CheckResult => {
+  const accepted = (comparison?.expected ?? []).map(({ property: name = '', rule, harm, seen }): CheckResult => {
     const isStall = whole.properties.some((each) => each.name === name && each.concern === 'liveness');
     return {
       name,
       outcome: 'failed',
       concern: isStall ? 'liveness' : 'safety',
       rule,
+      ...(harm && { harm }),
       seen,
       isExpected: true,
     };
@@ -60,7 +62,10 @@ export function runResult(
   if (verdict !== 'pass') {
     const screen = runScreen(judgement, info, language);
     const summary = verdict === 'fail' ? `the run with seed ${seed} failed` : screen.headline;
-    const findings = verdict === 'fail' ? [{ ...findingOfRun(judgement, info), screen }] : [];
+    const findings =
+      verdict === 'fail'
+        ? [{ ...findingOfRun(judgement, info), screen }, ...furtherHarms(judgement, info, language)]
+        : [];
     return { checks, summary, screen, findings, comparison, seed, report, results, evidence };
   }
   const faults = facts.steps.filter(({ last }) => last.value.stage === 'over').length;
@@ -74,6 +79,7 @@ export function runResult(
     },
     notes: info.notes ?? [],
     held: heldGroups(properties),
+    ...(facts.localReads && { localReads: facts.localReads }),
     untested: {
       topics: untestedIn(facts, results.survived).map(({ en }) => en),
       additions: info.additions ?? [],
@@ -85,6 +91,20 @@ export function runResult(
   };
 }
 
+/** Returns a finding for each harm besides the one that the run's screen explains. */
+function furtherHarms(judgement: Judgement, info: RunInfo, language: Language): Finding[] {
+  const explained = buildStory(judgement)?.evidence.harm;
+  // The source lines and the scenario are those of the explained failure.
+  const { source: _source, shrunkScenario: _scenario, reproducer: _reproducer, ...general } = info;
+  return judgement.properties.flatMap((property) =>
+    [...Map.groupBy(property.evidence, ({ harm }) => harm)].flatMap(([harm, evidence]) => {
+      if (harm === undefined || explained === undefined || harm === explained) return [];
+      const alone = { ...judgement, properties: [{ ...property, evidence }], cause: undefined };
+      return { ...findingOfRun(alone, general), screen: runScreen(alone, general, language) };
+    }),
+  );
+}
+
 export function checkOfProperty({ name, verdict, concern, evidence }: PropertyResult): CheckResult {
   if (verdict === 'pass') return { name, outcome: 'passed' };
   const seen = evidence[0]?.summary ?? verdict;
@@ -94,6 +114,7 @@ export function checkOfProperty({ name, verdict, concern, evidence }: PropertyRe
       outcome: 'failed',
       concern,
       seen,
+      ...(evidence[0]?.harm && { harm: evidence[0].harm }),
       details: evidence.flatMap(({ summary, details = [] }) => [
         summary,
         ...details.map((line) => `  ${line}`),

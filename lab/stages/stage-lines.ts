@@ -1,4 +1,5 @@
 /** Formats the line of a stage, and the sentences about a verdict that the terminal and the reports share. */
+import { passCaveats } from '../results/report/pass-caveats.ts';
 import { terminalStyle, type TerminalOptions } from '../results/report/terminal-style.ts';
 import { countOf } from '../support/count-of.ts';
 import { countExpected, outcomeOf, skippedChecks, type Outcome } from './result.ts';
@@ -51,7 +52,12 @@ export function verdictHeadline({ exitCode, stages, screen, headline }: VerifyOu
   const expected = countExpected({ checks: stages.flatMap(({ checks }) => checks) });
   const besides = expected === 0 ? '' : ` besides ${countOf(expected, 'expected failure')}`;
   const but = exitCode === 0 ? '' : ', but some stages that you asked for were skipped';
-  return screen?.headline ?? headline ?? `No stage found a bug${besides}${but}.`;
+  const caveats = passCaveats(
+    stages.find(({ localReads }) => localReads !== undefined)?.localReads,
+    stages.flatMap(({ comparison }) => comparison?.expected ?? []),
+  );
+  const own = [`No stage found a bug${besides}${but}.`, ...caveats.map(({ en }) => en)].join(' ');
+  return screen?.headline ?? headline ?? own;
 }
 
 /** Returns what a stage has shown. Empty unless it has passed without expected failures. */

@@ -1,5 +1,5 @@
 /** The stages of `verify`, and what each of them selects. */
-import { unsupportedFaultsOf } from '../adapters/load-adapter.ts';
+import { adapterFor, unsupportedFaultsOf } from '../adapters/load-adapter.ts';
 import { guaranteesOfSpec, isCoursework, type NodeSpec } from '../cluster/node-spec.ts';
 import type { CheckFinding } from '../conformance/api/finding.ts';
 import { allCases, knownCases } from '../conformance/cases/all-cases.ts';
@@ -125,6 +125,8 @@ export async function standardStages(
   const isNamed = (request.stages ?? request.only) !== undefined;
   const isDefault = !isNamed && request.searchMs === undefined;
   const endMs = isDefault ? performance.now() + defaultVerifyMs : undefined;
+  const { adapter } = testbed.node.spec;
+  const localReads = adapter === undefined ? undefined : (await adapterFor(adapter)).localReads;
   const leadsWithHarm = isNamed || simulatesOwnCode;
   const groups = [leadsWithHarm ? (['scenarios'] as const) : [], ...order]
     .map((group) => group.filter((name) => names.includes(name)))
@@ -140,7 +142,7 @@ export async function standardStages(
             request.seed ?? seed,
           );
           const shows = name === 'cluster' ? result.results?.headline : passShows[name];
-          return { ...(isNamed ? asRequired(result) : result), shows };
+          return { ...(isNamed ? asRequired(result) : result), shows, ...(localReads && { localReads }) };
         },
       }));
     });

@@ -2,12 +2,11 @@
 import {
   casRegister,
   checkOperations,
-  type CasRegisterInput,
   type CheckOptions,
   type CheckResult,
   type RegisterOutput,
 } from 'porcupine-ts';
-import type { RegisterOperation } from '../workload.ts';
+import type { KeyOperation, RegisterOperation } from '../workload.ts';
 
 /**
  * The fields of a client event that the checker needs. Events in the lab's history files have further fields.
@@ -20,6 +19,7 @@ export type RegisterEvent = {
   | { readonly f: 'read'; readonly type: 'invoke' | 'fail' | 'info'; readonly value: null }
   | { readonly f: 'read'; readonly type: 'ok'; readonly value: string | null }
   | { readonly f: 'write'; readonly type: 'invoke' | 'ok' | 'fail' | 'info'; readonly value: string }
+  | { readonly f: 'append'; readonly type: 'invoke' | 'ok' | 'fail' | 'info'; readonly value: string }
   | {
       readonly f: 'cas';
       readonly type: 'invoke' | 'fail' | 'info';
@@ -40,8 +40,8 @@ export const registersModel = casRegister({ initial: null });
  * event. Event indices also serve as call and return times, because they are totally ordered and timestamps
  * are not. An operation without a completion gets the outcome `info`.
  */
-export function toOperations(events: Iterable<RegisterEvent>): RegisterOperation[] {
-  const operations: RegisterOperation[] = [];
+export function toKeyOperations(events: Iterable<RegisterEvent>): KeyOperation[] {
+  const operations: KeyOperation[] = [];
   /** Maps each process to the index in `operations` of its open operation. */
   const open = new Map<number, number>();
   for (const event of events) {
@@ -76,6 +76,21 @@ export function toOperations(events: Iterable<RegisterEvent>): RegisterOperation
   return operations;
 }
 
+/** Like `toKeyOperations`, but leaves out the keys with appends, which are no registers. */
+export function toOperations(events: Iterable<RegisterEvent>): RegisterOperation[] {
+  const operations = toKeyOperations(events);
+  const lists = appendedKeys(operations);
+  return operations.filter(isRegisterOperation).filter(({ input }) => !lists.has(input.key));
+}
+
+export function appendedKeys(operations: readonly KeyOperation[]): Set<string> {
+  return new Set(operations.filter(({ input }) => input.f === 'append').map(({ input }) => input.key));
+}
+
+export function isRegisterOperation(operation: KeyOperation): operation is RegisterOperation {
+  return operation.input.f !== 'append';
+}
+
 /** Checks whether the history is linearizable, with one register per key. */
 export function checkRegisters(events: Iterable<RegisterEvent>, options?: CheckOptions): CheckResult {
   return checkOperations(registersModel, toOperations(events), options);
@@ -85,15 +100,14 @@ export function checkRegisters(events: Iterable<RegisterEvent>, options?: CheckO
  * Returns the model input of an operation. Its `fail` and `info` events carry the same input as its
  * invocation.
  */
-export function inputOf(
-  event: Exclude<RegisterEvent, { readonly type: 'ok' }>,
-): CasRegisterInput<string | null> {
+export function inputOf(event: Exclude<RegisterEvent, { readonly type: 'ok' }>): KeyOperation['input'] {
   const { key } = event;
   switch (event.f) {
     case 'read':
       return { f: 'read', key };
     case 'write':
-      return { f: 'write', key, value: event.value };
+    case 'append':
+      return { f: event.f, key, value: event.value };
     case 'cas':
       return { f: 'cas', key, from: event.value.from, to: event.value.to };
   }
@@ -106,6 +120,7 @@ export function outputOf(event: RegisterEvent): RegisterOutput<string | null> | 
     case 'read':
       return { value: event.value };
     case 'write':
+    case 'append':
       return {};
     case 'cas': {
       const { swapped, value } = event.value;

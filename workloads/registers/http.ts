@@ -1,5 +1,5 @@
-/** The requests and the successful responses of the node contract's register API. */
-import type { RegisterRequest } from '../workload.ts';
+/** The requests and the successful responses of the node contract's register API. Only an adapter has `append`. */
+import type { KeyRequest } from '../workload.ts';
 import type { RegisterResult } from './requests.ts';
 
 export interface HttpCall {
@@ -9,13 +9,15 @@ export interface HttpCall {
   readonly body?: string;
 }
 
-export function httpCall(request: RegisterRequest): HttpCall {
+export function httpCall(request: KeyRequest): HttpCall {
   const path = `/registers/${encodeURIComponent(request.key)}`;
   switch (request.f) {
     case 'read':
       return { method: 'GET', path };
     case 'write':
       return { method: 'PUT', path, body: JSON.stringify({ value: request.value }) };
+    case 'append':
+      return { method: 'POST', path: `${path}/append`, body: JSON.stringify({ value: request.value }) };
     case 'cas':
       return {
         method: 'POST',
@@ -27,7 +29,7 @@ export function httpCall(request: RegisterRequest): HttpCall {
 
 /** Returns the result in the parsed body of a 2xx response, or what is wrong with that body. */
 export function resultIn(
-  request: RegisterRequest,
+  request: KeyRequest,
   body: unknown,
 ): RegisterResult | { readonly problem: string } {
   const isObject = typeof body === 'object' && body !== null && !Array.isArray(body);
@@ -37,7 +39,8 @@ export function resultIn(
     case 'read':
       return hasValue ? { f: 'read', value } : { problem: 'expected {"value": string or null}' };
     case 'write':
-      return isObject ? { f: 'write', value: request.value } : { problem: 'expected a JSON object' };
+    case 'append':
+      return isObject ? { f: request.f, value: request.value } : { problem: 'expected a JSON object' };
     case 'cas':
       if (typeof swapped !== 'boolean' || (!hasValue && value !== undefined))
         return { problem: 'expected {"swapped": true} or {"swapped": false, "value": string or null}' };

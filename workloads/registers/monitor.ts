@@ -28,19 +28,23 @@ export interface RegistersMonitor {
 /**
  * Returns an online checker with bounded memory, which uses the same model as `checkRegisters`. Every
  * violation that the monitor reports is also found by `checkRegisters`, but the monitor can miss some. It
- * stops checking a key if a value is written again while the earlier write is still readable.
+ * stops checking a key if a value is written again while the earlier write is still readable, or at an append.
  */
 export function registersMonitor(): RegistersMonitor {
   const monitor = new Monitor(registersModel);
+  const lists = new Set<string>();
   /** Maps each process to the index of the event that invoked its open operation. */
   const open = new Map<number, number>();
   let found = false;
   return {
     see: (event) => {
-      const { process, index } = event;
+      const { process, index, key } = event;
+      if (lists.has(key)) return undefined;
       if (event.type === 'invoke') {
+        const input = inputOf(event);
         open.set(process, index);
-        monitor.invoke(index, inputOf(event));
+        if (input.f === 'append') lists.add(key);
+        else monitor.invoke(index, input);
         return undefined;
       }
       const invoked = open.get(process);

@@ -1,6 +1,6 @@
 /** What a runner needs to know about the operations on registers, other than how to generate and check them. */
 import type { Random } from '../random.ts';
-import type { RegisterRequest } from '../workload.ts';
+import type { KeyRequest, RegisterRequest } from '../workload.ts';
 
 /**
  * The result of a successful operation, as recorded in the history. For a compare-and-set that did not swap,
@@ -9,6 +9,7 @@ import type { RegisterRequest } from '../workload.ts';
 export type RegisterResult =
   | { readonly f: 'read'; readonly value: string | null }
   | { readonly f: 'write'; readonly value: string }
+  | { readonly f: 'append'; readonly value: string }
   | { readonly f: 'cas'; readonly value: { readonly swapped: boolean; readonly value?: string | null } };
 
 /**
@@ -47,17 +48,19 @@ export function withoutCompareAndSet(
 }
 
 /** Whether every store with compare-and-set supports this one. Some lack only the comparison with a missing key. */
-export function comparesWithValue(request: RegisterRequest): boolean {
+export function comparesWithValue(request: KeyRequest): boolean {
   return request.f === 'cas' && request.from !== null;
 }
 
 /** Returns the fields that the `invoke`, `fail` and `info` events of an operation share. */
-export function invocation(request: RegisterRequest) {
+export function invocation(request: KeyRequest) {
   switch (request.f) {
     case 'read':
       return { f: 'read', value: null } as const;
     case 'write':
       return { f: 'write', value: request.value } as const;
+    case 'append':
+      return { f: 'append', value: request.value } as const;
     case 'cas':
       return { f: 'cas', value: { from: request.from, to: request.to } } as const;
   }

@@ -21,6 +21,8 @@ files:
     {seeds}
 port: 15672
 electionMs: [2000, 10000]
+# A node reads metadata from its own replica.
+localReads: all
 # The default user, guest:guest.
 headers: { authorization: Basic Z3Vlc3Q6Z3Vlc3Q= }
 read:

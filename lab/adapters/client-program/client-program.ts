@@ -20,7 +20,7 @@ export interface ClientProgramOptions {
 
 type ClientMethods = Pick<
   Adapter,
-  'read' | 'write' | 'compareAndSet' | 'status' | 'members' | 'transfer' | 'snapshot' | 'maintain' | 'digest'
+  'read' | 'write' | 'compareAndSet' | 'append' | 'status' | 'members' | 'transfer' | 'snapshot' | 'maintain' | 'digest'
 > & {
   dispose(token: string): Promise<void>;
 };
@@ -80,6 +80,9 @@ export function clientProgram(options: ClientProgramOptions, limits = defaultLim
     write: (node, key, value) => perform(node, { op: 'write', key, value }),
     ...(operations.includes('cas') && {
       compareAndSet: async (node, key, from, to) => (await call(node, { op: 'cas', key, from, to })).swapped,
+    }),
+    ...(operations.includes('append') && {
+      append: (node, key, value) => perform(node, { op: 'append', key, value }),
     }),
     ...(operations.includes('status') && {
       async status(node) {

@@ -5,7 +5,7 @@ import { parseJson } from '../../support/parse-json.ts';
 
 export type ClientRequest =
   | { readonly op: 'read'; readonly key: string }
-  | { readonly op: 'write'; readonly key: string; readonly value: string }
+  | { readonly op: 'write' | 'append'; readonly key: string; readonly value: string }
   | { readonly op: 'cas'; readonly key: string; readonly from: string | null; readonly to: string }
   | { readonly op: 'status' | 'list' | 'snapshot' | 'maintain' | 'digest' }
   | { readonly op: 'transfer'; readonly member: NodeId }
@@ -27,6 +27,7 @@ export const clientOperations = [
   'read',
   'write',
   'cas',
+  'append',
   'status',
   ...memberOperations,
   'transfer',
@@ -66,6 +67,7 @@ const results = {
   read: z.object({ value: z.string().nullable() }),
   write: nothing,
   cas: z.object({ swapped: z.boolean() }),
+  append: nothing,
   status: z.object({
     role: statusSchema.shape.role,
     leader: optionalText,

@@ -31,7 +31,7 @@ const excludes: Partial<Record<Field, readonly Field[]>> = {
   compose: ['command', 'arguments', 'image', 'bootstrap', 'join'],
   // A node that bootstraps alone would not count its fake peers as voters, and so fail the conformance tests.
   wire: ['bootstrap', 'join', 'joinRequest', 'joinCommand'],
-  client: ['read', 'write', 'cas', 'status'],
+  client: ['read', 'write', 'cas', 'append', 'status'],
 };
 const requires: Partial<Record<Field, Field>> = { operations: 'client', wire: 'peerPort' };
 
@@ -56,6 +56,7 @@ const dataOf: Partial<Record<Field, readonly string[]>> = {
   read: ['key'],
   write: ['key', 'value'],
   cas: ['key', 'value', 'from'],
+  append: ['key', 'value'],
   status: [],
   refused: ['key'],
 };
@@ -153,7 +154,7 @@ function* templateProblems(store: Store): Generator<Found> {
     yield* attempt([field], () => store[field] !== undefined && portOf(store[field], 'n1'));
   yield* attempt(['snapshotInstallLine'], () => patternOf(store.snapshotInstallLine ?? ''));
   yield* attempt(['client'], () => store.client !== undefined && checkClient(store.client));
-  for (const field of ['read', 'write', 'cas'] as const) {
+  for (const field of ['read', 'write', 'cas', 'append'] as const) {
     if (store[field] === undefined) continue;
     const sent = JSON.stringify([store[field].request, store[field].headers]);
     const unsent = dataOf[field]?.find((name) => !new RegExp(`(?<![$\\\\])\\{${name}[|}]`).test(sent));

@@ -6,7 +6,7 @@ import type { Adapter, NodeHandle } from '../adapter.ts';
 
 export type AdapterOperations = Pick<
   Adapter,
-  'read' | 'write' | 'compareAndSet' | 'status' | 'members' | 'dispose'
+  'read' | 'write' | 'compareAndSet' | 'append' | 'status' | 'members' | 'dispose'
 >;
 
 /** The store would never see any other unusual data. */
@@ -23,12 +23,18 @@ function encodeValue(value: string): string {
   return `vq${escape(value)}qv`;
 }
 
+/** `escape` never returns ZZ, so it marks where an appended value ends. */
+function encodeAppended(value: string): string {
+  return `vq${escape(value)}ZZqv`;
+}
+
 /** Returns undefined if the lab cannot have written this text. */
 function decodeValue(stored: string): string | undefined {
-  const value = stored
+  const joined = stored.endsWith('ZZqv') ? `${stored.slice(0, -4).replaceAll('ZZqvvq', '')}qv` : stored;
+  const value = joined
     .slice(2, -2)
     .replaceAll(/(?:Z[0-9a-f]{2})+/g, (run) => Buffer.from(run.replaceAll('Z', ''), 'hex').toString());
-  return encodeValue(value) === stored ? value : undefined;
+  return encodeValue(value) === joined ? value : undefined;
 }
 
 /** An encoded value, even if it has lost its end or one character has changed. */
@@ -53,6 +59,7 @@ export function withEncoding(
     );
   };
   const compareAndSet = raw.compareAndSet?.bind(raw);
+  const append = raw.append?.bind(raw);
   return {
     ...raw,
     async read(node, key) {
@@ -63,6 +70,7 @@ export function withEncoding(
       return decoded(keyOf(node, key), stored);
     },
     write: (node, key, value) => raw.write(node, keyOf(node, key), encodeValue(value)),
+    ...(append && { append: (node, key, value) => append(node, keyOf(node, key), encodeAppended(value)) }),
     ...(compareAndSet && {
       async compareAndSet(node, key, from, to) {
         const expected = from === null ? null : encodeValue(from);

@@ -11,7 +11,7 @@ import { nodeNamed, type Scope } from './scope.ts';
 const plainMissing = ['404 /^$/'];
 
 export function httpOperations(store: Store, scopeOf: (node: NodeHandle) => Scope): AdapterOperations {
-  const { read, write, cas, status, refused = [] } = store;
+  const { read, write, cas, append, status, refused = [] } = store;
   if (read === undefined || write === undefined) throw new TypeError('the store has no requests');
   async function send(
     node: NodeHandle,
@@ -43,6 +43,12 @@ export function httpOperations(store: Store, scopeOf: (node: NodeHandle) => Scop
         if (sent.matches(cas.mismatch, [404, 409, 412])) return false;
         if (sent.confirms(cas.ok)) return true;
         throw sent.unrecognised('Describe it with cas.ok, cas.mismatch or refused');
+      },
+    }),
+    ...(append && {
+      async append(node, key, value) {
+        const sent = await send(node, append, { key, value });
+        if (!sent.confirms(append.ok)) throw sent.unrecognised('Describe it with append.ok or refused');
       },
     }),
     ...(status && { status: (node) => statusOf(node, status, scopeOf(node)) }),

@@ -1,5 +1,6 @@
 /** The fields of a YAML adapter (docs/reference/yaml-adapter.md). `make golden` generates docs/adapter.schema.json from them. */
 import * as z from 'zod';
+import { localReads } from '../../formats/history/history.ts';
 import { intendedName } from '../../support/similar-names.ts';
 import type { TlsOptions } from '../endpoint.ts';
 import { clientOperations } from '../client-program/protocol.ts';
@@ -234,6 +235,8 @@ export const storeSchema = fieldsOf({
     create: name.optional().describe('The request that writes only if the key does not exist'),
     mismatch: conditions.describe('What a failed comparison looks like'),
   }).describe('Writes {value} if {key} holds {from}'),
+  append: orLine(acknowledged).describe('Adds {value} to the end of the value of {key}'),
+  localReads: localReads.describe('The nodes that serve reads from their own state, which may be behind'),
   status: fieldsOf({
     ...request.shape,
     role: selector('the role'),

@@ -16,7 +16,7 @@ import { portOf } from './scope.ts';
 
 export function yamlAdapter(store: Store): Adapter {
   const { port, peerPort, electionMs = defaultElectionMs, nodes, wire, folder, startMs } = store;
-  const { client, joinRequest, joinCommand, durability, tls, snapshotInstallLine } = store;
+  const { client, joinRequest, joinCommand, durability, tls, snapshotInstallLine, localReads } = store;
   const clusters = new Clusters(store);
   const operations =
     client === undefined
@@ -49,6 +49,7 @@ export function yamlAdapter(store: Store): Adapter {
     acknowledgesUnflushed: durability === 'unflushed',
     inMemory: durability === 'none',
     survivesPartialPartitions: store.survivesPartialPartitions ?? false,
+    ...(localReads && { localReads }),
     ...(nodes !== undefined && { nodes }),
     ...(startMs !== undefined && { startMs }),
     ...(wire && { wire }),

@@ -1,9 +1,10 @@
 /** Counts the acknowledged writes that nodes have lost. */
-import { lostWrites, toOperations, type LostWrite, type RegisterOperation } from '@raft-lab/workloads';
-import type { ClientEvent, NodeId } from '../../formats/history/history.ts';
+import { lostWrites, toOperations } from '@raft-lab/workloads';
+import type { NodeId } from '../../formats/history/history.ts';
 import { isClientEvent } from '../../formats/history/operations.ts';
 import type { Facts } from '../facts/facts.ts';
 import { listed } from '../format.ts';
+import { settledReads } from '../harms/read-bounds.ts';
 
 /** A write that one node has lost. */
 interface Loss {
@@ -27,37 +28,23 @@ export function dataLossIn(facts: Facts): DataLoss | undefined {
   return lossByRun.get(facts);
 }
 
-/** Only a node that had caught up can show a loss. Any other miss may be a stale read. */
-function findDataLoss({ history }: Facts): DataLoss | undefined {
-  const readBacks = history.filter((event) => event.f === 'read-back');
-  if (readBacks.length === 0) return undefined;
-  const sinceNs = Math.min(...readBacks.map(({ value }) => value.since));
+/** Only a settled read can show a loss. Any other miss may be a stale read. */
+function findDataLoss(facts: Facts): DataLoss | undefined {
+  const { history } = facts;
+  const settled = settledReads(facts);
+  if (settled.size === 0) return undefined;
   const events = history.filter(isClientEvent);
   const { acknowledged, lost } = lostWrites(toOperations(events));
-  if (lost.length === 0) return undefined;
-  const byIndex = new Map(events.map((event) => [event.index, event]));
-  const behind = readBacks.filter(({ value }) => value.isBehind === true).map(({ node }) => node);
-  const losses = lost
-    .flatMap((write) => lossesOf(write, byIndex, sinceNs))
-    .filter(({ node }) => !behind.includes(node));
-  const isComplete = readBacks.some(
-    ({ node, value }) => value.unread === 0 && losses.some((loss) => loss.node === node),
+  const nodeOf = new Map(events.map(({ index, node }) => [index, node]));
+  const losses = lost.flatMap(({ write, misses }) =>
+    misses
+      .filter(({ id }) => settled.has(id))
+      .map(({ id, output }) => ({ node: nodeOf.get(id) ?? '', key: write.input.key, isCorrupt: output?.value !== null })),
+  );
+  const isComplete = history.some(
+    (event) => event.f === 'read-back' && event.value.unread === 0 && losses.some(({ node }) => node === event.node),
   );
   return losses.length === 0 ? undefined : { acknowledged, losses, isComplete };
-}
-
-function lossesOf(
-  { write, misses }: LostWrite,
-  events: ReadonlyMap<number, ClientEvent>,
-  sinceNs: number,
-): Loss[] {
-  const nodeOf = ({ call }: RegisterOperation): NodeId => events.get(call)?.node ?? '';
-  const timeOf = (index: number): number => events.get(index)?.time ?? 0;
-  return [...Map.groupBy(misses, nodeOf)].flatMap(([node, reads]) => {
-    const last = reads.at(-1);
-    if (last === undefined || timeOf(last.call) < sinceNs) return [];
-    return { node, key: write.input.key, isCorrupt: last.output?.value !== null };
-  });
 }
 
 /** Returns a sentence on how much was lost and where. */

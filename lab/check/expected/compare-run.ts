@@ -6,6 +6,7 @@ import { judge, type Judgement } from '../verdict.ts';
 import {
   compareFailures,
   isExpected,
+  isListed,
   type ExpectedFailures,
   type ObservedFailure,
 } from './expected-failures.ts';
@@ -19,9 +20,9 @@ export function withExpectedFailures(judgement: Judgement, list: ExpectedFailure
   if (list === undefined) return judgement;
   const failedNames = new Set(failuresOf(judgement).map(({ property }) => property));
   const accepted: ObservedFailure[] = [];
-  const accepts = (property: string, evidence: Pick<Evidence, 'rule' | 'summary'>): boolean => {
+  const accepts = (property: string, evidence: Pick<Evidence, 'rule' | 'summary'>, only?: 'listed'): boolean => {
     const failure = failureOf(property, evidence);
-    if (!failedNames.has(property) || !isExpected(list, failure)) return false;
+    if (!failedNames.has(property) || !(only === 'listed' ? isListed : isExpected)(list, failure)) return false;
     accepted.push(failure);
     return true;
   };
@@ -34,11 +35,24 @@ export function withExpectedFailures(judgement: Judgement, list: ExpectedFailure
   const isComplete = judgement.facts.phases.has('recover');
   const comparison = compareFailures(
     list,
-    [...accepted, ...failuresOf(remaining)],
+    [...accepted, ...hiddenLoss(judgement, remaining, accepted), ...failuresOf(remaining)],
     ({ property }) =>
       isComplete && remaining.properties.some(({ name, verdict }) => name === property && verdict === 'pass'),
   );
   return { ...judgement, remaining, comparison: { ...comparison, exitCode: remaining.exitCode } };
+}
+
+/** Returns the run's lost write, if that has vanished with the violations that an entry without a harm accepts. */
+function hiddenLoss(
+  whole: Judgement,
+  remaining: Judgement,
+  accepted: readonly ObservedFailure[],
+): ObservedFailure[] {
+  const isLoss = ({ harm }: ObservedFailure): boolean => harm === 'lost-write';
+  const loss = failuresOf(whole).find(isLoss);
+  const hider = accepted.find(({ property, harm }) => property === loss?.property && harm === undefined);
+  if (loss === undefined || hider === undefined || [...accepted, ...failuresOf(remaining)].some(isLoss)) return [];
+  return [{ ...loss, rule: hider.rule, isHidden: true }];
 }
 
 /**
@@ -71,7 +85,7 @@ export function failuresOf({ properties }: Judgement): ObservedFailure[] {
 
 function failureOf(
   property: string,
-  { rule, summary, signature }: Pick<Evidence, 'rule' | 'summary' | 'signature'>,
+  { rule, harm, summary, signature }: Pick<Evidence, 'rule' | 'harm' | 'summary' | 'signature'>,
 ): ObservedFailure {
-  return { property, rule, signature, seen: summary };
+  return { property, rule, ...(harm && { harm }), signature, seen: summary };
 }

@@ -2,6 +2,7 @@
  * Expected failures are known failures that a user has accepted (docs/reference/expected-failures.md). This file
  * compares them with the failures of a run, of the API checks or of the conformance tests.
  */
+import type { HarmName } from '../harms/harm.ts';
 import type { ViolatedCheck } from '../invariants/violation.ts';
 
 /** Identifies a failure by the API check, the test case or the property that found it, and by the violated rule. */
@@ -10,6 +11,8 @@ export interface FailureId {
   readonly case?: string | undefined;
   readonly property?: string | undefined;
   readonly rule?: ViolatedCheck;
+  /** Tells the failures of `linearizable` apart. An entry with a harm and without a rule accepts any rule. */
+  readonly harm?: HarmName | undefined;
   /** Tells crashes and stalls apart. An entry may give a part of it, or none to accept them all. */
   readonly signature?: string | undefined;
 }
@@ -19,6 +22,8 @@ export interface ObservedFailure extends FailureId {
   readonly seen: string;
   /** Set if a violation of another rule stopped the test case before it had checked its own rule. */
   readonly isCutShort?: true | undefined;
+  /** Set for a lost write that is accepted only because an entry without a harm matches its violations. */
+  readonly isHidden?: true | undefined;
 }
 
 /** An entry of the user's file. An entry that has only a rule matches that rule wherever it is violated. */
@@ -53,6 +58,14 @@ export function isRuleOnly(entry: FailureId): boolean {
 }
 
 function matches(entry: ExpectedFailure, failure: ObservedFailure): boolean {
+  if (entry.harm !== undefined)
+    return (
+      entry.harm === failure.harm &&
+      entry.property === failure.property &&
+      (entry.rule ?? failure.rule) === failure.rule
+    );
+  // `harms/past-listed.ts` applies an entry without a harm, before any harm is named.
+  if (failure.harm !== undefined && failure.isHidden !== true) return false;
   if (entry.rule !== failure.rule) return false;
   // Which property reports a stall depends only on when it happens.
   if (entry.signature !== undefined) return failure.signature?.includes(entry.signature) === true;
@@ -70,8 +83,8 @@ export function isExpected(list: ExpectedFailures | undefined, failure: Observed
 }
 
 /** Formats an id with the field names of the file: "property messages, rule terms-grow". */
-export function describeId({ api, case: name, property, rule, signature }: FailureId): string {
-  return Object.entries({ api, case: name, property, rule, signature })
+export function describeId({ api, case: name, property, harm, rule, signature }: FailureId): string {
+  return Object.entries({ api, case: name, property, harm, rule, signature })
     .flatMap(([field, value]) => (value === undefined ? [] : `${field} ${value}`))
     .join(', ');
 }

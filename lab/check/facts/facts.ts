@@ -51,10 +51,11 @@ export interface Run extends HasSimViolation {
   readonly rest?: HistoryTail | undefined;
   /** The files of the run that exist but could not be read, each with the reason. */
   readonly unread?: readonly string[] | undefined;
-  /** Selects the failures that the user has accepted. The properties leave them out. */
+  /** Selects the failures that the user has accepted. The properties leave them out. An update accepts all, unless `only` is set. */
   readonly accepts?: (
     property: string,
     evidence: { readonly summary: string; readonly rule?: RaftRuleName },
+    only?: 'listed',
   ) => boolean;
 }
 

@@ -10,6 +10,11 @@ export function explainStall(view: CheckView): Explanation {
   const { facts, phase, span } = view;
   const waited = seconds(span.toNs - phase.sinceNs);
   if (phase.goal === 'stability') return { expected: 'keep its leader', actual: 'a node stopped responding' };
+  if (phase.goal === 'visibility')
+    return {
+      expected: 'return a new write at every member',
+      actual: `${listed(phase.outdated ?? [])} kept returning an older value for ${waited}`,
+    };
   const diagnosis = phase.goal === 'read' ? {} : diagnose(view);
   if (phase.goal === 'catch-up') {
     const whose = phase.leader === undefined ? '' : ` of the leader ${phase.leader}`;

@@ -15,6 +15,7 @@ import {
   type StatusEvent,
   type CheckedState,
 } from './progress-state.ts';
+import { LocalViews } from './local-views.ts';
 import { countedShare } from './promptness.ts';
 import { goalOf, hasStalled } from './rule.ts';
 import { StallTimer } from './stall-timer.ts';
@@ -63,6 +64,7 @@ export class ProgressCheck implements CheckedState {
   /** The nodes that have failed a request since the last advance. */
   readonly #failing = new Set<NodeId>();
   readonly #respondedNs: Map<NodeId, number>;
+  readonly #views: LocalViews | undefined;
   #seesReplication = false;
   #nowNs: number;
   #lateNs = -Infinity;
@@ -73,6 +75,8 @@ export class ProgressCheck implements CheckedState {
     this.majority = majority;
     this.#cluster = cluster;
     this.voters = this.#votersIn(majority);
+    const readsShowLag = start.value.catchesUp === true && cluster.guarantees.localReads !== 'none';
+    this.#views = readsShowLag ? new LocalViews() : undefined;
     this.sinceNs = this.#nowNs = start.time;
     this.#respondedNs = new Map(majority.nodes.map((node) => [node, start.time]));
     const ends = cluster.statuses.values().map(({ value }) => value.status.lastLogIndex ?? 0);
@@ -103,6 +107,10 @@ export class ProgressCheck implements CheckedState {
     return leader !== undefined && stableMs > 0 ? [leader] : majority.candidates;
   }
 
+  get outdated(): readonly NodeId[] {
+    return this.#views?.outdated(this.majority.members) ?? [];
+  }
+
   get writtenNs(): number | undefined {
     return this.#servedNs.get('write');
   }
@@ -114,6 +122,7 @@ export class ProgressCheck implements CheckedState {
 
   get hasFailedRequests(): boolean {
     if (this.goal === 'change') return this.#failing.size > 0;
+    if (this.goal === 'visibility') return this.#views?.haveResponded(this.outdated) === true;
     return (
       (this.goal !== 'read' && this.goal !== 'write') || this.servers.every((node) => this.#failing.has(node))
     );
@@ -125,7 +134,8 @@ export class ProgressCheck implements CheckedState {
     const backoffMs = (backoffEndsNs - this.sinceNs) / nsPerMs;
     return stallLimitMs(plan, this, {
       guarantees,
-      isOpaque: !this.hasTerms && this.#applied.length === 0,
+      // Only an index shows that a member with an old value is advancing.
+      isOpaque: (!this.hasTerms || this.goal === 'visibility') && this.#applied.length === 0,
       backoffMs,
       entries: this.#seesReplication ? 0 : this.#gap(),
     });
@@ -222,6 +232,7 @@ export class ProgressCheck implements CheckedState {
   #seeOperation(event: ClientEvent): void {
     if (event.type === 'invoke') this.#invoked.add(event.process);
     else if (!this.#invoked.delete(event.process)) return;
+    this.#views?.see(event);
     const isDemanded =
       event.f === 'write' || (event.f === 'read' && event.key === (this.demand.key ?? event.key));
     this.#seeRequest(isDemanded ? event.f : undefined, event);

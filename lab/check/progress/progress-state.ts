@@ -4,8 +4,8 @@ import { StallTimer } from './stall-timer.ts';
 
 export type StatusEvent = Extract<HistoryEvent, { f: 'status' }>;
 
-/** What a progress check is waiting for. */
-export type Goal = ProgressDemand['requests'][number] | 'leader' | 'catch-up' | 'stability' | 'done';
+/** What a progress check is waiting for. `visibility` is catching up, as the local reads of the members show it. */
+export type Goal = ProgressDemand['requests'][number] | 'leader' | 'catch-up' | 'visibility' | 'stability' | 'done';
 
 /** How far a majority has come in a progress check. A stall is explained from this. */
 export interface ProgressState {
@@ -30,6 +30,8 @@ export interface ProgressState {
   /** The leader's applied index, which the members must reach. */
   readonly targetIndex: number | undefined;
   readonly lagging: readonly NodeId[];
+  /** The members whose local reads have not returned a write of this check. */
+  readonly outdated?: readonly NodeId[];
   /** When the nodes last advanced. */
   readonly sinceNs: number;
   status(node: NodeId): Status | undefined;

@@ -55,6 +55,7 @@ export function goalOf(check: CheckedState): Goal {
   if (catchesUp === true && check.lagging.length > 0) return 'catch-up';
   const unserved = requests.find((request) => !check.hasServed(request));
   if (unserved !== undefined) return unserved;
+  if ((check.outdated?.length ?? 0) > 0) return 'visibility';
   if (catchesUp === true && check.hasTerms && check.targetIndex === undefined) return 'leader';
   return keepsLeader && check.keptLeaderMs < stableMs ? 'stability' : 'done';
 }

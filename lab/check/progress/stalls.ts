@@ -72,6 +72,7 @@ function explain({ timer, goal, leaders, leader, hasTerms }: ProgressCheck, view
 
 function signatureOf({ timer, goal, leaders, leader, hasTerms }: ProgressCheck): string {
   if (timer.isUnstable && leaders.size > 1) return 'stall: no stability';
+  if (goal === 'visibility') return 'stall: no catch-up';
   return `stall: no ${hasTerms && leader === undefined ? 'leader' : goal}`;
 }
 

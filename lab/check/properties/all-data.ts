@@ -7,7 +7,7 @@ import { inconclusive, notApplicable, property } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
 
 export const allData = property('all-data', 'coverage', (facts) => {
-  const { history, phases, finalVoters } = facts;
+  const { history, phases, finalVoters, guarantees } = facts;
   if (!phases.has('final-reads'))
     return { skipped: { reason: 'the run had no final reads', remedy: runToTheEnd } };
   const all = history.filter((event) => event.f === 'read-back');
@@ -20,7 +20,9 @@ export const allData = property('all-data', 'coverage', (facts) => {
     return {
       skipped: { reason: 'writes were lost, which linearizable reports', remedy: 'Fix that failure first.' },
     };
-  const complete = all.filter(({ value }) => value.unread === 0);
+  const isLocal = guarantees.localReads !== 'none';
+  const complete = all.filter(({ value }) => value.unread === 0 && !(isLocal && value.isBehind === true));
+  const behind = all.filter(({ node, value }) => isLocal && value.isBehind === true && !facts.damaged.has(node));
   // A follower may refuse reads, but a leader must serve them.
   const findings = all
     .filter(
@@ -36,7 +38,7 @@ export const allData = property('all-data', 'coverage', (facts) => {
     );
   const skippedChecks = finalVoters.flatMap((voter) => {
     const reads = complete.find(({ node }) => node === voter);
-    if (reads?.value.asLeader === true) return [];
+    if (reads !== undefined && (reads.value.asLeader || isLocal)) return [];
     if (facts.damaged.has(voter))
       return {
         name: voter,
@@ -53,14 +55,20 @@ export const allData = property('all-data', 'coverage', (facts) => {
   const longest = facts.operations
     .filter(({ outcome }) => outcome === 'ok')
     .reduce((most, operation) => Math.max(most, valueToWrite(operation)?.length ?? 0), 0);
+  const served = [...new Set(complete.map(({ node }) => node))].toSorted();
   const keys = complete[0]?.value.keys ?? 0;
   return {
-    findings,
+    findings: [
+      ...findings,
+      ...behind.map(({ node, index }) =>
+        inconclusive('coverage', `${node} had not caught up for the final reads, so they cannot show what it has lost.`, [index]),
+      ),
+    ],
     skippedChecks,
     ...conclude(
-      { keys, voters: complete.length },
+      { keys, voters: served.length },
       { reason: 'no voter served all keys', remedy: runToTheEnd },
     ),
-    holds: `${keys} keys were read through ${listed(complete.map(({ node }) => node).toSorted())}. The longest value had ${longest} characters.`,
+    holds: `${keys} keys were read through ${listed(served)}. The longest value had ${longest} characters.`,
   };
 });

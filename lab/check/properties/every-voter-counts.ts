@@ -4,7 +4,7 @@
  * property `linearizable` checks their values.
  */
 import { registerKeys } from '@raft-lab/workloads';
-import { isScripted, type Operation } from '../../formats/history/operations.ts';
+import { isScripted, ownKeyPrefix, type Operation } from '../../formats/history/operations.ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { isQuorum, mustServe, needsDamaged, possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -20,7 +20,6 @@ import {
 import { runToTheEnd } from './skips.ts';
 import { listed, seconds } from '../format.ts';
 import { stallsOf } from '../progress/stalls.ts';
-import { progressKey } from '../progress/rule.ts';
 
 /**
  * An interval at the end of the run in which the nodes in `cut` were isolated and the others had to serve
@@ -87,7 +86,7 @@ function contendedKeys({ operations, plan: { workload } }: Facts): string[] {
   const registers = new Set(registerKeys(workload.keys));
   const contended = operations.filter(
     ({ key, invoke }) =>
-      (workload.name === 'registers' && key !== progressKey) || registers.has(key) || isScripted(invoke),
+      (workload.name === 'registers' && !key.startsWith(ownKeyPrefix)) || registers.has(key) || isScripted(invoke),
   );
   return [...new Set(contended.map(({ key }) => key))].toSorted();
 }

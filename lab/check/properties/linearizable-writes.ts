@@ -1,4 +1,4 @@
-import { toOperations } from '@raft-lab/workloads';
+import { toKeyOperations } from '@raft-lab/workloads';
 import type { NodeId } from '../../formats/history/history.ts';
 import {
   isClientEvent,
@@ -8,6 +8,7 @@ import {
 } from '../../formats/history/operations.ts';
 import { nodeOf } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
+import { settledReads } from '../harms/read-bounds.ts';
 import { requiredProperty, type Property } from '../property.ts';
 import { checkLinearizable } from './linearizable.ts';
 
@@ -31,11 +32,12 @@ export const linearizableWithoutReads: Property = requiredProperty(linearizableW
   const dropped = new Set(early);
   const history = facts.history.filter(({ index }) => !dropped.has(index));
   const earliest = earliestEffects(facts);
-  const checked = toOperations(history.filter(isClientEvent)).map((operation) => ({
+  const checked = toKeyOperations(history.filter(isClientEvent)).map((operation) => ({
     ...operation,
     call: earliest.get(operation.call) ?? operation.call,
   }));
-  return checkLinearizable({ ...facts, history, operations: pairOperations(history) }, checked);
+  const withoutEarly = { ...facts, history, operations: pairOperations(history) };
+  return checkLinearizable(linearizableWrites, withoutEarly, checked, settledReads(facts));
 });
 
 /**

@@ -1,17 +1,20 @@
 /**
- * Checks linearizability: each operation appears to take effect at one instant between request and response.
+ * Checks linearizability: each operation appears to take effect at one instant between request and response. A read
+ * that the adapter declares as local may take effect earlier, as far back as its bound.
  */
-import { registersModel, toOperations, type RegisterOperation } from '@raft-lab/workloads';
-import { checkOperations, type PartitionResult, type Wording } from 'porcupine-ts';
-import { conclude } from '../../support/check-outcome.ts';
+import { checkKeys, toKeyOperations, type KeyOperation } from '@raft-lab/workloads';
+import type { PartitionResult } from 'porcupine-ts';
+import { conclude, type Skip } from '../../support/check-outcome.ts';
 import { hasWritten, isClientEvent, type Operation } from '../../formats/history/operations.ts';
 import { describeDataLoss } from '../diagnosis/data-loss.ts';
-import { ruleOfResponses } from '../diagnosis/non-linearizable.ts';
-import { attemptsOf, describeOperation, lastLineOf, nodeOf } from '../describe-operation.ts';
-import type { Facts } from '../facts/facts.ts';
-import { escapeInvisible, legible } from '../format.ts';
-import { withValueNames } from '../value-names.ts';
-import { operationTimes, type TimeText } from '../operation-times.ts';
+import { lastLineOf } from '../describe-operation.ts';
+import { lacksTerms, type Facts } from '../facts/facts.ts';
+import { legible } from '../format.ts';
+import { checkKey, findHarms, type KeyBounds } from '../harms/find-harms.ts';
+import { textOfHarm, evidenceOf, type ViolationText, type OperationsById } from '../harms/harm-evidence.ts';
+import { harmNames } from '../harms/harm.ts';
+import { pastListed } from '../harms/past-listed.ts';
+import { declaredBounds, settledReads, withBounds } from '../harms/read-bounds.ts';
 import {
   evidenceMax,
   inconclusive,
@@ -22,171 +25,126 @@ import {
 } from '../property.ts';
 
 export const linearizable = requiredProperty('linearizable', 'safety', (facts) =>
-  checkLinearizable(facts, toOperations(facts.history.filter(isClientEvent))),
+  checkLinearizable('linearizable', facts, toKeyOperations(facts.history.filter(isClientEvent))),
 );
 
 /** @param checked the operations of `facts`, each with the interval in which it must take effect */
-export function checkLinearizable(facts: Facts, checked: readonly RegisterOperation[]): PropertyOutcome {
-  const operations = new Map(facts.operations.map((operation) => [operation.invoke.index, operation]));
-  const succeeded = facts.operations.filter(({ outcome }) => outcome === 'ok');
+export function checkLinearizable(
+  property: string,
+  facts: Facts,
+  checked: readonly KeyOperation[],
+  settled = settledReads(facts),
+): PropertyOutcome {
+  const { localReads } = facts.guarantees;
+  const bounds = { settled, declared: localReads === 'none' ? undefined : declaredBounds(facts, settled) };
+  const keys = checkKeys(owed(checked, bounds));
   const later = facts.rest?.violation;
-  const { verdict, partitions: keys } = checkOperations(registersModel, checked);
-  const partitions = keys.map((first) => pastAccepted(first, checked, operations, facts));
-  if (verdict !== 'illegal' && later !== undefined)
+  if (later !== undefined && keys.every(({ verdict }) => verdict !== 'illegal'))
     return [
       violation({
         summary: `The operations on key ${legible(later.key)} up to line ${later.event + 1} of the history are not linearizable.`,
         events: [],
       }),
     ];
+  const { evidence, undecided } = examine(property, facts, checked, keys, bounds);
   const findings = [
-    ...earliestFirst(partitions, operations, facts).map(violation),
-    ...partitions.flatMap(({ key, reason }) =>
-      reason === undefined
-        ? []
-        : [inconclusive('safety', `The check of key ${legible(key)} is inconclusive: ${reason}.`)],
+    ...evidence.map(violation),
+    ...undecided.map(({ key, reason }) =>
+      inconclusive('safety', `The check of key ${legible(key)} is inconclusive: ${reason}.`),
     ),
   ];
-  const missing = missingEvidence(succeeded);
-  const counts = missing === undefined ? { operations: succeeded.length, keys: partitions.length } : {};
+  const succeeded = facts.operations.filter(({ outcome }) => outcome === 'ok');
+  const missing = missingEvidence(succeeded, bounds);
+  const counts = { operations: succeeded.length, keys: keys.length };
+  if (missing !== undefined) return { findings, skipped: missing };
+  if (bounds.declared === undefined)
+    return {
+      findings,
+      ...conclude(counts, noEvidence('no operation succeeded')),
+      holds: `${succeeded.length} successful operations on ${keys.length} keys are linearizable.`,
+    };
+  const atLeaders = bounds.declared.size - settled.size;
   return {
     findings,
-    ...conclude(counts, {
-      reason: missing ?? '',
-      remedy: 'The check needs a run in which both reads and writes succeed.',
-    }),
-    holds: `${succeeded.length} successful operations on ${partitions.length} keys are linearizable.`,
+    ...conclude({ ...counts, 'final reads': settled.size }, noEvidence('no operation succeeded')),
+    holds: `${succeeded.length} successful operations on ${keys.length} keys are linearizable, except that local reads may be stale.`,
+    skippedChecks: localReads === 'followers' && atLeaders === 0 ? [unknownLeader(facts)] : [],
   };
 }
 
-/**
- * Returns why the history proves nothing about linearizability, or undefined if it does prove something. A
- * history is trivially linearizable if it has only writes, or only reads of registers that were never
- * written.
- */
-function missingEvidence(succeeded: readonly Operation[]): string | undefined {
-  if (succeeded.length === 0) return 'no operation succeeded';
-  if (succeeded.every(({ f }) => f === 'write')) return 'no read or compare-and-set succeeded';
-  const showsWrite = ({ completion }: Operation): boolean =>
-    hasWritten(completion) || (completion?.f === 'read' && completion.value !== null);
-  return succeeded.some(showsWrite) ? undefined : 'no write is known to have taken effect';
+function owed(operations: readonly KeyOperation[], { declared }: KeyBounds): readonly KeyOperation[] {
+  return declared === undefined ? operations : withBounds(operations, declared);
 }
 
-type Operations = ReadonlyMap<number, Operation>;
-
-/** Thousands of keys can be lost at once, so only those that a report shows get a diagnosis. */
-function earliestFirst(
-  partitions: readonly PartitionResult[],
-  operations: Operations,
+/** Returns the evidence of each harm on each key, and the keys without a verdict. */
+function examine(
+  property: string,
   facts: Facts,
-): Evidence[] {
-  const endOf = ({ violation: found }: PartitionResult): number =>
-    Math.max(0, ...(found?.core ?? []).flatMap((id) => operations.get(id) ?? []).map(lastLineOf));
-  const [first, ...others] = partitions
-    .filter((partition) => partition.violation !== undefined)
-    .toSorted((a, b) => endOf(a) - endOf(b))
-    .flatMap((partition, at) =>
-      violationEvidence(partition, operations, at < evidenceMax || facts.accepts ? facts : undefined),
-    );
+  checked: readonly KeyOperation[],
+  keys: readonly PartitionResult[],
+  bounds: KeyBounds,
+): { readonly evidence: Evidence[]; readonly undecided: PartitionResult[] } {
+  const undecided = keys.filter(({ verdict }) => verdict === 'undecided');
+  const illegal = keys.filter(({ verdict }) => verdict === 'illegal');
+  if (illegal.length === 0) return { evidence: [], undecided };
+  const operations = new Map(facts.operations.map((operation) => [operation.invoke.index, operation]));
+  const byKey = Map.groupBy(checked, ({ input }) => input.key);
+  const check = (some: readonly KeyOperation[]): PartitionResult | undefined => checkKey(owed(some, bounds));
+  const texts = illegal.flatMap((first) => {
+    const { left, result } = pastListed(byKey.get(first.key) ?? [], first, { property, facts, operations, check });
+    if (result.verdict === 'undecided') undecided.push(result);
+    if (result.verdict !== 'illegal') return [];
+    const { harms, doubt } = findHarms(left, bounds);
+    if (doubt !== undefined) undecided.push(doubt);
+    return harms.map((proven) => textOfHarm(proven, result.violation, operations));
+  });
+  return { evidence: inOrder(texts, operations, facts), undecided };
+}
+
+/**
+ * Puts the earliest example of each harm first, from the worst harm down. Thousands of keys can be lost at once, so
+ * only those that a report shows get a diagnosis.
+ */
+function inOrder(texts: readonly ViolationText[], operations: OperationsById, facts: Facts): Evidence[] {
+  const endOf = ({ core }: ViolationText): number =>
+    Math.max(0, ...core.flatMap((id) => operations.get(id) ?? []).map(lastLineOf));
+  const byTime = texts.toSorted((a, b) => endOf(a) - endOf(b));
+  const examples = harmNames.flatMap((name) => byTime.find(({ harm }) => harm === name) ?? []);
+  const [first, ...others] = [...new Set([...examples, ...byTime])].map((text, at) =>
+    evidenceOf(text, operations, at < evidenceMax || facts.accepts ? facts : undefined),
+  );
   if (first === undefined) return [];
-  const loss = describeDataLoss(facts);
+  const loss = first.harm === 'stale-read' ? [] : describeDataLoss(facts);
   return [{ ...first, details: [...(first.details ?? []), ...loss] }, ...others];
 }
 
-/** The number of accepted violations on one key after which the check of that key gives up. */
-const acceptedMax = 500;
-
 /**
- * The checker stops at the first violation on a key. If the user has accepted that violation, this function
- * treats the outcome of the offending operation as unknown, and checks the key again. An unknown outcome
- * cannot make a history non-linearizable, so every further violation is real.
+ * Returns why the history proves nothing, or undefined if it does prove something. A history is trivially linearizable
+ * if it has only writes, or only reads of registers that were never written.
  */
-function pastAccepted(
-  first: PartitionResult,
-  checked: readonly RegisterOperation[],
-  operations: Operations,
-  facts: Facts,
-): PartitionResult {
-  const { accepts } = facts;
-  if (accepts === undefined || first.violation === undefined) return first;
-  let left = checked.filter(({ input }) => input.key === first.key);
-  let result = first;
-  for (let count = 0; count < acceptedMax; count += 1) {
-    const [evidence] = violationEvidence(result, operations, facts);
-    if (evidence === undefined || !accepts('linearizable', evidence)) return result;
-    const id = offenderIn(result.violation?.core.flatMap((each) => operations.get(each) ?? []) ?? []);
-    left = left.map((operation) =>
-      operation.id === id
-        ? { ...operation, outcome: 'info', output: undefined, return: Infinity }
-        : operation,
-    );
-    result = checkOperations(registersModel, left).partitions[0] ?? result;
-  }
-  const reason = `it has more than ${acceptedMax} expected violations; shorten the run`;
-  return { key: first.key, engine: first.engine, verdict: 'undecided', reason };
+function missingEvidence(succeeded: readonly Operation[], { settled, declared }: KeyBounds): Skip | undefined {
+  if (succeeded.length === 0) return noEvidence('no operation succeeded');
+  if (succeeded.every(({ f }) => f === 'write' || f === 'append'))
+    return noEvidence('no read or compare-and-set succeeded');
+  const showsWrite = ({ completion }: Operation): boolean =>
+    hasWritten(completion) || (completion?.f === 'read' && completion.value !== null);
+  if (!succeeded.some(showsWrite)) return noEvidence('no write is known to have taken effect');
+  return declared === undefined || settled.size > 0
+    ? undefined
+    : {
+        reason: 'no node had caught up for the final reads, and a local read cannot show a lost write',
+        remedy: 'Let the run finish.',
+      };
 }
 
-/** Returns the id of the operation to blame: a rejected write that took effect, or else the last response. */
-function offenderIn(core: readonly Operation[]): number | undefined {
-  const latestFirst = core.filter(({ outcome }) => outcome !== 'info').toSorted((a, b) => b.endNs - a.endNs);
-  const offender =
-    latestFirst.find(({ outcome }) => outcome === 'fail') ??
-    latestFirst.find(({ completion }) => !hasWritten(completion)) ??
-    latestFirst[0];
-  return offender?.invoke.index;
+function noEvidence(reason: string): Skip {
+  return { reason, remedy: 'The check needs a run in which both reads and writes succeed.' };
 }
 
-/** @param facts if given, the evidence names the violated rule */
-function violationEvidence(
-  { key, violation: found }: PartitionResult,
-  operations: Operations,
-  facts: Facts | undefined,
-): Evidence[] {
-  if (found === undefined) return [];
-  const core = found.core.flatMap((id) => operations.get(id) ?? []);
-  const timeText = operationTimes(core);
-  // The explanation of `no order` begins with these words itself.
-  const title = found.anomaly === 'no order' ? '' : `${capital(found.anomaly)} on key ${legible(key)}: `;
-  const explanation = `${title}${escapeInvisible(found.explain(wordingOf(operations, timeText)))}`;
-  // In an "aborted read", a write took effect although its response said that it had not. This usually
-  // involves a retry, so list the attempts of the operations.
-  const isAborted = found.anomaly === 'aborted read';
-  const sent = isAborted ? core.flatMap(describeRetries) : [];
-  const rule = facts && ruleOfResponses(facts, core, isAborted);
-  return [
-    {
-      summary: [withValueNames(explanation, core), ...sent].join(' '),
-      ...(rule === undefined ? {} : { rule }),
-      anomaly: found.anomaly,
-      events: core
-        .flatMap(({ invoke, completion }) =>
-          completion === undefined ? [invoke.index] : [invoke.index, completion.index],
-        )
-        .toSorted((a, b) => a - b),
-      details: core.map((operation) => describeOperation(operation, timeText)),
-    },
-  ];
-}
-
-function describeRetries(operation: Operation): string[] {
-  const attempts = attemptsOf(operation);
-  return attempts === undefined ? [] : [`The ${operation.f} of client ${operation.process} was ${attempts}.`];
-}
-
-/** Returns how the checker's explanations refer to operations: by client, node and time. */
-function wordingOf(operations: Operations, timeText: TimeText): Wording {
+function unknownLeader(facts: Facts): Skip & { readonly name: string } {
   return {
-    who: (id) => {
-      const operation = operations.get(id);
-      return operation === undefined
-        ? `operation ${id}`
-        : `client ${operation.process} at ${nodeOf(operation)}`;
-    },
-    began: (id) => timeText(operations.get(id)?.startNs ?? 0),
-    ended: (id) => timeText(operations.get(id)?.endNs ?? 0),
+    name: 'leader-reads',
+    reason: 'no read is known to have been served by a leader, so all reads were allowed to be stale',
+    remedy: lacksTerms(facts) ? 'Report the role and the term in the status.' : 'Run longer.',
   };
-}
-
-function capital(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -115,6 +115,16 @@ export class RunBuilder {
     return this.#call('write', value, value, call);
   }
 
+  append(value: string, call: Call): this {
+    return this.#call('append', value, value, call);
+  }
+
+  /** Says that the node's reads in this interval followed a newer write. */
+  readBack(from: number, to: number, node: NodeId, fields: { readonly isBehind?: boolean } = {}): this {
+    const value = { since: nanoseconds(from), keys: 1, unread: 0, asLeader: false, ...fields };
+    return this.#observe(to, { f: 'read-back', node, value });
+  }
+
   cas(from: string | null, to: string, swapped: boolean, call: Call & { readonly value?: string }): this {
     const result = call.value === undefined ? { swapped } : { swapped, value: call.value };
     return this.#call('cas', { from, to }, result, call);
@@ -208,7 +218,7 @@ export class RunBuilder {
     return this;
   }
 
-  #call(f: 'read' | 'write' | 'cas', input: unknown, output: unknown, call: Call): this {
+  #call(f: 'read' | 'write' | 'cas' | 'append', input: unknown, output: unknown, call: Call): this {
     const { process, key = 'x', node = 'n1', from, to, outcome = 'ok', error, attempts } = call;
     const line = { process, f, key, node };
     this.#events.push({ ms: from, body: { ...line, type: 'invoke', value: input } });

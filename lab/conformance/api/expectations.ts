@@ -142,3 +142,13 @@ export const refused =
       earlier,
     );
   };
+
+export function meets(exchange: Exchange, expected: ResponseExpectation): boolean {
+  try {
+    expected(exchange);
+    return true;
+  } catch (error) {
+    if (error instanceof Mismatch) return false;
+    throw error;
+  }
+}

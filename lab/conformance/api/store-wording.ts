@@ -1,4 +1,5 @@
 /** The texts of the checks for a store with an adapter, where the usual ones assume the lab's HTTP API. */
+import { declareLocalReads } from '../../check/harms/harm.ts';
 import type { ApiCheck } from './check.ts';
 
 const lostWrite =
@@ -6,6 +7,7 @@ const lostWrite =
 const comparison =
   'A store must compare when it applies the entry. Also check how the adapter recognises a failed comparison.';
 const forwarding = 'A follower must not acknowledge a request before the leader has committed it.';
+const staleRead = `If the store has an option for consistent reads, use it. ${declareLocalReads}`;
 const status = 'Check which fields of the store’s status the adapter reads.';
 
 const wording: Readonly<Partial<Record<string, Partial<Pick<ApiCheck, 'says' | 'hint'>>>>> = {
@@ -25,7 +27,7 @@ const wording: Readonly<Partial<Record<string, Partial<Pick<ApiCheck, 'says' | '
     says: 'A key that was never written has no value.',
     hint: 'Check how the adapter recognises a missing key.',
   },
-  'reads-what-was-written': { says: 'Once a write is acknowledged, later reads return its value.' },
+  'reads-what-was-written': { says: 'Once a write is acknowledged, later reads return its value.', hint: staleRead },
   'keys-are-apart': { hint: 'Check that the adapter sends the key with every request.' },
   'cas-swaps': { says: 'A compare-and-set that expects the current value succeeds.', hint: comparison },
   'cas-mismatch-answers': {
@@ -40,7 +42,7 @@ const wording: Readonly<Partial<Record<string, Partial<Pick<ApiCheck, 'says' | '
     hint: 'The adapter may treat a response as a refusal only if the write can never take effect.',
   },
   'follower-reads-are-current': {
-    hint: 'A node must not serve a read from its local state alone. If the store has an option for consistent reads, use it in the adapter.',
+    hint: staleRead,
   },
   'transfer-leads': { says: 'After a successful leadership transfer, the target is the leader.' },
   'restart-keeps-data': { hint: lostWrite },

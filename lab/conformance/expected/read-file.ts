@@ -5,6 +5,7 @@ import {
   type ExpectedFailure,
   type ExpectedFailures,
 } from '../../check/expected/expected-failures.ts';
+import { harmNames } from '../../check/harms/harm.ts';
 import { labProperties } from '../../check/judged-by.ts';
 import { propertyNames } from '../../check/verdict.ts';
 import { LocatedDocument } from '../../formats/plan/located-document.ts';
@@ -48,6 +49,7 @@ const entrySchema = z
         propertyNames.filter((name) => !labProperties.includes(name)),
       ).optional(),
       rule: nameIn('rule', checkNames).optional(),
+      harm: nameIn('harm', harmNames).optional(),
       signature: z.string('must be text').trim().min(1, 'must not be empty').optional(),
       reason: z.string(noReason).trim().min(1, noReason),
       flaky: z.boolean('must be true or false').optional(),
@@ -62,6 +64,8 @@ const entrySchema = z
       context.addIssue('has both an API check and another check; write one entry for each');
     else if (entry.signature !== undefined && entry.property === undefined)
       context.addIssue('has a signature, which needs a property');
+    else if (entry.harm !== undefined && (entry.property !== 'linearizable' || entry.signature !== undefined))
+      context.addIssue('has a harm, which needs "property: linearizable" and no signature');
     else if ((rule ?? entry.property ?? entry.api) === undefined)
       context.addIssue(
         entry.case === undefined ? 'needs an api, a case, a property or a rule' : 'needs a rule',

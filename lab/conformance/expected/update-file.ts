@@ -32,7 +32,11 @@ export async function updateExpectedFailures({
   const entries = parseEntries(text, file);
   const fixedIds = noLongerFailing.filter(isHandwritten).map(describeId);
   const isFixed = entries.map((entry) => fixedIds.includes(describeId(entry)));
-  const added = expected.filter((failure) => !isListed({ file, entries }, failure));
+  // A harm's rule is only a diagnosis, which varies between runs.
+  const unlisted = expected
+    .filter((failure) => !isListed({ file, entries }, failure))
+    .map(({ rule, ...failure }) => ({ ...failure, ...(rule && failure.harm === undefined && { rule }) }));
+  const added = [...Map.groupBy(unlisted, describeId).values()].flatMap((same) => same.slice(0, 1));
   const counts = { added: added.length, removed: isFixed.filter(Boolean).length };
   if (exists && counts.added + counts.removed === 0) return counts;
 
@@ -51,8 +55,8 @@ export async function updateExpectedFailures({
     );
   }
   list.items = list.items.filter((_, at) => isFixed[at] !== true);
-  for (const { api, case: name, property, rule, signature, reason, seen } of added) {
-    const entry = document.createNode({ api, case: name, property, rule, signature, reason });
+  for (const { api, case: name, property, harm, rule, signature, reason, seen } of added) {
+    const entry = document.createNode({ api, case: name, property, harm, rule, signature, reason });
     entry.commentBefore = `${seenLabel}${seen.replaceAll(/[\s\p{Cc}]+/gu, ' ').slice(0, seenCharactersMax)}`;
     list.items.push(entry);
   }

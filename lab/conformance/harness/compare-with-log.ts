@@ -35,11 +35,11 @@ export function mayContradictLog({ judge }: Harness): boolean {
 
 /**
  * Throws `ViolationError` if the node's registers or acknowledged writes contradict its committed log. Does
- * nothing if the node cannot be elected, or if the harness cannot decode the log.
+ * nothing if the node cannot be elected, if even its leader's reads may be stale, or if the harness cannot decode the log.
  */
 export async function compareWithLog(harness: Harness): Promise<void> {
   // The harness does not know how the node encodes a compare-and-set, so it cannot decode a log with one.
-  if (harness.client.hasSwapped || !(await leads(harness))) return;
+  if (harness.client.hasSwapped || harness.cluster.localReads === 'all' || !(await leads(harness))) return;
   const { index } = harness.peers.latestLog.last;
   const log = committedWrites(harness);
   if (log === undefined) return;

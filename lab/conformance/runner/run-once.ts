@@ -94,6 +94,8 @@ async function outcomeOf<Rule extends CheckName>(
   let ownResult: PassedOrSkipped | undefined;
   try {
     if (testCase.crashPlan === undefined) await harness.start();
+    if (harness.cluster.localReads !== undefined && testCase.rule.startsWith('reads-'))
+      throw notApplicable('the adapter declares local reads');
     await testCase.run(harness);
     harness.judge.throwIfViolated();
     ownResult = outcomeFromEvidence(harness);

@@ -71,6 +71,7 @@ function row({ invocation, completion }: Request, translate: Translate): Markup 
 /** Formats a request compactly, such as `x ← 7`. */
 function formatRequest({ f, key, value }: ClientEvent): string {
   if (f === 'read') return `${key}?`;
+  if (f === 'append') return `${key} += ${value}`;
   if (f === 'write') return `${key} ← ${value.length > valueMax ? `${value.slice(0, valueMax)}…` : value}`;
   return 'to' in value ? `${key}: ${value.from ?? '∅'} → ${value.to}` : key;
 }

@@ -8,6 +8,7 @@ import { valueToWrite, type Operation } from '../../formats/history/operations.t
 import { printedAt } from '../../formats/history/free-form-lines.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import type { Facts } from '../../check/facts/facts.ts';
+import { firstSentence } from '../../check/format.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import { lastWord } from '../../check/invariants/traces/applied-writes.ts';
 import type { Judgement } from '../../check/verdict.ts';
@@ -114,10 +115,6 @@ function storyOf(failed: PropertyResult, judgement: Judgement): Story {
 function printedBy(node: NodeId | undefined, atNs: number, { logs }: Facts): Printout | undefined {
   const lines = node === undefined || logs === undefined ? [] : printedAt(logs, node, atNs);
   return node === undefined || lines.length === 0 ? undefined : { node, lines };
-}
-
-function firstSentence(text: string): string {
-  return text.split(/(?<=[^.]\.) (?=\p{Lu})/u, 1)[0] ?? text;
 }
 
 /**

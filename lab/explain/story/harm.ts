@@ -26,7 +26,25 @@ export function harmIn(
     return ['alive', 'core'].includes(property)
       ? crashIn(evidence, facts)
       : differentStatesIn(evidence, facts);
-  return lostWritesWith(key, facts) ?? oldValueIn(evidence, core) ?? wrongResponses(evidence.anomaly, key);
+  if (evidence.harm === 'repeated-write')
+    return { en: `An append to ${legible(key)} took effect twice.`, zh: `对 ${legible(key)} 的一次追加生效了两次。` };
+  const loss = evidence.harm === 'lost-write' ? lostWriteIn(evidence, core) : undefined;
+  return lostWritesWith(key, facts) ?? loss ?? oldValueIn(evidence, core) ?? wrongResponses(evidence.anomaly, key);
+}
+
+function lostWriteIn(evidence: Evidence, core: readonly Operation[]): Text {
+  const key = legible(core[0]?.key);
+  const observer = staleOperation(evidence, core) ?? core.at(-1);
+  const node = observer && nodeOf(observer);
+  return observer?.f === 'read'
+    ? {
+        en: `An acknowledged write to ${key} is lost, as a read from ${node} shows.`,
+        zh: `从 ${node} 读取的结果表明，对 ${key} 的一次已确认的写入丢失了。`,
+      }
+    : {
+        en: `An acknowledged write to ${key} is lost: a compare-and-set replaced the value before it.`,
+        zh: `对 ${key} 的一次已确认的写入丢失了：比较并交换换掉了它之前的值。`,
+      };
 }
 
 function lostWritesWith(shownKey: string, facts: Facts): Text | undefined {

@@ -24,7 +24,7 @@ export function selectFinding(failed: PropertyResult, judgement: Judgement): Sel
   // A guess must not select the evidence: among many lost keys, one fits any guess.
   const proof =
     diagnosis && isObserved(diagnosis)
-      ? failed.evidence.find(({ rule }) => rule === diagnosis.rule)
+      ? failed.evidence.find(({ rule, harm }) => rule === diagnosis.rule && harm === failed.evidence[0]?.harm)
       : undefined;
   const evidence = lostWriteIn(failed, facts) ??
     proof ??
@@ -52,7 +52,7 @@ export function selectFinding(failed: PropertyResult, judgement: Judgement): Sel
   return { evidence, core, violation, isOwn };
 }
 
-/** Lost data matters more than a stale read, even if that came first. */
+/** A write-once key shows a loss best, because the headline can then count the lost writes. */
 function lostWriteIn({ name, evidence }: PropertyResult, facts: Facts): Evidence | undefined {
   const lost = new Set(isLinearizability(name) ? dataLossIn(facts)?.losses.map(({ key }) => key) : []);
   return evidence.find(({ events: [first] }) =>

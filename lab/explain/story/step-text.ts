@@ -95,6 +95,11 @@ function responseText(operation: Operation): StepText {
       `A client writes ${value} to ${key}, and ${node} acknowledges the write.`,
       `客户端把 ${value} 写入 ${key}，${node} 确认写入成功。`,
     );
+  if (f === 'append')
+    return bilingualStep(
+      `A client appends ${value} to ${key}, and ${node} acknowledges that.`,
+      `客户端把 ${value} 追加到 ${key}，${node} 确认追加成功。`,
+    );
   const from = legible(
     operation.invoke.f === 'cas' && operation.invoke.type === 'invoke' ? operation.invoke.value.from : null,
   );
@@ -122,14 +127,15 @@ function failureText(operation: Operation, node: NodeId): StepText {
   const key = legible(operation.key);
   const value = legible(valueToWrite(operation));
   const error = describeResult(operation);
+  const [verb, zh] = operation.f === 'append' ? ['appends', '追加到'] : ['writes', '写入'];
   if (outcome === 'fail')
     return bilingualStep(
-      `A client writes ${value} to ${key}, and ${node} rejects the write (${error}).`,
-      `客户端把 ${value} 写入 ${key}，${node} 拒绝了这次写入（${error}）。`,
+      `A client ${verb} ${value} to ${key}, and ${node} rejects the write (${error}).`,
+      `客户端把 ${value} ${zh} ${key}，${node} 拒绝了这次写入（${error}）。`,
     );
   return bilingualStep(
-    `A client writes ${value} to ${key}, but the outcome is unknown.`,
-    `客户端把 ${value} 写入 ${key}，但结果未知。`,
+    `A client ${verb} ${value} to ${key}, but the outcome is unknown.`,
+    `客户端把 ${value} ${zh} ${key}，但结果未知。`,
   );
 }
 

@@ -2,6 +2,7 @@
  * What the lab may assume of a node beyond Raft itself. Without a guarantee, the lab waits longer, demands less, or
  * skips a check. The optional operations that a node offers are its features (`../plan/features.ts`).
  */
+import type { LocalReads } from './history.ts';
 import type { RunSetup } from './setup.ts';
 
 export interface Guarantees {
@@ -22,6 +23,8 @@ export interface Guarantees {
   readonly forwardsOrRedirects: boolean;
   /** Every majority has all data, and its new leader serves reads without waiting for a client's write. */
   readonly readsFromAnyMajority: boolean;
+  /** The nodes whose reads may be behind. Those of the others are linearizable. */
+  readonly localReads: LocalReads | 'none';
   /** It commits only on more than half of the voters. With flexible quorums, exactly half are enough. */
   readonly commitsOnMajority: boolean;
   /** It becomes ready without reaching a peer. */
@@ -48,6 +51,7 @@ export const contractGuarantees: Guarantees = {
   hasFullRegisters: true,
   forwardsOrRedirects: true,
   readsFromAnyMajority: true,
+  localReads: 'none',
   commitsOnMajority: true,
   startsAlone: true,
   runsAsNonMember: true,
@@ -66,6 +70,7 @@ const storeGuarantees: Guarantees = {
   hasFullRegisters: false,
   forwardsOrRedirects: false,
   readsFromAnyMajority: false,
+  localReads: 'none',
   commitsOnMajority: false,
   startsAlone: false,
   runsAsNonMember: false,
@@ -77,12 +82,14 @@ const storeGuarantees: Guarantees = {
 /** Only fields that the history records, so that a run and a later check of its files assume the same. */
 type Declared = {
   readonly [Field in keyof Pick<RunSetup, 'hasAdapter' | 'survivesPartialPartitions'>]?: boolean | undefined;
-};
+} & Pick<RunSetup, 'localReads'>;
 
 /** Takes a cluster, or the `setup` event of its history. */
 export function guaranteesOf({
   hasAdapter = false,
   survivesPartialPartitions = false,
+  localReads,
 }: Declared): Guarantees {
-  return { ...(hasAdapter ? storeGuarantees : contractGuarantees), survivesPartialPartitions };
+  const common = hasAdapter ? storeGuarantees : contractGuarantees;
+  return { ...common, survivesPartialPartitions, ...(localReads && { localReads }) };
 }

@@ -63,6 +63,7 @@ export const clientEventSchema = z.union([
     value: casArguments,
   }),
   z.strictObject({ ...client, type: z.literal('ok'), f: z.literal('cas'), value: casResult }),
+  z.strictObject({ ...client, type: z.enum(['invoke', 'ok', 'fail', 'info']), f: z.literal('append'), value }),
 ]);
 export type ClientEvent = z.infer<typeof clientEventSchema>;
 
@@ -238,6 +239,9 @@ const progressDemand = z.strictObject({
 });
 export type ProgressDemand = z.infer<typeof progressDemand>;
 
+export const localReads = z.enum(['all', 'followers'], 'expected all or followers');
+export type LocalReads = z.infer<typeof localReads>;
+
 const skip = { reason: z.string(), remedy: z.string() };
 export const observerEventSchema = z.discriminatedUnion('f', [
   /**
@@ -263,6 +267,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
     hasTransparentLinks: z.literal(true).optional(),
     /** Set if a stall under a partial partition is a failure. */
     survivesPartialPartitions: z.literal(true).optional(),
+    /** The nodes that serve reads from their own state, which may be behind. */
+    localReads: localReads.optional(),
     /** Set if the lab counts snapshot installs in the nodes' output. */
     logsInstalls: z.literal(true).optional(),
     captureSkipped: z.strictObject(skip).optional(),

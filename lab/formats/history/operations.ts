@@ -17,6 +17,9 @@ export interface Operation {
   readonly endNs: number;
 }
 
+/** Begins the keys that the lab writes for its own checks. A scenario cannot name one. */
+export const ownKeyPrefix = 'raft-lab-';
+
 export function isClientEvent(event: HistoryEvent): event is ClientEvent {
   return typeof event.process === 'number';
 }
@@ -37,7 +40,7 @@ export function hasWritten(event: ClientEvent | undefined): boolean {
 /** Returns the value that the operation tried to write, or undefined for a read. */
 export function valueToWrite({ invoke }: Operation): string | undefined {
   if (invoke.type !== 'invoke') return undefined;
-  if (invoke.f === 'write') return invoke.value;
+  if (invoke.f === 'write' || invoke.f === 'append') return invoke.value;
   return invoke.f === 'cas' ? invoke.value.to : undefined;
 }
 

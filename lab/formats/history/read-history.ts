@@ -5,7 +5,7 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { getHeapStatistics } from 'node:v8';
-import { registersMonitor, type LiveViolation, type RegistersMonitor } from '@raft-lab/workloads';
+import type { LiveViolation } from '@raft-lab/workloads';
 import { decodeText, TextError } from 'porcupine-ts';
 import type { z } from 'zod';
 import { LabError } from '../../support/lab-error.ts';
@@ -18,7 +18,7 @@ import {
   operatorEventSchema,
   type HistoryEvent,
 } from './history.ts';
-import { isClientEvent } from './operations.ts';
+import { historyMonitor, type HistoryMonitor } from './history-monitor.ts';
 
 export interface StoredHistory {
   readonly events: readonly HistoryEvent[];
@@ -114,7 +114,7 @@ class HistoryParser {
   #lines = 0;
   #count = 0;
   #isLoading = true;
-  #streamingCheck: { readonly monitor: RegistersMonitor; readonly bytesNeeded: number } | undefined;
+  #streamingCheck: { readonly monitor: HistoryMonitor; readonly bytesNeeded: number } | undefined;
   #violation: LiveViolation | undefined;
 
   constructor(name: string) {
@@ -126,7 +126,7 @@ class HistoryParser {
    * memory.
    */
   checkWhileParsing(bytesNeeded: number): void {
-    this.#streamingCheck = { monitor: registersMonitor(), bytesNeeded };
+    this.#streamingCheck = { monitor: historyMonitor(), bytesNeeded };
   }
 
   stopLoading(): void {
@@ -197,14 +197,13 @@ class HistoryParser {
     const event = this.#validate(json);
     this.#count += 1;
     if (this.#isLoading) this.#events.push(event);
-    if (this.#streamingCheck !== undefined && isClientEvent(event))
-      this.#violation ??= this.#streamingCheck.monitor.see(event);
+    this.#violation ??= this.#streamingCheck?.monitor(event);
   }
 
   #validate(json: unknown): HistoryEvent {
     const result = schemaFor(json)?.safeParse(json);
     if (result === undefined) {
-      const processes = 'a number with f read, write or cas, or "nemesis", "operator" or "observer"';
+      const processes = 'a number with f read, write, cas or append, or "nemesis", "operator" or "observer"';
       throw this.errorAt('field process', `expected ${processes}`);
     }
     if (!result.success) {
@@ -221,7 +220,7 @@ class HistoryParser {
   }
 }
 
-const [readOpen, readOk, write, casOpen, casOk] = clientEventSchema.options;
+const [readOpen, readOk, write, casOpen, casOk, append] = clientEventSchema.options;
 
 /**
  * Returns the schema for this line's event type. Validating against the union of all schemas would only
@@ -239,6 +238,8 @@ function schemaFor(json: unknown): z.ZodType<HistoryEvent> | undefined {
       return type === 'ok' ? readOk : readOpen;
     case 'write':
       return write;
+    case 'append':
+      return append;
     case 'cas':
       return type === 'ok' ? casOk : casOpen;
     default:

@@ -69,6 +69,8 @@ export class SupervisedCluster implements Cluster {
   readonly hasAdapter: boolean;
   readonly inMemory: boolean;
   readonly survivesPartialPartitions: boolean;
+  readonly localReads: Cluster['localReads'];
+  readonly hasAppend: boolean;
   readonly hasDigests: boolean;
   readonly hasTransparentLinks: boolean;
   readonly promotesLearners: boolean;
@@ -126,6 +128,8 @@ export class SupervisedCluster implements Cluster {
     this.hasAdapter = adapter !== undefined;
     this.inMemory = adapter?.inMemory === true;
     this.survivesPartialPartitions = adapter?.survivesPartialPartitions === true;
+    this.localReads = adapter?.localReads;
+    this.hasAppend = adapter?.append !== undefined;
     this.hasDigests = adapter?.digest !== undefined;
     this.hasTransparentLinks = links instanceof TransparentLinks;
     this.#hasFakePeers = alone !== undefined;

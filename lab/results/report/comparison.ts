@@ -18,6 +18,9 @@ interface Row {
 const idsShown = 3;
 const labelWidth = 10;
 
+const hiddenAdvice =
+  'An entry without a harm accepts this loss. To accept only stale reads, give it "harm: stale-read".';
+
 const staleAdvice =
   'Listed, but did not fail. Remove the entry if the bug is fixed, or mark it with "flaky: true".';
 
@@ -29,7 +32,7 @@ function rowsOf({ expected, unexpected, noLongerFailing }: Comparison): Row[] {
     ...rows('new', Map.groupBy(unexpected, adviceFor)),
     ...rows(
       'expected',
-      Map.groupBy(expected, ({ reason }) => reason.replaceAll(/\s+/g, ' ')),
+      Map.groupBy(expected, ({ reason, isHidden }) => (isHidden === true ? hiddenAdvice : reason.replaceAll(/\s+/g, ' '))),
     ),
     ...rows(
       'passed',

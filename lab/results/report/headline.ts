@@ -7,6 +7,8 @@ import { describeViolationOf } from '../../explain/story/describe-rule.ts';
 import type { Text } from '../../explain/story/text.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { detailsOf } from '../../check/violation-formats.ts';
+import type { LocalReads } from '../../formats/history/history.ts';
+import { passCaveats } from './pass-caveats.ts';
 
 export function headline({
   verdict,
@@ -21,15 +23,10 @@ export function headline({
   const hasExpected = comparison !== undefined && comparison.expected.length > 0;
   switch (verdict) {
     case 'pass':
-      if (hasExpected) return { en: 'Only expected failures were found.', zh: '只发现了预期中的失败。' };
-      if (ignored.length > 0)
-        return { en: 'All checks that count passed.', zh: '所有计入结果的检查均已通过。' };
-      if (cause === undefined && properties.some(({ name }) => name === 'linearizable'))
-        return {
-          en: 'The checks found no stale read, no lost write and no other bug.',
-          zh: '各项检查没有发现过期读、丢失的写入或其他错误。',
-        };
-      return { en: 'All checks that ran passed.', zh: '所有已执行的检查均已通过。' };
+      return [
+        passHeadline({ comparison, properties, cause, ignored }, facts?.localReads),
+        ...passCaveats(facts?.localReads, comparison?.expected ?? []),
+      ].reduce((text, more) => ({ en: `${text.en} ${more.en}`, zh: text.zh + more.zh }));
     case 'fail':
       return exitCode === 2
         ? {
@@ -55,6 +52,25 @@ export function headline({
         zh: 'Raft Lab 或其运行环境出错，与被测节点无关。',
       };
   }
+}
+
+function passHeadline(
+  { comparison, properties, cause, ignored }: Pick<Judgement, 'properties' | 'cause' | 'ignored'> & {
+    readonly comparison: Judgement['comparison'];
+  },
+  localReads: LocalReads | undefined,
+): Text {
+  if ((comparison?.expected.length ?? 0) > 0)
+    return { en: 'Only expected failures were found.', zh: '只发现了预期中的失败。' };
+  if (ignored.length > 0) return { en: 'All checks that count passed.', zh: '所有计入结果的检查均已通过。' };
+  if (cause !== undefined || !properties.some(({ name }) => name === 'linearizable'))
+    return { en: 'All checks that ran passed.', zh: '所有已执行的检查均已通过。' };
+  if (localReads !== undefined)
+    return { en: 'The checks found no lost write and no other bug.', zh: '各项检查没有发现丢失的写入或其他错误。' };
+  return {
+    en: 'The checks found no stale read, no lost write and no other bug.',
+    zh: '各项检查没有发现过期读、丢失的写入或其他错误。',
+  };
 }
 
 /** @param judgement the verdict without the expected failures */

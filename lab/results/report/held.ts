@@ -25,7 +25,11 @@ function about(items: readonly string[], clause: (list: string) => string): stri
 
 const clauses: Readonly<Record<string, (count: Count, result: Passed) => string[]>> = {
   linearizable: (count) =>
-    about(count('operations', 'operation'), (all) => `${all} showed no stale read and no lost write`),
+    about(count('operations', 'operation'), (all) =>
+      count('final reads', 'read').length === 0
+        ? `${all} showed no stale read and no lost write`
+        : `${all} showed linearizable writes, no lost write and no invented value; local reads may be stale`,
+    ),
   'linearizable-writes': (count) =>
     about(count('operations', 'operation'), (all) => `${all} showed no lost write`),
   workload: (count) =>

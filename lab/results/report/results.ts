@@ -99,7 +99,7 @@ function summarizeCause({
 /** The count and the latency percentiles of successful operations, in milliseconds. */
 type LatencyMs = Readonly<Record<'count' | 'p50' | 'p90' | 'p99' | 'max', number>>;
 
-const kinds = ['read', 'write', 'cas'] as const;
+const kinds = ['read', 'write', 'cas', 'append'] as const;
 
 function latencyByKind(operations: readonly Operation[]): Partial<Record<Operation['f'], LatencyMs>> {
   const succeeded = operations.filter(({ outcome }) => outcome === 'ok');

@@ -1,7 +1,9 @@
 /** Describes a failed run for the terminal. */
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
+import type { Facts } from '../../check/facts/facts.ts';
+import { declareLocalReads } from '../../check/harms/harm.ts';
 import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
-import { isSubCheck, type PropertyResult } from '../../check/property.ts';
+import { isSubCheck, type Evidence, type PropertyResult } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { buildStory, failureToExplain } from '../../explain/story/build-story.ts';
 import {
@@ -70,6 +72,7 @@ export function runFailure(
     counts: countRows(judgement),
     notes: [
       ...notes.map((note): Row => ['note', note]),
+      ['note', localReadsHint(evidence, facts)],
       ...comparisonRows(comparison),
       [
         'reproducer',
@@ -89,6 +92,15 @@ export function runFailure(
     atExit,
     isRelated: relatedTo(story, explained, facts),
   });
+}
+
+/** Names the adapter's field after a stale read that it would allow. */
+function localReadsHint({ harm, events }: Evidence, { hasAdapter, localReads, history }: Facts): string {
+  const isRead = history[events.at(-1) ?? -1]?.f === 'read';
+  if (harm !== 'stale-read' || !isRead || hasAdapter !== true || localReads === 'all') return '';
+  return localReads === undefined
+    ? declareLocalReads
+    : 'If the leader also reads its own state by design, declare localReads: all in the adapter.';
 }
 
 /** Says each fact once: what the headline or a step has said is left out. */

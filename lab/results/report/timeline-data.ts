@@ -129,7 +129,7 @@ function columnsOf({ plan, operations, endNs }: Facts, lanes: ReadonlyMap<number
   return {
     lane: column(({ process }) => lanes.get(process) ?? 0),
     process: column(({ process }) => process),
-    f: column(({ f }) => kinds.indexOf(f)),
+    f: column(({ f }) => kinds.indexOf(f === 'append' ? 'write' : f)),
     key: column(({ key }) => keys.get(key) ?? 0),
     node: column((operation) => Math.max(0, plan.nodes.indexOf(nodeOf(operation)))),
     from: column(({ startNs }) => microseconds(startNs)),

@@ -2,7 +2,7 @@
  * Maps a node's HTTP response or a transport error to the outcome `ok`, `fail` or `info` (unknown), as the
  * outcome table in the node contract specifies.
  */
-import { registerOperations, type RegisterResult, type RegisterRequest } from '@raft-lab/workloads';
+import { registerOperations, type RegisterResult, type KeyRequest } from '@raft-lab/workloads';
 import * as z from 'zod';
 import { viaAdapter, type EndpointResponse, type EndpointError } from '../../adapters/endpoint.ts';
 import { excerpt } from '../../support/excerpt.ts';
@@ -37,7 +37,7 @@ function isRefusal(status: number, type: string): boolean {
 const problemSchema = z.compile(z.looseObject({ type: z.string(), leader: z.string().nullish() }));
 const bodyShownMax = 200;
 
-export function outcomeOfResponse(request: RegisterRequest, response: EndpointResponse): ClientOutcome {
+export function outcomeOfResponse(request: KeyRequest, response: EndpointResponse): ClientOutcome {
   const { status } = response;
   if (status >= 200 && status < 300) return outcomeOfSuccess(request, response, parseJson(response.body));
   return outcomeOfProblem(response);
@@ -71,7 +71,7 @@ export function outcomeOfError(error: EndpointError): Exclude<ClientOutcome, { t
 }
 
 function outcomeOfSuccess(
-  request: RegisterRequest,
+  request: KeyRequest,
   response: EndpointResponse,
   body: unknown,
 ): ClientOutcome {

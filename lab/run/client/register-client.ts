@@ -1,5 +1,5 @@
 /** Performs one register operation, including its retries. */
-import { registerOperations, type RegisterRequest } from '@raft-lab/workloads';
+import { registerOperations, type KeyRequest } from '@raft-lab/workloads';
 import { EndpointError, type Endpoint, type EndpointRequest } from '../../adapters/endpoint.ts';
 import type { RequestAttempt, NodeId } from '../../formats/history/history.ts';
 import { outcomeOfResponse, outcomeOfError, type ClientOutcome } from './outcome.ts';
@@ -26,7 +26,7 @@ export interface OperationResult {
 }
 
 export interface RegisterClient {
-  perform(request: RegisterRequest, policy: RetryPolicy): Promise<OperationResult>;
+  perform(request: KeyRequest, policy: RetryPolicy): Promise<OperationResult>;
 }
 
 /** The maximum number of attempts of a write with an idempotency key. Other operations are not retried. */
@@ -40,7 +40,7 @@ interface RegisterClientOptions {
 
 export function registerClient({ endpoint, timeNs }: RegisterClientOptions): RegisterClient {
   const attemptOnce = async (
-    request: RegisterRequest,
+    request: KeyRequest,
     node: NodeId,
     key: string | undefined,
     timeoutMs: number,
@@ -79,7 +79,7 @@ export function registerClient({ endpoint, timeNs }: RegisterClientOptions): Reg
 }
 
 function endpointRequest(
-  request: RegisterRequest,
+  request: KeyRequest,
   idempotencyKey: string | undefined,
   timeoutMs: number,
 ): EndpointRequest {

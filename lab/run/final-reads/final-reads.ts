@@ -1,10 +1,12 @@
 import { needsDamaged, possibleVoters } from '../../formats/history/configurations.ts';
+import type { NodeId } from '../../formats/history/history.ts';
 import { largestMinority } from '../../scenario/node-ids.ts';
 import type { Clients } from '../clients.ts';
 import type { Operator } from '../operator.ts';
 import type { RunContext } from '../run-context.ts';
 import { readWithout } from './isolated-reads.ts';
 import { LeaderRotation } from './leader-rotation.ts';
+import { outwaitCaches, ReadBack, writeFinalMarker } from './read-back.ts';
 
 /**
  * The maximum number of nodes that get an extra round of reads because they installed a snapshot. The number
@@ -25,7 +27,8 @@ export async function finalReads(context: RunContext, operator: Operator, client
   const voters = possibleVoters(configurations.possible).filter((node) => controller.isThere(node));
   const keys = clients.workload.finalReads();
   const rotation = new LeaderRotation(context, operator, clients, voters);
-  if (keys.length > 0 && !(await rotation.readThroughEach(keys))) return;
+  if (context.guarantees.localReads !== 'none') await readLocally(context, clients, voters);
+  else if (keys.length > 0 && !(await rotation.readThroughEach(keys))) return;
   if (voters.length <= 2) {
     await readWithout([], voters, context, clients);
     return;
@@ -37,7 +40,7 @@ export async function finalReads(context: RunContext, operator: Operator, client
     // With a store's long limit, further rounds would take minutes to show the same failure.
     if (!isRead && !context.guarantees.keepsTimeLimits) return;
   }
-  if (keys.length > 0) return;
+  if (keys.length > 0 || context.guarantees.localReads !== 'none') return;
   const cutSize = largestMinority(voters.length);
   const installers = observer.installers.filter((node) => voters.includes(node)).slice(0, installersMax);
   for (const needed of installers) {
@@ -51,4 +54,18 @@ export async function finalReads(context: RunContext, operator: Operator, client
       .toSorted((a, b) => Number(b === observer.leader) - Number(a === observer.leader));
     await readWithout(others.slice(0, cutSize), [needed, ...others.slice(cutSize)], context, clients);
   }
+}
+
+/** Reads every key at every voter. With local reads, each serves its own state without leading. */
+async function readLocally(context: RunContext, clients: Clients, voters: readonly NodeId[]): Promise<void> {
+  const { signal } = context;
+  await outwaitCaches(context, signal);
+  const marker = await writeFinalMarker(context, clients);
+  await Promise.all(
+    voters.map(async (node) => {
+      const reads = new ReadBack(context, clients, node, clients.allKeys);
+      if (marker !== undefined) await reads.read(marker, () => !signal.aborted);
+      reads.record(false);
+    }),
+  );
 }

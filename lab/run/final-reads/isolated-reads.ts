@@ -1,3 +1,4 @@
+import { progressKey } from '../../check/progress/rule.ts';
 import { mustServe, needsDamaged } from '../../formats/history/configurations.ts';
 import type { NodeId, ProgressDemand } from '../../formats/history/history.ts';
 import type { LinkRule } from '../../network/links.ts';
@@ -70,7 +71,24 @@ async function readAll(
   const untilNs = clock.nowNs() + limitMs * 1e6;
   // A store's new leader may append no no-op entry, and then serves reads only after a write.
   const requests: ProgressDemand['requests'] = guarantees.readsFromAnyMajority ? ['read'] : ['write', 'read'];
-  const unread = new Set(clients.keys);
+  const unread = new Set([...clients.keys, ...clients.lasting.lists]);
+  const retry = (demand: Pick<ProgressDemand, 'requests' | 'key'>, attempt: () => Promise<boolean>): Promise<boolean> =>
+    retryUntilStall(context, { property: 'every-voter-counts', ...demand }, async () => {
+      if (await attempt()) return true;
+      await context.sleep(retryEveryMs);
+      return clock.nowNs() >= untilNs;
+    });
+  // A local read needs no other node, so only a write shows that these can do without the isolated ones.
+  if (guarantees.localReads !== 'none' && nodes.length > 0) {
+    const perform = clients.visitor();
+    let [turn, isWritten] = [0, false as boolean];
+    await retry({ requests: ['write'] }, async () => {
+      const write = { f: 'write', key: progressKey, value: `final-${context.recorder.timeNs()}` } as const;
+      isWritten = (await perform(write, nodes[turn++ % nodes.length] ?? '')).outcome.type === 'ok';
+      return isWritten;
+    });
+    if (!isWritten) return false;
+  }
   const waiting = [...unread];
   // During an election, a reader for each key would send more requests than the rest of an episode.
   const readers = context.pool === undefined ? waiting.length : nodes.length;
@@ -79,13 +97,12 @@ async function readAll(
       const perform = clients.visitor();
       let turn = position;
       const read = (key: string): Promise<boolean> =>
-        retryUntilStall(context, { property: 'every-voter-counts', requests, key }, async () => {
+        retry({ requests, key }, async () => {
           const node = nodes[turn % nodes.length];
           if (node === undefined) return true;
           if ((await perform({ f: 'read', key }, node)).outcome.type === 'ok') return unread.delete(key);
           turn += 1;
-          await context.sleep(retryEveryMs);
-          return clock.nowNs() >= untilNs;
+          return false;
         });
       for (let key: string | undefined = first; key !== undefined; key = waiting.shift()) {
         await read(key);

@@ -4,9 +4,7 @@ import type { Clients } from '../clients.ts';
 import type { Operator } from '../operator.ts';
 import type { RunContext } from '../run-context.ts';
 import { readWithout } from './isolated-reads.ts';
-import { ReadBack, writeMarker } from './read-back.ts';
-import type { KeyValue } from '../workload/unchecked-writes.ts';
-import { retryUntilStall } from '../progress-checks/retry-until-stall.ts';
+import { ReadBack, writeFinalMarker } from './read-back.ts';
 
 /** An election has a random winner, so the rotation may need several for each voter. */
 const electionsPerVoter = 4;
@@ -40,7 +38,7 @@ export class LeaderRotation {
   async readThroughEach(keys: readonly string[]): Promise<boolean> {
     const [context, clients] = [this.#context, this.#clients];
     const { observer, signal } = context;
-    const marker = await this.#writeMarker();
+    const marker = await writeFinalMarker(context, clients);
     let left = this.#voters.map((node) => new ReadBack(context, clients, node, keys));
     if (marker === undefined) {
       for (const reads of left) reads.record(false);
@@ -62,21 +60,6 @@ export class LeaderRotation {
       reads.record(false);
     }
     return this.#isAvailable;
-  }
-
-  async #writeMarker(): Promise<KeyValue | undefined> {
-    const context = this.#context;
-    let marker: KeyValue | undefined;
-    await retryUntilStall(context, { property: 'recovers', requests: ['write'] }, async () => {
-      const untilNs = context.clock.nowNs() + context.progress.suspicionMs * 1e6;
-      marker = await writeMarker(
-        context,
-        this.#clients,
-        () => context.clock.nowNs() < untilNs && !context.signal.aborted,
-      );
-      return marker !== undefined || context.controller.running.length === 0;
-    });
-    return marker;
   }
 
   /** Returns the one of the nodes that leads, or undefined if the lab has to give up. */

@@ -1,7 +1,7 @@
 /** Reads all keys of the workload through one node. */
-import { isQuorum, possibleVoters } from '../../formats/history/configurations.ts';
-import type { NodeId } from '../../formats/history/history.ts';
+import type { NodeId, ProgressDemand } from '../../formats/history/history.ts';
 import type { Clients } from '../clients.ts';
+import { retryUntilStall } from '../progress-checks/retry-until-stall.ts';
 import type { RunContext } from '../run-context.ts';
 import { isVisible, writeUnchecked, type KeyValue } from '../workload/unchecked-writes.ts';
 
@@ -11,8 +11,8 @@ const keysPerReader = 25;
 const readersMax = 32;
 /** Keeps immediate refusals from becoming a busy loop, and is short beside an election. */
 const retryEveryMs = 50;
-/** After a violation, how long the cluster gets to accept a write, and how long the whole count may take. */
-const countLimitsMs = { write: 1_500, all: 6_000 };
+/** A cache of single keys does not age with the log, so a newer write to another key proves nothing until then. */
+const cachesMs = 2_000;
 
 export class ReadBack {
   readonly node: NodeId;
@@ -42,11 +42,12 @@ export class ReadBack {
    */
   async read(marker: KeyValue, mayGoOn: () => boolean): Promise<void> {
     const { clock, plan, signal } = this.#context;
-    if (!(await isVisible(this.#context, this.#clients, marker, this.node, mayGoOn))) {
+    const hasMarker = (): Promise<boolean> => isVisible(this.#context, this.#clients, marker, this.node, mayGoOn);
+    if (!(await hasMarker())) {
       if (signal.aborted || !mayGoOn()) return;
       if ((await this.#clients.sendUnrecorded({ f: 'read', key: marker.key }, this.node)).type !== 'ok')
         return;
-      this.#isBehind = true;
+      this.#isBehind = !(await this.#catchesUp(hasMarker));
     }
     let servedNs = clock.nowNs();
     const isServing = (): boolean => clock.nowNs() - servedNs < plan.recoverWithinMs * 1e6;
@@ -67,6 +68,15 @@ export class ReadBack {
     );
   }
 
+  /** A node with local reads may be late, but not for ever. */
+  async #catchesUp(hasMarker: () => Promise<boolean>): Promise<boolean> {
+    const { guarantees, controller } = this.#context;
+    if (guarantees.localReads === 'none' || controller.damaged.has(this.node)) return false;
+    const demand = { property: 'converges', requests: ['write'], catchesUp: true } satisfies ProgressDemand;
+    await retryUntilStall(this.#context, demand, hasMarker);
+    return hasMarker();
+  }
+
   record(asLeader: boolean): void {
     const value = {
       since: this.#sinceNs,
@@ -79,6 +89,11 @@ export class ReadBack {
   }
 }
 
+/** Waits until a store's caches have expired, so that they cannot make a write seem lost. */
+export async function outwaitCaches({ clock, guarantees }: RunContext, signal: AbortSignal): Promise<void> {
+  if (!guarantees.keepsTimeLimits) await clock.sleep(cachesMs, signal).catch(() => undefined);
+}
+
 /** Writes a value that follows all acknowledged writes in the log. Returns undefined if no node accepts it. */
 export async function writeMarker(
   context: RunContext,
@@ -89,25 +104,13 @@ export async function writeMarker(
   return (await writeUnchecked(context, clients, marker, mayGoOn)) === undefined ? undefined : marker;
 }
 
-/** Reads all keys after a violation has stopped the run, so that the report can say how many writes were lost. */
-export async function readAfterViolation(
-  context: RunContext,
-  clients: Clients,
-  interrupt: AbortSignal,
-): Promise<void> {
-  const { clock, controller, configurations } = context;
-  const keys = clients.workload.finalReads();
-  const voters = possibleVoters(configurations.possible).filter((node) => controller.running.includes(node));
-  if (keys.length === 0 || !isQuorum(configurations.possible, (node) => voters.includes(node))) return;
-  const beganNs = clock.nowNs();
-  const within = (ms: number) => (): boolean => clock.nowNs() - beganNs < ms * 1e6 && !interrupt.aborted;
-  const marker = await writeMarker(context, clients, within(countLimitsMs.write));
-  if (marker === undefined) return;
-  await Promise.all(
-    voters.map(async (node) => {
-      const reads = new ReadBack(context, clients, node, keys);
-      await reads.read(marker, within(countLimitsMs.all));
-      reads.record(false);
-    }),
-  );
+/** Retries the marker until it is written or the cluster has stalled. */
+export async function writeFinalMarker(context: RunContext, clients: Clients): Promise<KeyValue | undefined> {
+  let marker: KeyValue | undefined;
+  await retryUntilStall(context, { property: 'recovers', requests: ['write'] }, async () => {
+    const untilNs = context.clock.nowNs() + context.progress.suspicionMs * 1e6;
+    marker = await writeMarker(context, clients, () => context.clock.nowNs() < untilNs && !context.signal.aborted);
+    return marker !== undefined || context.controller.running.length === 0;
+  });
+  return marker;
 }

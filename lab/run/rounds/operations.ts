@@ -124,7 +124,11 @@ export class RoundOperations {
   #start(operation: Operation, node: NodeId, batch: { open: number }, onServed?: () => void): void {
     if (!this.#context.controller.isThere(node)) return;
     batch.open += 1;
-    this.#clients.performChosen(this.#requestOf(operation), node).then(
+    const [clients, request] = [this.#clients, this.#requestOf(operation)];
+    // A register hides a write that takes effect twice, so the line's write gets an append beside it.
+    if (operation.f === 'write' && operation.key !== undefined) clients.appendAt(node);
+    const isPlain = operation.key === undefined && operation.bytes === undefined;
+    (isPlain ? clients.performContended(request, node) : clients.performChosen(request, node)).then(
       ({ type }) => {
         batch.open -= 1;
         if (type === 'ok') onServed?.();

@@ -4,10 +4,10 @@ import {
   registerOperations,
   registers,
   toOperations,
+  type KeyRequest,
   type ClientRole,
   type DataKind,
   type RegisterEvent,
-  type RegisterRequest,
   type Workload,
   type WorkloadRun,
 } from '@raft-lab/workloads';
@@ -71,8 +71,9 @@ export class ActiveWorkload {
     return this.#run;
   }
 
-  completed(request: RegisterRequest, outcome: ClientOutcome): void {
+  completed(request: KeyRequest, outcome: ClientOutcome): void {
     const { type } = outcome;
+    if (request.f === 'append') return;
     try {
       this.#run?.completed?.(
         request,

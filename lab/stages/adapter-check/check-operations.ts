@@ -16,6 +16,7 @@ export interface CheckOptions {
   readonly startMs?: number | undefined;
   readonly hasStatus: boolean;
   readonly hasCas: boolean;
+  readonly hasAppend?: boolean;
   /** Whether the other nodes have joined the first one. */
   readonly hasJoiners: boolean;
   readonly signal: AbortSignal;
@@ -33,7 +34,7 @@ const retryMs = 100;
 /** The pauses between the tests of the joiners. Consul promotes a node only after it has been reachable for 10 to 20 s. */
 const promotionPausesMs = [0, 1_000, 2_000, 4_000, 8_000, 30_000];
 /** A few heartbeats, in which a follower learns of the preceding write. */
-const casDelayMs = 200;
+const visibleDelayMs = 200;
 /** These mean a wrong request. They get some time all the same, because a server may add its routes late. */
 const wrongRequestStatuses = [401, 404, 405, 415, 501];
 
@@ -62,6 +63,7 @@ export async function checkOperations(cluster: ProbedCluster, options: CheckOpti
   );
   if (options.hasJoiners && voters.length >= votersMin) await joinersVote(probe, stepMs, signal);
   if (hasCas) await comparesAndSets(probe);
+  if (options.hasAppend === true) await appends(probe);
   if (hasStatus) await reportsLeader(probe);
 }
 
@@ -251,7 +253,7 @@ async function casCases(probe: AdapterProbe, node: NodeId, attempt: number): Pro
   const value = `${node}-4`;
   await probe.onAnyNode((other) => probe.write(other, key, value));
   // A store that compares with stale state gets more time in each attempt.
-  await probe.cluster.clock.sleep((attempt - 1) * casDelayMs);
+  await probe.cluster.clock.sleep((attempt - 1) * visibleDelayMs);
   const differs = await probe.cas(node, key, 'other-5', 'never-6');
   const matches = await probe.cas(node, key, value, 'swapped-7');
   const creates = await probe.cas(node, newKey, null, 'created-8');
@@ -261,6 +263,24 @@ async function casCases(probe: AdapterProbe, node: NodeId, attempt: number): Pro
     { name: 'the key has that value', call: matches, isRight: matches.body.swapped === true },
     { name: 'the key is missing', call: creates, isRight: creates.body.swapped === true },
   ];
+}
+
+/** Each attempt has its own key, because an append of unknown outcome may have taken effect. */
+async function appends(probe: AdapterProbe): Promise<void> {
+  probe.show("checking the adapter's append");
+  let attempts = 0;
+  await probe.eventually(async () => {
+    const key = keyNamed(`try${(attempts += 1)}append`);
+    const calls = [
+      ...(await probe.onAnyNode((node) => probe.append(node, key, 'one;'))),
+      ...(await probe.onAnyNode((node) => probe.append(node, key, 'two;'))),
+    ];
+    await probe.cluster.clock.sleep((attempts - 1) * visibleDelayMs);
+    const hasBoth = ({ body }: ProbeCall): boolean => body.value === 'one;two;';
+    const reads = await probe.onAnyNode((node) => probe.read(node, key), hasBoth);
+    const isRight = calls.filter(({ isOk }) => isOk).length === 2 && reads.some(hasBoth);
+    return isRight ? undefined : { problem: 'append', calls: [...calls, ...reads] };
+  });
 }
 
 async function reportsLeader(probe: AdapterProbe): Promise<void> {

@@ -86,6 +86,10 @@ export class AdapterProbe {
     return this.#call(node, operation, 'POST', `/registers/${key}/cas`, { from, to });
   }
 
+  append(node: NodeId, key: string, value: string): Promise<ProbeCall> {
+    return this.#call(node, `append "${value}" to ${key}`, 'POST', `/registers/${key}/append`, { value });
+  }
+
   status(node: NodeId): Promise<ProbeCall> {
     return this.#call(node, 'status', 'GET', '/status');
   }

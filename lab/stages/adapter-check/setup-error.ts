@@ -55,6 +55,10 @@ const problems = {
     'a compare-and-set did not give the expected result',
     'It must swap exactly if the key has the expected value, and an error must not count as either result. Correct it, or remove it from the adapter.',
   ],
+  append: [
+    'two appends to a new key were not read back as one text',
+    'An append must create a missing key, and add to the end of its value without a separator. Correct it, or remove it from the adapter.',
+  ],
   'not-voters': [
     'the nodes that joined accept no write while the first node is cut off',
     'Make them join as voters. If they are voters, the store fails to elect a new leader.',

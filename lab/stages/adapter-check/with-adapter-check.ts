@@ -188,6 +188,7 @@ function checked(
       startMs: adapter.startMs,
       hasStatus,
       hasCas,
+      hasAppend: adapter.append !== undefined,
       hasJoiners: startsInOrder(adapter),
       signal,
       onProgress,

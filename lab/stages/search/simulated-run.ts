@@ -19,7 +19,7 @@ import { shrinkInSimulator } from '../shrink/shrink-in-simulator.ts';
 import { interrupted, type StageContext } from '../stage.ts';
 import type { SimulatedInfo, EvidenceSink } from '../testbed/store.ts';
 import type { Search } from './search.ts';
-import { failureKind } from '../shrink/failure-kind.ts';
+import { explainsKind, failureKind } from '../shrink/failure-kind.ts';
 import { isShrunkPlan } from '../../formats/plan/scenario/shrunk.ts';
 import { shrunkRunFolder } from '../../results/report/failed-scenario.ts';
 import { withScreenOf } from '../findings.ts';
@@ -109,7 +109,7 @@ export async function explainedByShrunkRun(
   const plan = planOfFailedScenario(shrunkScenario.text, judgement.facts.plan);
   if (!isShrunkPlan(plan)) return saved;
   const run = await simulator.run({ plan, mode, expected, signal });
-  if (signal.aborted || failureKind(run.judgement) !== failureKind(judgement)) return saved;
+  if (signal.aborted || !explainsKind(run.judgement, failureKind(judgement))) return saved;
   const details = { ...(await run.explain({ shrink: false, signal })), shrunkScenario };
   const shrunk = await store.saveRun(context, run, {
     mode,

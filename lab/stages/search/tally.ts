@@ -26,8 +26,9 @@ export interface SearchEvidence {
 export type SearchResult = StageResult<SearchEvidence>;
 
 /** A run that found no new failure. */
-interface CountedRun extends Pick<SearchEvidence, 'examined' | 'expected' | 'skippedDiskFaults'> {
+interface CountedRun extends Pick<SearchEvidence, 'examined' | 'skippedDiskFaults'> {
   readonly seed: number;
+  readonly expected: readonly (ObservedFailure & { readonly reason?: string })[];
   readonly episodes?: number;
   /** Why the run proved nothing. Undefined if it passed. */
   readonly doubt: string | undefined;
@@ -44,8 +45,8 @@ export const emptyTally: SearchEvidence = {
 export function addRun(tally: SearchEvidence, run: CountedRun): SearchEvidence {
   const label = `seed ${run.seed}`;
   const expected = [...tally.expected];
-  for (const { property, rule, signature, seen } of run.expected) {
-    const failure = { property, rule, signature, seen: `${label}: ${seen}` };
+  for (const { reason: _reason, seen, ...id } of run.expected) {
+    const failure = { ...id, seen: `${label}: ${seen}` };
     if (expected.every((known) => describeId(known) !== describeId(failure))) expected.push(failure);
   }
   const common = { ...tally, expected, skippedDiskFaults: tally.skippedDiskFaults ?? run.skippedDiskFaults };
@@ -63,8 +64,8 @@ export function concludeSearch(tally: SearchEvidence, unit = 'seed'): SearchResu
   const { passed, inconclusive, expected, skippedFaults = [], skippedDiskFaults } = tally;
   const [doubt] = inconclusive;
   const others: CheckResult[] = [
-    ...expected.map(({ property: name = '', rule, seen }): CheckResult => {
-      return { name, outcome: 'failed', concern: 'safety', rule, seen, isExpected: true };
+    ...expected.map(({ property: name = '', rule, harm, seen }): CheckResult => {
+      return { name, outcome: 'failed', concern: 'safety', rule, ...(harm && { harm }), seen, isExpected: true };
     }),
     ...skippedFaults.map((skip): CheckResult => ({ ...skip, outcome: 'skipped', cause: 'feature' })),
   ];

@@ -11,7 +11,14 @@ const progressProperties = ['available', 'recovers', 'converges', 'every-voter-c
 function kindOf({ name, concern, evidence: [first] }: PropertyResult): string {
   if (concern === 'liveness' && progressProperties.includes(name)) return 'no progress';
   // The rule behind a linearizability violation is only a diagnosis.
-  return first?.rule === undefined || isLinearizability(name) ? name : `${name}/${first.rule}`;
+  const detail = isLinearizability(name) ? first?.harm : first?.rule;
+  return detail === undefined ? name : `${name}/${detail}`;
+}
+
+/** A stale read may be a lost write that was overwritten before the lab could prove it, so a proof is the same failure. */
+function isOfKind(property: PropertyResult, kind: string): boolean {
+  const own = kindOf(property);
+  return own === kind || own.replace(/\/lost-write$/, '/stale-read') === kind;
 }
 
 /** Returns the kind of the failure that the run's report explains. */
@@ -19,6 +26,13 @@ export function failureKind(judgement: Judgement): string | undefined {
   const { verdict, properties } = reportedJudgement(judgement);
   const failed = verdict === 'fail' ? failureToExplain(properties) : undefined;
   return failed && kindOf(failed);
+}
+
+/** Whether the failure that the run's report explains is of this kind. */
+export function explainsKind(judgement: Judgement, kind: string | undefined): boolean {
+  const { verdict, properties } = reportedJudgement(judgement);
+  const failed = verdict === 'fail' ? failureToExplain(properties) : undefined;
+  return failed === undefined || kind === undefined ? failed === kind : isOfKind(failed, kind);
 }
 
 /** Returns a text that two failed runs share unless their evidence tells them apart. */
@@ -31,5 +45,5 @@ export function hasFailure(judgement: Judgement, kind: string): boolean {
   const { verdict, properties, facts } = reportedJudgement(judgement);
   // Nodes that do not even start say nothing about a scenario.
   if (verdict !== 'fail' || !facts.phases.has('faults')) return false;
-  return properties.some((property) => property.verdict === 'fail' && kindOf(property) === kind);
+  return properties.some((property) => property.verdict === 'fail' && isOfKind(property, kind));
 }

@@ -6,7 +6,7 @@ import type { Lanes } from '../../search/search-loop.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { textOf, type Draft } from './draft.ts';
 import { planOfFailedScenario } from './failed-scenario-plan.ts';
-import { hasFailure, failureKind } from './failure-kind.ts';
+import { explainsKind, hasFailure } from './failure-kind.ts';
 import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
 
 /** The part of shrinking that depends on the host. */
@@ -63,7 +63,7 @@ export class Trials {
     this.runs += 1;
     record.runs += 1;
     record.failures += Number(fails);
-    if (fails && failureKind(judgement) === this.#kind) record.example ??= judgement;
+    if (fails && explainsKind(judgement, this.#kind)) record.example ??= judgement;
     return fails;
   };
 

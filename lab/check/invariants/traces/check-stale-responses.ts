@@ -112,7 +112,7 @@ function* findStaleResponses(
 
 /** Returns the value that a read, or a compare-and-set that did not match, found in the register. */
 function returnedValue(completion: ClientEvent | undefined): string | null | undefined {
-  if (completion?.type !== 'ok' || completion.f === 'write') return undefined;
+  if (completion?.type !== 'ok' || completion.f === 'write' || completion.f === 'append') return undefined;
   return completion.f === 'read' ? completion.value : completion.value.value;
 }
 

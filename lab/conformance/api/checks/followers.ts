@@ -88,6 +88,8 @@ export const followerChecks: readonly ApiCheck[] = [
     section: 'reading',
     hint,
     run: async (nodes) => {
+      if (nodes.guarantees.localReads !== 'none')
+        throw new SkipError('unreported', 'the adapter declares local reads', nothingToFix);
       const followers = new Set(await nodes.followers());
       const key = nodes.freshKey();
       const exchanges: Exchange[] = [];

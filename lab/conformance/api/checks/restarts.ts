@@ -59,7 +59,7 @@ async function survivesRestart(nodes: ExaminedNodes, how: 'kill' | 'stop'): Prom
   const before = await nodes.status(first.node);
   await nodes.end(nodes.names, how);
   await nodes.restart(nodes.names);
-  const response = await nodes.sendToLeader(read(key));
+  const response = await nodes.awaitExpected(read(key), holds('before'));
   try {
     holds('before')(response, [first]);
   } catch (error) {

@@ -99,7 +99,10 @@ export async function readValue(
   why: string,
 ): Promise<void> {
   harness.peers.deliveryFilter = allDelivered;
-  const { result, timeout } = await harness.time.retry(() => harness.client.read(key), isServed);
+  // A local read may be behind for a while.
+  const isFinal = (outcome: ClientOutcome): boolean =>
+    harness.cluster.localReads === undefined ? isServed(outcome) : valueIn(outcome) === value;
+  const { result, timeout } = await harness.time.retry(() => harness.client.read(key), isFinal);
   const valueRead = valueIn(result);
   if (valueRead === undefined || !isDefinite(result)) {
     const seen = `it responded ${describeOutcome(result)}`;
