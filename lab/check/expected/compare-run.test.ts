@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import { smallRun } from '../../results/report/testdata/small-run.ts';
 import type { Run } from '../facts/facts.ts';
@@ -59,6 +59,38 @@ test('an accepted violation does not hide another one on the same key', () => {
   });
   expect(compare(run, staleRead).comparison).toMatchObject({ exitCode: 1, unexpected: [rejectedWrite] });
   expect(compare(run, staleRead, rejectedWrite).comparison?.unexpected).toEqual([]);
+});
+
+describe('harms', () => {
+  const staleThen = (last: string): Run =>
+    new RunBuilder()
+      .allUp(0)
+      .write('a', at(0, 10))
+      .write('b', at(0, 20))
+      .read('a', at(1, 30))
+      .write('c', at(0, 40))
+      .read(last, at(1, 110))
+      .readBack(100, 150, 'n1')
+      .build();
+  const onlyStale = { ...staleRead, harm: 'stale-read' } as const;
+
+  test('an entry with a harm accepts only that, and the rest of the key is checked', () => {
+    expect(compare(staleThen('c'), onlyStale).comparison).toMatchObject({ expected: [onlyStale], unexpected: [] });
+    expect(compare(staleThen('b'), onlyStale).comparison?.unexpected).toMatchObject([{ harm: 'lost-write' }]);
+    expect(compare(staleThen('z'), onlyStale).comparison?.unexpected).toMatchObject([{ harm: 'invented-value' }]);
+  });
+
+  test('an entry without a harm still accepts a loss, which is then pointed out', () => {
+    const hidden = (last: string) => compare(staleThen(last), staleRead).comparison?.expected.filter(({ isHidden }) => isHidden);
+    expect(compare(staleThen('b'), staleRead).comparison?.unexpected).toEqual([]);
+    expect(hidden('b')).toMatchObject([{ harm: 'lost-write', reason: 'known' }]);
+    expect(hidden('c')).toEqual([]);
+  });
+
+  test('an update accepts each failure by its harm', () => {
+    const list = { file: 'known.yaml', entries: [], isUpdating: true };
+    expect(withExpectedFailures(judge(staleThen('c')), list).comparison?.expected).toMatchObject([onlyStale]);
+  });
 });
 
 test('a new violation is found behind more accepted ones than a property shows', () => {

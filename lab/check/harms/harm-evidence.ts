@@ -55,7 +55,7 @@ function ofLoss(proof: Violation, first: Violation | undefined, operations: Oper
   const [prover, witness] = [proof, first].map((each) => offenderIn(each?.core ?? [], operations));
   const common = { harm: 'lost-write', title: 'Lost write' } as const;
   if (prover?.completion?.f !== 'read') return { ...textOf(proof), ...common };
-  const isSameLoss = witness?.completion?.f === 'read' && witness.completion.value === prover.completion.value;
+  const isSameLoss = witness !== undefined && valueSeenBy(witness) === prover.completion.value;
   const shown = first !== undefined && isSameLoss && first.anomaly !== 'no order' ? first : proof;
   return {
     ...textOf(shown),
@@ -63,6 +63,11 @@ function ofLoss(proof: Violation, first: Violation | undefined, operations: Oper
     explain: (wording) =>
       `${firstSentence(shown.explain(wording))} ${nodeOf(prover)} still returned that at ${wording.ended(prover.invoke.index)}, after it had returned a later write to another key.`,
   };
+}
+
+function valueSeenBy({ completion }: Operation): string | null | undefined {
+  if (completion?.type !== 'ok') return undefined;
+  return completion.f === 'cas' ? completion.value.value : completion.value;
 }
 
 function ofWrongValue({ harm, value, observer, writers }: WrongValue): ViolationText {

@@ -28,23 +28,11 @@ export function harmIn(
       : differentStatesIn(evidence, facts);
   if (evidence.harm === 'repeated-write')
     return { en: `An append to ${legible(key)} took effect twice.`, zh: `对 ${legible(key)} 的一次追加生效了两次。` };
-  const loss = evidence.harm === 'lost-write' ? lostWriteIn(evidence, core) : undefined;
+  const loss = evidence.harm === 'lost-write' ? {
+    en: `An acknowledged write to ${legible(key)} is lost.`,
+    zh: `对 ${legible(key)} 的一次已确认的写入丢失了。`,
+  } : undefined;
   return lostWritesWith(key, facts) ?? loss ?? oldValueIn(evidence, core) ?? wrongResponses(evidence.anomaly, key);
-}
-
-function lostWriteIn(evidence: Evidence, core: readonly Operation[]): Text {
-  const key = legible(core[0]?.key);
-  const observer = staleOperation(evidence, core) ?? core.at(-1);
-  const node = observer && nodeOf(observer);
-  return observer?.f === 'read'
-    ? {
-        en: `An acknowledged write to ${key} is lost, as a read from ${node} shows.`,
-        zh: `从 ${node} 读取的结果表明，对 ${key} 的一次已确认的写入丢失了。`,
-      }
-    : {
-        en: `An acknowledged write to ${key} is lost: a compare-and-set replaced the value before it.`,
-        zh: `对 ${key} 的一次已确认的写入丢失了：比较并交换换掉了它之前的值。`,
-      };
 }
 
 function lostWritesWith(shownKey: string, facts: Facts): Text | undefined {
@@ -96,10 +84,6 @@ function wrongResponses(anomaly: NonNullable<Evidence['anomaly']>, rawKey: strin
     'read from the future': {
       en: `A client got a value of ${key} before it was written.`,
       zh: `客户端读到了 ${key} 尚未写入的值。`,
-    },
-    'two swaps from one value': {
-      en: `Two compare-and-sets both replaced the same value of ${key}.`,
-      zh: `两次比较并交换都换掉了 ${key} 的同一个值。`,
     },
     'contradicting answer': {
       en: `A compare-and-set found the expected value of ${key}, but did not replace it.`,
