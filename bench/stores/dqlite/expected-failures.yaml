@@ -1,10 +1,6 @@
 - property: linearizable
-  rule: reads-need-round
+  harm: stale-read
   reason: A leader reads from its own state without asking a majority, so one that was paused and replaced returns old values.
-  flaky: true
-# This entry also accepts a lost write, which the format cannot tell from a stale read.
-- property: linearizable
-  reason: Such a leader still returns old values for a moment after it has been reconnected.
   flaky: true
 - property: available
   signature: 'stall: no write'

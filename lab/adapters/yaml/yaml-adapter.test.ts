@@ -132,6 +132,14 @@ describe('requests', () => {
   });
 });
 
+test('appended values are read back as one text, and local reads are declared', async () => {
+  const { adapter, node, sent, respond } = await start('append: POST /{key} {value}\nlocalReads: followers');
+  for (const value of ['a1;', 'qvvq;']) await adapter.append?.(node, 'x', value);
+  respond(`200 ${sent.map(({ body }) => body).join('')}`);
+  expect([await adapter.read(node, 'x'), adapter.localReads]).toEqual(['a1;qvvq;', 'followers']);
+  await expect(start('localReads: true')).rejects.toThrow('all or followers');
+});
+
 describe('responses', () => {
   test.each([
     ['', '200 "vqaqv"\n', 'a'],

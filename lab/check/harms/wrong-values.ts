@@ -34,19 +34,16 @@ export function withoutWrongValues(
 ): KeyOperation[] {
   const rejected = new Set(wrong.flatMap(({ harm, writers }) => (harm === 'rejected-write' ? writers : [])));
   const invented = wrong.filter(({ harm }) => harm === 'invented-value');
-  const inventedIn = Map.groupBy(invented, ({ observer }) => observer);
+  const corrupt = new Set(invented.map(({ observer }) => observer));
   const inventedValues = new Set<string | null>(invented.map(({ value }) => value));
   return operations.map((operation) => {
     const repaired = rejected.has(operation) ? withUnknownOutcome(operation) : operation;
-    const { input, outcome } = repaired;
-    const own = inventedIn.get(operation)?.map(({ value }) => value) ?? [];
-    if (isList && input.f === 'read' && outcome === 'ok') {
-      const values = new Set(observedValues(operation, true)).difference(new Set(own));
-      return { ...operation, output: { value: values.size === 0 ? null : [...values].join('') } };
-    }
+    const { input, output } = repaired;
     // A client compares with what it has read, so a swap from an invented value counts as a plain write.
     if (input.f === 'cas' && inventedValues.has(input.from) && !isMismatch(repaired))
-      return { ...repaired, input: { f: 'write', key: input.key, value: input.to }, output: repaired.output && {} };
-    return own.length > 0 ? withUnknownOutcome(repaired) : repaired;
+      return { ...repaired, input: { f: 'write', key: input.key, value: input.to }, output: output && {} };
+    if (corrupt.has(operation)) return withUnknownOutcome(repaired);
+    if (!isList || typeof output?.value !== 'string') return repaired;
+    return { ...repaired, output: { value: [...new Set(observedValues(repaired, true))].join('') } };
   });
 }

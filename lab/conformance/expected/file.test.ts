@@ -65,6 +65,8 @@ test('an invalid file is rejected with the line and the cause', () => {
     '- case: one-vote\n  property: alive\n  reason: r',
     '- case: steps\n  reason: r',
     '- reason: r',
+    '- property: linearizable\n  harm: stale\n  reason: r',
+    '- harm: stale-read\n  reason: r',
     '- test: one-vote\n  reason: r',
     '- case: one-vote\n  reason: r\n  flaky: yes',
     '- case: one-vote\n  reason: r\n- case: one-vote\n  reason: s',
@@ -93,6 +95,14 @@ test('an update keeps reasons, comments and line endings', async () => {
     expected: [{ ...oneVote, reason: 'other', seen: '' }, found],
   });
   expect(readFileSync(file, 'utf8').slice(0, before.length)).toBe(before);
+});
+
+test('an update lists a harm once, without the rules that were diagnosed', async () => {
+  const file = saved('');
+  const stale = { property: 'linearizable', harm: 'stale-read', reason: 'local' } as const;
+  const expected = [{ ...stale, rule: 'reads-need-round', seen: '' } as const, { ...stale, seen: '' }];
+  await updateExpectedFailures({ ...nothing, file, expected });
+  expect(await entriesIn(file)).toEqual([stale]);
 });
 
 test('an update removes a test case that passed, but not a property of a random run', async () => {

@@ -1,5 +1,8 @@
 /** Every report of a run shows its expected failures, and explains only the new ones. */
-import { expect, test } from '@jest/globals';
+import { RunBuilder } from '../../check/testdata/run-builder.ts';
+import { verdictHeadline } from '../../stages/stage-lines.ts';
+import { headline } from './headline.ts';
+import { describe, expect, test } from '@jest/globals';
 import { withExpectedFailures } from '../../check/expected/compare-run.ts';
 import { judge } from '../../check/verdict.ts';
 import { runReport } from '../../stages/check-run.ts';
@@ -30,6 +33,32 @@ test.each([
   ['summary.md', markdownOf(accepted, info)],
 ])('%s gives the reason of an expected failure', (_, text) => {
   expect(text).toContain(reason);
+});
+
+describe('a run with a stale read and a lost write', () => {
+  const at = (from: number, key: string) => ({ process: from, key, from, to: from + 5 });
+  const run = new RunBuilder()
+    .allUp(0)
+    .observe(1, { f: 'setup', value: { hasAdapter: true } })
+    .write('a', at(10, 'x'))
+    .read(null, at(20, 'x'))
+    .write('b', at(30, 'y'))
+    .read(null, at(110, 'y'))
+    .readBack(100, 150, 'n1');
+  const whole = judge(run.build());
+
+  test('has a finding for each, and that of the stale read names the declaration', () => {
+    const screens = runResult(whole, info).findings?.map(({ screen }) => screen);
+    expect(screens?.map((screen) => screen.headline)).toEqual([expect.stringMatching(/lost/), expect.stringMatching(/no value/)]);
+    expect(screens?.map(({ notes }) => String(notes).includes('localReads'))).toEqual([false, true]);
+  });
+
+  test('says in the headline of a pass that an entry without a harm has hidden the loss', () => {
+    const { comparison } = withExpectedFailures(whole, { file: '', entries: [{ property: 'linearizable', reason }] });
+    const stage = { name: 'search', ms: 0, summary: '', checks: [], comparison, evidence: undefined };
+    expect(verdictHeadline({ exitCode: 0, stages: [stage], findings: [], screen: undefined })).toMatch(/DATA WAS LOST/);
+    expect(headline({ ...whole, verdict: 'pass', ...(comparison && { comparison }) }).en).toMatch(/DATA WAS LOST/);
+  });
 });
 
 test('results.json keeps the verdict, and junit.xml has no failure', () => {

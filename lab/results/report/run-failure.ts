@@ -95,10 +95,11 @@ export function runFailure(
 }
 
 /** Names the adapter's field after a stale read that it would allow. */
-function localReadsHint({ harm, events }: Evidence, { hasAdapter, localReads, history }: Facts): string {
+function localReadsHint({ harm, events }: Evidence, { guarantees, history }: Facts): string {
+  const { usesLabProtocols, localReads } = guarantees;
   const isRead = history[events.at(-1) ?? -1]?.f === 'read';
-  if (harm !== 'stale-read' || !isRead || hasAdapter !== true || localReads === 'all') return '';
-  return localReads === undefined
+  if (harm !== 'stale-read' || !isRead || usesLabProtocols || localReads === 'all') return '';
+  return localReads === 'none'
     ? declareLocalReads
     : 'If the leader also reads its own state by design, declare localReads: all in the adapter.';
 }

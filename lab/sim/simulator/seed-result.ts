@@ -36,10 +36,12 @@ export function seedResult({ judgement, digest, blockCounts, limit, work = 0 }: 
 
 export function seedVerdict({ facts, verdict, properties, comparison }: Judgement): SeedVerdict {
   const open = properties.filter((property) => property.verdict !== 'pass');
+  // If the lab has failed, the other checks lack evidence for that reason.
+  const cause = (verdict === 'error' ? open.find(({ concern }) => concern === 'lab') : undefined) ?? open[0];
   return {
     seed: facts.plan.seed,
     verdict,
-    doubt: verdict === 'pass' ? undefined : (open[0]?.evidence[0]?.summary ?? verdict),
+    doubt: verdict === 'pass' ? undefined : (cause?.evidence[0]?.summary ?? verdict),
     failed: open.filter((property) => property.verdict === 'fail'),
     expected: comparison?.expected ?? [],
   };

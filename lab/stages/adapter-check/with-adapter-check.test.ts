@@ -76,6 +76,12 @@ const onlyLeader: Change = (right) => ({
   write: (node, ...rest) => (leads(node) ? right.write(node, ...rest) : fail()),
   compareAndSet: (node, ...rest) => (leads(node) ? right.compareAndSet(node, ...rest) : fail()),
 });
+const appending =
+  (separator: string): Change =>
+  (right) => ({
+    append: async (node, key, value) =>
+      right.write(node, key, [(await right.read(node, key)) ?? [], value].flat().join(separator)),
+  });
 const followersMiss =
   (body: string): Change =>
   (right) => ({
@@ -89,6 +95,7 @@ const followersMiss =
 test.each<[string, Change]>([
   ['every node serves', () => ({})],
   ['only the leader serves', onlyLeader],
+  ['it appends', appending('')],
   [
     'the first election is slow',
     (right, nowMs) => ({ write: (...all) => (nowMs() < 40_000 ? fail() : right.write(...all)) }),
@@ -125,6 +132,7 @@ test.each<[string, SetupProblem, Change]>([
     'unseen-success',
     (right) => ({ write: (...all) => right.write(...all).then(() => fail(200)) }),
   ],
+  ['an append with a separator', 'append', appending(',')],
   ['a failing read', 'no-read', () => ({ read: () => fail(404) })],
   ['a wrong URL that reads as missing', 'lost-write', () => ({ read: () => Promise.resolve(null) })],
   [
