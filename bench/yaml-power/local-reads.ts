@@ -14,7 +14,11 @@ const names = process.argv[4]?.split(',') ?? Object.values(mutants).flatMap((top
 /** A rare bug may show in other episodes under the declaration, so that side gets more of them. */
 const furtherEpisodes = 5;
 
-async function firstFailure(name: string, count: number, localReads?: LocalReads): Promise<string | undefined> {
+async function firstFailure(
+  name: string,
+  count: number,
+  localReads?: LocalReads,
+): Promise<string | undefined> {
   for (let at = 0; at < count; at += 1) {
     const { judgement } = await simulateStore(mutantNamed(name), storeEpisode(firstSeed + at), localReads);
     const failed = judgement.properties.find(({ verdict }) => verdict === 'fail');

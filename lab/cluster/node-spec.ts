@@ -283,6 +283,8 @@ export function isCoursework({ program, adapter }: NodeSpec): boolean {
 }
 
 /** The guarantees that are known before the node's adapter is loaded. */
-export function guaranteesOfSpec({ adapter }: NodeSpec): Omit<Guarantees, 'survivesPartialPartitions' | 'localReads'> {
+export function guaranteesOfSpec({
+  adapter,
+}: NodeSpec): Omit<Guarantees, 'survivesPartialPartitions' | 'localReads'> {
   return guaranteesOf({ hasAdapter: adapter !== undefined });
 }

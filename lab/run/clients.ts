@@ -211,7 +211,9 @@ export class Clients implements ClientControl {
   /** Like `performChosen`, for an operation on a contended register, which a lasting one may replace. */
   performContended(request: RegisterRequest, node: NodeId): Promise<ClientOutcome> {
     const varied = this.#isWorking ? this.lasting.vary(request) : request;
-    return varied === request ? this.performChosen(request, node) : this.#performExtra(varied, this.#once(node));
+    return varied === request
+      ? this.performChosen(request, node)
+      : this.#performExtra(varied, this.#once(node));
   }
 
   /** Sends an append, if the store has that operation, and does not wait for it. */
@@ -369,7 +371,8 @@ export class Clients implements ClientControl {
     const sentNs = recorder.timeNs();
     return this.#client.perform(request, policy).then((performed) => {
       const { node, outcome } = performed;
-      if (request.f === 'write' || request.f === 'append') observer.writes.see(node, outcome.type === 'ok', sentNs, recorder.timeNs());
+      if (request.f === 'write' || request.f === 'append')
+        observer.writes.see(node, outcome.type === 'ok', sentNs, recorder.timeNs());
       if (registerOperations.comparesWithValue(request) && isUnsupported(outcome))
         this.#hasCompareAndSet = false;
       return performed;

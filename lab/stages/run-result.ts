@@ -40,18 +40,20 @@ export function runResult(
   const judgement = reportedJudgement(whole);
   const { verdict, properties, skipped, comparison, facts } = judgement;
   const { seed, voters } = facts.plan;
-  const accepted = (comparison?.expected ?? []).map(({ property: name = '', rule, harm, seen }): CheckResult => {
-    const isStall = whole.properties.some((each) => each.name === name && each.concern === 'liveness');
-    return {
-      name,
-      outcome: 'failed',
-      concern: isStall ? 'liveness' : 'safety',
-      rule,
-      ...(harm && { harm }),
-      seen,
-      isExpected: true,
-    };
-  });
+  const accepted = (comparison?.expected ?? []).map(
+    ({ property: name = '', rule, harm, seen }): CheckResult => {
+      const isStall = whole.properties.some((each) => each.name === name && each.concern === 'liveness');
+      return {
+        name,
+        outcome: 'failed',
+        concern: isStall ? 'liveness' : 'safety',
+        rule,
+        ...(harm && { harm }),
+        seen,
+        isExpected: true,
+      };
+    },
+  );
   const checks = [
     ...properties.map(checkOfProperty),
     ...accepted,

@@ -28,10 +28,7 @@ export function httpCall(request: KeyRequest): HttpCall {
 }
 
 /** Returns the result in the parsed body of a 2xx response, or what is wrong with that body. */
-export function resultIn(
-  request: KeyRequest,
-  body: unknown,
-): RegisterResult | { readonly problem: string } {
+export function resultIn(request: KeyRequest, body: unknown): RegisterResult | { readonly problem: string } {
   const isObject = typeof body === 'object' && body !== null && !Array.isArray(body);
   const { value, swapped }: { readonly value?: unknown; readonly swapped?: unknown } = isObject ? body : {};
   const hasValue = typeof value === 'string' || value === null;

@@ -20,7 +20,16 @@ export interface ClientProgramOptions {
 
 type ClientMethods = Pick<
   Adapter,
-  'read' | 'write' | 'compareAndSet' | 'append' | 'status' | 'members' | 'transfer' | 'snapshot' | 'maintain' | 'digest'
+  | 'read'
+  | 'write'
+  | 'compareAndSet'
+  | 'append'
+  | 'status'
+  | 'members'
+  | 'transfer'
+  | 'snapshot'
+  | 'maintain'
+  | 'digest'
 > & {
   dispose(token: string): Promise<void>;
 };

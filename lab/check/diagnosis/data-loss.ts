@@ -39,10 +39,15 @@ function findDataLoss(facts: Facts): DataLoss | undefined {
   const losses = lost.flatMap(({ write, misses }) =>
     misses
       .filter(({ id }) => settled.has(id))
-      .map(({ id, output }) => ({ node: nodeOf.get(id) ?? '', key: write.input.key, isCorrupt: output?.value !== null })),
+      .map(({ id, output }) => ({
+        node: nodeOf.get(id) ?? '',
+        key: write.input.key,
+        isCorrupt: output?.value !== null,
+      })),
   );
   const isComplete = history.some(
-    (event) => event.f === 'read-back' && event.value.unread === 0 && losses.some(({ node }) => node === event.node),
+    (event) =>
+      event.f === 'read-back' && event.value.unread === 0 && losses.some(({ node }) => node === event.node),
   );
   return losses.length === 0 ? undefined : { acknowledged, losses, isComplete };
 }

@@ -75,13 +75,19 @@ describe('harms', () => {
   const onlyStale = { ...staleRead, harm: 'stale-read' } as const;
 
   test('an entry with a harm accepts only that, and the rest of the key is checked', () => {
-    expect(compare(staleThen('c'), onlyStale).comparison).toMatchObject({ expected: [onlyStale], unexpected: [] });
+    expect(compare(staleThen('c'), onlyStale).comparison).toMatchObject({
+      expected: [onlyStale],
+      unexpected: [],
+    });
     expect(compare(staleThen('b'), onlyStale).comparison?.unexpected).toMatchObject([{ harm: 'lost-write' }]);
-    expect(compare(staleThen('z'), onlyStale).comparison?.unexpected).toMatchObject([{ harm: 'invented-value' }]);
+    expect(compare(staleThen('z'), onlyStale).comparison?.unexpected).toMatchObject([
+      { harm: 'invented-value' },
+    ]);
   });
 
   test('an entry without a harm still accepts a loss, which is then pointed out', () => {
-    const hidden = (last: string) => compare(staleThen(last), staleRead).comparison?.expected.filter(({ isHidden }) => isHidden);
+    const hidden = (last: string) =>
+      compare(staleThen(last), staleRead).comparison?.expected.filter(({ isHidden }) => isHidden);
     expect(compare(staleThen('b'), staleRead).comparison?.unexpected).toEqual([]);
     expect(hidden('b')).toMatchObject([{ harm: 'lost-write', reason: 'known' }]);
     expect(hidden('c')).toEqual([]);

@@ -20,9 +20,14 @@ export function withExpectedFailures(judgement: Judgement, list: ExpectedFailure
   if (list === undefined) return judgement;
   const failedNames = new Set(failuresOf(judgement).map(({ property }) => property));
   const accepted: ObservedFailure[] = [];
-  const accepts = (property: string, evidence: Pick<Evidence, 'rule' | 'summary'>, only?: 'listed'): boolean => {
+  const accepts = (
+    property: string,
+    evidence: Pick<Evidence, 'rule' | 'summary'>,
+    only?: 'listed',
+  ): boolean => {
     const failure = failureOf(property, evidence);
-    if (!failedNames.has(property) || !(only === 'listed' ? isListed : isExpected)(list, failure)) return false;
+    if (!failedNames.has(property) || !(only === 'listed' ? isListed : isExpected)(list, failure))
+      return false;
     accepted.push(failure);
     return true;
   };
@@ -51,7 +56,8 @@ function hiddenLoss(
   const isLoss = ({ harm }: ObservedFailure): boolean => harm === 'lost-write';
   const loss = failuresOf(whole).find(isLoss);
   const hider = accepted.find(({ property, harm }) => property === loss?.property && harm === undefined);
-  if (loss === undefined || hider === undefined || [...accepted, ...failuresOf(remaining)].some(isLoss)) return [];
+  if (loss === undefined || hider === undefined || [...accepted, ...failuresOf(remaining)].some(isLoss))
+    return [];
   return [{ ...loss, rule: hider.rule, isHidden: true }];
 }
 

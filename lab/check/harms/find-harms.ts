@@ -77,11 +77,15 @@ function lostRegisterWrite(
   const acknowledged = byValue(updates.filter(isAcknowledged));
   const proving = updates.filter((operation) => {
     const value = observedValue(operation) ?? null;
-    return operation.input.f !== 'read' || (settled.has(operation.id) && (value === null || acknowledged.has(value)));
+    return (
+      operation.input.f !== 'read' ||
+      (settled.has(operation.id) && (value === null || acknowledged.has(value)))
+    );
   });
   const violation = checkKey(withBounds(proving, settled))?.violation;
   const { anomaly } = violation ?? {};
-  const lacksWriter = anomaly === 'circular swaps' || anomaly === 'phantom' || anomaly === 'read from the future';
+  const lacksWriter =
+    anomaly === 'circular swaps' || anomaly === 'phantom' || anomaly === 'read from the future';
   return violation === undefined || lacksWriter ? undefined : { violation };
 }
 

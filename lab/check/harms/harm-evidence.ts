@@ -37,18 +37,21 @@ const harmOfAnomaly: Partial<Record<Anomaly, HarmName>> = {
 };
 
 /** @param first the earliest violation on the key, which is closer to the cause than a proof at the end of the run */
-export function textOfHarm(proven: ProvenHarm, first: Violation | undefined, operations: OperationsById): ViolationText {
+export function textOfHarm(
+  proven: ProvenHarm,
+  first: Violation | undefined,
+  operations: OperationsById,
+): ViolationText {
   const { harm } = proven;
   if (first !== undefined && harmOfAnomaly[first.anomaly] === harm) return { ...textOf(first), harm };
   if ('writers' in proven) return ofWrongValue(proven);
   if ('missing' in proven) return ofMissingAppend(harm, proven);
   const { violation } = proven;
   if (harm === 'lost-write') return ofLoss(violation, first, operations);
-  const text = { ...textOf(violation), harm };
+  const text = { ...textOf(violation), harm, title: harm === 'stale-read' ? 'Stale read' : 'Contradiction' };
   if (violation.anomaly !== 'lost update') return text;
   // The checker infers a loss from two stale reads, which does not prove one.
-  const explain: ViolationText['explain'] = (wording) => firstSentence(violation.explain(wording));
-  return { ...text, title: harm === 'stale-read' ? 'Stale read' : 'Contradiction', explain };
+  return { ...text, explain: (wording) => firstSentence(violation.explain(wording)) };
 }
 
 function ofLoss(proof: Violation, first: Violation | undefined, operations: OperationsById): ViolationText {
@@ -74,8 +77,16 @@ function ofWrongValue({ harm, value, observer, writers }: WrongValue): Violation
   const { anomaly, title, why } = (
     {
       'invented-value': { anomaly: 'phantom', title: 'Phantom', why: ', but no client had sent it' },
-      'rejected-write': { anomaly: 'aborted read', title: 'Aborted read', why: ', but its write was rejected' },
-      'repeated-write': { anomaly: 'no order', title: 'Repeated write', why: ' twice, but it was appended once' },
+      'rejected-write': {
+        anomaly: 'aborted read',
+        title: 'Aborted read',
+        why: ', but its write was rejected',
+      },
+      'repeated-write': {
+        anomaly: 'no order',
+        title: 'Repeated write',
+        why: ' twice, but it was appended once',
+      },
     } as const
   )[harm];
   return {
@@ -83,7 +94,8 @@ function ofWrongValue({ harm, value, observer, writers }: WrongValue): Violation
     anomaly,
     title,
     core: idsOf([...writers, observer]),
-    explain: ({ who, ended }) => `The response to ${who(observer.id)} (ended at ${ended(observer.id)}) has ${legible(value)}${why}.`,
+    explain: ({ who, ended }) =>
+      `The response to ${who(observer.id)} (ended at ${ended(observer.id)}) has ${legible(value)}${why}.`,
   };
 }
 
@@ -121,7 +133,11 @@ export function offenderIn(core: readonly number[], operations: OperationsById):
 }
 
 /** @param facts if given, the evidence names the violated rule */
-export function evidenceOf(text: ViolationText, operations: OperationsById, facts: Facts | undefined): Evidence {
+export function evidenceOf(
+  text: ViolationText,
+  operations: OperationsById,
+  facts: Facts | undefined,
+): Evidence {
   const { harm, anomaly, title } = text;
   const core = text.core.flatMap((id) => operations.get(id) ?? []);
   const timeText = operationTimes(core);

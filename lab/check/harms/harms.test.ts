@@ -8,9 +8,12 @@ import { RunBuilder } from '../testdata/run-builder.ts';
 const at = (from: number, node = 'n1', key = 'x') => ({ process: from, node, key, from, to: from + 5 });
 const store = (localReads?: LocalReads): RunBuilder =>
   new RunBuilder().allUp(0).observe(1, { f: 'setup', value: { hasAdapter: true, localReads } });
-const overwritten = (localReads?: LocalReads): RunBuilder => store(localReads).write('a', at(10)).write('b', at(20));
-const appended = (localReads?: LocalReads): RunBuilder => store(localReads).append('a;', at(10)).append('b;', at(20));
-const finalRead = (run: RunBuilder, value: string | null): RunBuilder => run.read(value, at(110)).readBack(100, 150, 'n1');
+const overwritten = (localReads?: LocalReads): RunBuilder =>
+  store(localReads).write('a', at(10)).write('b', at(20));
+const appended = (localReads?: LocalReads): RunBuilder =>
+  store(localReads).append('a;', at(10)).append('b;', at(20));
+const finalRead = (run: RunBuilder, value: string | null): RunBuilder =>
+  run.read(value, at(110)).readBack(100, 150, 'n1');
 
 function harmsOf(run: RunBuilder): string {
   const { verdict, evidence } = linearizable(run.build());
@@ -22,7 +25,9 @@ describe('a register', () => {
     'stale-read': finalRead(overwritten().read('a', at(30, 'n2')).read('a', at(40, 'n2')), 'b'),
     'lost-write': finalRead(overwritten().read('a', at(30, 'n2')), 'a'),
     'invented-value': overwritten().read('c', at(30)),
-    'rejected-write': overwritten().write('c', { ...at(30), outcome: 'fail' }).read('c', at(40)),
+    'rejected-write': overwritten()
+      .write('c', { ...at(30), outcome: 'fail' })
+      .read('c', at(40)),
     contradiction: finalRead(overwritten().cas('b', 'c', false, { ...at(30), value: 'b' }), 'b'),
   };
 
@@ -32,7 +37,9 @@ describe('a register', () => {
   });
 
   test('misses before the final reads prove no loss, however many there are', () => {
-    expect(harmsOf(overwritten().read('a', at(30)).read('a', at(40, 'n2')).read('a', at(50, 'n3')))).toBe('stale-read');
+    expect(harmsOf(overwritten().read('a', at(30)).read('a', at(40, 'n2')).read('a', at(50, 'n3')))).toBe(
+      'stale-read',
+    );
   });
 
   test('a swap from a replaced value is a loss, but a mismatch with one is a stale read', () => {
@@ -46,7 +53,8 @@ describe('a register', () => {
 
   test('a loss comes first, even after more stale reads than a report shows', () => {
     const run = finalRead(overwritten(), 'a');
-    for (let n = 0; n < 20; n += 1) run.write('a', at(30 + n, 'n1', `k${n}`)).read(null, at(60 + n, 'n2', `k${n}`));
+    for (let n = 0; n < 20; n += 1)
+      run.write('a', at(30 + n, 'n1', `k${n}`)).read(null, at(60 + n, 'n2', `k${n}`));
     expect(harmsOf(run)).toMatch(/^lost-write,stale-read,/);
   });
 });
@@ -63,7 +71,10 @@ describe('a key with appends', () => {
   });
 
   test('passes with concurrent appends in either order, and one that never took effect', () => {
-    const run = store().append('a;', at(10)).append('b;', at(11)).append('c;', { ...at(12), outcome: 'info' });
+    const run = store()
+      .append('a;', at(10))
+      .append('b;', at(11))
+      .append('c;', { ...at(12), outcome: 'info' });
     expect(harmsOf(run.read('b;a;', at(30)))).toBe('pass');
   });
 
@@ -88,7 +99,9 @@ describe('with local reads', () => {
 
   test('there is no pass without a final read through a node that has caught up', () => {
     expect(harmsOf(overwritten('all').read('b', at(30)))).toBe('undecided');
-    expect(harmsOf(overwritten('all').read('b', at(110)).readBack(100, 150, 'n1', { isBehind: true }))).toBe('undecided');
+    expect(harmsOf(overwritten('all').read('b', at(110)).readBack(100, 150, 'n1', { isBehind: true }))).toBe(
+      'undecided',
+    );
   });
 
   test('followers: only a node that led before and after its read must be current', () => {

@@ -29,7 +29,8 @@ export function settledReads({ history, operations }: Pick<Facts, 'history' | 'o
     const restart = restarts.find((event) => event.node === node && event.index >= start)?.index ?? end;
     const reads = operations.slice(firstIndex(operations, ({ invoke }) => invoke.index >= start));
     for (const { f, key, invoke, completion } of reads) {
-      if (f !== 'read' || key === progressKey || completion?.type !== 'ok' || completion.node !== node) continue;
+      if (f !== 'read' || key === progressKey || completion?.type !== 'ok' || completion.node !== node)
+        continue;
       if (completion.index < Math.min(end, restart) && !isInRound(cuts, invoke.index))
         last.set(`${node} ${key}`, [invoke.index, start]);
     }

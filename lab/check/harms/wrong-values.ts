@@ -13,7 +13,9 @@ export interface WrongValue {
 /** Returns them in the order in which they were observed. */
 export function wrongValues(operations: readonly KeyOperation[], isList: boolean): WrongValue[] {
   const writersOf = byValue(operations);
-  const observers = operations.filter(({ outcome }) => outcome === 'ok').toSorted((a, b) => a.return - b.return);
+  const observers = operations
+    .filter(({ outcome }) => outcome === 'ok')
+    .toSorted((a, b) => a.return - b.return);
   return observers.flatMap((observer) =>
     observedValues(observer, isList).flatMap((value, at, values): WrongValue | [] => {
       const writers = writersOf.get(value) ?? [];

@@ -5,7 +5,13 @@ import { StallTimer } from './stall-timer.ts';
 export type StatusEvent = Extract<HistoryEvent, { f: 'status' }>;
 
 /** What a progress check is waiting for. `visibility` is catching up, as the local reads of the members show it. */
-export type Goal = ProgressDemand['requests'][number] | 'leader' | 'catch-up' | 'visibility' | 'stability' | 'done';
+export type Goal =
+  | ProgressDemand['requests'][number]
+  | 'leader'
+  | 'catch-up'
+  | 'visibility'
+  | 'stability'
+  | 'done';
 
 /** How far a majority has come in a progress check. A stall is explained from this. */
 export interface ProgressState {

@@ -22,7 +22,9 @@ export const allData = property('all-data', 'coverage', (facts) => {
     };
   const isLocal = guarantees.localReads !== 'none';
   const complete = all.filter(({ value }) => value.unread === 0 && !(isLocal && value.isBehind === true));
-  const behind = all.filter(({ node, value }) => isLocal && value.isBehind === true && !facts.damaged.has(node));
+  const behind = all.filter(
+    ({ node, value }) => isLocal && value.isBehind === true && !facts.damaged.has(node),
+  );
   // A follower may refuse reads, but a leader must serve them.
   const findings = all
     .filter(
@@ -61,14 +63,15 @@ export const allData = property('all-data', 'coverage', (facts) => {
     findings: [
       ...findings,
       ...behind.map(({ node, index }) =>
-        inconclusive('coverage', `${node} had not caught up for the final reads, so they cannot show what it has lost.`, [index]),
+        inconclusive(
+          'coverage',
+          `${node} had not caught up for the final reads, so they cannot show what it has lost.`,
+          [index],
+        ),
       ),
     ],
     skippedChecks,
-    ...conclude(
-      { keys, voters: served.length },
-      { reason: 'no voter served all keys', remedy: runToTheEnd },
-    ),
+    ...conclude({ keys, voters: served.length }, { reason: 'no voter served all keys', remedy: runToTheEnd }),
     holds: `${keys} keys were read through ${listed(served)}. The longest value had ${longest} characters.`,
   };
 });

@@ -86,7 +86,9 @@ function contendedKeys({ operations, plan: { workload } }: Facts): string[] {
   const registers = new Set(registerKeys(workload.keys));
   const contended = operations.filter(
     ({ key, invoke }) =>
-      (workload.name === 'registers' && !key.startsWith(ownKeyPrefix)) || registers.has(key) || isScripted(invoke),
+      (workload.name === 'registers' && !key.startsWith(ownKeyPrefix)) ||
+      registers.has(key) ||
+      isScripted(invoke),
   );
   return [...new Set(contended.map(({ key }) => key))].toSorted();
 }

@@ -91,7 +91,12 @@ function examine(
   const byKey = Map.groupBy(checked, ({ input }) => input.key);
   const check = (some: readonly KeyOperation[]): PartitionResult | undefined => checkKey(owed(some, bounds));
   const texts = illegal.flatMap((first) => {
-    const { left, result } = pastListed(byKey.get(first.key) ?? [], first, { property, facts, operations, check });
+    const { left, result } = pastListed(byKey.get(first.key) ?? [], first, {
+      property,
+      facts,
+      operations,
+      check,
+    });
     if (result.verdict === 'undecided') undecided.push(result);
     if (result.verdict !== 'illegal') return [];
     const { harms, doubt } = findHarms(left, bounds);
@@ -122,7 +127,10 @@ function inOrder(texts: readonly ViolationText[], operations: OperationsById, fa
  * Returns why the history proves nothing, or undefined if it does prove something. A history is trivially linearizable
  * if it has only writes, or only reads of registers that were never written.
  */
-function missingEvidence(succeeded: readonly Operation[], { settled, declared }: KeyBounds): Skip | undefined {
+function missingEvidence(
+  succeeded: readonly Operation[],
+  { settled, declared }: KeyBounds,
+): Skip | undefined {
   if (succeeded.length === 0) return noEvidence('no operation succeeded');
   if (succeeded.every(({ f }) => f === 'write' || f === 'append'))
     return noEvidence('no read or compare-and-set succeeded');

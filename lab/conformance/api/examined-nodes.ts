@@ -150,7 +150,9 @@ export class ExaminedNodes {
   /** Like `sendToLeader`, but repeats a local read until it meets the expectation, because the node may be behind. */
   async awaitExpected(request: ApiRequest, expected: ResponseExpectation): Promise<Exchange> {
     const isLocalRead =
-      this.guarantees.localReads !== 'none' && request.method === 'GET' && request.path.startsWith('/registers/');
+      this.guarantees.localReads !== 'none' &&
+      request.method === 'GET' &&
+      request.path.startsWith('/registers/');
     const until = this.#deadline(this.leaderMs);
     for (;;) {
       const response = await this.sendToLeader(request);

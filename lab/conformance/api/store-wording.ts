@@ -27,7 +27,10 @@ const wording: Readonly<Partial<Record<string, Partial<Pick<ApiCheck, 'says' | '
     says: 'A key that was never written has no value.',
     hint: 'Check how the adapter recognises a missing key.',
   },
-  'reads-what-was-written': { says: 'Once a write is acknowledged, later reads return its value.', hint: staleRead },
+  'reads-what-was-written': {
+    says: 'Once a write is acknowledged, later reads return its value.',
+    hint: staleRead,
+  },
   'keys-are-apart': { hint: 'Check that the adapter sends the key with every request.' },
   'cas-swaps': { says: 'A compare-and-set that expects the current value succeeds.', hint: comparison },
   'cas-mismatch-answers': {

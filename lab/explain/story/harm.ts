@@ -27,12 +27,20 @@ export function harmIn(
       ? crashIn(evidence, facts)
       : differentStatesIn(evidence, facts);
   if (evidence.harm === 'repeated-write')
-    return { en: `An append to ${legible(key)} took effect twice.`, zh: `对 ${legible(key)} 的一次追加生效了两次。` };
-  const loss = evidence.harm === 'lost-write' ? {
-    en: `An acknowledged write to ${legible(key)} is lost.`,
-    zh: `对 ${legible(key)} 的一次已确认的写入丢失了。`,
-  } : undefined;
-  return lostWritesWith(key, facts) ?? loss ?? oldValueIn(evidence, core) ?? wrongResponses(evidence.anomaly, key);
+    return {
+      en: `An append to ${legible(key)} took effect twice.`,
+      zh: `对 ${legible(key)} 的一次追加生效了两次。`,
+    };
+  const loss =
+    evidence.harm === 'lost-write'
+      ? {
+          en: `An acknowledged write to ${legible(key)} is lost.`,
+          zh: `对 ${legible(key)} 的一次已确认的写入丢失了。`,
+        }
+      : undefined;
+  return (
+    lostWritesWith(key, facts) ?? loss ?? oldValueIn(evidence, core) ?? wrongResponses(evidence.anomaly, key)
+  );
 }
 
 function lostWritesWith(shownKey: string, facts: Facts): Text | undefined {

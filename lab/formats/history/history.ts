@@ -63,7 +63,12 @@ export const clientEventSchema = z.union([
     value: casArguments,
   }),
   z.strictObject({ ...client, type: z.literal('ok'), f: z.literal('cas'), value: casResult }),
-  z.strictObject({ ...client, type: z.enum(['invoke', 'ok', 'fail', 'info']), f: z.literal('append'), value }),
+  z.strictObject({
+    ...client,
+    type: z.enum(['invoke', 'ok', 'fail', 'info']),
+    f: z.literal('append'),
+    value,
+  }),
 ]);
 export type ClientEvent = z.infer<typeof clientEventSchema>;
 

@@ -49,15 +49,25 @@ describe('a run with a stale read and a lost write', () => {
 
   test('has a finding for each, and that of the stale read names the declaration', () => {
     const screens = runResult(whole, info).findings?.map(({ screen }) => screen);
-    expect(screens?.map((screen) => screen.headline)).toEqual([expect.stringMatching(/lost/), expect.stringMatching(/no value/)]);
+    expect(screens?.map((screen) => screen.headline)).toEqual([
+      expect.stringMatching(/lost/),
+      expect.stringMatching(/no value/),
+    ]);
     expect(screens?.map(({ notes }) => String(notes).includes('localReads'))).toEqual([false, true]);
   });
 
   test('says in the headline of a pass that an entry without a harm has hidden the loss', () => {
-    const { comparison } = withExpectedFailures(whole, { file: '', entries: [{ property: 'linearizable', reason }] });
+    const { comparison } = withExpectedFailures(whole, {
+      file: '',
+      entries: [{ property: 'linearizable', reason }],
+    });
     const stage = { name: 'search', ms: 0, summary: '', checks: [], comparison, evidence: undefined };
-    expect(verdictHeadline({ exitCode: 0, stages: [stage], findings: [], screen: undefined })).toMatch(/DATA WAS LOST/);
-    expect(headline({ ...whole, verdict: 'pass', ...(comparison && { comparison }) }).en).toMatch(/DATA WAS LOST/);
+    expect(verdictHeadline({ exitCode: 0, stages: [stage], findings: [], screen: undefined })).toMatch(
+      /DATA WAS LOST/,
+    );
+    expect(headline({ ...whole, verdict: 'pass', ...(comparison && { comparison }) }).en).toMatch(
+      /DATA WAS LOST/,
+    );
   });
 });
 

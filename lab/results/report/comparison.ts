@@ -32,7 +32,9 @@ function rowsOf({ expected, unexpected, noLongerFailing }: Comparison): Row[] {
     ...rows('new', Map.groupBy(unexpected, adviceFor)),
     ...rows(
       'expected',
-      Map.groupBy(expected, ({ reason, isHidden }) => (isHidden === true ? hiddenAdvice : reason.replaceAll(/\s+/g, ' '))),
+      Map.groupBy(expected, ({ reason, isHidden }) =>
+        isHidden === true ? hiddenAdvice : reason.replaceAll(/\s+/g, ' '),
+      ),
     ),
     ...rows(
       'passed',

@@ -55,7 +55,12 @@ export function headline({
 }
 
 function passHeadline(
-  { comparison, properties, cause, ignored }: Pick<Judgement, 'properties' | 'cause' | 'ignored'> & {
+  {
+    comparison,
+    properties,
+    cause,
+    ignored,
+  }: Pick<Judgement, 'properties' | 'cause' | 'ignored'> & {
     readonly comparison: Judgement['comparison'];
   },
   localReads: LocalReads | undefined,
@@ -66,7 +71,10 @@ function passHeadline(
   if (cause !== undefined || !properties.some(({ name }) => name === 'linearizable'))
     return { en: 'All checks that ran passed.', zh: '所有已执行的检查均已通过。' };
   if (localReads !== undefined)
-    return { en: 'The checks found no lost write and no other bug.', zh: '各项检查没有发现丢失的写入或其他错误。' };
+    return {
+      en: 'The checks found no lost write and no other bug.',
+      zh: '各项检查没有发现丢失的写入或其他错误。',
+    };
   return {
     en: 'The checks found no stale read, no lost write and no other bug.',
     zh: '各项检查没有发现过期读、丢失的写入或其他错误。',

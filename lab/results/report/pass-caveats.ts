@@ -19,7 +19,10 @@ const hiddenLoss: Text = {
   zh: '数据已丢失，但一条没有 harm 字段的预期失败接受了它。',
 };
 
-export function passCaveats(localReads: LocalReads | undefined, expected: readonly ObservedFailure[]): Text[] {
+export function passCaveats(
+  localReads: LocalReads | undefined,
+  expected: readonly ObservedFailure[],
+): Text[] {
   return [
     ...(expected.some(({ isHidden }) => isHidden) ? [hiddenLoss] : []),
     ...(localReads === undefined ? [] : [staleReads[localReads]]),

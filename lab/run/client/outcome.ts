@@ -70,11 +70,7 @@ export function outcomeOfError(error: EndpointError): Exclude<ClientOutcome, { t
   return { type: error.code === 'not-sent' ? 'fail' : 'info', error: error.code };
 }
 
-function outcomeOfSuccess(
-  request: KeyRequest,
-  response: EndpointResponse,
-  body: unknown,
-): ClientOutcome {
+function outcomeOfSuccess(request: KeyRequest, response: EndpointResponse, body: unknown): ClientOutcome {
   const result = registerOperations.resultIn(request, body);
   if (!('problem' in result)) return { type: 'ok', answer: result };
   return {

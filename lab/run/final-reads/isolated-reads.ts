@@ -72,7 +72,10 @@ async function readAll(
   // A store's new leader may append no no-op entry, and then serves reads only after a write.
   const requests: ProgressDemand['requests'] = guarantees.readsFromAnyMajority ? ['read'] : ['write', 'read'];
   const unread = new Set([...clients.keys, ...clients.lasting.lists]);
-  const retry = (demand: Pick<ProgressDemand, 'requests' | 'key'>, attempt: () => Promise<boolean>): Promise<boolean> =>
+  const retry = (
+    demand: Pick<ProgressDemand, 'requests' | 'key'>,
+    attempt: () => Promise<boolean>,
+  ): Promise<boolean> =>
     retryUntilStall(context, { property: 'every-voter-counts', ...demand }, async () => {
       if (await attempt()) return true;
       await context.sleep(retryEveryMs);

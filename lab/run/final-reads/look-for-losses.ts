@@ -10,7 +10,11 @@ import { outwaitCaches, ReadBack, writeMarker } from './read-back.ts';
 const writeLimit = { ms: 1_500, elections: 4 };
 const readsMs = 4_500;
 
-export async function lookForLosses(context: RunContext, clients: Clients, interrupt: AbortSignal): Promise<void> {
+export async function lookForLosses(
+  context: RunContext,
+  clients: Clients,
+  interrupt: AbortSignal,
+): Promise<void> {
   const { clock, controller, configurations, plan } = context;
   const voters = possibleVoters(configurations.possible).filter((node) => controller.running.includes(node));
   if (!isQuorum(configurations.possible, (node) => voters.includes(node))) return;

@@ -42,7 +42,8 @@ export class ReadBack {
    */
   async read(marker: KeyValue, mayGoOn: () => boolean): Promise<void> {
     const { clock, plan, signal } = this.#context;
-    const hasMarker = (): Promise<boolean> => isVisible(this.#context, this.#clients, marker, this.node, mayGoOn);
+    const hasMarker = (): Promise<boolean> =>
+      isVisible(this.#context, this.#clients, marker, this.node, mayGoOn);
     if (!(await hasMarker())) {
       if (signal.aborted || !mayGoOn()) return;
       if ((await this.#clients.sendUnrecorded({ f: 'read', key: marker.key }, this.node)).type !== 'ok')
@@ -109,7 +110,11 @@ export async function writeFinalMarker(context: RunContext, clients: Clients): P
   let marker: KeyValue | undefined;
   await retryUntilStall(context, { property: 'recovers', requests: ['write'] }, async () => {
     const untilNs = context.clock.nowNs() + context.progress.suspicionMs * 1e6;
-    marker = await writeMarker(context, clients, () => context.clock.nowNs() < untilNs && !context.signal.aborted);
+    marker = await writeMarker(
+      context,
+      clients,
+      () => context.clock.nowNs() < untilNs && !context.signal.aborted,
+    );
     return marker !== undefined || context.controller.running.length === 0;
   });
   return marker;

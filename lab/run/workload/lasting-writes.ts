@@ -40,7 +40,8 @@ export class LastingWrites {
       return key !== undefined && this.#random.chance(shares.read) ? { f: 'read', key } : request;
     }
     const hasRoom = this.#hasOnceKeys && this.onceKeys.length < onceKeysMax;
-    if (request.f !== 'write' || !(hasRoom || this.#appends) || !this.#random.chance(shares.write)) return request;
+    if (request.f !== 'write' || !(hasRoom || this.#appends) || !this.#random.chance(shares.write))
+      return request;
     if (this.#appends !== undefined) return this.#appends.next();
     const key = `${ownKeyPrefix}once-${this.onceKeys.length}`;
     this.onceKeys.push(key);

@@ -39,7 +39,9 @@ test('a stale read fails without the declaration, and the pass with it says what
 });
 
 test('a write that a minority acknowledged is found as a loss', async () => {
-  const plan = planOf('let a = leader\nlet b = followers\nisolate a\nwrite x at a\nwait b leads\nwrite y at b');
+  const plan = planOf(
+    'let a = leader\nlet b = followers\nisolate a\nwrite x at a\nwait b leads\nwrite y at b',
+  );
   const { judgement } = await simulateStore(mutantNamed('early-ack'), plan, 'all');
   expect(failures(judgement)).toContain('linearizable: lost-write');
 });
@@ -66,7 +68,9 @@ test("followers: a deposed leader's stale read still fails", async () => {
     return { ...response, body: statuses.get(node) ?? response.body };
   };
   const harms = async (localReads: LocalReads) =>
-    failures(await altered(isolatedLeader, { localReads }, keepsOffice)).filter((text) => text.startsWith('linearizable'));
+    failures(await altered(isolatedLeader, { localReads }, keepsOffice)).filter((text) =>
+      text.startsWith('linearizable'),
+    );
   expect(await harms('followers')).toEqual(['linearizable: stale-read']);
   expect(await harms('all')).toEqual([]);
 });
@@ -87,9 +91,14 @@ function appending(copies: (value: string) => number): Send {
     if (!request.path.endsWith('/append')) return own.send(request);
     const path = request.path.replace(/append$/, 'cas');
     const { value } = JSON.parse(request.body ?? '') as { value: string };
-    for (let from: string | null = null; ; ) {
+    for (let from: string | null = null; ;) {
       const body = JSON.stringify({ from, to: (from ?? '') + value.repeat(copies(value)) });
-      const { status, ...response } = await own.send({ ...request, path, body, headers: { 'content-type': 'application/json' } });
+      const { status, ...response } = await own.send({
+        ...request,
+        path,
+        body,
+        headers: { 'content-type': 'application/json' },
+      });
       const result = JSON.parse(response.body) as { swapped?: boolean; value: string | null };
       if (result.swapped !== false) return { status, ...response };
       from = result.value;
@@ -102,7 +111,9 @@ test.each([
   [2, ['linearizable: repeated-write']],
   [0, ['linearizable: lost-write']],
 ])('an append that takes effect %i times', async (times, expected) => {
-  const plan = planOf('write x\nwrite x\nwrite x\nkill leader\nwrite x\nsend 50 writes to leader\nwait responses');
+  const plan = planOf(
+    'write x\nwrite x\nwrite x\nkill leader\nwrite x\nsend 50 writes to leader\nwait responses',
+  );
   const send = appending((value) => (value.endsWith('2;') ? times : 1));
   const judgement = await altered(plan, { hasAppend: true }, send, { name: 'reference' });
   expect([...new Set(failures(judgement))]).toEqual(expected);
@@ -117,7 +128,10 @@ test.each([
   const options = { ...base, ...examinedCluster, conditions: realConditions, checksInvariants: false };
   await using cluster = new ReferenceCluster({ ...options, mutant: localReaders.all });
   Object.assign(cluster, { hasAdapter: true, localReads });
-  const findings = await Array.fromAsync(examine(cluster, { checks: checksOfSystems }));
-  const failed = findings.filter(({ outcome }) => outcome === 'failed').map(({ check }) => check);
-  expect(failed.filter((check) => localReads !== undefined || check.startsWith('follower-reads'))).toEqual(expected);
+  const failed: string[] = [];
+  for await (const { outcome, check } of examine(cluster, { checks: checksOfSystems }))
+    if (outcome === 'failed') failed.push(check);
+  expect(failed.filter((check) => localReads !== undefined || check.startsWith('follower-reads'))).toEqual(
+    expected,
+  );
 });

@@ -9,7 +9,11 @@ export function testLocalReaders(seeds: readonly number[]): void {
     const open: { seed: number; verdict: string; message: string | undefined }[] = [];
     for (const seed of seeds) {
       const localReads = seed % 3 === 0 ? 'followers' : 'all';
-      const { verdict, finding } = await simulateStore(localReaders[localReads], storeEpisode(seed), localReads);
+      const { verdict, finding } = await simulateStore(
+        localReaders[localReads],
+        storeEpisode(seed),
+        localReads,
+      );
       if (verdict !== 'pass') open.push({ seed, verdict, message: finding?.message });
     }
     expect(open.filter(({ verdict }) => verdict !== 'undecided')).toEqual([]);

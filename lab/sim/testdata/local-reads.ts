@@ -36,7 +36,11 @@ export function storeEpisode(seed: number): Plan {
 }
 
 /** The lab sees only what an adapter would show. */
-export function simulateStore(node: Mutant | undefined, plan: Plan, localReads?: LocalReads): Promise<SimOutcome> {
+export function simulateStore(
+  node: Mutant | undefined,
+  plan: Plan,
+  localReads?: LocalReads,
+): Promise<SimOutcome> {
   return simulateReference(
     node,
     { ...searchSetup(plan), usesRpc: false },

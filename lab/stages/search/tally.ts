@@ -65,7 +65,15 @@ export function concludeSearch(tally: SearchEvidence, unit = 'seed'): SearchResu
   const [doubt] = inconclusive;
   const others: CheckResult[] = [
     ...expected.map(({ property: name = '', rule, harm, seen }): CheckResult => {
-      return { name, outcome: 'failed', concern: 'safety', rule, ...(harm && { harm }), seen, isExpected: true };
+      return {
+        name,
+        outcome: 'failed',
+        concern: 'safety',
+        rule,
+        ...(harm && { harm }),
+        seen,
+        isExpected: true,
+      };
     }),
     ...skippedFaults.map((skip): CheckResult => ({ ...skip, outcome: 'skipped', cause: 'feature' })),
   ];

@@ -15,7 +15,8 @@ import {
 function isExplained({ updates, reads }: SmallExecution): boolean {
   function extend(log: readonly SmallUpdate[], states: readonly (string | null)[]): boolean {
     const rest = updates.filter((update) => update.outcome !== 'fail' && !log.includes(update));
-    if (rest.every(({ outcome }) => outcome !== 'ok') && hasPrefixes(log, states, reads, new Map())) return true;
+    if (rest.every(({ outcome }) => outcome !== 'ok') && hasPrefixes(log, states, reads, new Map()))
+      return true;
     const state = states.at(-1) ?? null;
     return rest.some(
       (next) =>
@@ -41,7 +42,8 @@ function hasPrefixes(
         at < length ? update.from < read.to : !(update.outcome === 'ok' && update.to < read.since),
       ) &&
       [...chosen].every(
-        ([other, its]) => !(other.to < read.since && its > length) && !(read.to < other.since && length > its),
+        ([other, its]) =>
+          !(other.to < read.since && its > length) && !(read.to < other.since && length > its),
       ) &&
       hasPrefixes(log, states, rest, new Map([...chosen, [read, length]])),
   );
@@ -70,7 +72,11 @@ export function testAgreement(seeds: readonly number[]): void {
       if ((verdict === 'fail') === isExplained(execution)) return `seed ${seed}: ${verdict}`;
       if (verdict !== 'fail') return [];
       return harms
-        .filter((harm) => harm === undefined || causesOf(harm, execution.isList)?.some((bug) => execution.bugs.has(bug)) === false)
+        .filter(
+          (harm) =>
+            harm === undefined ||
+            causesOf(harm, execution.isList)?.some((bug) => execution.bugs.has(bug)) === false,
+        )
         .map((harm) => `seed ${seed}: ${harm} without its cause`);
     });
     expect(wrong.slice(0, 10)).toEqual([]);

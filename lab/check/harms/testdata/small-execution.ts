@@ -46,11 +46,16 @@ export function applied(state: string | null, { f, value, expected }: SmallUpdat
 export function smallExecution(seed: number): SmallExecution {
   const random = seededRandom(seed);
   const own = new Set(bugs.filter(() => random.chance(1 / 4)));
-  const strikes = (bug: StoreBug): boolean => own.has(bug) && random.chance(1 / 2);
+  const occurs = (bug: StoreBug): boolean => own.has(bug) && random.chance(1 / 2);
   const localReads = random.chance(1 / 4) ? undefined : random.pick<LocalReads>(['all', 'all', 'followers']);
   const isList = random.chance(1 / 3);
   // No two events have the same time, so the definition and the history agree on their order.
-  const times = random.sample(Array.from({ length: 90 }, (_, at) => 2 * at + 10), 16).toSorted((a, b) => a - b);
+  const times = random
+    .sample(
+      Array.from({ length: 90 }, (_, at) => 2 * at + 10),
+      16,
+    )
+    .toSorted((a, b) => a - b);
   const interval = (): Timed => {
     const [from = 0] = times.splice(random.int(0, times.length - 2), 1);
     const later = times.filter((time) => time > from).slice(0, 3);
@@ -63,34 +68,51 @@ export function smallExecution(seed: number): SmallExecution {
     const outcome = random.pick(['ok', 'ok', 'ok', 'ok', 'info', 'fail'] as const);
     return { ...interval(), f, value: `v${at};`, expected, outcome, swapped: true };
   });
-  const states = commit(updates, random, strikes);
+  const states = commit(updates, random, occurs);
   const valueAt = (ms: number): string | null => states.findLast(({ atMs }) => atMs <= ms)?.value ?? null;
   const observed = (ms: number, to: number): string | null => {
-    const pending = updates.find(({ outcome, from, value }) => outcome === 'info' && from < to && valueAt(ms)?.includes(value) !== true);
-    if (pending !== undefined && strikes('reads-uncommitted')) return applied(valueAt(ms), pending);
-    return strikes('corrupts') ? `${isList ? (valueAt(ms) ?? '') : ''}wrong;` : valueAt(ms);
+    const pending = updates.find(
+      ({ outcome, from, value }) => outcome === 'info' && from < to && valueAt(ms)?.includes(value) !== true,
+    );
+    if (pending !== undefined && occurs('reads-uncommitted')) return applied(valueAt(ms), pending);
+    return occurs('corrupts') ? `${isList ? (valueAt(ms) ?? '') : ''}wrong;` : valueAt(ms);
   };
 
   const run = new RunBuilder().allUp(0);
   run.observe(1, { f: 'setup', value: { hasAdapter: true, ...(localReads && { localReads }) } });
   // n1 leads one term throughout, n2 leads two terms, and n3 follows.
-  for (const [ms, term] of [[5, 1], [restMs - 5, 3]] as const)
+  for (const [ms, term] of [
+    [5, 1],
+    [restMs - 5, 3],
+  ] as const)
     run.status(ms, 'n1', { role: 'leader', term: 2 }).status(ms + 2, 'n2', { role: 'leader', term });
   const reads = Array.from({ length: random.int(0, 4) }, (): SmallRead => {
     const [{ from, to }, node] = [interval(), random.pick(['n1', 'n2', 'n3'])];
     const isLocal = localReads === 'all' || (localReads === 'followers' && node !== 'n1');
-    const ms = random.int(isLocal || strikes('lags') ? 0 : from, to);
+    const ms = random.int(isLocal || occurs('lags') ? 0 : from, to);
     return { from, to, node, since: isLocal ? 0 : from, value: observed(ms, to) };
   });
   for (const [at, node] of ['n2', 'n3'].entries()) {
     const from = restMs + 20 * (at + 1);
     const excuse = node === 'n2' ? 'none' : random.pick(['none', 'none', 'behind', 'restart', 'read-again']);
-    const mayLag = excuse !== 'none' && (localReads !== undefined || strikes('lags'));
+    const mayLag = excuse !== 'none' && (localReads !== undefined || occurs('lags'));
     const since = localReads === undefined ? from : excuse === 'none' ? restMs : 0;
-    reads.push({ from, to: from + 2, node, since, value: observed(mayLag ? random.int(0, from) : from, from) });
+    reads.push({
+      from,
+      to: from + 2,
+      node,
+      since,
+      value: observed(mayLag ? random.int(0, from) : from, from),
+    });
     if (excuse === 'restart') run.life(from - 4, node, 'down', 1).life(from - 2, node, 'up', 2);
     if (excuse === 'read-again')
-      reads.push({ from: from + 4, to: from + 6, node, since: localReads ? restMs : from + 4, value: valueAt(from + 4) });
+      reads.push({
+        from: from + 4,
+        to: from + 6,
+        node,
+        since: localReads ? restMs : from + 4,
+        value: valueAt(from + 4),
+      });
     run.readBack(restMs, from + 10, node, { isBehind: excuse === 'behind' });
   }
   for (const [process, { f, value, expected, swapped, ...call }] of updates.entries())
@@ -104,13 +126,14 @@ export function smallExecution(seed: number): SmallExecution {
 function commit(
   updates: readonly SmallUpdate[],
   random: Random,
-  strikes: (bug: StoreBug) => boolean,
+  occurs: (bug: StoreBug) => boolean,
 ): { readonly atMs: number; readonly value: string | null }[] {
   const entries = updates.flatMap((update) => {
     const { from, to, outcome } = update;
-    if (outcome === 'fail' ? !strikes('applies-rejected') : outcome === 'info' && random.chance(1 / 2)) return [];
+    if (outcome === 'fail' ? !occurs('applies-rejected') : outcome === 'info' && random.chance(1 / 2))
+      return [];
     const atMs = random.int(from, outcome === 'ok' ? to - 1 : 2 * restMs) + 0.5;
-    const repetition = strikes('repeats') ? [{ update, atMs: atMs + random.int(1, 100), isFirst: false }] : [];
+    const repetition = occurs('repeats') ? [{ update, atMs: atMs + random.int(1, 100), isFirst: false }] : [];
     return [{ update, atMs, isFirst: true }, ...repetition];
   });
   let value: string | null = null;
@@ -118,7 +141,7 @@ function commit(
     .toSorted((a, b) => a.atMs - b.atMs)
     .map(({ update, atMs, isFirst }) => {
       if (isFirst) update.swapped = update.f !== 'cas' || value === update.expected;
-      if (!strikes('drops')) value = applied(value, update);
+      if (!occurs('drops')) value = applied(value, update);
       return { atMs, value };
     });
 }
