@@ -141,7 +141,7 @@ test-nightly: $(TOOLS) ## run all four tiers; TESTS= and the other variables as 
 
 .PHONY: golden
 golden: $(TOOLS) ## rewrite the golden files; review every changed line before you commit
-	GOLDEN=rewrite $(JEST) $$(git grep -lE 'expectGolden\(|env\.GOLDEN' -- '*.test.ts')
+	GOLDEN=rewrite $(JEST) $$(git grep -lE 'expect(Golden|Wording)\(|env\.GOLDEN' -- '*.test.ts')
 
 .PHONY: python
 python: ## run the tests of the Python node (needs python3); SEEDS=

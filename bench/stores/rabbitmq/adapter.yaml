@@ -9,6 +9,8 @@ env:
   RABBITMQ_CONFIG_FILE: '{data}/rabbitmq.conf'
   RABBITMQ_ENABLED_PLUGINS_FILE: '{data}/enabled_plugins'
   RABBITMQ_MNESIA_BASE: '{data}/db'
+  # RabbitMQ does not flush this file, and does not boot if a power cut has emptied it. Outside {data}, it loses nothing.
+  RABBITMQ_FEATURE_FLAGS_FILE: '{data}.feature_flags'
   RABBITMQ_LOG_BASE: '{data}/log'
   RABBITMQ_LOGS: '-'
   # The +sbwt flags turn off busy waiting, which RabbitMQ advises for a shared machine.
@@ -21,6 +23,7 @@ files:
     {seeds}
 port: 15672
 electionMs: [2000, 10000]
+startMs: 120000
 # A node reads metadata from its own replica.
 localReads: all
 # The default user, guest:guest.

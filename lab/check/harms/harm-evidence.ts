@@ -30,7 +30,7 @@ export function textOf(violation: Violation): ViolationText {
   return { anomaly, core, title, explain: (wording) => violation.explain(wording) };
 }
 
-const harmOfAnomaly: Partial<Record<Anomaly, HarmName>> = {
+export const harmOfAnomaly: Partial<Record<Anomaly, HarmName>> = {
   phantom: 'invented-value',
   'read from the future': 'invented-value',
   'aborted read': 'rejected-write',

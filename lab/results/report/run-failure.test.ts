@@ -174,8 +174,8 @@ test('an inferred rule stays in the results, but the screen does not name it', (
 test('a screen follows the first key that failed, without the rule of another', () => {
   const run = missAfterSnapshot()
     .write('two', { process: 2, from: 50, to: 60, key: 'first' })
-    .read(null, { process: 2, from: 70, to: 80, key: 'first' })
-    .observe(4_000, { f: 'read-back', node: 'n3', value: { since: 0, unread: 0, keys: 2, asLeader: true } });
+    .read(null, { process: 2, from: 70, to: 80, key: 'first', node: 'n3' })
+    .readBack(65, 4_000, 'n3');
   const { headline, steps, facts } = screenOf(run) ?? {};
   expect(headline).toMatch(/^2 acknowledged/);
   expect(steps?.[0]?.text).toContain('first');
