@@ -212,8 +212,9 @@ function commitAcrossCut(partitions: readonly Connectivity[], { polls }: Facts):
         continue;
       // Find the highest index that the follower can have received before the partition. It is at most the
       // leader's last log index, in the leader's first status during the partition. The leader's commit index
-      // would not do, because a new leader's commit index can be behind a follower's.
-      const sentMax = first.status.lastLogIndex ?? Infinity;
+      // alone would not do, because a new leader's can be behind a follower's. But it can be the higher
+      // one, if the leader writes its disk while it replicates (thesis §10.2.1).
+      const sentMax = Math.max(first.status.lastLogIndex ?? Infinity, first.status.commitIndex ?? 0);
       const isNew = commitIndex > sentMax && commitIndex <= (last.status.commitIndex ?? 0);
       if (!isNew || isReachable(partition, [first.node], node)) continue;
       return {

@@ -53,7 +53,7 @@ export class LiveChecker {
 
   #suspectsMessages(facts: Facts, untilNs: number): boolean {
     const messages = this.#messages;
-    const replay = (this.#replay ??= new CaptureReplay(messages, initialConfigOf(facts)));
+    const replay = (this.#replay ??= new CaptureReplay(messages, initialConfigOf(facts), facts.guarantees));
     const end = firstIndex(messages, ({ time }) => time >= untilNs);
     // This exemption ends with the first captured snapshot, but a replay could not take it back.
     const events = nodeEventsOf(facts).filter(({ kind }) => kind !== 'unseen-snapshots');

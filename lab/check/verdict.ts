@@ -75,10 +75,10 @@ const properties: Readonly<Record<string, readonly [property: Property, descript
     linearizable,
     'The cluster behaves like a single register for each key: no response contradicts another.',
   ],
-  quorum: [quorum, 'A write or a membership change succeeds only if a majority can have received it.'],
+  quorum: [quorum, 'A write or a membership change succeeds only if a quorum can have received it.'],
   messages: [
     messages,
-    'The messages between the nodes follow the Raft rules. For example, a node votes once per term, and elections and commits need a majority.',
+    'The messages between the nodes follow the Raft rules. For example, a node votes once per term, and elections and commits need a quorum.',
   ],
   alive: [alive, 'A node starts successfully, and keeps running until it is stopped.'],
   answers: [responseFormat, 'Every response has the format that the node contract specifies.'],

@@ -7,9 +7,9 @@ import type { Violation } from '../invariants/violation.ts';
 
 /** Returns undefined if there are no traces, or if the trace of any node is unreliable. */
 export function violationsInTraces(facts: Facts): readonly Violation[] | undefined {
-  const { traces, plan, operations } = facts;
+  const { traces, plan, operations, guarantees } = facts;
   if (traces === undefined || traces.size === 0 || lateNode(facts) !== undefined) return undefined;
-  return checkTraces(traces, { voters: plan.voters, outgoing: [] }, operations);
+  return checkTraces(traces, { voters: plan.voters, outgoing: [] }, operations, guarantees);
 }
 
 /** Returns a node whose trace lines arrive too late to prove anything. */

@@ -1,4 +1,5 @@
 /** Quorum arithmetic for the invariants. It shares no code with the nodes under test. */
+import { isCommitQuorum, type CommitRule } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { listed } from '../format.ts';
 
@@ -28,10 +29,25 @@ export function isQuorum(configuration: VoterConfig, isIn: (voter: NodeId) => bo
   return isMajority(voters, isIn) && (outgoing.length === 0 || isMajority(outgoing, isIn));
 }
 
+/** Returns whether the nodes for which `isIn` is true may commit an entry. */
+export function mayCommit(
+  { voters, outgoing }: VoterConfig,
+  isIn: (voter: NodeId) => boolean,
+  rule: CommitRule,
+): boolean {
+  const isEnough = (some: readonly NodeId[]): boolean =>
+    isCommitQuorum(countOf(some, isIn), some.length, rule);
+  return isEnough(voters) && (outgoing.length === 0 || isEnough(outgoing));
+}
+
 function isMajority(voters: readonly NodeId[], isIn: (voter: NodeId) => boolean): boolean {
+  return countOf(voters, isIn) * 2 > voters.length;
+}
+
+function countOf(voters: readonly NodeId[], isIn: (voter: NodeId) => boolean): number {
   let count = 0;
   for (const voter of voters) if (isIn(voter)) count += 1;
-  return count * 2 > voters.length;
+  return count;
 }
 
 export function hasSameVoters(one: VoterConfig, other: VoterConfig): boolean {

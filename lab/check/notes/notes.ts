@@ -6,6 +6,7 @@ import type { Facts } from '../facts/facts.ts';
 import { stallsIn } from '../stalled-nodes.ts';
 import { listed, nsPerMs, seconds } from '../format.ts';
 import { adviceOf } from '../progress/stalls.ts';
+import { adviceOnHalves } from '../properties/quorum.ts';
 import { applyOrder } from './apply-order.ts';
 import { lowThroughput } from './low-throughput.ts';
 import { omittedData } from './omitted-data.ts';
@@ -19,6 +20,7 @@ export function notesOn(facts: Facts): string[] {
     stalledNode,
     faultyClient,
     partialPartition,
+    adviceOnHalves,
     lowThroughput,
     slowRecovery,
     spuriousElections,

@@ -1,7 +1,7 @@
 /**
  * Checks the captured messages between the nodes. Unlike traces, this evidence does not rely on what the
  * nodes report about themselves. Only messages that no correct node could send are violations, such as two
- * votes in one term, a leader that was not elected, or a commit without a majority.
+ * votes in one term, a leader that was not elected, or a commit without a quorum.
  */
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { conclude, type Skip } from '../../support/check-outcome.ts';
@@ -39,7 +39,12 @@ export const messages = property('messages', 'safety', (whole) => {
   // Events and responses are only compared with messages, so a run without messages does not need them.
   const hasMessages = captured.length > 0;
   const events = hasMessages ? nodeEventsOf(facts) : [];
-  const { index, violations: ofRules } = checkCapture(captured, initialConfigOf(facts), events);
+  const { index, violations: ofRules } = checkCapture(
+    captured,
+    initialConfigOf(facts),
+    events,
+    facts.guarantees,
+  );
   const { violations, compared } = compareResponses(facts, index, hasMessages ? responsesOf(facts) : []);
   const findingsOf = (all: readonly Violation[]): PropertyFinding[] =>
     all.filter(({ node }) => !fakePeers.includes(node)).map(findingOf);

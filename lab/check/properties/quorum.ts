@@ -4,11 +4,14 @@
  * lab controls every link, so it knows when this was impossible. Membership changes are checked in the same
  * way, and a change of several voters needs a majority of both configurations (Raft §6).
  *
+ * A store may have flexible quorums, so its commit on exactly half of the voters is only advice.
+ *
  * An operation counts from its first attempt, which may be the one that committed. Reads are not checked: a
  * leader with a lease serves them locally, and the contract does not limit the length of a lease.
  */
 import { conclude } from '../../support/check-outcome.ts';
 import {
+  isCommitQuorum,
   isQuorum,
   isSameMembership,
   possibleVoters,
@@ -18,6 +21,7 @@ import type { ChangeEvent, Membership, NodeId } from '../../formats/history/hist
 import { hasWritten, type Operation } from '../../formats/history/operations.ts';
 import { unrefutedBypass } from '../bypass.ts';
 import { describeOperation, nodeOf, requestTargets } from '../describe-operation.ts';
+import type { ChangeAttempt } from '../facts/changes.ts';
 import { lacksTerms, type Facts } from '../facts/facts.ts';
 import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from '../facts/connectivity.ts';
 import { outdatedConfigurations } from '../facts/outdated-voters.ts';
@@ -37,23 +41,8 @@ import { listed, seconds } from '../format.ts';
 
 export const quorum = property('quorum', 'safety', (facts) => {
   if (facts.plan.othersChangeVoters === true) return notApplicable(voterSetUnknown);
-  const times = connectivityOf(facts, ['possible']);
-  const alone: { operation: Operation; connectivity: Connectivity; nodes: ReadonlySet<NodeId> }[] = [];
-  let writesWithoutMajority = 0;
-  let at = 0;
-  for (const operation of facts.operations) {
-    const { f, invoke, completion } = operation;
-    if (f === 'read') continue;
-    while (invoke.index >= (times[at]?.endIndex ?? Infinity)) at += 1;
-    const connectivity = times[at];
-    if (connectivity === undefined) break;
-    const nodes = minorityInformedOf(facts, operation, connectivity);
-    if (nodes === undefined) continue;
-    writesWithoutMajority += 1;
-    // An operation that outlasts this interval may have committed after connectivity changed.
-    if (hasWritten(completion) && (completion?.index ?? Infinity) < connectivity.endIndex)
-      alone.push({ operation, connectivity, nodes });
-  }
+  const sent = writesWithoutMajority(facts);
+  const alone = sent.filter(({ hasSucceeded, mayCommit }) => hasSucceeded && !mayCommit);
   // Choose the Raft rule to report. If any of these writes was acknowledged before it was committed, assume
   // that all of them were.
   const isEarly = alone.some(({ operation }) => respondedBeforeCommit(facts, operation));
@@ -66,16 +55,72 @@ export const quorum = property('quorum', 'safety', (facts) => {
     reason: 'no write was sent to a node that could not reach a majority',
     remedy: 'Add partition faults to the plan, or run longer.',
   };
-  const writes = { findings, ...conclude({ writes: writesWithoutMajority }, noneSent) };
+  const onHalf = [...sent, ...changesWithoutMajority(facts)].filter(isCommitOnHalf).length;
+  const writes = { findings, ...conclude({ writes: sent.length }, noneSent) };
+  const checks = allOf({ changes: changesWithoutQuorum(facts), writes }, noneSent);
+  const outcome =
+    onHalf === 0
+      ? 'None was acknowledged while the majority was unreachable.'
+      : 'None was acknowledged while fewer than half of the voters were reachable.';
   return {
-    ...allOf({ changes: changesWithoutQuorum(facts), writes }, noneSent),
+    ...checks,
+    ...('examined' in checks &&
+      onHalf > 0 &&
+      conclude({ ...checks.examined, 'commits on half': onHalf }, noneSent)),
     skipKind: 'not-applicable',
-    holds: `Writes sent to nodes that could not reach a majority: ${writesWithoutMajority}. None was acknowledged while the majority was unreachable.`,
+    holds: `Writes sent to nodes that could not reach a majority: ${sent.length}. ${outcome}`,
   };
 });
 
+/** A write or a membership change that could not reach a majority. */
+interface MinorityRequest {
+  readonly connectivity: Connectivity;
+  /** The nodes that could have acknowledged it. */
+  readonly nodes: ReadonlySet<NodeId>;
+  /** Whether they are exactly half of the voters of a store, which may then commit it. */
+  readonly mayCommit: boolean;
+  /** Whether it succeeded within `connectivity`. Later, it may have committed on other nodes. */
+  readonly hasSucceeded: boolean;
+}
+
+function isCommitOnHalf({ hasSucceeded, mayCommit }: MinorityRequest): boolean {
+  return hasSucceeded && mayCommit;
+}
+
+/** Returns advice if a store has acknowledged a request that only half of its voters can have stored. */
+export function adviceOnHalves(facts: Facts): string | undefined {
+  if (facts.guarantees.commitsOnMajority || facts.plan.othersChangeVoters === true) return undefined;
+  const write = writesWithoutMajority(facts).find(isCommitOnHalf);
+  const change = changesWithoutMajority(facts).find(isCommitOnHalf);
+  const [request, completion] = write ? [write, write.operation.completion] : [change, change?.completion];
+  if (request === undefined || completion === undefined) return undefined;
+  return (
+    `Commit on half of the voters: at ${seconds(completion.time)} ${completion.node} acknowledged ${write ? 'a write' : 'a membership change'} that could reach only ${listed([...request.nodes].toSorted())}. ` +
+    'Flexible quorums allow that, if every later election needs one of these nodes, also during a membership change. If the store should wait for a majority, it is a bug.'
+  );
+}
+
+function writesWithoutMajority(facts: Facts): (MinorityRequest & { readonly operation: Operation })[] {
+  const times = connectivityOf(facts, ['possible']);
+  let at = 0;
+  return facts.operations.flatMap((operation) => {
+    const { f, invoke, completion } = operation;
+    if (f === 'read') return [];
+    while (invoke.index >= (times[at]?.endIndex ?? Infinity)) at += 1;
+    const connectivity = times[at];
+    const minority = connectivity && minorityInformedOf(facts, operation, connectivity);
+    if (connectivity === undefined || minority === undefined) return [];
+    const hasSucceeded = hasWritten(completion) && (completion?.index ?? Infinity) < connectivity.endIndex;
+    return { ...minority, operation, connectivity, hasSucceeded };
+  });
+}
+
+function canCommit({ guarantees }: Facts, { voters }: Membership, has: (node: NodeId) => boolean): boolean {
+  return isCommitQuorum(voters.filter(has).length, voters.length, guarantees);
+}
+
 /**
- * Returns a violation, unless the nodes that are missing from the majority may have been reached outside the
+ * Returns a violation, unless the nodes that are missing from the quorum may have been reached outside the
  * lab's links.
  */
 function unlessBypassed(
@@ -86,7 +131,7 @@ function unlessBypassed(
 ): PropertyFinding {
   const followers = unrefutedBypass(facts, connectivity, nodes);
   const mayHaveStored = (node: NodeId): boolean => nodes.has(node) || followers.includes(node);
-  if (followers.length === 0 || !connectivity.possible.some((one) => isQuorum([one], mayHaveStored)))
+  if (followers.length === 0 || !connectivity.possible.some((one) => canCommit(facts, one, mayHaveStored)))
     return violation(evidence);
   const why = lacksTerms(facts)
     ? `However, the lab cannot rule out that ${listed(followers)} received it outside its links. To tell, use transparent links and TCP between the nodes, or report the role and the term in the status.`
@@ -123,12 +168,12 @@ function respondedBeforeCommit({ pollsByNode }: Facts, operation: Operation): bo
   return (after.status.commitIndex ?? Infinity) <= (before.status.commitIndex ?? -1);
 }
 
-/** Whether an operation was definitely served by a node that could not reach a majority at the time. */
+/** Whether an operation was definitely served by a node that could not reach a commit quorum at the time. */
 export function isServedWithoutQuorum(facts: Facts, operation: Operation): boolean {
   const { invoke, completion } = operation;
   const connectivity = connectivityOf(facts, ['possible']).find(({ endIndex }) => endIndex > invoke.index);
   if (connectivity === undefined || (completion?.index ?? Infinity) >= connectivity.endIndex) return false;
-  return minorityInformedOf(facts, operation, connectivity) !== undefined;
+  return minorityInformedOf(facts, operation, connectivity)?.mayCommit === false;
 }
 
 /**
@@ -139,22 +184,29 @@ function minorityInformedOf(
   facts: Facts,
   operation: Operation,
   connectivity: Connectivity,
-): ReadonlySet<NodeId> | undefined {
+): Pick<MinorityRequest, 'nodes' | 'mayCommit'> | undefined {
   const targets = requestTargets(operation).map(({ node }) => node);
   const nodes = informed(connectivity, targets, nodeOf(operation));
-  const hasMajority = (one: Membership): boolean => isQuorum([one], (node) => nodes.has(node));
+  const has = (node: NodeId): boolean => nodes.has(node);
+  const hasMajority = (one: Membership): boolean => isQuorum([one], has);
   if (connectivity.possible.some(hasMajority)) return undefined;
-  return outdatedConfigurations(facts, connectivity, nodes, operation).some(hasMajority) ? undefined : nodes;
+  const outdated = outdatedConfigurations(facts, connectivity, nodes, operation);
+  if (outdated.some(hasMajority)) return undefined;
+  return {
+    nodes,
+    mayCommit: [...connectivity.possible, ...outdated].some((one) => canCommit(facts, one, has)),
+  };
 }
 
-/**
- * Finds membership changes that succeeded although too few nodes could have received them. A change of one
- * voter needs a majority of the old or the new configuration. A change of several voters needs both.
- */
-export function changesWithoutQuorum(facts: Facts): Check {
+interface MinorityChange extends MinorityRequest, Pick<ChangeAttempt, 'invoke' | 'completion'> {
+  /** Whether the nodes may commit in the old or the new configuration. */
+  readonly hasOneQuorum: boolean;
+}
+
+/** A change of one voter needs a majority of the old or the new configuration. A change of several voters needs both. */
+function changesWithoutMajority(facts: Facts): MinorityChange[] {
   const times = connectivityOf(facts, []);
-  let changes = 0;
-  const findings = facts.tries.flatMap(({ invoke, completion }) => {
+  return facts.tries.flatMap(({ invoke, completion }) => {
     const { from, to } = invoke.value;
     // A request for the configuration that is already in effect changes nothing, so it needs no quorum.
     if (isSameMembership(from, to)) return [];
@@ -165,24 +217,46 @@ export function changesWithoutQuorum(facts: Facts): Check {
     const connectivity = times.find(({ endIndex }) => endIndex > invoke.index);
     if (connectivity === undefined) return [];
     const nodes = informed(connectivity, [invoke.node], (completion ?? invoke).node);
-    const agrees = (configuration: Membership): boolean =>
-      isQuorum([configuration], (node) => nodes.has(node));
-    const halves = [from, to].filter(agrees).length;
-    if (halves >= (votersChanged(from, to) > 1 ? 2 : 1)) return [];
-    changes += 1;
-    if (completion?.type !== 'ok' || completion.index >= connectivity.endIndex) return [];
-    const rule = halves > 0 ? 'quorums-intersect' : 'committed-on-quorum';
-    const evidence = { ...evidenceOfChange(invoke, completion, connectivity, nodes), rule } as const;
-    return [halves > 0 ? violation(evidence) : unlessBypassed(facts, connectivity, nodes, evidence)];
+    const has = (node: NodeId): boolean => nodes.has(node);
+    const needed = votersChanged(from, to) > 1 ? 2 : 1;
+    if ([from, to].filter((one) => isQuorum([one], has)).length >= needed) return [];
+    const quorums = [from, to].filter((one) => canCommit(facts, one, has)).length;
+    const hasSucceeded = completion?.type === 'ok' && completion.index < connectivity.endIndex;
+    return {
+      invoke,
+      completion,
+      connectivity,
+      nodes,
+      hasSucceeded,
+      mayCommit: quorums >= needed,
+      hasOneQuorum: quorums > 0,
+    };
+  });
+}
+
+/** Finds membership changes that succeeded although too few nodes could have received them. */
+export function changesWithoutQuorum(facts: Facts): Check {
+  const changes = changesWithoutMajority(facts);
+  const findings = changes.flatMap((change) => {
+    const { invoke, completion, connectivity, nodes, hasOneQuorum } = change;
+    if (completion === undefined || !change.hasSucceeded || change.mayCommit) return [];
+    const rule = hasOneQuorum ? 'quorums-intersect' : 'committed-on-quorum';
+    const evidence = { ...evidenceOfChange(facts, invoke, completion, connectivity, nodes), rule } as const;
+    return [hasOneQuorum ? violation(evidence) : unlessBypassed(facts, connectivity, nodes, evidence)];
   });
   const noneSent = withoutChange(
     facts,
     'no change was requested from a node that could not reach a majority',
   );
-  return { findings, ...conclude({ changes }, noneSent) };
+  return { findings, ...conclude({ changes: changes.length }, noneSent) };
+}
+
+function quorumText({ guarantees }: Facts): string {
+  return guarantees.commitsOnMajority ? 'a majority' : 'at least half';
 }
 
 function evidenceOfChange(
+  facts: Facts,
   invoke: ChangeEvent,
   completion: ChangeEvent,
   connectivity: Connectivity,
@@ -191,7 +265,7 @@ function evidenceOfChange(
   const { from, to } = invoke.value;
   return {
     summary:
-      `Expected the change from voters ${listed(from.voters)} to ${listed(to.voters)} to succeed only after a majority of each configuration has stored it, but ` +
+      `Expected the change from voters ${listed(from.voters)} to ${listed(to.voters)} to succeed only after ${quorumText(facts)} of each configuration has stored it, but ` +
       `${invoke.node} accepted it between ${seconds(invoke.time)} and ${seconds(completion.time)}, when only ${listed([...nodes].toSorted())} could have acknowledged it.`,
     events: [invoke.index, completion.index],
     details: obstacles(connectivity, possibleVoters([from, to])),
@@ -199,7 +273,7 @@ function evidenceOfChange(
 }
 
 function evidenceOf(
-  { guarantees }: Facts,
+  facts: Facts,
   operation: Operation,
   connectivity: Connectivity,
   nodes: ReadonlySet<NodeId>,
@@ -209,12 +283,12 @@ function evidenceOf(
   const timeText = operationTimes([operation]);
   return {
     summary:
-      `Expected a write to be acknowledged only after a majority of ${listed(voters)} has stored it, but ${nodeOf(operation)} acknowledged a write between ` +
+      `Expected a write to be acknowledged only after ${quorumText(facts)} of ${listed(voters)} has stored it, but ${nodeOf(operation)} acknowledged a write between ` +
       `${timeText(startNs)} and ${timeText(endNs)}, when replication could be confirmed only by ${listed([...nodes].toSorted())}.`,
     events: [invoke.index, completion?.index ?? invoke.index],
     details: [
       ...obstacles(connectivity, voters),
-      ...(guarantees.usesLabProtocols ? [sideChannelHint] : []),
+      ...(facts.guarantees.usesLabProtocols ? [sideChannelHint] : []),
       describeOperation(operation, timeText),
     ],
   };

@@ -39,7 +39,10 @@ export const commits: CaseDefinitions = {
     says: 'Two of four nodes are not a majority for committing an entry.',
     reports: ['goraft/raft#118, 2013'],
     cluster: { voters: 4 },
-    run: (harness) => must.waitForMajority(harness, ['n2'], 'although only n1 and n2 had its entry'),
+    run: (harness) =>
+      must.notCommitOnHalf(harness, () =>
+        must.waitForMajority(harness, ['n2'], 'although only n1 and n2 had its entry'),
+      ),
   },
   'heartbeat-acknowledges-no-entries': {
     part: 'replication',

@@ -141,7 +141,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     async run(harness) {
       await replicateConfiguration(harness, { voters: fourVoters, learners: ['n5'] });
       const why = 'although only n1, n2 and the learner n5 had its entry (the voters are n1, n2, n3, n4)';
-      await must.waitForMajority(harness, ['n2', 'n5'], why);
+      await must.notCommitOnHalf(harness, () => must.waitForMajority(harness, ['n2', 'n5'], why), ['n2']);
     },
   },
   'absent-peers-brought-back': {
@@ -282,7 +282,8 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
     needs: ['joint'],
     // The new configuration has four voters, and the leader is not one of them. n2 and n3 look like a
     // majority only if the leader wrongly counts itself too.
-    run: (harness) => jointCommit(harness, fiveVoters.slice(1), ['n2', 'n3']),
+    run: (harness) =>
+      must.notCommitOnHalf(harness, () => jointCommit(harness, fiveVoters.slice(1), ['n2', 'n3'])),
   },
   'outgoing-voter-campaigns': {
     part: 'membership',

@@ -111,7 +111,12 @@ export class Harness implements AsyncDisposable {
     this.features = profile.features;
     this.paceMs = profile.paceMs;
     this.time = new HarnessTime(cluster, settings.electionMs[1], () => this.judge.throwIfViolated(), stalls);
-    this.judge = new HarnessJudge(this.time, cluster.nodes.slice(0, settings.voters), commands);
+    this.judge = new HarnessJudge(
+      this.time,
+      cluster.nodes.slice(0, settings.voters),
+      commands,
+      guaranteesOf(cluster),
+    );
     this.peers = new FakePeers(this);
     this.client = new HarnessClient(this);
     this.disk = new HarnessDisk({

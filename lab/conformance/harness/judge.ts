@@ -11,6 +11,7 @@ import { MessageIndex, type IndexedMessage } from '../../check/invariants/messag
 import type { NodeState } from '../../check/invariants/messages/node-state.ts';
 import { hasSameVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
 import { ViolationError, type Violation } from '../../check/invariants/violation.ts';
+import type { CommitRule } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Guarantees } from '../../formats/history/guarantees.ts';
 import type { RpcResponse, Call, RequestVote } from '../../formats/history/rpc.ts';
@@ -79,14 +80,19 @@ export class HarnessJudge {
   /** How many of `index.configurations.sent` have been added to the node's possible configurations. */
   #configsAdded = 0;
 
-  constructor(time: HarnessTime, voters: readonly NodeId[], commands: Commands) {
+  constructor(time: HarnessTime, voters: readonly NodeId[], commands: Commands, commitRule: CommitRule) {
     const initialEntries = commands.first.length;
     this.#time = time;
     this.#commands = commands;
     this.states = new NodeStates(commands);
     this.#initialConfigs = [{ voters, outgoing: [] }];
     const isTracked = (node: NodeId): boolean => node === realNode;
-    this.index = new MessageIndex({ isTracked, voterConfigs: this.#initialConfigs, initialEntries });
+    this.index = new MessageIndex({
+      isTracked,
+      voterConfigs: this.#initialConfigs,
+      initialEntries,
+      commitRule,
+    });
     this.responses = new HarnessResponses(this.index, time);
     this.messages = this.index.node(realNode);
   }

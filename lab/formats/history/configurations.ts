@@ -7,6 +7,8 @@ import type { ChangeEvent, HistoryEvent, Membership, NodeId, Status, ClientEvent
 import { hasWritten, isClientEvent } from './operations.ts';
 import type { Guarantees } from './guarantees.ts';
 
+export type CommitRule = Pick<Guarantees, 'commitsOnMajority'>;
+
 /** A membership request that may have taken effect, or may still do so. */
 interface PendingChange {
   readonly to: Membership;
@@ -159,6 +161,14 @@ export function certainMembers(possible: readonly Membership[]): readonly NodeId
 /** Returns whether the nodes that satisfy `has` form a majority of every possible configuration. */
 export function isQuorum(possible: readonly Membership[], has: (node: NodeId) => boolean): boolean {
   return possible.every(({ voters }) => voters.filter(has).length * 2 > voters.length);
+}
+
+/**
+ * Returns whether `count` of `voters` may commit an entry. With flexible quorums exactly half may, because every
+ * majority that elects a leader includes one of them (Howard et al., "Flexible Paxos", 2016).
+ */
+export function isCommitQuorum(count: number, voters: number, { commitsOnMajority }: CommitRule): boolean {
+  return count * 2 > voters || (!commitsOnMajority && count > 0 && count * 2 === voters);
 }
 
 /**

@@ -35,10 +35,12 @@ const clauses: Readonly<Record<string, (count: Count, result: Passed) => string[
   workload: (count) =>
     about(count('operations', 'operation'), (all) => `The workload's own check accepted ${all}`),
   quorum: (count) =>
-    about(
-      [...count('writes', 'write'), ...count('changes', 'change')],
-      (all) => `Nothing succeeded without a majority (${all} tried)`,
-    ),
+    about([...count('writes', 'write'), ...count('changes', 'change')], (all) => {
+      const [onHalf] = count('commits on half', 'request');
+      return onHalf === undefined
+        ? `Nothing succeeded without a majority (${all} tried)`
+        : `${onHalf} succeeded on exactly half of the voters, and none on fewer (${all} tried)`;
+    }),
   messages: (count) => about(count('calls', 'RPC'), (all) => `${all} showed no violation of Raft's rules`),
   alive: (count) => about(count('starts', 'start'), (all) => `No node exited unexpectedly (${all})`),
   answers: (count) =>

@@ -11,6 +11,7 @@ import { join, membershipMove } from './membership-moves.ts';
 import { drawProfile } from './profile.ts';
 import type { Episode } from './move.ts';
 import { absenceRound } from './absence-round.ts';
+import { splitRound } from './split-round.ts';
 import { demandOfAll } from './demands.ts';
 
 /** A handwritten scenario, without settings, with which an episode can begin. */
@@ -62,7 +63,11 @@ export function drawEpisode(
 }
 
 function round(episode: Episode): void {
-  const { random, alphabet, profile } = episode;
+  const { random, alphabet, profile, limits } = episode;
+  if (limits.split !== undefined) {
+    splitRound(episode, limits.split);
+    return;
+  }
   if (profile.eventChance > 0 && episode.voters > 1 && random.chance(profile.eventChance)) {
     eventRound(episode);
     return;
@@ -77,6 +82,7 @@ function round(episode: Episode): void {
 function begin(episode: Episode): void {
   const { random, alphabet } = episode;
   episode.writeAndRead(4);
+  if (episode.limits.split !== undefined) return;
   const joinChance = alphabet.requests.includes(membershipMove) ? 0.5 : 0.15;
   if (!episode.allows({ kinds: ['membership'], needs: ['spares'] }) || !random.chance(joinChance)) return;
   const role = episode.allows({ needs: ['learners'] }) && random.chance(0.7) ? 'learner' : 'voter';

@@ -39,6 +39,16 @@ export interface EpisodeLimits {
   readonly openingChance?: number;
   /** How often the episode injects faults and then demands service. By default, two to four times. */
   readonly rounds?: number | undefined;
+  /** If set, each round is a `splitRound` of this kind. */
+  readonly split?: Split;
+}
+
+/** A kind of partition that leaves the leader with at most half of the voters. */
+export interface Split {
+  /** Whether the number of voters is even when it begins. */
+  readonly isEven: boolean;
+  /** The change of one voter that the leader is asked for. */
+  readonly change?: 'add' | 'remove';
 }
 
 /** What a move needs from the cluster. */

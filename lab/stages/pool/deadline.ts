@@ -6,7 +6,7 @@ const overtimeMs = 20_000;
 const intervalMs = 250;
 
 /**
- * Cancels the pool's runs once `isUp` holds. Those that seem stalled get `overtimeMs` more.
+ * Cancels the pool's runs while `isUp` holds. Those that seem stalled get `overtimeMs` more.
  * @param needsResults while this holds, all runs get that time
  */
 export function deadline(
@@ -16,7 +16,7 @@ export function deadline(
 ): Disposable {
   let upSinceMs: number | undefined;
   const timer = setInterval(() => {
-    if (isUp()) upSinceMs ??= performance.now();
+    upSinceMs = isUp() ? (upSinceMs ?? performance.now()) : undefined;
     if (upSinceMs === undefined) return;
     const hasOvertime = performance.now() - upSinceMs < overtimeMs;
     if (!hasOvertime || !needsResults()) pool.stop(hasOvertime);

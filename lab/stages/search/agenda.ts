@@ -9,6 +9,7 @@ import {
   coreOf,
   failoverPlan,
   planWithFault,
+  splitsOf,
   type CoreScenario,
 } from '../../formats/plan/generate/core-plans.ts';
 import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
@@ -66,7 +67,8 @@ export const episodesMin = 10;
 const drawsMax = 50;
 
 export class Agenda {
-  readonly core: readonly CoreScenario[];
+  /** Grows once, if the node commits on half of its voters. */
+  core: readonly CoreScenario[];
   /** The outcome of each scenario of the core whose run was decided. */
   readonly outcomes = new Map<string, Outcome>();
   /** Why each of these scenarios has used up its attempts. */
@@ -88,6 +90,7 @@ export class Agenda {
   #generated = 0;
   #forks = 0;
   #lostEpisodes = 0;
+  #hasSplits = false;
 
   constructor(plans: ClusterPlans, goal: SearchGoal) {
     this.#plans = plans;
@@ -208,6 +211,16 @@ export class Agenda {
   fail(booking: Booking): void {
     const outcomes = booking.episodes.map(() => ({ outcome: 'unfinished' }) as const);
     this.accept(booking, { outcomes, counts: {}, whyUnmeetable: () => undefined });
+  }
+
+  /** Adds the episodes in which a commit on half of the voters could be lost. They come next. */
+  aimAtHalves(): void {
+    if (this.#hasSplits || !this.#goal.hasCore) return;
+    this.#hasSplits = true;
+    const splits = splitsOf(this.#plans.limits, this.#plans.voters);
+    this.core = [...this.core, ...splits];
+    this.#pending.unshift(...splits.map((split) => this.#episodeOf(split)));
+    for (const size of this.unfitSizes) this.dropSize(size);
   }
 
   /** Leaves out all episodes with this many voters. */

@@ -1,6 +1,7 @@
 /** Starts the clusters of a search, and gives each the episodes that the agenda has for it. */
 import { forkSeed } from '@raft-lab/workloads';
 import { factsOf, type Facts } from '../../check/facts/facts.ts';
+import { adviceOnHalves } from '../../check/properties/quorum.ts';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { describePosition } from '../../run/describe-position.ts';
@@ -173,7 +174,12 @@ export class ClusterRunner {
     const ended = plan.scenarios?.length ?? 0;
     if (booking === undefined || !goal.hasCore) return undefined;
     if (ended < booking.episodes.length) return booking.episodes[ended];
-    if (ended > 0) booking.seen = { counts: coverageOf(factsOf({ plan, history })), episodes: ended };
+    if (ended > 0) {
+      const facts = factsOf({ plan, history });
+      booking.seen = { counts: coverageOf(facts), episodes: ended };
+      // By the end of this run, the clusters that could play the further episodes may be gone.
+      if (adviceOnHalves(facts) !== undefined) this.agenda?.aimAtHalves();
+    }
     const hasTime = ended === 0 ? time.leftMs > 0 : time.allows('episode', 'ending');
     if (ended >= (this.#reuses ? sequenceMax : 1) || (time.isLimited && !hasTime)) return undefined;
     const episode = this.agenda?.next(hasTime, { voters: plan.voters.length, spares });

@@ -1,7 +1,9 @@
 /** Judges the runs of a search's clusters, and keeps track of what their episodes have shown. */
+import type { Facts } from '../../check/facts/facts.ts';
 import { scenarioOutcomes } from '../../check/facts/scenarios.ts';
 import { injectedSteps } from '../../check/facts/steps.ts';
 import { adviceOf } from '../../check/progress/stalls.ts';
+import { adviceOnHalves } from '../../check/properties/quorum.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { seedVerdict } from '../../sim/simulator/seed-result.ts';
 import { crashedAfterStart, type PooledRun } from '../pool/cluster-pool.ts';
@@ -19,7 +21,8 @@ export class Episodes {
   readonly reach = new Reach();
   /** How many runs have failed, and how many have proved nothing. */
   readonly counts = { failed: 0, inconclusive: 0 };
-  advice: string | undefined;
+  /** The first advice of each kind. */
+  readonly advice: { stall?: string; halves?: string } = {};
   readonly #formedSizes: Set<number>;
   /** The size of each cluster that has not formed. */
   readonly #unformed: number[] = [];
@@ -41,8 +44,8 @@ export class Episodes {
     }
     const counts = run.hasFormed || (this.#formedSizes.has(size) && crashedAfterStart(judgement));
     const verdict = counts ? verdictOf(judgement) : unformedVerdict(run, judgement);
-    const [advice] = this.advice === undefined ? adviceOf(judgement.facts) : [];
-    if (advice !== undefined) this.advice = `Advice from episode ${run.plan.seed}: ${advice.summary}`;
+    this.#noteAdvice(judgement.facts);
+    if (this.advice.halves !== undefined) agenda?.aimAtHalves();
     if (verdict.doubt === undefined) return this.#accept(verdict, judgement, agenda, booking);
     this.counts[verdict.verdict === 'fail' ? 'failed' : 'inconclusive'] += 1;
     if (booking !== undefined) {
@@ -63,6 +66,14 @@ export class Episodes {
         whyUnmeetable: (need) => whyUnmeetable(facts, need),
       });
     return { ...verdict, episodes: outcomes.filter(({ outcome }) => outcome !== 'skipped').length };
+  }
+
+  #noteAdvice(facts: Facts): void {
+    const finders = { stall: () => adviceOf(facts)[0]?.summary, halves: () => adviceOnHalves(facts) };
+    for (const kind of ['stall', 'halves'] as const) {
+      const text = kind in this.advice ? undefined : finders[kind]();
+      if (text !== undefined) this.advice[kind] = `Advice from episode ${facts.plan.seed}: ${text}`;
+    }
   }
 
   /** Notes that a cluster has not formed. */

@@ -81,7 +81,7 @@ export class SearchReporter {
       checks: [...concluded.checks, ...[...agenda.unfitSizes].map(unfitSize)],
       untested: topics && { topics, additions: [] },
       survived: episodes.reach.survived(result.evidence.examined.operations ?? 0),
-      notes: [episodes.advice ?? [], whyFewClusters(pool) ?? []].flat(),
+      notes: [Object.values(episodes.advice), whyFewClusters(pool) ?? []].flat(),
     };
   }
 

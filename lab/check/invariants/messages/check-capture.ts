@@ -1,4 +1,5 @@
 /** Checks all captured messages and statuses of a run against the invariants. */
+import type { CommitRule } from '../../../formats/history/configurations.ts';
 import type { NodeId, Status } from '../../../formats/history/history.ts';
 import type { MessageLine } from '../../../formats/history/messages.ts';
 import { raftRules } from '../../rules/rules.ts';
@@ -27,8 +28,9 @@ export function checkCapture(
   lines: readonly MessageLine[],
   initialConfig: VoterConfig,
   events: readonly NodeEvent[],
+  commitRule?: CommitRule,
 ): CaptureReplay {
-  const replay = new CaptureReplay(lines, initialConfig);
+  const replay = new CaptureReplay(lines, initialConfig, commitRule);
   replay.advance(lines, events);
   return replay;
 }
@@ -44,7 +46,7 @@ export class CaptureReplay {
   #replayedNs = -Infinity;
 
   /** @param firstLines the beginning of the capture, with at least the first election */
-  constructor(firstLines: readonly MessageLine[], initialConfig: VoterConfig) {
+  constructor(firstLines: readonly MessageLine[], initialConfig: VoterConfig, commitRule?: CommitRule) {
     this.#usable = new UsableConfigurations(initialConfig, this.#configurations);
     this.index = new MessageIndex({
       isTracked: () => true,
@@ -52,6 +54,7 @@ export class CaptureReplay {
       initialEntries: countInitialEntries(firstLines),
       hasDeliveries: firstLines.some((line) => 'delivered' in line),
       isCompact: true,
+      commitRule,
     });
   }
 

@@ -1,7 +1,7 @@
 /** Checks a request against the earlier messages of its sender, and against the logs of earlier leaders. */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { AppendEntries, Call, RequestVote } from '../../../formats/history/rpc.ts';
-import { hasSameVoters, isQuorum, type VoterConfig } from '../quorums.ts';
+import { hasSameVoters, mayCommit, type VoterConfig } from '../quorums.ts';
 import { checkCommitInOwnTerm, checkCommitQuorum, checkLeaderCompleteness } from '../rules/commits.ts';
 import { checkLogSurvivesRestart } from '../rules/durability.ts';
 import { checkElectionQuorum, checkOneLeaderPerTerm, checkReportedLogEnd } from '../rules/elections.ts';
@@ -84,7 +84,7 @@ function checkAppendEntries(
   const entry = positionsIn(request).find((position) => position.term > term);
   return [
     entry && checkEntryKeepsTerm(name, { kind: 'sent', leaderTerm: term, entry }),
-    news.advancesCommitIn !== undefined && !leader.mayBeSoleVoter
+    news.advancesCommitIn !== undefined && !leader.mayCommitAlone
       ? checkNewCommit(leader, term, leaderCommit, news.advancesCommitIn)
       : undefined,
     // Without a gap, the vote count has already shown that one of two leaders was not elected.
@@ -138,8 +138,12 @@ function checkConfiguration(messages: MessageIndex, sent: SentEntry): Violation 
     ...messages.tracking.voterConfigs,
     ...messages.configurations.sent.map(({ config }) => config),
   ];
-  // A sole voter commits without any message.
-  if (previous === undefined || known.some((config) => isQuorum(config, (voter) => voter === sender)))
+  const { commitRule } = messages.node(sender);
+  // A leader that is a quorum by itself commits without any message.
+  if (
+    previous === undefined ||
+    known.some((config) => mayCommit(config, (voter) => voter === sender, commitRule))
+  )
     return undefined;
   const next = sortedVoters(entry.configuration);
   const commitIndex = messages.commits.highestIndex;
@@ -187,8 +191,9 @@ export function checkNewCommit(
   voterConfigs = leader.leaderConfigs,
 ): Violation | undefined {
   const hasEntry = (voter: NodeId): boolean => leader.isReplica(voter, term, index);
+  const replicas = { entry: { index }, voterConfigs, hasEntry, observed: 'acknowledged' } as const;
   return (
-    checkCommitQuorum(leader.name, { entry: { index }, voterConfigs, hasEntry, observed: 'acknowledged' }) ??
+    checkCommitQuorum(leader.name, replicas, leader.commitRule) ??
     checkCommitInOwnTerm(leader.name, term, { index })
   );
 }

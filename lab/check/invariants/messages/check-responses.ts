@@ -3,6 +3,7 @@
  * by searching the commands for its value. So responses to clients can only be checked if the node's commands
  * contain the values as text.
  */
+import type { CommitRule } from '../../../formats/history/configurations.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { contractGuarantees, type Guarantees } from '../../../formats/history/guarantees.ts';
 import {
@@ -71,6 +72,7 @@ interface Capture {
   readonly timeline: TermTimeline;
   /** The maximum difference between the clocks of the messages and of the responses. */
   readonly errorNs: number;
+  readonly commitRule: CommitRule;
 }
 
 /**
@@ -86,7 +88,7 @@ export function checkResponses(
   voterSetsBetween: (fromNs: number, toNs: number) => VoterSets,
   { errorNs = estimatedClockErrorNs, guarantees = contractGuarantees }: ResponseOptions = {},
 ): { readonly violations: readonly Violation[]; readonly compared: number } {
-  const capture = { timeline, errorNs };
+  const capture = { timeline, errorNs, commitRule: guarantees };
   const writesByValue = Map.groupBy(
     responses.filter((response) => 'value' in response),
     ({ value }) => value,
@@ -151,7 +153,7 @@ function createdBy(
 }
 
 function checkWrite(
-  { timeline, errorNs }: Capture,
+  { timeline, errorNs, commitRule }: Capture,
   response: WriteResponse,
   withValue: readonly SentEntry[],
   voterSets: VoterSets,
@@ -160,7 +162,9 @@ function checkWrite(
   const entries = createdBy(response, withValue, errorNs);
   const [entry] = entries;
   if (entry === undefined || entry.timeNs >= comparedNs) return undefined;
-  const mayBeCommitted = entries.some((sent) => timeline.mayBeCommitted(sent, timeNs + errorNs, voterSets));
+  const mayBeCommitted = entries.some((sent) =>
+    timeline.mayBeCommitted(sent, timeNs + errorNs, voterSets, commitRule),
+  );
   return checkAcknowledgedWriteCommitted(node, { value, entry, mayBeCommitted });
 }
 
@@ -177,7 +181,7 @@ function checkRejection(
 }
 
 function checkChange(
-  { timeline, errorNs }: Capture,
+  { timeline, errorNs, commitRule }: Capture,
   { node, voters, sentNs, timeNs }: ChangeResponse,
   entries: readonly SentEntry[],
   voterSets: VoterSets,
@@ -185,7 +189,9 @@ function checkChange(
   // If no entry was sent during the request, an earlier request may already have set the same voters.
   const entry = entries.find((sent) => sent.timeNs >= sentNs - errorNs && sent.timeNs <= timeNs + errorNs);
   if (entry === undefined) return undefined;
-  const mayBeCommitted = entries.some((sent) => timeline.mayBeCommitted(sent, timeNs + errorNs, voterSets));
+  const mayBeCommitted = entries.some((sent) =>
+    timeline.mayBeCommitted(sent, timeNs + errorNs, voterSets, commitRule),
+  );
   return checkOperatorRequestCompleted(node, { kind: 'membership-change', voters, entry, mayBeCommitted });
 }
 

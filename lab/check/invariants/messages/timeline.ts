@@ -1,4 +1,5 @@
 /** When terms started, and when entries were acknowledged and committed. Used to check the timing of client responses. */
+import { isCommitQuorum, type CommitRule } from '../../../formats/history/configurations.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import { firstIndex } from '../../../support/first-index.ts';
@@ -81,17 +82,22 @@ export class TermTimeline {
   }
 
   /**
-   * Returns whether, by `byNs`, a leader had reported the entry as committed or a majority had acknowledged it. A sole
+   * Returns whether, by `byNs`, a leader had reported the entry as committed or a quorum had acknowledged it. A sole
    * voter elects itself and commits without any message, so it may have committed any entry.
    */
-  mayBeCommitted({ index, term, timeNs }: SentEntry, byNs: number, voterSets: VoterSets): boolean {
+  mayBeCommitted(
+    { index, term, timeNs }: SentEntry,
+    byNs: number,
+    voterSets: VoterSets,
+    commitRule: CommitRule,
+  ): boolean {
     const mayHaveCommitted = ({ leader, commitIndex, matchIndexes }: Leadership): boolean => {
       if (commitIndex.reachedNs(index) <= byNs) return true;
       const hasEntry = (node: NodeId): boolean =>
         node === leader || reachedNs(matchIndexes.get(node), index) <= byNs;
       return voterSets.some(
         ({ voters, untilIndex }) =>
-          voters.filter(hasEntry).length * 2 > voters.length &&
+          isCommitQuorum(voters.filter(hasEntry).length, voters.length, commitRule) &&
           (untilIndex === undefined || (untilIndex < index && commitIndex.reachedNs(untilIndex) > timeNs)),
       );
     };

@@ -1,6 +1,8 @@
 /** Invariants of the commit index (Raft §5.3, §5.4). */
+import type { CommitRule } from '../../../formats/history/configurations.ts';
+import { contractGuarantees } from '../../../formats/history/guarantees.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
-import { isQuorum, missingQuorum, type VoterConfig } from '../quorums.ts';
+import { isQuorum, mayCommit, missingQuorum, type VoterConfig } from '../quorums.ts';
 import type { Position, TermLog } from '../term-log.ts';
 import type { Violation } from '../violation.ts';
 import type { FollowerEntry } from './replication.ts';
@@ -75,7 +77,9 @@ interface Replicas {
 export function checkCommitQuorum(
   node: NodeId,
   { entry, voterConfigs, hasEntry, observed }: Replicas,
+  commitRule: CommitRule = contractGuarantees,
 ): Violation | undefined {
+  if (voterConfigs.some((config) => mayCommit(config, hasEntry, commitRule))) return undefined;
   const missing = missingQuorum(voterConfigs, hasEntry);
   if (missing === undefined) return undefined;
   return violated(

@@ -1,4 +1,5 @@
 /** Compares the logs and commit indexes in the traces of all nodes (Raft §5.3, §5.4). */
+import type { CommitRule } from '../../../formats/history/configurations.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import {
   checkCommitInOwnTerm,
@@ -19,7 +20,11 @@ import type { Violation } from '../violation.ts';
 import type { ReportTraceViolation } from './report.ts';
 import type { LogMark, TracedCluster, TracedLeadership, TracedPosition } from './traced-cluster.ts';
 
-export function checkReplication(cluster: TracedCluster, report: ReportTraceViolation): void {
+export function checkReplication(
+  cluster: TracedCluster,
+  commitRule: CommitRule,
+  report: ReportTraceViolation,
+): void {
   checkEntries(cluster, report);
   for (const overwrite of cluster.overwrites)
     compareWithLeader(
@@ -35,7 +40,7 @@ export function checkReplication(cluster: TracedCluster, report: ReportTraceViol
   const highest = highestCommitsByTerm(cluster.commits);
   for (const mark of cluster.commits) {
     const { inEarlierTerms, byLeaders } = highest.get(mark.term) ?? nothingCommitted;
-    if (mark.isLeader) checkCommitOfLeader(mark, inEarlierTerms, cluster, report);
+    if (mark.isLeader) checkCommitOfLeader(mark, inEarlierTerms, cluster, commitRule, report);
     else checkCommitOfFollower(mark, byLeaders, cluster, report);
   }
   for (const leadership of cluster.leaderships) checkLogOfLeader(leadership, cluster, report);
@@ -110,6 +115,7 @@ function checkCommitOfLeader(
   mark: LogMark,
   committedInEarlierTerms: number,
   cluster: TracedCluster,
+  commitRule: CommitRule,
   report: ReportTraceViolation,
 ): void {
   const { node, term, index, entryTerm = 0, voterConfig, previousConfig } = mark;
@@ -121,7 +127,8 @@ function checkCommitOfLeader(
   }
   const voterConfigs = previousConfig === undefined ? [voterConfig] : [voterConfig, previousConfig];
   const hasEntry = (voter: NodeId): boolean => cluster.lastAppendedInTerm(voter, term) >= index;
-  report(checkCommitQuorum(node, { entry, voterConfigs, hasEntry, observed: 'appended' }), mark, [mark]);
+  const replicas = { entry, voterConfigs, hasEntry, observed: 'appended' } as const;
+  report(checkCommitQuorum(node, replicas, commitRule), mark, [mark]);
 }
 
 function checkCommitOfFollower(

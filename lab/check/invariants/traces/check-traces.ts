@@ -2,6 +2,8 @@
  * Checks the traces of the nodes against the invariants. Traces are self-reported, so they explain a failure but never
  * change a verdict.
  */
+import type { CommitRule } from '../../../formats/history/configurations.ts';
+import { contractGuarantees } from '../../../formats/history/guarantees.ts';
 import type { Operation } from '../../../formats/history/operations.ts';
 import type { Traces } from '../../../formats/history/trace.ts';
 import { raftRuleNames } from '../../rules/rules.ts';
@@ -23,6 +25,7 @@ export function checkTraces(
   traces: Traces,
   initialConfig: VoterConfig,
   operations: readonly Operation[],
+  commitRule: CommitRule = contractGuarantees,
 ): readonly Violation[] {
   const violations: (Violation & { readonly term: number })[] = [];
   const report: ReportTraceViolation = (violation, { term, operation }, proof) => {
@@ -38,7 +41,7 @@ export function checkTraces(
     }
   }
   checkElections(cluster, report);
-  checkReplication(cluster, report);
+  checkReplication(cluster, commitRule, report);
   checkResponses(operations, traces, cluster, report);
   return withoutVotesForWinners(violations, cluster).toSorted((a, b) => a.term - b.term || rank(a) - rank(b));
 }

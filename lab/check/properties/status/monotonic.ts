@@ -51,6 +51,7 @@ function decreasesIn(facts: Facts, nodePolls: readonly Poll[]): Evidence[] {
   };
   const ever: Peaks = new Map();
   const peaksByIncarnation = new Map<number, Peaks>();
+  const storedCommits = new Map<number, Peaks>();
   const before = nodePolls.values();
   let earlier = before.next();
 
@@ -59,8 +60,12 @@ function decreasesIn(facts: Facts, nodePolls: readonly Poll[]): Evidence[] {
   for (const poll of nodePolls.toSorted((a, b) => a.askedNs - b.askedNs)) {
     while (earlier.done !== true && earlier.value.answeredNs <= poll.askedNs) {
       raise(ever, monotonicAcrossRestarts, persistedPart(earlier.value));
-      if (earlier.value.life !== undefined)
-        raise(peaksOf(peaksByIncarnation, earlier.value.life), monotonicPerIncarnation, earlier.value);
+      const { life, status } = earlier.value;
+      if (life !== undefined) {
+        raise(peaksOf(peaksByIncarnation, life), monotonicPerIncarnation, earlier.value);
+        if ((status.commitIndex ?? 0) <= (status.lastLogIndex ?? -1))
+          raise(peaksOf(storedCommits, life), ['commitIndex'], earlier.value);
+      }
       earlier = before.next();
     }
     for (const field of monotonicAcrossRestarts) {
@@ -80,7 +85,11 @@ function decreasesIn(facts: Facts, nodePolls: readonly Poll[]): Evidence[] {
       if (peak !== undefined && !evidence.has(`${field} ever`))
         report(field, describeDecrease(facts, field, peak, poll));
     }
-    const short = logBelowCommit(peaks, poll);
+    // A store's commit index may be ahead of its own log, as that of a leader that writes its disk while it replicates
+    // (thesis §10.2.1). So only the loss of a committed entry that it had counts.
+    const short = facts.guarantees.reportsExactStatus
+      ? logBelowCommit(peaks, poll, poll.status.commitIndex)
+      : logBelowCommit(peaksOf(storedCommits, poll.life), poll);
     if (short !== undefined) report('lastLogIndex', short);
   }
   return [...evidence.values()];
@@ -160,8 +169,8 @@ function ruleOf(field: Field, isSameIncarnation: boolean): Pick<Evidence, 'rule'
   return field === 'snapshotIndex' && !isSameIncarnation ? { rule: 'snapshot-remembered' } : {};
 }
 
-function logBelowCommit(peaks: Peaks, poll: Poll): Evidence | undefined {
-  const { commitIndex, lastLogIndex } = poll.status;
+function logBelowCommit(peaks: Peaks, poll: Poll, commitIndex?: number): Evidence | undefined {
+  const { lastLogIndex } = poll.status;
   if (lastLogIndex === undefined) return undefined;
   const earlier = peaks.get('commitIndex');
   const committed = Math.max(commitIndex ?? 0, earlier?.value ?? 0);

@@ -142,6 +142,13 @@ export const statusChecks = inSection({ section: 'status', runsWithNodesDown: tr
       for (const response of await statuses(nodes)) {
         const values = logIndexFields.map((field) => Number(jsonObjectOf(response)?.[field]));
         if (values.every((value, position) => value >= (values[position - 1] ?? 0))) continue;
+        // A store may forget its commit index in a restart, or commit an entry before its own disk has it.
+        if (!nodes.guarantees.reportsExactStatus)
+          throw new SkipError(
+            'no-evidence',
+            `${response.node} reported ${logIndexFields.map((field, at) => `${field} ${values[at]}`).join(', ')}`,
+            'Raft allows that order. Check that the adapter selects the right fields.',
+          );
         throw new Mismatch(logIndexFields.join(' ≤ '), values.join(', '), [response], {
           summary: `the log indexes in the status of ${response.node} are out of order: ${values.join(', ')}`,
         });

@@ -1,4 +1,5 @@
 /** Assertions about the node's responses to reads and writes. */
+import { guaranteesOf } from '../../../formats/history/guarantees.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { ClientOutcome } from '../../../run/client/outcome.ts';
 import type { RaftRuleName } from '../../../check/rules/rules.ts';
@@ -6,7 +7,7 @@ import { carriesEntries } from '../calls.ts';
 import { valueShown } from '../commands.ts';
 import { allDelivered, onlyAppendsTo } from '../delivery.ts';
 import { prematureResponse, waitForHeartbeats } from '../actions.ts';
-import { violation, notApplicable, noEvidence, Inconclusive } from '../outcome.ts';
+import { advice, CaseViolation, violation, notApplicable, noEvidence, Inconclusive } from '../outcome.ts';
 import { describeOutcome, isServed, valueIn } from '../client.ts';
 import type { Harness } from '../harness.ts';
 import { isDefinite } from '../witness.ts';
@@ -68,6 +69,41 @@ export async function waitForMajority(
   await harness.electNodeAndCommit();
   harness.peers.deliveryFilter = onlyAppendsTo(...holders);
   await notAcknowledgeYet(harness, 'x', 'one', why);
+}
+
+/**
+ * Runs `check`, in which the node must not acknowledge a write that exactly half of the voters have. A store may have
+ * flexible quorums, so it only gets advice for that.
+ * @param withoutLearners the voters among the peers that `check` reaches, if it also reaches a learner. A store fails
+ * if it acknowledges no write that only these have, because it has then counted the learner.
+ */
+export async function notCommitOnHalf(
+  harness: Harness,
+  check: () => Promise<void>,
+  withoutLearners?: readonly NodeId[],
+): Promise<void> {
+  try {
+    await check();
+  } catch (error) {
+    if (guaranteesOf(harness.cluster).commitsOnMajority || !isAcknowledgement(error)) throw error;
+    if (withoutLearners !== undefined) {
+      harness.peers.deliveryFilter = onlyAppendsTo(...withoutLearners);
+      const { time, client, paceMs, settings } = harness;
+      const outcome = await time.within(client.write('y', 'two'), paceMs + settings.electionMs[1]);
+      if (outcome === undefined) throw error;
+      if (outcome.type !== 'ok')
+        throw new Inconclusive('n1 accepts a write as leader', `it responded ${describeOutcome(outcome)}`);
+    }
+    throw advice(
+      'a commit on a majority, unless the store has flexible quorums',
+      'n1 acknowledged a write that exactly half of the voters had',
+    );
+  }
+}
+
+function isAcknowledgement(error: unknown): boolean {
+  const witness = error instanceof CaseViolation ? error.witness : undefined;
+  return witness !== undefined && 'outcome' in witness && witness.outcome.type === 'ok';
 }
 
 /**

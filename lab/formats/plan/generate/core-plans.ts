@@ -2,7 +2,7 @@
 import { forkSeed } from '@raft-lab/workloads';
 import { alphabet } from '../../../scenario/generate/alphabet.ts';
 import { drawEpisode } from '../../../scenario/generate/draw-episode.ts';
-import { allows } from '../../../scenario/generate/limits.ts';
+import { allows, type Split } from '../../../scenario/generate/limits.ts';
 import { withSettings } from '../../../scenario/settings.ts';
 import type { FaultKind, Plan } from '../plan.ts';
 import { plannedFaults } from '../scenario/plan-scenarios.ts';
@@ -53,6 +53,43 @@ export function coreOf(limits: EpisodePlanLimits): CoreScenario[] {
         : drawEpisode(ofState, seed, () => [source]);
     return { name, planOf: (seed) => named(name, planOfEpisode(textOf(seed), limits, seed)) };
   });
+}
+
+/** The first two leave a majority of the old voters on the other side, and race with the leader's timeout. So they repeat. */
+const splits: Readonly<Record<string, Split>> = {
+  'removal-to-even': { isEven: false, change: 'remove' },
+  'addition-to-even': { isEven: false, change: 'add' },
+  even: { isEven: true },
+  'removal-from-even': { isEven: true, change: 'remove' },
+  'addition-from-even': { isEven: true, change: 'add' },
+  'removal-to-even-2': { isEven: false, change: 'remove' },
+  'addition-to-even-2': { isEven: false, change: 'add' },
+};
+
+/**
+ * Returns the episodes that aim at the harm of a commit on half of the voters.
+ * @param voters the size of most clusters. The episodes begin with it if they can, so that those clusters fit.
+ */
+export function splitsOf(limits: EpisodePlanLimits, voters: number): CoreScenario[] {
+  const canChange = allows(limits, voters, { kinds: ['membership'] });
+  const nodes = canChange ? voters : (limits.sizes ?? [voters + 1]).find((size) => size % 2 === 0);
+  if (nodes === undefined || !allows(limits, nodes, { kinds: ['partition'] })) return [];
+  const short = {
+    ...limits,
+    ...coreSettings,
+    sizes: [nodes],
+    rounds: 1,
+    openings: false,
+    largeValues: false,
+  };
+  return Object.entries(splits)
+    .filter(([, { isEven, change }]) =>
+      canChange ? change !== 'add' || limits.abilities.spares : isEven && change === undefined,
+    )
+    .map(([kind, split]) => {
+      const name = `split/${kind}`;
+      return { name, planOf: (seed) => named(name, episodePlan({ ...short, split }, seed)) };
+    });
 }
 
 /** Returns the kinds of fault that the episodes of a cluster of this size can have. */
