@@ -80,6 +80,14 @@ test.each([
   expect({ exitCode, bypass }).toEqual({ exitCode: 1, bypass: undefined });
 });
 
+test('a follower may know a commit that the leader had not written to its own disk before the partition', () => {
+  const run = talking()
+    .status(1_100, 'n1', { role: 'leader', leader: 'n1', commitIndex: 8, lastLogIndex: 6 })
+    .status(2_000, 'n2', { leader: 'n1', commitIndex: 8, lastLogIndex: 8 })
+    .status(2_100, 'n1', { role: 'leader', leader: 'n1', commitIndex: 8, lastLogIndex: 8 });
+  expect(judge(run.build()).bypass).toBeUndefined();
+});
+
 test('a stale read is a violation with or without the links', () => {
   const run = elected(silent()).read(null, { process: 1, from: 4_000, to: 4_010 });
   expect(judge(run.build())).toMatchObject({ verdict: 'fail', exitCode: 1 });

@@ -1,8 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import type { LinkRule } from '../../formats/history/history.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
-import { factsOf } from '../facts/facts.ts';
-import { quorum } from './quorum.ts';
+import { factsOf, type Facts } from '../facts/facts.ts';
+import { guaranteesOf } from '../../formats/history/guarantees.ts';
+import { notesOn } from '../notes/notes.ts';
+import { isServedWithoutQuorum, quorum } from './quorum.ts';
 import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
 import { expectWording, mentioning, summaryOf } from '../testdata/evidence.ts';
 
@@ -246,5 +248,72 @@ describe('a membership change that succeeds while links are cut', () => {
   test('is not a violation if it was requested before the partition, or completed after it', () => {
     expect(granted(['n1', 'n4', 'n5'], 900, 1_110)).not.toBe('fail');
     expect(granted(['n1', 'n4', 'n5'], 1_100, 2_100)).not.toBe('fail');
+  });
+});
+
+describe('a store with an adapter', () => {
+  const [three, four] = [five.slice(0, 3), five.slice(0, 4)];
+  const call = { process: 0, from: 1_100, to: 1_110 };
+  const split = (voters: string[], near: number) =>
+    cut(cutBetween(voters.slice(0, near), voters.slice(near)), base(voters));
+  const asStore = (run: RunBuilder) => ({
+    ...run.build(),
+    guarantees: guaranteesOf({ hasAdapter: true }),
+    hasTransparentLinks: true as const,
+  });
+  const adviceIn = (facts: Facts) => notesOn(facts).filter((note) => note.includes('half'));
+
+  test.each([
+    ['a write on two of four', () => split(four, 2).write('v', call)],
+    ['a write on one of two', () => split(five.slice(0, 2), 1).write('v', call)],
+    [
+      'a change on half of the new voters',
+      () => split(three, 1).change(1_100, 1_110, { from: three, to: ['n1', 'n2'] }),
+    ],
+    [
+      'a change on half of the old voters',
+      () => split(four, 2).change(1_100, 1_110, { from: four, to: five }),
+    ],
+  ])('gets only advice for %s, which fails a node of the contract', (_, run) => {
+    expect(quorum(asStore(run()))).toMatchObject({ verdict: 'pass', examined: { 'commits on half': 1 } });
+    expect(adviceIn(asStore(run()))).toEqual([expect.stringMatching(mentioning('n1', '1.11 s'))]);
+    expect(quorum(run().build())).toMatchObject({ verdict: 'fail' });
+    expect(adviceIn(run().build())).toEqual([]);
+  });
+
+  test.each([
+    ['a write on one of four', split(four, 1).write('v', call)],
+    ['a write on two of five', split(five, 2).write('v', call)],
+    ['a change on one of four', split(four, 1).change(1_100, 1_110, { from: four, to: three })],
+  ])('fails for %s', (_, run) => {
+    expect(quorum(asStore(run))).toMatchObject({ verdict: 'fail' });
+    expect(adviceIn(asStore(run))).toEqual([]);
+  });
+
+  test('gets no advice for a write that may have committed after the heal', () => {
+    const facts = asStore(split(four, 2).write('v', { ...call, to: 2_100 }));
+    expect(quorum(facts)).toEqual(expect.objectContaining({ verdict: 'pass', examined: { writes: 1 } }));
+    expect(adviceIn(facts)).toEqual([]);
+  });
+
+  test('may confirm a read with half of its voters', () => {
+    const isAlone = (facts: Facts) => facts.operations.map((read) => isServedWithoutQuorum(facts, read));
+    const reading = (near: number) => split(four, near).read(null, call);
+    expect([asStore(reading(2)), asStore(reading(1)), reading(2).build()].flatMap(isAlone)).toEqual([
+      false,
+      true,
+      true,
+    ]);
+  });
+
+  test('is not accused if a bypass could have brought the write to half of its voters', () => {
+    const run = split(four, 1)
+      .status(900, 'n1', { role: 'leader' })
+      .status(1_500, 'n2', { role: 'follower' })
+      .write('v', call);
+    expect([asStore(run), run.build()].map(quorum)).toMatchObject([
+      { verdict: 'undecided' },
+      { verdict: 'fail' },
+    ]);
   });
 });

@@ -238,3 +238,14 @@ function byCatalogue(a: string, b: string): number {
   const position = (name: string): number => catalogue.findIndex((check) => check.name === name);
   return position(a) - position(b);
 }
+
+test("a store's commit index may be ahead of its log", async () => {
+  await using cluster = new FaultyCluster(plantedFaults['reports a commitIndex beyond its log']);
+  const checks = catalogue.filter(({ name }) => ['starts', 'status-log-places'].includes(name));
+  const findings = await findingsOf(Object.assign(cluster, { hasAdapter: true }), { checks });
+  expect(findings.at(-1)).toMatchObject({
+    check: 'status-log-places',
+    outcome: 'skipped',
+    cause: 'no-evidence',
+  });
+});

@@ -32,6 +32,12 @@ test.each([
   expect(sentence(name, { [seen]: 1_234, [other]: 2 })).toMatch(claim);
 });
 
+test('a majority is claimed only if nothing was committed on half of the voters', () => {
+  expect(sentence('quorum', { writes: 9 })).toMatch(/majority/);
+  expect(sentence('quorum', { writes: 9, 'commits on half': 2 })).toMatch(/^2 .* half/);
+  expect(sentence('quorum', { writes: 9, 'commits on half': 2 })).not.toMatch(/majority/);
+});
+
 test('a stable leader is claimed only if it was checked', () => {
   expect(sentence('converges', { 'quiet phases': 1 })).toMatch(/leader/);
   expect(sentence('converges', { 'quiet phases': 1 }, 'leader')).not.toMatch(/leader/);

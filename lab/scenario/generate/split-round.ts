@@ -2,14 +2,13 @@
  * A round that leaves the leader with at most half of the voters. If a node commits on exactly half, the next
  * election must still need one of them, although a restart or a membership change comes in between.
  */
-import { demandOfAll, serve } from './demands.ts';
 import type { EpisodeWriter } from './episode-writer.ts';
 import { someCut } from './fault-moves.ts';
 import type { Split } from './limits.ts';
 import { join, promote } from './membership-moves.ts';
 import { sendWrites } from './request-moves.ts';
 
-/** The names of the nodes. `far` is the rest of the voters. */
+/** `near` is the leader and the followers that it keeps, and `far` is the other voters. */
 interface Sides {
   readonly leader: string;
   readonly near: string;
@@ -24,7 +23,7 @@ export function splitRound(episode: EpisodeWriter, { isEven, change }: Split): v
   if (isEven !== (episode.voters % 2 === 0)) changeParity(episode);
   if (change === 'add' && limits.abilities.learners)
     episode.add(join(episode, 'learner'), 'wait done within 12 timeouts');
-  demandOfAll(episode);
+  episode.add('converge');
   const sides = nameSides(episode);
   const { leader, near, far } = sides;
   const request = change && changeLine(episode, change, sides);
@@ -50,16 +49,12 @@ export function splitRound(episode: EpisodeWriter, { isEven, change }: Split): v
   }
   // The far side must either stay without a leader, or have the write.
   episode.add(`read ${key} at ${far} within ${electionTimeouts} timeouts`);
-  episode.add(`write ${episode.newKey()} at ${far} within 1 timeout`);
-  // Any follower of the old leader must now bring the write into the next term.
-  episode.add(
-    `isolate ${leader} by close`,
-    `heal ${far}`,
-    `read ${key} at ${far} within ${electionTimeouts} timeouts`,
-    'end',
-  );
-  serve(episode);
-  demandOfAll(episode);
+  episode.add(`write ${episode.newKey()} at ${far}`, 'wait responses within 1 timeout');
+  // Without the old leader, its followers must bring the write into the next term.
+  episode.add(`isolate ${leader} by close`, `heal ${far}`);
+  episode.add(`write ${episode.newKey()} within ${electionTimeouts} timeouts`, `read ${key} at ${far}`);
+  // A removed node may lead now, and it gets no requests. The final reads come after it has been stopped.
+  episode.add('wait responses within 1 timeout', 'end');
 }
 
 function changeParity(episode: EpisodeWriter): void {

@@ -114,6 +114,37 @@ test('a search whose runs all prove nothing comes to an end', async () => {
   expect([agenda.isSettled, agenda.isComplete]).toEqual([true, false]);
 });
 
+test('a commit on half of the voters adds a few episodes, once, that come next and fit the usual clusters', async () => {
+  const { agenda, all } = await setUp();
+  play(agenda, () => ({ counts: all }));
+  agenda.aimAtHalves();
+  expect([agenda.isSettled, agenda.isComplete]).toEqual([false, false]);
+  const added = play(agenda, () => {
+    agenda.aimAtHalves();
+    return {};
+  });
+  expect(added.map(({ core, plan }) => [core?.name.split('/')[0], plan.voters.length])).toEqual(
+    Array.from({ length: 7 }, () => ['split', 3]),
+  );
+  expect(exitCodeOf(conclude(agenda))).toBe(0);
+});
+
+test.each([
+  [undefined, [4]],
+  [[3], []],
+])('without membership changes, and with the sizes %j, it splits clusters of %j', async (sizes, split) => {
+  const plans = await loadPlans();
+  const limits = {
+    ...plans.limits,
+    sizes,
+    kinds: plans.limits.kinds.filter((kind) => kind !== 'membership'),
+  };
+  const agenda = new Agenda({ ...plans, limits }, { firstSeed: 7, hasCore: true });
+  const { length } = agenda.core;
+  agenda.aimAtHalves();
+  expect(agenda.core.slice(length).map(({ planOf }) => planOf(1).voters.length)).toEqual(split);
+});
+
 test('without a core, one episode is enough', async () => {
   const { agenda } = await setUp(false);
   expect(play(agenda, () => ({}))).toHaveLength(1);

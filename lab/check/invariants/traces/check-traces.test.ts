@@ -170,3 +170,12 @@ test('blames a lost vote, not the leader, if a voter restarted during the electi
     },
   ]);
 });
+
+test.each([
+  [true, ['committed-on-quorum']],
+  [false, []],
+])('with commitsOnMajority %s, a commit on two of four voters violates %j', (commitsOnMajority, rules) => {
+  const traces = tracesOf({ ...correct, n3: 'start 0 - 0 0 0, vote 1 n1', n4: 'start 0 - 0 0 0' });
+  const four = { voters: ['n1', 'n2', 'n3', 'n4'], outgoing: [] };
+  expect(checkTraces(traces, four, [], { commitsOnMajority }).map(({ rule }) => rule)).toEqual(rules);
+});

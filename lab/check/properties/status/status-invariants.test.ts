@@ -35,6 +35,18 @@ test.each([
   expect(reasons({ ...run.build(), guarantees: guaranteesOf({ hasAdapter }) })).toHaveLength(count);
 });
 
+test.each([
+  ['is ahead of its own disk', [9, 8], [12, 8], 0],
+  ['was ahead of entries that a leader has replaced', [9, 8], [9, 6], 0],
+  ['covers an entry that it has lost', [8, 8], [8, 6], 1],
+])("a store's commit index that %s", (_, first, second, count) => {
+  const run = new RunBuilder().allUp(1);
+  for (const [at, [commitIndex, lastLogIndex]] of [first, second].entries())
+    run.status(10 + 20 * at, 'n1', { commitIndex, lastLogIndex });
+  expect(reasons({ ...run.build(), guarantees: guaranteesOf({ hasAdapter: true }) })).toHaveLength(count);
+  expect(reasons(run.build())).toHaveLength(1);
+});
+
 /** Checks a run without progress checks, as earlier releases stored them. */
 const inStoredRun = (facts: Facts) => byFormerLimits(statusInvariants(facts), facts);
 

@@ -1,4 +1,5 @@
 /** Passes the cases of a transcript file to the monitor. */
+import { guaranteesOf } from '../../../../formats/history/guarantees.ts';
 import type { MessageLine } from '../../../../formats/history/messages.ts';
 import { parseJson } from '../../../../support/parse-json.ts';
 import type { Violation } from '../../violation.ts';
@@ -45,15 +46,27 @@ function findingsOf(transcript: MonitorScript): string[] {
   const { testedNode, messages, events, voterSets, responses, pendingWrites } = transcript;
   if (responses.length + pendingWrites.length > 0) return findingsOfResponses(transcript);
   if (testedNode !== undefined) return violationsOfOneNode(transcript).map(describe);
-  return checkCapture(messages, { voters: voterSets[0]?.voters ?? [], outgoing: [] }, events).violations.map(
-    describe,
-  );
+  return checkCapture(
+    messages,
+    { voters: voterSets[0]?.voters ?? [], outgoing: [] },
+    events,
+    guaranteesOf(transcript),
+  ).violations.map(describe);
 }
 
-function findingsOfResponses({ messages, voterSets, responses, pendingWrites }: MonitorScript): string[] {
+function findingsOfResponses({
+  messages,
+  voterSets,
+  responses,
+  pendingWrites,
+  hasAdapter,
+}: MonitorScript): string[] {
   const index = MessageIndex.of(messages);
-  const { violations } = checkResponses(index, responses, (fromNs) =>
-    voterSets.filter(({ untilNs }) => fromNs < untilNs),
+  const { violations } = checkResponses(
+    index,
+    responses,
+    (fromNs) => voterSets.filter(({ untilNs }) => fromNs < untilNs),
+    { guarantees: guaranteesOf({ hasAdapter }) },
   );
   const known = writesWithKnownOutcome(index, pendingWrites);
   return [

@@ -20,6 +20,7 @@ const eventKinds = ['down', 'wiped', 'configuration', 'change-requested', 'statu
 export class MonitorScript {
   /** Set if the other nodes are fake peers, as in a test case. */
   testedNode: NodeId | undefined;
+  hasAdapter = false;
   readonly voterSets: (VoterSets[number] & { readonly untilNs: number })[] = [];
   readonly messages: MessageLine[] = [];
   readonly events: NodeEvent[] = [];
@@ -52,6 +53,7 @@ export class MonitorScript {
         ...(fields.has('until-index') && { untilIndex: fields.number('until-index') }),
       });
     else if (first === 'only') this.testedNode = fields.text();
+    else if (first === 'store') this.hasAdapter = true;
     else if (first === 'gap') this.messages.push({ time, unheard: 'a gap' });
     else if (first === 'deliver') this.messages.push({ time, delivered: this.#idOf(fields.text()) });
     else if (!fields.flag('>')) this.events.push(...readEvents(fields, first, time));
