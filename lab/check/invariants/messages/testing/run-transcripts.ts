@@ -1,5 +1,4 @@
 /** Passes the cases of a transcript file to the monitor. */
-import { guaranteesOf } from '../../../../formats/history/guarantees.ts';
 import type { MessageLine } from '../../../../formats/history/messages.ts';
 import { parseJson } from '../../../../support/parse-json.ts';
 import type { Violation } from '../../violation.ts';
@@ -50,7 +49,7 @@ function findingsOf(transcript: MonitorScript): string[] {
     messages,
     { voters: voterSets[0]?.voters ?? [], outgoing: [] },
     events,
-    guaranteesOf(transcript),
+    transcript.guarantees,
   ).violations.map(describe);
 }
 
@@ -59,14 +58,14 @@ function findingsOfResponses({
   voterSets,
   responses,
   pendingWrites,
-  hasAdapter,
+  guarantees,
 }: MonitorScript): string[] {
   const index = MessageIndex.of(messages);
   const { violations } = checkResponses(
     index,
     responses,
     (fromNs) => voterSets.filter(({ untilNs }) => fromNs < untilNs),
-    { guarantees: guaranteesOf({ hasAdapter }) },
+    { guarantees },
   );
   const known = writesWithKnownOutcome(index, pendingWrites);
   return [
