@@ -16,7 +16,7 @@ const withoutFault = {
   end: 'no fault is active',
 };
 
-const leadsAlready = 'the leader leads already; name another node';
+const leadsAlready = 'the leader leads already; to hand over, name another node';
 
 export type Ending = keyof typeof withoutFault;
 
@@ -45,11 +45,26 @@ export class Effects {
   readonly #labelled = new Map<string, ActionOf<'inject'>[]>();
   /** What earlier lines have left to wait for, or to release. */
   readonly #pending = new Set<'request' | 'operations' | 'messages' | 'goroutines'>();
+  /** Whether a line has cut links and restored them itself, and no `heal` has followed. */
+  #hasHealedItself = false;
+
+  /** Whether the action is a `heal` that only states what an `elect` or a `fall-behind` has already done. */
+  isImplied(action: Action): boolean {
+    return (
+      action.kind === 'heal' && action.nodes === undefined && this.#hasHealedItself && !this.#active.has('heal')
+    );
+  }
 
   /** Takes the next action. Returns why it has no effect, or undefined if it may have one. */
-  add(action: Action): string | undefined {
+  add(action: Action, isOptional: boolean): string | undefined {
+    if (action.kind === 'heal' && action.nodes === undefined) this.#hasHealedItself = false;
     switch (action.kind) {
+      case 'elect':
+        this.#hasHealedItself = true;
+        return undefined;
       case 'inject':
+        // After `try`, the nodes are still isolated when the next line runs.
+        if (action.fault.kind === 'fall-behind') this.#hasHealedItself = !isOptional;
         return this.#begin(action);
       case 'stall':
         this.#pending.add('goroutines');
@@ -65,6 +80,7 @@ export class Effects {
       case 'quiet':
         this.#active.clear();
         return undefined;
+      case 'perform':
       case 'send':
         this.#pending.add('operations');
         return undefined;
@@ -76,7 +92,7 @@ export class Effects {
         return this.#pending.delete('messages') ? undefined : 'no message is held';
       case 'wait':
         if (action.until === 'responses' && !this.#pending.has('operations'))
-          return 'no earlier line sends an operation without waiting for it';
+          return 'no earlier line sends an operation';
         return action.until === 'done' && !this.#pending.has('request')
           ? 'no earlier line requests a membership change, a snapshot or a transfer'
           : undefined;
@@ -97,7 +113,6 @@ export class Effects {
       words: new Set(),
       hasOnlyIds: true,
     };
-    const isRepeated = fault.kind === 'rest' && active.byTarget.has('all');
     this.#active.set(ending, active);
     for (const target of partsOf(fault))
       active.byTarget.set(target, (active.byTarget.get(target) ?? new Set<Action>()).add(action));
@@ -110,7 +125,7 @@ export class Effects {
       labelled.push(action);
       this.#labelled.set(label, labelled);
     }
-    return isRepeated ? 'the clients are already stopped' : undefined;
+    return undefined;
   }
 
   #endOn({ kind, nodes }: ActionOf<Exclude<Ending, 'end'>>): string | undefined {

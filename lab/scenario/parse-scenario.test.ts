@@ -104,13 +104,15 @@ test.each([
   'pause n1 as p; resume; end p',
   'kill n1; end; end',
   'start-clients',
-  'stop-clients; stop-clients',
-  'write x; wait responses',
+  'kill n1; wait responses',
+  'elect n2; heal; heal',
+  'elect n2; heal n2',
+  'try fall-behind n2; heal',
   'transfer leader',
   'clocks separate; release',
 ])('the last line of "%s" has no effect, which only try allows', (lines) => {
   const text = linesOf(lines);
-  expect(() => parseScenario(text)).toThrow(`:${text.split('\n').length}:`);
+  expect(() => parseScenario(text)).toThrow(new RegExp(`:${text.split('\n').length}:.*"try"`));
   expect(parseScenario(text.replace(/.*$/, 'try $&')).actions.at(-1)?.isOptional).toBe(true);
 });
 
@@ -120,11 +122,14 @@ test.each([
   ['clocks separate; delay n1 by 1s', /one clock/],
   ['rate 5; clocks separate', /no random clients/],
   ['clocks separate; kill n1', /raft-lab replay/],
-  ['nodes 3; nodes 5; kill n1', /line 1 already sets nodes/],
   ['wipe n1 n2', /minority/],
   ['wipe n1; remove n2', /cannot be in one run/],
 ])('"%s" is refused as a plan', (lines, message) => {
   expect(() => planOf(linesOf(lines))).toThrow(message);
+});
+
+test('the last value of a repeated setting applies', () => {
+  expect(planOf(linesOf('nodes 3; rate 5; nodes 5; kill n5')).voters).toHaveLength(5);
 });
 
 test('a plan names the invalid line of its scenario', () => {

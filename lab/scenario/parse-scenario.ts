@@ -52,8 +52,6 @@ class Parser {
   readonly #options: ParseOptions;
   /** Whether each name can stand for several nodes. */
   readonly #names = new Map<string, boolean>(roleNames.map((name) => [name, name !== 'leader']));
-  /** The line of each setting. */
-  readonly #stated = new Map<string, number>();
   readonly #kinds = new Set<FaultKind>();
 
   constructor(options: ParseOptions) {
@@ -70,7 +68,7 @@ class Parser {
     const isOptional = line.has('try');
     const verb = line.oneOf(verbs, 'an action, such as kill, write or wait');
     if (isIn(settingVerbs, verb)) {
-      this.#set(verb, line, number);
+      this.#set(verb, line);
       return;
     }
     if (verb === 'add' || verb === 'add-learner') scope.size = nodesMax;
@@ -81,12 +79,16 @@ class Parser {
     line.requireEnd();
     const invalid = whyUnavailable(action, this.settings) ?? this.#whyInvalid(action);
     if (invalid !== undefined) throw new LineError(invalid);
-    this.actions.push({ ...action, line: number, text: line.written, isOptional });
-    const reason = this.effects.add(action);
-    if (reason !== undefined && !isOptional) this.#noEffect(number, `this line has no effect: ${reason}`);
+    const mayMiss = isOptional || this.effects.isImplied(action);
+    this.actions.push({ ...action, line: number, text: line.written, isOptional: mayMiss });
+    const reason = this.effects.add(action, isOptional);
+    if (reason === undefined || mayMiss) return;
+    if (this.#options.onNoEffect === undefined)
+      throw new LineError(`this line has no effect: ${reason}. To keep the line as it is, put "try" before it`);
+    this.#options.onNoEffect(number);
   }
 
-  #set(verb: keyof typeof settingVerbs, line: Line, number: number): void {
+  #set(verb: keyof typeof settingVerbs, line: Line): void {
     if (this.actions.length > 0) throw new LineError(`${verb} must come before the first action`);
     const settings = { ...this.settings, ...settingVerbs[verb](line) };
     line.requireEnd();
@@ -97,15 +99,6 @@ class Parser {
     if (settings.clocks === 'shared' && settings.clerks !== undefined)
       throw new LineError('clerks need separate clocks; begin the file with "clocks separate"');
     this.settings = settings;
-    const earlier = this.#stated.get(verb);
-    this.#stated.set(verb, number);
-    if (earlier !== undefined)
-      this.#noEffect(earlier, `line ${earlier} already sets ${verb}; remove one of them`);
-  }
-
-  #noEffect(line: number, message: string): void {
-    if (this.#options.onNoEffect === undefined) throw new LineError(message);
-    this.#options.onNoEffect(line);
   }
 
   /** Notes the names and the nodes that the action introduces. */

@@ -1,6 +1,5 @@
 /** Keeps the meaning of the scenarios that earlier releases wrote. Those releases accepted lines without an effect. */
 import { parseScenario } from '../../../scenario/parse-scenario.ts';
-import { isSetting } from '../../../scenario/settings.ts';
 import { isTriggered, type Plan } from '../plan.ts';
 import type { PlannedScenario } from './planned-scenario.ts';
 
@@ -32,9 +31,19 @@ export function upgradePlan(plan: Plan): Plan {
   return { ...upgraded, scenarios: [...kept.values()] };
 }
 
-/** A saved combination of a state and a fault has lines that only some states need. They become optional. */
+/** The lines with which version 0.8 ended every combination of a state and a fault, in its two forms. */
+const combinationEnds = [
+  /^let behind = minority except leader ([ab])\nisolate behind\nwrite before\nlet ahead = minority except behind \1\nisolate ahead\n(?:.+\n){1,12}write after\nread-back$/m,
+  /^let away = minority except a\nisolate away\nheal a\nstart-clients\nwrite after\nread-back$/m,
+];
+
+/** A saved combination has lines that only some states need. They become optional. */
 export function upgradeText(text: string): string {
-  const isCombination = /^# a node [^;\n]*; then |^# Every majority needs [ab] for this write\./m.test(text);
+  const actions = text
+    .split(/\r\n?|\n/)
+    .filter((line) => line !== '' && !line.startsWith('#'))
+    .join('\n');
+  const isCombination = combinationEnds.some((end) => end.test(actions));
   return isCombination
     ? text.replaceAll(/^(?:heal|start-clients|isolate behind|isolate ahead|send 2 writes to a)$/gm, 'try $&')
     : text;
@@ -45,6 +54,6 @@ function excuseIdleLines(text: string, file: string, { nodes }: Plan): string {
   parseScenario(text, { file, nodes: nodes.length, onNoEffect: (line) => idle.add(line) });
   return text
     .split('\n')
-    .map((line, at) => (idle.has(at + 1) ? `${isSetting(line) ? '#' : 'try'} ${line}` : line))
+    .map((line, at) => (idle.has(at + 1) ? `try ${line}` : line))
     .join('\n');
 }
