@@ -7,6 +7,7 @@ import {
   adviceForUnknownFault,
   type FaultKind,
 } from '../formats/plan/plan.ts';
+import { requireAlone } from '../support/require-alone.ts';
 
 /** An option that takes a whole number in [low, high]. */
 export function numberOption(
@@ -48,6 +49,7 @@ export const clusterOption = (): Option =>
 
 /** Parses `--nemesis`: a list such as `partition,kill`, or `all` or `none`. */
 export function nemesisList(text: string): readonly FaultKind[] {
+  requireAlone('--nemesis', text, ['all', 'none']);
   if (text === 'all') return generatedKinds;
   if (text === 'none') return [];
   return text.split(',').map((name) => {

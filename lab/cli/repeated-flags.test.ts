@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { Command } from 'commander';
 import { commands } from './commands.ts';
 import { buildProgram } from './program.ts';
+import { waiversNamed } from '../teach/tutorial/steps.ts';
 
 async function commandOf(name: string): Promise<Command> {
   const program = await buildProgram([name], () => undefined);
@@ -21,6 +22,7 @@ test.each([
   ['test --nemesis kill --nemesis pause', { nemesis: ['kill', 'pause'] }],
   ['test --plan a.scenario b.scenario --plan c.yaml', { plan: ['a.scenario', 'b.scenario', 'c.yaml'] }],
   ['test --env A=1 --env B=2 --env A=1', { env: { A: '1', B: '2' } }],
+  ['test --nemesis kill --nemesis pause --nemesis kill', { nemesis: ['kill', 'pause'] }],
   ['test --seed 7 --seed 7', { seed: 7 }],
 ])('%s keeps every value', async (line, options) => {
   const [name = '', ...words] = line.split(' ');
@@ -30,6 +32,10 @@ test.each([
 test.each([
   ['test --adapter etcd --speaks nats', '--speaks'],
   ['test --env A=1 --env A=2', '--env'],
+  ['test --nemesis kill --nemesis none', 'none cannot be combined'],
+  ['test --nemesis all --nemesis kill', 'all cannot be combined'],
+  ['test --nemesis kill,none', 'none cannot be combined'],
+  ['rules --only 5.2 --only 5.4', 'takes one value'],
   ['verify --cluster docker --cluster process', '--cluster'],
 ])('%s is a usage error', async (line, flag) => {
   const [name = '', ...words] = line.split(' ');
@@ -37,6 +43,10 @@ test.each([
     code: 'usage',
     message: expect.stringContaining(flag),
   });
+});
+
+test('none cannot be one of several waivers', () => {
+  expect(() => waiversNamed('pre-vote,none', [])).toThrow('none cannot be combined');
 });
 
 const samples = [

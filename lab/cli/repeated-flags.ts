@@ -3,7 +3,7 @@ import type { Command, Option } from 'commander';
 import { usage } from '../support/lab-error.ts';
 
 /** The flags with these placeholders take a comma-separated list. */
-const takesList = /<(?:ids|kinds|names|parts|steps|which)>/;
+const takesList = /<(?:ids|kinds|names|parts|steps)>/;
 
 const collectsItself = ({ variadic, long }: Option): boolean => variadic || long === '--env';
 
@@ -25,6 +25,6 @@ export function keepRepeatedFlags(command: Command): void {
 }
 
 function joined({ flags, long }: Option, before: string, text: string): string {
-  if (takesList.test(flags)) return `${before},${text}`;
+  if (takesList.test(flags)) return [...new Set([...before.split(','), ...text.split(',')])].join(',');
   throw usage(`${long} takes one value, but got "${before}" and "${text}". Remove one of them.`);
 }

@@ -13,6 +13,7 @@ import { FileError } from '../../support/file-error.ts';
 import { usage } from '../../support/lab-error.ts';
 import { readText } from '../../support/read-text.ts';
 import * as z from 'zod';
+import { requireAlone } from '../../support/require-alone.ts';
 
 function namesOf<T extends { readonly name: string }>(known: readonly T[], noun: string) {
   const element = z.string().transform((text, context): T => {
@@ -117,6 +118,7 @@ export function stepsNamed(list: string, steps: readonly TutorialStep[]): Tutori
  * @throws LabError `usage` if no step has a test case with one of the names
  */
 export function waiversNamed(list: string, steps: readonly TutorialStep[]): string[] {
+  requireAlone('--waive', list, ['none']);
   const names = list === 'none' ? [] : list.split(',').map((each) => each.trim());
   const known = new Set(steps.flatMap(({ cases }) => cases.map(({ name }) => name)));
   const unknown = names.find((name) => !known.has(name));
