@@ -4,6 +4,7 @@
  */
 import { redact } from '../../support/secrets.ts';
 import { traceFormats, type Frame, type TraceFormat } from './stack-traces.ts';
+import { withoutColours } from '../../support/without-colours.ts';
 
 export interface PrintedException {
   /** Such as "KeyError: 'term'". */
@@ -29,7 +30,6 @@ const linesBefore = 12;
 const traceLinesMax = 400;
 
 const timestamp = /^ *(\d+\.\d{3}) s {2}/;
-const colour = /\p{Cc}\[[\d;]*m/gu;
 const anyAnchor = new RegExp(
   traceFormats.map(({ anchor }) => anchor.source.replaceAll(/\?<\w+>/g, '?:')).join('|'),
 );
@@ -66,7 +66,7 @@ function* exceptionsIn(log: string): Generator<PrintedException> {
     '\n',
   );
   const lines = stamped.map((line) =>
-    line.slice(0, lineLengthMax).replace(timestamp, '').replaceAll(colour, '').trimEnd(),
+    withoutColours(line.slice(0, lineLengthMax).replace(timestamp, '')).trimEnd(),
   );
   for (let at = 0; at < lines.length; at += 1) {
     const line = lines[at] ?? '';

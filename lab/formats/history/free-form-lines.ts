@@ -4,6 +4,7 @@
  */
 import type { NodeId } from './history.ts';
 import { incarnationMark } from './trace.ts';
+import { withoutColours } from '../../support/without-colours.ts';
 
 /** The log of each node. Every line starts with a timestamp. */
 export type NodeLogs = ReadonlyMap<NodeId, string>;
@@ -34,7 +35,7 @@ const timeOfDay = /^\d{4}[/-]\d\d[/-]\d\d[ T]\d\d:\d\d:\d\d(?:[.,]\d+)?Z? */;
 
 /** Returns a printed line as reports quote it, or an empty list if the line is not free-form. */
 export function quotedLine(text: string): readonly string[] {
-  return notFreeForm.test(text) ? [] : [text.replace(timeOfDay, '').slice(0, charactersMax)];
+  return notFreeForm.test(text) ? [] : [withoutColours(text).replace(timeOfDay, '').slice(0, charactersMax)];
 }
 
 /** Returns the last free-form lines that a node printed up to an event at `atNs`. */
@@ -53,11 +54,10 @@ export function printedAt(logs: NodeLogs, node: NodeId, atNs: number): readonly 
   return found;
 }
 
-/** Returns the lines that a node has printed from `sinceNs` on, without their timestamps, which are rounded to 1 ms. */
+/** Returns the lines that a node has printed from `sinceNs` on, without colours and timestamps, which are rounded to 1 ms. */
 export function printedSince(log: string, sinceNs: number): string[] {
-  return log
-    .slice(endOf(log, sinceNs - 5e5))
-    .split('\n')
+  return withoutColours(log.slice(endOf(log, sinceNs - 5e5)))
+    .split(/\r?\n/)
     .flatMap((line) => /^ *\d+\.\d{3} s {2}(?!--- life )(.*)/s.exec(line)?.[1] ?? []);
 }
 

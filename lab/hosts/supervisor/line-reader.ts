@@ -1,5 +1,5 @@
 import { StringDecoder } from 'node:string_decoder';
-import { stripVTControlCharacters } from 'node:util';
+import { withoutColours } from '../../support/without-colours.ts';
 
 /** Only the end of a longer line is examined. */
 const lineCharactersMax = 16_384;
@@ -19,6 +19,6 @@ export function lineReader(
     if (skipped > 0) [rest, decoder] = ['', new StringDecoder()];
     const lines = (rest + decoder.write(chunk.subarray(skipped))).split(/\r?\n/);
     rest = (lines.pop() ?? '').slice(-lineCharactersMax);
-    for (const line of lines) onLine(stripVTControlCharacters(line));
+    for (const line of lines) onLine(withoutColours(line));
   };
 }

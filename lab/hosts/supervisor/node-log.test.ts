@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isCrash } from '../../cluster/exits.ts';
 import { NodeLog } from './node-log.ts';
 
 let directory: string;
@@ -106,4 +107,11 @@ test('the tail still works if the file cannot be written', async () => {
   await using log = openLog(join(directory, 'missing'));
   log.write(Buffer.from('last words\n'));
   expect(log.tail()).toBe('last words\n');
+});
+
+test('a crash is recognised in coloured output, which the file keeps', async () => {
+  await using log = openLog();
+  log.write(Buffer.from('\u001B[1;31mException in thread "main" Error\u001B[0m\n'));
+  expect(isCrash({ code: 1, signal: null, output: log.tail() })).toBe(true);
+  expect(await log.whole()).toContain('\u001B[1;31m');
 });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { ClusterOptions } from '../../cluster/cluster.ts';
 import { writeBatched } from '../../support/write-batched.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
+import { withoutColours } from '../../support/without-colours.ts';
 
 /** How much of the latest output is kept in memory for error reports. */
 const tailBytesMax = 16 * 1024;
@@ -74,13 +75,12 @@ export class NodeLog implements AsyncDisposable {
       this.note(`[raft-lab] more than ${fileBytesMax} bytes were printed; further output is discarded`);
   }
 
-  /** Returns the last 16 KiB of output since the node's latest start. A truncated first line is omitted. */
+  /** Returns the last 16 KiB of output since the node's latest start, without colours. A truncated first line is omitted. */
   tail(): string {
     const bytes = Buffer.concat(this.#tail);
-    if (bytes.length <= tailBytesMax) return bytes.toString('utf8');
     const kept = bytes.subarray(-tailBytesMax);
-    const lineEnd = kept.indexOf('\n');
-    return kept.subarray(lineEnd + 1).toString('utf8');
+    const from = bytes.length > tailBytesMax ? kept.indexOf('\n') + 1 : 0;
+    return withoutColours(kept.toString('utf8', from));
   }
 
   /** Returns the whole file, including all output so far. */

@@ -7,10 +7,11 @@ test.each([
   [undefined, { from: 'n2', to: 'n1' }],
   ['term 7', { from: 'n1', to: 'n1' }],
   ['term 1', { from: 'n2', to: 'n2' }],
+  ['^INFO 8e9e05c leads term 1$', { from: 'n2', to: 'n2' }],
 ])('a wait for the pattern %s names the nodes of its line', async (pattern, flow) => {
   const printListeners = new Set<(node: string, line: string) => void>();
   const log = (node: string) =>
-    Promise.resolve(node === 'n2' ? '  1.000 s  \u001b[32mINFO\u001b[0m 8e9e05c leads term 1\n' : '');
+    Promise.resolve(node === 'n2' ? '  1.000 s  \u001b[32mINFO\u001b[0m 8e9e05c leads term 1\r\n' : '');
   const context = {
     plan: { nodes: ['n1', 'n2', 'n3'] },
     cluster: { printListeners, log },

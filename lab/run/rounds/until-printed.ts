@@ -53,12 +53,9 @@ async function newKind(context: RunContext, scope: WaitScope): Promise<Printed |
   return pushed(context, scope, (signal) => nextLine(context, isNew, signal));
 }
 
-/** Drops colours, and the words that have a digit: times, ids, terms and addresses. */
+/** Drops the words that have a digit: times, ids, terms and addresses. */
 function kindOf(line: string): string {
-  const words = line
-    .slice(0, kindCharactersMax)
-    .replaceAll(/\p{Cc}\[[\d;]*m/gu, '')
-    .split(/[^\p{L}\d]+/u);
+  const words = line.slice(0, kindCharactersMax).split(/[^\p{L}\d]+/u);
   return words
     .filter((word) => /^\D+$/.test(word))
     .slice(0, kindWordsMax)
