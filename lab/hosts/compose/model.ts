@@ -40,7 +40,6 @@ const service = z.looseObject({
   working_dir: text.optional(),
   init: z.boolean().default(false),
   stdin_open: z.boolean().default(false),
-  stop_signal: z.string().optional(),
   cap_add: words.default([]),
   cap_drop: words.default([]),
   security_opt: words.default([]),

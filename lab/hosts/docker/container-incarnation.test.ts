@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { incarnationOf } from './container-incarnation.ts';
 import { engineStatus } from './engine.ts';
 import { mockEngine } from './testdata/engine-mock.ts';
+import type { ContainerEnd } from './container-output.ts';
 
 /**
  * Simulates a container that exits without being stopped by the lab, and returns the reported exit. `events`
@@ -54,4 +55,14 @@ test('a pause is repeated if the engine cannot freeze the container at once', as
   });
   await incarnationOf(mock.engine, mock.engine.getContainer('x'), new Promise(() => undefined)).pause();
   expect(pauses).toBe(3);
+});
+
+test("a stop sends SIGTERM, and not the image's own signal", async () => {
+  const exit = Promise.withResolvers<ContainerEnd>();
+  await using mock = await mockEngine((path) => {
+    if (!path.endsWith('/unpause')) exit.resolve({ code: 0, signal: null, isOutOfMemory: false });
+    return '';
+  });
+  await incarnationOf(mock.engine, mock.engine.getContainer('x'), exit.promise).stop();
+  expect(mock.requests).toEqual(['/containers/x/unpause', '/containers/x/kill?signal=SIGTERM']);
 });

@@ -2,6 +2,7 @@
  * Kills, stops and pauses a running container through dockerode, because Testcontainers has no API for that.
  */
 import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { LabError } from '../../support/lab-error.ts';
 import { pauseAttemptsMax } from '../../support/overload.ts';
@@ -23,23 +24,29 @@ export function incarnationOf(
   ended: Promise<ContainerEnd>,
 ): HostedIncarnation {
   let isEndedByLab = false;
+  async function send(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
+    isEndedByLab = true;
+    const unpause = (): Promise<unknown> => tolerate(container.unpause(), ...notPaused);
+    // A paused container would not handle SIGTERM before the grace period ends.
+    if (signal === 'SIGTERM') await unpause();
+    await tolerate(container.kill({ signal }), 404, 409);
+    // A paused container dies only after it is unpaused. SIGKILL has already been sent, so the node runs no
+    // further instruction.
+    if (signal === 'SIGKILL') await unpause();
+  }
   return {
     ended: ended.then(async (end) => ({
       ...nodeEndOf(end),
       failure: isEndedByLab ? undefined : await failureBehind(engine, container),
     })),
-    async kill() {
-      isEndedByLab = true;
-      await tolerate(container.kill({ signal: 'SIGKILL' }), 404, 409);
-      // A paused container dies only after it is unpaused. SIGKILL has already been sent, so the node runs no
-      // further instruction.
-      await tolerate(container.unpause(), ...notPaused);
-    },
+    kill: () => send('SIGKILL'),
+    // The engine's own stop would send the image's STOPSIGNAL instead.
     async stop() {
-      isEndedByLab = true;
-      // Unpause first. A paused container would not handle SIGTERM before the grace period ends.
-      await tolerate(container.unpause(), ...notPaused);
-      await tolerate(container.stop({ t: stopLimitMs / 1_000 }), 304, 404);
+      await send('SIGTERM');
+      const hasEnded = ended.then(() => true);
+      if (await Promise.race([hasEnded, sleep(stopLimitMs, false, { ref: false })])) return;
+      await send('SIGKILL');
+      await ended;
     },
     pause: () =>
       retry(

@@ -28,7 +28,7 @@ export function containerOfService(
   output: OutputSink,
   onCopied?: () => Promise<unknown>,
 ): LabContainer {
-  const { entrypoint, command, user = '', working_dir: directory = '', stop_signal: stopSignal = '' } = model;
+  const { entrypoint, command, user = '', working_dir: directory = '' } = model;
   const variables = Object.entries(model.environment).filter(
     (entry): entry is [string, string] => entry[1] !== null,
   );
@@ -56,7 +56,6 @@ export function containerOfService(
       Cmd: command ?? undefined,
       User: user,
       WorkingDir: directory,
-      StopSignal: stopSignal,
       OpenStdin: model.stdin_open,
       ...(model.platform !== undefined && { platform: model.platform }),
       Healthcheck: { Test: ['NONE'] },
