@@ -1,5 +1,5 @@
 /** Several scenario files in one command. Their runs are simulated. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { scenarioPlan } from '../formats/plan/scenario/scenario-file.ts';
@@ -8,7 +8,7 @@ import { generateSimRun, simDefaults } from '../sim/sim-plan.ts';
 import { simulateReference } from '../sim/sim-run.ts';
 import { checkRun } from '../stages/check-run.ts';
 import { separateFolder, testPlans, type PlanFile } from './test-plans.ts';
-import { directory, folder } from './testdata/command-line.ts';
+import { directory, folder, raftLab } from './testdata/command-line.ts';
 
 const setup = generateSimRun({ ...simDefaults, seed: 1, isDefaultRun: true });
 const texts: Readonly<Record<string, string>> = {
@@ -27,6 +27,10 @@ function testsIn(folderOfReport: string): string[] {
   return [...xml.matchAll(/<testcase [^>]*?\bname="([^"]+)"[^>]*?(?:\/>|>\s*<(\w+))/g)].map(
     ([, name, element]) => [name, element ?? 'passed'].join(' '),
   );
+}
+
+function verdictOfPage(out: string): string | undefined {
+  return /<title>(\w+)/.exec(readFileSync(join(out, 'verify.html'), 'utf8'))?.[1];
 }
 
 async function runAll(files: readonly PlanFile[], isInterrupted = false) {
@@ -48,12 +52,19 @@ async function runAll(files: readonly PlanFile[], isInterrupted = false) {
     },
   });
   const words = lines.slice(-files.length).map((line) => line.split(' ')[0]);
-  return { exitCode, words, tests: testsIn(out), ofRuns: runs.map((run) => testsIn(run).at(-1)) };
+  return {
+    exitCode,
+    words,
+    page: verdictOfPage(out),
+    tests: testsIn(out),
+    ofRuns: runs.map((run) => testsIn(run).at(-1)),
+  };
 }
 
 test('every file runs and is one test, also after a failure, and the worst result decides', async () => {
   expect(await runAll(plans)).toEqual({
     exitCode: 1,
+    page: 'fail',
     words: ['FAIL', 'UNDECIDED', 'PASS'],
     tests: ['forgetful.scenario failure', 'unreachable.scenario error', 'harmless.scenario passed'],
     ofRuns: ['scenario/forgetful failure', 'scenario/unreachable error', 'scenario/harmless passed'],
@@ -63,8 +74,22 @@ test('every file runs and is one test, also after a failure, and the worst resul
 test('the files after an interrupt have not passed', async () => {
   expect(await runAll(plans.toReversed(), true)).toMatchObject({
     exitCode: 3,
+    page: 'undecided',
     tests: ['harmless.scenario passed', 'unreachable.scenario error', 'forgetful.scenario error'],
   });
+});
+
+test('the overall reports cover all files with separate clocks, and not the last one', async () => {
+  const cwd = await folder();
+  const secondVote = 'run n2 with n3 until campaigns\nrun n2 with n3 for 1 round-trip, hold requests';
+  writeFileSync(
+    join(cwd, 'a.scenario'),
+    `clocks separate\n${secondVote}\nelect n1 with n3\nrestart n3\nrelease`,
+  );
+  writeFileSync(join(cwd, 'b.scenario'), 'clocks separate\nelect n1');
+  await raftLab(['test', '--mutant', 'forgets-vote', '--plan', 'a.scenario', 'b.scenario'], cwd);
+  const out = join(cwd, 'store');
+  expect([verdictOfPage(out), ...testsIn(out)]).toEqual(['fail', 'a.scenario failure', 'b.scenario passed']);
 });
 
 test("the node's folder may follow the files", () => {

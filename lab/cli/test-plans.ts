@@ -3,12 +3,14 @@ import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Plan } from '../formats/plan/plan.ts';
 import { totalMs } from '../results/report/run-info.ts';
+import { EvidenceCopies } from '../stages/report/evidence-copies.ts';
+import { writeVerifyReport } from '../stages/report/write-verify-report.ts';
 import { exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
 import type { CheckedRun } from '../stages/run-result.ts';
 import { verdictOf, type EndedStage, type VerifyOutcome } from '../stages/run-stages.ts';
 import { asOneCheck } from '../stages/selection/one-check.ts';
 import { verdictWords } from '../stages/stage-lines.ts';
-import { summaryFile, writeCiReports } from '../stages/stage-reports.ts';
+import { removeStageReports, summaryFile, writeCiReports } from '../stages/stage-reports.ts';
 import { usage } from '../support/lab-error.ts';
 
 export interface PlanFile {
@@ -19,7 +21,7 @@ export interface PlanFile {
 interface PlanRunner<File> {
   /** The description of the node under test. */
   readonly node: string;
-  /** Gets `junit.xml` and `summary.md` for all files. */
+  /** Gets `junit.xml`, `summary.md` and `verify.html` for all files. */
   readonly out: string;
   logLine(line: string): void;
   run(planFile: File, onInterrupt: () => void): Promise<StageResult<CheckedRun> | VerifyOutcome>;
@@ -53,15 +55,19 @@ export async function testPlans<File extends Pick<PlanFile, 'file'>>(
   // The reports are current after each run, so those of a killed job name the files that did not run.
   const writeReports = () =>
     writeCiReports(runner.out, runner.node, verdictOf(stages), { suite: 'raft-lab test' });
+  const copies = new EvidenceCopies();
+  await removeStageReports(runner.out);
   await writeReports();
   for (const [at, planFile] of plans.entries()) {
     if (stop.signal.aborted) break;
     runner.logLine(`${at === 0 ? '' : '\n'}Plan ${at + 1} of ${plans.length}: ${planFile.file}`);
     const stage = ended(planFile.file, await runner.run(planFile, () => stop.abort()));
     stages[at] = stage;
+    copies.add(stage);
     if (outcomeOf(stage) === 'failed') runner.logLine(`${stage.name} failed: ${stage.screen?.headline}`);
     await writeReports();
   }
+  await writeVerifyReport(runner.out, runner.node, verdictOf(stages), copies);
   const width = Math.max(...plans.map(({ file }) => file.length));
   const lineOf = (stage: EndedStage): string =>
     `${verdictWords[exitCodeOf(stage)].padEnd(9)}  ${stage.name.padEnd(width)}  ${stage.summary}`;
