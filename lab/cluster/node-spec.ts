@@ -98,6 +98,10 @@ export function nodeSpec(options: NodeOptions, spell = asFlag, project?: Project
   const program = project === undefined ? programOf(options) : { ...project, image };
   if (hint !== undefined && program.kind !== 'course')
     throw usage(`${spell('hint')} requires ${spell('course')}: it maps the message fields of a raft.go.`);
+  if (typeof adapter === 'string' && /\.(?!(?:ya?ml|[cm]?[jt]sx?)$)\w+$/i.test(adapter))
+    throw usage(
+      `The name of the adapter ${adapter} must end in .yaml, or for a module in .ts or .js. Rename it.`,
+    );
   if (adapter !== undefined && program.kind === 'reference')
     throw usage(
       `${spell('adapter')} needs your own node. Specify it with ${spell('cmd')} or ${spell('image')}.`,

@@ -43,6 +43,12 @@ const keysOf = <Table extends object>(table: Table): (keyof Table)[] => Object.k
 const isIn = <Table extends object>(table: Table, key: PropertyKey): key is keyof Table => key in table;
 const verbs = [...faultVerbs, ...keysOf(actionVerbs), ...keysOf(settingVerbs)];
 
+/** Whether the first line that is no comment begins with a verb. In YAML, a colon would follow it. */
+export function looksLikeScenario(text: string): boolean {
+  const [, word] = /^[^\S\r\n]*(?:try[ \t]+)?([^#\s]\S*(?:[ \t]+:)?)/m.exec(text) ?? [];
+  return verbs.some((verb) => verb === word);
+}
+
 class Parser {
   readonly actions: ScenarioLine[] = [];
   readonly effects = new Effects();
@@ -84,7 +90,9 @@ class Parser {
     const reason = this.effects.add(action, isOptional);
     if (reason === undefined || mayMiss) return;
     if (this.#options.onNoEffect === undefined)
-      throw new LineError(`this line has no effect: ${reason}. To keep the line as it is, put "try" before it`);
+      throw new LineError(
+        `this line has no effect: ${reason}. To keep the line as it is, put "try" before it`,
+      );
     this.#options.onNoEffect(number);
   }
 

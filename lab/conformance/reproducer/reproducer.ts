@@ -20,6 +20,7 @@ import { absentPeers } from '../steps/absent-peers.ts';
 import { jsonProblem } from './json-problem.ts';
 import { referencedRun } from './run-reference.ts';
 import { stepSchema, type ReproducerScript, type ReproducerStep } from '../steps/steps.ts';
+import { rejectMisnamedScenario } from '../../formats/plan/scenario/scenario-file.ts';
 
 const format = 'raft-lab small test';
 const version = 1;
@@ -62,6 +63,7 @@ const advice = 'The format of a reproducer is described in docs/reference/reprod
 /** @throws LabError `usage` with the line and the cause, if the file is invalid or has a newer format */
 export async function readReproducer(path: string): Promise<Reproducer> {
   const text = await readText(path, 'the reproducer', mebibytesMax);
+  rejectMisnamedScenario(text, path);
   const syntaxError = jsonProblem(text);
   if (syntaxError !== undefined) throw new FileError(path, [syntaxError], advice);
   const run = await referencedRun(path);

@@ -4,15 +4,23 @@ import { readText } from '../../support/read-text.ts';
 import { documentMebibytesMax } from './located-document.ts';
 import { planSchema, type Plan } from './plan.ts';
 import { readPlan } from './read-plan.ts';
-import { isScenarioFile, scenarioPlan } from './scenario/scenario-file.ts';
+import { isScenarioFile, rejectMisnamedScenario, scenarioPlan } from './scenario/scenario-file.ts';
 import { upgradePlan, upgradeText } from './scenario/upgrade.ts';
 import { withResolvedWorkload } from './workload-file.ts';
 
 /** @throws LabError `usage` if the file cannot be read or is not a valid plan */
 export async function readPlanFile(path: string, base: Plan): Promise<Plan> {
-  if (isScenarioFile(path))
-    return scenarioPlan(upgradeText(await readText(path, 'the scenario', 1)), path, base);
-  return withResolvedWorkload(readPlan(await planText(path), path, base), path);
+  if (isScenarioFile(path)) {
+    const scenario = await readText(path, 'the scenario', 1);
+    if (/^(?:\{|\w+:)/.test(/^[^#\s].*/m.exec(scenario)?.[0] ?? ''))
+      throw usage(
+        `${path} looks like a plan in YAML or JSON, and not like a scenario. Let its name end in .yaml.`,
+      );
+    return scenarioPlan(upgradeText(scenario), path, base);
+  }
+  const text = await planText(path);
+  rejectMisnamedScenario(text, path);
+  return withResolvedWorkload(readPlan(text, path, base), path);
 }
 
 /** Reads a complete plan, as stored with a run. */

@@ -1,5 +1,7 @@
 /** Turns a scenario file into a plan. */
 import { dataKinds } from '@raft-lab/workloads';
+import { looksLikeScenario } from '../../../scenario/parse-scenario.ts';
+import { usage } from '../../../support/lab-error.ts';
 import { defaultWorkload, numberedNodes, type Plan } from '../plan.ts';
 import { parseForPlan } from './plan-scenarios.ts';
 
@@ -10,6 +12,16 @@ export const rateByDefault = 20;
 
 export function isScenarioFile(path: string): boolean {
   return path.toLowerCase().endsWith(extension);
+}
+
+/**
+ * Checks the text of a file that is about to be read as something else. Some editors append `.txt` to every name.
+ * @throws LabError `usage` if it is a scenario
+ */
+export function rejectMisnamedScenario(text: string, path: string): void {
+  if (!looksLikeScenario(text)) return;
+  const renamed = path.replace(/(?:\.scenario)?(?:\.\w+)?$/i, extension);
+  throw usage(`${path} looks like a scenario, whose name must end in ${extension}. Rename it to ${renamed}.`);
 }
 
 /**
