@@ -3,7 +3,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { Option, type Command } from 'commander';
 import { referencedRun } from '../conformance/reproducer/run-reference.ts';
 import { isScripted } from '../formats/history/operations.ts';
-import { readHistory } from '../formats/history/read-history.ts';
+import { readWholeHistory } from '../formats/history/read-history.ts';
 import { setupOf } from '../formats/history/setup.ts';
 import { withAcceptedData } from '../formats/history/workload-data.ts';
 import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan.ts';
@@ -200,11 +200,7 @@ interface RecordedRun {
 async function readRecorded(run: string): Promise<RecordedRun> {
   const planFile = join(run, 'plan.json');
   const plan = await readStoredPlan(planFile);
-  const { events, rest } = await readHistory(join(run, 'history.jsonl'));
-  if (rest !== undefined)
-    throw usage(
-      `${run} needs more memory to be replayed. Set NODE_OPTIONS=--max-old-space-size=${rest.mebibytesNeeded}`,
-    );
+  const events = await readWholeHistory(join(run, 'history.jsonl'));
   if (events.some(isScripted))
     throw usage(
       `${run} cannot be replayed, because a test chose its operations while it ran. Run that test again.`,

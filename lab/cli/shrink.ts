@@ -18,7 +18,7 @@ import {
   type Shrunk,
 } from '../conformance/shrink/shrink-run.ts';
 import { crashPointSchema } from '../conformance/steps/steps.ts';
-import { readHistory } from '../formats/history/read-history.ts';
+import { readWholeHistory } from '../formats/history/read-history.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
@@ -63,7 +63,7 @@ async function shrinkStoredRun(run: string, options: ShrinkOptions): Promise<num
   const plan = await readStoredPlan(join(run, 'plan.json'));
   // Resolve the `store/latest` symlink now, because the next run will point it elsewhere.
   const folder = realpathSync(run);
-  const { events: history } = await readHistory(join(folder, 'history.jsonl'));
+  const history = await readWholeHistory(join(folder, 'history.jsonl'));
   // Leave out the failures that the run's report lists as expected, so that the reproducer shows a new one.
   const stored = (await readStoredResults(folder))?.expectedFailures ?? undefined;
   const expected = stored && { file: stored.file, entries: stored.expected };

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { LabError } from '../../support/lab-error.ts';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
-import { parseHistory, readHistory } from './read-history.ts';
+import { parseHistory, readHistory, readWholeHistory } from './read-history.ts';
 
 const { history } = new RunBuilder()
   .phase(0, 'start')
@@ -115,6 +115,8 @@ describe('reading a history', () => {
         violation: { key: 'k', event: 3 },
       });
       expect(await readHistory(file)).not.toHaveProperty('rest');
+      await expect(readWholeHistory(file, 1_000_000)).rejects.toThrow('--max-old-space-size=');
+      expect(await readWholeHistory(file)).toHaveLength(steps.length);
     } finally {
       await rm(directory, { recursive: true });
     }

@@ -89,6 +89,19 @@ export async function readHistory(
 }
 
 /**
+ * Reads a history for a use that needs all its events.
+ * @throws LabError `usage` if they do not fit in memory
+ */
+export async function readWholeHistory(file: string, memoryBytes?: number): Promise<readonly HistoryEvent[]> {
+  const { events, rest } = await readHistory(file, memoryBytes);
+  if (rest === undefined) return events;
+  throw new LabError(
+    'usage',
+    `${file} needs more memory to be replayed or shrunk. Set NODE_OPTIONS=--max-old-space-size=${rest.mebibytesNeeded}`,
+  );
+}
+
+/**
  * Detects a UTF-16 byte order mark. PowerShell writes UTF-16, which must be decoded before it is split into
  * lines.
  */
