@@ -148,6 +148,11 @@ export interface Members {
    * `never`. In a cluster of fixed size, it always keeps its data.
    */
   readonly rejoin?: 'empty' | 'with-data' | 'never';
+  /**
+   * The nodes that the lab must not remove, each with the reason: `{ n1: 'new nodes join through it' }`. By default,
+   * that is the first node of an ordered start, and otherwise none.
+   */
+  readonly needs?: Readonly<Record<NodeId, string>>;
   /** Without this method, the lab derives the members from the outcomes of its requests. */
   list?(node: NodeHandle): Promise<Membership>;
   /** Adds a learner if there is `promote` or `set`, and otherwise a voter. Omit it if new nodes add themselves. */

@@ -57,6 +57,7 @@ const members = z
     {
       startsFirst: flag,
       rejoin: z.enum(['empty', 'with-data', 'never'], '"empty", "with-data" or "never"'),
+      needs: z.record(z.string(), z.string('a reason'), "an object such as { n1: 'the reason' }"),
       list: method,
       add: method,
       promote: method,

@@ -18,8 +18,8 @@ import type { LabError } from '../support/lab-error.ts';
 export interface MemberLimits {
   /** Whether a removed node can be added again. */
   readonly rejoins: boolean;
-  /** The node that faults do not remove, because the arguments of the others may name it. */
-  readonly seed: NodeId | undefined;
+  /** The nodes that faults do not remove, each with the adapter's reason. */
+  readonly needed: ReadonlyMap<NodeId, string>;
   mayJoin(node: NodeId): boolean;
 }
 

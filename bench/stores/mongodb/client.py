@@ -86,6 +86,10 @@ def change_members(client: pymongo.MongoClient, request: Json) -> Json:
     # Only the primary accepts commitmentStatus, so a secondary cannot acknowledge a repeated request.
     response = client.admin.command("replSetGetConfig", commitmentStatus=True)
     config, node = response["config"], request["member"]
+    if request["op"] == "remove" and node == node_of(client.admin.command("hello")["me"]):
+        # A primary refuses a configuration without itself. The lab repeats the request at its successor.
+        client.admin.command("replSetStepDown", 10, secondaryCatchUpPeriodSecs=2)
+        raise ChangePending("the primary has stepped down")
     members = [member for member in config["members"] if node_of(member["host"]) != node]
     if request["op"] == "add":
         members.append({"_id": int(node.removeprefix("n")), "host": f"{node}:{PORT}"})

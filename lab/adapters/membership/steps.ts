@@ -13,7 +13,8 @@ export interface ChangeStep {
 /** Whether any change can be requested and reverted, as in etcd. Other stores get only a few planned changes. */
 export function allowsAnyChange(members: Members): boolean {
   const hasAll = (['list', 'add', 'promote', 'remove'] as const).every((name) => members[name] !== undefined);
-  return hasAll && members.rejoin === undefined && members.startsFirst !== true;
+  const needsNode = Object.keys(members.needs ?? {}).length > 0;
+  return hasAll && members.rejoin === undefined && members.startsFirst !== true && !needsNode;
 }
 
 export function hasLearners(members: Members): boolean {

@@ -164,7 +164,7 @@ function* templateProblems(store: Store): Generator<Found> {
 }
 
 /** Yields every text within a field. Names count too, since those of files and JSON fields are templates. */
-function* textsIn(value: unknown, path: Path): Generator<readonly [Path, string]> {
+export function* textsIn(value: unknown, path: Path): Generator<readonly [Path, string]> {
   if (typeof value === 'string') yield [path, value];
   if (typeof value !== 'object' || value === null) return;
   for (const [name, inner] of Object.entries(value)) {

@@ -6,6 +6,7 @@ import type { Adapter, MemberChange, Members, NodeHandle } from '../adapter.ts';
 import { perform, type ActionOptions } from './actions.ts';
 import type { Clusters, ClusterScope } from './clusters.ts';
 import { listMembers } from './member-list.ts';
+import { neededNodes } from './needed-nodes.ts';
 import type { MutatingCall, Store } from './schema.ts';
 import { fillArguments } from './scope.ts';
 
@@ -74,6 +75,7 @@ export function membership(
   const members: Members = {
     startsFirst,
     rejoin,
+    needs: store.members?.needs ?? neededNodes(store),
     ...(hasJoin && { add: (node, _id, _address, to) => change(node, joinRequest, to) }),
     ...ofClient,
     ...(add && { add: (node, _id, _address, to) => change(node, add, to) }),

@@ -157,6 +157,9 @@ const members = fieldsOf({
   ).describe('Lists the members'),
   startsFirst: z.boolean().describe('Whether a new node starts before it is added, as it does by default'),
   rejoin: z.enum(['empty', 'with-data', 'never']).describe('How a removed node may be added again'),
+  needs: mappingOf(name, z.string().regex(/^n[1-9]\d*$/, 'expected a node, such as n1')).describe(
+    'The nodes that the lab must not remove, each with the reason',
+  ),
 }).partial();
 
 const computed = fieldsOf(

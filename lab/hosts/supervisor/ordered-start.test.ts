@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Adapter, LaunchSettings, NodeHandle } from '../../adapters/adapter.ts';
-import { OrderedStart } from './ordered-start.ts';
+import { neededBy, OrderedStart } from './ordered-start.ts';
 
 /** Starts three nodes at once. Only n1 accepts writes, after it has refused some. */
 async function startAll(
@@ -97,4 +97,13 @@ test('a joiner that names no leader has settled soon after it has contacted a pe
   await settle({ n1: ['n1'], n2: unasked }, true);
   expect(unasked.length).toBeLessThan(100);
   expect(unasked).not.toEqual([]);
+});
+
+test.each([
+  [{}, []],
+  [{ startsInOrder: true }, ['n1']],
+  [{ startsInOrder: true, members: { needs: {} } }, []],
+  [{ members: { needs: { n2: 'a reason' } } }, ['n2']],
+])('an adapter with %j needs %j', (fields, nodes) => {
+  expect([...neededBy(fields as Adapter, ['n1', 'n2']).keys()]).toEqual(nodes);
 });

@@ -28,6 +28,14 @@ export function startsInOrder(adapter: Adapter): boolean {
   return adapter.startsInOrder === true || adapter.join !== undefined;
 }
 
+/** Returns the nodes that must stay in the cluster, each with the reason. */
+export function neededBy(adapter: Adapter, [first]: readonly NodeId[]): ReadonlyMap<NodeId, string> {
+  const needs = adapter.members?.needs;
+  if (needs !== undefined) return new Map(Object.entries(needs));
+  const reason = 'the other nodes join it; if they need it only then, set members.needs to {}';
+  return new Map(startsInOrder(adapter) && first !== undefined ? [[first, reason]] : []);
+}
+
 export class OrderedStart implements Disposable {
   readonly #adapter: Pick<Adapter, 'join' | 'status'>;
   readonly #limitMs: number;

@@ -28,7 +28,7 @@ import type { LabError } from '../../support/lab-error.ts';
 import { namesIn, runningNodes } from './launch.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
 import { NodeSupervisor } from './node-supervisor.ts';
-import { OrderedStart, startsInOrder } from './ordered-start.ts';
+import { neededBy, OrderedStart, startsInOrder } from './ordered-start.ts';
 import { RecorderControl } from './recorder-control.ts';
 import {
   type AddressedEndpoint,
@@ -168,7 +168,7 @@ export class SupervisedCluster implements Cluster {
       if (!allowsAnyChange(adapter.members))
         this.memberLimits = {
           rejoins: joins.rejoin !== 'never',
-          seed: voters[0],
+          needed: neededBy(adapter, voters),
           mayJoin: (node) => joins.mayJoin(node),
         };
     }

@@ -45,9 +45,19 @@ describe('the targets of a membership change', () => {
   test("need no leader in a store's addition", () => {
     const store = view(everything, {
       leader: null,
-      memberLimits: { rejoins: false, seed: undefined, mayJoin: () => true },
+      memberLimits: { rejoins: false, needed: new Map(), mayJoin: () => true },
     });
     expect(resolve(change('add', 'spare', true), store)).toMatchObject({ kind: 'resolved', nodes: ['n6'] });
+  });
+
+  test.each<[string, string, string[], object]>([
+    ['any node', 'leader', [], { nodes: ['n1'] }],
+    ['a follower in place of a leader that is needed', 'leader', ['n1', 'n2', 'n3', 'n5'], { nodes: ['n4'] }],
+    ['no node that is needed', 'n2', ['n2'], { reason: expect.stringMatching(/n2.*: a reason$/) }],
+  ])('in a store can be %s', (_, target, nodes, expected) => {
+    const needed = new Map(nodes.map((node) => [node, 'a reason']));
+    const store = view(everything, { memberLimits: { rejoins: true, needed, mayJoin: () => true } });
+    expect(resolve(change('remove', target), store)).toMatchObject(expected);
   });
 
   const missing = (feature: string) => ({

@@ -12,6 +12,7 @@ import {
   type NemesisView,
 } from './nemesis.ts';
 import { missingFeature, resolveTarget } from './targets.ts';
+import type { MemberLimits } from '../../cluster/cluster.ts';
 
 type Change = Extract<Fault, { kind: 'membership' }>;
 
@@ -41,19 +42,22 @@ const noRejoin: Resolution = {
  */
 export const membership: Nemesis<Change> = {
   resolve(fault, view, random): Resolution {
-    const { rejoins, seed } = view.memberLimits ?? {};
+    const { rejoins, needed } = view.memberLimits ?? {};
+    const isNeeded = (node: NodeId | null): boolean => node !== null && needed?.has(node) === true;
     if (rejoins === false && fault.change !== 'add' && fault.stays !== true) return noRejoin;
-    const target = fault.target === 'leader' && view.leader === seed ? 'followers:1' : fault.target;
+    const target = fault.target === 'leader' && isNeeded(view.leader) ? 'followers:1' : fault.target;
     const { voters } = withoutTemporaryMembers(view);
-    const candidates = { ...view, voters: voters.filter((node) => node !== seed) };
+    const candidates = { ...view, voters: voters.filter((node) => !isNeeded(node)) };
     const leaving = fault.change === 'add' ? [] : resolveTarget(target, candidates, random);
     if ('reason' in leaving) return leaving;
+    const refusal = whyNotRemoved(view.memberLimits, leaving);
+    if (refusal !== undefined) return skipped('missing-feature', refusal);
     const joining = fault.change === 'add' || fault.change === 'replace' ? view.spares.slice(0, 1) : [];
     if (joining.length === 0 && fault.change !== 'remove' && fault.change !== 'demote') return noSpare;
     if (leaving.length - joining.length >= view.voters.length)
       return skipped('no-voter-left', 'no voter would be left');
     const remark = target !== fault.target && {
-      remark: `the leader ${seed} is never removed, so a follower takes its place`,
+      remark: `the adapter needs the leader ${view.leader}, so a follower takes its place`,
     };
     const resolved: Resolution = { kind: 'resolved', nodes: [...leaving, ...joining], rules: [], ...remark };
     const isJoint = leaving.length + joining.length > 1;
@@ -109,6 +113,15 @@ export const membership: Nemesis<Change> = {
     await operator.change(step, () => everyone, everyone);
   },
 };
+
+/** Returns the reason if the adapter needs one of these nodes. */
+export function whyNotRemoved(
+  limits: MemberLimits | undefined,
+  nodes: readonly NodeId[],
+): string | undefined {
+  const [node, reason] = [...(limits?.needed ?? [])].find(([needed]) => nodes.includes(needed)) ?? [];
+  return node && `the lab does not remove ${node}, because the adapter needs it: ${reason}`;
+}
 
 /**
  * Returns the view without the voters that another plan step has added temporarily. This step must not remove

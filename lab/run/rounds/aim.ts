@@ -1,6 +1,7 @@
 /** Tells the nemesis which nodes a fault of a round means. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Fault, Step } from '../../formats/plan/plan.ts';
+import { whyNotRemoved } from '../nemesis/membership.ts';
 import type { RunContext } from '../run-context.ts';
 import type { Trigger, Triggers } from '../triggers.ts';
 import { missed, type Miss } from './miss.ts';
@@ -40,10 +41,8 @@ export function aimByName(
   if (fault.kind === 'fall-behind') return { fault: { writes, ...fault }, trigger };
   if (fault.kind !== 'membership') return { fault, trigger };
   const { memberLimits } = cluster;
-  if (fault.change !== 'add' && nodes.some((node) => node === memberLimits?.seed))
-    return missed(
-      `the lab does not remove ${memberLimits?.seed}, because the arguments of the other nodes may name it`,
-    );
+  const refusal = fault.change === 'add' ? undefined : whyNotRemoved(memberLimits, nodes);
+  if (refusal !== undefined) return missed(refusal);
   if (
     fault.change === 'add'
       ? memberLimits?.mayJoin(fault.target) === false

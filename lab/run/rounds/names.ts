@@ -65,8 +65,9 @@ export class Names extends ScenarioNames {
 
   /** Returns the followers in random order. One that the lab must not remove goes to a name that stays. */
   protected override followersFor(name: string): NodeId[] {
-    const seed = this.#leaving.length > 0 ? this.#context.cluster.memberLimits?.seed : undefined;
-    const rank = (node: NodeId): number => (node === seed ? (this.#leaving.includes(name) ? 1 : -1) : 0);
+    const needed = this.#leaving.length > 0 ? this.#context.cluster.memberLimits?.needed : undefined;
+    const rank = (node: NodeId): number =>
+      needed?.has(node) === true ? (this.#leaving.includes(name) ? 1 : -1) : 0;
     return super.followersFor(name).toSorted((a, b) => rank(a) - rank(b));
   }
 }

@@ -9,7 +9,9 @@ export function restoringChange(
 ): Fault | undefined {
   if (configurations.certain === undefined) return undefined;
   const { voters, learners } = configurations.certain;
-  const removable = voters.filter((node) => node !== observer.leader && node !== cluster.memberLimits?.seed);
+  const removable = voters.filter(
+    (node) => node !== observer.leader && cluster.memberLimits?.needed.has(node) !== true,
+  );
   const isShort = voters.length < plan.voters.length;
   const surplus = voters.length > plan.voters.length ? removable : [];
   // A node that has run before rejoins first, which saves the empty ones for later scenarios.

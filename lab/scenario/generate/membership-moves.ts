@@ -47,7 +47,7 @@ function leave(episode: EpisodeWriter, verb: 'remove' | 'demote'): string {
 
 /** Without spares, a node can only join after it has left. */
 function rejoin(episode: EpisodeWriter): string {
-  episode.focus = episode.name('follower except leader n1');
+  episode.focus = episode.name('follower except leader');
   episode.add(`remove ${episode.focus}`, 'wait done within 4 timeouts');
   return `add ${episode.focus}`;
 }

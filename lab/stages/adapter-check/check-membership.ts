@@ -27,7 +27,9 @@ export async function checkMembership(
   const probe = new AdapterProbe(cluster, voters, adapterLimitMs + startMs, signal, onProgress);
   probe.show("checking the adapter's members: looking for the leader");
   const [leader] = await leadersAmong(probe, voters);
-  const removed = voters.findLast((node) => node !== leader) ?? '';
+  const removable = voters.filter((node) => cluster.memberLimits?.needed.has(node) !== true);
+  const removed = removable.findLast((node) => node !== leader) ?? removable.at(-1);
+  if (removed === undefined) return;
   const kept = voters.filter((node) => node !== removed);
   const added = nodes.find((node) => !voters.includes(node)) ?? removed;
   if (added === removed) {
@@ -39,7 +41,7 @@ export async function checkMembership(
     await change(probe, 'remove', removed, [...voters, added], [...kept, added]);
   }
   // These are a majority only if the new node votes. With an odd size, the removal must have happened too.
-  const majority = [...new Set([added, leader ?? added, ...kept])].slice(
+  const majority = [...new Set([added, kept.find((node) => node === leader) ?? added, ...kept])].slice(
     0,
     Math.floor(voters.length / 2) + 1,
   );

@@ -36,7 +36,7 @@ export function adaptationsFor(
   nodes: number,
   { contract, spares }: Abilities,
 ): Partial<Record<StateName, Replacements>> {
-  // The lab never removes the first node of a store, so another must lead.
+  // An adapter may need the node that leads. Among the followers, `let` finds one that can leave.
   const removableLeader = { 'let a = leader': !contract && 'let a = follower\nelect a' };
   const newNode = {
     'let a = spare\nlet old = follower\nremove old': !spares && 'let a = follower\nremove a',
