@@ -51,7 +51,10 @@ export class Effects {
   /** Whether the action is a `heal` that only states what an `elect` or a `fall-behind` has already done. */
   isImplied(action: Action): boolean {
     return (
-      action.kind === 'heal' && action.nodes === undefined && this.#hasHealedItself && !this.#active.has('heal')
+      action.kind === 'heal' &&
+      action.nodes === undefined &&
+      this.#hasHealedItself &&
+      !this.#active.has('heal')
     );
   }
 

@@ -7,7 +7,7 @@ import type { ScenarioLine } from '../../scenario/scenario.ts';
 import { missed, missIfEmpty, stalled, type Miss } from './miss.ts';
 import { Names } from './names.ts';
 import { ScenarioFaults, type ScenarioAttempt } from './scenario-faults.ts';
-import { noRoles, waitFor, type RoundTools } from './waits.ts';
+import { noRoles, untilRepaired, waitFor, type RoundTools } from './waits.ts';
 
 export interface RoundOptions extends ScenarioAttempt {
   readonly converge: (names: Names) => Promise<Miss | undefined>;
@@ -96,7 +96,7 @@ export class Round {
       case 'wait':
         return this.#wait(action);
       case 'converge':
-        return this.#options.converge(names);
+        return (await this.#options.converge(names)) ?? untilRepaired(this.#tools);
       case 'quiet':
         return this.#quiet(action);
       case 'run-until':

@@ -39,12 +39,11 @@ export async function waitFor(
   sinceNs: number,
 ): Promise<Miss | undefined> {
   const { context, faults, operations } = tools;
-  const { observer, plan, guarantees } = context;
+  const { observer, plan } = context;
   if (wait.until === 'done') return faults.untilDone(wait.withinMs);
   if (wait.until === 'progress') return untilProgress(context);
   const isElection = wait.until === 'leader' || wait.until === 'leads';
-  const usualLimitMs = Math.max(plan.recoverWithinMs, guarantees.keepsTimeLimits ? 0 : storeCatchUpMs);
-  const withinMs = wait.withinMs ?? (isElection ? context.recoveryLimitMs : usualLimitMs);
+  const withinMs = wait.withinMs ?? (isElection ? context.recoveryLimitMs : usualLimitMs(context));
   const nodes = wait.nodes === undefined ? plan.nodes : names.resolve(wait.nodes);
   if (isElection && !observer.hasSeen.leader)
     return (await operations.perform({ f: 'write', at: 'leader' }, names)) ?? noRoles;
@@ -54,6 +53,27 @@ export async function waitFor(
   if (result.kind === 'unconfirmed')
     await context.sleep(wait.withinMs === undefined ? plan.electionMs[1] : withinMs / limitPerUsualTime);
   return result;
+}
+
+function usualLimitMs({ plan, guarantees }: RunContext): number {
+  return Math.max(plan.recoverWithinMs, guarantees.keepsTimeLimits ? 0 : storeCatchUpMs);
+}
+
+/** Waits for the damaged nodes to catch up. They owe no progress, so one that does not is a miss, and never a stall. */
+export async function untilRepaired({ context, watch }: RoundTools): Promise<Miss | undefined> {
+  const { controller } = context;
+  const damaged = [...controller.damaged];
+  const excuse = 'which a wiped node need not; "try converge" allows that';
+  const lost = damaged.find((node) => controller.state(node) === 'lost');
+  if (lost !== undefined) return missed(`${lost} did not keep running, ${excuse}`);
+  const nodes = damaged.filter((node) => controller.isThere(node));
+  if (nodes.length === 0) return undefined;
+  const unseen = unreported(context, 'appliedIndex') && unreported(context, 'commitIndex');
+  if (unseen !== undefined) return unseen;
+  const limitMs = usualLimitMs(context);
+  return (await watch.until(caughtUp(context, nodes), limitMs))
+    ? undefined
+    : missed(`${nodes.join(', ')} did not catch up within ${limitMs / 1_000} s, ${excuse}`);
 }
 
 /** Returns whether it happened in time, or why there was no point in waiting. */

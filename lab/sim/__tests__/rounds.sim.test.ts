@@ -100,6 +100,7 @@ test.each([
   ['let a = follower; fall-behind a; heal', /^$/],
   ['wait responses; stop-clients; stop-clients; start-clients', /^$/],
   ['wipe n1; restart', /^-n1 wiped \+n1$/],
+  ['wipe n1; restart; converge', /^-n1 wiped \+n1$/],
   ['stop n1; wipe n1; restart n1', /^-n1 wiped \+n1$/],
   ['let a = follower; let a = follower; let b = follower; let b = follower', /^$/],
 ])('"%s" passes, and stops and starts only the nodes that it names', async (lines, expected) => {

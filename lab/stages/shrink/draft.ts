@@ -68,7 +68,7 @@ function uselessLines({ lines, nodes }: Draft): number[] {
     return actions
       .filter(
         (action, at) =>
-          effects.add(action) !== undefined ||
+          effects.add(action, action.isOptional) !== undefined ||
           (action.kind === 'let' && isUselessName(action, actions.slice(0, at), actions.slice(at + 1))),
       )
       .map(({ line }) => line);
