@@ -300,6 +300,7 @@ function recordSetup(
   const skipsDiskFaults = diskFaultsSkipped !== undefined && plansDiskFaults(settings);
   const value = {
     checksProgress: true as const,
+    ...(settings.plan.excusesPauses !== true && { checksPauses: true as const }),
     ...(proxy && { proxy }),
     ...(hasAdapter === true && { hasAdapter, progressWithinMs: adapterLimitMs }),
     ...(hasTransparentLinks === true && { hasTransparentLinks }),

@@ -7,6 +7,7 @@ import { conditionsAfter, initialConditions, type Conditions } from '../facts/pe
 import type { StatusEvent } from './progress-state.ts';
 import { hasWritten, isClientEvent } from '../../formats/history/operations.ts';
 import { affectsDisks, impairsNodes } from '../../scenario/fault-traits.ts';
+import type { RunSetup } from '../../formats/history/setup.ts';
 
 /** What a history has shown about its cluster so far. */
 export class ClusterState {
@@ -20,6 +21,8 @@ export class ClusterState {
   readonly committed = new Map<NodeId, number>();
   conditions: Conditions;
   guarantees: Guarantees = contractGuarantees;
+  /** Whether a majority owes progress while other nodes are paused. */
+  checksPauses = false;
   /** The highest term in which a node has reported being the leader. */
   leaderTerm: number | undefined;
   /** The highest `leaderTerm` at which a successful write was invoked. */
@@ -44,7 +47,7 @@ export class ClusterState {
       this.conditions = { ...this.conditions, possible: this.configurations.possible };
     if (isClientEvent(event)) this.#takeOperation(event);
     else if (event.process === 'nemesis') this.#takeFault(event);
-    else if (event.f === 'setup') this.guarantees = guaranteesOf(event.value);
+    else if (event.f === 'setup') this.#takeSetup(event.value);
     else if (event.f === 'status' || event.f === 'partial-status') this.#takeStatus(event);
     else if (event.f === 'emptied')
       for (const known of [this.statuses, this.applied, this.committed]) known.delete(event.node);
@@ -61,6 +64,11 @@ export class ClusterState {
     // The lab itself supplies the role `idle`, even for a store without a status.
     if (role !== 'idle' || this.leaderTerm !== undefined) this.statuses.set(event.node, event);
     if (role === 'leader') this.leaderTerm = Math.max(this.leaderTerm ?? 0, term);
+  }
+
+  #takeSetup(setup: RunSetup): void {
+    this.guarantees = guaranteesOf(setup);
+    this.checksPauses = setup.checksPauses ?? setup.hasAdapter ?? false;
   }
 
   #takeOperation(event: ClientEvent): void {

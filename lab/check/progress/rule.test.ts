@@ -71,6 +71,15 @@ describe('a connected majority', () => {
     expect(resultOf(paused)).toBe('void at 3 s');
   });
 
+  test.each([
+    [{ checksProgress: true, checksPauses: true }, 'stalled at 6 s'],
+    [{ checksProgress: true }, 'not demanded'],
+  ] as const)('with a paused minority and the setup %j is %s', (value, result) => {
+    const run = refused(checked(), ['n1', 'n3']).observe(0, { f: 'setup', value });
+    run.step(100, 60_000, 's', { kind: 'pause', target: 'n2' }, { nodes: ['n2'] });
+    expect(resultOf(run)).toBe(result);
+  });
+
   test('must also be one of the previous configuration, until a write has followed the change', () => {
     const fault = { kind: 'partition', shape: 'isolate', target: 'n1', cut: 'close' } as const;
     const run = refused(checked())

@@ -36,8 +36,8 @@ export function owes(
   { property, isRequested }: Pick<ProgressDemand, 'property' | 'isRequested'>,
   cluster: ClusterState,
 ): boolean {
-  const { survivesPauses, survivesPartialPartitions } = cluster.guarantees;
-  if (cluster.conditions.paused.size > 0 && !survivesPauses && isRequested !== true) return false;
+  const { survivesPartialPartitions } = cluster.guarantees;
+  if (cluster.conditions.paused.size > 0 && !cluster.checksPauses && isRequested !== true) return false;
   if (majority.cuts.length === 0) return true;
   // A member that cannot reach the leader neither follows it nor catches up.
   if (property !== 'available') return false;

@@ -36,8 +36,6 @@ export interface Guarantees {
    * A request that it rejects has no effect.
    */
   readonly completesAdminRequests: boolean;
-  /** A majority makes progress while other nodes are paused. */
-  readonly survivesPauses: boolean;
   /** A majority makes progress while some of its links are cut, which takes pre-vote and check-quorum. */
   readonly survivesPartialPartitions: boolean;
 }
@@ -56,8 +54,6 @@ export const contractGuarantees: Guarantees = {
   startsAlone: true,
   runsAsNonMember: true,
   completesAdminRequests: true,
-  // Released rubrics grade plans with pauses, in which nothing was demanded.
-  survivesPauses: false,
   survivesPartialPartitions: false,
 };
 
@@ -75,7 +71,6 @@ const storeGuarantees: Guarantees = {
   startsAlone: false,
   runsAsNonMember: false,
   completesAdminRequests: false,
-  survivesPauses: true,
   survivesPartialPartitions: false,
 };
 

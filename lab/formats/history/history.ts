@@ -268,6 +268,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
     progressWithinMs: z.int().min(0).optional(),
     /** Set if the runner confirms stalls by progress checks. */
     checksProgress: z.literal(true).optional(),
+    /** Set if a majority owes progress while other nodes are paused. With an adapter, it always does. */
+    checksPauses: z.literal(true).optional(),
     /** Set if the nodes had no network path around the lab's links. */
     hasTransparentLinks: z.literal(true).optional(),
     /** Set if a stall under a partial partition is a failure. */

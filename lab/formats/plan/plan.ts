@@ -188,5 +188,7 @@ export const planSchema = z.strictObject({
   coverage: z.array(needSchema),
   /** The properties that decide the verdict. By default, all do. */
   judgedBy: z.array(z.string()).min(1).readonly().optional(),
+  /** If set, a node of the contract owes no progress while another is paused, unless a line asks for it. */
+  excusesPauses: z.boolean().optional(),
 });
 export type Plan = z.infer<typeof planSchema>;

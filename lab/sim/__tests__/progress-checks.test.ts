@@ -9,6 +9,7 @@ import { run } from '../../run/run.ts';
 import { ReferenceCluster } from '../reference/reference-cluster.ts';
 import { realConditions } from '../world/conditions.ts';
 import { simClusterOptions } from '../world/cluster-options.ts';
+import { judgedPlan } from '../../stages/selection/selected-plan.ts';
 
 const base = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 20 });
 const error = { status: 500, body: '' };
@@ -20,8 +21,8 @@ type Alter = (
   latest: Map<string, HistoryEvent>,
 ) => Partial<EndpointResponse> | false;
 
-async function play(text: string, alter: Alter, traits = {}) {
-  const plan = scenarioPlan(text, 'a.scenario', base);
+async function play(text: string, alter: Alter, traits = {}, from = base) {
+  const plan = scenarioPlan(text, 'a.scenario', from);
   await using cluster = Object.assign(new ReferenceCluster({ ...plan, conditions: realConditions }), traits);
   const latest = new Map<string, HistoryEvent>();
   const endpoint = cluster.endpoint.bind(cluster);
@@ -143,10 +144,34 @@ test('an outage under a bridge fails only nodes that claim to survive it, and co
   expect([verdict, latest.has('progress-check')]).toEqual(['pass', true]);
 });
 
+test('a wiped node that stays empty has not stalled, but converge does not succeed', async () => {
+  const staysEmpty: Alter = ({ path }, body, latest) => {
+    if (path !== '/status' || !latest.has('damaged') || !body.includes('"id":"n1"')) return false;
+    const indexes = {
+      appliedIndex: 0,
+      commitIndex: 0,
+      lastLogIndex: 0,
+      snapshotIndex: 0,
+      appliedHash: undefined,
+    };
+    return { body: JSON.stringify({ ...(JSON.parse(body) as Status), ...indexes }) };
+  };
+  const { failed, verdict, latest } = await play('write x\nwipe n1\nrestart\nconverge', staysEmpty);
+  expect(failed).toEqual([]);
+  expect([verdict, latest.get('scenario')?.value]).toMatchObject(['undecided', { stage: 'missed', line: 4 }]);
+});
+
 test('a paused node counts as absent', async () => {
   const text = 'pause leader\nwait progress';
   expect((await play(text, () => false)).verdict).toBe('pass');
   expect((await play(text, refusesUnderFaults)).failed).toEqual(['available']);
+});
+
+test('a stall during a pause fails without a line that asks, except in the plan of a rubric', async () => {
+  const text = 'write x\npause leader\nsleep 30s';
+  expect((await play(text, () => false)).verdict).toBe('pass');
+  expect((await play(text, refusesUnderFaults)).failed).toEqual(['available']);
+  expect((await play(text, refusesUnderFaults, {}, judgedPlan(base, ['available']))).failed).toEqual([]);
 });
 
 test.each(['hold connection from leader\nheal', 'wait traffic to n1', 'wait all prints new'])(

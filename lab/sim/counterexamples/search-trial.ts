@@ -3,7 +3,7 @@
  * goroutines, and so finds the races that a scenario cannot.
  */
 import { shrinkPlan } from '../simulator/shrink-plan.ts';
-import { searchPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
+import { excusingPauses, searchPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
 import { faultTraits, restartsNodes, type Plan } from '../../formats/plan/plan.ts';
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import type { Topic } from '../../scenario/topics.ts';
@@ -36,7 +36,7 @@ export async function searchTrial(
 ): Promise<Trial> {
   const runPlan = (plan: Plan): Promise<TraceableRun> => node.run({ plan, mode: searchMode, signal });
   const runSeed = (of: Topic, number: number): Promise<TraceableRun> =>
-    runPlan(searchPlan(node.planLimits, number, { without: leftOut[of] }));
+    runPlan(searchPlan(node.planLimits, number, excusingPauses({ without: leftOut[of] })));
   const first = await runSeed(topic, seed);
   return {
     ...endingOf(first),

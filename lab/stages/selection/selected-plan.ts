@@ -6,6 +6,7 @@ import { propertyNames, workloadPropertyNames } from '../../check/verdict.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { readPlanFile } from '../../formats/plan/read-plan-file.ts';
+import { excusingPauses } from '../../formats/plan/generate/plan-shape.ts';
 
 const judgedNames = [...propertyNames, ...workloadPropertyNames, linearizableWrites];
 export const propertySchema = z.string().refine((text) => judgedNames.includes(text), {
@@ -21,5 +22,5 @@ export function readSelectedPlan(file: string): Promise<Plan> {
 
 /** These plans run only on nodes that implement the contract, so a bypass of the lab's links always counts. */
 export function judgedPlan(plan: Plan, judgedBy: readonly string[]): Plan {
-  return { ...plan, judgedBy: [...judgedBy, bypassedLinks] };
+  return excusingPauses({ ...plan, judgedBy: [...judgedBy, bypassedLinks] });
 }

@@ -27,6 +27,7 @@ import type { Host, Test } from '../../stages/testbed/host.ts';
 import { clockFor, simulatorIn, type Testbed } from '../../stages/testbed/testbed.ts';
 import { jobAttemptsMax } from '../../support/overload.ts';
 import { SimulationError } from '../../sim/simulator/simulation-error.ts';
+import { excusingPauses } from '../../formats/plan/generate/plan-shape.ts';
 
 export interface CheckpointResult extends StageResult<Readonly<SelectionEvidence> | undefined> {
   /** Set if the result is inconclusive for a reason that no earlier step explains. */
@@ -63,7 +64,12 @@ export function checkpointsOf(
       const selection = {
         ...given,
         api,
-        search: given.search && { ...given.search, ...searching, stopsAtLimit: true },
+        search: given.search && {
+          ...given.search,
+          ...searching,
+          shape: excusingPauses(given.search.shape ?? {}),
+          stopsAtLimit: true,
+        },
         isCheckpoint: true,
       };
       try {

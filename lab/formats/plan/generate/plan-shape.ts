@@ -24,7 +24,12 @@ export const planShapeSchema = z.strictObject({
   /** The properties that decide the verdict. By default, all. */
   judgedBy: z.array(z.string()).optional(),
 });
-export type PlanShape = z.infer<typeof planShapeSchema>;
+export type PlanShape = z.infer<typeof planShapeSchema> & Pick<Plan, 'excusesPauses'>;
+
+/** Returns a plan or a shape for a rubric or the tutorial, whose released grades demand no progress during a pause. */
+export function excusingPauses<Tests extends PlanShape | Plan>(tests: Tests): Tests {
+  return { ...tests, excusesPauses: true };
+}
 
 /** What a host can run on a node, and the defaults that suit it. */
 export interface PlanLimits extends EpisodePlanLimits {
@@ -84,7 +89,7 @@ export function shapedPlan(
   possible: readonly FaultKind[],
   generate: (kinds: readonly FaultKind[]) => Plan,
 ): Plan {
-  const { kinds = possible, readOnly, judgedBy } = shape;
+  const { kinds = possible, readOnly, judgedBy, excusesPauses } = shape;
   const plan = generate(
     possible.filter((kind) => {
       const { feature, ending } = faultTraits[kind];
@@ -95,6 +100,7 @@ export function shapedPlan(
     ...plan,
     ...(leavesOut(shape, 'snapshot') && { snapshotEntries: neverCompacts }),
     ...(judgedBy && { judgedBy }),
+    ...(excusesPauses === true && { excusesPauses }),
     workload: {
       ...plan.workload,
       ...(leavesOut(shape, 'idempotency') && { retries: false }),
