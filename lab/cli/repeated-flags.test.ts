@@ -46,7 +46,7 @@ test.each([
 });
 
 test('none cannot be one of several waivers', () => {
-  expect(() => waiversNamed('pre-vote,none', [])).toThrow('none cannot be combined');
+  expect(() => waiversNamed('pre-vote,none', [])).toThrow('--waive none');
 });
 
 const samples = [

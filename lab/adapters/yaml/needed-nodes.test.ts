@@ -33,7 +33,7 @@ test.each([
 
 test('members.needs replaces what the lab derives', async () => {
   expect(await needsOf('command: kv {n1.ip}', 'needs: {}')).toEqual({});
-  expect(await needsOf('command: kv', 'needs: { n2: it has the licence }')).toEqual({
-    n2: 'it has the licence',
+  expect(await needsOf('command: kv', 'needs: { n2: licence }')).toEqual({
+    n2: 'licence',
   });
 });

@@ -1,5 +1,10 @@
 import { Configurations } from '../../formats/history/configurations.ts';
-import { contractGuarantees, guaranteesOf, type Guarantees } from '../../formats/history/guarantees.ts';
+import {
+  contractGuarantees,
+  guaranteesOf,
+  owesProgressInPauses,
+  type Guarantees,
+} from '../../formats/history/guarantees.ts';
 import { DelayTracker } from '../../formats/history/delays.ts';
 import type { HistoryEvent, NodeId, ClientEvent, NemesisEvent } from '../../formats/history/history.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
@@ -68,7 +73,7 @@ export class ClusterState {
 
   #takeSetup(setup: RunSetup): void {
     this.guarantees = guaranteesOf(setup);
-    this.checksPauses = setup.checksPauses ?? setup.hasAdapter ?? false;
+    this.checksPauses = owesProgressInPauses(setup);
   }
 
   #takeOperation(event: ClientEvent): void {

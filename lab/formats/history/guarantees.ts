@@ -88,3 +88,8 @@ export function guaranteesOf({
   const common = hasAdapter ? storeGuarantees : contractGuarantees;
   return { ...common, survivesPartialPartitions, ...(localReads && { localReads }) };
 }
+
+/** Whether a majority owes progress while other nodes are paused. Histories without `checksPauses` ask that only of a store. */
+export function owesProgressInPauses({ checksPauses, hasAdapter }: RunSetup): boolean {
+  return checksPauses ?? hasAdapter ?? false;
+}

@@ -53,7 +53,7 @@ describe('the targets of a membership change', () => {
   test.each<[string, string, string[], object]>([
     ['any node', 'leader', [], { nodes: ['n1'] }],
     ['a follower in place of a leader that is needed', 'leader', ['n1', 'n2', 'n3', 'n5'], { nodes: ['n4'] }],
-    ['no node that is needed', 'n2', ['n2'], { reason: expect.stringMatching(/n2.*: a reason$/) }],
+    ['a needed node that the plan names', 'n2', ['n2'], { nodes: ['n2'] }],
   ])('in a store can be %s', (_, target, nodes, expected) => {
     const needed = new Map(nodes.map((node) => [node, 'a reason']));
     const store = view(everything, { memberLimits: { rejoins: true, needed, mayJoin: () => true } });

@@ -12,7 +12,6 @@ import {
   type NemesisView,
 } from './nemesis.ts';
 import { missingFeature, resolveTarget } from './targets.ts';
-import type { MemberLimits } from '../../cluster/cluster.ts';
 
 type Change = Extract<Fault, { kind: 'membership' }>;
 
@@ -50,8 +49,6 @@ export const membership: Nemesis<Change> = {
     const candidates = { ...view, voters: voters.filter((node) => !isNeeded(node)) };
     const leaving = fault.change === 'add' ? [] : resolveTarget(target, candidates, random);
     if ('reason' in leaving) return leaving;
-    const refusal = whyNotRemoved(view.memberLimits, leaving);
-    if (refusal !== undefined) return skipped('missing-feature', refusal);
     const joining = fault.change === 'add' || fault.change === 'replace' ? view.spares.slice(0, 1) : [];
     if (joining.length === 0 && fault.change !== 'remove' && fault.change !== 'demote') return noSpare;
     if (leaving.length - joining.length >= view.voters.length)
@@ -113,15 +110,6 @@ export const membership: Nemesis<Change> = {
     await operator.change(step, () => everyone, everyone);
   },
 };
-
-/** Returns the reason if the adapter needs one of these nodes. */
-export function whyNotRemoved(
-  limits: MemberLimits | undefined,
-  nodes: readonly NodeId[],
-): string | undefined {
-  const [node, reason] = [...(limits?.needed ?? [])].find(([needed]) => nodes.includes(needed)) ?? [];
-  return node && `the lab does not remove ${node}, because the adapter needs it: ${reason}`;
-}
 
 /**
  * Returns the view without the voters that another plan step has added temporarily. This step must not remove

@@ -1,7 +1,6 @@
 /** Tells the nemesis which nodes a fault of a round means. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Fault, Step } from '../../formats/plan/plan.ts';
-import { whyNotRemoved } from '../nemesis/membership.ts';
 import type { RunContext } from '../run-context.ts';
 import type { Trigger, Triggers } from '../triggers.ts';
 import { missed, type Miss } from './miss.ts';
@@ -41,8 +40,9 @@ export function aimByName(
   if (fault.kind === 'fall-behind') return { fault: { writes, ...fault }, trigger };
   if (fault.kind !== 'membership') return { fault, trigger };
   const { memberLimits } = cluster;
-  const refusal = fault.change === 'add' ? undefined : whyNotRemoved(memberLimits, nodes);
-  if (refusal !== undefined) return missed(refusal);
+  for (const [node, reason] of memberLimits?.needed ?? [])
+    if (fault.change !== 'add' && nodes.includes(node))
+      return missed(`the lab does not remove ${node}, because the adapter needs it: ${reason}`);
   if (
     fault.change === 'add'
       ? memberLimits?.mayJoin(fault.target) === false

@@ -161,6 +161,15 @@ test('a wiped node that stays empty has not stalled, but converge does not succe
   expect([verdict, latest.get('scenario')?.value]).toMatchObject(['undecided', { stage: 'missed', line: 4 }]);
 });
 
+test.each([
+  ['n1', { stage: 'missed', reason: expect.stringContaining('why') }],
+  ['n2', { stage: 'reached' }],
+])('if the adapter needs %s, the removal of n1 ends as %j', async (node, outcome) => {
+  const memberLimits = { rejoins: true, needed: new Map([[node, 'why']]), mayJoin: () => true };
+  const { latest } = await play('write x\nremove n1', () => false, { memberLimits });
+  expect(latest.get('scenario')?.value).toMatchObject(outcome);
+});
+
 test('a paused node counts as absent', async () => {
   const text = 'pause leader\nwait progress';
   expect((await play(text, () => false)).verdict).toBe('pass');
