@@ -36,12 +36,13 @@ export function pastListed(
   };
   for (let [count, result] = [0, first]; count < acceptedMax; count += 1) {
     const { violation } = result;
-    const isListed = violation && accepts?.(property, evidenceOf(textOf(violation), operations, facts), 'listed');
+    const isListed =
+      violation && accepts?.(property, evidenceOf(textOf(violation), operations, facts), 'listed');
     // The checker reports a wrong value before any wrong order, so listed violations may lie behind it.
     const hidesOthers = isListed === false && violation !== undefined && violation.anomaly in harmOfAnomaly;
     if (violation === undefined || !(isListed === true || hidesOthers)) return remaining();
     const id = offenderIn(violation.core, operations)?.invoke.index;
-    if (isListed === true) accepted.add(id);
+    if (isListed) accepted.add(id);
     passed.add(id);
     result = check(without(passed)) ?? legal;
   }

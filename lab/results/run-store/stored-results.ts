@@ -5,6 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import type { HistoryEvent } from '../../formats/history/history.ts';
+import { harmNames } from '../../check/harms/harm.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { reproducerInfo, shrunkScenario } from '../report/run-info.ts';
 import { searchInfo } from '../report/search-info.ts';
@@ -34,7 +35,12 @@ const storedResults = z.looseObject({
     .object({
       file: z.string(),
       expected: z.array(
-        z.object({ property: z.string(), rule: z.enum(raftRuleNames).optional(), reason: z.string() }),
+        z.object({
+          property: z.string(),
+          harm: z.enum(harmNames).optional(),
+          rule: z.enum(raftRuleNames).optional(),
+          reason: z.string(),
+        }),
       ),
     })
     .nullable()

@@ -60,7 +60,7 @@ export function splitRound(episode: EpisodeWriter, { isEven, change }: Split): v
 function changeParity(episode: EpisodeWriter): void {
   if (episode.limits.abilities.spares) episode.add(join(episode, 'voter'));
   else {
-    episode.add(`remove ${episode.name('follower except leader n1')}`);
+    episode.add(`remove ${episode.name('follower except leader')}`);
     episode.voters -= 1;
   }
   episode.add('wait done within 12 timeouts');
@@ -83,5 +83,5 @@ function changeLine(episode: EpisodeWriter, change: 'add' | 'remove', { near }: 
     return `${learner === undefined ? join(episode, 'voter') : promote(episode, learner)}${once}`;
   episode.voters -= 1;
   const keepsRunning = limits.abilities.contract ? '' : ' keep-running';
-  return `remove ${episode.name(`follower except ${near} n1`)}${keepsRunning}${once}`;
+  return `remove ${episode.name(`follower except ${near}`)}${keepsRunning}${once}`;
 }
