@@ -1,11 +1,12 @@
 /**
  * Runs the reference node's membership and snapshot mutants through a YAML adapter, and natively without message
- * capture. Both sides get the same plan: a short workload, and then the rounds of docs/reference/membership.md.
+ * capture. The side `local` is that adapter with `localReads: all`. All sides get the same plan: a short workload, and then the rounds of docs/reference/membership.md.
  *
  *     node --conditions=raft-lab:source bench/yaml-power/run.ts [OPTIONS]
  *
  *     --out DIR      where the results and the runs are stored. An interrupted benchmark resumes from there
  *     --only NAMES   the mutants, or "correct", separated by commas
+ *     --sides NAMES  some of native, yaml and local, separated by commas
  *     --seed N       the first seed
  *     --rounds N     the number of seeds for each mutant
  *     --seconds N    starts no further run after this time
@@ -26,7 +27,7 @@ const mutants = [
   ...['installs-without-restoring', 'restores-lazily', 'overflows-compaction', 'distrusts-records'],
   ...['frees-batches-early', 'installs-blanks'],
 ];
-const sides = ['native', 'yaml'] as const;
+const sides = ['native', 'yaml', 'local'] as const;
 const correctRuns = 10;
 const ratioMin = 0.8;
 
@@ -34,6 +35,7 @@ const { values: options } = parseArgs({
   options: {
     out: { type: 'string', default: 'store/yaml-power' },
     only: { type: 'string' },
+    sides: { type: 'string' },
     seed: { type: 'string', default: '8001' },
     rounds: { type: 'string', default: '1' },
     seconds: { type: 'string', default: 'Infinity' },
@@ -72,7 +74,9 @@ function measure(job: Job): Result {
   mkdirSync(out, { recursive: true });
   writeFileSync(plan, JSON.stringify({ ...generated, scenarios }));
   const argv = referenceCommand(process.execPath, programs, node === 'correct' ? undefined : node);
-  const adapter = side === 'yaml' ? ['--adapter', join(import.meta.dirname, 'reference.yaml')] : [];
+  const yaml = readFileSync(join(import.meta.dirname, 'reference.yaml'), 'utf8');
+  writeFileSync(join(out, 'adapter.yaml'), side === 'local' ? `${yaml}localReads: all\n` : yaml);
+  const adapter = side === 'native' ? [] : ['--adapter', join(out, 'adapter.yaml')];
   const { status, stdout, stderr } = spawnSync(
     join(import.meta.dirname, '../../raft-lab'),
     [
@@ -98,7 +102,9 @@ const jobs = [
   ...seeds(Number(options.rounds)).flatMap((seed) =>
     mutants.flatMap((node) => sides.map((side) => ({ node, side, seed }))),
   ),
-].filter(({ node }) => options.only?.split(',').includes(node) ?? true);
+]
+  .filter(({ node }) => options.only?.split(',').includes(node) ?? true)
+  .filter(({ side }) => options.sides?.split(',').includes(side) ?? true);
 
 const file = join(options.out, 'results.jsonl');
 mkdirSync(options.out, { recursive: true });
@@ -125,6 +131,6 @@ console.table(
   })),
 );
 process.stdout.write(
-  `Caught: ${caught('yaml')} through YAML, ${caught('native')} natively. The correct node passed ${passed} of ${correctRuns} runs.\n`,
+  `Caught: ${caught('yaml')} through YAML, ${caught('local')} with local reads, ${caught('native')} natively. The correct node passed ${passed} of ${correctRuns} runs.\n`,
 );
 if (caught('yaml') < ratioMin * caught('native') || passed < correctRuns) process.exitCode = 1;

@@ -1,4 +1,3 @@
-import { join, parse } from 'node:path';
 import { Option, type Command } from 'commander';
 import { describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import { generatePlan, randomSeed, seedMax } from '../formats/plan/generate/generate-plan.ts';
@@ -182,13 +181,9 @@ async function testFiles(
     return 'plan' in first
       ? executeRun(spec, { ...options, plan: first.plan })
       : (await runClockedFile(first, options)).exitCode;
-  const out = await openResultsFolder(options.out);
-  // A file with separate clocks writes overall reports of its own, which must not replace those of all files.
-  const folderOf = (each: ClockedFile): string =>
-    join(out, 'scenarios', `${plans.indexOf(each) + 1}-${parse(each.file).name}`);
   return testPlans(plans, {
     node: describeNode(spec),
-    out,
+    out: await openResultsFolder(options.out),
     logLine,
     run: (each, onInterrupt) =>
       'plan' in each
@@ -198,7 +193,7 @@ async function testFiles(
             open: options.open && each === first,
             onInterrupt,
           })
-        : runClockedFile(each, { ...options, out: folderOf(each) }, onInterrupt),
+        : runClockedFile(each, options, onInterrupt),
   });
 }
 

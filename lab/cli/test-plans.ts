@@ -1,5 +1,6 @@
 /** `test --plan` with several files: one run for each, and one JUnit test for each. */
 import { statSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Plan } from '../formats/plan/plan.ts';
 import { totalMs } from '../results/report/run-info.ts';
@@ -10,7 +11,7 @@ import type { CheckedRun } from '../stages/run-result.ts';
 import { verdictOf, type EndedStage, type VerifyOutcome } from '../stages/run-stages.ts';
 import { asOneCheck } from '../stages/selection/one-check.ts';
 import { verdictWords } from '../stages/stage-lines.ts';
-import { removeStageReports, summaryFile, writeCiReports } from '../stages/stage-reports.ts';
+import { removeStageReports, summaryFile, verifyFile, writeCiReports } from '../stages/stage-reports.ts';
 import { usage } from '../support/lab-error.ts';
 
 export interface PlanFile {
@@ -53,8 +54,11 @@ export async function testPlans<File extends Pick<PlanFile, 'file'>>(
   const stages = plans.map(({ file }) => notRun(file));
   const stop = new AbortController();
   // The reports are current after each run, so those of a killed job name the files that did not run.
-  const writeReports = () =>
-    writeCiReports(runner.out, runner.node, verdictOf(stages), { suite: 'raft-lab test' });
+  const writeReports = async (): Promise<void> => {
+    // A file with separate clocks has written a page with only its own verdict.
+    await rm(join(runner.out, verifyFile), { force: true });
+    await writeCiReports(runner.out, runner.node, verdictOf(stages), { suite: 'raft-lab test' });
+  };
   const copies = new EvidenceCopies();
   await removeStageReports(runner.out);
   await writeReports();

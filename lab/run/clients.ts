@@ -101,9 +101,10 @@ export class Clients implements ClientControl {
     return [...new Set([...registerKeys(this.#settings.keys), ...this.#scriptedKeys])];
   }
 
+  /** The few keys of scenarios come first, because a search for losses has a time limit. */
   get allKeys(): readonly string[] {
     const { lists, onceKeys } = this.lasting;
-    return [...new Set([...this.workload.finalReads(), ...this.keys, ...lists, ...onceKeys])];
+    return [...new Set([...this.keys, ...lists, ...onceKeys, ...this.workload.finalReads()])];
   }
 
   /** Runs the workload until the signal is aborted and all pending operations have completed. */

@@ -85,6 +85,11 @@ describe('harms', () => {
     ]);
   });
 
+  test('an accepted stale read is no pass unless the lab has looked for a loss', () => {
+    expect(compare(stale, onlyStale).remaining?.properties[0]).toMatchObject({ verdict: 'undecided' });
+    expect(compare(staleThen('c'), onlyStale).remaining?.properties[0]).toMatchObject({ verdict: 'pass' });
+  });
+
   test('an entry without a harm still accepts a loss, which is then pointed out', () => {
     const hidden = (last: string) =>
       compare(staleThen(last), staleRead).comparison?.expected.filter(({ isHidden }) => isHidden);

@@ -101,6 +101,15 @@ function examine(
     if (result.verdict !== 'illegal') return [];
     const { harms, doubt } = findHarms(left, bounds);
     if (doubt !== undefined) undecided.push(doubt);
+    // This decides the verdict only if the user has accepted the stale read.
+    else if (
+      harms.some(({ harm }) => harm === 'stale-read') &&
+      !left.some(({ id }) => bounds.settled.has(id))
+    )
+      undecided.push({
+        ...result,
+        reason: 'after its stale read, no settled read shows whether a write is lost',
+      });
     return harms.map((proven) => textOfHarm(proven, result.violation, operations));
   });
   return { evidence: inOrder(texts, operations, facts), undecided };

@@ -49,7 +49,7 @@ describe('reading a history', () => {
     ['a non-string value', 4, { value: 7 }, 'line 5, field value'],
     ['an unknown field', 4, { extra: 1 }, 'line 5, the object: Unrecognized key: "extra"'],
     ['an out-of-order index', 4, { index: 9 }, 'line 5, field index: expected 4'],
-    ['an unknown operation', 4, { f: 'append' }, 'line 5, field process'],
+    ['an unknown operation', 4, { f: 'delete' }, 'line 5, field process'],
   ])('reports %s by line and field', (_, at, change, message) => {
     const changed = history.map((event, index) =>
       JSON.stringify(index === at ? { ...event, ...change } : event),

@@ -12,6 +12,12 @@ const retryEveryMs = 50;
 /** How many election timeouts a quorum with a damaged or uncertain voter gets. It is allowed not to serve. */
 const damagedElections = 3;
 
+/** Repeats an attempt until it returns true, the nodes have stalled, or the round's time is up. */
+type Retry = (
+  demand: Pick<ProgressDemand, 'requests' | 'key'>,
+  attempt: () => Promise<boolean>,
+) => Promise<boolean>;
+
 /**
  * Reads the contended keys while the nodes in `cut` are isolated. Returns false if a required read failed.
  * @param beforeHeal is awaited after successful reads
@@ -72,26 +78,14 @@ async function readAll(
   // A store's new leader may append no no-op entry, and then serves reads only after a write.
   const requests: ProgressDemand['requests'] = guarantees.readsFromAnyMajority ? ['read'] : ['write', 'read'];
   const unread = new Set([...clients.keys, ...clients.lasting.lists]);
-  const retry = (
-    demand: Pick<ProgressDemand, 'requests' | 'key'>,
-    attempt: () => Promise<boolean>,
-  ): Promise<boolean> =>
+  const retry: Retry = (demand, attempt) =>
     retryUntilStall(context, { property: 'every-voter-counts', ...demand }, async () => {
       if (await attempt()) return true;
       await context.sleep(retryEveryMs);
       return clock.nowNs() >= untilNs;
     });
   // A local read needs no other node, so only a write shows that these can do without the isolated ones.
-  if (guarantees.localReads !== 'none' && nodes.length > 0) {
-    const perform = clients.visitor();
-    let [turn, isWritten] = [0, false as boolean];
-    await retry({ requests: ['write'] }, async () => {
-      const write = { f: 'write', key: progressKey, value: `final-${context.recorder.timeNs()}` } as const;
-      isWritten = (await perform(write, nodes[turn++ % nodes.length] ?? '')).outcome.type === 'ok';
-      return isWritten;
-    });
-    if (!isWritten) return false;
-  }
+  if (guarantees.localReads !== 'none' && !(await acceptWrite(nodes, retry, context, clients))) return false;
   const waiting = [...unread];
   // During an election, a reader for each key would send more requests than the rest of an episode.
   const readers = context.pool === undefined ? waiting.length : nodes.length;
@@ -114,4 +108,25 @@ async function readAll(
     }),
   );
   return unread.size === 0;
+}
+
+async function acceptWrite(
+  nodes: readonly NodeId[],
+  retry: Retry,
+  { recorder }: RunContext,
+  clients: Clients,
+): Promise<boolean> {
+  const perform = clients.visitor();
+  const outcomes: string[] = [];
+  await retry({ requests: ['write'] }, async () => {
+    const node = nodes[outcomes.length % nodes.length];
+    if (node === undefined) return true;
+    const { outcome } = await perform(
+      { f: 'write', key: progressKey, value: `final-${recorder.timeNs()}` },
+      node,
+    );
+    outcomes.push(outcome.type);
+    return outcome.type === 'ok';
+  });
+  return outcomes.at(-1) === 'ok';
 }

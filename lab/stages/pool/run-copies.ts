@@ -16,7 +16,16 @@ type CopiesOptions = Pick<RunOptions, 'plan' | 'workload' | 'name' | 'keepGoing'
 type Pool = Pick<ClusterPool, 'run' | 'admits' | 'stop' | 'running'>;
 
 /** `unusable` means that not even a single cluster forms. A `cancelled` or `unformed` copy has not tested the node. */
-type Outcome = 'fail' | 'unusable' | 'expected' | 'pass' | 'error' | 'undecided' | 'unformed' | 'cancelled';
+type Outcome =
+  | 'fail'
+  | 'unusable'
+  | 'expected'
+  | 'hidden-loss'
+  | 'pass'
+  | 'error'
+  | 'undecided'
+  | 'unformed'
+  | 'cancelled';
 
 export interface Copies {
   /** The copy whose verdict is that of the scenario. Undefined if too few have run for any to stand for them. */
@@ -77,12 +86,14 @@ export async function decideCopies(
     if ((first[outcome] ??= run) !== run) await run.discard();
     if (outcome === 'cancelled' || outcome === 'unformed') repeats = Math.min(total, repeats + 1);
     else ended += 1;
-    passed += Number(outcome === 'pass' || outcome === 'expected');
+    passed += Number(outcome === 'pass' || outcome === 'expected' || outcome === 'hidden-loss');
     onProgress?.(`${ended} of ${total} copies done, ${pool.running} running`);
     if (outcome === 'fail' || outcome === 'unusable') break;
   }
   const hasPassed = 2 * passed > (isUp() ? ended : total);
-  const others = hasPassed ? (first.expected ?? first.pass) : (first.error ?? first.undecided);
+  const others = hasPassed
+    ? (first['hidden-loss'] ?? first.expected ?? first.pass)
+    : (first.error ?? first.undecided);
   return { decisive: first.fail ?? first.unusable ?? others, hasFailed: 'fail' in first, ended, passed };
 }
 
@@ -92,5 +103,7 @@ function outcomeOf({ hasFormed, isFirst, wasCancelled }: PooledRun, judgement: J
   if (wasCancelled) return hasFormed && exitCode === 1 ? 'fail' : 'cancelled';
   if (!hasFormed && isFirst) return 'unusable';
   if (!hasFormed && !crashedAfterStart(judgement)) return 'unformed';
-  return verdict === 'pass' && (comparison?.expected.length ?? 0) > 0 ? 'expected' : verdict;
+  const expected = comparison?.expected ?? [];
+  if (verdict !== 'pass' || expected.length === 0) return verdict;
+  return expected.some(({ isHidden }) => isHidden) ? 'hidden-loss' : 'expected';
 }
