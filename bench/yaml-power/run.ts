@@ -54,7 +54,7 @@ const programs = await referenceNodeDirectory();
 
 function measure(job: Job): Result {
   const { node, side, seed } = job;
-  const abilities = { ...allAbilities, contract: false, capture: false, rejoin: false };
+  const abilities = { ...allAbilities, contract: false, capture: false, learners: false, rejoin: false };
   const kinds = ['membership', 'fall-behind'] as const;
   const generated = generatePlan({
     seed,
