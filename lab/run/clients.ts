@@ -200,21 +200,24 @@ export class Clients implements ClientControl {
     return this.#performExtra(request, { ...this.#once(node), timeoutMs }, { scripted: true });
   }
 
-  /** Performs an operation of a round, once. Before the workload has started, only a user's test can run a round. */
-  performChosen(request: RegisterRequest, node: NodeId): Promise<ClientOutcome> {
+  /**
+   * Performs an operation of a round, once. Before the workload has started, only a user's test can run a round.
+   * @param patienceMs a lower bound for its timeout
+   */
+  performChosen(request: RegisterRequest, node: NodeId, patienceMs = 0): Promise<ClientOutcome> {
     if (!this.#isWorking) return this.performScripted(request, node, scriptedRoundMs);
     // With `registers`, the final reads must include every key of the history.
     if (request.f !== 'read' || this.#context.plan.workload.name === 'registers')
       this.#scriptedKeys.add(request.key);
-    return this.#performExtra(request, this.#once(node));
+    return this.#performExtra(request, this.#once(node, patienceMs));
   }
 
   /** Like `performChosen`, for an operation on a contended register, which a lasting one may replace. */
-  performContended(request: RegisterRequest, node: NodeId): Promise<ClientOutcome> {
+  performContended(request: RegisterRequest, node: NodeId, patienceMs = 0): Promise<ClientOutcome> {
     const varied = this.#isWorking ? this.lasting.vary(request) : request;
     return varied === request
-      ? this.performChosen(request, node)
-      : this.#performExtra(varied, this.#once(node));
+      ? this.performChosen(request, node, patienceMs)
+      : this.#performExtra(varied, this.#once(node, patienceMs));
   }
 
   /** Sends an append, if the store has that operation, and does not wait for it. */
@@ -237,8 +240,8 @@ export class Clients implements ClientControl {
     return outcome;
   }
 
-  #once(first: NodeId): RetryPolicy {
-    const timeoutMs = this.#timeoutMs(!this.#context.signal.aborted);
+  #once(first: NodeId, patienceMs = 0): RetryPolicy {
+    const timeoutMs = Math.max(patienceMs, this.#timeoutMs(!this.#context.signal.aborted));
     return { first, next: () => undefined, idempotencyKey: undefined, timeoutMs };
   }
 
