@@ -4,7 +4,7 @@
  */
 import { checkKeys, type KeyOperation } from '@raft-lab/workloads';
 import type { PartitionResult, Violation } from 'porcupine-ts';
-import type { HarmName } from './harm.ts';
+import { harmOfAnomaly, type HarmName } from './harm.ts';
 import { withBounds, type ReadBounds } from './read-bounds.ts';
 import { byValue, isAcknowledged, isMismatch, observedValue, observedValues } from './values.ts';
 import { withoutWrongValues, wrongValues, type WrongValue } from './wrong-values.ts';
@@ -83,10 +83,9 @@ function lostRegisterWrite(
     );
   });
   const violation = checkKey(withBounds(proving, settled))?.violation;
-  const { anomaly } = violation ?? {};
-  const lacksWriter =
-    anomaly === 'circular swaps' || anomaly === 'phantom' || anomaly === 'read from the future';
-  return violation === undefined || lacksWriter ? undefined : { violation };
+  if (violation === undefined) return undefined;
+  const lacksWriter = violation.anomaly === 'circular swaps' || violation.anomaly in harmOfAnomaly;
+  return lacksWriter ? undefined : { violation };
 }
 
 /** Returns the first read that lacks an append which ended before its call, or before one that it has began. */

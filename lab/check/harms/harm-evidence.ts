@@ -1,6 +1,6 @@
 /** Words a violation of linearizability, and the harm that it proves. */
 import type { KeyOperation } from '@raft-lab/workloads';
-import type { Anomaly, Violation, Wording } from 'porcupine-ts';
+import type { Violation, Wording } from 'porcupine-ts';
 import { hasWritten, type Operation } from '../../formats/history/operations.ts';
 import { attemptsOf, describeOperation, nodeOf } from '../describe-operation.ts';
 import { ruleOfResponses } from '../diagnosis/non-linearizable.ts';
@@ -10,7 +10,7 @@ import { operationTimes, type TimeText } from '../operation-times.ts';
 import type { Evidence } from '../property.ts';
 import { withValueNames } from '../value-names.ts';
 import type { MissingAppend, ProvenHarm } from './find-harms.ts';
-import type { HarmName } from './harm.ts';
+import { harmOfAnomaly, type HarmName } from './harm.ts';
 import { submittedValue } from './values.ts';
 import type { WrongValue } from './wrong-values.ts';
 
@@ -29,12 +29,6 @@ export function textOf(violation: Violation): ViolationText {
   const title = anomaly === 'no order' ? '' : anomaly.charAt(0).toUpperCase() + anomaly.slice(1);
   return { anomaly, core, title, explain: (wording) => violation.explain(wording) };
 }
-
-export const harmOfAnomaly: Partial<Record<Anomaly, HarmName>> = {
-  phantom: 'invented-value',
-  'read from the future': 'invented-value',
-  'aborted read': 'rejected-write',
-};
 
 /** @param first the earliest violation on the key, which is closer to the cause than a proof at the end of the run */
 export function textOfHarm(
@@ -95,7 +89,7 @@ function ofWrongValue({ harm, value, observer, writers }: WrongValue): Violation
     title,
     core: idsOf([...writers, observer]),
     explain: ({ who, ended }) =>
-      `The response to ${who(observer.id)} (ended at ${ended(observer.id)}) has ${legible(value)}${why}.`,
+      `The response to ${who(observer.id)} (ended at ${ended(observer.id)}) shows that the key held ${legible(value)}${why}.`,
   };
 }
 

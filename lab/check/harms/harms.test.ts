@@ -47,6 +47,13 @@ describe('a register', () => {
     expect(harmsOf(overwritten().cas('b', 'c', false, { ...at(30), value: 'a' }))).toBe('stale-read');
   });
 
+  test('a rejected write is named if only a swap of unknown outcome has seen it', () => {
+    const run = overwritten()
+      .write('c', { ...at(30), outcome: 'fail' })
+      .cas('c', 'd', true, { ...at(40), outcome: 'info' });
+    expect(harmsOf(run.cas('d', 'e', true, at(50)))).toBe('rejected-write');
+  });
+
   test('an invented value does not hide a loss on the same key', () => {
     expect(harmsOf(finalRead(overwritten().read('c', at(30)), 'a'))).toBe('lost-write,invented-value');
   });

@@ -2,7 +2,8 @@
 import type { KeyOperation } from '@raft-lab/workloads';
 import type { PartitionResult } from 'porcupine-ts';
 import type { Facts } from '../facts/facts.ts';
-import { harmOfAnomaly, textOf, evidenceOf, offenderIn, type OperationsById } from './harm-evidence.ts';
+import { textOf, evidenceOf, offenderIn, type OperationsById } from './harm-evidence.ts';
+import { harmOfAnomaly } from './harm.ts';
 import { withUnknownOutcome } from './values.ts';
 
 /** The number of accepted violations on one key after which the check of that key gives up. */

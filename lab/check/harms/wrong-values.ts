@@ -1,7 +1,7 @@
 /** Finds the values that a key must never have held, whatever the order of its operations. */
 import type { KeyOperation } from '@raft-lab/workloads';
 import type { HarmName } from './harm.ts';
-import { byValue, isMismatch, observedValues, withUnknownOutcome } from './values.ts';
+import { byValue, isAcknowledged, isMismatch, observedValues, withUnknownOutcome } from './values.ts';
 
 export interface WrongValue {
   readonly harm: Extract<HarmName, 'invented-value' | 'rejected-write' | 'repeated-write'>;
@@ -17,15 +17,32 @@ export function wrongValues(operations: readonly KeyOperation[], isList: boolean
     .filter(({ outcome }) => outcome === 'ok')
     .toSorted((a, b) => a.return - b.return);
   return observers.flatMap((observer) =>
-    observedValues(observer, isList).flatMap((value, at, values): WrongValue | [] => {
-      const writers = writersOf.get(value) ?? [];
-      const earlier = writers.filter(({ call }) => call < observer.return);
-      if (earlier.length === 0) return { harm: 'invented-value', value, observer, writers };
-      if (earlier.every((writer) => writer.outcome === 'fail' || isMismatch(writer)))
-        return { harm: 'rejected-write', value, observer, writers: earlier };
-      return values.indexOf(value) < at ? { harm: 'repeated-write', value, observer, writers } : [];
-    }),
+    withPredecessors(observedValues(observer, isList), writersOf).flatMap(
+      (value, at, values): WrongValue | [] => {
+        const writers = writersOf.get(value) ?? [];
+        const earlier = writers.filter(({ call }) => call < observer.return);
+        if (earlier.length === 0) return { harm: 'invented-value', value, observer, writers };
+        if (earlier.every((writer) => writer.outcome === 'fail' || isMismatch(writer)))
+          return { harm: 'rejected-write', value, observer, writers: earlier };
+        return values.indexOf(value) < at ? { harm: 'repeated-write', value, observer, writers } : [];
+      },
+    ),
   );
+}
+
+/** If only a compare-and-set can have written a value, the key has also held what that expected. */
+function withPredecessors(
+  observed: readonly string[],
+  writersOf: ReadonlyMap<string | undefined, readonly KeyOperation[]>,
+): string[] {
+  const values = [...observed];
+  for (const value of values) {
+    const [writer, other] = writersOf.get(value) ?? [];
+    // An acknowledged swap is an observer itself.
+    if (writer?.input.f !== 'cas' || other !== undefined || isAcknowledged(writer)) continue;
+    if (writer.input.from !== null && !values.includes(writer.input.from)) values.push(writer.input.from);
+  }
+  return values;
 }
 
 /** Returns the history as it would be without those harms, so that they hide no other. */

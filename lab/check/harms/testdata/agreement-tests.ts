@@ -56,7 +56,8 @@ function causesOf(harm: HarmName, isList: boolean): readonly StoreBug[] | undefi
     'invented-value': ['corrupts'],
     'repeated-write': ['repeats'],
     'rejected-write': ['applies-rejected', 'repeats'],
-    contradiction: ['reads-uncommitted', 'drops', 'repeats'],
+    // A mismatch shows that some write took effect, but not which.
+    contradiction: ['reads-uncommitted', 'drops', 'repeats', 'applies-rejected'],
   };
   return causes[harm];
 }
