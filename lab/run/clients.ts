@@ -202,22 +202,22 @@ export class Clients implements ClientControl {
 
   /**
    * Performs an operation of a round, once. Before the workload has started, only a user's test can run a round.
-   * @param patienceMs a lower bound for its timeout
+   * @param minTimeoutMs replaces the usual timeout, if that is shorter
    */
-  performChosen(request: RegisterRequest, node: NodeId, patienceMs = 0): Promise<ClientOutcome> {
+  performChosen(request: RegisterRequest, node: NodeId, minTimeoutMs = 0): Promise<ClientOutcome> {
     if (!this.#isWorking) return this.performScripted(request, node, scriptedRoundMs);
     // With `registers`, the final reads must include every key of the history.
     if (request.f !== 'read' || this.#context.plan.workload.name === 'registers')
       this.#scriptedKeys.add(request.key);
-    return this.#performExtra(request, this.#once(node, patienceMs));
+    return this.#performExtra(request, this.#once(node, minTimeoutMs));
   }
 
   /** Like `performChosen`, for an operation on a contended register, which a lasting one may replace. */
-  performContended(request: RegisterRequest, node: NodeId, patienceMs = 0): Promise<ClientOutcome> {
+  performContended(request: RegisterRequest, node: NodeId, minTimeoutMs = 0): Promise<ClientOutcome> {
     const varied = this.#isWorking ? this.lasting.vary(request) : request;
     return varied === request
-      ? this.performChosen(request, node, patienceMs)
-      : this.#performExtra(varied, this.#once(node, patienceMs));
+      ? this.performChosen(request, node, minTimeoutMs)
+      : this.#performExtra(varied, this.#once(node, minTimeoutMs));
   }
 
   /** Sends an append, if the store has that operation, and does not wait for it. */
@@ -240,8 +240,8 @@ export class Clients implements ClientControl {
     return outcome;
   }
 
-  #once(first: NodeId, patienceMs = 0): RetryPolicy {
-    const timeoutMs = Math.max(patienceMs, this.#timeoutMs(!this.#context.signal.aborted));
+  #once(first: NodeId, minTimeoutMs = 0): RetryPolicy {
+    const timeoutMs = Math.max(minTimeoutMs, this.#timeoutMs(!this.#context.signal.aborted));
     return { first, next: () => undefined, idempotencyKey: undefined, timeoutMs };
   }
 
