@@ -228,7 +228,7 @@ test.each([
 });
 
 test("a line outwaits a slow store's responses that take longer than the timeout of a request", async () => {
-  const times = { heartbeatMs: 1_000, electionMs: [8_000, 10_000] } as const;
+  const times = { heartbeatMs: 1_000, electionMs: [8_000, 10_000] as [number, number] };
   const slow = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 1, times });
   const isTooShort = ({ path, timeoutMs }: EndpointRequest) => path.endsWith('/far') && timeoutMs < 5_000;
   const { history } = await play('write far', (request) => isTooShort(request) && error, {}, slow);
