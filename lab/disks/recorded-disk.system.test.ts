@@ -83,6 +83,15 @@ describe('a power cut keeps only what was flushed', () => {
     expect(files()).toEqual(durable);
   });
 
+  test('after a start without the recorder, whose files count as flushed', async () => {
+    disk.bypassRecorder(true);
+    await shell('echo a >log');
+    disk.bypassRecorder(false);
+    await shell('echo b >>log');
+    await disk.losePower();
+    expect(files()).toEqual({ log: 'a\n' });
+  });
+
   test('across restarts, of a shell that forks', async () => {
     await shell('echo a >log; sync log; (echo b >>log)');
     await shell('echo c >>log');

@@ -47,6 +47,7 @@ export class RecordedDisk implements Disk, DiskRecording {
   readonly options: RecordedDiskOptions;
   readonly #directory: RecordedDirectory;
   #isBypassed = false;
+  #wasBypassed = false;
   #onNextStart: (() => void) | undefined;
   #mountedChannel: Channel | undefined;
   #incarnation: Incarnation | undefined;
@@ -88,6 +89,9 @@ export class RecordedDisk implements Disk, DiskRecording {
   /** Call this before each start of the node, and then start the node under the recorder with this channel. */
   async beginIncarnation(): Promise<Channel> {
     await this.#endIncarnation();
+    // The kernel may have flushed all that an unrecorded node wrote, so a new record can begin there.
+    if (this.#wasBypassed && !this.#isBypassed) await this.#directory.adopt();
+    this.#wasBypassed = this.#isBypassed;
     this.#onNextStart?.();
     this.#onNextStart = undefined;
     this.#channel.setBypassed(this.#isBypassed);
