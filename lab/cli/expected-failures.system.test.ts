@@ -1,5 +1,5 @@
 /** Expected failures from the command line and the test API, with real processes. */
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { reproducerOfCase } from '../conformance/shrink/shrink-run.ts';
@@ -46,7 +46,7 @@ test('a run continues after an expected violation, and check reaches the same re
   // A run of one second can be inconclusive on a busy machine.
   retryTest(attemptsMax, async () => {
     const cwd = await folder();
-    const { exitCode, stdout } = await testSingleNode(cwd, 'reads-are-stale', ...update);
+    const { exitCode, stdout } = await testSingleNode(cwd, 'ten-reads-are-stale', ...update);
     retryIf(exitCode === inconclusiveExitCode, `inconclusive\n${stdout}`);
     expect(exitCode).toBe(0);
     expect(await entriesIn(cwd)).toContainEqual(expect.objectContaining({ property: 'linearizable' }));
@@ -61,3 +61,12 @@ test('a run continues after an expected violation, and check reaches the same re
     expect(await raftLab(['check', 'store/latest'], cwd)).toMatchObject({ exitCode: 1 });
     expect(await latest(cwd, 'summary.md')).toMatch(/^## FAIL[^]*^ +[\d.]+ m?s +\S/m);
   }));
+
+test('an accepted stale read does not pass a node that never returns a write again', async () => {
+  const cwd = await folder();
+  await writeFile(join(cwd, file), '- { property: linearizable, harm: stale-read, reason: by design }');
+  expect(await testSingleNode(cwd, 'reads-are-stale', ...accept)).toMatchObject({
+    exitCode: inconclusiveExitCode,
+    stdout: expect.stringContaining('no settled read'),
+  });
+});

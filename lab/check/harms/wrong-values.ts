@@ -1,7 +1,7 @@
 /** Finds the values that a key must never have held, whatever the order of its operations. */
 import type { KeyOperation } from '@raft-lab/workloads';
 import type { HarmName } from './harm.ts';
-import { byValue, isAcknowledged, isMismatch, observedValues, withUnknownOutcome } from './values.ts';
+import { byValue, isMismatch, observedValues, withUnknownOutcome } from './values.ts';
 
 export interface WrongValue {
   readonly harm: Extract<HarmName, 'invented-value' | 'rejected-write' | 'repeated-write'>;
@@ -38,8 +38,8 @@ function withPredecessors(
   const values = [...observed];
   for (const value of values) {
     const [writer, other] = writersOf.get(value) ?? [];
-    // An acknowledged swap is an observer itself.
-    if (writer?.input.f !== 'cas' || other !== undefined || isAcknowledged(writer)) continue;
+    // An acknowledged swap is an observer itself, and a rejected one may not have compared at all.
+    if (writer?.input.f !== 'cas' || other !== undefined || writer.outcome !== 'info') continue;
     if (writer.input.from !== null && !values.includes(writer.input.from)) values.push(writer.input.from);
   }
   return values;

@@ -8,6 +8,7 @@ const { RAFT_ID: id, RAFT_LISTEN_CLIENT: listen, SINGLE_NODE_BUG: bug } = proces
 const [host, port] = listen.split(':');
 const registers = new Map();
 let writes = 0;
+let staleReads = 0;
 
 if (bug === 'exits-at-once') {
   console.log('cannot find my configuration');
@@ -25,6 +26,10 @@ function respond(method, path, body) {
   if (bug === 'dies-under-load' && writes === 5) process.exit(7);
   if (method === 'GET') {
     if (bug === 'reads-are-text') return String(value);
+    if (bug === 'ten-reads-are-stale' && writes > 20 && value !== null && staleReads < 10) {
+      staleReads += 1;
+      return '{"value":null}';
+    }
     return JSON.stringify({ value: bug === 'reads-are-stale' && writes > 20 ? null : value });
   }
   const update = JSON.parse(body);
