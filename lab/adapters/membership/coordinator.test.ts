@@ -117,6 +117,19 @@ test('a node that has exited without leaving is restarted, because only it may t
   expect(done).toEqual(['with-data n3', 'start n3', 'kill n3']);
 });
 
+test('one of two voters that has exited without leaving is restarted, although no leader can list it', async () => {
+  const { joins, change, members, done } = await fakeStore();
+  await change(two);
+  Object.assign(members, { remove: timeout, list: timeout });
+  await expect(change(voting(1))).rejects.toThrow('timeout');
+  done.length = 0;
+  joins.onExit('n2');
+  await eventually(async () => {
+    await expect(change(voting(1))).rejects.toThrow('timeout');
+    expect(done).toEqual(['with-data n2', 'start n2']);
+  });
+});
+
 test.each([
   [['list', 'add', 'promote', 'remove'], 'empty'],
   [['list', 'add', 'remove'], 'with-data'],

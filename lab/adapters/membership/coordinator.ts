@@ -191,6 +191,8 @@ export class MembershipCoordinator {
       return { ...this.#certain, index: this.#index, joint: null };
     } catch (error) {
       if (this.#pending?.state === 'unsent') this.#pending = undefined;
+      // Without the other of two voters, a node may be unable to lead, and so to list the members.
+      if (this.#pending?.to.voters.length === 1) this.#restartIfLeaving(this.#pending);
       // Even if nothing was sent, the caller has been told the pending configuration.
       if (hasProgressed || this.#pending !== undefined) throw new Error(messageOf(error), { cause: error });
       throw error instanceof Refusal ? error : new Refusal('change-in-progress', messageOf(error));
@@ -234,9 +236,7 @@ export class MembershipCoordinator {
     // Some libraries expect the operator to wait for a learner, and would be blamed for an early promotion.
     if (kind === 'promote' && step.state === 'unsent') await this.#untilReached(node, subject);
     const listed = step.state === 'unsent' ? undefined : await this.#list(node);
-    // A node that is asked to leave may exit although its removal was lost.
-    const isStillListed = kind === 'remove' && listed !== undefined && !isShownBy(listed, step);
-    if (isStillListed && this.#processes.ageMs(subject, 'ended') !== undefined) this.#launch(subject);
+    if (listed !== undefined && !isShownBy(listed, step)) this.#restartIfLeaving(step);
     const isTrusted = (): boolean =>
       step.state === 'acknowledged' && (isLearner || members.list === undefined);
     if (!isTrusted() && !(listed !== undefined && isShownBy(listed, step))) await this.#request(node, step);
@@ -298,6 +298,11 @@ export class MembershipCoordinator {
     }
     const isWaiting = (): boolean => (this.#processes.ageMs(subject, 'starting') ?? 0) > readyMs;
     await until(node, () => Promise.resolve(isWaiting() ? undefined : this.#joiners.whyDown(subject)));
+  }
+
+  /** A node that is asked to leave may exit although its removal was lost. */
+  #restartIfLeaving({ kind, subject }: ChangeStep): void {
+    if (kind === 'remove' && this.#processes.ageMs(subject, 'ended') !== undefined) this.#launch(subject);
   }
 
   #launch(node: NodeId): void {
