@@ -39,7 +39,7 @@ export function settledReads({ history, operations }: Pick<Facts, 'history' | 'o
 }
 
 /** The reads of an isolation round can lie between those of a read-back, and do not wait for a newer write. */
-function isInRound(cuts: readonly Extract<HistoryEvent, { f: 'cut-off' }>[], index: number): boolean {
+export function isInRound(cuts: readonly Extract<HistoryEvent, { f: 'cut-off' }>[], index: number): boolean {
   return (cuts.findLast((cut) => cut.index < index)?.value.cut.length ?? 0) > 0;
 }
 

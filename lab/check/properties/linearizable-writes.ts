@@ -8,7 +8,7 @@ import {
 } from '../../formats/history/operations.ts';
 import { nodeOf } from '../describe-operation.ts';
 import type { Facts } from '../facts/facts.ts';
-import { settledReads } from '../harms/read-bounds.ts';
+import { isInRound, settledReads } from '../harms/read-bounds.ts';
 import { requiredProperty, type Property } from '../property.ts';
 import { checkLinearizable } from './linearizable.ts';
 
@@ -94,8 +94,7 @@ function markers({ history, phases }: Facts): (read: Operation) => number {
     .filter(({ value }) => value.isBehind !== true);
   return (read) => {
     const { index } = read.invoke;
-    const isInRound = (cuts.findLast((cut) => cut.index < index)?.value.cut.length ?? 0) > 0;
     const hasMarker = caughtUp.some((end) => end.node === nodeOf(read) && index < end.index);
-    return index > start && hasMarker && !isInRound ? start : 0;
+    return index > start && hasMarker && !isInRound(cuts, index) ? start : 0;
   };
 }
