@@ -2,12 +2,13 @@
 import { writeFile } from 'node:fs/promises';
 import { expect, test } from '@jest/globals';
 import { folder, raftLab } from '../../../cli/testdata/command-line.ts';
-import { searchPlan } from '../../../formats/plan/generate/plan-shape.ts';
 import type { FailureScreen } from '../../../results/report/failure-screen.ts';
 import { describeInBrowser } from '../../../results/report/testdata/browser.ts';
 import type { ProgrammingLanguage } from '../runtime/languages.ts';
-import { guestPlanLimits, guestSimulator } from '../../sim/simulator/guest-simulator.ts';
-import { seedResult } from '../../../sim/simulator/seed-result.ts';
+import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
+import { selectionOf } from '../../../stages/selection/selection.ts';
+import { memoryTestbed } from '../../stages/memory-testbed.ts';
+import { checkpointsOf } from '../../tutorial/checkpoint.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import { buildGuest, edited, lineOf, writeSolution } from '../../tutorial/testing/solution.ts';
 import { solutionOf, TutorialPage } from './testing/tutorial-page.ts';
@@ -36,19 +37,17 @@ describeInBrowser("a check in the tutorial's page", () => {
   ): Promise<void> {
     const { cwd, source } = await starterWith(language, '1.4', from, to);
     const { program } = await buildGuest(cwd);
-    const { shape, seeds = 1 } = steps.find(({ id }) => id === '1.4')?.search ?? {};
-    const runSeed = async (number: number) =>
-      seedResult(
-        await guestSimulator(program).run({
-          plan: searchPlan(guestPlanLimits, number, shape),
-          mode: { stalls: true, shufflesInputs: true },
-        }),
-      );
-    let result = await runSeed(1);
-    while (result.verdict === 'pass' && result.seed < seeds) result = await runSeed(result.seed + 1);
-    const { seed, verdict, digest } = result;
-    expect(await tab.check(source)).toMatchObject({ step: '1.4', verdict });
-    expect(await tab.page.textContent('[data-label=seed]')).toBe(`${seed}, digest ${digest}`);
+    const { evidence } = await checkpointsOf(memoryTestbed(guestSimulator(program), 'en'), {
+      shrink: false,
+    }).run(
+      { out: '', signal: new AbortController().signal },
+      selectionOf({ search: steps.find(({ id }) => id === '1.4')?.search }),
+    );
+    const [run] = evidence?.search?.evidence.runs ?? [];
+    expect(await tab.check(source)).toMatchObject({ step: '1.4', verdict: 'fail' });
+    expect(await tab.page.textContent('[data-label=seed]')).toBe(
+      `${run?.judgement.facts.plan.seed}, digest ${run?.inMemory?.digest}`,
+    );
     await tab.page.click('#open-viewer');
     await tab.page.frameLocator('#viewer iframe').locator('.story').waitFor();
     await tab.page.click('#close-viewer');
