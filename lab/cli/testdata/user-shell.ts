@@ -6,6 +6,8 @@ import type { PropertyResult } from '../../check/property.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 
 const attemptsMax = 3;
+/** Jest cannot interrupt a synchronous call, so its own timeout would not end a command that hangs. */
+const commandMsMax = 20 * 60_000;
 
 interface Shell {
   readonly cwd: string;
@@ -37,12 +39,14 @@ export function userEnvironment(node = process.execPath): NodeJS.ProcessEnv {
 }
 
 export function run(command: string, { cwd, node, env }: Shell): Result {
-  const { status, stdout, stderr } = spawnSync('bash', ['-c', command], {
+  const { status, stdout, stderr, error } = spawnSync('bash', ['-c', command], {
     cwd,
     encoding: 'utf8',
     env: { ...userEnvironment(node), ...env },
+    timeout: commandMsMax,
+    killSignal: 'SIGKILL',
   });
-  return { status, output: stdout + stderr };
+  return { status, output: stdout + stderr + (error?.message ?? '') };
 }
 
 /** Returns the command's output, and throws if the command fails. */
