@@ -202,22 +202,20 @@ export class Clients implements ClientControl {
 
   /**
    * Performs an operation of a round, once. Before the workload has started, only a user's test can run a round.
-   * @param minTimeoutMs replaces the usual timeout, if that is shorter
+   * @param options.isContended whether a lasting operation may replace the request
+   * @param options.minTimeoutMs replaces the usual timeout, if that is shorter
    */
-  performChosen(request: RegisterRequest, node: NodeId, minTimeoutMs = 0): Promise<ClientOutcome> {
-    if (!this.#isWorking) return this.performScripted(request, node, scriptedRoundMs);
-    // With `registers`, the final reads must include every key of the history.
-    if (request.f !== 'read' || this.#context.plan.workload.name === 'registers')
+  performChosen(
+    wanted: RegisterRequest,
+    node: NodeId,
+    { isContended = false, minTimeoutMs = 0 } = {},
+  ): Promise<ClientOutcome> {
+    if (!this.#isWorking) return this.performScripted(wanted, node, scriptedRoundMs);
+    const request = isContended ? this.lasting.vary(wanted) : wanted;
+    // With `registers`, the final reads must include every key of the history. `lasting` lists its own keys.
+    if (request === wanted && (request.f !== 'read' || this.#context.plan.workload.name === 'registers'))
       this.#scriptedKeys.add(request.key);
     return this.#performExtra(request, this.#once(node, minTimeoutMs));
-  }
-
-  /** Like `performChosen`, for an operation on a contended register, which a lasting one may replace. */
-  performContended(request: RegisterRequest, node: NodeId, minTimeoutMs = 0): Promise<ClientOutcome> {
-    const varied = this.#isWorking ? this.lasting.vary(request) : request;
-    return varied === request
-      ? this.performChosen(request, node, minTimeoutMs)
-      : this.#performExtra(varied, this.#once(node, minTimeoutMs));
   }
 
   /** Sends an append, if the store has that operation, and does not wait for it. */

@@ -11,7 +11,7 @@ import { demandFor } from '../progress-checks/watch-for-stalls.ts';
 import { retryUntilStall } from '../progress-checks/retry-until-stall.ts';
 
 type Operation = Pick<ActionOf<'send'>, 'f' | 'at' | 'key' | 'value' | 'bytes'> &
-  Pick<ActionOf<'perform'>, 'withinMs'> & { readonly minTimeoutMs?: number };
+  Pick<ActionOf<'perform'>, 'withinMs'>;
 
 /** How many of the workload's keys a read-back samples. The final reads have them all. */
 const keysSampled = 24;
@@ -92,7 +92,7 @@ export class RoundOperations {
       // Delays scale with the election timeout, so a slow store's round trip can outlast the timeout of a request.
       const minTimeoutMs = Math.floor(Math.min(waitedMs(), timeoutMs));
       for (const node of isForLeader && (isOverdue || !observer.hasSeen.leader) ? names.voters : unserved())
-        this.#start({ ...operation, minTimeoutMs }, node, batch, () => served.add(node));
+        this.#start(operation, node, batch, { minTimeoutMs, onServed: () => served.add(node) });
       // A new leader without a no-op entry serves reads only after a write.
       if (isOverdue && operation.f === 'read' && leader !== null)
         this.#start({ f: 'write', at: leader }, leader, batch);
@@ -123,14 +123,19 @@ export class RoundOperations {
     return misses.find((miss) => miss !== undefined);
   }
 
-  #start(operation: Operation, node: NodeId, batch: { open: number }, onServed?: () => void): void {
+  #start(
+    operation: Operation,
+    node: NodeId,
+    batch: { open: number },
+    { minTimeoutMs = 0, onServed }: { minTimeoutMs?: number; onServed?: () => void } = {},
+  ): void {
     if (!this.#context.controller.isThere(node)) return;
     batch.open += 1;
     const [clients, request] = [this.#clients, this.#requestOf(operation)];
     // A register hides a write that takes effect twice, so the line's write gets an append beside it.
     if (operation.f === 'write' && operation.key !== undefined) clients.appendAt(node);
-    const isPlain = operation.key === undefined && operation.bytes === undefined;
-    clients[isPlain ? 'performContended' : 'performChosen'](request, node, operation.minTimeoutMs).then(
+    const isContended = operation.key === undefined && operation.bytes === undefined;
+    clients.performChosen(request, node, { isContended, minTimeoutMs }).then(
       ({ type }) => {
         batch.open -= 1;
         if (type === 'ok') onServed?.();
