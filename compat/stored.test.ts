@@ -9,7 +9,7 @@ import { testOnLinux } from '../lab/support/testing/test-with.ts';
 import { run as checkHistory } from '../checker/cli/run.ts';
 import { adapterFor } from '../lab/adapters/load-adapter.ts';
 import { raftLab } from '../lab/cli/testdata/command-line.ts';
-import { readExpectedFailures } from '../lab/conformance/expected/read-file.ts';
+import { readExpectedFailures } from '../lab/prepare/read-expected-failures.ts';
 import { grade } from '../lab/teach/grade/grade.ts';
 import { formerDigest } from '../lab/teach/grade/rubric/former-digest.ts';
 import { readRubric } from '../lab/teach/grade/rubric/read-rubric.ts';

@@ -17,7 +17,7 @@ import { leadsToLine, rareBugs, type RareBugName } from '../../examples/mit/bugs
 import { writeSolution } from '../../examples/mit/write-solution.ts';
 import { nodeSpec } from '../../lab/cluster/node-spec.ts';
 import type { Simulator } from '../../lab/sim/simulator/simulator.ts';
-import type { Simulation } from '../../lab/stages/search/simulated-run.ts';
+import type { Simulation } from '../../lab/sim/stages/simulated-run.ts';
 import { buildVirtualTestbed } from '../../lab/prepare/build-testbed.ts';
 import { searchForCpuTime } from '../support/cpu-search.ts';
 import { median } from '../support/session.ts';

@@ -1,7 +1,7 @@
 /** Prints the `Explanation` of the reference node's first failure, or null. The parent process mutates the core. */
 import { casesWithoutCrashPoints } from '../../lab/conformance/cases/all-cases.ts';
 import { referenceSimulator } from '../../lab/sim/simulator/reference-simulator.ts';
-import { conformanceStage } from '../../lab/stages/conformance-stage.ts';
+import { conformanceStage } from '../../lab/conformance/stages/conformance-stage.ts';
 import { memoryTestbed } from '../../lab/teach/stages/memory-testbed.ts';
 import { cpuSeconds } from '../support/cpu-search.ts';
 import { readScreen, type Explanation } from './explanation.ts';

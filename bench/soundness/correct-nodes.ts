@@ -14,7 +14,7 @@ import { NodeNotTestable } from '../../lab/conformance/runner/node-not-testable.
 import { failedCases } from '../../lab/conformance/runner/suite-result.ts';
 import { buildNode } from '../../lab/prepare/build-node.ts';
 import { casesOf } from '../../lab/sim/campaign/variant-campaign.ts';
-import { requireFakePeers, runCases } from '../../lab/stages/run-cases.ts';
+import { requireFakePeers, runCases } from '../../lab/conformance/stages/run-cases.ts';
 import { testbedOf } from '../../lab/stages/testbed/testbed-of.ts';
 import { usage } from '../../lab/support/lab-error.ts';
 import { replaceFile } from '../../lab/support/replace-file.ts';

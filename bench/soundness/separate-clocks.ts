@@ -10,7 +10,7 @@ import { variantRuns } from '../../lab/sim/counterexamples/testdata/reference-ru
 import { scenarioOf } from '../../lab/sim/counterexamples/tests.ts';
 import { mutantImplementations } from '../../lab/sim/reference/mutant-implementations.ts';
 import { referenceSimulator } from '../../lab/sim/simulator/reference-simulator.ts';
-import { usualTests } from '../../lab/stages/counterexamples/select-tests.ts';
+import { usualTests } from '../../lab/sim/stages/select-tests.ts';
 
 async function checkVariants(firstSeed = 1, seeds = 1_000): Promise<void> {
   const counts = { reached: 0, missed: 0, limited: 0, accused: 0 };

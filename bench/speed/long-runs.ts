@@ -10,7 +10,7 @@ import { requestedPlan } from '../../lab/formats/plan/generate/requested-plan.ts
 import { generatedKinds } from '../../lab/formats/plan/plan.ts';
 import { simulateReference } from '../../lab/sim/sim-run.ts';
 import { realConditions } from '../../lab/sim/world/conditions.ts';
-import { writeSimulatedRun } from '../../lab/stages/testbed/write-simulated-run.ts';
+import { writeSimulatedRun } from '../../lab/sim/stages/write-simulated-run.ts';
 import { costOfCheck, printRow, type Cost } from './cost-of-check.ts';
 import { temporaryDirectory } from '../support/session.ts';
 

@@ -12,7 +12,7 @@ import { findCounterexamples } from '../../lab/sim/counterexamples/find-countere
 import { scenarioOf } from '../../lab/sim/counterexamples/tests.ts';
 import { loadGoProgram, type GoProgram } from '../../lab/teach/sim/go/go-program.ts';
 import { goSimulator } from '../../lab/teach/sim/simulator/go-simulator.ts';
-import { testsNamed, usualTests } from '../../lab/stages/counterexamples/select-tests.ts';
+import { testsNamed, usualTests } from '../../lab/sim/stages/select-tests.ts';
 import { harmfulSamples } from './harmful-samples.ts';
 import { writeSolution } from './write-solution.ts';
 import { aimedSearch } from '../../lab/sim/counterexamples/aimed-search.ts';

@@ -50,7 +50,7 @@ export async function runClockedFile(
   { out, json }: RunFlags,
   onInterrupt?: () => void,
 ): Promise<VerifyOutcome> {
-  const { scenarioFileStage } = await import('../stages/counterexamples/counterexample-stage.ts');
+  const { scenarioFileStage } = await import('../sim/stages/counterexample-stage.ts');
   const { showStages } = await import('./show-stages.ts');
   const { node } = testbed;
   using interrupt = interruptSignal('stopping');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { reproducerOfCase } from '../conformance/shrink/shrink-run.ts';
 import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
-import { readExpectedFailures } from '../conformance/expected/read-file.ts';
+import { readExpectedFailures } from '../prepare/read-expected-failures.ts';
 import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { replayReproducer, runConformanceTests } from '../testkit/index.ts';
 import { folder, latest, raftLab, testSingleNode } from './testdata/command-line.ts';

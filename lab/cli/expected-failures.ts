@@ -1,8 +1,8 @@
 /** The flags for expected failures, which `rules`, `test`, `check` and `replay` share. */
 import type { Command } from 'commander';
 import type { Comparison, ExpectedFailures } from '../check/expected/expected-failures.ts';
-import { readExpectedFailures } from '../conformance/expected/read-file.ts';
-import { updateExpectedFailures } from '../conformance/expected/update-file.ts';
+import { readExpectedFailures } from '../prepare/read-expected-failures.ts';
+import { updateExpectedFailures } from '../prepare/update-expected-failures.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { logLine } from './log-line.ts';

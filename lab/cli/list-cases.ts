@@ -1,7 +1,7 @@
 import { knownCases } from '../conformance/cases/all-cases.ts';
 import { caseToJson, renderCaseList } from '../conformance/report/render-results.ts';
 import { expectedIn, handwrittenScenarios } from '../sim/counterexamples/handwritten.ts';
-import { selectionNamed } from '../stages/selection/selection.ts';
+import { selectionNamed } from '../teach/stages/selection.ts';
 import { printLine } from './log-line.ts';
 
 /** Prints the test cases for `--list`, and returns the exit code. */

@@ -13,9 +13,9 @@ import { comparisonLines, comparisonRows } from '../results/report/comparison.ts
 import { linkRows, untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
 import { interruptLines } from '../results/report/outcome-screen.ts';
 import { recordedNode, recordedNotice } from '../prepare/recorded-node.ts';
-import { replayStage, type ReplayEvidence } from '../stages/replay-stage.ts';
+import { replayStage, type ReplayEvidence } from '../conformance/stages/replay-stage.ts';
 import { asRequired, countExpected, exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
-import { requireFakePeers } from '../stages/run-cases.ts';
+import { requireFakePeers } from '../conformance/stages/run-cases.ts';
 import { verdictOf, type EndedStage } from '../stages/run-stages.ts';
 import { reproducersFormat, toJunit } from '../stages/stage-junit.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';

@@ -8,7 +8,7 @@ import type { ShrunkScenario } from '../results/report/run-info.ts';
 import { checkRun } from '../stages/check-run.ts';
 import { nodeOfRun, recordedNotice, recordOfRun } from '../prepare/recorded-node.ts';
 import { withReplayCommand } from '../stages/shrink/replay-command.ts';
-import { shrinkInSimulator } from '../stages/shrink/shrink-in-simulator.ts';
+import { shrinkInSimulator } from '../sim/stages/shrink-in-simulator.ts';
 import { shrinkOnClusters } from '../stages/shrink/shrink-on-clusters.ts';
 import { describeWait } from '../stages/shrink/shrink-scenario.ts';
 import type { StageContext } from '../stages/stage.ts';

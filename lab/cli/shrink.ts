@@ -28,7 +28,7 @@ import { nodeRecord, nodeRecordSchema, type NodeRecord } from '../results/run-st
 import { readStoredResults } from '../results/run-store/stored-results.ts';
 import { judgeStored } from '../results/run-store/stored-run.ts';
 import { nodeOfRun, recordedNotice, recordOfRun } from '../prepare/recorded-node.ts';
-import { requireFakePeers } from '../stages/run-cases.ts';
+import { requireFakePeers } from '../conformance/stages/run-cases.ts';
 import { whyNoFakePeers } from '../stages/testbed/fake-peers.ts';
 import { replayCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';

@@ -5,11 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
-import {
-  simulatedRunStage,
-  type SimulatedRunOptions,
-  type Simulation,
-} from '../stages/search/simulated-run.ts';
+import { simulatedRunStage, type SimulatedRunOptions, type Simulation } from '../sim/stages/simulated-run.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildVirtualTestbed } from '../prepare/build-testbed.ts';
 import { parseJson } from '../support/parse-json.ts';

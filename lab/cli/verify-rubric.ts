@@ -5,7 +5,7 @@ import { gradedStages } from '../teach/grade/rubric/graded-stages.ts';
 import { partsLeft, partStages, rubricFor } from '../teach/grade/rubric/part-stages.ts';
 import { partsNamed, type Part } from '../teach/grade/rubric/rubric.ts';
 import { withSavedReproducers } from '../stages/last-failure.ts';
-import { probeDisks } from '../stages/probe-disks.ts';
+import { probeDisks } from '../conformance/stages/probe-disks.ts';
 import { readRubricProgress, type SavedProgress } from '../stages/progress.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';

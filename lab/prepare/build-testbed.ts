@@ -6,14 +6,14 @@ import { CannotSimulate, type NotSimulated } from '../teach/raftgo/not-simulated
 import type { Simulator } from '../sim/simulator/simulator.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { usage } from '../support/lab-error.ts';
-import type { Simulation } from '../stages/search/simulated-run.ts';
+import type { Simulation } from '../sim/stages/simulated-run.ts';
 import type { LocalTestbed, Testbed, TestedNode } from '../stages/testbed/testbed.ts';
 import type * as guestLoader from '../teach/sim/guest/load-guest.ts';
 import type * as guestSimulation from '../teach/sim/simulator/guest-simulator.ts';
 import { isStarter } from '../teach/sources/starters.ts';
 import { noSimulation, notSimulated, testbedOf, virtualTestbedOf } from '../stages/testbed/testbed-of.ts';
 import { siblingModule } from '../support/sibling-module.ts';
-import { threadPool } from '../stages/search/thread-pool.ts';
+import { threadPool } from '../sim/stages/thread-pool.ts';
 import type { BuildOptions } from '../hosts/project/build-runnable.ts';
 
 /** @throws LabError `usage` if the node does not build */
@@ -109,6 +109,6 @@ export function loadGuestModules(): Promise<[typeof guestLoader, typeof guestSim
   return Promise.all([
     import('../teach/sim/guest/load-guest.ts'),
     import('../teach/sim/simulator/guest-simulator.ts'),
-    import('../stages/testbed/virtual-host.ts'),
+    import('../sim/stages/virtual-host.ts'),
   ]);
 }

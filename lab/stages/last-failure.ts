@@ -7,7 +7,7 @@ import { nodeRecord } from '../results/run-store/node-record.ts';
 import { LabError } from '../support/lab-error.ts';
 import { readText } from '../support/read-text.ts';
 import { runCopies } from './pool/run-copies.ts';
-import { replayStage } from './replay-stage.ts';
+import { replayStage } from '../conformance/stages/replay-stage.ts';
 import { countExpected, failedName, outcomeOf, skippedStage, type StageResult } from './result.ts';
 import type { StageGroups } from './run-stages.ts';
 import {

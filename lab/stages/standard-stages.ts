@@ -7,24 +7,18 @@ import type { TestCase } from '../conformance/harness/test-case.ts';
 import { resultWithoutRun } from '../conformance/runner/test-result.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { usage } from '../support/lab-error.ts';
-import { applicableChecks } from './api-stage.ts';
-import {
-  testsNamed,
-  usualTests,
-  aimOf,
-  aimedStageName,
-  withoutStalls,
-} from './counterexamples/select-tests.ts';
-import type { CaseRun } from './evidence.ts';
+import { applicableChecks } from '../conformance/api/api-stage.ts';
+import { testsNamed, usualTests, aimOf, aimedStageName, withoutStalls } from '../sim/stages/select-tests.ts';
+import type { CaseRun } from '../conformance/stages/evidence.ts';
 import { withReruns } from './last-failure.ts';
 import { randomRunsStage } from './random-runs.ts';
 import { asRequired, skippedStage } from './result.ts';
-import { requireFakePeers, runCases } from './run-cases.ts';
+import { requireFakePeers, runCases } from '../conformance/stages/run-cases.ts';
 import type { StageGroups } from './run-stages.ts';
 import { savedReproducerFile } from './saved-failures.ts';
 import { firstEstimateMs } from './search/forecast.ts';
-import { selectionStage } from './selection/selection-stage.ts';
-import { selectionNamed, selectionOf, type Selection } from './selection/selection.ts';
+import { selectionStage } from '../teach/stages/selection-stage.ts';
+import { selectionNamed, selectionOf, type Selection } from '../teach/stages/selection.ts';
 import type { Stage, StageContext, TestRequest } from './stage.ts';
 import { clockFor, isHost, ownCodeSimulator, type Testbed, simulatorIn } from './testbed/testbed.ts';
 
@@ -157,7 +151,7 @@ function followUp(testbed: Testbed): Stage {
     isVirtual: true,
     isNeeded: (context) => context.expected === undefined && aimOf(context).rules.length > 0,
     run: async (context) =>
-      (await import('./counterexamples/aimed-stage.ts')).aimedStage(testbed, context, aimOf(context)),
+      (await import('../sim/stages/aimed-stage.ts')).aimedStage(testbed, context, aimOf(context)),
   };
 }
 
@@ -245,7 +239,7 @@ function seededRuns(
         only === undefined
           ? usualTests({ isThorough, hasRaces: simulatorIn(testbed)?.stallable !== undefined })
           : testsNamed(splitNames(only)[0]);
-      const { counterexampleStage } = await import('./counterexamples/counterexample-stage.ts');
+      const { counterexampleStage } = await import('../sim/stages/counterexample-stage.ts');
       return counterexampleStage(testbed, context, stalls ? tests : withoutStalls(tests));
     },
     search(context, firstSeed) {

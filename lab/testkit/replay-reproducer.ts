@@ -3,7 +3,7 @@ import { describeNode } from '../cluster/node-spec.ts';
 import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
 import { readReproducer } from '../conformance/reproducer/reproducer.ts';
 import { compareReplays } from '../conformance/runner/expected-results.ts';
-import { replayStage } from '../stages/replay-stage.ts';
+import { replayStage } from '../conformance/stages/replay-stage.ts';
 import { asRequired, countExpected, skippedChecks, type StageResult } from '../stages/result.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { printComparison } from './print-comparison.ts';

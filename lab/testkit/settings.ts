@@ -1,7 +1,7 @@
 /** A test's settings for the node and its cluster. */
 import type { Adapter } from '../adapters/adapter.ts';
 import type { NodeSpec, SpellOption } from '../cluster/node-spec.ts';
-import { readExpectedFailures } from '../conformance/expected/read-file.ts';
+import { readExpectedFailures } from '../prepare/read-expected-failures.ts';
 import { defaultSizeOf } from '../hosts/cluster-size.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { isWritable, openResultsFolder } from '../hosts/project/own-folders.ts';

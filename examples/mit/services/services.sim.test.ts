@@ -18,7 +18,7 @@ import { onLabRaft } from '../../../lab/teach/raftgo/lab-raft.ts';
 import { serviceSimulator } from '../../../lab/teach/sim/simulator/service-simulator.ts';
 import { serviceTopics } from '../../../lab/scenario/topics.ts';
 import { temporaryFolder } from '../../../lab/support/temporary-folder.ts';
-import { testsNamed } from '../../../lab/stages/counterexamples/select-tests.ts';
+import { testsNamed } from '../../../lab/sim/stages/select-tests.ts';
 
 const wrong = 'not-linearizable';
 const stuck = 'no-progress';

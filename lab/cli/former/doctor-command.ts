@@ -11,7 +11,7 @@ import {
 import { buildNode } from '../../prepare/build-node.ts';
 import { findNode } from '../../prepare/find-node.ts';
 import { openResultsFolder } from '../../hosts/project/own-folders.ts';
-import { apiStage } from '../../stages/api-stage.ts';
+import { apiStage } from '../../conformance/api/api-stage.ts';
 import { asRequired, exitCodeOf } from '../../stages/result.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { logLine, printerFor, printLine } from '../log-line.ts';

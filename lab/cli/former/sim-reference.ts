@@ -3,7 +3,7 @@ import { describeNode } from '../../cluster/node-spec.ts';
 import { listNames } from '../../conformance/report/describe-failure.ts';
 import type { CampaignResult } from '../../sim/campaign/campaign.ts';
 import { exitCodeOf } from '../../stages/result.ts';
-import { campaignStage, invariantRunStage } from '../../stages/search/campaign-stage.ts';
+import { campaignStage, invariantRunStage } from '../../sim/stages/campaign-stage.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { logLine, printLine } from '../log-line.ts';
 import { printCase } from '../print-failure.ts';

@@ -16,7 +16,7 @@ import { exchange, featuresIn, jsonObjectOf } from './exchange.ts';
 import type { CheckFinding } from './finding.ts';
 import { defaultLimits, storeChecksMs, type DoctorLimits } from './limits.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
-import { clearLogs, readLogs } from './node-logs.ts';
+import { clearLogs, readLogs } from '../../results/run-store/node-logs.ts';
 import { runCheck, skippedFinding } from './run-check.ts';
 
 /** After this many unexpected node exits, the remaining checks are skipped. Each would only cost another restart. */

@@ -7,8 +7,8 @@ import { fencesIn } from '../../../docs/__tests__/testing/markdown.ts';
 import type { Comparison } from '../../check/expected/expected-failures.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
-import { parseEntries, readExpectedFailures } from './read-file.ts';
-import { updateExpectedFailures } from './update-file.ts';
+import { parseEntries, readExpectedFailures } from '../../prepare/read-expected-failures.ts';
+import { updateExpectedFailures } from '../../prepare/update-expected-failures.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'raft-lab-expected-'));
 afterAll(() => rmSync(folder, { recursive: true }));

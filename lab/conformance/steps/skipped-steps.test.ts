@@ -1,6 +1,6 @@
 /** Steps that need a disk fault, on a machine that cannot inject one. These tests run in virtual time. */
 import { expect, test } from '@jest/globals';
-import { checkOfCase } from '../../stages/case-checks.ts';
+import { checkOfCase } from '../stages/case-checks.ts';
 import { asRequired, exitCodeOf } from '../../stages/result.ts';
 import { casesJunit } from '../../stages/testdata/ci-reports.ts';
 import { LabError } from '../../support/lab-error.ts';

@@ -6,7 +6,7 @@ import { adapterFor } from '../../adapters/load-adapter.ts';
 import { ExchangeLog } from '../../adapters/transcript.ts';
 import { NodeStartError, type Cluster, type ClusterOptions, type NodeExit } from '../../cluster/cluster.ts';
 import { isCrash } from '../../cluster/exits.ts';
-import { clearLogs } from '../../conformance/api/node-logs.ts';
+import { clearLogs } from '../../results/run-store/node-logs.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { startsInOrder } from '../../hosts/supervisor/ordered-start.ts';

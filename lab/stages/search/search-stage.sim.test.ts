@@ -7,7 +7,7 @@ import { readNodeRecord } from '../../results/run-store/node-record.ts';
 import { countExpected, exitCodeOf, skippedChecks } from '../result.ts';
 import type { StageContext } from '../stage.ts';
 import { buildTestbed } from '../../prepare/build-testbed.ts';
-import { campaignStage } from './campaign-stage.ts';
+import { campaignStage } from '../../sim/stages/campaign-stage.ts';
 import { searchStage } from './search-stage.ts';
 import { addRun, concludeSearch, emptyTally, type SearchResult } from './tally.ts';
 

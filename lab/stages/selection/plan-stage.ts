@@ -6,7 +6,7 @@ import type { Host } from '../testbed/host.ts';
 import { isHost, requireHost, type Testbed } from '../testbed/testbed.ts';
 import { asOneCheck } from './one-check.ts';
 import { planOutcome } from './plan-outcome.ts';
-import type { Purpose, SelectedPlan } from './selection.ts';
+import type { Purpose, SelectedPlan } from '../../teach/stages/selection.ts';
 
 export interface PlanStageOptions extends Purpose {
   /** Where a failure is saved as a reproducer. Without it, a failed run is not shrunk. */

@@ -9,11 +9,11 @@ import type { TestResult } from '../../conformance/runner/test-result.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
-import type { ApiEvidence } from '../evidence.ts';
+import type { ApiEvidence } from '../../conformance/stages/evidence.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import type { Search, Searcher } from '../search/search.ts';
-import type { Purpose, SelectedPlan } from '../selection/selection.ts';
+import type { Purpose, SelectedPlan } from '../../teach/stages/selection.ts';
 import type { StageContext } from '../stage.ts';
 
 /** What the choice of a host depends on. */

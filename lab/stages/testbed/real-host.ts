@@ -11,10 +11,10 @@ import { clusterStage } from '../cluster-stage.ts';
 import { outcomeOf, type StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import { clusterSearcher } from '../search/cluster-search.ts';
-import type { SelectedPlan } from '../selection/selection.ts';
+import type { SelectedPlan } from '../../teach/stages/selection.ts';
 import { withShrunkFailure } from '../shrink/shrink-on-clusters.ts';
 import { interrupted, readyTimeoutMs, toleratingCleanup, type StageContext } from '../stage.ts';
-import { examineCluster } from './examine-cluster.ts';
+import { examineCluster } from '../../conformance/api/examine-cluster.ts';
 import { noSeparateClocks, type Host, type Test } from './host.ts';
 import { ensureChangesChecked } from './setup-cluster.ts';
 

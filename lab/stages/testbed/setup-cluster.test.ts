@@ -13,7 +13,7 @@ import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { formationMsOf } from '../adapter-check/setup-record.ts';
 import { isAdapterChecked, withAdapterCheck } from '../adapter-check/with-adapter-check.ts';
 import type { StageContext } from '../stage.ts';
-import { examineCluster } from './examine-cluster.ts';
+import { examineCluster } from '../../conformance/api/examine-cluster.ts';
 import { ensureChangesChecked, setupClusterOptions } from './setup-cluster.ts';
 
 const out = await mkdtemp(join(tmpdir(), 'raft-lab-setup-'));

@@ -1,10 +1,10 @@
 /** Gives a built node its hosts. The virtual host is imported lazily, because it is slow to load. */
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { LocalTestbed, Testbed, TestedNode } from './testbed.ts';
-import type { OpenPool } from '../search/virtual-search.ts';
+import type { OpenPool } from '../../sim/stages/virtual-search.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
-import { fileStore } from './file-store.ts';
+import { fileStore } from '../../sim/stages/file-store.ts';
 import { realHost, searchRemedy } from './real-host.ts';
 import { whyNoFakePeers } from './fake-peers.ts';
 
@@ -33,6 +33,6 @@ export async function virtualTestbedOf(
   const store = fileStore(node);
   const real = { reason: 'the node was built only for virtual time', remedy: 'Use verify.' };
   if ('reason' in simulator) return { node, store, real, virtual: simulator };
-  const { virtualHost } = await import('./virtual-host.ts');
+  const { virtualHost } = await import('../../sim/stages/virtual-host.ts');
   return { node, store, real, virtual: virtualHost({ simulator, store }, openPool) };
 }

@@ -3,9 +3,9 @@ import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { Simulator, ClockedSimulator } from '../../sim/simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { usage } from '../../support/lab-error.ts';
-import type { NoFakePeers } from '../evidence.ts';
+import type { NoFakePeers } from '../../conformance/stages/evidence.ts';
 import { noSeparateClocks, type Host, type Test, type VirtualHost } from './host.ts';
-import type { EvidenceSink } from './store.ts';
+import type { EvidenceSink } from '../../sim/stages/store.ts';
 import type { StageContext, TestRequest } from '../stage.ts';
 import type { StageResult } from '../result.ts';
 

@@ -4,7 +4,7 @@ import type { Judgement } from '../../check/verdict.ts';
 import type { CheckName } from '../../conformance/harness/outcome.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import type { RunInfo } from '../../results/report/run-info.ts';
-import { checkOfCase } from '../case-checks.ts';
+import { checkOfCase } from '../../conformance/stages/case-checks.ts';
 import { runReport } from '../check-run.ts';
 import { runResult } from '../run-result.ts';
 import { verdictOf } from '../run-stages.ts';

@@ -15,7 +15,7 @@ import type { ServiceApi } from '../../formats/recording/source-map.ts';
 import { type ServiceCourse, serviceAt } from '../raftgo/service-folder.ts';
 import { type Topic, serviceTopics } from '../../scenario/topics.ts';
 import { asRequired } from '../../stages/result.ts';
-import { testsNamed, usualTests, withoutStalls } from '../../stages/counterexamples/select-tests.ts';
+import { testsNamed, usualTests, withoutStalls } from '../../sim/stages/select-tests.ts';
 import { topicIn } from '../../sim/counterexamples/tests.ts';
 import { requestedCourseTests } from './course-tests-stage.ts';
 
@@ -94,7 +94,7 @@ function serviceStage(
       );
     context.onProgress?.('building the service');
     const { buildServiceTestbed } = await import('./service-testbed.ts');
-    const { counterexampleStage } = await import('../../stages/counterexamples/counterexample-stage.ts');
+    const { counterexampleStage } = await import('../../sim/stages/counterexample-stage.ts');
     const result = await counterexampleStage(
       await buildServiceTestbed(spec, course, context.signal),
       context,

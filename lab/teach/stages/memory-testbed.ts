@@ -3,9 +3,9 @@ import type { Language } from '../../explain/story/text.ts';
 import type { Simulator } from '../../sim/simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { runResult } from '../../stages/run-result.ts';
-import type { EvidenceSink } from '../../stages/testbed/store.ts';
+import type { EvidenceSink } from '../../sim/stages/store.ts';
 import type { Testbed } from '../../stages/testbed/testbed.ts';
-import { virtualHost } from '../../stages/testbed/virtual-host.ts';
+import { virtualHost } from '../../sim/stages/virtual-host.ts';
 
 const noRealHost: Skip = {
   reason: 'it needs real sockets and disks',

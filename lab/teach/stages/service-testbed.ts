@@ -7,7 +7,7 @@ import type { NodeSpec } from '../../cluster/node-spec.ts';
 import { type ServiceCourse, serviceRemedy } from '../../teach/raftgo/service-folder.ts';
 import type { Testbed, TestedNode } from '../../stages/testbed/testbed.ts';
 import { compileWasm } from '../../teach/raftgo/build-wasm.ts';
-import { fileStore } from '../../stages/testbed/file-store.ts';
+import { fileStore } from '../../sim/stages/file-store.ts';
 import { onLabRaft } from '../../teach/raftgo/lab-raft.ts';
 import { serviceSimulator } from '../sim/simulator/service-simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';

@@ -20,8 +20,8 @@ import {
   type SelectionEvidence,
   type SelectionOptions,
   type SelectionResult,
-} from '../../stages/selection/selection-stage.ts';
-import type { Selection } from '../../stages/selection/selection.ts';
+} from '../stages/selection-stage.ts';
+import type { Selection } from '../stages/selection.ts';
 import type { StageContext } from '../../stages/stage.ts';
 import type { Host, Test } from '../../stages/testbed/host.ts';
 import { clockFor, simulatorIn, type Testbed } from '../../stages/testbed/testbed.ts';

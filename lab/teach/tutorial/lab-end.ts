@@ -1,5 +1,5 @@
 /** Divides the checkpoints of a node in virtual time into what runs on each save, and what waits for the lab's end. */
-import type { Selection } from '../../stages/selection/selection.ts';
+import type { Selection } from '../stages/selection.ts';
 import { needsOf, stepSelection, type TutorialStep } from './steps.ts';
 
 export function simulatedSelection(step: TutorialStep): Selection {

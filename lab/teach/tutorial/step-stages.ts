@@ -2,7 +2,7 @@
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import type { SavedProgress } from '../../stages/progress.ts';
 import { asRequired, exitCodeOf, isUnmet, outcomeOf, skippedStage } from '../../stages/result.ts';
-import { selectionOf, type Selection } from '../../stages/selection/selection.ts';
+import { selectionOf, type Selection } from '../stages/selection.ts';
 import type { Stage } from '../../stages/stage.ts';
 import { countOf } from '../../support/count-of.ts';
 import type { CheckpointResult, Checkpoints } from './checkpoint.ts';

@@ -7,7 +7,7 @@ import { features } from '../../formats/plan/features.ts';
 import { planShapeSchema } from '../../formats/plan/generate/plan-shape.ts';
 import { documentMebibytesMax, LocatedDocument } from '../../formats/plan/located-document.ts';
 import { judgedPlan, propertySchema, readSelectedPlan } from '../../stages/selection/selected-plan.ts';
-import type { Selection } from '../../stages/selection/selection.ts';
+import type { Selection } from '../stages/selection.ts';
 import { anchorOf } from '../../support/anchor.ts';
 import { FileError } from '../../support/file-error.ts';
 import { usage } from '../../support/lab-error.ts';

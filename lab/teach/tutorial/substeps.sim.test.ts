@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { guestSimulator } from '../sim/simulator/guest-simulator.ts';
-import { selectionOf } from '../../stages/selection/selection.ts';
+import { selectionOf } from '../stages/selection.ts';
 import { memoryTestbed } from '../stages/memory-testbed.ts';
 import { threadGuest } from '../web/runtime/testing/thread-guest.ts';
 import { checkpointsOf } from './checkpoint.ts';

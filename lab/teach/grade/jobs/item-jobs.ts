@@ -1,5 +1,5 @@
 /** Chooses between the test cases of a rubric item and its plan. */
-import { needsFallback } from '../../../stages/selection/fallback.ts';
+import { needsFallback } from '../../stages/fallback.ts';
 import type { Item, Part, PlanItem } from '../rubric/rubric.ts';
 import { finalOutcome, type Job, type SubmissionProgress } from '../work/job.ts';
 import { checksOfItem, tallyOf } from './case-tally.ts';

@@ -10,7 +10,7 @@ import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { combine } from '../../raftgo/go-test/skeleton.ts';
 import { coursePlanLimits } from '../../sim/simulator/go-simulator.ts';
 import { clusterPlan } from '../../../legacy/graded-plans/cluster-plan.ts';
-import { casesNamed } from '../../../stages/selection/selection.ts';
+import { casesNamed } from '../../stages/selection.ts';
 import { readSteps } from '../../tutorial/steps.ts';
 import { taskOf } from '../jobs/job-task.ts';
 import { requiredJobs } from '../testdata/due-jobs.ts';

@@ -14,7 +14,7 @@ import {
 import type { StageGroups } from '../../../stages/run-stages.ts';
 import { savedReproducerFile } from '../../../stages/saved-failures.ts';
 import { asOneCheck } from '../../../stages/selection/one-check.ts';
-import { selectionStage } from '../../../stages/selection/selection-stage.ts';
+import { selectionStage } from '../../stages/selection-stage.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import type { Testbed } from '../../../stages/testbed/testbed.ts';
 import type { Skip } from '../../../support/check-outcome.ts';

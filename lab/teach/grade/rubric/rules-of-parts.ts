@@ -1,6 +1,6 @@
 import { raftRuleNames, raftRules, type RaftRuleName, type Rule } from '../../../check/rules/rules.ts';
 import type { HandwrittenCase } from '../../../conformance/harness/test-case.ts';
-import { casesNamed } from '../../../stages/selection/selection.ts';
+import { casesNamed } from '../../stages/selection.ts';
 import { caseNamesOf, type Part } from './rubric.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { type Topic, raftTopics, serviceTopics } from '../../../scenario/topics.ts';
-import { usualTests } from '../../../stages/counterexamples/select-tests.ts';
+import { usualTests } from '../../../sim/stages/select-tests.ts';
 import { firstDueJob } from '../testdata/due-jobs.ts';
 import { feedbackOf, lossesOf } from '../outputs/feedback.ts';
 import { renderSubmissionPage } from '../outputs/submission-page.ts';

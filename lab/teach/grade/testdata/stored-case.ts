@@ -1,5 +1,5 @@
 import type { TestResult } from '../../../conformance/runner/test-result.ts';
-import { checkOfCase } from '../../../stages/case-checks.ts';
+import { checkOfCase } from '../../../conformance/stages/case-checks.ts';
 import type { JobCheck } from '../work/job.ts';
 import { storedCheck } from '../work/stored-check.ts';
 

@@ -1,17 +1,14 @@
 /** Runs the stage `scenarios` on a submission, and stores each of its tests as a check. */
 import { relative } from 'node:path';
-import {
-  counterexampleStage,
-  type CounterexampleResult,
-} from '../../../stages/counterexamples/counterexample-stage.ts';
-import { stageName, testsNamed, aimedStageName } from '../../../stages/counterexamples/select-tests.ts';
+import { counterexampleStage, type CounterexampleResult } from '../../../sim/stages/counterexample-stage.ts';
+import { stageName, testsNamed, aimedStageName } from '../../../sim/stages/select-tests.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import { type Testbed, clockedSimulator } from '../../../stages/testbed/testbed.ts';
 import { notSimulable } from './graded-testbed.ts';
 import { clockFields, inconclusiveOutcome, type JobCheck, type JobOutcome } from './job.ts';
 import { storedLocation } from './stored-location.ts';
 import type { Aim } from '../../../sim/counterexamples/aimed-search.ts';
-import { aimedStage } from '../../../stages/counterexamples/aimed-stage.ts';
+import { aimedStage } from '../../../sim/stages/aimed-stage.ts';
 import { SimulationError } from '../../../sim/simulator/simulation-error.ts';
 
 export async function runCounterexampleJob(

@@ -6,7 +6,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import { nodesElectLeader, nodesStart } from '../../../conformance/api/checks/start.ts';
 import { findNode } from '../../../prepare/find-node.ts';
 import { viewIn } from '../../../results/report/testdata/views.ts';
-import { apiStage } from '../../../stages/api-stage.ts';
+import { apiStage } from '../../../conformance/api/api-stage.ts';
 import { verdictToJson } from '../../../stages/stage-reports.ts';
 import { buildVirtualTestbed } from '../../../prepare/build-testbed.ts';
 import { verifyStages } from '../../../stages/verify.ts';

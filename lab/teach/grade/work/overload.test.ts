@@ -7,7 +7,7 @@ import { NodeStartError, type Cluster } from '../../../cluster/cluster.ts';
 import { checksIn } from '../../../conformance/api/doctor.ts';
 import { FaultyCluster, type Fault } from '../../../conformance/api/testdata/faulty-cluster.ts';
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
-import { apiStage } from '../../../stages/api-stage.ts';
+import { apiStage } from '../../../conformance/api/api-stage.ts';
 import { despiteOverload, type Load } from '../../../stages/overload.ts';
 import { itemStatus } from '../score/legacy/status-of-item.ts';
 import { examined, progress } from '../testdata/small-class.ts';

@@ -1,6 +1,6 @@
 import type { Skip } from '../../../support/check-outcome.ts';
 import { LabError } from '../../../support/lab-error.ts';
-import { probeDisks } from '../../../stages/probe-disks.ts';
+import { probeDisks } from '../../../conformance/stages/probe-disks.ts';
 import { gradedNode } from './node-under-test.ts';
 import type { GradingCluster } from './task.ts';
 

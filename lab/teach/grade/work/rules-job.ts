@@ -2,12 +2,12 @@
 import { join } from 'node:path';
 import { caseViewerPage } from '../../../conformance/report/case-viewer.ts';
 import { isUnmetCase, type TestResult } from '../../../conformance/runner/test-result.ts';
-import type { ConformanceEvidence } from '../../../stages/evidence.ts';
+import type { ConformanceEvidence } from '../../../conformance/stages/evidence.ts';
 import { harmlessRules } from '../../../stages/findings.ts';
 import type { StageResult } from '../../../stages/result.ts';
-import { requireFakePeers } from '../../../stages/run-cases.ts';
-import { selectionStage, type SelectionOptions } from '../../../stages/selection/selection-stage.ts';
-import { casesNamed, selectionOf } from '../../../stages/selection/selection.ts';
+import { requireFakePeers } from '../../../conformance/stages/run-cases.ts';
+import { selectionStage, type SelectionOptions } from '../../stages/selection-stage.ts';
+import { casesNamed, selectionOf } from '../../stages/selection.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import { simulatorIn, type Testbed } from '../../../stages/testbed/testbed.ts';
 import { replaceFile } from '../../../support/replace-file.ts';

@@ -16,7 +16,7 @@ import {
 } from '../../../conformance/runner/test-result.ts';
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
 import { exceptionRows } from '../../../results/report/node-output.ts';
-import type { ConformanceEvidence } from '../../../stages/evidence.ts';
+import type { ConformanceEvidence } from '../../../conformance/stages/evidence.ts';
 import type { CheckResult as StageCheck } from '../../../stages/result.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
 import { outputLines, type JobCheck } from './job.ts';

@@ -11,7 +11,7 @@ import { buildCourseWasm } from '../../raftgo/build-wasm.ts';
 import { runtimeOverlay } from '../../raftgo/runtime-edits.ts';
 import { courseProgram, writeBridgeInto } from '../../raftgo/write-bridge.ts';
 import { judgeStored } from '../../../results/run-store/stored-run.ts';
-import { writeSimulatedRun } from '../../../stages/testbed/write-simulated-run.ts';
+import { writeSimulatedRun } from '../../../sim/stages/write-simulated-run.ts';
 import { describeWith } from '../../../support/testing/test-with.ts';
 import { coursePlanLimits } from '../simulator/go-simulator.ts';
 import { realConditions } from '../../../sim/world/conditions.ts';

@@ -3,7 +3,7 @@ import type { FailureScreen } from '../../../results/report/failure-screen.ts';
 import type { GuestProgram } from '../../sim/guest/guest.ts';
 import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
 import { isUnmet } from '../../../stages/result.ts';
-import { selectionOf } from '../../../stages/selection/selection.ts';
+import { selectionOf } from '../../stages/selection.ts';
 import { memoryTestbed } from '../../stages/memory-testbed.ts';
 import { checkpointsOf, type CheckpointResult } from '../checkpoint.ts';
 import { simulatedSelection } from '../lab-end.ts';

@@ -6,7 +6,7 @@ import type { FailureScreen } from '../../../results/report/failure-screen.ts';
 import { describeInBrowser } from '../../../results/report/testdata/browser.ts';
 import type { ProgrammingLanguage } from '../runtime/languages.ts';
 import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
-import { selectionOf } from '../../../stages/selection/selection.ts';
+import { selectionOf } from '../../stages/selection.ts';
 import { memoryTestbed } from '../../stages/memory-testbed.ts';
 import { checkpointsOf } from '../../tutorial/checkpoint.ts';
 import { readSteps } from '../../tutorial/steps.ts';

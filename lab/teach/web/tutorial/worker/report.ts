@@ -8,8 +8,8 @@ import type { NodeLogs } from '../../../../formats/history/free-form-lines.ts';
 import type { Recording } from '../../../../formats/recording/recording.ts';
 import type { Row } from '../../../../results/report/failure-screen.ts';
 import { runViewerPage } from '../../../../results/report/run-viewer.ts';
-import type { ConformanceEvidence } from '../../../../stages/evidence.ts';
-import type { SelectionEvidence } from '../../../../stages/selection/selection-stage.ts';
+import type { ConformanceEvidence } from '../../../../conformance/stages/evidence.ts';
+import type { SelectionEvidence } from '../../../stages/selection-stage.ts';
 import type { Locale } from '../protocol.ts';
 
 export interface Report {

@@ -1,0 +1,34 @@
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import type { CheckFinding } from './finding.ts';
+import { readExpectedFailures } from '../../prepare/read-expected-failures.ts';
+import { updateExpectedFailures } from '../../prepare/update-expected-failures.ts';
+import type { Examined } from '../../support/check-outcome.ts';
+import { apiResult } from './api-result.ts';
+import { exitCodeOf } from '../../stages/result.ts';
+
+const info = { check: 'one-leader', says: '', link: '' };
+const failed = { ...info, outcome: 'failed', expected: '', seen: 'none', exchanges: [], hint: '' } as const;
+
+test('an update lists a failed API check, which then excuses only that failure until it passes', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-api-'));
+  const exitCodeFor = async (finding: CheckFinding, isUpdating = false): Promise<number> => {
+    const expected = await readExpectedFailures(join(folder.path, 'known.yaml'), isUpdating);
+    const result = apiResult(
+      { program: { kind: 'command' } },
+      [finding],
+      { logs: new Map() },
+      { command: '', expected },
+    );
+    if (isUpdating && result.comparison) await updateExpectedFailures(result.comparison);
+    return exitCodeOf(result);
+  };
+  expect(await exitCodeFor(failed, true)).toBe(0);
+  expect(await exitCodeFor(failed)).toBe(0);
+  expect(await exitCodeFor({ ...failed, check: 'starts' })).toBe(1);
+  expect(await exitCodeFor({ ...failed, hasExited: true })).toBe(1);
+  await exitCodeFor({ ...info, outcome: 'passed', examined: {} as Examined }, true);
+  expect(await exitCodeFor(failed)).toBe(1);
+});

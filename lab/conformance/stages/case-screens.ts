@@ -1,0 +1,100 @@
+/** Explains test cases that are no pass, although the node violated no rule. */
+import { describeInconclusive } from '../harness/outcome.ts';
+import { mostInformative, outputBeside, withCaseOutput } from '../report/case-output.ts';
+import { failureHeadline, ruleRows, stuckHeadline } from '../report/describe-failure.ts';
+import { evidenceOf } from '../report/failure-evidence.ts';
+import { notTestableScreen, type SuiteOutcome } from '../report/suite-failure.ts';
+import type { NodeNotTestable } from '../runner/node-not-testable.ts';
+import { isDeviation, isUnmetCase, type UnmetResult } from '../runner/test-result.ts';
+import { untestedRow, type FailureScreen, type Row } from '../../results/report/failure-screen.ts';
+import { countOf } from '../../support/count-of.ts';
+import { failedToStart } from './case-checks.ts';
+import type { TestedNode } from '../../stages/testbed/testbed.ts';
+
+/** The name under which the output of a node that could not be tested is saved. */
+export const startOutput = 'start';
+
+/** @param outputPath where the node's output is saved */
+export function explainNotTestable(
+  node: TestedNode,
+  error: NodeNotTestable,
+  outputPath: string | undefined,
+): FailureScreen {
+  const screen = notTestableScreen(error, outputPath);
+  return failedToStart(node, error)
+    ? { ...screen, verdict: 'fail', headline: `starts: ${error.exit ?? error.reason}` }
+    : screen;
+}
+
+export function notTestableCases(
+  node: TestedNode,
+  error: NodeNotTestable,
+  { command, report }: SuiteOutcome,
+): FailureScreen {
+  return {
+    ...explainNotTestable(node, error, outputBeside(report, startOutput)),
+    replay: `${command} --stage conformance`,
+    report,
+  };
+}
+
+export function inconclusiveCases({ results, command, report }: SuiteOutcome): FailureScreen | undefined {
+  const open = results.filter((result) => result.outcome === 'inconclusive');
+  const first = mostInformative(open) ?? open[0];
+  if (first === undefined) return undefined;
+  const reasons = open.map((result) => ({
+    name: result.testCase.name,
+    reason: describeInconclusive(result),
+  }));
+  const screen: FailureScreen = {
+    verdict: 'undecided',
+    headline: `Nothing failed, but ${countOf(open.length, 'test case')} proved nothing.`,
+    facts: [untestedRow('inconclusive', reasons)],
+    replay: `${command} --only ${first.testCase.name}`,
+    report,
+    links: [],
+  };
+  return withCaseOutput(screen, first, outputBeside(report, first.testCase.name));
+}
+
+/** In a checkpoint, what the node does not do yet is unfinished work. */
+export function unfinishedCase({ results, report, replays }: SuiteOutcome): FailureScreen | undefined {
+  const first = results.find(isUnmetCase);
+  if (first === undefined) return undefined;
+  const { name } = first.testCase;
+  return withCaseOutput(
+    { ...unmetScreen(first, report), replay: replays?.get(name) },
+    first,
+    outputBeside(report, name),
+  );
+}
+
+function unmetScreen(result: UnmetResult, report: string | undefined): FailureScreen {
+  const { name, says } = result.testCase;
+  const rule = ruleRows(result).filter(([label]) => label === 'rule');
+  const facts: Row[] = [
+    ...rule,
+    ['test', result.provenRule === result.testCase.rule ? name : `${name}: ${says}`],
+  ];
+  const screen = {
+    verdict: 'unfinished',
+    ...evidenceOf(result),
+    facts,
+    report,
+    links: [],
+  } as const;
+  if (isDeviation(result))
+    return {
+      ...screen,
+      headline: failureHeadline(result),
+      location: result.location,
+      notes: [['note', 'This is no safety violation, but the step requires it.']],
+    };
+  return {
+    ...screen,
+    headline: stuckHeadline(result),
+    notes: result.wasOverloaded
+      ? [['note', 'The machine was busy. If you have implemented this, try again.']]
+      : [],
+  };
+}

@@ -1,0 +1,139 @@
+/** The stage that replays a reproducer. */
+import { basename, join } from 'node:path';
+import { clusterFlag, describeNode, unrecordedArguments } from '../../cluster/node-spec.ts';
+import { describeInconclusive, type CheckName } from '../harness/outcome.ts';
+import { saveOutput, withCaseOutput } from '../report/case-output.ts';
+import { caseViewerPage } from '../report/case-viewer.ts';
+import { severityRow } from '../report/describe-failure.ts';
+import { replayFailure } from '../report/render-reproducer.ts';
+import { caseNamed } from '../reproducer/replay-case.ts';
+import { testCaseOf } from '../reproducer/replay.ts';
+import { writeReproducer, type Reproducer } from '../reproducer/reproducer.ts';
+import { failsAsExpected } from '../runner/expected-results.ts';
+import { NodeNotTestable } from '../runner/node-not-testable.ts';
+import { failureOfCase } from '../runner/severity.ts';
+import { interruptedResult, resultWithoutRun, type TestResult } from '../runner/test-result.ts';
+import type { FailureScreen } from '../../results/report/failure-screen.ts';
+import { nodeRecord } from '../../results/run-store/node-record.ts';
+import { replayCommand } from '../../support/lab-command.ts';
+import { checkOfCase, failedToStart, resultNotRun } from './case-checks.ts';
+import { explainNotTestable, startOutput } from './case-screens.ts';
+import type { CaseRun } from './evidence.ts';
+import { outcomeOf, type CheckResult, type StageResult } from '../../stages/result.ts';
+import { obstacleOf, runCases } from './run-cases.ts';
+import { verdictOf } from '../../stages/run-stages.ts';
+import { writeCiReports, writeFailurePage } from '../../stages/stage-reports.ts';
+import { expectedFlag, withNode, type StageContext } from '../../stages/stage.ts';
+import { requireHost, type LocalTestbed } from '../../stages/testbed/testbed.ts';
+
+interface ReplayOptions {
+  readonly file: string;
+  readonly reproducer: Reproducer;
+  /** How many replays run in parallel. */
+  readonly times?: number | undefined;
+}
+
+export interface ReplayEvidence extends Pick<CaseRun, 'obstacle'> {
+  readonly result: TestResult<CheckName>;
+}
+
+/** The output and the reports of a replay that does not pass are in `<out>/replay-<name of the file>`. */
+export async function replayStage(
+  testbed: LocalTestbed,
+  context: StageContext,
+  options: ReplayOptions,
+): Promise<StageResult<ReplayEvidence>> {
+  const { node } = testbed;
+  const { file, reproducer } = options;
+  const evidence = await replay(testbed, context, options);
+  const { result, obstacle } = evidence;
+  const isDown = obstacle instanceof NodeNotTestable && failedToStart(node, obstacle);
+  // A reproducer asks for this behaviour on purpose, so advice is no pass.
+  const counted = { ...result, isRequired: true, testCase: { ...result.testCase, name: file } } as const;
+  const check: CheckResult = {
+    ...checkOfCase(node, {}, counted),
+    ...(!isDown && failsAsExpected(context.expected, result) && { isExpected: true }),
+  };
+  const stage = { checks: [check], summary: check.outcome, evidence };
+  const outcome = outcomeOf(stage);
+  if (outcome === 'passed' || outcome === 'skipped') return stage;
+  const folder = join(context.out, `replay-${basename(file, '.json')}`);
+  const explained =
+    obstacle instanceof NodeNotTestable
+      ? explainNotTestable(node, obstacle, await saveOutput(folder, startOutput, obstacle))
+      : await explain(reproducer, result, file, folder);
+  // The copy records this node, which need not be the one that `file` records.
+  const copy = join(folder, 'reproducer.json');
+  await writeReproducer(copy, { ...reproducer, node: nodeRecord(node) });
+  const isRecorded = JSON.stringify(reproducer.node) === JSON.stringify(nodeRecord(node));
+  const command = [
+    replayCommand(isRecorded ? file : copy),
+    ...clusterFlag(node.spec),
+    ...unrecordedArguments(node.spec),
+    ...expectedFlag(context),
+  ];
+  const found =
+    result.outcome === 'failed' && !isDown
+      ? {
+          ...failureOfCase(result, node.labSyncsWrites === true ? 'course' : 'general'),
+          name: result.testCase.name,
+        }
+      : undefined;
+  const facts = [...(explained.facts ?? []), ...(found ? [severityRow(found)] : [])];
+  const screen = withNode({ ...explained, facts, replay: command.join(' ') }, node);
+  await writeCiReports(
+    folder,
+    describeNode(node.spec),
+    verdictOf([{ ...stage, screen, name: 'replay', ms: result.ms }]),
+  );
+  const report = await writeFailurePage(folder, caseViewerPage(result));
+  const linked: FailureScreen = { ...screen, report };
+  return { ...stage, screen: linked, findings: found && [{ ...found, screen: linked }] };
+}
+
+async function replay(
+  testbed: LocalTestbed,
+  context: StageContext,
+  { reproducer, times }: ReplayOptions,
+): Promise<ReplayEvidence> {
+  const [first] = reproducer.steps;
+  const { node } = testbed;
+  const named = first?.do === 'question' ? caseNamed(first.name) : undefined;
+  // A list of actions depends on the timing and the files of a real node.
+  const host = requireHost(
+    testbed,
+    named === undefined ? { kind: 'case', isEndToEnd: true } : { kind: 'case', testCase: named },
+  );
+  const testCase = testCaseOf(reproducer);
+  let obstacle: CaseRun['obstacle'] = testbed.noFakePeers;
+  try {
+    if (host.replay === undefined) {
+      const run = await runCases(testbed, context, named === undefined ? [] : [named]);
+      if (run.obstacle === undefined) return { result: run.results[0] ?? interruptedResult(testCase) };
+      obstacle = run.obstacle;
+    } else if (obstacle === undefined) return { result: await host.replay(context, reproducer, times) };
+  } catch (error) {
+    obstacle = obstacleOf(error);
+    if (obstacle === undefined) throw error;
+  }
+  if (obstacle instanceof NodeNotTestable)
+    return { obstacle, result: resultNotRun(testCase, obstacle, failedToStart(node, obstacle)) };
+  const skipped = { reason: obstacle.reason, remedy: obstacle.remedy };
+  return { obstacle, result: resultWithoutRun(testCase, { outcome: 'skipped', skipped, skipCause: 'node' }) };
+}
+
+async function explain(
+  reproducer: Reproducer,
+  result: TestResult<CheckName>,
+  file: string,
+  folder: string,
+): Promise<FailureScreen> {
+  const output = 'output' in result ? result : {};
+  const path = await saveOutput(folder, 'replay', output);
+  const failure = replayFailure(reproducer, result, undefined, path);
+  if (failure !== undefined)
+    return result.outcome === 'advice' ? { ...failure, verdict: 'undecided' } : failure;
+  const why = result.outcome === 'inconclusive' ? describeInconclusive(result) : result.outcome;
+  const headline = `The replay of ${file} proved nothing: ${why}`;
+  return withCaseOutput({ verdict: 'undecided', headline, links: [] }, output, path);
+}

@@ -1,0 +1,131 @@
+/** The stage `scenarios`: looks for runs of only the node's own code in which its users would see harm. */
+import { rm } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { worstFirst } from '../../check/rules/impacts.ts';
+import { withoutFeatures } from '../../conformance/harness/outcome.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+import {
+  findCounterexamples,
+  outcomeWithoutHarm,
+  type CounterexampleOutcome,
+} from '../counterexamples/find-counterexamples.ts';
+import { counterexampleOf } from '../counterexamples/scenario-trial.ts';
+import type { CounterexampleTest } from '../counterexamples/tests.ts';
+import { countOf } from '../../support/count-of.ts';
+import { screenOfAll } from '../../stages/findings.ts';
+import { inconclusiveStage, skippedStage, type CheckResult, type StageResult } from '../../stages/result.ts';
+import { featureSkip, interrupted, type StageContext } from '../../stages/stage.ts';
+import { clockedSimulator, type Testbed } from '../../stages/testbed/testbed.ts';
+import { reportCounterexample, type CounterexampleFinding, type Reported } from './report-counterexample.ts';
+import { stageName } from './select-tests.ts';
+import { featuresOf, takesNoSnapshots } from '../counterexamples/features.ts';
+import { hasSnapshots } from '../../scenario/topics.ts';
+import { layerOf } from '../counterexamples/layer.ts';
+
+export interface CounterexampleResult {
+  readonly check: CheckResult;
+  readonly finding?: CounterexampleFinding;
+}
+
+export interface CounterexampleEvidence {
+  readonly features: readonly string[];
+  readonly results: readonly CounterexampleResult[];
+}
+
+export async function counterexampleStage(
+  testbed: Testbed,
+  outer: StageContext,
+  selected: readonly CounterexampleTest[],
+): Promise<StageResult<CounterexampleEvidence | undefined>> {
+  const simulator = clockedSimulator(testbed);
+  if ('reason' in simulator) return skippedStage(stageName, 'feature', simulator);
+  const context = { ...outer, out: join(outer.out, stageName) };
+  await rm(context.out, { recursive: true, force: true });
+  const features = await featuresOf(simulator);
+  const lacksFeature = ({ topic }: CounterexampleTest): boolean =>
+    hasSnapshots(topic) && !features.includes('snapshot');
+  const tests = selected.filter(
+    (test) => !lacksFeature(test) && (test.kind !== 'search' || simulator.stallable !== undefined),
+  );
+  const results: CounterexampleResult[] = [];
+  for await (const [test, outcome] of findCounterexamples(simulator, tests, context.signal)) {
+    context.onProgress?.(`${tests.indexOf(test) + 1} of ${countOf(tests.length, 'test')}`);
+    const replay = testbed.store.verifyCommand(`--only ${test.name}`);
+    results.push(...(await resultsOf(testbed, context, { ...test, replay }, outcome)));
+  }
+  const stage = conclude(results);
+  if (context.signal.aborted && stage.findings === undefined)
+    throw interrupted('while looking for counterexamples');
+  const skipped = selected.some(lacksFeature)
+    ? skippedStage(
+        'snapshots',
+        'feature',
+        testbed.service === undefined
+          ? featureSkip(testbed.node, withoutFeatures(['snapshot']))
+          : takesNoSnapshots,
+      ).checks
+    : [];
+  return { ...stage, checks: [...stage.checks, ...skipped], evidence: { features, results } };
+}
+
+/** Runs a scenario file as it is. */
+export async function scenarioFileStage(
+  testbed: Testbed,
+  context: StageContext,
+  { file, scenario, replay }: { readonly file: string; readonly scenario: Scenario; readonly replay: string },
+): Promise<StageResult> {
+  const simulator = clockedSimulator(testbed);
+  if ('reason' in simulator) return skippedStage(file, 'feature', simulator);
+  const run = await simulator.runClocked(scenario, { signal: context.signal });
+  if (context.signal.aborted) throw interrupted(`while running ${file}`);
+  const outcome: CounterexampleOutcome =
+    run.harm === undefined
+      ? outcomeWithoutHarm(run)
+      : {
+          outcome: 'failed',
+          counterexample: {
+            ...(await counterexampleOf(simulator, { ...run, harm: run.harm })),
+            layer: await layerOf(simulator, scenario, run.harm),
+          },
+        };
+  return conclude(
+    await resultsOf(testbed, context, { name: `replay-${basename(file, '.scenario')}`, replay }, outcome),
+  );
+}
+
+export async function resultsOf(
+  testbed: Testbed,
+  context: StageContext,
+  test: Reported,
+  ended: CounterexampleOutcome,
+): Promise<CounterexampleResult[]> {
+  const { name } = test;
+  if (ended.outcome === 'skipped') return [{ check: { name, ...ended } }];
+  if (ended.outcome !== 'failed')
+    return ended.outcome === 'known' ? [] : [{ check: { name, outcome: 'passed' } }];
+  const finding = await reportCounterexample(testbed, context, test, ended.counterexample);
+  const { kind, seen } = ended.counterexample.harm;
+  const concern = kind === 'no-progress' ? 'liveness' : 'safety';
+  return [{ finding, check: { name, outcome: 'failed', concern, seen, details: finding.events } }];
+}
+
+function conclude(results: readonly CounterexampleResult[]): StageResult<undefined> {
+  const checks = results.map(({ check }) => check);
+  const findings = results
+    .flatMap(({ finding }) => (finding?.isRepeat === false ? finding : []))
+    .toSorted(worstFirst);
+  const count = (outcome: CheckResult['outcome']): number =>
+    checks.filter((check) => check.outcome === outcome).length;
+  if (findings.length > 0) {
+    const summary = `${count('failed')} of ${countOf(checks.length, 'run')} showed harm`;
+    return { checks, summary, findings, screen: screenOfAll(findings), evidence: undefined };
+  }
+  const open = checks
+    .filter((check) => check.outcome === 'skipped')
+    .filter(({ cause }) => cause === 'no-evidence');
+  if (open[0] === undefined || open.length < count('passed'))
+    return { checks, summary: `no harm in ${countOf(count('passed'), 'run')}`, evidence: undefined };
+  const reason = `${open.length} of ${countOf(checks.length, 'run')} proved nothing. In ${open[0].name}, ${open[0].reason}.`;
+  const stage = inconclusiveStage(stageName, 'node', reason);
+  return { ...stage, checks: [...checks, ...stage.checks] };
+}

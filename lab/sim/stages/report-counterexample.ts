@@ -1,0 +1,144 @@
+/** Stores a counterexample, and describes it as a finding. */
+import { join } from 'node:path';
+import { writeLogs } from '../../results/run-store/node-logs.ts';
+import { severityRow } from '../../conformance/report/describe-failure.ts';
+import type { Recording } from '../../formats/recording/recording.ts';
+import { eventsOn, numberedSteps, type FailureScreen } from '../../results/report/failure-screen.ts';
+import { screenViewerPage } from '../../results/report/screen-viewer.ts';
+import { nodeFile, nodeRecord } from '../../results/run-store/node-record.ts';
+import { type Topic, isServiceTopic } from '../../scenario/topics.ts';
+import { impactOfHarm, type Harm } from '../clocked/harm.ts';
+import type { Counterexample } from '../counterexamples/counterexample.ts';
+import { markedLine } from '../counterexamples/mark-harm.ts';
+import { searchMode } from '../counterexamples/search-trial.ts';
+import { replaceFile } from '../../support/replace-file.ts';
+import type { Finding } from '../../stages/result.ts';
+import { writeFailurePage } from '../../stages/stage-reports.ts';
+import { withNode, type StageContext } from '../../stages/stage.ts';
+import type { Testbed } from '../../stages/testbed/testbed.ts';
+import { faultOfLayer } from '../counterexamples/layer.ts';
+
+export interface Reported {
+  readonly name: string;
+  readonly replay: string;
+}
+
+export interface CounterexampleFinding extends Finding, Pick<Counterexample, 'needs' | 'isRepeat' | 'layer'> {
+  readonly harm: Harm['kind'];
+  readonly expected: string;
+  readonly events: readonly string[];
+  /** Where to start reading if there is no `location`. */
+  readonly suggestedLine?: Finding['location'];
+}
+
+const guarantees: Readonly<Record<Harm['kind'], string>> = {
+  'two-leaders': 'A term has at most one leader.',
+  'different-commands': 'All nodes apply the same commands in the same order.',
+  'lost-write': 'An acknowledged write is never lost.',
+  'not-linearizable': 'Each operation takes effect once, at one moment between its call and its return.',
+  crash: 'A node keeps running.',
+  'no-progress': 'Once the faults end, a majority elects a leader, and all its nodes apply new commands.',
+};
+
+const needed: Readonly<Record<Topic, string>> = {
+  election: 'only elections',
+  replication: 'commands, but no restart or snapshot',
+  persistence: 'a restart, but no snapshot',
+  snapshots: 'a snapshot',
+  kv: 'no snapshot',
+  'kv-snapshots': 'a snapshot',
+};
+
+const served = 'A clerk that can reach a connected majority gets its result.';
+
+const stallsStep = {
+  label: '',
+  text: 'In this run, the lab delays goroutines and reorders messages at random.',
+  isSetup: true,
+};
+
+export async function reportCounterexample(
+  testbed: Testbed,
+  context: StageContext,
+  test: Reported,
+  counterexample: Counterexample,
+): Promise<CounterexampleFinding> {
+  const { name, replay } = test;
+  const { harm, needs, isRepeat, layer } = counterexample;
+  const impact = impactOfHarm[harm.kind];
+  const expected = harm.kind === 'no-progress' && isServiceTopic(needs) ? served : guarantees[harm.kind];
+  const { recording, ...stored } = await store(testbed, context, test, counterexample);
+  const described = withNode(
+    {
+      links: [],
+      ...stored,
+      verdict: 'fail',
+      headline: harm.seen,
+      facts: [
+        ['expected', expected],
+        ...(layer === undefined ? [] : [['at fault', faultOfLayer[layer]] as const]),
+        ['needs', needed[needs]],
+        severityRow(impact),
+      ],
+      replay,
+    },
+    testbed.node,
+  );
+  const report =
+    'run' in counterexample
+      ? stored.report
+      : await writeFailurePage(
+          join(context.out, folderOf(name)),
+          screenViewerPage(described, counterexample),
+        );
+  const screen = { ...described, report };
+  return {
+    ...impact,
+    ...{ name, needs, isRepeat, layer, expected, screen },
+    harm: harm.kind,
+    events: eventsOn(screen),
+    location: screen.location,
+    suggestedLine: markedLine(recording),
+    symptom: harm.kind === 'crash' ? 'crash' : undefined,
+    isCounterexample: true,
+  };
+}
+
+const folderOf = (name: string): string => name.replaceAll('/', '-');
+
+async function store(
+  { store: files, node }: Testbed,
+  context: StageContext,
+  { name, replay }: Reported,
+  counterexample: Counterexample,
+): Promise<Partial<FailureScreen> & { readonly recording: Recording | undefined }> {
+  const runId = folderOf(name);
+  if ('run' in counterexample) {
+    const { run } = counterexample;
+    const details = await run.explain({ shrink: false, signal: context.signal });
+    const { screen, findings } = await files.saveRun(context, run, {
+      mode: searchMode,
+      fixed: { runId, replay },
+      details,
+    });
+    return {
+      ...screen,
+      recording: details.source?.recording,
+      location: findings?.[0]?.location,
+      steps: [stallsStep, ...(screen?.steps ?? [])],
+    };
+  }
+  const { scenario, harm, events, location, logs, recording } = counterexample;
+  const folder = join(context.out, runId);
+  const [file, outputPath] = [join(folder, 'failed.scenario'), join(folder, 'nodes')];
+  await writeLogs(outputPath, logs);
+  // In a grade, the node's program is the native build, which cannot be simulated.
+  const program = node.spec.program.kind === 'course' ? node.spec.program : node.program;
+  await replaceFile(
+    join(folder, nodeFile),
+    `${JSON.stringify(nodeRecord({ ...node, program }), undefined, 2)}\n`,
+  );
+  await replaceFile(file, `# ${harm.seen}\n${scenario.text}`);
+  const steps = numberedSteps(events).map((step) => ({ ...step, isKey: true }));
+  return { steps, location, recording, outputPath, links: [['scenario', file]] };
+}

@@ -1,0 +1,138 @@
+/** Runs a selection: its API checks, test cases, search and plans, in this order, up to the first that do not pass. */
+import { nodesStart } from '../../conformance/api/checks/start.ts';
+import { withoutFeatures } from '../../conformance/harness/outcome.ts';
+import type { Feature } from '../../formats/plan/features.ts';
+import { apiStage } from '../../conformance/api/api-stage.ts';
+import {
+  concludeCases,
+  conformanceStage,
+  type ConformanceOptions,
+} from '../../conformance/stages/conformance-stage.ts';
+import type { ApiEvidence, CaseRun, ConformanceEvidence } from '../../conformance/stages/evidence.ts';
+import { isUnmet, outcomeOf, skippedStage, type StageResult } from '../../stages/result.ts';
+import { searchStage } from '../../stages/search/search-stage.ts';
+import type { SearchResult } from '../../stages/search/tally.ts';
+import { featureSkip, type StageContext } from '../../stages/stage.ts';
+import type { ApiOptions } from '../../stages/testbed/host.ts';
+import type { Testbed } from '../../stages/testbed/testbed.ts';
+import { needsFallback } from './fallback.ts';
+import { planStage, type PlanEvidence, type PlanStageOptions } from '../../stages/selection/plan-stage.ts';
+import type { Selection } from './selection.ts';
+
+export interface SelectionOptions
+  extends
+    Omit<ApiOptions, 'checks'>,
+    PlanStageOptions,
+    Pick<ConformanceOptions, 'saveLinked' | 'replayFlags' | 'features'> {
+  /** The name under which the selection is listed if it is skipped. */
+  readonly name: string;
+  /** The folder in the results folder for the reports of the test cases. By default, `conformance`. */
+  readonly folder?: string;
+  /** Replaces the way in which the test cases are scheduled, to share their nodes with another stage. */
+  readonly runCases?: (context: StageContext) => Promise<CaseRun>;
+}
+
+/** The result of each kind of test that ran. */
+export interface SelectionEvidence {
+  /** The features of `needs` that the node does not list. */
+  missing?: readonly string[];
+  api?: StageResult<ApiEvidence>;
+  cases?: StageResult<ConformanceEvidence>;
+  search?: SearchResult;
+  /** The run of the last plan. */
+  run?: StageResult<PlanEvidence>;
+}
+
+export type SelectionResult = StageResult<Readonly<SelectionEvidence>>;
+
+export type SelectionStage = (
+  context: StageContext,
+  selection: Selection,
+  options: SelectionOptions,
+) => Promise<SelectionResult>;
+
+/** The returned stage can run many selections, and asks the node for its features only once. */
+export function selectionStage(testbed: Testbed): SelectionStage {
+  let features: readonly Feature[] | undefined;
+
+  async function checkApi(
+    context: StageContext,
+    api: Selection['api'],
+    options: SelectionOptions,
+  ): Promise<StageResult<ApiEvidence>> {
+    const result = await apiStage(testbed, context, {
+      ...options,
+      checks: [...new Set([nodesStart, ...api])],
+    });
+    if (!isUnmet(result)) ({ features } = result.evidence);
+    // A node that merely starts has passed nothing that was selected.
+    const checks = result.checks.filter(
+      ({ name, outcome }) => outcome !== 'passed' || api.some((check) => check.name === name),
+    );
+    return { ...result, checks };
+  }
+
+  async function* resultsOf(
+    context: StageContext,
+    { api, cases, search, plans, needs }: Selection,
+    options: SelectionOptions,
+    evidence: SelectionEvidence,
+  ): AsyncGenerator<StageResult> {
+    if (needs.length > 0 && features === undefined)
+      yield (evidence.api = await checkApi({ ...context, onProgress: undefined }, [], options));
+    const missing = needs.filter((need) => features?.some((feature) => feature === need) !== true);
+    if (missing.length > 0) {
+      evidence.missing = missing;
+      yield skippedStage(options.name, 'feature', featureSkip(testbed.node, withoutFeatures(missing)));
+      return;
+    }
+    if (api.length > 0) yield (evidence.api = await checkApi(context, api, options));
+    if (cases.length > 0) evidence.cases = await testCases(testbed, context, cases, { features, ...options });
+    const fallsBack = plans.some(({ isFallback }) => isFallback) && cannotTest(evidence.cases);
+    if (evidence.cases !== undefined && !fallsBack) yield evidence.cases;
+    if (search !== undefined) yield (evidence.search = await searchStage(testbed, context, search, options));
+    for (const plan of plans.filter(({ isFallback }) => fallsBack || isFallback !== true))
+      yield (evidence.run = await planStage(testbed, context, plan, options));
+  }
+
+  return async (context, selection, options) => {
+    const { isCheckpoint, isEndToEnd } = selection;
+    const evidence: SelectionEvidence = {};
+    const results: StageResult[] = [];
+    for await (const result of resultsOf(
+      context,
+      selection,
+      { ...options, isCheckpoint, isEndToEnd },
+      evidence,
+    )) {
+      results.push(result);
+      if (isUnmet(result)) break;
+    }
+    return { summary: '', ...results.at(-1), checks: results.flatMap(({ checks }) => checks), evidence };
+  };
+}
+
+async function testCases(
+  testbed: Testbed,
+  context: StageContext,
+  cases: Selection['cases'],
+  { folder = 'conformance', runCases, ...rest }: SelectionOptions,
+): Promise<StageResult<ConformanceEvidence>> {
+  const options = { ...rest, cases, folder: `${context.out}/${folder}` };
+  if (runCases === undefined) return conformanceStage(testbed, context, options);
+  return concludeCases(testbed, context, options, await runCases(context));
+}
+
+function cannotTest(cases: SelectionEvidence['cases']): boolean {
+  // A failure ends the selection.
+  if (cases !== undefined && outcomeOf(cases) === 'failed') return false;
+  const { results = [] } = cases?.evidence ?? {};
+  const applicable = results.filter((result) => result.outcome !== 'skipped' || result.skipCause !== 'node');
+  const open = applicable.filter(
+    (result) => result.outcome === 'skipped' || result.outcome === 'inconclusive',
+  );
+  const isUnreadable = open.some((result) =>
+    result.outcome === 'skipped' ? result.skipCause === 'unmapped' : result.isCourseCode === true,
+  );
+  return needsFallback({ decided: applicable.length - open.length, undecided: open.length, isUnreadable });
+}
