@@ -22,7 +22,7 @@ test('shrink confirms a failed test case against the node that `rules` recorded'
   await expect(readFile(join(cwd, 'fixed.json'))).rejects.toThrow('ENOENT');
 });
 
-test('Ctrl-C ends the search for a reproducer without changing the verdict', async () => {
+test('Ctrl-C ends the shrinking of a run without changing the verdict', async () => {
   const cwd = await folder();
   const result = await raftLab(
     ['test', '--cluster', 'process', '--mutant', 'elected-by-half', ...brief('--nodes', '3')],
@@ -35,5 +35,4 @@ test('Ctrl-C ends the search for a reproducer without changing the verdict', asy
   });
   expect(result.stdout).toMatch(/^FAIL /m);
   expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({ exitCode: 1 });
-  await expect(latest(cwd, 'small-test.json')).rejects.toThrow('ENOENT');
 });

@@ -6,7 +6,6 @@ import { selectCases } from '../../conformance/cases/all-cases.ts';
 import { randomSeed, seedMax } from '../../formats/plan/generate/generate-plan.ts';
 import { findNode } from '../../prepare/find-node.ts';
 import { openResultsFolder } from '../../hosts/project/own-folders.ts';
-import { runReproducer } from '../../stages/cluster-stage.ts';
 import { junitFile, summaryFile } from '../../stages/stage-reports.ts';
 import { buildTestbed } from '../../prepare/build-testbed.ts';
 import { usage } from '../../support/lab-error.ts';
@@ -24,6 +23,7 @@ import { logLine } from '../log-line.ts';
 import { clusterOption, durationOption, numberOption } from '../option-values.ts';
 import { verboseOption } from '../print-failure.ts';
 import { addAdapterOption, addFolderArgument, addNodeOptions } from '../run-options.ts';
+import { fuzzFailureFile } from './rules-fuzz/fuzz-stage.ts';
 import { showCases } from './show-cases.ts';
 
 interface RulesOptions extends NodeOptions, ExpectedFailuresOptions {
@@ -80,7 +80,7 @@ export async function rules(options: RulesOptions): Promise<number> {
     'rules.json',
     junitFile,
     summaryFile,
-    ...(options.fuzz === undefined ? [] : [runReproducer]),
+    ...(options.fuzz === undefined ? [] : [fuzzFailureFile]),
   ])
     await openOutputFile(join(folder, name), '--out');
   using interrupt = interruptSignal();

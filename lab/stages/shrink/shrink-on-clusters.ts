@@ -4,7 +4,6 @@ import type { Judgement } from '../../check/verdict.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { fixedSizeOf } from '../../hosts/cluster-size.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
-import { withReproducer } from '../cluster-stage.ts';
 import { ClusterPool, type PooledRun } from '../pool/cluster-pool.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
@@ -28,16 +27,12 @@ const shrinkMsMin = 45_000;
 /** The pool starts a dozen clusters at once, but one with this many requests per second can keep a core busy. */
 const heavyRate = 200;
 
-/**
- * Searches for a reproducer on a single node and for a scenario, and adds both to the reports of a failed run. The
- * verdict never changes.
- * @param file where the reproducer is written; by default, in the run's folder
- */
+/** Shrinks a failed run to a scenario, and adds that to its reports. The verdict never changes. */
 export async function withShrunkFailure<Evidence extends CheckedRun>(
   node: BuiltNode,
   context: StageContext,
   checked: StageResult<Evidence>,
-  file?: string,
+  _reproducerFile?: string,
 ): Promise<StageResult<Evidence>> {
   const { whole, judgement, info } = checked.evidence;
   if (judgement.verdict !== 'fail') return checked;
@@ -54,14 +49,13 @@ export async function withShrunkFailure<Evidence extends CheckedRun>(
   if (context.shrinks === false) return saved;
   const takesTime = whyUnshrinkable(judgement) === undefined && !signal.aborted;
   if (takesTime) logLine?.(`The run failed: ${checked.screen?.headline}\nReport: ${checked.report}`);
-  const reproduced = await withReproducer(node, context, saved, file === undefined ? {} : { file });
   const ms = Math.min(
     shrinkMs,
     Math.max(shrinkMsMin, 1_000 * Math.floor((endMs - performance.now()) / 1_000)),
   );
   if (takesTime) (onProgress ?? logLine)?.(describeWait(ms), 'progress');
   const { shrunk, example } = await shrinkOnClusters(node, { ...context, out: info.directory }, whole, ms);
-  return save(reproduced, 'reason' in shrunk ? (unshrunk ?? shrunk) : shrunk, example);
+  return save(saved, 'reason' in shrunk ? (unshrunk ?? shrunk) : shrunk, example);
 }
 
 /** The candidates' files are in `context.out` while they run. One failed run of the result stays there. */

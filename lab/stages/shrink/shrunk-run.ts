@@ -20,10 +20,11 @@ export async function withShrunkRun<Evidence extends CheckedRun>(
   const reported = await reportRun(whole, { ...info, shrunkScenario: linked }, context);
   const result = { ...reported, evidence: { ...evidence, ...reported.evidence } };
   if (example === undefined) return result;
-  const { reproducer } = info;
   // A run of the scenario may end at its first violation, before it has counted what was lost.
   const hasLoss = dataLossIn(whole.facts) !== undefined && dataLossIn(example.whole.facts) === undefined;
   const notes = hasLoss ? [`In the whole run: ${reported.evidence.results.headline}`] : [];
-  const explained = { ...example.info, shrunkScenario, notes, ...(reproducer && { reproducer }) };
-  return withScreenOf(result, await reportRun(example.whole, explained, context));
+  return withScreenOf(
+    result,
+    await reportRun(example.whole, { ...example.info, shrunkScenario, notes }, context),
+  );
 }

@@ -61,7 +61,7 @@ export interface Host {
   replay?(context: StageContext, reproducer: Reproducer, times?: number): Promise<TestResult<CheckName>>;
   /**
    * Resolves with the reason if the run shows that the plan needs another host.
-   * @param reproducerFile set if a failure is to be shrunk. A real host saves a reproducer on a single node there
+   * @param reproducerFile set if a failure is to be shrunk
    */
   runPlan(
     context: StageContext,

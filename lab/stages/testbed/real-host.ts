@@ -76,5 +76,5 @@ async function runPlan(
     context.onClusterInterrupted?.(finalOutage(checked.evidence.outcome.history));
     throw interrupted(`during the run ${checked.evidence.info.directory}`);
   }
-  return file === undefined ? checked : withShrunkFailure(node, context, checked, file);
+  return file === undefined ? checked : withShrunkFailure(node, context, checked);
 }

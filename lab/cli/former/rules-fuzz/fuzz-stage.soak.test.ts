@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { nodeSpec } from '../../../cluster/node-spec.ts';
-import { readReproducer } from '../../../conformance/reproducer/reproducer.ts';
 import { referencedRun } from '../../../conformance/reproducer/run-reference.ts';
 import { buildNode } from '../../../prepare/build-node.ts';
 import type { StageContext } from '../../../stages/stage.ts';
@@ -51,10 +50,3 @@ test('a failure can be replayed, even if its shrinking is interrupted', async ()
   expect(failure?.transcript).not.toEqual([]);
   expect(existsSync(`${await referencedRun(file)}/plan.json`)).toBe(true);
 });
-
-test('a failure is shrunk to a reproducer', () =>
-  retryTest(3, async () => {
-    const { failure } = await fuzz(searchMsMax, betweenNodes);
-    retryIf(failure?.isUnconfirmed === true, 'no candidate failed reliably');
-    expect((await readReproducer(file)).steps).not.toEqual([]);
-  }));

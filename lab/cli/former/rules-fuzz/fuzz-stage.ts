@@ -1,7 +1,6 @@
 /** Runs the stage `search` for `rules --fuzz`, and converts its result to the format of that command. */
 import { join } from 'node:path';
 import { writeRunReference } from '../../../conformance/reproducer/run-reference.ts';
-import { runReproducer } from '../../../stages/cluster-stage.ts';
 import { searchStage } from '../../../stages/search/search-stage.ts';
 import { emptyTally } from '../../../stages/search/tally.ts';
 import type { StageContext } from '../../../stages/stage.ts';
@@ -9,6 +8,9 @@ import type { Testbed } from '../../../stages/testbed/testbed.ts';
 import { LabError } from '../../../support/lab-error.ts';
 import { expectedInRuns } from './expected-in-runs.ts';
 import { failureOfRun, fuzzRunsFolder, summaryOf, type FuzzSummary } from './fuzz-summary.ts';
+
+/** The file next to the reports that names the failed run, for `replay`. */
+export const fuzzFailureFile = 'small-test.json';
 
 export interface FuzzRequest {
   /** No fault begins after this time. */
@@ -30,18 +32,16 @@ export async function fuzzStage(
   context.logLine?.(
     `Fuzzing for ${request.ms / 1_000} s, starting at seed ${request.firstSeed}. Press Ctrl-C to stop.`,
   );
-  const reproducerFile = join(folder, runReproducer);
   try {
     const { evidence } = await searchStage(
       testbed,
       { ...context, expected: context.expected && expectedInRuns(context.expected) },
-      { ...request, reproducerFile, folder: join(folder, fuzzRunsFolder) },
+      { ...request, folder: join(folder, fuzzRunsFolder) },
     );
     const [run] = evidence.runs;
     const summary = summaryOf(evidence, context.expected);
     if (run?.judgement.verdict !== 'fail') return summary;
-    if (run.info.reproducer !== undefined) return { ...summary, failure: failureOfRun(run) };
-    await writeRunReference(reproducerFile, run.info.directory);
+    await writeRunReference(join(folder, fuzzFailureFile), run.info.directory);
     return {
       ...summary,
       failure: { ...failureOfRun(run), ...(run.info.cluster !== 'sim' && { isUnconfirmed: true }) },
