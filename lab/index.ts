@@ -18,8 +18,7 @@ export type { Fault, Plan, Step } from './formats/plan/plan.ts';
 export { readPlan } from './formats/plan/read-plan.ts';
 export { judge, run, type RunSettings } from './legacy/library.ts';
 export type { RunOutcome } from './run/run.ts';
-export type { PropertyResult } from './check/property.ts';
-export type { ExportedJudgement as Judgement } from './check/verdict.ts';
+export type { ExportedJudgement as Judgement, ReleasedProperty as PropertyResult } from './check/released.ts';
 
 // Former names of the exports, kept so that programs written for an earlier release still work.
 export type {

@@ -128,7 +128,7 @@ describeWithWasm()('a solution', () => {
     for (let seed = 2; seed <= 30 && run.judgement.verdict !== 'fail'; seed += 1) run = await runSeed(seed);
     const { exitCode, properties } = run.judgement;
     expect(exitCode).toBe(2);
-    for (const { evidence } of properties.filter(({ verdict }) => verdict === 'fail'))
+    for (const { evidence } of properties.filter(({ outcome }) => outcome === 'failed'))
       expect(evidence[0]?.details?.join()).toMatch(/AppendEntries.*prevLogIndex.*snapshot/);
   });
 

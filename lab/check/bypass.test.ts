@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Status } from '../formats/history/history.ts';
+import { isFailure } from './check-result.ts';
 import { cutBetween, RunBuilder } from './testdata/run-builder.ts';
 import { bypassed } from './bypass.ts';
 import { judge } from './verdict.ts';
@@ -45,7 +46,7 @@ describe.each([
 
   test('are reported as a setup error, and fail no other property', () => {
     expect(judgement).toMatchObject({ verdict: 'error', exitCode: 4 });
-    const failed = judgement.properties.filter(({ verdict }) => verdict === 'fail');
+    const failed = judgement.properties.filter(isFailure);
     expect(failed).toMatchObject([
       { name: 'lab', evidence: [{ summary: expect.stringContaining('RAFT_PEERS') }] },
     ]);
@@ -76,7 +77,7 @@ test.each([
   ],
 ])('nodes that %s still fail for a write without a quorum', (_, run) => {
   const { properties, exitCode, bypass } = judge(run.build());
-  expect(properties.find(({ name }) => name === 'quorum')?.verdict).toBe('fail');
+  expect(properties.find(({ name }) => name === 'quorum')?.outcome).toBe('failed');
   expect({ exitCode, bypass }).toEqual({ exitCode: 1, bypass: undefined });
 });
 
@@ -104,17 +105,17 @@ test("a follower whose commit index is ahead of a new leader's shows no bypass",
 describe('if the status has no log indexes, a write without a quorum', () => {
   const quorumIf = (second: Partial<Status>) => {
     const run = elected(talking()).status(2_900, 'n2', second).status(2_900, 'n3', { role: 'candidate' });
-    return judge(run.build()).properties.find(({ name }) => name === 'quorum')?.verdict;
+    return judge(run.build()).properties.find(({ name }) => name === 'quorum')?.outcome;
   };
 
   test('is inconclusive if enough nodes for a majority keep following', () => {
-    expect(quorumIf({ leader: 'n1' })).toBe('undecided');
+    expect(quorumIf({ leader: 'n1' })).toBe('inconclusive');
   });
 
   test.each([{ role: 'candidate' }, { term: 9 }] as const)(
     'fails if the last follower reports %j',
     (status) => {
-      expect(quorumIf(status)).toBe('fail');
+      expect(quorumIf(status)).toBe('failed');
     },
   );
 });

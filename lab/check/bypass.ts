@@ -6,12 +6,13 @@
  */
 import type { NodeId } from '../formats/history/history.ts';
 import { valueToWrite, type Operation } from '../formats/history/operations.ts';
+import { isFailure, skippedCheck } from './check-result.ts';
 import { peerBytesSent } from './properties/budget.ts';
 import { lastLineOf, nodeOf, requestTargets } from './describe-operation.ts';
 import { lacksTerms, type Facts } from './facts/facts.ts';
 import type { Poll } from './facts/polls.ts';
 import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from './facts/connectivity.ts';
-import { skippedProperty, type Evidence, type PropertyResult, type UnjudgedProperty } from './property.ts';
+import { resultOfFinding, withEvidence, type Evidence, type PropertyOrSkip } from './property.ts';
 import { listed, seconds } from './format.ts';
 
 export const bypassed = {
@@ -32,19 +33,18 @@ const needingLinks = [
   'coverage',
 ];
 
-type Result = PropertyResult | UnjudgedProperty;
-
 /**
  * Adjusts the results of a run in which nodes bypassed the lab's proxies. The property `lab` fails, and the
  * properties that rely on the proxies are skipped.
  */
-export function withBypass(bypass: Evidence, results: readonly Result[]): readonly Result[] {
-  return results.map((result): Result => {
+export function withBypass(bypass: Evidence, results: readonly PropertyOrSkip[]): readonly PropertyOrSkip[] {
+  return results.map((result): PropertyOrSkip => {
     const { name } = result;
-    if (needingLinks.includes(name)) return skippedProperty(name, bypassed, 'not-checked');
+    if (needingLinks.includes(name)) return skippedCheck(name, 'no-evidence', bypassed);
     if (name !== 'lab') return result;
-    const others = 'verdict' in result && result.verdict === 'fail' ? result.evidence : [];
-    return { name, verdict: 'fail', concern: 'lab', evidence: [bypass, ...others] };
+    const others = result.outcome !== 'skipped' && isFailure(result) ? result.evidence : [];
+    const failure = resultOfFinding(name, { verdict: 'fail', concern: 'lab', evidence: bypass });
+    return withEvidence(failure, [bypass, ...others]);
   });
 }
 

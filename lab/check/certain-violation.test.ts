@@ -24,7 +24,7 @@ const messages = [append(1_000), append(2_000)];
 
 function failed(run: RunBuilder, lines: readonly MessageLine[] = []): string[] {
   const { properties } = judge({ ...run.build(), messages: lines });
-  return properties.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
+  return properties.filter(({ outcome }) => outcome === 'failed').map(({ name }) => name);
 }
 
 test('a crash is certain at once, unless the lab is stopping the node', () => {

@@ -7,14 +7,13 @@ import { findBypass } from './bypass.ts';
 import { factsOf, type Facts, type Run } from './facts/facts.ts';
 import { activeFaultsOf } from './facts/periods.ts';
 import { nsPerMs } from './format.ts';
-import { isViolated } from './judged-by.ts';
 import { alive } from './properties/alive.ts';
 import { membership } from './properties/membership/membership.ts';
 import { messages } from './properties/messages.ts';
 import { quorum } from './properties/quorum.ts';
 import { responseFormat } from './properties/response-format.ts';
 import { statusInvariantsIfReported } from './properties/status/status-invariants.ts';
-import type { Property, PropertyResult } from './property.ts';
+import type { Property, PropertyOrSkip, PropertyResult } from './property.ts';
 
 /** The time for the next statuses to show that the nodes bypass the lab's links. */
 const bypassShownNs = 500 * nsPerMs;
@@ -48,8 +47,8 @@ export function certainViolation(run: Run): CertainViolation | undefined {
   return undefined;
 }
 
-export function isUnsafe(result: ReturnType<Property>): result is PropertyResult {
-  return isViolated(result) && result.concern === 'safety';
+export function isUnsafe(result: PropertyOrSkip): result is PropertyResult {
+  return result.outcome === 'failed' && result.concern === 'safety';
 }
 
 /** A fault can truncate a response before the history names the links that it affects. */

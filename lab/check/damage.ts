@@ -3,11 +3,9 @@ import type { HistoryEvent } from '../formats/history/history.ts';
 import { timesOf } from './diagnosis/can-explain.ts';
 import type { Facts } from './facts/facts.ts';
 import { seconds } from './format.ts';
-import { isViolated } from './judged-by.ts';
-import type { Evidence, PropertyResult, UnjudgedProperty } from './property.ts';
+import { withEvidence, type Evidence, type PropertyOrSkip } from './property.ts';
 
 type DamageEvent = Extract<HistoryEvent, { f: 'damaged' }>;
-type Result = PropertyResult | UnjudgedProperty;
 
 export const intolerance = 'The cluster does not tolerate file damage';
 
@@ -18,7 +16,7 @@ export function damageBefore(evidence: Evidence | undefined, facts: Facts): Dama
   return facts.history.filter((event) => event.f === 'damaged').filter(({ time }) => time <= failedNs);
 }
 
-export function withDamage(facts: Facts, results: readonly Result[]): Result[] {
+export function withDamage(facts: Facts, results: readonly PropertyOrSkip[]): PropertyOrSkip[] {
   const labelled = (evidence: Evidence): Evidence => {
     const damage = damageBefore(evidence, facts).map(describeDamage);
     if (damage.length === 0) return evidence;
@@ -26,7 +24,7 @@ export function withDamage(facts: Facts, results: readonly Result[]): Result[] {
     return { ...rest, summary: `${summary} ${intolerance}: the lab ${damage.join(', and ')}.` };
   };
   return results.map((result) =>
-    isViolated(result) ? { ...result, evidence: result.evidence.map(labelled) } : result,
+    result.outcome === 'failed' ? withEvidence(result, result.evidence.map(labelled)) : result,
   );
 }
 

@@ -5,9 +5,14 @@ import {
   linearizableWithoutReads,
   linearizableWrites,
 } from './properties/linearizable-writes.ts';
-import type { Evidence, PropertyResult, UnjudgedProperty } from './property.ts';
-
-type Result = PropertyResult | UnjudgedProperty;
+import {
+  inconclusive,
+  resultOfFinding,
+  violation,
+  type Evidence,
+  type PropertyOrSkip,
+  type PropertyResult,
+} from './property.ts';
 
 /** The property that nodes use only the addresses in RAFT_PEERS, as the contract requires. */
 export const bypassedLinks = 'links';
@@ -30,42 +35,40 @@ export function judgesByAll(judgedBy: readonly string[]): boolean {
 }
 
 interface Selected {
-  readonly results: readonly Result[];
+  readonly results: readonly PropertyOrSkip[];
   /** The violations of the other properties. */
   readonly ignored: readonly PropertyResult[];
 }
 
-export function selectResults(facts: Facts, all: readonly Result[], bypass: Evidence | undefined): Selected {
+export function selectResults(
+  facts: Facts,
+  all: readonly PropertyOrSkip[],
+  bypass: Evidence | undefined,
+): Selected {
   const { judgedBy } = facts.plan;
   if (judgedBy === undefined) return { results: all, ignored: [] };
-  const isSelected = ({ name }: Result): boolean => judgedBy.includes(name) || labProperties.includes(name);
+  const isSelected = ({ name }: PropertyOrSkip): boolean =>
+    judgedBy.includes(name) || labProperties.includes(name);
   const writes = judgedBy.includes(linearizableWrites) ? [linearizableWithoutReads(facts)] : [];
-  const links: Result[] =
-    bypass === undefined
-      ? []
-      : [{ name: bypassedLinks, verdict: 'fail', concern: 'safety', evidence: [bypass] }];
+  const links = bypass === undefined ? [] : [resultOfFinding(bypassedLinks, violation(bypass))];
   const results = [...writes, ...all, ...links].filter(isSelected);
-  const hasEvidence = results.some((result) => 'verdict' in result && !labProperties.includes(result.name));
+  const hasEvidence = results.some(
+    ({ name, outcome }) => outcome !== 'skipped' && !labProperties.includes(name),
+  );
   return {
     results: hasEvidence ? results : [...results, nothingJudged(judgedBy)],
     ignored: all
-      .filter(isViolated)
+      .filter((result) => result.outcome === 'failed')
       // If the writes alone are not linearizable, the whole history adds nothing.
       .filter(
-        (result) => !isSelected(result) && !(isLinearizability(result.name) && writes.some(isViolated)),
+        (result) =>
+          !isSelected(result) &&
+          !(isLinearizability(result.name) && writes.some(({ outcome }) => outcome === 'failed')),
       ),
   };
 }
 
 function nothingJudged(judgedBy: readonly string[]): PropertyResult {
   const summary = `No property of judgedBy (${judgedBy.join(', ')}) had anything to check. List one that this plan tests (docs/reference/results.md).`;
-  return { name: 'judgedBy', verdict: 'undecided', concern: 'coverage', evidence: [{ summary, events: [] }] };
-}
-
-export function isViolated(result: Result): result is PropertyResult {
-  return (
-    'verdict' in result &&
-    result.verdict === 'fail' &&
-    (result.concern === 'safety' || result.concern === 'liveness')
-  );
+  return resultOfFinding('judgedBy', inconclusive('coverage', summary));
 }

@@ -30,7 +30,7 @@ function starved(): RunBuilder {
 }
 
 const judged = (run: RunBuilder): Judgement => judge({ ...run.build(), messages: [{ time: 0, beats: 3 }] });
-const passed = ({ properties }: Judgement) => properties.filter((result) => result.verdict === 'pass');
+const passed = ({ properties }: Judgement) => properties.filter((result) => result.outcome === 'passed');
 
 describe.each<[string, RunBuilder, Record<string, Record<string, number>>]>([
   ['an empty run', new RunBuilder(plan), {}],
@@ -93,12 +93,12 @@ test.each([
   ['only writes', started().write('a', { process: 0, from: 200, to: 210 })],
   ['only reads of empty registers', started().read(null, { process: 0, from: 200, to: 210 })],
 ])('a history with %s is inconclusive for linearizability', (_, run) => {
-  expect(judged(run).properties[0]).toMatchObject({ name: 'linearizable', verdict: 'undecided' });
+  expect(judged(run).properties[0]).toMatchObject({ name: 'linearizable', outcome: 'inconclusive' });
 });
 
 test('one served operation does not show that a majority was available for the whole time', () => {
   const run = started().write('a', { process: 0, from: 200, to: 210 }).phase(20_000, 'heal');
   expect(judged(run).notJudged).toContainEqual(
-    expect.objectContaining({ name: 'available', kind: 'not-checked' }),
+    expect.objectContaining({ name: 'available', cause: 'no-evidence' }),
   );
 });

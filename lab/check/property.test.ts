@@ -27,14 +27,18 @@ describe('the most severe findings of a property determine its verdict and evide
     const findings = [unknown, stuck, violation(evidence('wrong'))];
     expect(judged(...findings)).toEqual({
       name: 'p',
-      verdict: 'fail',
+      outcome: 'failed',
       concern: 'safety',
+      verdict: 'fail',
+      seen: 'wrong',
+      details: ['wrong'],
       evidence: [evidence('wrong')],
     });
-    expect(judged(unknown, stuck)).toMatchObject({ verdict: 'fail', concern: 'liveness', evidence: [{}] });
-    expect(judged(unknown)).toMatchObject({ verdict: 'undecided' });
+    expect(judged(unknown, stuck)).toMatchObject({ outcome: 'failed', concern: 'liveness', evidence: [{}] });
+    expect(judged(unknown)).toMatchObject({ outcome: 'inconclusive' });
     expect(judged()).toEqual({
       name: 'p',
+      outcome: 'passed',
       verdict: 'pass',
       concern: 'safety',
       evidence: [],
@@ -56,17 +60,18 @@ describe('a property without findings', () => {
     const examine = () => check({ operations: 0 });
     expect(property('p', 'safety', examine)(facts)).toEqual({
       name: 'p',
-      notJudged: skip.reason,
+      outcome: 'skipped',
+      reason: skip.reason,
       remedy: skip.remedy,
-      kind: 'not-checked',
+      cause: 'no-evidence',
     });
-    expect(requiredProperty('p', 'safety', examine)(facts)).toMatchObject({ verdict: 'undecided' });
+    expect(requiredProperty('p', 'safety', examine)(facts)).toMatchObject({ outcome: 'inconclusive' });
   });
 
   test('passes for the sub-checks that examined something, and lists the others', () => {
     const examine = () => allOf({ a: check({ terms: 3 }), b: check({ hashes: 0 }) }, skip);
     expect(property('p', 'safety', examine)(facts)).toMatchObject({
-      verdict: 'pass',
+      outcome: 'passed',
       examined: { terms: 3 },
       skipped: [{ name: 'p/b', ...skip }],
     });

@@ -3,14 +3,9 @@
  * has its own file in `properties/`.
  */
 import type { Anomaly } from 'porcupine-ts';
-import {
-  conclude,
-  describeSkip,
-  type CheckOutcome,
-  type Examined,
-  type Skip,
-} from '../support/check-outcome.ts';
+import { conclude, describeSkip, type CheckOutcome, type Skip } from '../support/check-outcome.ts';
 import { exceededLimit, spinningMs } from '../formats/history/delays.ts';
+import { isFailure, skippedCheck, type CheckResult, type SkipCause } from './check-result.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import type { HarmName } from './harms/harm.ts';
@@ -18,12 +13,6 @@ import type { Impact } from './rules/impacts.ts';
 import type { RaftRuleName } from './rules/rules.ts';
 import type { HasDetails } from './violation-formats.ts';
 import { nsPerMs, seconds } from './format.ts';
-
-/**
- * `undecided` means inconclusive. It never counts as a pass, and its evidence tells the user how to get a
- * conclusive run.
- */
-export type Verdict = 'pass' | 'fail' | 'undecided';
 
 export interface Evidence extends HasDetails {
   /** The expected and the actual behaviour, in one or two sentences that a student can act on. */
@@ -62,30 +51,19 @@ export function isSubCheck({ name }: Pick<SkippedCheck, 'name'>): boolean {
   return name.includes('/');
 }
 
-interface ResultFields {
-  readonly name: string;
+/** The result of a property that was checked. */
+export type PropertyResult = CheckResult<'passed' | 'failed' | 'inconclusive'> & {
+  /** The former name of `outcome`, for the readers that have not moved yet. */
+  readonly verdict: 'pass' | 'fail' | 'undecided';
   readonly concern: Concern;
-  /** The evidence for the verdict. It can be empty if the property passed. */
+  /** The evidence for the outcome. It can be empty if the property passed. */
   readonly evidence: readonly Evidence[];
-  /** The sub-checks that had nothing to examine. The verdict does not cover them. */
-  readonly skipped?: readonly SkippedCheck[];
-}
+  /** The sub-checks that had nothing to examine. The outcome does not cover them. */
+  readonly skipped?: readonly CheckResult<'skipped'>[];
+};
 
-export type PropertyResult = ResultFields &
-  ({ readonly verdict: 'pass'; readonly examined: Examined } | { readonly verdict: 'fail' | 'undecided' });
-
-/** A skipped property. It does not change the verdict of the run, and every report lists it. */
-export interface UnjudgedProperty {
-  readonly name: string;
-  /** Why the property was skipped. */
-  readonly notJudged: string;
-  readonly remedy: string;
-  /**
-   * `not-applicable`: the plan or the node's features give the property nothing to check.
-   * `not-checked`: it applies, but its evidence is missing or unusable.
-   */
-  readonly kind: 'not-applicable' | 'not-checked';
-}
+/** A skipped property does not change the verdict of the run, and every report lists it. */
+export type PropertyOrSkip = PropertyResult | CheckResult<'skipped'>;
 
 /** Evidence of a failure, or the reason why a check is inconclusive. */
 export interface PropertyFinding {
@@ -104,8 +82,8 @@ interface OutcomeFields {
   readonly holds?: string;
   readonly events?: readonly number[];
   readonly skippedChecks?: readonly SkippedCheck[];
-  /** The `kind` of the result if the property is skipped. Default: `not-checked`. */
-  readonly skipKind?: UnjudgedProperty['kind'];
+  /** The cause of the result if the property is skipped. Default: `no-evidence`. */
+  readonly skipCause?: SkipCause;
 }
 
 /**
@@ -116,7 +94,7 @@ export type PropertyOutcome =
   | readonly [PropertyFinding, ...PropertyFinding[]]
   | (CheckOutcome & OutcomeFields);
 
-export type Property = (facts: Facts) => PropertyResult | UnjudgedProperty;
+export type Property = (facts: Facts) => PropertyOrSkip;
 
 /**
  * Defines a property that is skipped if it has nothing to examine.
@@ -127,14 +105,14 @@ export function property(name: string, concern: Concern, check: (facts: Facts) =
   return (facts) => {
     const outcome = withoutAccepted(name, check(facts), facts);
     if (!('examined' in outcome || 'skipped' in outcome)) return worstOf(name, outcome[0], outcome);
-    const { findings = [], holds, events = [], skippedChecks = [], skipKind = 'not-checked' } = outcome;
+    const { findings = [], holds, events = [], skippedChecks = [], skipCause = 'no-evidence' } = outcome;
     const parts = skippedChecks.length > 0 && {
-      skipped: skippedChecks.map((check) => ({ ...check, name: `${name}/${check.name}` })),
+      skipped: skippedChecks.map((check) => skippedCheck(`${name}/${check.name}`, 'no-evidence', check)),
     };
     if (findings[0] !== undefined) return { ...worstOf(name, findings[0], findings), ...parts };
-    if ('skipped' in outcome) return skippedProperty(name, outcome.skipped, skipKind);
+    if ('skipped' in outcome) return skippedCheck(name, skipCause, outcome.skipped);
     const evidence = holds === undefined ? [] : [{ summary: holds, events }];
-    return { name, verdict: 'pass', concern, evidence, examined: outcome.examined, ...parts };
+    return { name, outcome: 'passed', verdict: 'pass', concern, evidence, examined: outcome.examined, ...parts };
   };
 }
 
@@ -161,23 +139,52 @@ export function requiredProperty(
   const evaluate = property(name, concern, check);
   return (facts) => {
     const result = evaluate(facts);
-    if ('verdict' in result) return result;
-    const summary = `Nothing was examined: ${describeSkip({ reason: result.notJudged, remedy: result.remedy })}`;
-    return { name, verdict: 'undecided', concern, evidence: [{ summary, events: [] }] };
+    if (result.outcome !== 'skipped') return result;
+    return resultOfFinding(name, inconclusive(concern, `Nothing was examined: ${describeSkip(result)}`));
   };
 }
 
-export function skippedProperty(
+/** Returns the result of a property whose only finding is the given one. */
+export function resultOfFinding(
   name: string,
-  { reason, remedy }: Skip,
-  kind: UnjudgedProperty['kind'],
-): UnjudgedProperty {
-  return { name, notJudged: reason, remedy, kind };
+  { verdict, concern, evidence }: PropertyFinding,
+): PropertyResult {
+  return unmet({ name, concern }, verdict, [evidence]);
+}
+
+/** Replaces the evidence of a property that has not passed. */
+export function withEvidence(result: PropertyResult, evidence: readonly Evidence[]): PropertyResult {
+  return unmet(result, isFailure(result) ? 'fail' : 'undecided', evidence);
+}
+
+/** Makes a result inconclusive, and gives the reason before its evidence. */
+export function excused(result: PropertyResult, reason: Evidence): PropertyResult {
+  return unmet(result, 'undecided', [reason, ...result.evidence]);
+}
+
+/** Derives the fields that all checks have from the evidence. Only a failure of safety or liveness is the node's. */
+function unmet(
+  { name, concern, skipped }: Pick<PropertyResult, 'name' | 'concern' | 'skipped'>,
+  verdict: PropertyFinding['verdict'],
+  evidence: readonly Evidence[],
+): PropertyResult {
+  const own = { name, verdict, evidence, ...(skipped && { skipped }) };
+  const { summary: seen = verdict, harm } = evidence[0] ?? {};
+  if (verdict === 'fail' && (concern === 'safety' || concern === 'liveness')) {
+    const details = evidence.flatMap(({ summary, details: lines = [] }) => [
+      summary,
+      ...lines.map((line) => `  ${line}`),
+    ]);
+    return { ...own, outcome: 'failed', concern, seen, details, ...(harm && { harm }) };
+  }
+  const otherCause = evidence.some((each) => each.overloaded === true) ? 'overload' : 'node';
+  const cause = verdict === 'fail' && concern === 'lab' ? 'lab' : otherCause;
+  return { ...own, outcome: 'inconclusive', concern, cause, reason: seen };
 }
 
 /** Returns the outcome of a property that has nothing to check with this plan or these nodes. */
 export function notApplicable(skipped: Skip): PropertyOutcome {
-  return { skipped, skipKind: 'not-applicable' };
+  return { skipped, skipCause: 'not-applicable' };
 }
 
 /**
@@ -201,7 +208,7 @@ function worstOf(name: string, first: PropertyFinding, findings: readonly Proper
   const evidence = findings
     .filter((finding) => rank(finding) === rank(worst))
     .map((finding) => finding.evidence);
-  return { name, verdict: worst.verdict, concern: worst.concern, evidence: shown(worst.verdict, evidence) };
+  return unmet({ name, concern: worst.concern }, worst.verdict, shown(worst.verdict, evidence));
 }
 
 /**
@@ -219,7 +226,7 @@ function rank({ verdict, concern }: PropertyFinding): number {
 export const evidenceMax = 8;
 
 /** Keeps the first `evidenceMax` pieces of evidence of a failure, and adds a count of the omitted ones. */
-function shown(verdict: Verdict, evidence: readonly Evidence[]): readonly Evidence[] {
+function shown(verdict: PropertyFinding['verdict'], evidence: readonly Evidence[]): readonly Evidence[] {
   if (verdict === 'undecided' || evidence.length <= evidenceMax) return evidence;
   const more = evidence.length - evidenceMax;
   return [

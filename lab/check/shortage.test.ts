@@ -11,7 +11,7 @@ function resultOf(run: RunBuilder, property: string) {
 test('a shortage makes a liveness failure inconclusive, and is its first reason', () => {
   const value = { reason: 'not-ready', message: 'late', output: '' };
   const run = new RunBuilder().observe(20_000, { f: 'start-failed', node: 'n1', value });
-  expect(resultOf(run, 'alive')).toMatchObject({ verdict: 'fail', concern: 'liveness' });
+  expect(resultOf(run, 'alive')).toMatchObject({ outcome: 'failed', concern: 'liveness' });
   run.observe(15_000, shortage);
   expect(judge(run.build()).exitCode).toBe(3);
   expect(resultOf(run, 'alive')?.evidence[0]).toMatchObject({
@@ -28,5 +28,9 @@ test('a shortage excuses no stale read', () => {
     .read(null, { process: 1, from: 30, to: 40 })
     .observe(50, { f: 'lab-failure', value: shortage.value });
   expect(judge(run.build()).exitCode).toBe(1);
-  expect(resultOf(run, 'lab')).toMatchObject({ verdict: 'fail', evidence: [expect.anything()] });
+  expect(resultOf(run, 'lab')).toMatchObject({
+    outcome: 'inconclusive',
+    cause: 'lab',
+    evidence: [expect.anything()],
+  });
 });

@@ -1,7 +1,8 @@
 /** The simulator stops a node that violates an invariant. That violation decides the verdict of the run. */
 import type { HistoryEvent } from '../formats/history/history.ts';
+import { skippedCheck } from './check-result.ts';
 import type { SimViolation } from './invariants/violation.ts';
-import { skippedProperty, type PropertyResult, type UnjudgedProperty } from './property.ts';
+import { resultOfFinding, violation, type PropertyOrSkip } from './property.ts';
 import { formatCause, type Cause } from './violation-formats.ts';
 import { seconds } from './format.ts';
 
@@ -11,23 +12,23 @@ import { seconds } from './format.ts';
  */
 export function withSimViolation(
   { invariant: name, node, message, atNs }: SimViolation,
-  results: readonly (PropertyResult | UnjudgedProperty)[],
+  results: readonly PropertyOrSkip[],
   history: readonly HistoryEvent[],
-): readonly (PropertyResult | UnjudgedProperty)[] {
+): readonly PropertyOrSkip[] {
   const exit = history.find((event) => event.f === 'exit' && event.node === node);
   const summary = `At ${seconds(atNs)}: ${message}`;
-  const evidence = [{ summary, events: exit === undefined ? [] : [exit.index] }];
-  const isConsequence = (result: PropertyResult | UnjudgedProperty): boolean =>
-    'verdict' in result &&
-    (result.name === 'alive' || (result.verdict === 'fail' && result.concern === 'liveness'));
+  const evidence = { summary, events: exit === undefined ? [] : [exit.index] };
+  const isConsequence = (result: PropertyOrSkip): boolean =>
+    result.outcome !== 'skipped' &&
+    (result.name === 'alive' || (result.outcome === 'failed' && result.concern === 'liveness'));
   const skip = {
     reason: 'the simulator stopped a node that violated an invariant',
     remedy: 'Fix that violation first.',
   };
   return [
-    { name, verdict: 'fail', concern: 'safety', evidence },
+    resultOfFinding(name, violation(evidence)),
     ...results.map((result) =>
-      isConsequence(result) ? skippedProperty(result.name, skip, 'not-checked') : result,
+      isConsequence(result) ? skippedCheck(result.name, 'no-evidence', skip) : result,
     ),
   ];
 }

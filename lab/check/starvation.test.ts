@@ -39,7 +39,7 @@ test.each([
   ['responds only after the heal', runWith([], 1), undefined],
 ])('coverage is inconclusive if the cluster %s', (_, run, isOverloaded) => {
   const result = coverage(run.build());
-  expect(result).toMatchObject({ verdict: 'undecided', concern: 'coverage' });
+  expect(result).toMatchObject({ outcome: 'inconclusive', concern: 'coverage' });
   expect('evidence' in result && result.evidence.map(({ overloaded }) => overloaded)).toEqual([isOverloaded]);
 });
 
@@ -49,7 +49,7 @@ test.each([
   ['is blocked by a long fault of the plan', busy(pauseAll(runWith([], 1)))],
   ['restarts slowly on an idle machine', slowRestart(runWith(firstSecond))],
 ])('coverage passes if the cluster %s', (_, run) => {
-  expect(coverage(run.build())).toMatchObject({ verdict: 'pass' });
+  expect(coverage(run.build())).toMatchObject({ outcome: 'passed' });
 });
 
 test('one slow recovery does not make a short run inconclusive', () => {
@@ -57,5 +57,5 @@ test('one slow recovery does not make a short run inconclusive', () => {
     .allUp(1)
     .phase(10, 'faults');
   for (const ms of every(50, 100, 4_000)) run.read(null, { process: 0, from: ms, to: ms + 1 });
-  expect(coverage(busy(run.phase(10_000, 'heal')).build())).toMatchObject({ verdict: 'pass' });
+  expect(coverage(busy(run.phase(10_000, 'heal')).build())).toMatchObject({ outcome: 'passed' });
 });

@@ -1,8 +1,7 @@
 /** Skips the properties that a correct node can fail because of the simulator, a limit of the lab, a client program or an early stop. */
+import { skippedCheck } from './check-result.ts';
 import type { Facts } from './facts/facts.ts';
-import { skippedProperty, type PropertyResult, type UnjudgedProperty } from './property.ts';
-
-type Result = PropertyResult | UnjudgedProperty;
+import { excused, type PropertyOrSkip } from './property.ts';
 
 /** These assume that a node is fast and loses no messages whenever the plan has no fault. */
 const boundTimesOrData = ['budget', 'compaction', 'coverage'];
@@ -20,21 +19,19 @@ const stoppedByViolation = {
   remedy: 'Fix that first, or pass --keep-going.',
 };
 
-export function withoutUnfairTiming(facts: Facts, results: readonly Result[]): Result[] {
+export function withoutUnfairTiming(facts: Facts, results: readonly PropertyOrSkip[]): PropertyOrSkip[] {
   const { timingSkipped, stoppedAt, history } = facts;
   const hasLimit = history.some(({ f }) => f === 'limit');
   const stall = history.find((event) => event.f === 'client-stall');
   return results.map((result) => {
     if (timingSkipped !== undefined && boundTimesOrData.includes(result.name))
-      return skippedProperty(result.name, timingSkipped, 'not-applicable');
-    if (!('verdict' in result) || result.verdict !== 'fail') return result;
+      return skippedCheck(result.name, 'not-applicable', timingSkipped);
+    if (result.outcome !== 'failed') return result;
     const isLate = result.concern === 'liveness';
     if (stoppedAt !== undefined && (isLate || boundWholeRun.includes(result.name)))
-      return skippedProperty(result.name, stoppedByViolation, 'not-checked');
-    if (isLate && stall !== undefined) {
-      const excuse = { summary: stall.value.message, events: [stall.index] };
-      return { ...result, verdict: 'undecided', evidence: [excuse, ...result.evidence] };
-    }
-    return hasLimit && isLate ? skippedProperty(result.name, stoppedByLimit, 'not-checked') : result;
+      return skippedCheck(result.name, 'no-evidence', stoppedByViolation);
+    if (isLate && stall !== undefined)
+      return excused(result, { summary: stall.value.message, events: [stall.index] });
+    return hasLimit && isLate ? skippedCheck(result.name, 'no-evidence', stoppedByLimit) : result;
   });
 }

@@ -1,14 +1,15 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import type { Concern, Verdict } from './property.ts';
+import type { Concern } from './property.ts';
 import { resultOf } from './testdata/results.ts';
 import { cutBetween, RunBuilder } from './testdata/run-builder.ts';
 import { judge, overall } from './verdict.ts';
 
-const result = (verdict: Verdict, concern: Concern) => resultOf(`${concern}-${verdict}`, verdict, concern);
+const result = (verdict: 'pass' | 'fail' | 'undecided', concern: Concern) =>
+  resultOf(`${concern}-${verdict}`, verdict, concern);
 
 describe('the overall verdict', () => {
-  test.each<[Verdict, Concern, string, number]>([
+  test.each<[Parameters<typeof result>[0], Concern, string, number]>([
     ['pass', 'safety', 'pass', 0],
     ['fail', 'safety', 'fail', 1],
     ['fail', 'liveness', 'fail', 2],
@@ -95,7 +96,7 @@ function goodRun(): RunBuilder {
 describe('checking a run', () => {
   test('a good run passes every property', () => {
     const judgement = judge(goodRun().build());
-    expect(judgement.properties.filter(({ verdict }) => verdict !== 'pass')).toEqual([]);
+    expect(judgement.properties.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
     expect(judgement).toMatchObject({ verdict: 'pass', exitCode: 0 });
     expect(judgement.properties.map(({ name }) => name)).toEqual([
       'linearizable',

@@ -1,5 +1,5 @@
 /** Checks all properties of a run, and derives the overall verdict and the exit code. */
-import type { Omittable } from '../support/omittable.ts';
+import { skippedCheck, type CheckResult } from './check-result.ts';
 import { alive } from './properties/alive.ts';
 import { allData } from './properties/all-data.ts';
 import { workload } from './properties/workload.ts';
@@ -16,15 +16,15 @@ import { compaction } from './properties/compaction.ts';
 import { checksConvergence, converges } from './properties/converges.ts';
 import { coverage, coverageCounts, skippedRequirements, type CoverageCount } from './properties/coverage.ts';
 import { everyVoterCounts } from './properties/every-voter-counts.ts';
-import { isViolated, optionalProperties, selectResults } from './judged-by.ts';
+import { optionalProperties, selectResults } from './judged-by.ts';
 import { labFailure } from './properties/lab-failure.ts';
 import { linearizable } from './properties/linearizable.ts';
 import { messages } from './properties/messages.ts';
 import { membership } from './properties/membership/membership.ts';
-import { worstExitCode, type ExitCode } from './exit-code.ts';
+import { exitCodeOfChecks, type ExitCode } from './exit-code.ts';
 import type { Comparison } from './expected/expected-failures.ts';
 import { factsOf, type Facts, type Run } from './facts/facts.ts';
-import type { Evidence, UnjudgedProperty, Property, PropertyResult, SkippedCheck } from './property.ts';
+import type { Evidence, Property, PropertyOrSkip, PropertyResult } from './property.ts';
 import { quorum } from './properties/quorum.ts';
 import { recovers } from './properties/recovers.ts';
 import { statusInvariantsIfReported } from './properties/status/status-invariants.ts';
@@ -43,11 +43,11 @@ export interface Judgement {
   /** The results of the properties that were checked, in the order in which reports show them. */
   readonly properties: readonly PropertyResult[];
   /** The skipped properties, with the reasons. */
-  readonly notJudged: readonly UnjudgedProperty[];
+  readonly notJudged: readonly CheckResult<'skipped'>[];
   /** The violations that do not count, because the plan's `judgedBy` leaves their properties out. */
   readonly ignored: readonly PropertyResult[];
   /** Everything that was not checked: the properties in `notJudged`, sub-checks, and faults. */
-  readonly skipped: readonly SkippedCheck[];
+  readonly skipped: readonly CheckResult<'skipped'>[];
   readonly coverage: readonly CoverageCount[];
   /** The proof that the nodes communicated without going through the lab's proxies, if they did. */
   readonly bypass?: Evidence;
@@ -61,13 +61,6 @@ export interface Judgement {
   /** Set together with `comparison`: the judgement of the same run without the expected failures. */
   readonly remaining?: Judgement;
 }
-
-/** A program that builds a `Judgement` itself may leave out `ignored` and `facts.guarantees`. */
-export type ExportedJudgement = Omit<Judgement, 'ignored' | 'facts' | 'remaining'> &
-  Omittable<'ignored', Judgement['ignored']> & {
-    readonly facts: Omit<Facts, 'guarantees'>;
-    readonly remaining?: ExportedJudgement;
-  };
 
 /** The properties by name, each with a one-line description for reports. */
 const properties: Readonly<Record<string, readonly [property: Property, description: string]>> = {
@@ -134,7 +127,7 @@ export function describeProperty(name: string): string {
 
 export interface JudgedRun extends Run {
   /** Replaces the result of a property, for a run that was recorded under other rules. */
-  readonly amend?: (result: ReturnType<Property>, facts: Facts) => ReturnType<Property>;
+  readonly amend?: (result: PropertyOrSkip, facts: Facts) => PropertyOrSkip;
 }
 
 /** Checks a run. This is a pure function: the same run always gets the same judgement. */
@@ -157,12 +150,12 @@ export function judge(run: JudgedRun): Judgement {
   const { results: selected, ignored } = selectResults(facts, linked, bypass);
   const results =
     simViolation === undefined ? selected : withSimViolation(simViolation, selected, run.history);
-  const unselected = linked.filter((result) => 'verdict' in result && !selected.includes(result));
+  const unselected = linked.filter((result) => result.outcome !== 'skipped' && !selected.includes(result));
   const counts = coverageCounts(facts);
   const judged = results
-    .filter((result) => 'verdict' in result)
+    .filter((result) => result.outcome !== 'skipped')
     .map((result) => withRepeatedAppend(facts, result));
-  const notJudged = results.filter((result) => 'notJudged' in result);
+  const notJudged = results.filter((result) => result.outcome === 'skipped');
   return {
     facts,
     ...overall(judged),
@@ -170,9 +163,9 @@ export function judge(run: JudgedRun): Judgement {
     notJudged,
     ignored,
     skipped: [
-      ...skippedRequirements(facts, counts),
-      ...notJudged.map(({ name, notJudged: reason, remedy }) => ({ name, reason, remedy })),
-      ...unselected.map(({ name }) => ({ name, ...notSelected })),
+      ...skippedRequirements(facts, counts).map((skip) => skippedCheck(skip.name, 'no-evidence', skip)),
+      ...notJudged,
+      ...unselected.map(({ name }) => skippedCheck(name, 'not-applicable', notSelected)),
       ...judged.flatMap(({ skipped = [] }) => skipped),
     ],
     coverage:
@@ -195,24 +188,17 @@ function selectedCause(
   judged: readonly PropertyResult[],
   ignored: readonly PropertyResult[],
 ): Cause | undefined {
-  const failed = judged.find(isViolated);
+  const failed = judged.find(({ outcome }) => outcome === 'failed');
   if ((facts.plan.judgedBy !== undefined || facts.damaged.size > 0) && failed === undefined) return undefined;
   if (damageBefore(failed?.evidence[0], facts).length > 0) return undefined;
   return causeOf(facts, [...judged, ...ignored.filter(({ name }) => name === 'messages')]);
 }
 
-const failureCodes = { safety: 1, liveness: 2, coverage: 3, lab: 4 } as const;
 /** By exit code. */
 const verdicts = ['pass', 'fail', 'fail', 'undecided', 'error'] as const;
 
 /** Returns the verdict and exit code of the most severe result. */
-export function overall(
-  results: readonly Pick<PropertyResult, 'verdict' | 'concern'>[],
-): Pick<Judgement, 'verdict' | 'exitCode'> {
-  const exitCode = worstExitCode(
-    results.map(
-      ({ verdict, concern }) => ({ pass: 0, undecided: 3, fail: failureCodes[concern] } as const)[verdict],
-    ),
-  );
+export function overall(results: readonly CheckResult[]): Pick<Judgement, 'verdict' | 'exitCode'> {
+  const exitCode = exitCodeOfChecks(results);
   return { verdict: verdicts[exitCode], exitCode };
 }

@@ -2,6 +2,7 @@ import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
+import { concludeCheck } from '../check/check-result.ts';
 import type { Severity } from '../check/rules/impacts.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { numberedSteps } from '../results/report/failure-screen.ts';
@@ -78,7 +79,7 @@ test.each([
 
 function passing(name: string, more: Partial<StageResult> = {}): Stage[] {
   const skips = skippedStage('extra', 'feature', { reason: `${name} lacks it`, remedy: 'Add it.' }).checks;
-  const checks = [{ name, outcome: 'passed' } as const, ...skips];
+  const checks = [concludeCheck(name, { runs: 1 }), ...skips];
   const result = { checks, summary: 'passed', shows: `What ${name} shows.`, evidence: undefined, ...more };
   return [{ name, run: () => Promise.resolve(result) }];
 }

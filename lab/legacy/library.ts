@@ -1,6 +1,7 @@
 /** The library's `run` and `judge`, which also take what programs for earlier releases pass. */
 import type { Run } from '../check/facts/facts.ts';
-import { judge as judgeRun, type Judgement } from '../check/verdict.ts';
+import { releasedJudgement, type ReleasedJudgement } from '../check/released.ts';
+import { judge as judgeRun } from '../check/verdict.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { run as execute, type RunOutcome, type RunnerSettings } from '../run/run.ts';
 import { withFormerLimits } from './time-limits/former-limits.ts';
@@ -18,6 +19,6 @@ export function run(settings: RunSettings): Promise<RunOutcome> {
 }
 
 /** Checks a run. This is a pure function: the same run always gets the same judgement. */
-export function judge(recorded: Run): Judgement {
-  return judgeRun(withFormerLimits(recorded));
+export function judge(recorded: Run): ReleasedJudgement {
+  return releasedJudgement(judgeRun(withFormerLimits(recorded)));
 }

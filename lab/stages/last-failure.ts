@@ -1,6 +1,7 @@
 /** Tries the failure of an earlier call first, and says whether it is fixed. */
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { concludeCheck } from '../check/check-result.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
@@ -74,7 +75,7 @@ async function rerunScenario(
   }
   if (outcomeOf(stage) !== 'passed') return notReplayed(file, stage.summary);
   const summary = `${countExpected(stage) > 0 ? 'fails as expected' : 'no longer fails'}: ${failed}`;
-  return { checks: [{ name: file, outcome: 'passed' }], summary, evidence: undefined };
+  return { checks: [concludeCheck(file, { replays: 1 })], summary, evidence: undefined };
 }
 
 /** If the node no longer starts, or no longer has a feature, the stages that follow report that. */
@@ -108,7 +109,7 @@ async function replaySaved(
   if (outcomeOf(stage) === 'failed') return { ...stage, summary: `not fixed: ${failed}`, failed };
   await deleteSavedFailure(saved);
   const summary = `${countExpected(stage) > 0 ? 'fails as expected' : 'fixed'}: ${failed}`;
-  return { checks: [{ name: file, outcome: 'passed' }], summary, evidence: stage.evidence };
+  return { checks: [concludeCheck(file, { replays: 1 })], summary, evidence: stage.evidence };
 }
 
 /**

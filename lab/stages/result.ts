@@ -1,9 +1,14 @@
 /** The result of a stage, and the exit code that follows from it. Every entry point gets its verdict from here. */
-import { exitCodeOfChecks, type CheckStatus, type ExitCode } from '../check/exit-code.ts';
+import {
+  skippedCheck,
+  type CheckResult,
+  type Inconclusive,
+  type Outcome,
+  type SkipCause,
+} from '../check/check-result.ts';
+import { exitCodeOfChecks, type ExitCode } from '../check/exit-code.ts';
 import type { Comparison } from '../check/expected/expected-failures.ts';
-import type { HarmName } from '../check/harms/harm.ts';
 import type { RatedFailure } from '../check/rules/group-failures.ts';
-import type { Impact } from '../check/rules/impacts.ts';
 import type { RaftRuleName } from '../check/rules/rules.ts';
 import type { Survived } from '../check/survived.ts';
 import type { LocalReads } from '../formats/history/history.ts';
@@ -14,42 +19,7 @@ import type { HeldGroup } from '../results/report/held.ts';
 import type { Results } from '../results/report/results.ts';
 import type { Skip } from '../support/check-outcome.ts';
 
-type Status<Name> = Extract<CheckStatus, { readonly outcome: Name }>;
-
-interface Passed extends Status<'passed'> {
-  /** What the node did that is legal, but probably unintended. */
-  readonly advice?: string;
-}
-
-interface Failed extends Status<'failed'> {
-  readonly seen: string;
-  readonly rule?: string | undefined;
-  readonly harm?: HarmName;
-  /** The check's own evidence, for JUnit. */
-  readonly details?: readonly string[];
-  /** Set for a test case. */
-  readonly impact?: Impact;
-}
-
-/**
- * - `feature`: the node lacks something optional.
- * - `machine`: the lab cannot run the check here, or on this design.
- * - `no-evidence`: the situation that the check is about did not arise.
- * - `earlier-failure`: a check that this one depends on has failed.
- */
-type SkipCause = 'feature' | 'machine' | 'no-evidence' | 'earlier-failure';
-
-interface Skipped extends Status<'skipped'>, Skip {
-  readonly cause: SkipCause;
-}
-
-interface Inconclusive extends Status<'inconclusive'> {
-  readonly reason: string;
-}
-
-/** The result of an API check, a test case, a property of a run, or an item of a rubric. */
-export type CheckResult = { readonly name: string } & (Passed | Failed | Skipped | Inconclusive);
-export type Outcome = CheckResult['outcome'];
+export type { CheckResult, Outcome };
 
 /** The failures that violate one rule, or show at one source line. */
 export interface Finding extends RatedFailure {
@@ -133,7 +103,7 @@ export interface StageResult<Evidence = unknown> {
 
 type Checks = Pick<StageResult, 'checks'>;
 
-function newFailures({ checks }: Checks): (CheckResult & Failed)[] {
+function newFailures({ checks }: Checks): CheckResult<'failed'>[] {
   return checks.filter((check) => check.outcome === 'failed').filter(({ isExpected }) => isExpected !== true);
 }
 
@@ -141,7 +111,7 @@ export function countExpected({ checks }: Checks): number {
   return checks.filter((check) => check.outcome === 'failed' && check.isExpected === true).length;
 }
 
-export function skippedChecks({ checks }: Checks): (CheckResult & Skipped)[] {
+export function skippedChecks({ checks }: Checks): CheckResult<'skipped'>[] {
   return checks.filter((check) => check.outcome === 'skipped');
 }
 
@@ -175,16 +145,8 @@ export function asRequired<Result extends Checks>(result: Result): Result {
   return { ...result, checks: skippedChecks(result).map((check) => ({ ...check, isRequired: true })) };
 }
 
-export function skippedStage(
-  name: string,
-  cause: SkipCause,
-  { reason, remedy }: Skip,
-): StageResult<undefined> {
-  return {
-    checks: [{ name, outcome: 'skipped', cause, reason, remedy }],
-    summary: reason,
-    evidence: undefined,
-  };
+export function skippedStage(name: string, cause: SkipCause, skip: Skip): StageResult<undefined> {
+  return { checks: [skippedCheck(name, cause, skip)], summary: skip.reason, evidence: undefined };
 }
 
 export function inconclusiveStage(

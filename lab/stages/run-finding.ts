@@ -40,7 +40,7 @@ export function findingOfRun(
   const scenario = shrunkScenario && 'text' in shrunkScenario ? `${run}/${failedScenarioFile}` : undefined;
   const common = { name: `seed ${facts.plan.seed}`, location, run, scenario };
   const impacts = properties
-    .filter(({ verdict, concern }) => verdict === 'fail' && (concern === 'safety' || concern === 'liveness'))
+    .filter(({ outcome }) => outcome === 'failed')
     .flatMap((property) =>
       impactsOf(property, cause && isObserved(cause) ? raftRules[cause.rule].impact : undefined),
     );

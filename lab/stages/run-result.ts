@@ -1,6 +1,7 @@
 /** Derives the result of a stage from the verdict of a run. */
 import { reportedJudgement } from '../check/expected/compare-run.ts';
-import type { PropertyResult } from '../check/property.ts';
+import { acceptedCheck } from '../check/expected/expected-failures.ts';
+import { withEvidence } from '../check/property.ts';
 import { describeSurvived } from '../check/survived.ts';
 import { untestedIn } from '../check/untested.ts';
 import type { Judgement } from '../check/verdict.ts';
@@ -17,7 +18,7 @@ import { buildStory } from '../explain/story/build-story.ts';
 import type { Language } from '../explain/story/text.ts';
 import type { SimulatedRun } from '../sim/simulator/simulator.ts';
 import { countOf } from '../support/count-of.ts';
-import type { CheckResult, Finding, StageResult } from './result.ts';
+import type { Finding, StageResult } from './result.ts';
 import { findingOfRun } from './run-finding.ts';
 
 export interface CheckedRun {
@@ -40,25 +41,13 @@ export function runResult(
   const judgement = reportedJudgement(whole);
   const { verdict, properties, skipped, comparison, facts } = judgement;
   const { seed, voters } = facts.plan;
-  const accepted = (comparison?.expected ?? []).map(
-    ({ property: name = '', rule, harm, seen }): CheckResult => {
-      const isStall = whole.properties.some((each) => each.name === name && each.concern === 'liveness');
-      return {
-        name,
-        outcome: 'failed',
-        concern: isStall ? 'liveness' : 'safety',
-        rule,
-        ...(harm && { harm }),
-        seen,
-        isExpected: true,
-      };
-    },
-  );
-  const checks = [
-    ...properties.map(checkOfProperty),
-    ...accepted,
-    ...skipped.map((skip): CheckResult => ({ ...skip, outcome: 'skipped', cause: 'no-evidence' })),
-  ];
+  const accepted = (comparison?.expected ?? []).map((failure) => {
+    const isStall = whole.properties.some(
+      ({ name, concern }) => name === failure.property && concern === 'liveness',
+    );
+    return acceptedCheck(failure, isStall ? 'liveness' : 'safety');
+  });
+  const checks = [...properties, ...accepted, ...skipped];
   const evidence = { whole, judgement, info, results };
   const report = `${info.directory}/report.html`;
   if (verdict !== 'pass') {
@@ -101,30 +90,10 @@ function furtherHarms(judgement: Judgement, info: RunInfo, language: Language): 
   return judgement.properties.flatMap((property) =>
     [...Map.groupBy(property.evidence, ({ harm }) => harm)].flatMap(([harm, evidence]) => {
       if (harm === undefined || explained === undefined || harm === explained) return [];
-      const alone = { ...judgement, properties: [{ ...property, evidence }], cause: undefined };
+      const alone = { ...judgement, properties: [withEvidence(property, evidence)], cause: undefined };
       return { ...findingOfRun(alone, general), screen: runScreen(alone, general, language) };
     }),
   );
-}
-
-export function checkOfProperty({ name, verdict, concern, evidence }: PropertyResult): CheckResult {
-  if (verdict === 'pass') return { name, outcome: 'passed' };
-  const seen = evidence[0]?.summary ?? verdict;
-  if (verdict === 'fail' && (concern === 'safety' || concern === 'liveness'))
-    return {
-      name,
-      outcome: 'failed',
-      concern,
-      seen,
-      ...(evidence[0]?.harm && { harm: evidence[0].harm }),
-      details: evidence.flatMap(({ summary, details = [] }) => [
-        summary,
-        ...details.map((line) => `  ${line}`),
-      ]),
-    };
-  const otherCause = evidence.some(({ overloaded }) => overloaded === true) ? 'overload' : 'node';
-  const cause = verdict === 'fail' && concern === 'lab' ? 'lab' : otherCause;
-  return { name, outcome: 'inconclusive', cause, reason: seen };
 }
 
 /** Explains a run that did not pass. */
@@ -133,7 +102,7 @@ export function runScreen(judgement: Judgement, info: RunInfo, language = termin
   const failure = verdict === 'fail' ? runFailure(judgement, info, language) : undefined;
   if (failure !== undefined)
     return { ...failure, facts: [...(failure.facts ?? []), severityRow(findingOfRun(judgement, info))] };
-  const open = properties.filter((property) => property.verdict !== 'pass');
+  const open = properties.filter((property) => property.outcome !== 'passed');
   const screen: FailureScreen = {
     verdict: verdict === 'error' ? 'error' : 'undecided',
     headline: headline(judgement)[language],

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { Adapter } from '../adapters/adapter.ts';
+import { concludeCheck } from '../check/check-result.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { outcomeOf } from './result.ts';
 import type { Stage } from './stage.ts';
@@ -19,7 +20,7 @@ beforeEach(async () => {
 afterEach(() => rm(out, { recursive: true, force: true }));
 
 const passes: Stage['run'] = () =>
-  Promise.resolve({ checks: [{ name: 'stub', outcome: 'passed' }], summary: '', evidence: undefined });
+  Promise.resolve({ checks: [concludeCheck('stub', { runs: 1 })], summary: '', evidence: undefined });
 
 /** Runs the stages of test cases, followed by a cluster stage that passes. */
 async function verify(fields: Partial<Adapter>, only: readonly StageName[]) {

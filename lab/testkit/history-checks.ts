@@ -1,4 +1,5 @@
 /** The checks of a history that the assertions and the Jest matchers share. */
+import type { Outcome } from '../check/check-result.ts';
 import { nsPerMs, seconds } from '../check/format.ts';
 import {
   inconclusive,
@@ -9,11 +10,11 @@ import {
 import { recoversFrom } from '../legacy/time-limits/recovers.ts';
 import { twoLeaders } from '../check/properties/status/one-leader.ts';
 import { isScripted } from '../formats/history/operations.ts';
-import { describeRun, type RunHistory } from './run-history.ts';
+import { describeRun, propertyIn, type RunHistory } from './run-history.ts';
 
 /** The result of a check. `toString` returns the message for a test that expected another outcome. */
 export interface AssertionOutcome {
-  readonly outcome: 'passed' | 'failed' | 'inconclusive' | 'skipped';
+  readonly outcome: Outcome;
   toString(): string;
 }
 
@@ -53,15 +54,15 @@ function checkProperty(
     outcome,
     toString: () => `${prefix}${describeRun(run, properties)}`,
   });
-  if (property.verdict === 'fail') return result('failed', '', [property]);
-  const needed = [...preconditions.flatMap((precondition) => run.property(precondition) ?? []), property];
-  const doubtful = needed.filter(({ verdict }) => verdict !== 'pass');
+  if (property.outcome === 'failed') return result('failed', '', [property]);
+  const needed = [...preconditions.flatMap((precondition) => propertyIn(run, precondition) ?? []), property];
+  const doubtful = needed.filter(({ outcome }) => outcome !== 'passed');
   if (doubtful.length > 0) return result('inconclusive', 'inconclusive: ', doubtful);
   return result('passed', 'but the property holds.\n\n', [property]);
 }
 
 function linearizableIn(run: RunHistory): PropertyResult {
-  const property = run.property('linearizable');
+  const property = propertyIn(run, 'linearizable');
   if (property === undefined) throw new Error('every run must have the property "linearizable"');
   return property;
 }

@@ -21,7 +21,7 @@ export { matchers, type RunMatchers } from './matchers.ts';
 export type { HistoryEvent, Status } from '../formats/history/history.ts';
 export { LabError, type LabErrorCode } from '../support/lab-error.ts';
 export type { Fault, Plan } from '../formats/plan/plan.ts';
-export type { PropertyResult } from '../check/property.ts';
+export type { ReleasedProperty as PropertyResult } from '../check/released.ts';
 export type { ConformanceResults, ConformanceSettings } from './run-conformance-tests.ts';
 export type { ReproducerResult } from './replay-reproducer.ts';
 export type { ActiveFault } from '../run/manual-driver.ts';

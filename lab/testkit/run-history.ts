@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import * as z from 'zod';
+import { releasedJudgement, type ReleasedJudgement, type ReleasedProperty } from '../check/released.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
 import { failureToExplain } from '../explain/story/build-story.ts';
@@ -21,18 +22,22 @@ import {
 import { noArguments } from './check-arguments.ts';
 import { guardMethods } from './guard.ts';
 
+/** The field `judgement` has the released form, so the lab's own form is kept beside each run. */
+const judgements = new WeakMap<RunHistory, Judgement>();
+
 /** A finished run: its history, its verdict and its folder. */
 export class RunHistory implements Run {
   readonly plan: Plan;
   /** The lines of `history.jsonl`. */
   readonly history: readonly HistoryEvent[];
-  readonly judgement: Judgement;
+  readonly judgement: ReleasedJudgement;
   readonly info: RunInfo;
 
   constructor({ plan, history }: Run, judgement: Judgement, info: RunInfo) {
     this.plan = plan;
     this.history = history;
-    this.judgement = judgement;
+    this.judgement = releasedJudgement(judgement);
+    judgements.set(this, judgement);
     this.info = info;
     guardMethods<RunHistory>(this, {
       property: {
@@ -65,13 +70,24 @@ export class RunHistory implements Run {
 
   /** Returns this run as the assertions see it: without the failures that the setting `expectedFailures` accepts. */
   withoutExpectedFailures(): RunHistory {
-    return new RunHistory(this, this.judgement.remaining ?? this.judgement, this.info);
+    const judgement = judgementOf(this);
+    return new RunHistory(this, judgement.remaining ?? judgement, this.info);
   }
 
   /** Returns the result of one property by its name in docs/reference/results.md, or undefined if it was skipped. */
-  property(name: string): PropertyResult | undefined {
+  property(name: string): ReleasedProperty | undefined {
     return this.judgement.properties.find((property) => property.name === name);
   }
+}
+
+export function judgementOf(run: RunHistory): Judgement {
+  const judgement = judgements.get(run);
+  if (judgement === undefined) throw new TypeError('this history does not come from a run');
+  return judgement;
+}
+
+export function propertyIn(run: RunHistory, name: string): PropertyResult | undefined {
+  return judgementOf(run).properties.find((property) => property.name === name);
 }
 
 /** A CI log may be all that the reader has, so a message gets more lines than a terminal's screen. */
@@ -83,15 +99,16 @@ export function renderScreen(screen: FailureScreen): string {
 
 /** Explains the given properties of a run, as the command line does if they did not pass. */
 export function describeRun(run: RunHistory, properties: readonly PropertyResult[]): string {
-  const { judgement, info, report } = run;
-  const open = properties.filter(({ verdict }) => verdict !== 'pass');
+  const { info, report } = run;
+  const judgement = judgementOf(run);
+  const open = properties.filter(({ outcome }) => outcome !== 'passed');
   if (open.length === 0) return `Tested: ${testedOf(info)}\nReport: ${report}`;
   // A crash may explain why the cluster did not respond.
-  const alive = run.property('alive');
-  const shown = alive?.verdict === 'fail' && !open.includes(alive) ? [...open, alive] : open;
+  const alive = propertyIn(run, 'alive');
+  const shown = alive?.outcome === 'failed' && !open.includes(alive) ? [...open, alive] : open;
   const screenOf = (some: readonly PropertyResult[]): FailureScreen =>
     runScreen({ ...judgement, ...overall(some), properties: some }, info);
-  const { exception } = alive?.verdict === 'fail' ? screenOf([alive]) : {};
+  const { exception } = alive?.outcome === 'failed' ? screenOf([alive]) : {};
   const screen = { ...screenOf(shown), ...(exception && { exception }) };
   const explained = failureToExplain(shown) ?? open[0];
   const { details = [], events = [] } = explained?.evidence[0] ?? {};

@@ -1,9 +1,10 @@
 /** Runs a scenario on a cluster of its own, and derives the scenario's outcome. */
+import { isFailure } from '../check/check-result.ts';
 import { withoutFeature } from '../check/properties/skips.ts';
 import { PreconditionError } from '../run/precondition-error.ts';
 import { RunOver } from '../run/run-over.ts';
 import { describeSkip, type Skip } from '../support/check-outcome.ts';
-import { describeRun, type RunHistory } from './run-history.ts';
+import { describeRun, judgementOf, type RunHistory } from './run-history.ts';
 import { runPlan } from './run-plan.ts';
 import type { ScriptedScenario } from './scenario.ts';
 import type { NodeSettings } from './settings.ts';
@@ -66,9 +67,9 @@ export async function runScenarioOn(
 
 function resultOf(name: string, history: RunHistory, unreached?: Error): ScenarioResult {
   const judged = history.withoutExpectedFailures();
-  const { properties } = judged.judgement;
+  const { properties } = judgementOf(judged);
   if (judged.verdict === 'fail') {
-    const failed = properties.filter(({ verdict }) => verdict === 'fail');
+    const failed = properties.filter(isFailure);
     return new ScenarioResult('failed', `${name} failed.\n\n${describeRun(judged, failed)}`, history);
   }
   if (judged.verdict === 'pass' && unreached === undefined)

@@ -1,5 +1,6 @@
 /** The run behind a `TestCluster`, from the start of the nodes to the checked history. */
 import type { Workload } from '@raft-lab/workloads';
+import { isFailure } from '../check/check-result.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { ManualDriver } from '../run/manual-driver.ts';
 import type { RunOutcome } from '../run/run.ts';
@@ -9,7 +10,7 @@ import { StartError } from './guard.ts';
 import type { TestkitRun } from './open-run.ts';
 import { checkTimers, endWithRealTimers, watchTimers } from './real-timers.ts';
 import { ReportNotice } from './report-notice.ts';
-import { describeRun, type RunHistory } from './run-history.ts';
+import { describeRun, judgementOf, type RunHistory } from './run-history.ts';
 import { outOfTime } from './test-time.ts';
 import { warnOnce } from './warn-once.ts';
 
@@ -77,7 +78,7 @@ export class TestRun {
     if (outcome.failure !== undefined) throw outcome.failure;
     const history = await this.#check(this.plan, true);
     throw new StartError(
-      `The cluster did not start.\n\n${describeRun(history, history.judgement.properties)}`,
+      `The cluster did not start.\n\n${describeRun(history, judgementOf(history).properties)}`,
     );
   }
 
@@ -96,8 +97,8 @@ export class TestRun {
       const history = await this.history();
       const { stoppedBy, endedSince, failure } = await this.#outcome;
       if ((stoppedBy ?? endedSince ?? failure) === undefined) throw error;
-      const { properties } = history.judgement;
-      const failed = properties.filter(({ verdict }) => verdict === 'fail');
+      const { properties } = judgementOf(history);
+      const failed = properties.filter(isFailure);
       const evidence = describeRun(history, failed.length > 0 ? failed : properties);
       throw new RunOver(error.why, `The evidence:\n\n${evidence}`);
     }
@@ -153,7 +154,7 @@ export class TestRun {
     if (this.#checked !== undefined || !this.#hasStarted) return;
     try {
       const history = (await this.#check(this.#executedPlan(), false)).withoutExpectedFailures();
-      const failed = history.judgement.properties.filter(({ verdict }) => verdict === 'fail');
+      const failed = judgementOf(history).properties.filter(isFailure);
       if (failed.length > 0)
         warnOnce(
           `the test did not ask for the history, which has a failure.\n\n${describeRun(history, failed)}`,

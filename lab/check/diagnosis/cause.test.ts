@@ -3,6 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { Status } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import { factsOf, type Facts } from '../facts/facts.ts';
+import { resultOf } from '../testdata/results.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { judge } from '../verdict.ts';
 import { timed, tracesOf } from '../invariants/traces/testdata/traces.ts';
@@ -153,5 +154,5 @@ test.each([
 });
 
 function failed(name: string, evidence: Partial<Evidence>): PropertyResult {
-  return { name, verdict: 'fail', concern: 'safety', evidence: [{ summary: '', events: [], ...evidence }] };
+  return resultOf(name, 'fail', 'safety', [{ summary: '', events: [], ...evidence }]);
 }

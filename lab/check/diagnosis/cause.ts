@@ -1,4 +1,5 @@
 /** Finds the cause of a failure: the Raft rule that was violated first. */
+import { isFailure } from '../check-result.ts';
 import type { Facts } from '../facts/facts.ts';
 import { raftRuleNames } from '../rules/rules.ts';
 import type { Evidence, PropertyResult } from '../property.ts';
@@ -22,7 +23,7 @@ const traceLagNs = 250e6;
  */
 export function causeOf(facts: Facts, properties: readonly PropertyResult[]): Cause | undefined {
   const violations = violationsInTraces(facts);
-  const failed = properties.find(({ verdict }) => verdict === 'fail');
+  const failed = properties.find(isFailure);
   const canExplain: CanExplain = failed === undefined ? () => true : explanationsOf(failed, facts);
   const candidates = (violations ?? []).filter((violation) =>
     canExplain(
@@ -57,7 +58,7 @@ export function causeWithoutTraces(facts: Facts, properties: readonly PropertyRe
 
 /** Infers the cause from the evidence of the failed properties alone, without the nodes' traces. */
 export function hintFrom(properties: readonly PropertyResult[]): Cause | undefined {
-  const failed = properties.filter(({ verdict }) => verdict === 'fail');
+  const failed = properties.filter(isFailure);
   // A stall explains neither a crash nor a safety violation.
   const hasWorse = failed.some(({ name, concern }) => name === 'alive' || concern === 'safety');
   const all = failed

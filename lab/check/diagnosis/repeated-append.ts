@@ -4,7 +4,7 @@ import type { MessageLine } from '../../formats/history/messages.ts';
 import type { AppendEntries } from '../../formats/history/rpc.ts';
 import type { Facts } from '../facts/facts.ts';
 import { seconds } from '../format.ts';
-import type { Evidence, PropertyResult } from '../property.ts';
+import { withEvidence, type Evidence, type PropertyResult } from '../property.ts';
 import { timesOf } from './can-explain.ts';
 
 /** Rejected appends with one term and `prevLogIndex`. `id`, `atNs` and `request` are those of the last one. */
@@ -72,11 +72,11 @@ function seriesIn(messages: readonly MessageLine[]): RepeatedAppend[] {
 /** Puts the request first in the details of a liveness failure. The verdict and the rule stay as they are. */
 export function withRepeatedAppend(facts: Facts, result: PropertyResult): PropertyResult {
   const [shown, ...others] = result.evidence;
-  if (result.verdict !== 'fail' || result.concern !== 'liveness' || shown === undefined) return result;
+  if (result.outcome !== 'failed' || result.concern !== 'liveness' || shown === undefined) return result;
   const repeated = repeatedAppend(facts, shown);
   if (repeated === undefined) return result;
   const details = [...describeSeries(facts, repeated), ...(shown.details ?? [])];
-  return { ...result, evidence: [{ ...shown, details }, ...others] };
+  return withEvidence(result, [{ ...shown, details }, ...others]);
 }
 
 function describeSeries(

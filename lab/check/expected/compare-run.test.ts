@@ -86,8 +86,8 @@ describe('harms', () => {
   });
 
   test('an accepted stale read is no pass unless the lab has looked for a loss', () => {
-    expect(compare(stale, onlyStale).remaining?.properties[0]).toMatchObject({ verdict: 'undecided' });
-    expect(compare(staleThen('c'), onlyStale).remaining?.properties[0]).toMatchObject({ verdict: 'pass' });
+    expect(compare(stale, onlyStale).remaining?.properties[0]).toMatchObject({ outcome: 'inconclusive' });
+    expect(compare(staleThen('c'), onlyStale).remaining?.properties[0]).toMatchObject({ outcome: 'passed' });
   });
 
   test('an entry without a harm still accepts a loss, which is then pointed out', () => {

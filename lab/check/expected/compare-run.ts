@@ -1,6 +1,5 @@
 /** Compares the failed properties of a run with the user's expected failures. */
 import { causeWithoutTraces } from '../diagnosis/cause.ts';
-import { labProperties } from '../judged-by.ts';
 import { evidenceMax, type Evidence } from '../property.ts';
 import { judge, type Judgement } from '../verdict.ts';
 import {
@@ -42,7 +41,8 @@ export function withExpectedFailures(judgement: Judgement, list: ExpectedFailure
     list,
     [...accepted, ...hiddenLoss(judgement, remaining, accepted), ...failuresOf(remaining)],
     ({ property }) =>
-      isComplete && remaining.properties.some(({ name, verdict }) => name === property && verdict === 'pass'),
+      isComplete &&
+      remaining.properties.some(({ name, outcome }) => name === property && outcome === 'passed'),
   );
   return { ...judgement, remaining, comparison: { ...comparison, exitCode: remaining.exitCode } };
 }
@@ -69,8 +69,8 @@ export function reportedJudgement(judgement: Judgement): Judgement {
   const { remaining, comparison } = judgement;
   if (remaining === undefined || comparison === undefined) return judgement;
   const properties = remaining.properties.filter(
-    ({ name, verdict }) =>
-      verdict !== 'pass' || !comparison.expected.some(({ property }) => property === name),
+    ({ name, outcome }) =>
+      outcome !== 'passed' || !comparison.expected.some(({ property }) => property === name),
   );
   return { ...remaining, properties, comparison };
 }
@@ -85,7 +85,7 @@ export function needsWholeRun(list: ExpectedFailures | undefined): boolean {
 
 export function failuresOf({ properties }: Judgement): ObservedFailure[] {
   return properties
-    .filter(({ name, verdict }) => verdict === 'fail' && !labProperties.includes(name))
+    .filter(({ outcome }) => outcome === 'failed')
     .flatMap(({ name, evidence }) => evidence.slice(0, evidenceMax).map((item) => failureOf(name, item)));
 }
 

@@ -2,6 +2,7 @@
  * Expected failures are known failures that a user has accepted (docs/reference/expected-failures.md). This file
  * compares them with the failures of a run, of the API checks or of the conformance tests.
  */
+import type { CheckResult, Failure } from '../check-result.ts';
 import type { HarmName } from '../harms/harm.ts';
 import type { ViolatedCheck } from '../invariants/violation.ts';
 
@@ -118,4 +119,12 @@ export function compareFailures(
         entry.flaky !== true && !distinct.some((failure) => matches(entry, failure)) && hasPassed(entry),
     ),
   };
+}
+
+/** Returns the result of a property for one of its failures that the user has accepted. */
+export function acceptedCheck(
+  { property: name = '', rule, harm, seen }: ObservedFailure,
+  concern: Failure['concern'] = 'safety',
+): CheckResult<'failed'> {
+  return { name, outcome: 'failed', concern, rule, ...(harm && { harm }), seen, isExpected: true };
 }

@@ -16,8 +16,8 @@ const finalRead = (run: RunBuilder, value: string | null): RunBuilder =>
   run.read(value, at(110)).readBack(100, 150, 'n1');
 
 function harmsOf(run: RunBuilder): string {
-  const { verdict, evidence } = linearizable(run.build());
-  return verdict === 'fail' ? evidence.map(({ harm }) => harm).join() : verdict;
+  const { outcome, evidence } = linearizable(run.build());
+  return outcome === 'failed' ? evidence.map(({ harm }) => harm).join() : outcome;
 }
 
 describe('a register', () => {
@@ -82,7 +82,7 @@ describe('a key with appends', () => {
       .append('a;', at(10))
       .append('b;', at(11))
       .append('c;', { ...at(12), outcome: 'info' });
-    expect(harmsOf(run.read('b;a;', at(30)))).toBe('pass');
+    expect(harmsOf(run.read('b;a;', at(30)))).toBe('passed');
   });
 
   test('a repetition does not hide a later loss', () => {
@@ -94,7 +94,7 @@ describe('a key with appends', () => {
 describe('with local reads', () => {
   test('a read may return any earlier state, even after a newer one', () => {
     const run = overwritten('all').read('b', at(30)).read(null, at(40)).read('a', at(50));
-    expect(harmsOf(finalRead(run, 'b'))).toBe('pass');
+    expect(harmsOf(finalRead(run, 'b'))).toBe('passed');
   });
 
   test('everything else is still owed', () => {
@@ -105,9 +105,9 @@ describe('with local reads', () => {
   });
 
   test('there is no pass without a final read through a node that has caught up', () => {
-    expect(harmsOf(overwritten('all').read('b', at(30)))).toBe('undecided');
+    expect(harmsOf(overwritten('all').read('b', at(30)))).toBe('inconclusive');
     expect(harmsOf(overwritten('all').read('b', at(110)).readBack(100, 150, 'n1', { isBehind: true }))).toBe(
-      'undecided',
+      'inconclusive',
     );
   });
 
@@ -119,7 +119,7 @@ describe('with local reads', () => {
         .status(40, 'n2', { role: later });
     expect(harmsOf(staleAt('leader'))).toBe('stale-read');
     expect(linearizable(staleAt('follower').build())).toMatchObject({
-      verdict: 'pass',
+      outcome: 'passed',
       skipped: [{ name: 'linearizable/leader-reads' }],
     });
   });

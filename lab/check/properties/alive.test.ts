@@ -17,12 +17,12 @@ const failed = (reason: string) => ({
 describe('alive', () => {
   test('passes while the lab itself kills and restarts nodes', () => {
     const run = new RunBuilder().allUp(1).life(5, 'n1', 'down', 1).life(9, 'n1', 'up', 2).build();
-    expect(alive(run)).toMatchObject({ verdict: 'pass' });
+    expect(alive(run)).toMatchObject({ outcome: 'passed' });
   });
 
   test('fails a node that exits on its own, with its last output as evidence', () => {
     const result = alive(new RunBuilder().allUp(1).observe(1234, exit).build());
-    expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(result).toMatchObject({ outcome: 'failed', concern: 'safety' });
     expect(result).toHaveProperty('evidence', [
       {
         summary: expect.stringMatching(mentioning('n2', '1.23 s', 70)),
@@ -37,7 +37,7 @@ describe('alive', () => {
     const limit = 'it kept more than 1024 MiB in RAFT_DATA';
     const ended = { ...exit, value: { code: 137, signal: 'SIGKILL', limit, output: '' } };
     expect(alive(new RunBuilder().allUp(1).observe(1234, ended).build())).toMatchObject({
-      verdict: 'fail',
+      outcome: 'failed',
       concern: 'safety',
       evidence: [{ summary: expect.stringMatching(mentioning('1.23 s', limit)) }],
     });
@@ -45,9 +45,9 @@ describe('alive', () => {
 
   test('ignores the exit of a node that the lab is stopping', () => {
     const killed = new RunBuilder().allUp(1).life(5, 'n2', 'down', 1).observe(6, exit).build();
-    expect(alive(killed)).toMatchObject({ verdict: 'pass' });
+    expect(alive(killed)).toMatchObject({ outcome: 'passed' });
     const stopped = new RunBuilder().allUp(1).phase(5, 'stop').observe(6, exit).build();
-    expect(alive(stopped)).toMatchObject({ verdict: 'pass' });
+    expect(alive(stopped)).toMatchObject({ outcome: 'passed' });
   });
 
   test('fails a node that exits after its restart', () => {
@@ -57,29 +57,29 @@ describe('alive', () => {
       .life(8, 'n2', 'up', 2)
       .observe(9, exit)
       .build();
-    expect(alive(run)).toMatchObject({ verdict: 'fail' });
+    expect(alive(run)).toMatchObject({ outcome: 'failed' });
   });
 
   test('an exit or an invalid status at startup is a safety failure, and a slow start is a liveness failure', () => {
-    const verdictOf = (reason: string) =>
+    const outcomeOf = (reason: string) =>
       alive(new RunBuilder().allUp(1).observe(20_000, failed(reason)).build());
-    expect(verdictOf('exited')).toMatchObject({ verdict: 'fail', concern: 'safety' });
-    expect(verdictOf('bad-status')).toMatchObject({ verdict: 'fail', concern: 'safety' });
-    expect(verdictOf('not-ready')).toMatchObject({ verdict: 'fail', concern: 'liveness' });
+    expect(outcomeOf('exited')).toMatchObject({ outcome: 'failed', concern: 'safety' });
+    expect(outcomeOf('bad-status')).toMatchObject({ outcome: 'failed', concern: 'safety' });
+    expect(outcomeOf('not-ready')).toMatchObject({ outcome: 'failed', concern: 'liveness' });
   });
 
   test('a slow start is inconclusive only if the lab stalled during it', () => {
     const at = (lagMs: number) =>
       alive(new RunBuilder().allUp(1).lag(lagMs, 300).observe(20_000, failed('not-ready')).build());
-    expect(at(15_000)).toMatchObject({ verdict: 'undecided' });
-    expect(at(9_000)).toMatchObject({ verdict: 'fail' });
-    expect(at(20_301)).toMatchObject({ verdict: 'fail' });
-    expect(at(20_299)).toMatchObject({ verdict: 'undecided' });
+    expect(at(15_000)).toMatchObject({ outcome: 'inconclusive' });
+    expect(at(9_000)).toMatchObject({ outcome: 'failed' });
+    expect(at(20_301)).toMatchObject({ outcome: 'failed' });
+    expect(at(20_299)).toMatchObject({ outcome: 'inconclusive' });
   });
 
   test('a slow start is inconclusive if the history shows less than the full time limit', () => {
     const run = new RunBuilder().allUp(1).life(15_000, 'n2', 'down', 1).observe(20_000, failed('not-ready'));
-    expect(alive(run.build())).toMatchObject({ verdict: 'undecided' });
+    expect(alive(run.build())).toMatchObject({ outcome: 'inconclusive' });
   });
 });
 
@@ -91,6 +91,6 @@ test.each([
     { index: 0, time: 70e9, process: 'observer', type: 'info', node: 'n1', ...event } as const,
   ];
   const facts = { ...new RunBuilder().build(), history };
-  expect(alive(facts)).toMatchObject({ verdict: 'fail' });
-  expect(alive({ ...facts, progressWithinMs: 60_000 })).toMatchObject({ verdict: 'undecided' });
+  expect(alive(facts)).toMatchObject({ outcome: 'failed' });
+  expect(alive({ ...facts, progressWithinMs: 60_000 })).toMatchObject({ outcome: 'inconclusive' });
 });

@@ -36,7 +36,7 @@ export const available = property('available', 'liveness', (facts) => {
       unserved,
     ),
     findings: stallsOf(facts, 'available'),
-    skipKind: intervals.length === 0 ? 'not-applicable' : 'not-checked',
+    skipCause: intervals.length === 0 ? 'not-applicable' : 'no-evidence',
     holds: `A healthy majority served requests in ${size === 1 ? 'one interval' : `${size} intervals`}${requested.length > 0 ? '' : ` longer than ${time}`}.`,
   };
 });

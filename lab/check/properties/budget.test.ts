@@ -24,7 +24,7 @@ describe('budget', () => {
           .build(),
       ),
     ).toMatchObject({
-      verdict: 'pass',
+      outcome: 'passed',
       evidence: [{ summary: expect.stringMatching(mentioning('n2', '9 KiB', 900, 10)) }],
     });
   });
@@ -37,7 +37,7 @@ describe('budget', () => {
           .observe(900, usage({ n1: bytes }))
           .build(),
       ),
-    ).toMatchObject({ verdict: 'pass' });
+    ).toMatchObject({ outcome: 'passed' });
     expect(
       budget(
         base()
@@ -45,7 +45,7 @@ describe('budget', () => {
           .build(),
       ),
     ).toMatchObject({
-      verdict: 'fail',
+      outcome: 'failed',
       concern: 'safety',
     });
   });
@@ -53,13 +53,13 @@ describe('budget', () => {
   test('is inconclusive above the budget if processes waited for a CPU', () => {
     const run = base().observe(900, usage({ n1: 385 * 1_024 }));
     const busy = run.observe(950, { f: 'processor-wait', value: { ms: 400 } });
-    expect(budget(busy.build())).toMatchObject({ verdict: 'undecided' });
+    expect(budget(busy.build())).toMatchObject({ outcome: 'inconclusive' });
   });
 
   test.each([
-    ['during a partition is skipped', 0, 0, { kind: 'not-applicable' }],
-    ['while a follower catches up is skipped', 1_000_000, 50, { kind: 'not-applicable' }],
-    ['after a partition fails', 1_000_000, 0, { verdict: 'fail' }],
+    ['during a partition is skipped', 0, 0, { cause: 'not-applicable' }],
+    ['while a follower catches up is skipped', 1_000_000, 50, { cause: 'not-applicable' }],
+    ['after a partition fails', 1_000_000, 0, { outcome: 'failed' }],
   ])('traffic above the budget %s', (_, afterwards, stored, result) => {
     const isolate = { kind: 'partition', shape: 'isolate', target: 'n1', cut: 'hold' } as const;
     const run = base()
@@ -76,7 +76,7 @@ describe('budget', () => {
     const run = base().observe(900, usage({ n1: 1_000_000 }));
     expect(
       budget({ ...run.build(), guarantees: { ...contractGuarantees, keepsSizeLimits: false } }),
-    ).toMatchObject({ kind: 'not-applicable' });
+    ).toMatchObject({ cause: 'not-applicable' });
   });
 
   test('does not blame the machine for the load of spinning nodes', () => {
@@ -84,7 +84,7 @@ describe('budget', () => {
     const result = budget(
       run.observe(950, { f: 'processor-wait', value: { ms: 900, nodesCpuMs: 900 } }).build(),
     );
-    expect(result).toMatchObject({ verdict: 'undecided' });
+    expect(result).toMatchObject({ outcome: 'inconclusive' });
     expect(result).not.toHaveProperty('evidence.0.overloaded');
   });
 
@@ -97,7 +97,7 @@ describe('budget', () => {
   });
 
   test('is inconclusive without usage events, and skipped if the cluster does not count bytes', () => {
-    expect(budget(base().build())).toMatchObject({ verdict: 'undecided' });
-    expect(budget(base().observe(900, usage({})).build())).toHaveProperty('notJudged');
+    expect(budget(base().build())).toMatchObject({ outcome: 'inconclusive' });
+    expect(budget(base().observe(900, usage({})).build())).toHaveProperty('outcome', 'skipped');
   });
 });

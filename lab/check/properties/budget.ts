@@ -80,7 +80,7 @@ export const budget = property('budget', 'safety', (facts) => {
       { bytes },
       { reason: 'no node sent any bytes to a peer', remedy: 'Run with two nodes or more.' },
     ),
-    skipKind: facts.plan.nodes.length === 1 ? 'not-applicable' : 'not-checked',
+    skipCause: facts.plan.nodes.length === 1 ? 'not-applicable' : 'no-evidence',
     holds: `${describeTraffic(most)}.`,
     events: [sent.index],
   };

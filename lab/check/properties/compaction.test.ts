@@ -17,23 +17,26 @@ const reporting = (appliedIndex: number, snapshotIndex: number | undefined) =>
     .build();
 
 test('is skipped for nodes without the snapshot feature', () => {
-  expect(compaction(new RunBuilder().allUp(1).status(10, 'n1', {}).build())).toHaveProperty('notJudged');
+  expect(compaction(new RunBuilder().allUp(1).status(10, 'n1', {}).build())).toHaveProperty(
+    'outcome',
+    'skipped',
+  );
 });
 
 test('fails a log longer than ten times the threshold, and passes a shorter one that was compacted', () => {
-  expect(compaction(reporting(1_001, 0))).toMatchObject({ verdict: 'fail' });
-  expect(compaction(reporting(1_000, 0))).toHaveProperty('notJudged');
-  expect(compaction(reporting(90_000, 89_900))).toMatchObject({ verdict: 'pass' });
+  expect(compaction(reporting(1_001, 0))).toMatchObject({ outcome: 'failed' });
+  expect(compaction(reporting(1_000, 0))).toHaveProperty('outcome', 'skipped');
+  expect(compaction(reporting(90_000, 89_900))).toMatchObject({ outcome: 'passed' });
 });
 
 test('does not limit the log of a system with an adapter', () => {
   expect(
     compaction({ ...reporting(1_001, 0), guarantees: { ...contractGuarantees, keepsSizeLimits: false } }),
-  ).toHaveProperty('notJudged');
+  ).toHaveProperty('outcome', 'skipped');
 });
 
 test('is inconclusive if the status has no snapshotIndex', () => {
-  expect(compaction(reporting(5, undefined))).toMatchObject({ verdict: 'undecided' });
+  expect(compaction(reporting(5, undefined))).toMatchObject({ outcome: 'inconclusive' });
 });
 
 /** Checks a run without progress checks, as earlier releases stored them. */
@@ -70,31 +73,31 @@ describe('a lagging node', () => {
 
   test('fails if it never catches up', () => {
     const result = inStoredRun(healed(300, 300).build());
-    expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
+    expect(result).toMatchObject({ outcome: 'failed', concern: 'liveness' });
     expect(summaryOf(result)).toMatch(mentioning('n3', 300, 500));
   });
 
   test('passes if it catches up, and is named in the evidence', () => {
     expect(inStoredRun(healed(300, 510).build())).toMatchObject({
-      verdict: 'pass',
+      outcome: 'passed',
       evidence: [{ summary: expect.stringMatching(mentioning('n3')) }],
     });
   });
 
   test('is checked although a node that has left the voters never compacted', () => {
     const run = healed(300, 300).status(1_950, 'n2', { ...snapshot, role: 'idle', snapshotIndex: 0 });
-    expect(inStoredRun(run.build())).toMatchObject({ verdict: 'fail' });
+    expect(inStoredRun(run.build())).toMatchObject({ outcome: 'failed' });
   });
 
   test('need not catch up if time was too short, it needed no snapshot, or it was removed', () => {
-    expect(inStoredRun(healed(300, 300, 5_000).build())).toMatchObject({ verdict: 'pass' });
-    expect(inStoredRun(healed(600, 300).build())).toMatchObject({ verdict: 'pass' });
+    expect(inStoredRun(healed(300, 300, 5_000).build())).toMatchObject({ outcome: 'passed' });
+    expect(inStoredRun(healed(600, 300).build())).toMatchObject({ outcome: 'passed' });
     const removed = healed(300, 300).change(2_500, 2_600, { from: nodes, to: ['n1', 'n2'] });
-    expect(inStoredRun(removed.build())).toMatchObject({ verdict: 'pass' });
+    expect(inStoredRun(removed.build())).toMatchObject({ outcome: 'passed' });
   });
 
   test('is inconclusive if the lab stalled after the heal', () => {
-    expect(inStoredRun(healed(300, 300).lag(5_000, 400).build())).toMatchObject({ verdict: 'undecided' });
+    expect(inStoredRun(healed(300, 300).lag(5_000, 400).build())).toMatchObject({ outcome: 'inconclusive' });
   });
 });
 
@@ -108,14 +111,14 @@ describe('when no node is definitely a voter at the end', () => {
 
   test('the log bound is skipped, with the reason', () => {
     const result = compaction(uncertain().build());
-    expect(result).toHaveProperty('notJudged');
+    expect(result).toHaveProperty('outcome', 'skipped');
     expectWording('compaction-skipped', summaryOf(result));
   });
 
   test('the disk bound is still checked', () => {
     const usage = { peerBytesSent: {}, diskBytes: { n1: 190 * 1_024 * 1_024 } };
     expect(compaction(uncertain().observe(20, { f: 'usage', value: usage }).build())).toMatchObject({
-      verdict: 'fail',
+      outcome: 'failed',
     });
   });
 });
@@ -132,8 +135,8 @@ test('fails if the disk usage exceeds what a bounded log needs', () => {
         })
         .build(),
     );
-  expect(disk(190)).toMatchObject({ verdict: 'fail', concern: 'safety' });
-  expect(disk(180)).toMatchObject({ verdict: 'pass' });
+  expect(disk(190)).toMatchObject({ outcome: 'failed', concern: 'safety' });
+  expect(disk(180)).toMatchObject({ outcome: 'passed' });
 });
 
 test('a removed node need not compact its log', () => {
@@ -142,7 +145,7 @@ test('a removed node need not compact its log', () => {
     .change(2, 3, { from: ['n1', 'n2', 'n3'], to: ['n2', 'n3'] })
     .status(10, 'n1', { features: ['snapshot'], appliedIndex: 5_000, snapshotIndex: 0 })
     .status(10, 'n2', { features: ['snapshot'], appliedIndex: 100, snapshotIndex: 50 });
-  expect(compaction(run.build())).toMatchObject({ verdict: 'pass' });
+  expect(compaction(run.build())).toMatchObject({ outcome: 'passed' });
 });
 
 test('an adapter is told that snapshots need snapshotIndex', () => {

@@ -108,7 +108,7 @@ describe('coverage', () => {
       .stage(100, 's1', 'begins', fault)
       .stage(900, 's1', 'skipped', fault, { reason });
     expect(coverage(run.build())).toMatchObject({
-      verdict: 'undecided',
+      outcome: 'inconclusive',
       evidence: [{ summary: expect.stringMatching(mentioning('s1', reason)) }],
     });
   });
@@ -145,8 +145,8 @@ describe('coverage', () => {
     });
 
     test('is not required if every leader stepped down in time, unless the lab stalled', () => {
-      expect(coverage(run(20, 'n1').build())).toHaveProperty('notJudged');
-      expect(coverage(run(20, 'n1').lag(85, 300).build())).toMatchObject({ verdict: 'undecided' });
+      expect(coverage(run(20, 'n1').build())).toHaveProperty('outcome', 'skipped');
+      expect(coverage(run(20, 'n1').lag(85, 300).build())).toMatchObject({ outcome: 'inconclusive' });
     });
   });
 
@@ -161,11 +161,13 @@ describe('coverage', () => {
       { name: 'fault:kill', needed: 1, seen: 0 },
       { name: 'fault:unknown', needed: 1, seen: 0 },
     ]);
-    expect(coverage(run.build())).toMatchObject({ verdict: 'undecided', evidence: [{}, {}] });
-    expect(coverage(new RunBuilder(needs('operations-ok')).build())).toMatchObject({ verdict: 'undecided' });
+    expect(coverage(run.build())).toMatchObject({ outcome: 'inconclusive', evidence: [{}, {}] });
+    expect(coverage(new RunBuilder(needs('operations-ok')).build())).toMatchObject({
+      outcome: 'inconclusive',
+    });
     const enough = new RunBuilder(needs('operations-ok')).write('a', { process: 0, from: 1, to: 2 });
-    expect(coverage(enough.build())).toMatchObject({ verdict: 'pass' });
-    expect(coverage(new RunBuilder().build())).toHaveProperty('notJudged');
+    expect(coverage(enough.build())).toMatchObject({ outcome: 'passed' });
+    expect(coverage(new RunBuilder().build())).toHaveProperty('outcome', 'skipped');
   });
 
   describe('of membership changes', () => {
@@ -248,11 +250,11 @@ describe('coverage', () => {
     // If the nodes do not report snapshotsInstalled, the requirement is skipped rather than missed.
     expect(checkedWith(['snapshot'])).toEqual(['fault:kill']);
     const without = new RunBuilder(needs('fault:membership')).status(5, 'n1', {}).build();
-    expect(coverage(without)).toHaveProperty('notJudged');
+    expect(coverage(without)).toHaveProperty('outcome', 'skipped');
     // If no node ever responded, the nodes' features are unknown. The requirement then counts as unmet, not
     // as skipped.
     expect(coverage(new RunBuilder(needs('fault:membership')).build())).toMatchObject({
-      verdict: 'undecided',
+      outcome: 'inconclusive',
     });
   });
 });

@@ -10,16 +10,16 @@ const readBack = (fields: object = {}) => ({
 });
 
 test.each<[string, string, (run: RunBuilder) => RunBuilder]>([
-  ['pass', 'a follower still lags', (run) => run.read('old', at(120, 'n2'))],
-  ['pass', 'a follower has applied nothing', (run) => run.read(null, at(120, 'n2'))],
+  ['passed', 'a follower still lags', (run) => run.read('old', at(120, 'n2'))],
+  ['passed', 'a follower has applied nothing', (run) => run.read(null, at(120, 'n2'))],
   [
-    'fail',
+    'failed',
     'a node has a later write only',
     (run) => run.read('later', at(50, 'n2', 'y')).read('old', at(120, 'n2')),
   ],
-  ['fail', 'a node returns a value that nobody wrote', (run) => run.read('other', at(120, 'n2'))],
+  ['failed', 'a node returns a value that nobody wrote', (run) => run.read('other', at(120, 'n2'))],
   [
-    'pass',
+    'passed',
     'a node has restarted since it had the later write',
     (run) =>
       run
@@ -28,12 +28,12 @@ test.each<[string, string, (run: RunBuilder) => RunBuilder]>([
         .read('old', at(120, 'n2')),
   ],
   [
-    'pass',
+    'passed',
     'a node catches up between two concurrent reads',
     (run) => run.read('later', at(121, 'n2', 'y')).read('old', { ...at(120, 'n2'), to: 140 }),
   ],
   [
-    'pass',
+    'passed',
     'a write that timed out reaches the nodes at different times',
     (run) =>
       run
@@ -43,21 +43,21 @@ test.each<[string, string, (run: RunBuilder) => RunBuilder]>([
         .read('new', at(130, 'n2')),
   ],
   [
-    'fail',
+    'failed',
     'a node has the marker but not a key',
     (run) => run.read(null, at(120, 'n2', 'y')).observe(130, readBack()),
   ],
   [
-    'pass',
+    'passed',
     'a node has neither the marker nor a key',
     (run) => run.read(null, at(120, 'n2', 'y')).observe(130, readBack({ isBehind: true })),
   ],
   [
-    'pass',
+    'passed',
     'a node lags in an isolation round, and gets the marker later',
     (run) => run.cutOff(119, ['n1']).read('old', at(120, 'n2')).cutOff(126, []).observe(130, readBack()),
   ],
-])('the final reads %s if %s', (verdict, _, add) => {
+])('the final reads %s if %s', (outcome, _, add) => {
   const run = new RunBuilder()
     .allUp(0)
     .write('old', at(10, 'n1'))
@@ -65,5 +65,5 @@ test.each<[string, string, (run: RunBuilder) => RunBuilder]>([
     .write('later', at(30, 'n1', 'y'))
     .phase(100, 'final-reads')
     .read('new', at(110, 'n1'));
-  expect(linearizableWithoutReads(add(run).build())).toMatchObject({ verdict });
+  expect(linearizableWithoutReads(add(run).build())).toMatchObject({ outcome });
 });

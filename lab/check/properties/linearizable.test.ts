@@ -13,7 +13,7 @@ describe('linearizable', () => {
       .cas('a', 'b', true, at(2, 'n3', 31, 40))
       .cas('a', 'c', false, { ...at(1, 'n2', 41, 50), value: 'b' })
       .build();
-    expect(linearizable(run)).toMatchObject({ verdict: 'pass', concern: 'safety' });
+    expect(linearizable(run)).toMatchObject({ outcome: 'passed', concern: 'safety' });
   });
 
   test('fails a stale read, and reports the anomaly, values, processes, nodes and times', () => {
@@ -24,7 +24,7 @@ describe('linearizable', () => {
       .read('a', at(1, 'n2', 50, 60))
       .build();
     const result = linearizable(run);
-    expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(result).toMatchObject({ outcome: 'failed', concern: 'safety' });
     const [evidence] = 'evidence' in result ? result.evidence : [];
     expect(evidence?.summary).toMatch(/stale read/i);
     expect(evidence?.summary).toMatch(mentioning('x'));
@@ -42,7 +42,7 @@ describe('linearizable', () => {
       .write('a', { ...at(0, 'n1', 10, 20), outcome: 'fail', error: '503 not-leader' })
       .read('a', at(1, 'n2', 30, 40))
       .build();
-    expect(linearizable(run)).toMatchObject({ verdict: 'fail' });
+    expect(linearizable(run)).toMatchObject({ outcome: 'failed' });
     expect(summaryOf(linearizable(run))).toMatch(/aborted read/i);
   });
 
@@ -64,12 +64,12 @@ describe('linearizable', () => {
       .write('a', lost)
       .read(null, at(1, 'n2', 30, 40))
       .read('a', at(1, 'n2', 50, 60));
-    expect(linearizable(late.build())).toMatchObject({ verdict: 'pass' });
+    expect(linearizable(late.build())).toMatchObject({ outcome: 'passed' });
     const never = new RunBuilder()
       .write('a', lost)
       .read(null, at(1, 'n2', 30, 40))
       .write('b', at(1, 'n2', 50, 60));
-    expect(linearizable(never.build())).toMatchObject({ verdict: 'pass' });
+    expect(linearizable(never.build())).toMatchObject({ outcome: 'passed' });
   });
 
   test('reports separate evidence for each non-linearizable key', () => {
@@ -82,6 +82,6 @@ describe('linearizable', () => {
 
   test('is inconclusive if no operation succeeded', () => {
     const run = new RunBuilder().write('a', { ...at(0, 'n1', 10, 20), outcome: 'info' });
-    expect(linearizable(run.build())).toMatchObject({ verdict: 'undecided' });
+    expect(linearizable(run.build())).toMatchObject({ outcome: 'inconclusive' });
   });
 });

@@ -19,10 +19,10 @@ test('checks the messages of a node, unless it is a fake peer', () => {
   const { plan, history } = new RunBuilder({ nodes: ['n1', 'n2', 'n3'] })
     .status(1, 'n1', { features: ['rpc'] })
     .build();
-  expect(messages(factsOf({ plan, history, messages: twice }))).toMatchObject({ verdict: 'fail' });
+  expect(messages(factsOf({ plan, history, messages: twice }))).toMatchObject({ outcome: 'failed' });
   const fakePeers = ['n2', 'n3'];
   expect(messages(factsOf({ plan, history, messages: twice, played: fakePeers }))).not.toMatchObject({
-    verdict: 'fail',
+    outcome: 'failed',
   });
 });
 
@@ -33,7 +33,7 @@ const judged = (lines: readonly MessageLine[]) =>
 
 test('a pass counts the RPCs, and lists responses that could not be compared as skipped', () => {
   expect(judged(oneVote)).toMatchObject({
-    verdict: 'pass',
+    outcome: 'passed',
     examined: { calls: 1 },
     skipped: [{ name: 'messages/responses' }],
   });
@@ -44,14 +44,15 @@ test.each([
   ['after', [...oneVote, gap], 'line 3'],
 ])('a gap %s the first message is a skip that reports its position and cause', (_, lines, where) => {
   expect(judged(lines)).toMatchObject({
-    kind: 'not-checked',
-    notJudged: expect.stringContaining(`${where}: ${gap.unheard}`),
+    cause: 'no-evidence',
+    outcome: 'skipped',
+    reason: expect.stringContaining(`${where}: ${gap.unheard}`),
   });
 });
 
 test('a violation counts on either side of a gap', () => {
-  expect(judged([gap, ...twice])).toMatchObject({ verdict: 'fail' });
-  expect(judged([...twice, gap])).toMatchObject({ verdict: 'fail' });
+  expect(judged([gap, ...twice])).toMatchObject({ outcome: 'failed' });
+  expect(judged([...twice, gap])).toMatchObject({ outcome: 'failed' });
 });
 
 test('a cluster that cannot capture gives the reason and the remedy of the skip', () => {
@@ -60,7 +61,8 @@ test('a cluster that cannot capture gives the reason and the remedy of the skip'
     .observe(0, { f: 'setup', value: { captureSkipped } })
     .status(1, 'n1', { features: ['rpc'] });
   expect(messages(run.build())).toMatchObject({
-    notJudged: captureSkipped.reason,
+    outcome: 'skipped',
+    reason: captureSkipped.reason,
     remedy: captureSkipped.remedy,
   });
 });
@@ -86,7 +88,7 @@ test('a write acknowledged half a millisecond before its commit fails only if th
     .status(1, 'n1', { features: ['rpc'] })
     .write('c1-1', { process: 0, from: 10, to: 20 });
   expect(messages({ ...run.build(), messages: lines })).toMatchObject({
-    verdict: 'pass',
+    outcome: 'passed',
     examined: { responses: 1 },
   });
   run.observe(0, { f: 'setup', value: { proxy: { name: 'built-in' } } });
@@ -96,11 +98,11 @@ test('a write acknowledged half a millisecond before its commit fails only if th
 });
 
 test.each([
-  ['pass', ['n1', 'n2', 'n3'], 5],
-  ['fail', ['n1', 'n2', 'n3'], 7],
-  ['fail', ['n1', 'n3', 'n4'], 5],
-  ['fail', ['n1', 'n2'], 5],
-])('a commit on two of four voters at 6 ms is a %s if %j are requested at %i ms', (verdict, to, ms) => {
+  ['passed', ['n1', 'n2', 'n3'], 5],
+  ['failed', ['n1', 'n2', 'n3'], 7],
+  ['failed', ['n1', 'n3', 'n4'], 5],
+  ['failed', ['n1', 'n2'], 5],
+])('a commit on two of four voters at 6 ms is a %s if %j are requested at %i ms', (outcome, to, ms) => {
   const voters = ['n1', 'n2', 'n3', 'n4'];
   const run = new RunBuilder({ nodes: voters })
     .status(1, 'n1', { features: ['rpc'] })
@@ -113,14 +115,14 @@ test.each([
     n2 > n1 accepted term=1
     at=6ms n1 > n2 append term=1 after=1@1 commit=1`);
   expect(messages({ ...run.build(), messages: new MonitorScript(lines).messages })).toMatchObject({
-    verdict,
+    outcome,
   });
 });
 
 test.each([
-  ['a node with the HTTP API of the lab fails', true, 'fail'],
-  ['a store, whose requests may be asynchronous, passes', false, 'pass'],
-])('with a successful transfer whose target starts no election, %s', (_, completesAdminRequests, verdict) => {
+  ['a node with the HTTP API of the lab fails', true, 'failed'],
+  ['a store, whose requests may be asynchronous, passes', false, 'passed'],
+])('with a successful transfer whose target starts no election, %s', (_, completesAdminRequests, outcome) => {
   const call = {
     type: 'AppendEntries',
     term: 1,
@@ -137,6 +139,6 @@ test.each([
   expect(
     messages({ ...facts, guarantees: { ...facts.guarantees, completesAdminRequests }, messages: lines }),
   ).toMatchObject({
-    verdict,
+    outcome,
   });
 });

@@ -72,7 +72,7 @@ export const messages = property('messages', 'safety', (whole) => {
   const findings = checks.findings.toSorted((a, b) => rank(a) - rank(b));
   const gap = captureGap(facts);
   if (gap !== undefined) return { findings, skipped: gap };
-  return { ...checks, findings, skipKind: plan.nodes.length === 1 ? 'not-applicable' : 'not-checked' };
+  return { ...checks, findings, skipCause: plan.nodes.length === 1 ? 'not-applicable' : 'no-evidence' };
 });
 
 export function initialConfigOf({ plan }: Facts): VoterConfig {

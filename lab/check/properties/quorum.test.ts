@@ -25,16 +25,16 @@ const oneWay = (from: readonly string[], to: readonly string[]): LinkRule[] =>
   cutBetween(from, to).filter(({ flow }) => from.includes(flow.from));
 
 /** Returns the verdict for a write that `node` receives at `from` ms and acknowledges at `to` ms. */
-const verdictOf = (run: RunBuilder, from = 1_100, to = 1_110, node = 'n1'): string => {
+const outcomeOf = (run: RunBuilder, from = 1_100, to = 1_110, node = 'n1'): string => {
   const result = quorum(run.write('v', { process: 0, node, from, to }).build());
-  return 'notJudged' in result ? 'not judged' : result.verdict;
+  return result.outcome;
 };
 
 describe('a write that is acknowledged while links are cut', () => {
   test('is a violation on an isolated node, and the evidence lists the cut links', () => {
     const run = cut(cutBetween(['n1'], all)).write('v', { process: 0, from: 1_100, to: 1_110 });
     const result = quorum(run.build());
-    expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(result).toMatchObject({ outcome: 'failed', concern: 'safety' });
     expect(summaryOf(result)).toMatch(mentioning('n1', '1.100 s', '1.110 s'));
     expect(result).toHaveProperty(
       'evidence.0.details',
@@ -45,30 +45,30 @@ describe('a write that is acknowledged while links are cut', () => {
   test('includes a compare-and-set that swapped, but not a mismatch or a read, which a lease may serve', () => {
     const alone = () => cut(cutBetween(['n1'], all));
     const call = { process: 0, from: 1_100, to: 1_110 };
-    expect(quorum(alone().cas(null, 'v', true, call).build())).toMatchObject({ verdict: 'fail' });
-    expect(quorum(alone().cas(null, 'v', false, call).build())).toMatchObject({ verdict: 'pass' });
-    expect(quorum(alone().read('v', call).build())).toHaveProperty('notJudged');
+    expect(quorum(alone().cas(null, 'v', true, call).build())).toMatchObject({ outcome: 'failed' });
+    expect(quorum(alone().cas(null, 'v', false, call).build())).toMatchObject({ outcome: 'passed' });
+    expect(quorum(alone().read('v', call).build())).toHaveProperty('outcome', 'skipped');
   });
 
   test('is a violation under a one-way partition in either direction', () => {
-    expect(verdictOf(cut(oneWay(['n1'], all)))).toBe('fail');
-    expect(verdictOf(cut(oneWay(all, ['n1'])))).toBe('fail');
+    expect(outcomeOf(cut(oneWay(['n1'], all)))).toBe('failed');
+    expect(outcomeOf(cut(oneWay(all, ['n1'])))).toBe('failed');
   });
 
   test('is allowed if a majority is reachable, directly or through other nodes', () => {
-    expect(verdictOf(cut(cutBetween(['n1', 'n2', 'n3'], ['n4', 'n5'])))).toBe('not judged');
+    expect(outcomeOf(cut(cutBetween(['n1', 'n2', 'n3'], ['n4', 'n5'])))).toBe('skipped');
     // A bridge partition: n3 is connected to both sides.
-    expect(verdictOf(cut(cutBetween(['n1', 'n2'], ['n4', 'n5'])))).toBe('not judged');
+    expect(outcomeOf(cut(cutBetween(['n1', 'n2'], ['n4', 'n5'])))).toBe('skipped');
     // n1 is connected only to n2, which could be the leader.
-    expect(verdictOf(cut(cutBetween(['n1'], ['n3', 'n4', 'n5'])))).toBe('not judged');
+    expect(outcomeOf(cut(cutBetween(['n1'], ['n3', 'n4', 'n5'])))).toBe('skipped');
     // Requests from n1 travel through n2, and the responses return through n3.
     const roundabout = [...oneWay(['n1'], ['n3', 'n4', 'n5']), ...oneWay(['n2', 'n4', 'n5'], ['n1'])];
-    expect(verdictOf(cut(roundabout))).toBe('not judged');
+    expect(outcomeOf(cut(roundabout))).toBe('skipped');
   });
 
   test('is a violation if exactly half of the nodes are reachable', () => {
     const four = ['n1', 'n2', 'n3', 'n4'];
-    expect(verdictOf(cut(cutBetween(['n1', 'n2'], ['n3', 'n4']), base(four)))).toBe('fail');
+    expect(outcomeOf(cut(cutBetween(['n1', 'n2'], ['n3', 'n4']), base(four)))).toBe('failed');
   });
 
   test.each([
@@ -76,15 +76,15 @@ describe('a write that is acknowledged while links are cut', () => {
     ['completed after the heal started', 1_500, 2_005],
     ['spans the whole partition', 900, 2_100],
   ])('is not a violation if it %s, since it may have committed outside the partition', (_, from, to) => {
-    expect(verdictOf(cut(cutBetween(['n1'], all)), from, to)).not.toBe('fail');
+    expect(outcomeOf(cut(cutBetween(['n1'], all)), from, to)).not.toBe('failed');
   });
 
   test('is not checked while another fault is being injected, which may release held messages', () => {
     const slow: Fault = { kind: 'latency', target: 'all', latencyMs: 5, jitterMs: 0 };
     const run = () => cut(cutBetween(['n1'], all)).step(1_200, 1_300, 't', slow);
-    expect(verdictOf(run(), 1_195, 1_205)).toBe('pass');
-    expect(verdictOf(run(), 1_202, 1_208)).toBe('not judged');
-    expect(verdictOf(run(), 1_220, 1_230)).toBe('fail');
+    expect(outcomeOf(run(), 1_195, 1_205)).toBe('passed');
+    expect(outcomeOf(run(), 1_202, 1_208)).toBe('skipped');
+    expect(outcomeOf(run(), 1_220, 1_230)).toBe('failed');
   });
 
   test('is allowed if an earlier attempt went to the majority, but only if the result could have come back', () => {
@@ -101,9 +101,9 @@ describe('a write that is acknowledged while links are cut', () => {
       );
       return quorum(factsOf({ plan, history: resent }));
     };
-    expect(retried(cutBetween(['n1'], all))).toMatchObject({ verdict: 'fail' });
+    expect(retried(cutBetween(['n1'], all))).toMatchObject({ outcome: 'failed' });
     // n1 still receives messages from the others, so it may return the result of the first attempt.
-    expect(retried(oneWay(['n1'], all))).toHaveProperty('notJudged');
+    expect(retried(oneWay(['n1'], all))).toHaveProperty('outcome', 'skipped');
   });
 });
 
@@ -116,24 +116,24 @@ describe('a write that is acknowledged while nodes are not running', () => {
   };
 
   test('is a violation if a majority is down, until the restart begins', () => {
-    expect(verdictOf(killed('n2', 'n3', 'n4'))).toBe('fail');
-    expect(verdictOf(killed('n2', 'n3'))).toBe('not judged');
-    expect(verdictOf(killed('n2', 'n3', 'n4'), 2_010, 2_020)).toBe('not judged');
+    expect(outcomeOf(killed('n2', 'n3', 'n4'))).toBe('failed');
+    expect(outcomeOf(killed('n2', 'n3'))).toBe('skipped');
+    expect(outcomeOf(killed('n2', 'n3', 'n4'), 2_010, 2_020)).toBe('skipped');
   });
 
   test('is a violation if a majority is paused', () => {
     const pause: Fault = { kind: 'pause', target: 'majority' };
     const run = () => base().step(1_000, 2_000, 'p', pause, { nodes: ['n2', 'n3', 'n4'] });
-    expect(verdictOf(run())).toBe('fail');
+    expect(outcomeOf(run())).toBe('failed');
     // Another step killed and restarted n4, so it is running although the pause is still active.
-    expect(verdictOf(run().life(1_020, 'n4', 'down', 1).life(1_050, 'n4', 'up', 2))).toBe('not judged');
+    expect(outcomeOf(run().life(1_020, 'n4', 'down', 1).life(1_050, 'n4', 'up', 2))).toBe('skipped');
   });
 
   test('is allowed if a node that is being added could have relayed messages', () => {
     const add: Fault = { kind: 'membership', change: 'add', target: 'spare' };
     const run = () => cut(cutBetween(['n1'], all), base(five, [...five, 'n6']));
-    expect(verdictOf(run())).toBe('fail');
-    expect(verdictOf(run().stage(1_050, 'm', 'begins', add, { nodes: ['n6'] }))).toBe('not judged');
+    expect(outcomeOf(run())).toBe('failed');
+    expect(outcomeOf(run().stage(1_050, 'm', 'begins', add, { nodes: ['n6'] }))).toBe('skipped');
   });
 });
 
@@ -142,21 +142,21 @@ describe('the voters', () => {
     const run = cut(cutBetween(['n1'], all)).write('v', { process: 0, from: 1_100, to: 1_110 });
     const facts = run.build();
     const plan = { ...facts.plan, othersChangeVoters: true };
-    expect(quorum({ ...facts, plan })).toHaveProperty('notJudged');
+    expect(quorum({ ...facts, plan })).toHaveProperty('outcome', 'skipped');
   });
 
   test('a single voter is a majority on its own', () => {
     const run = base(['n1'], five);
-    expect(verdictOf(cut(cutBetween(['n1'], all), run))).toBe('not judged');
+    expect(outcomeOf(cut(cutBetween(['n1'], all), run))).toBe('skipped');
   });
 
   test('a majority of any possible configuration is enough', () => {
     const changed = (outcome: 'ok' | 'info') =>
       cut(cutBetween(['n1'], all)).change(500, 600, { from: five, to: ['n1'], outcome });
-    expect(verdictOf(changed('ok'))).toBe('not judged');
-    expect(verdictOf(changed('info'))).toBe('not judged');
+    expect(outcomeOf(changed('ok'))).toBe('skipped');
+    expect(outcomeOf(changed('info'))).toBe('skipped');
     const back = changed('ok').change(1_020, 1_030, { from: ['n1'], to: five });
-    expect(verdictOf(back)).toBe('fail');
+    expect(outcomeOf(back)).toBe('failed');
   });
 
   test('so is a majority of the previous one, unless its nodes have reported the change or kept following', () => {
@@ -175,11 +175,11 @@ describe('the voters', () => {
         .status(700, 'n1', { voters: four })
         .status(700, 'n2', { role: 'follower', term: 1 })
         .status(1_200, 'n2', { role: 'follower', term });
-    expect([1, 2].map((term) => verdictOf(following(term)))).toEqual(['fail', 'not judged']);
-    expect(verdictOf(grown())).toBe('not judged');
-    expect(verdictOf(grown().status(700, 'n1', { voters: four }))).toBe('not judged');
-    expect(verdictOf(grown().status(700, 'n1', { voters: four }).status(700, 'n2', { voters: four }))).toBe(
-      'fail',
+    expect([1, 2].map((term) => outcomeOf(following(term)))).toEqual(['failed', 'skipped']);
+    expect(outcomeOf(grown())).toBe('skipped');
+    expect(outcomeOf(grown().status(700, 'n1', { voters: four }))).toBe('skipped');
+    expect(outcomeOf(grown().status(700, 'n1', { voters: four }).status(700, 'n2', { voters: four }))).toBe(
+      'failed',
     );
   });
 });
@@ -197,28 +197,28 @@ describe('a node that has sent nothing to its peers', () => {
 
   test('must not acknowledge a write, since no other node can have received it', () => {
     const result = quorum(counted(none, none, none).write('v', { process: 0, from: 300, to: 310 }).build());
-    expect(result).toMatchObject({ verdict: 'fail' });
+    expect(result).toMatchObject({ outcome: 'failed' });
     expectWording(
       'no-bytes-sent',
       summaryOf(result),
       ...('evidence' in result ? (result.evidence[0]?.details ?? []) : []),
     );
     // Traffic between n2 and n3 does not help, because n1 never sent them the write.
-    expect(verdictOf(counted(none, { n1: 0, n2: 9, n3: 9 }, none), 300, 310)).toBe('fail');
+    expect(outcomeOf(counted(none, { n1: 0, n2: 9, n3: 9 }, none), 300, 310)).toBe('failed');
   });
 
   test('is known to be silent only up to the previous usage event, since a count may be sampled long before its event', () => {
-    expect(verdictOf(counted(none, none, none), 1_190, 1_199)).toBe('fail');
-    expect(verdictOf(counted(none, none, none), 1_190, 1_210)).not.toBe('fail');
-    expect(verdictOf(counted(none, none, none), 1_300, 1_310)).toBe('not judged');
+    expect(outcomeOf(counted(none, none, none), 1_190, 1_199)).toBe('failed');
+    expect(outcomeOf(counted(none, none, none), 1_190, 1_210)).not.toBe('failed');
+    expect(outcomeOf(counted(none, none, none), 1_300, 1_310)).toBe('skipped');
   });
 
   test('cannot be detected if the cluster does not count bytes', () => {
-    expect(verdictOf(counted({}, {}, {}), 300, 310)).toBe('not judged');
+    expect(outcomeOf(counted({}, {}, {}), 300, 310)).toBe('skipped');
   });
 
   test('does not matter if a majority of other nodes exchanges messages', () => {
-    expect(verdictOf(counted(none, { ...none, n1: 5, n2: 5 }, none), 300, 310)).toBe('not judged');
+    expect(outcomeOf(counted(none, { ...none, n1: 5, n2: 5 }, none), 300, 310)).toBe('skipped');
   });
 });
 
@@ -226,28 +226,28 @@ describe('a membership change that succeeds while links are cut', () => {
   const away = cutBetween(['n1', 'n2', 'n3'], ['n4', 'n5']);
   const granted = (to: readonly string[], from = 1_100, until = 1_110, rules = away): string => {
     const result = quorum(cut(rules).change(from, until, { from: five, to }).build());
-    return 'notJudged' in result ? 'not judged' : result.verdict;
+    return result.outcome;
   };
 
   test('needs a majority of both the old and the new voters if several voters change', () => {
-    expect(granted(['n1', 'n4', 'n5'])).toBe('fail');
-    expect(granted(['n1', 'n2', 'n4'])).not.toBe('fail');
+    expect(granted(['n1', 'n4', 'n5'])).toBe('failed');
+    expect(granted(['n1', 'n2', 'n4'])).not.toBe('failed');
   });
 
   test('needs no quorum if the configuration is unchanged', () => {
-    expect(granted(five, 1_100, 1_110, cutBetween(['n1'], all))).not.toBe('fail');
+    expect(granted(five, 1_100, 1_110, cutBetween(['n1'], all))).not.toBe('failed');
   });
 
   test('needs a majority of either the old or the new voters if one voter changes', () => {
-    expect(granted(['n1', 'n3', 'n4', 'n5'])).not.toBe('fail');
+    expect(granted(['n1', 'n3', 'n4', 'n5'])).not.toBe('failed');
     expect(
       granted(['n1', 'n3', 'n4', 'n5'], 1_100, 1_110, cutBetween(['n1', 'n2'], ['n3', 'n4', 'n5'])),
-    ).toBe('fail');
+    ).toBe('failed');
   });
 
   test('is not a violation if it was requested before the partition, or completed after it', () => {
-    expect(granted(['n1', 'n4', 'n5'], 900, 1_110)).not.toBe('fail');
-    expect(granted(['n1', 'n4', 'n5'], 1_100, 2_100)).not.toBe('fail');
+    expect(granted(['n1', 'n4', 'n5'], 900, 1_110)).not.toBe('failed');
+    expect(granted(['n1', 'n4', 'n5'], 1_100, 2_100)).not.toBe('failed');
   });
 });
 
@@ -275,9 +275,9 @@ describe('a store with an adapter', () => {
       () => split(four, 2).change(1_100, 1_110, { from: four, to: five }),
     ],
   ])('gets only advice for %s, which fails a node of the contract', (_, run) => {
-    expect(quorum(asStore(run()))).toMatchObject({ verdict: 'pass', examined: { 'commits on half': 1 } });
+    expect(quorum(asStore(run()))).toMatchObject({ outcome: 'passed', examined: { 'commits on half': 1 } });
     expect(adviceIn(asStore(run()))).toEqual([expect.stringMatching(mentioning('n1', '1.11 s'))]);
-    expect(quorum(run().build())).toMatchObject({ verdict: 'fail' });
+    expect(quorum(run().build())).toMatchObject({ outcome: 'failed' });
     expect(adviceIn(run().build())).toEqual([]);
   });
 
@@ -286,13 +286,13 @@ describe('a store with an adapter', () => {
     ['a write on two of five', split(five, 2).write('v', call)],
     ['a change on one of four', split(four, 1).change(1_100, 1_110, { from: four, to: three })],
   ])('fails for %s', (_, run) => {
-    expect(quorum(asStore(run))).toMatchObject({ verdict: 'fail' });
+    expect(quorum(asStore(run))).toMatchObject({ outcome: 'failed' });
     expect(adviceIn(asStore(run))).toEqual([]);
   });
 
   test('gets no advice for a write that may have committed after the heal', () => {
     const facts = asStore(split(four, 2).write('v', { ...call, to: 2_100 }));
-    expect(quorum(facts)).toEqual(expect.objectContaining({ verdict: 'pass', examined: { writes: 1 } }));
+    expect(quorum(facts)).toEqual(expect.objectContaining({ outcome: 'passed', examined: { writes: 1 } }));
     expect(adviceIn(facts)).toEqual([]);
   });
 
@@ -312,8 +312,8 @@ describe('a store with an adapter', () => {
       .status(1_500, 'n2', { role: 'follower' })
       .write('v', call);
     expect([asStore(run), run.build()].map(quorum)).toMatchObject([
-      { verdict: 'undecided' },
-      { verdict: 'fail' },
+      { outcome: 'inconclusive' },
+      { outcome: 'failed' },
     ]);
   });
 });

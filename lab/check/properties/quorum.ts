@@ -67,7 +67,7 @@ export const quorum = property('quorum', 'safety', (facts) => {
     ...('examined' in checks &&
       onHalf > 0 &&
       conclude({ ...checks.examined, 'commits on half': onHalf }, noneSent)),
-    skipKind: 'not-applicable',
+    skipCause: 'not-applicable',
     holds: `Writes sent to nodes that could not reach a majority: ${sent.length}. ${outcome}`,
   };
 });

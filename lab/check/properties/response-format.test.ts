@@ -17,10 +17,10 @@ describe('answers', () => {
   test('fails a malformed status or response, and reports the problem', () => {
     for (const bad of [badStatus, badResponse]) {
       const result = responseFormat(new RunBuilder().allUp(1).observe(50, bad).build());
-      expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
+      expect(result).toMatchObject({ outcome: 'failed', concern: 'safety' });
       expect(JSON.stringify(result)).toContain(bad.value.problem);
     }
-    expect(responseFormat(new RunBuilder().allUp(1).build())).toHaveProperty('notJudged');
+    expect(responseFormat(new RunBuilder().allUp(1).build())).toHaveProperty('outcome', 'skipped');
   });
 
   test('ignores a truncated response from a node that is being killed', () => {
@@ -29,7 +29,7 @@ describe('answers', () => {
       .life(49, 'n1', 'down', 1)
       .observe(50, badStatus)
       .observe(50, badResponse);
-    expect(responseFormat(run.build())).toHaveProperty('notJudged');
+    expect(responseFormat(run.build())).toHaveProperty('outcome', 'skipped');
   });
 
   test('ignores a malformed response only if the client link of that node had a fault', () => {
@@ -48,7 +48,7 @@ describe('answers', () => {
         )
         .observe(60, badResponse)
         .build();
-    expect(responseFormat(cutAt('n1'))).toHaveProperty('notJudged');
-    expect(responseFormat(cutAt('n2'))).toMatchObject({ verdict: 'fail' });
+    expect(responseFormat(cutAt('n1'))).toHaveProperty('outcome', 'skipped');
+    expect(responseFormat(cutAt('n2'))).toMatchObject({ outcome: 'failed' });
   });
 });

@@ -1,10 +1,10 @@
 /** Helpers that assert on the data in evidence text without depending on its wording. */
 import { expectGolden } from '../../support/testing/golden.ts';
-import type { PropertyResult, UnjudgedProperty } from '../property.ts';
+import type { PropertyOrSkip } from '../property.ts';
 
 /** Returns the summaries of a result, one per line, or the reason why the property was skipped. */
-export function summaryOf(result: PropertyResult | UnjudgedProperty): string {
-  return 'evidence' in result ? result.evidence.map(({ summary }) => summary).join('\n') : result.notJudged;
+export function summaryOf(result: PropertyOrSkip): string {
+  return 'evidence' in result ? result.evidence.map(({ summary }) => summary).join('\n') : result.reason;
 }
 
 /** Matches a text that contains each of these names and numbers as a whole word, in any order. */

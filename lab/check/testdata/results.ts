@@ -1,10 +1,26 @@
 import { conclude } from '../../support/check-outcome.ts';
-import { requiredProperty, type Concern, type PropertyResult, type Verdict } from '../property.ts';
+import {
+  requiredProperty,
+  resultOfFinding,
+  withEvidence,
+  type Concern,
+  type Evidence,
+  type PropertyResult,
+} from '../property.ts';
 import { RunBuilder } from './run-builder.ts';
 
-/** Returns a result without evidence. A passing result counts one examined operation. */
-export function resultOf(name: string, verdict: Verdict, concern: Concern): PropertyResult {
-  if (verdict !== 'pass') return { name, verdict, concern, evidence: [] };
+/** Returns a result with the given evidence, if it is no pass. A passing result counts one examined operation. */
+export function resultOf(
+  name: string,
+  verdict: 'pass' | 'fail' | 'undecided',
+  concern: Concern,
+  evidence: readonly Evidence[] = [],
+): PropertyResult {
+  if (verdict !== 'pass')
+    return withEvidence(
+      resultOfFinding(name, { verdict, concern, evidence: { summary: '', events: [] } }),
+      evidence,
+    );
   const passing = requiredProperty(name, concern, () =>
     conclude({ operations: 1 }, { reason: '', remedy: '' }),
   );

@@ -27,7 +27,7 @@ const skipCauses = {
 
 function checkOf(node: TestedProgram, finding: CheckFinding, hasFailure: boolean): CheckResult {
   const { check: name } = finding;
-  if (finding.outcome === 'passed') return { name, outcome: 'passed' };
+  if (finding.outcome === 'passed') return { name, outcome: 'passed', examined: finding.examined };
   if (finding.outcome === 'failed') return { name, outcome: 'failed', concern: 'safety', seen: finding.seen };
   const { cause, reason, remedy } = finding;
   if (cause === 'lab' || cause === 'unmapped') return { name, outcome: 'inconclusive', cause: 'lab', reason };

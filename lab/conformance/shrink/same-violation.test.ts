@@ -1,11 +1,12 @@
 import { expect, test } from '@jest/globals';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { PropertyResult } from '../../check/property.ts';
+import { resultOf } from '../../check/testdata/results.ts';
 import { sameViolations } from './same-violation.ts';
 
 function failed(name: string, ...rules: RaftRuleName[]): PropertyResult {
   const evidence = [{ summary: '', events: [] }, ...rules.map((rule) => ({ summary: '', events: [], rule }))];
-  return { name, verdict: 'fail', concern: 'safety', evidence };
+  return resultOf(name, 'fail', 'safety', evidence);
 }
 
 const violationsOf = (rule: RaftRuleName | undefined, ...properties: PropertyResult[]) =>

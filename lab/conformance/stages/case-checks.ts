@@ -1,4 +1,5 @@
 /** Converts the results of test cases and reproducers into the checks of a stage. */
+import { concludeCheck } from '../../check/check-result.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import { describeInconclusive, type CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -7,7 +8,6 @@ import { renderTranscript } from '../report/transcript-lines.ts';
 import { failsAsExpected } from '../runner/expected-results.ts';
 import type { CaseGroup } from '../runner/findings.ts';
 import type { NodeNotTestable } from '../runner/node-not-testable.ts';
-import { failureOfCase } from '../runner/severity.ts';
 import { statusOfCase } from '../runner/suite-result.ts';
 import { resultWithoutRun, type TestResult } from '../runner/test-result.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
@@ -31,12 +31,12 @@ export function checkOfCase(
   const { name } = result.testCase;
   switch (result.outcome) {
     case 'passed':
-      return { name, outcome: 'passed' };
+      return { name, outcome: 'passed', examined: result.examined };
     case 'advice': {
       const [status, headline] = [statusOfCase(result), failureHeadline(result)];
       return status.outcome === 'inconclusive'
         ? { name, ...status, reason: headline }
-        : { name, outcome: 'passed', advice: headline };
+        : { ...concludeCheck(name, { hints: 1 }), ...{ advice: headline } };
     }
     case 'failed': {
       const status = statusOfCase<'failed'>(result, failsAsExpected(expected, result));
@@ -47,12 +47,7 @@ export function checkOfCase(
         ...(crash?.calls ?? []),
         ...renderTranscript(transcript),
       ];
-      const { severity, consequence } = failureOfCase(
-        result,
-        result.isCourseCode === true ? 'course' : 'general',
-      );
-      const impact = { severity, consequence };
-      return { name, ...status, rule, seen, details, impact };
+      return { name, ...status, rule, seen, details };
     }
     case 'skipped': {
       const cause = skipCauses[result.skipCause];

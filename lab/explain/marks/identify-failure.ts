@@ -1,4 +1,5 @@
 /** Selects the event that best explains a failed run of a student's code. */
+import { isFailure } from '../../check/check-result.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { repeatedAppend, type RepeatedAppend } from '../../check/diagnosis/repeated-append.ts';
 import { failureToExplain } from '../story/build-story.ts';
@@ -34,7 +35,7 @@ export function identifyFailure({
 }: JudgedProgramRun): IdentifiedFailure | undefined {
   const { verdict, exitCode, cause, properties, facts } = judgement;
   if (verdict !== 'fail') return undefined;
-  const failed = properties.filter((property) => property.verdict === 'fail');
+  const failed = properties.filter(isFailure);
   const evidence = failed.flatMap((property) => property.evidence);
   const located = [cause, ...evidence].find((each) => detailsOf(each) !== undefined);
   const rule = located?.rule;

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { join } from 'node:path';
 import { randomText, seededRandom } from '@raft-lab/workloads';
+import { resultOf } from '../../check/testdata/results.ts';
 import type { LinkRule } from '../../formats/history/history.ts';
 import { contractGuarantees } from '../../formats/history/guarantees.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
@@ -31,7 +32,7 @@ for (let ms = 20; ms < 1_000; ms += 20) busy.write(`v${ms}`, { process: ms, from
 const passed = judge(busy.phase(1_100, 'stop').build());
 
 function failedWith(name: string, evidence: Evidence): Judgement {
-  const property = { name, verdict: 'fail', concern: 'safety', evidence: [evidence] } as const;
+  const property = resultOf(name, 'fail', 'safety', [evidence]);
   return { ...passed, verdict: 'fail', exitCode: 1, properties: [property], cause: undefined };
 }
 

@@ -2,6 +2,7 @@
  * Builds a story, the step-by-step explanation of a failed run. Its steps are the evidence, the violation,
  * and the faults and elections around them.
  */
+import { isFailure } from '../../check/check-result.ts';
 import { tracesIn } from '../../check/invariants/messages/message-traces.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { valueToWrite, type Operation } from '../../formats/history/operations.ts';
@@ -29,7 +30,7 @@ import { isShrunkPlan } from '../../formats/plan/scenario/shrunk.ts';
  * a node's exit matters less than a Raft rule that was violated before it.
  */
 export function failureToExplain(properties: readonly PropertyResult[]): PropertyResult | undefined {
-  const failures = properties.filter(({ verdict }) => verdict === 'fail');
+  const failures = properties.filter(isFailure);
   const first = failures.find(({ concern }) => concern !== 'lab') ?? failures[0];
   const lineOf = ({ evidence }: PropertyResult): number => evidence[0]?.events.at(-1) ?? Infinity;
   if (first?.name === 'alive') {

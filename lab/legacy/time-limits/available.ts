@@ -71,7 +71,7 @@ export const available = property('available', 'liveness', (facts) => {
       { reads: checkOf(kinds[0], 'read intervals'), writes: checkOf(kinds[1], 'write intervals') },
       noInterval,
     ),
-    skipKind: services.length === 0 ? 'not-applicable' : 'not-checked',
+    skipCause: services.length === 0 ? 'not-applicable' : 'no-evidence',
     holds: `A healthy majority served requests in ${served.length === 1 ? 'one interval' : `${served.length} intervals`} longer than ${seconds(graceNs)}, ${seconds(servedNs)} in total.`,
   };
 });

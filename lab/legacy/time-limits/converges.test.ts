@@ -47,8 +47,8 @@ function append(prevLogIndex: number, leaderCommit = 5): Call {
 }
 
 test('a phase passes only with a write', () => {
-  expect(check(written(quietRun()))).toMatchObject({ verdict: 'pass' });
-  expect(check(quietRun())).toMatchObject({ verdict: 'fail', concern: 'liveness' });
+  expect(check(written(quietRun()))).toMatchObject({ outcome: 'passed' });
+  expect(check(quietRun())).toMatchObject({ outcome: 'failed', concern: 'liveness' });
 });
 
 test('a voter without a status is not reported as having another term', () => {
@@ -57,18 +57,18 @@ test('a voter without a status is not reported as having another term', () => {
   run.status(500, 'n2', { role: 'follower', leader: 'n1' });
   for (const ms of [500, ...times(100)]) run.status(ms, 'n1', { role: 'leader', leader: 'n1' });
   expect(check(run)).toMatchObject({
-    verdict: 'fail',
+    outcome: 'failed',
     evidence: [{ summary: expect.stringMatching(mentioning('but n2', 'status')) }],
   });
   expect(check(quietRun((node) => ({ term: node === 'n1' ? 2 : 1 })))).toMatchObject({
-    verdict: 'fail',
+    outcome: 'failed',
     evidence: [{ summary: expect.stringMatching(mentioning('terms')) }],
   });
 });
 
 test('a follower may lag until the first write of its leader, but not after it', () => {
-  expect(check(written(lagging(1_300)))).toMatchObject({ verdict: 'pass' });
-  expect(check(written(lagging()))).toMatchObject({ verdict: 'fail' });
+  expect(check(written(lagging(1_300)))).toMatchObject({ outcome: 'passed' });
+  expect(check(written(lagging()))).toMatchObject({ outcome: 'failed' });
   expect(
     check(
       written(lagging(), 600),
@@ -84,9 +84,9 @@ test.each([
   ['goes-back-to-agreement', written(lagging()), rpcs(() => append(5), { success: false })],
   ['commits-what-quorum-holds', quietRun(), rpcs(() => append(6), { success: true })],
 ])('the messages explain a stall with %s, which the user can accept', (rule, run, messages) => {
-  expect(check(run, messages)).toMatchObject({ verdict: 'fail', evidence: [{ rule }] });
+  expect(check(run, messages)).toMatchObject({ outcome: 'failed', evidence: [{ rule }] });
   const accepted = converges({ ...run.build(), messages, accepts: (_, evidence) => evidence.rule === rule });
-  expect(accepted).not.toHaveProperty('verdict');
+  expect(accepted).toHaveProperty('outcome', 'skipped');
 });
 
 test.each([
@@ -95,22 +95,22 @@ test.each([
   ['a few slow elections', quietRun((_, ms) => (ms > 500 ? { role: 'candidate', term: ms >> 10 } : {})), []],
   ['another fault', quietRun().step(900, 9_500, 's', { kind: 'pause', target: 'n2' }, { nodes: ['n2'] }), []],
 ])('a phase with %s is skipped', (_, run, messages) => {
-  expect(check(run, messages)).toMatchObject({ kind: 'not-checked' });
+  expect(check(run, messages)).toMatchObject({ cause: 'no-evidence' });
 });
 
 test.each([
   ['a stall', quietRun()],
   ['a series of elections', quietRun((_, ms) => ({ term: ms >> 9 }))],
 ])('%s fails, unless the machine was overloaded', (_, run) => {
-  expect(check(run)).toMatchObject({ verdict: 'fail' });
+  expect(check(run)).toMatchObject({ outcome: 'failed' });
   for (const ms of times(1_000)) run.observe(ms + 1_000, { f: 'processor-wait', value: { ms: 900 } });
-  expect(check(run)).toMatchObject({ verdict: 'undecided', evidence: [{ overloaded: true }] });
+  expect(check(run)).toMatchObject({ outcome: 'inconclusive', evidence: [{ overloaded: true }] });
 });
 
 test.each([
-  [100_000, 'undecided'],
-  [200_000, 'fail'],
-])("an overloaded machine only extends a store's limit: a stall of %d ms is %s", (endMs, verdict) => {
+  [100_000, 'inconclusive'],
+  [200_000, 'failed'],
+])("an overloaded machine only extends a store's limit: a stall of %d ms is %s", (endMs, outcome) => {
   const run = new RunBuilder().allUp(0).phase(1, 'faults');
   run.step(1_000, endMs, 'q', fault, { nodes: majority, rules: cutBetween(majority, ['n3']) });
   for (let ms = 500; ms < endMs; ms += 1_000)
@@ -118,62 +118,62 @@ test.each([
       .status(ms, 'n1', { role: 'leader', leader: 'n1', appliedIndex: 5 })
       .status(ms, 'n2', { leader: 'n1', appliedIndex: 3 })
       .observe(ms, { f: 'processor-wait', value: { ms: 900 } });
-  expect(converges({ ...run.build(), progressWithinMs: 60_000 })).toMatchObject({ verdict });
+  expect(converges({ ...run.build(), progressWithinMs: 60_000 })).toMatchObject({ outcome });
 });
 
 test('with a short limit, a stall on an overloaded machine is inconclusive, however long it lasts', () => {
   const run = quietRun();
   const checkWithShortLimit = () =>
     converges({ ...run.build(), plan: { ...run.plan, recoverWithinMs: 2_000 } });
-  expect(checkWithShortLimit()).toMatchObject({ verdict: 'fail' });
+  expect(checkWithShortLimit()).toMatchObject({ outcome: 'failed' });
   for (const ms of times(1_000)) run.observe(ms + 1_000, { f: 'processor-wait', value: { ms: 900 } });
-  expect(checkWithShortLimit()).toMatchObject({ verdict: 'undecided', evidence: [{ overloaded: true }] });
+  expect(checkWithShortLimit()).toMatchObject({ outcome: 'inconclusive', evidence: [{ overloaded: true }] });
 });
 
 test.each([
-  ['spin', { nodesCpuMs: 1_500 }, 0, 'fail'],
-  ['spin, which once stalls the lab', { nodesCpuMs: 1_500 }, 150, 'fail'],
-  ['spin while the lab hardly runs', { nodesCpuMs: 1_500 }, 3_000, 'undecided'],
-  ['get little CPU time', { nodesCpuMs: 200 }, 0, 'undecided'],
-  ['spin under an extreme load', { nodesCpuMs: 1_500, loadPerCore: 20 }, 0, 'undecided'],
-])('a stall on a saturated machine, where the nodes %s', (_, measured, lagMs, verdict) => {
+  ['spin', { nodesCpuMs: 1_500 }, 0, 'failed'],
+  ['spin, which once stalls the lab', { nodesCpuMs: 1_500 }, 150, 'failed'],
+  ['spin while the lab hardly runs', { nodesCpuMs: 1_500 }, 3_000, 'inconclusive'],
+  ['get little CPU time', { nodesCpuMs: 200 }, 0, 'inconclusive'],
+  ['spin under an extreme load', { nodesCpuMs: 1_500, loadPerCore: 20 }, 0, 'inconclusive'],
+])('a stall on a saturated machine, where the nodes %s', (_, measured, lagMs, outcome) => {
   const run = quietRun();
   for (const ms of times(1_000))
     run.observe(ms + 1_000, { f: 'processor-wait', value: { ms: 900, ...measured } });
   if (lagMs > 0) run.lag(5_500, lagMs);
   const result = converges({ ...run.build(), plan: { ...run.plan, recoverWithinMs: 2_000 } });
-  expect(result).toMatchObject({ verdict });
+  expect(result).toMatchObject({ outcome });
 });
 
 test.each([
-  [20_000, 'fail'],
-  [200, 'undecided'],
-])('a stall on a saturated machine, where the leader sends %d bytes per ms: %s', (bytesPerMs, verdict) => {
+  [20_000, 'failed'],
+  [200, 'inconclusive'],
+])('a stall on a saturated machine, where the leader sends %d bytes per ms: %s', (bytesPerMs, outcome) => {
   const run = quietRun();
   for (const ms of times(1_000))
     run.observe(ms + 1_000, { f: 'processor-wait', value: { ms: 900, nodesCpuMs: 200 } });
   for (const ms of [0, 5_000, 10_000])
     run.observe(ms, { f: 'usage', value: { peerBytesSent: { n1: ms * bytesPerMs }, diskBytes: {} } });
   expect(converges({ ...run.build(), plan: { ...run.plan, recoverWithinMs: 2_000 } })).toMatchObject({
-    verdict,
+    outcome,
   });
 });
 
 test('repeated pre-votes under one leader fail, unless the nodes were stalled', () => {
   const preVote: Call = { type: 'RequestVote', term: 2, lastLogIndex: 5, lastLogTerm: 1, preVote: true };
   const every = (ms: number) => [...rpcs(() => append(5), { success: true }), ...rpcs(() => preVote, {}, ms)];
-  expect(check(written(quietRun()), every(4_000))).toMatchObject({ verdict: 'pass' });
+  expect(check(written(quietRun()), every(4_000))).toMatchObject({ outcome: 'passed' });
   expect(check(written(quietRun()), every(400))).toMatchObject({
     evidence: [{ rule: 'election-timer-reset' }],
   });
-  expect(check(written(quietRun(undefined, 200)), every(400))).toMatchObject({ verdict: 'undecided' });
+  expect(check(written(quietRun(undefined, 200)), every(400))).toMatchObject({ outcome: 'inconclusive' });
 });
 
 test('without statuses, only the write is checked', () => {
   const run = new RunBuilder().allUp(0).phase(1, 'faults');
   run.step(1_000, 9_000, 'q', fault, { nodes: run.plan.nodes });
-  expect(check(run)).toMatchObject({ verdict: 'fail' });
-  expect(check(written(run))).toMatchObject({ verdict: 'pass', skipped: [{ name: 'converges/leader' }] });
+  expect(check(run)).toMatchObject({ outcome: 'failed' });
+  expect(check(written(run))).toMatchObject({ outcome: 'passed', skipped: [{ name: 'converges/leader' }] });
 });
 
 test('a run without a quiet step does not list the property', () => {

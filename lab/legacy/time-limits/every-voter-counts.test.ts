@@ -52,12 +52,12 @@ const silent = (cut: string): Round => ({
 
 describe('every voter counts', () => {
   test('passes if all keys were read with each voter isolated in turn', () => {
-    expect(everyVoterCounts(run(whole).build())).toMatchObject({ verdict: 'pass' });
+    expect(everyVoterCounts(run(whole).build())).toMatchObject({ outcome: 'passed' });
   });
 
   test('fails if a majority received the reads and served none', () => {
     const result = everyVoterCounts(run([...whole.slice(0, 2), silent('n3')]).build());
-    expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
+    expect(result).toMatchObject({ outcome: 'failed', concern: 'liveness' });
     expect(summaryOf(result)).toMatch(mentioning('n3', 'x', 'y'));
   });
 
@@ -82,9 +82,9 @@ describe('every voter counts', () => {
   );
 
   test.each([
-    [{}, 'fail'],
-    [{ hasAdapter: true }, 'undecided'],
-  ])('with %j, a majority that needs a node which may have been added is %s', (value, verdict) => {
+    [{}, 'failed'],
+    [{ hasAdapter: true }, 'inconclusive'],
+  ])('with %j, a majority that needs a node which may have been added is %s', (value, outcome) => {
     const { cut, reads } = silent('n3');
     const ofJoiner = all('n4').map((read) => ({ ...read, outcome: 'fail' as const }));
     const facts = run([...whole.slice(0, 2), { cut, reads: [...reads, ...ofJoiner] }])
@@ -92,12 +92,12 @@ describe('every voter counts', () => {
       .observe(6, { f: 'life', node: 'n4', value: { life: 1, state: 'up' } })
       .change(10, 20, { from: voters, to: [...voters, 'n4'], outcome: 'info' })
       .build();
-    expect(everyVoterCounts(facts)).toMatchObject({ verdict });
+    expect(everyVoterCounts(facts)).toMatchObject({ outcome });
   });
 
   test('does not count a read that the isolated node served', () => {
     const cheat: Round = { ...silent('n3'), reads: [...silent('n3').reads, ...all('n3')] };
-    expect(everyVoterCounts(run([...whole.slice(0, 2), cheat]).build())).toMatchObject({ verdict: 'fail' });
+    expect(everyVoterCounts(run([...whole.slice(0, 2), cheat]).build())).toMatchObject({ outcome: 'failed' });
   });
 
   test('fails if a single key could not be read', () => {
@@ -110,7 +110,7 @@ describe('every voter counts', () => {
       ],
     };
     const result = everyVoterCounts(run([...whole.slice(0, 2), half]).build());
-    expect(result).toMatchObject({ verdict: 'fail' });
+    expect(result).toMatchObject({ outcome: 'failed' });
     expect(summaryOf(result)).toMatch(mentioning('y'));
     expect(summaryOf(result)).not.toMatch(mentioning('x'));
   });
@@ -118,7 +118,7 @@ describe('every voter counts', () => {
   test('names the round that ended the reads before the voters that were left', () => {
     const result = everyVoterCounts(run([{ ...silent('n1'), lasts: 900 }]).build());
     expect(result).toMatchObject({
-      verdict: 'undecided',
+      outcome: 'inconclusive',
       evidence: [{ events: [expect.any(Number)] }, { events: [] }, { events: [] }],
     });
   });
@@ -142,14 +142,14 @@ describe('every voter counts', () => {
     ],
   ])('is inconclusive when %s', (_, build) => {
     expect(everyVoterCounts(build([...whole]).build())).toMatchObject({
-      verdict: 'undecided',
+      outcome: 'inconclusive',
       concern: 'liveness',
     });
   });
 
   test('is skipped for two voters', () => {
     const two = new RunBuilder({ nodes: ['n1', 'n2'], voters: ['n1', 'n2'] }).allUp(1).build();
-    expect(everyVoterCounts(two)).toHaveProperty('notJudged');
+    expect(everyVoterCounts(two)).toHaveProperty('outcome', 'skipped');
   });
 
   describe('uses the final configuration', () => {
@@ -176,10 +176,10 @@ describe('every voter counts', () => {
         ['n3', 'n4'],
       ] as const;
       expect(without(changed(swapped), rounds)).toMatchObject({
-        verdict: 'undecided',
+        outcome: 'inconclusive',
         evidence: [{ summary: expect.stringMatching(mentioning('n4')) }],
       });
-      expect(without(changed(swapped), [...rounds, ['n4', 'n2']])).toMatchObject({ verdict: 'pass' });
+      expect(without(changed(swapped), [...rounds, ['n4', 'n2']])).toMatchObject({ outcome: 'passed' });
     });
 
     test('after a change with an unknown outcome, requires only the definite voters to be isolated', () => {
@@ -188,12 +188,12 @@ describe('every voter counts', () => {
         ['n3', 'n2'],
         ['n1', 'n2'],
       ] as const;
-      expect(without(changed(['n1', 'n2', 'n3', 'n4'], 'info'), rounds)).toMatchObject({ verdict: 'pass' });
+      expect(without(changed(['n1', 'n2', 'n3', 'n4'], 'info'), rounds)).toMatchObject({ outcome: 'passed' });
     });
 
     test('fails if any round fails, even if another round isolated the same voter and succeeded', () => {
       const built = run([...whole, silent('n3')]);
-      expect(everyVoterCounts(built.build())).toMatchObject({ verdict: 'fail' });
+      expect(everyVoterCounts(built.build())).toMatchObject({ outcome: 'failed' });
     });
   });
 });

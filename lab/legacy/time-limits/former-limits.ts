@@ -2,14 +2,14 @@
  * Runs that were recorded up to version 0.8 have no progress checks. They keep their verdicts, which came from the time
  * limits in this folder.
  */
+import { skippedCheck } from '../../check/check-result.ts';
 import type { Facts, Run } from '../../check/facts/facts.ts';
 import {
+  excused,
   property,
-  type PropertyFinding,
-  type PropertyResult,
-  type UnjudgedProperty,
   type Property,
-  skippedProperty,
+  type PropertyFinding,
+  type PropertyOrSkip,
 } from '../../check/property.ts';
 import { available } from './available.ts';
 import { idleJoiners, notCaughtUp } from './catch-up.ts';
@@ -20,16 +20,13 @@ import { recovers } from './recovers.ts';
 import { slowSnapshot } from './slow-snapshots.ts';
 import { stuckChanges } from './stuck-changes.ts';
 import type { JudgedRun } from '../../check/verdict.ts';
-import { isViolated } from '../../check/judged-by.ts';
 import { setupOf } from '../../formats/history/setup.ts';
-
-type Result = PropertyResult | UnjudgedProperty;
 
 const replaced: Readonly<Record<string, Property>> = {
   available: (facts) =>
     facts.timingSkipped === undefined
       ? available(facts)
-      : skippedProperty('available', facts.timingSkipped, 'not-applicable'),
+      : skippedCheck('available', 'not-applicable', facts.timingSkipped),
   converges,
   recovers,
   'every-voter-counts': everyVoterCounts,
@@ -47,17 +44,17 @@ export function withFormerLimits(run: Run): JudgedRun {
   return setupOf(run.history).checksProgress === true ? run : { ...run, amend: byFormerLimits };
 }
 
-export function byFormerLimits(current: Result, facts: Facts): Result {
+export function byFormerLimits(current: PropertyOrSkip, facts: Facts): PropertyOrSkip {
   const result = replaced[current.name]?.(facts) ?? withAdded(current, facts);
-  if (!isViolated(result) || result.concern !== 'liveness' || facts.stoppedAt !== undefined) return result;
+  if (result.outcome !== 'failed' || result.concern !== 'liveness' || facts.stoppedAt !== undefined)
+    return result;
   const excuse = slowSnapshot(facts);
-  return excuse === undefined
-    ? result
-    : { ...result, verdict: 'undecided', evidence: [excuse, ...result.evidence] };
+  return excuse === undefined ? result : excused(result, excuse);
 }
 
-function withAdded(result: Result, facts: Facts): Result {
-  if ('verdict' in result ? result.verdict === 'fail' : result.kind === 'not-applicable') return result;
+function withAdded(result: PropertyOrSkip, facts: Facts): PropertyOrSkip {
+  if (result.outcome === 'skipped' ? result.cause === 'not-applicable' : result.outcome === 'failed')
+    return result;
   const [first, ...others] = added[result.name]?.(facts) ?? [];
   return first === undefined ? result : property(result.name, 'liveness', () => [first, ...others])(facts);
 }

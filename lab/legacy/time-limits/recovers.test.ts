@@ -17,7 +17,7 @@ describe('recovers', () => {
       .status(healed + 400, 'n1', { role: 'leader' })
       .build();
     expect(recovers(run)).toMatchObject({
-      verdict: 'pass',
+      outcome: 'passed',
       evidence: [{ summary: expect.stringMatching(mentioning('0.312 s')) }],
     });
   });
@@ -26,7 +26,7 @@ describe('recovers', () => {
     const run = base()
       .write('a', call(0, healed - 500, healed + 50))
       .status(healed + 60, 'n1', { role: 'leader' });
-    expect(recovers(run.build())).toMatchObject({ verdict: 'pass' });
+    expect(recovers(run.build())).toMatchObject({ outcome: 'passed' });
   });
 
   test('does not count reads or a compare-and-set that did not swap', () => {
@@ -38,7 +38,7 @@ describe('recovers', () => {
       .phase(healed + 5_001, 'final-reads')
       .build();
     const result = recovers(run);
-    expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
+    expect(result).toMatchObject({ outcome: 'failed', concern: 'liveness' });
     expect(result).toHaveProperty('evidence.0.details', [
       expect.stringMatching(mentioning('n1', '/status')),
       expect.stringMatching(mentioning('n2', '14 s', 'candidate', 99, 'unknown')),
@@ -60,7 +60,7 @@ describe('recovers', () => {
       .write('a', call(0, healed + 100, healed + 7_200))
       .phase(healed + 8_000, 'stop')
       .build();
-    expect(recovers(run)).toMatchObject({ verdict: 'fail' });
+    expect(recovers(run)).toMatchObject({ outcome: 'failed' });
     expect(summaryOf(recovers(run))).toMatch(mentioning('7.20 s'));
   });
 
@@ -71,9 +71,9 @@ describe('recovers', () => {
         run.observe(healed + second * 1_000, { f: 'processor-wait', value: { ms: 400 } });
       return JSON.stringify(recovers(run.phase(healed + 20_000, 'stop').build()));
     };
-    expect(after(6_900)).toContain('"undecided"');
+    expect(after(6_900)).toContain('"inconclusive"');
     expect(after(6_900)).toContain('"overloaded":true');
-    expect(after(7_100)).toContain('"fail"');
+    expect(after(7_100)).toContain('"failed"');
   });
 
   test('is inconclusive if the lab stalled, sent no write, stopped early, or never healed', () => {
@@ -85,7 +85,7 @@ describe('recovers', () => {
       .phase(healed + 3_000, 'stop');
     const neverHealed = new RunBuilder().allUp(1).phase(10, 'faults').phase(90, 'stop');
     for (const run of [lagged, untried, early, neverHealed])
-      expect(recovers(run.build())).toMatchObject({ verdict: 'undecided' });
+      expect(recovers(run.build())).toMatchObject({ outcome: 'inconclusive' });
   });
 
   test('passes if a write succeeds in time, even if the lab stalled', () => {
@@ -93,13 +93,13 @@ describe('recovers', () => {
       .lag(healed + 1_000, 500)
       .write('a', call(0, healed + 1_100, healed + 1_200))
       .status(healed + 1_300, 'n1', { role: 'leader' });
-    expect(recovers(run.build())).toMatchObject({ verdict: 'pass' });
+    expect(recovers(run.build())).toMatchObject({ outcome: 'passed' });
   });
 
   test('fails if writes succeed but no node reports being the leader, once all nodes were polled', () => {
     const run = base().write('a', call(0, healed + 100, healed + 200));
-    expect(recovers(run.build())).toMatchObject({ verdict: 'undecided' });
+    expect(recovers(run.build())).toMatchObject({ outcome: 'inconclusive' });
     for (const node of ['n1', 'n2', 'n3']) run.status(healed + 300, node, { role: 'follower' });
-    expect(recovers(run.build())).toMatchObject({ verdict: 'fail' });
+    expect(recovers(run.build())).toMatchObject({ outcome: 'failed' });
   });
 });

@@ -13,7 +13,7 @@ function sentence(name: string, counts: Record<string, number>, ...skipped: stri
     ...conclude(counts, skip),
     skippedChecks: skipped.map((part) => ({ name: part, ...skip })),
   }))(new RunBuilder().build());
-  return heldGroups('verdict' in result ? [result] : [])[0]?.checks[0]?.sentence;
+  return heldGroups(result.outcome === 'skipped' ? [] : [result])[0]?.checks[0]?.sentence;
 }
 
 test.each([

@@ -7,7 +7,7 @@ import type { Concern, PropertyResult } from '../../check/property.ts';
 import { describeExamined } from '../../support/check-outcome.ts';
 import { markdownText } from './markdown.ts';
 
-type Passed = Extract<PropertyResult, { verdict: 'pass' }>;
+type Passed = Extract<PropertyResult, { outcome: 'passed' }>;
 
 export interface HeldGroup {
   readonly title: string;
@@ -120,7 +120,7 @@ function sentenceOf(result: Passed): string {
 
 /** Returns a sentence for each property that passed. */
 export function heldGroups(properties: readonly PropertyResult[]): HeldGroup[] {
-  const passed = properties.filter((result) => result.verdict === 'pass');
+  const passed = properties.filter((result) => result.outcome === 'passed');
   return groups.flatMap(([title, concerns]) => {
     const own = concerns.flatMap((wanted) => passed.filter(({ concern }) => concern === wanted));
     const checks = own.map((result) => ({ name: result.name, sentence: sentenceOf(result) }));

@@ -17,7 +17,7 @@ import { replaceFile } from '../../support/replace-file.ts';
 
 const run = smallRun({ stale: true });
 const failing = judge(run);
-const broken = failing.properties.find(({ verdict }) => verdict === 'fail');
+const broken = failing.properties.find(({ outcome }) => outcome === 'failed');
 
 /** Returns three failed properties with eight pieces of evidence each. */
 function threeFailures(): PropertyResult[] {
@@ -30,7 +30,7 @@ const pages: Readonly<Record<string, Judgement>> = {
   failing,
   'failing three properties': {
     ...failing,
-    properties: [...threeFailures(), ...failing.properties.filter(({ verdict }) => verdict !== 'fail')],
+    properties: [...threeFailures(), ...failing.properties.filter(({ outcome }) => outcome !== 'failed')],
   },
   'failing, with traces': judge({ ...run, traces: smallTraces }),
   inconclusive: judge(smallRun({ stale: false })),

@@ -2,6 +2,7 @@
  * Renders the checked properties in `report.html`. Each failed or inconclusive property gets a card with its
  * evidence. A passed one gets a sentence.
  */
+import { isFailure } from '../../check/check-result.ts';
 import { describeExamined } from '../../support/check-outcome.ts';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
@@ -12,24 +13,25 @@ import { listed, seconds } from '../../check/format.ts';
 import { heldGroups, type HeldGroup } from './held.ts';
 import { groupSkips } from './skips.ts';
 
-const words: Readonly<Record<PropertyResult['verdict'], string>> = {
-  pass: '✓ passed',
-  fail: '✗ failed',
-  undecided: '? inconclusive',
-};
+/** The CSS class and the label of a property that has not passed. */
+function markOf(result: PropertyResult): readonly [style: 'fail' | 'undecided', label: string] {
+  return isFailure(result) ? ['fail', '✗ failed'] : ['undecided', '? inconclusive'];
+}
 
 /**
  * Returns two HTML fragments: `first` has the results that kept the run from passing, and `rest` has the others.
  */
 export function propertyCards({ facts, properties, skipped }: Judgement, hasLogs: boolean) {
-  const having = (verdict: PropertyResult['verdict']): readonly PropertyResult[] =>
-    properties.filter((property) => property.verdict === verdict);
-  const [failed, undecided, passed] = [having('fail'), having('undecided'), having('pass')];
+  const passed = properties.filter(({ outcome }) => outcome === 'passed');
+  const failed = properties.filter(isFailure);
+  const undecided = properties.filter((result) => result.outcome === 'inconclusive' && !isFailure(result));
   /**
    * Renders one property. Only its first piece of evidence is expanded, because the others are usually
    * similar.
    */
-  const card = ({ name, verdict, evidence }: PropertyResult, at: number): Markup => {
+  const card = (result: PropertyResult, at: number): Markup => {
+    const { name, evidence } = result;
+    const [style, label] = markOf(result);
     const [first = '', ...others] = evidence.map((item, place) =>
       evidenceBlock(item, facts, at === 0 && place === 0, hasLogs),
     );
@@ -37,7 +39,7 @@ export function propertyCards({ facts, properties, skipped }: Judgement, hasLogs
       others.length === 0
         ? ''
         : markup`<details><summary>${others.length} more</summary>${stacked(others)}</details>`;
-    return section(verdict, name, words[verdict], describeProperty(name), markup`${first}\n${more}`);
+    return section(style, name, label, describeProperty(name), markup`${first}\n${more}`);
   };
   const held = markup`<div class="held">${heldGroups(passed).map((group) => heldGroup(group, passed))}</div>`;
   const heldSection =
@@ -89,14 +91,15 @@ function summariesOf(result: PropertyResult): Markup {
   return stacked(
     [
       ...result.evidence.map(({ summary }) => summary),
-      ...(result.verdict === 'pass' ? [`Examined ${describeExamined(result.examined)}.`] : []),
+      ...(result.outcome === 'passed' ? [`Examined ${describeExamined(result.examined)}.`] : []),
     ].map((text) => markup`<p class="small">${text}</p>`),
   );
 }
 
 function compactCard(result: PropertyResult): Markup {
-  const { name, verdict } = result;
-  return section(verdict, name, words[verdict], describeProperty(name), summariesOf(result));
+  const { name } = result;
+  const [style, label] = markOf(result);
+  return section(style, name, label, describeProperty(name), summariesOf(result));
 }
 
 function line(kind: string, summary: Markup, cards: readonly Markup[]): Markup {

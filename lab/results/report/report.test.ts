@@ -96,12 +96,10 @@ describe('results.json', () => {
 
 describe('junit.xml', () => {
   const propertyWith = (
-    verdict: PropertyResult['verdict'],
+    verdict: Parameters<typeof resultOf>[1],
     concern: PropertyResult['concern'],
-  ): PropertyResult => ({
-    ...resultOf('p', verdict, concern),
-    evidence: [{ summary: 'a < b & "c"\u0001', events: [], details: ['<x>'] }],
-  });
+  ): PropertyResult =>
+    resultOf('p', verdict, concern, [{ summary: 'a < b & "c"\u0001', events: [], details: ['<x>'] }]);
   const xmlOf = (property: PropertyResult) => runJunit(withProperties(property), info);
 
   test('a violation is a failure; an inconclusive check and a lab failure are errors', () => {
@@ -198,12 +196,7 @@ describe('the terminal summary', () => {
   describe('the details of a run without a verdict', () => {
     const shown = (details: readonly string[], columns: number) =>
       renderSummary(
-        withProperties({
-          name: 'p',
-          verdict: 'fail',
-          concern: 'safety',
-          evidence: [{ summary: 's', events: [], details }],
-        }),
+        withProperties(resultOf('p', 'fail', 'safety', [{ summary: 's', events: [], details }])),
         results,
         info,
         { colour: false, columns },
@@ -340,12 +333,9 @@ describe('report.html', () => {
         event.f === 'write' ? { ...event, value: `${evil}${event.value}`, error: evil } : event,
       ),
     });
-    const evilJudgement = withProperties({
-      name: 'alive',
-      verdict: 'fail',
-      concern: 'safety',
-      evidence: [{ summary: evil, events: [], details: [evil] }],
-    });
+    const evilJudgement = withProperties(
+      resultOf('alive', 'fail', 'safety', [{ summary: evil, events: [], details: [evil] }]),
+    );
     const html = renderHtml({ ...evilJudgement, facts }, results, { ...info, node: evil, notes: [evil] });
     expect(html).not.toContain(evil);
     expect(html.match(/<script/g)).toHaveLength(3);

@@ -4,6 +4,7 @@
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { scenarioOutcomes } from '../../check/facts/scenarios.ts';
 import { powerEstimate } from '../../check/notes/power-estimate.ts';
+import { releasedJudgement } from '../../check/released.ts';
 import { responseTimesDuringFaults } from '../../check/starvation.ts';
 import { survivedIn } from '../../check/survived.ts';
 import type { Judgement } from '../../check/verdict.ts';
@@ -24,6 +25,7 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
   const working = phases.get('faults');
   const workedSeconds = working === undefined ? 0 : (working.toNs - working.fromNs) / 1e9;
   const succeeded = responseTimesDuringFaults(judgement.facts);
+  const { properties, notJudged, skipped } = releasedJudgement(judgement);
   const { notes = [] } = info;
   const estimate = notes.length === 0 ? undefined : powerEstimate(judgement.facts);
   return {
@@ -43,17 +45,12 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     nodes: plan.voters.length,
     node: info.node,
     operations: { ok: count('ok'), fail: count('fail'), info: count('info'), total: operations.length },
-    properties: judgement.properties,
+    properties,
     /** The Raft rule that was probably violated first, or null if none was identified. */
     cause: summarizeCause(judgement),
-    notJudged: judgement.notJudged.map(({ name, notJudged, remedy, kind }) => ({
-      name,
-      reason: notJudged,
-      remedy,
-      kind,
-    })),
+    notJudged: notJudged.map(({ name, notJudged: reason, remedy, kind }) => ({ name, reason, remedy, kind })),
     /** Everything that was not checked: faults, properties and sub-checks. */
-    skipped: judgement.skipped,
+    skipped,
     coverage: judgement.coverage,
     ...(plan.scenarios && { scenarios: scenarioOutcomes(judgement.facts) }),
     /** The faults and events that the nodes went through. */

@@ -1,8 +1,9 @@
 /** The screen of a run has one finding, with the faults that were active. */
 import { expect, test } from '@jest/globals';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
-import { judge } from '../../legacy/library.ts';
+import { judge } from '../../check/verdict.ts';
 import { nodeChange } from '../../explain/story/step-text.ts';
+import { withFormerLimits } from '../../legacy/time-limits/former-limits.ts';
 import { exceptionRows, runOutput } from './node-output.ts';
 import { runFailure } from './run-failure.ts';
 import { smallRunInfo } from './testdata/small-run.ts';
@@ -16,7 +17,7 @@ const panic = (ms: number): string =>
   );
 
 function screenOf(run: RunBuilder, logs: Readonly<Record<string, string>> = {}) {
-  const judgement = judge(run.phase(60_000, 'stop').build());
+  const judgement = judge(withFormerLimits(run.phase(60_000, 'stop').build()));
   return runFailure(
     { ...judgement, facts: { ...judgement.facts, logs: new Map(Object.entries(logs)) } },
     smallRunInfo,
@@ -96,7 +97,7 @@ test.each([
     [2_010, 'over'],
   ] as const)
     run.stage(at, 'disk', stage, fault, { nodes: ['n1'] });
-  const judgement = judge(run.phase(60_000, 'stop').build());
+  const judgement = judge(withFormerLimits(run.phase(60_000, 'stop').build()));
   const facts = { ...judgement.facts, logs: new Map([['n1', panic(ms)]]) };
   expect(exceptionRows(runOutput({ ...judgement, facts }, smallRunInfo)).length > 0).toBe(isQuoted);
 });
@@ -168,7 +169,7 @@ const missAfterSnapshot = (): RunBuilder =>
 test('an inferred rule stays in the results, but the screen does not name it', () => {
   const { headline, facts } = screenOf(missAfterSnapshot()) ?? {};
   expect(JSON.stringify({ headline, facts })).not.toContain('snapshot');
-  expect(judge(missAfterSnapshot().build()).cause?.rule).toBe('snapshots-are-whole');
+  expect(judge(withFormerLimits(missAfterSnapshot().build())).cause?.rule).toBe('snapshots-are-whole');
 });
 
 test('a screen follows the first key that failed, without the rule of another', () => {

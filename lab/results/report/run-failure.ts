@@ -1,9 +1,10 @@
 /** Describes a failed run for the terminal. */
+import { isFailure } from '../../check/check-result.ts';
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import { declareLocalReads } from '../../check/harms/harm.ts';
 import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
-import { isSubCheck, type Evidence, type PropertyResult } from '../../check/property.ts';
+import { isSubCheck, type Evidence } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { buildStory, failureToExplain } from '../../explain/story/build-story.ts';
 import {
@@ -67,7 +68,7 @@ export function runFailure(
       ['scenario', describeScenario(story, judgement, info)],
     ],
     others: properties
-      .filter((property) => property.verdict === 'fail' && property !== explained)
+      .filter((property) => isFailure(property) && property !== explained)
       .map(({ name, evidence: [first] }) => `${name}: ${first?.summary ?? ''}`),
     counts: countRows(judgement),
     notes: [
@@ -161,20 +162,19 @@ function sourceSteps(story: Story, source: SourceStory, language: Language): Scr
 
 /** Names the other properties by outcome. The report says why each was inconclusive or skipped. */
 function countRows({ properties, skipped, notJudged }: Judgement): Row[] {
-  const having = (verdict: PropertyResult['verdict']): string[] =>
-    properties.filter((each) => each.verdict === verdict).map(({ name }) => titleOfCheck(name));
+  const open = properties.filter((each) => each.outcome === 'inconclusive' && !isFailure(each));
   // A requirement of the plan, such as a fault, keeps its reason, because the user can enable it.
   const skippedNames = skipped
     .filter((check) => !isSubCheck(check))
     .map(({ name, reason }) =>
       notJudged.some((property) => property.name === name) ? titleOfCheck(name) : `${name} (${reason})`,
     );
-  const passed = having('pass').length;
+  const passed = properties.filter(({ outcome }) => outcome === 'passed').length;
   const list = (names: readonly string[]): string =>
     names.length === 0 ? '' : `${names.length}: ${names.join(', ')}`;
   return Object.entries({
     passed: passed === 0 ? '' : countOf(passed, 'check'),
-    inconclusive: list(having('undecided')),
+    inconclusive: list(open.map(({ name }) => titleOfCheck(name))),
     skipped: list(skippedNames),
   })
     .filter(([, text]) => text !== '')

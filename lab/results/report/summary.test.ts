@@ -10,7 +10,7 @@ import { smallRun, smallRunInfo } from './testdata/small-run.ts';
 import { rowsOf } from './wrapped.ts';
 
 const whole = judge(smallRun({ stale: false }));
-const properties = whole.properties.filter(({ verdict }) => verdict === 'pass');
+const properties = whole.properties.filter(({ outcome }) => outcome === 'passed');
 const passed: Judgement = { ...whole, properties, verdict: 'pass', exitCode: 0 };
 const notes = Array.from({ length: 12 }, (_, at) => `Note ${at}${' is long'.repeat(30)}.`);
 

@@ -1,4 +1,5 @@
 /** Renders the summary that is printed to the terminal at the end of a run that did not fail. */
+import { isFailure } from '../../check/check-result.ts';
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { describeOutages, finalOutage } from '../../check/facts/outage.ts';
 import { isSubCheck, type PropertyResult } from '../../check/property.ts';
@@ -110,7 +111,7 @@ function openLines(run: SummarizedRun, options: TerminalOptions): string[] {
   // After a failure of the lab, the other checks prove nothing, and would scroll its cause off the screen.
   const isError = verdict === 'error';
   const open = properties.filter((each) =>
-    isError ? each.verdict === 'fail' && each.concern === 'lab' : each.verdict !== 'pass',
+    isError ? each.outcome === 'inconclusive' && each.cause === 'lab' : each.outcome !== 'passed',
   );
   // An exception may explain why the run proved nothing.
   const output = isError ? undefined : runOutput(judgement, info);
@@ -131,7 +132,7 @@ function openLines(run: SummarizedRun, options: TerminalOptions): string[] {
 }
 
 function countRows({ judgement: { properties, skipped }, results }: SummarizedRun): Row[] {
-  const passed = properties.filter(({ verdict }) => verdict === 'pass').length;
+  const passed = properties.filter(({ outcome }) => outcome === 'passed').length;
   const counts = Object.entries({
     passed,
     inconclusive: properties.length - passed,
@@ -165,17 +166,15 @@ function reportLink({ directory }: RunInfo): Row {
   return ['report', `${directory}/report.html`];
 }
 
-function propertyLines(
-  { name, verdict, evidence }: PropertyResult,
-  { paint, columns }: TerminalStyle,
-): string[] {
-  const mark = verdict === 'fail' ? paint('red', '✗') : paint('yellow', '?');
+function propertyLines(result: PropertyResult, { paint, columns }: TerminalStyle): string[] {
+  const { name, outcome, evidence } = result;
+  const mark = isFailure(result) ? paint('red', '✗') : paint('yellow', '?');
   const [first, ...others] = evidence.slice(0, evidenceShownMax);
   const hidden = evidence.length - evidenceShownMax;
   const sentence = (text: string): string[] => wrapped('    ', text, columns, 4);
   return [
     `  ${mark} ${paint('bold', titleOfCheck(name))}`,
-    ...sentence(first?.summary ?? verdict),
+    ...sentence(first?.summary ?? outcome),
     ...detailLines(first?.details ?? [], columns).map((line) => paint('dim', line)),
     ...others.flatMap(({ summary }) => sentence(summary)),
     ...(hidden > 0 ? [paint('dim', `    … and ${hidden} more in report.html`)] : []),

@@ -49,7 +49,9 @@ async function unpassed(plan: Plan, mutant?: string): Promise<string[]> {
     signal: new AbortController().signal,
     virtualClock: cluster.clock,
   });
-  return judge({ plan, history }).properties.flatMap(({ name, verdict }) => (verdict === 'pass' ? [] : name));
+  return judge({ plan, history }).properties.flatMap(({ name, outcome }) =>
+    outcome === 'passed' ? [] : name,
+  );
 }
 
 async function splitPlans(seed: number): Promise<Map<string, Plan>> {

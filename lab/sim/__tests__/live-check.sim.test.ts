@@ -39,7 +39,9 @@ test.each([
   const { facts, exitCode, properties } = judge({ plan, history, messages });
   expect(facts.stoppedAt?.property).toBe(property);
   expect(exitCode).toBe(1);
-  expect(properties.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name)).toEqual([property]);
+  expect(properties.filter(({ outcome }) => outcome === 'failed').map(({ name }) => name)).toEqual([
+    property,
+  ]);
   expect(virtualSeconds).toBeLessThan(4);
   // The open requests do not run into their timeouts.
   expect(facts.endNs - (facts.phases.get('heal')?.fromNs ?? 0)).toBeLessThan(300e6);

@@ -24,7 +24,7 @@ const isolatedLeader = planOf(
 
 function failures({ properties }: ReturnType<typeof judge>): string[] {
   return properties
-    .filter(({ verdict }) => verdict !== 'pass')
+    .filter(({ outcome }) => outcome !== 'passed')
     .map(({ name, evidence: [first] }) => `${name}: ${first?.harm ?? first?.signature ?? first?.summary}`);
 }
 

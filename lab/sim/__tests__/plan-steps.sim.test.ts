@@ -80,6 +80,6 @@ test('a `quiet` step runs alone, keeps the leader in a smallest majority, and se
   expect(invocations(phase)).toMatchObject([{ f: 'write', node: targets[0]?.[0] }]);
   expect(targets[1]).toHaveLength(2);
   expect(judgement.properties).toContainEqual(
-    expect.objectContaining({ name: 'converges', verdict: 'pass' }),
+    expect.objectContaining({ name: 'converges', outcome: 'passed' }),
   );
 });

@@ -43,7 +43,7 @@ async function play(text: string, alter: Alter, traits = {}, from = base) {
     onEvent: (event) => latest.set(event.f, event),
   });
   const { verdict, properties } = judge({ plan, history });
-  const failed = properties.filter((each) => each.verdict === 'fail').map(({ name }) => name);
+  const failed = properties.filter((each) => each.outcome === 'failed').map(({ name }) => name);
   return { verdict, failed, latest, history };
 }
 

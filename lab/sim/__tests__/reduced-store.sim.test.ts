@@ -62,7 +62,7 @@ async function judged(store: Store, mutant?: string, seed = 1, fields?: Partial<
   return judge({ plan, history });
 }
 
-const unpassed = ({ properties }: Judgement) => properties.filter(({ verdict }) => verdict !== 'pass');
+const unpassed = ({ properties }: Judgement) => properties.filter(({ outcome }) => outcome !== 'passed');
 
 describe.each(Object.entries(stores))('a store with %s', (_, store) => {
   test('passes a run', async () => {
@@ -95,7 +95,7 @@ test.each<[string, Store]>([
   ['stale-reads', { follower: 'error', times: slowElections }],
   ['forgets-log', { follower: 'error' }],
 ])('the mutant %s fails without a status (%j)', async (mutant, store) => {
-  expect(unpassed(await judged(store, mutant))[0]).toMatchObject({ name: 'linearizable', verdict: 'fail' });
+  expect(unpassed(await judged(store, mutant))[0]).toMatchObject({ name: 'linearizable', outcome: 'failed' });
 });
 
 test('a run without a status cannot pass unless every voter was away', async () => {
@@ -134,7 +134,7 @@ test('a write across a partition is a violation only if the links cannot be bypa
 
 test('a store that never accepts a write fails', async () => {
   const judgement = await judged({ times: { heartbeatMs: 10_000, electionMs: [900_000, 990_000] }, rate: 5 });
-  expect(unpassed(judgement).filter(({ verdict }) => verdict === 'fail')).toMatchObject([
+  expect(unpassed(judgement).filter(({ outcome }) => outcome === 'failed')).toMatchObject([
     { name: 'recovers' },
   ]);
 });

@@ -75,7 +75,7 @@ test('a heartbeat with the term of a snapshot does not accuse its leader of a lo
       : [],
   );
   expect(new Set(termsAtOne).size).toBeGreaterThan(1);
-  expect(judgement.properties.find(({ name }) => name === 'messages')).toMatchObject({ verdict: 'pass' });
+  expect(judgement.properties.find(({ name }) => name === 'messages')).toMatchObject({ outcome: 'passed' });
 });
 
 test('a defeated candidate may record the leader as its vote', async () => {

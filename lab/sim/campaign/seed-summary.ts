@@ -2,6 +2,7 @@
  * Simulates one seed, and reduces the outcome to a small summary that a worker thread can send to the main
  * thread.
  */
+import { isFailure } from '../../check/check-result.ts';
 import { causeWithoutTraces } from '../../check/diagnosis/cause.ts';
 import type { InvariantName } from '../../check/invariants/violation.ts';
 import { assertions } from '@raft-lab/node/core/assert.ts';
@@ -39,7 +40,7 @@ export async function runSeed({ mutant, variant, ...options }: SeedTask) {
     counts,
     virtualSeconds,
     digest,
-    failedProperties: properties.filter((property) => property.verdict === 'fail').map(({ name }) => name),
+    failedProperties: properties.filter(isFailure).map(({ name }) => name),
     /** The invariants that were violated. Empty unless `keepGoing` is set. */
     violatedRules: [...violatedRules],
     /**

@@ -2,6 +2,7 @@
  * Runs a seed of the stage `search`, and judges it by harm alone. It has one clock, but it stalls
  * goroutines, and so finds the races that a scenario cannot.
  */
+import { isFailure } from '../../check/check-result.ts';
 import { shrinkPlan } from '../simulator/shrink-plan.ts';
 import { excusingPauses, searchPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
 import { faultTraits, restartsNodes, type Plan } from '../../formats/plan/plan.ts';
@@ -83,7 +84,7 @@ function endingOf({
   judgement,
 }: TraceableRun): EarlyEnd {
   const monitor = new SafetyMonitor();
-  const failed = judgement.properties.filter(({ verdict }) => verdict === 'fail');
+  const failed = judgement.properties.filter(isFailure);
   const leaders = failed
     .flatMap(({ name, evidence }) => (name === 'status-promises' ? evidence : []))
     .flatMap(({ rule, summary }): Harm[] =>

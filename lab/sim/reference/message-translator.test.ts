@@ -17,7 +17,7 @@ test('each heartbeat is paired with its own response', async () => {
   });
   expect(waits.length).toBeGreaterThan(50);
   expect(Math.max(...waits)).toBeLessThan(50e6);
-  expect(judgement.properties.find(({ name }) => name === 'messages')?.verdict).toBe('pass');
+  expect(judgement.properties.find(({ name }) => name === 'messages')?.outcome).toBe('passed');
 });
 
 test.each<[string, Message]>([

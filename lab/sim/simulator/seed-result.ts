@@ -1,4 +1,5 @@
 /** Reduces a run of the search to plain data, which a worker thread can send back. */
+import { isFailure } from '../../check/check-result.ts';
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { Comparison } from '../../check/expected/expected-failures.ts';
 import type { PropertyResult } from '../../check/property.ts';
@@ -35,14 +36,14 @@ export function seedResult({ judgement, digest, blockCounts, limit, work = 0 }: 
 }
 
 export function seedVerdict({ facts, verdict, properties, comparison }: Judgement): SeedVerdict {
-  const open = properties.filter((property) => property.verdict !== 'pass');
+  const open = properties.filter((property) => property.outcome !== 'passed');
   // If the lab has failed, the other checks lack evidence for that reason.
   const cause = (verdict === 'error' ? open.find(({ concern }) => concern === 'lab') : undefined) ?? open[0];
   return {
     seed: facts.plan.seed,
     verdict,
     doubt: verdict === 'pass' ? undefined : (cause?.evidence[0]?.summary ?? verdict),
-    failed: open.filter((property) => property.verdict === 'fail'),
+    failed: open.filter(isFailure),
     expected: comparison?.expected ?? [],
   };
 }

@@ -3,6 +3,7 @@
  * and passes only if they cover every situation that the simulator counts.
  */
 import { join } from 'node:path';
+import { concludeCheck } from '../../check/check-result.ts';
 import { fillRunDirectory } from '../../results/run-store/run-directory.ts';
 import { runCampaign, type CampaignResult } from '../campaign/campaign.ts';
 import type { SeedSummary } from '../campaign/seed-summary.ts';
@@ -87,7 +88,7 @@ function checkOfSeed({ seed, verdict, exitCode, finding }: SeedSummary): CheckRe
 
 function coverageCheck({ runs, neverSeen, idleRuns }: CampaignResult, seeds: number): CheckResult {
   const name = 'coverage';
-  if (runs === seeds && neverSeen.length === 0 && idleRuns === 0) return { name, outcome: 'passed' };
+  if (runs === seeds && neverSeen.length === 0 && idleRuns === 0) return concludeCheck(name, { runs });
   const reason = `${runs} of ${seeds} seeds ran, ${idleRuns} were nearly idle, and ${countOf(neverSeen.length, 'situation')} never occurred`;
   return { name, outcome: 'inconclusive', cause: 'node', reason };
 }

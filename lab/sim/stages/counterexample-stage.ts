@@ -1,6 +1,7 @@
 /** The stage `scenarios`: looks for runs of only the node's own code in which its users would see harm. */
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { concludeCheck } from '../../check/check-result.ts';
 import { worstFirst } from '../../check/rules/impacts.ts';
 import { withoutFeatures } from '../../conformance/harness/outcome.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
@@ -102,7 +103,7 @@ export async function resultsOf(
   const { name } = test;
   if (ended.outcome === 'skipped') return [{ check: { name, ...ended } }];
   if (ended.outcome !== 'failed')
-    return ended.outcome === 'known' ? [] : [{ check: { name, outcome: 'passed' } }];
+    return ended.outcome === 'known' ? [] : [{ check: concludeCheck(name, { runs: 1 }) }];
   const finding = await reportCounterexample(testbed, context, test, ended.counterexample);
   const { kind, seen } = ended.counterexample.harm;
   const concern = kind === 'no-progress' ? 'liveness' : 'safety';

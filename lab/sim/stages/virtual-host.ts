@@ -3,11 +3,11 @@ import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { kindsWhere } from '../../scenario/fault-traits.ts';
+import { planResult } from '../../stages/selection/plan-outcome.ts';
 import type { Simulator } from '../simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { type Simulation, explainedByShrunkRun } from './simulated-run.ts';
 import { virtualSearcher, type OpenPool } from './virtual-search.ts';
-import { planOutcome } from '../../stages/selection/plan-outcome.ts';
 import type { SelectedPlan } from '../../teach/stages/selection.ts';
 import { shrinkInSimulator } from './shrink-in-simulator.ts';
 import { interrupted, type StageContext } from '../../stages/stage.ts';
@@ -92,8 +92,8 @@ async function runPlan(
 
 /** A second simulation would end in the same way, so whatever the first leaves open needs real time. */
 function isDecided(judgement: Judgement): boolean {
-  const ended = planOutcome(judgement);
+  const ended = planResult(judgement);
   if (ended.outcome !== 'passed') return ended.outcome === 'failed';
   // A simulation stops when a node exits, even if the plan is not judged by that.
-  return ended.unchecked.length === 0 && !judgement.facts.history.some(({ f }) => f === 'exit');
+  return ended.unchecked?.length === 0 && !judgement.facts.history.some(({ f }) => f === 'exit');
 }

@@ -22,8 +22,8 @@ export function testCombinations(seeds: readonly number[], blackBoxSeeds: readon
       const { judgement } = await simulate(options, withVariants(randomVariants(seed)));
       // A run this short may miss a planned fault, which leaves `coverage` inconclusive.
       const checked = judgement.properties.filter(({ name }) => name !== 'coverage');
-      expect(checked.filter(({ verdict }) => verdict === 'fail' || verdict === 'undecided')).toEqual([]);
-      expect(checked.filter(({ verdict }) => verdict === 'pass').map(({ name }) => name)).toEqual(
+      expect(checked.filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
+      expect(checked.filter(({ outcome }) => outcome === 'passed').map(({ name }) => name)).toEqual(
         expect.arrayContaining(['linearizable', 'messages']),
       );
     },

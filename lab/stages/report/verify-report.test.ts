@@ -4,6 +4,7 @@ import { mkdir, mkdtemp, readFile, rename, rm, symlink, writeFile } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { concludeCheck } from '../../check/check-result.ts';
 import { judge } from '../../check/verdict.ts';
 import { markdownText } from '../../results/report/markdown.ts';
 import { outcomeLines, passLines } from '../../results/report/outcome-screen.ts';
@@ -37,7 +38,7 @@ afterEach(() => rm(root, { recursive: true }));
 const node = './mine <1>';
 const read = (...path: readonly string[]): Promise<string> => readFile(join(out, ...path), 'utf8');
 const passed: StageResult = {
-  checks: [{ name: 'a', outcome: 'passed' }],
+  checks: [concludeCheck('a', { runs: 1 })],
   summary: '',
   shows: 'It held.',
   evidence: undefined,
@@ -113,7 +114,7 @@ test.each<[string, Stage['run']]>([
 test.each(['pass', 'fail', 'undecided'])('a run with the verdict %s has one headline', async (verdict) => {
   const run = smallRun({ stale: verdict === 'fail' });
   const whole = judge(run);
-  const properties = whole.properties.filter((each) => each.verdict === 'pass');
+  const properties = whole.properties.filter((each) => each.outcome === 'passed');
   const judgement = verdict === 'pass' ? ({ ...whole, properties, verdict, exitCode: 0 } as const) : whole;
   const info = { ...smallRunInfo, directory: await storeRun(out, 'run', run) };
   const { screen, evidence } = await reportRun(judgement, info, {});

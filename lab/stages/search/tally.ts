@@ -1,5 +1,6 @@
 /** Counts the runs of a search, in virtual or in real time, and derives the result of the stage. */
-import { describeId, type ObservedFailure } from '../../check/expected/expected-failures.ts';
+import { concludeCheck, skippedCheck } from '../../check/check-result.ts';
+import { acceptedCheck, describeId, type ObservedFailure } from '../../check/expected/expected-failures.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { countOf } from '../../support/count-of.ts';
@@ -64,21 +65,11 @@ export function concludeSearch(tally: SearchEvidence, unit = 'seed'): SearchResu
   const { passed, inconclusive, expected, skippedFaults = [], skippedDiskFaults } = tally;
   const [doubt] = inconclusive;
   const others: CheckResult[] = [
-    ...expected.map(({ property: name = '', rule, harm, seen }): CheckResult => {
-      return {
-        name,
-        outcome: 'failed',
-        concern: 'safety',
-        rule,
-        ...(harm && { harm }),
-        seen,
-        isExpected: true,
-      };
-    }),
-    ...skippedFaults.map((skip): CheckResult => ({ ...skip, outcome: 'skipped', cause: 'feature' })),
+    ...expected.map((failure) => acceptedCheck(failure)),
+    ...skippedFaults.map((skip) => skippedCheck(skip.name, 'feature', skip)),
   ];
   if (skippedDiskFaults !== undefined)
-    others.push({ name: 'disk faults', outcome: 'skipped', cause: 'machine', ...skippedDiskFaults });
+    others.push(skippedCheck('disk faults', 'disk-faults', skippedDiskFaults));
   if (passed === 0) {
     const stage = inconclusiveStage(
       'seeds',
@@ -96,7 +87,7 @@ export function concludeSearch(tally: SearchEvidence, unit = 'seed'): SearchResu
       remedy: 'If the machine was busy, search again.',
     });
   return {
-    checks: [{ name: 'seeds', outcome: 'passed' }, ...others],
+    checks: [concludeCheck('seeds', { runs: passed }), ...others],
     summary: `${countOf(passed, unit)} passed${doubt === undefined ? '' : `, ${inconclusive.length} inconclusive`}`,
     evidence: tally,
   };

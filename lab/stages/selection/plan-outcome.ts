@@ -1,43 +1,49 @@
 /** Decides whether a run has tested what its plan is for. `verify` and `grade` both follow this. */
+import { concludeCheck, isFailure, skippedCheck, type CheckResult } from '../../check/check-result.ts';
 import { judgesByAll, labProperties } from '../../check/judged-by.ts';
 import { isUnmet } from '../../check/properties/coverage.ts';
-import type { Concern, PropertyResult, SkippedCheck } from '../../check/property.ts';
+import type { Concern, PropertyResult } from '../../check/property.ts';
 import { propertyNames, workloadPropertyNames, type Judgement } from '../../check/verdict.ts';
 import { loadDuring } from '../../formats/history/delays.ts';
 import { unsupportedDesign } from '../../formats/history/limits.ts';
-import { conclude, type Examined, type Skip } from '../../support/check-outcome.ts';
+import type { Skip } from '../../support/check-outcome.ts';
 import { wasOverloaded } from '../../support/overload.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 
-type Properties = readonly PropertyResult[];
+export type PlanResult = CheckResult & {
+  /** The properties that kept the plan from passing. */
+  readonly properties?: readonly PropertyResult[];
+  /** For a pass: the properties that could not be checked. */
+  readonly unchecked?: readonly CheckResult<'skipped'>[];
+};
 
-export type PlanOutcome =
-  | { readonly outcome: 'passed'; readonly examined: Examined; readonly unchecked: readonly SkippedCheck[] }
-  | { readonly outcome: 'failed'; readonly properties: Properties }
-  | { readonly outcome: 'inconclusive'; readonly cause: 'lab' | 'node'; readonly properties: Properties }
-  | ({ readonly outcome: 'skipped'; readonly cause: 'design' | 'disk-faults' | 'no-evidence' } & Skip);
+const name = 'plan';
 
-export function planOutcome(judgement: Judgement): PlanOutcome {
+export function planResult(judgement: Judgement): PlanResult {
   const { facts, verdict, exitCode, properties } = judgement;
-  const failed = (concern: Concern): Properties =>
-    properties.filter((result) => result.verdict === 'fail' && result.concern === concern);
-  if (exitCode === 1) return { outcome: 'failed', properties: failed('safety') };
+  const failed = (concern: Concern): PropertyResult[] =>
+    properties.filter((result) => isFailure(result) && result.concern === concern);
+  if (exitCode === 1) return decidedBy(failed('safety'));
   // Another attempt would reach the same limit, and the little progress until then is not the node's fault.
   const limit = facts.history.find((event) => event.f === 'limit')?.value;
   if (limit?.kind === unsupportedDesign)
-    return { outcome: 'skipped', cause: 'design', reason: limit.message, remedy: limit.remedy ?? '' };
-  if (verdict === 'error') return { outcome: 'inconclusive', cause: 'lab', properties: failed('lab') };
-  if (verdict === 'fail') return { outcome: 'failed', properties: failed('liveness') };
-  if (facts.skippedDiskFaults !== undefined) {
-    const { reason, remedy } = facts.skippedDiskFaults;
-    return { outcome: 'skipped', cause: 'disk-faults', reason, remedy };
-  }
+    return skippedCheck(name, 'unmapped', { reason: limit.message, remedy: limit.remedy ?? '' });
+  if (verdict === 'error') return decidedBy(failed('lab'));
+  if (verdict === 'fail') return decidedBy(failed('liveness'));
+  if (facts.skippedDiskFaults !== undefined)
+    return skippedCheck(name, 'disk-faults', facts.skippedDiskFaults);
   const { judgedBy = [...propertyNames, ...workloadPropertyNames] } = facts.plan;
-  const open = properties.filter(
-    (result) => result.verdict !== 'pass' && [...judgedBy, ...labProperties].includes(result.name),
-  );
-  if (open.length > 0) return { outcome: 'inconclusive', cause: causeOf(judgement, open), properties: open };
-  return passOrSkip(judgement, judgedBy);
+  const open = properties
+    .filter((result) => result.outcome === 'inconclusive')
+    .filter((result) => [...judgedBy, ...labProperties].includes(result.name));
+  if (open[0] === undefined) return passOrSkip(judgement, judgedBy);
+  return { ...open[0], cause: causeOf(judgement, open), properties: open };
+}
+
+/** The first of the properties gives the plan its name and its outcome. */
+function decidedBy(properties: readonly PropertyResult[]): PlanResult {
+  if (properties[0] === undefined) throw new TypeError('no property explains the verdict of the run');
+  return { ...properties[0], properties };
 }
 
 const nothingApplies: Skip = {
@@ -49,23 +55,19 @@ const nothingApplies: Skip = {
  * A run without violations is skipped if its properties examined nothing, or if `coverage` or a property that was
  * named explicitly could not be checked.
  */
-function passOrSkip({ properties, notJudged }: Judgement, judgedBy: readonly string[]): PlanOutcome {
+function passOrSkip({ properties, notJudged }: Judgement, judgedBy: readonly string[]): PlanResult {
   const unchecked = notJudged
-    .filter(({ kind }) => kind === 'not-checked')
-    .map(({ name, notJudged: why, remedy }) => ({ name, reason: `${name} was not checked: ${why}`, remedy }));
-  const required = unchecked.find(({ name }) => name === 'coverage' || !judgesByAll(judgedBy));
+    .filter(({ cause }) => cause === 'no-evidence')
+    .map((skip) => ({ ...skip, reason: `${skip.name} was not checked: ${skip.reason}` }));
+  const required = unchecked.find((skip) => skip.name === 'coverage' || !judgesByAll(judgedBy));
   const counts = properties.map((result) =>
-    result.verdict === 'pass' && !labProperties.includes(result.name)
+    result.outcome === 'passed' && !labProperties.includes(result.name)
       ? Object.fromEntries(
           Object.entries(result.examined).map(([kind, count]) => [`${kind} (${result.name})`, count]),
         )
       : undefined,
   );
-  const concluded =
-    required === undefined ? conclude(sumCounts(counts), nothingApplies) : { skipped: required };
-  if (!('skipped' in concluded)) return { outcome: 'passed', examined: concluded.examined, unchecked };
-  const { reason, remedy } = concluded.skipped;
-  return { outcome: 'skipped', cause: 'no-evidence', reason, remedy };
+  return required ?? { ...concludeCheck(name, sumCounts(counts), nothingApplies), unchecked };
 }
 
 /**

@@ -1,12 +1,12 @@
 /** Runs a given plan, on another host if the first cannot decide it. */
-import { skippedStage, type CheckResult, type StageResult } from '../result.ts';
+import { skippedStage, type StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import type { StageContext } from '../stage.ts';
 import type { Host } from '../testbed/host.ts';
 import { isHost, requireHost, type Testbed } from '../testbed/testbed.ts';
 import { asOneCheck } from './one-check.ts';
-import { planOutcome } from './plan-outcome.ts';
 import type { Purpose, SelectedPlan } from '../../teach/stages/selection.ts';
+import { planResult } from './plan-outcome.ts';
 
 export interface PlanStageOptions extends Purpose {
   /** Where a failure is saved as a reproducer. Without it, a failed run is not shrunk. */
@@ -27,22 +27,17 @@ export async function planStage(
   { attempts = 1, ...options }: PlanStageOptions,
 ): Promise<StageResult<PlanEvidence>> {
   const result = await decide(testbed, context, selected, options);
-  const ended = planOutcome(result.evidence.judgement);
+  const ended = planResult(result.evidence.judgement);
   if (ended.outcome === 'inconclusive' && ended.cause === 'lab' && attempts > 1)
     return planStage(testbed, context, selected, { ...options, attempts: attempts - 1 });
   const { checkName } = selected;
   if (checkName === undefined) return result;
   if (ended.outcome === 'skipped')
     return { ...skippedStage(checkName, 'machine', ended), evidence: result.evidence };
-  const gaps = (ended.outcome === 'passed' ? ended.unchecked : []).map((skip): CheckResult => ({
-    ...skip,
-    outcome: 'skipped',
-    cause: 'no-evidence',
-  }));
-  const failed = ended.outcome === 'failed' ? ended.properties[0]?.name : undefined;
+  const failed = ended.outcome === 'failed' ? ended.name : undefined;
   return {
     ...result,
-    checks: [asOneCheck(checkName, result.checks), ...gaps],
+    checks: [asOneCheck(checkName, result.checks), ...(ended.unchecked ?? [])],
     failed,
     survived: undefined,
     notes: [],

@@ -45,5 +45,5 @@ export function hasFailure(judgement: Judgement, kind: string): boolean {
   const { verdict, properties, facts } = reportedJudgement(judgement);
   // Nodes that do not even start say nothing about a scenario.
   if (verdict !== 'fail' || !facts.phases.has('faults')) return false;
-  return properties.some((property) => property.verdict === 'fail' && isOfKind(property, kind));
+  return properties.some((property) => property.outcome === 'failed' && isOfKind(property, kind));
 }

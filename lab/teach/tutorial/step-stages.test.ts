@@ -3,6 +3,7 @@ import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { concludeCheck } from '../../check/check-result.ts';
 import { inconclusiveStage, skippedStage } from '../../stages/result.ts';
 import { runStages } from '../../stages/run-stages.ts';
 import type { CheckpointResult } from './checkpoint.ts';
@@ -13,7 +14,7 @@ import { lostWrite } from '../../check/rules/impacts.ts';
 
 const steps = await readSteps();
 const results = {
-  passes: (name) => ({ checks: [{ name, outcome: 'passed' }], summary: '', evidence: undefined }),
+  passes: (name) => ({ checks: [concludeCheck(name, { runs: 1 })], summary: '', evidence: undefined }),
   fails: (name) => ({
     ...inconclusiveStage(name, 'node', ''),
     checks: [{ name, outcome: 'failed', concern: 'safety', seen: '' }],

@@ -5,7 +5,6 @@ import { catalogue } from '../../conformance/api/catalogue.ts';
 import { knownCases } from '../../conformance/cases/all-cases.ts';
 import { smallRun, smallRunInfo } from '../../results/report/testdata/small-run.ts';
 import { findingOfRun } from '../../stages/run-finding.ts';
-import { checkOfProperty } from '../../stages/run-result.ts';
 import { readSteps } from './steps.ts';
 import { failureOf, teachingStep } from './teaching-step.ts';
 import { raftRuleNames } from '../../check/rules/rules.ts';
@@ -51,7 +50,7 @@ test.each([
   const findings = [{ ...findingOfRun(judgement, smallRunInfo), screen: { headline: '', links: [] } }];
   const stage = {
     summary: '',
-    checks: judgement.properties.map(checkOfProperty),
+    checks: judgement.properties,
     findings,
     evidence: undefined,
   };

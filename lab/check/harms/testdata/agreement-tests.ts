@@ -67,11 +67,11 @@ export function testAgreement(seeds: readonly number[]): void {
     const named = new Set<HarmName | undefined>();
     const wrong = seeds.flatMap((seed) => {
       const execution = smallExecution(seed);
-      const { verdict, evidence } = linearizable(execution.facts);
-      const harms = verdict === 'fail' ? evidence.map(({ harm }) => harm) : [undefined];
+      const { outcome, evidence } = linearizable(execution.facts);
+      const harms = outcome === 'failed' ? evidence.map(({ harm }) => harm) : [undefined];
       for (const harm of harms) named.add(harm);
-      if ((verdict === 'fail') === isExplained(execution)) return `seed ${seed}: ${verdict}`;
-      if (verdict !== 'fail') return [];
+      if ((outcome === 'failed') === isExplained(execution)) return `seed ${seed}: ${outcome}`;
+      if (outcome !== 'failed') return [];
       return harms
         .filter(
           (harm) =>

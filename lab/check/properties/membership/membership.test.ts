@@ -34,13 +34,13 @@ function reporting(
 test('is skipped, with the reason, if no change was requested', () => {
   const results = [run(), new RunBuilder().status(2, 'n1', {})].map((built) => membership(built.build()));
   for (const result of results)
-    expect(result).toMatchObject({ name: 'membership', notJudged: expect.any(String) });
+    expect(result).toMatchObject({ name: 'membership', outcome: 'skipped', reason: expect.any(String) });
   expectWording('membership-skipped', ...results.map(summaryOf));
 });
 
 test('passes if a change succeeds, and counts the changes', () => {
   expect(membership(run().change(200, 300, { from: five, to: four }).build())).toMatchObject({
-    verdict: 'pass',
+    outcome: 'passed',
     evidence: [{ summary: expect.stringContaining('1 × remove') }],
   });
 });
@@ -57,7 +57,7 @@ describe('a successful change', () => {
     expect(
       membership(run().change(200, 300, { from: five, to: four, answer: response }).build()),
     ).toMatchObject({
-      verdict: 'fail',
+      outcome: 'failed',
       concern: 'safety',
       evidence: [{ summary: expect.stringMatching(mentioning('n1', 200)) }],
     });
@@ -70,7 +70,7 @@ describe('a rejected change', () => {
 
   test('fails if it is committed anyway', () => {
     const result = membership(refused(run()).status(400, 'n3', committed).build());
-    expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(result).toMatchObject({ outcome: 'failed', concern: 'safety' });
     expect(summaryOf(result)).toMatch(mentioning('n3', 'n1, n2, n3 and n4', 8));
   });
 
@@ -81,12 +81,12 @@ describe('a rejected change', () => {
           .status(400, 'n3', { ...committed, commitIndex: 7 })
           .build(),
       ),
-    ).toHaveProperty('notJudged');
+    ).toHaveProperty('outcome', 'skipped');
   });
 
   test('may be committed by an identical request with an unknown outcome', () => {
     const built = refused(run().change(150, 190, { from: five, to: four, outcome: 'info' }));
-    expect(membership(built.status(400, 'n3', committed).build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(built.status(400, 'n3', committed).build())).toMatchObject({ outcome: 'passed' });
   });
 });
 
@@ -105,25 +105,27 @@ describe('a change that never succeeds', () => {
 
   test('fails if no fault was active', () => {
     const result = inStoredRun(tries(run(), 7_000).build());
-    expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
+    expect(result).toMatchObject({ outcome: 'failed', concern: 'liveness' });
     expect(JSON.stringify(result)).toContain('14 × n1: 409 change-in-progress');
   });
 
   test('is skipped if time was too short, a fault was active, or a node was down', () => {
-    expect(inStoredRun(tries(run(), 4_000).build())).toHaveProperty('notJudged');
+    expect(inStoredRun(tries(run(), 4_000).build())).toHaveProperty('outcome', 'skipped');
     const faulty = run().step(3_000, 4_000, 's', isolated);
-    expect(inStoredRun(tries(faulty, 7_000).build())).toHaveProperty('notJudged');
+    expect(inStoredRun(tries(faulty, 7_000).build())).toHaveProperty('outcome', 'skipped');
     const down = run().life(3_000, 'n5', 'down', 1);
-    expect(inStoredRun(tries(down, 7_000).build())).toHaveProperty('notJudged');
+    expect(inStoredRun(tries(down, 7_000).build())).toHaveProperty('outcome', 'skipped');
   });
 
   test('allows a new voter 30 seconds to catch up', () => {
-    expect(inStoredRun(tries(run(), 29_000, nodes).build())).toHaveProperty('notJudged');
-    expect(inStoredRun(tries(run(), 31_000, nodes).build())).toMatchObject({ verdict: 'fail' });
+    expect(inStoredRun(tries(run(), 29_000, nodes).build())).toHaveProperty('outcome', 'skipped');
+    expect(inStoredRun(tries(run(), 31_000, nodes).build())).toMatchObject({ outcome: 'failed' });
   });
 
   test('is inconclusive if the lab stalled', () => {
-    expect(inStoredRun(tries(run(), 7_000).lag(3_000, 300).build())).toMatchObject({ verdict: 'undecided' });
+    expect(inStoredRun(tries(run(), 7_000).lag(3_000, 300).build())).toMatchObject({
+      outcome: 'inconclusive',
+    });
   });
 });
 
@@ -138,12 +140,12 @@ describe('a new voter', () => {
 
   test('fails if it never applies the entries committed before it joined', () => {
     const result = inStoredRun(joined(() => 49).build());
-    expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
+    expect(result).toMatchObject({ outcome: 'failed', concern: 'liveness' });
     expect(summaryOf(result)).toMatch(mentioning('n6', '0.300 s'));
   });
 
   test('passes if it applies them, or if faults left it too little time', () => {
-    expect(inStoredRun(joined((ms) => (ms > 3_000 ? 50 : 0)).build())).toMatchObject({ verdict: 'pass' });
+    expect(inStoredRun(joined((ms) => (ms > 3_000 ? 50 : 0)).build())).toMatchObject({ outcome: 'passed' });
     expect(
       inStoredRun(
         joined(() => 49)
@@ -151,7 +153,7 @@ describe('a new voter', () => {
           .build(),
       ),
     ).toMatchObject({
-      verdict: 'pass',
+      outcome: 'passed',
     });
   });
 });
@@ -167,7 +169,7 @@ describe('an isolated new node', () => {
 
   test('must not become a voter', () => {
     const result = membership(granted(300).build());
-    expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(result).toMatchObject({ outcome: 'failed', concern: 'safety' });
     expect(result).toMatchObject({
       evidence: [{ rule: 'promotes-caught-up', summary: expect.stringMatching(mentioning('n6')) }],
     });
@@ -178,22 +180,22 @@ describe('an isolated new node', () => {
       .step(150, 2_000, 's', { ...outOfReach, others: 'n2' }, { nodes: ['n6'] })
       .life(170, 'n6', 'up', 1)
       .change(200, 300, { from: five, to: nodes });
-    expect(membership(partly.build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(partly.build())).toMatchObject({ outcome: 'passed' });
   });
 
   test('may become a voter if it was reachable before or after the partition', () => {
-    expect(membership(granted(2_100).build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(granted(2_100).build())).toMatchObject({ outcome: 'passed' });
     const before = run().change(120, 140, { from: five, to: five, learners: ['n6'] });
     const known = before.step(150, 2_000, 's', outOfReach, { nodes: ['n6'] });
     expect(membership(known.change(200, 300, { from: five, to: nodes }).build())).toMatchObject({
-      verdict: 'pass',
+      outcome: 'passed',
     });
   });
 
   test('may become a voter if another node is on its side of the partition, or was started later', () => {
-    expect(membership(granted(300, ['n5', 'n6']).build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(granted(300, ['n5', 'n6']).build())).toMatchObject({ outcome: 'passed' });
     const later = granted(300).life(180, 'n7', 'up', 1);
-    expect(membership(later.build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(later.build())).toMatchObject({ outcome: 'passed' });
   });
 });
 
@@ -237,7 +239,7 @@ describe('a removed node', () => {
 
   test('fails if it deposes a leader with which every member is in contact', () => {
     const result = membership({ ...disrupted(removed(), climbing).build(), messages: inContact });
-    expect(result).toMatchObject({ verdict: 'fail', concern: 'liveness' });
+    expect(result).toMatchObject({ outcome: 'failed', concern: 'liveness' });
     expect(result).toMatchObject({
       evidence: [{ rule: 'removed-ignored', summary: expect.stringMatching(mentioning('n5')) }],
     });
@@ -258,7 +260,7 @@ describe('a removed node', () => {
       term: term(ms),
       electionsStarted: climbing(ms),
     }));
-    expect(membership(built.phase(3_500, 'stop').build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(built.phase(3_500, 'stop').build())).toMatchObject({ outcome: 'passed' });
   });
 
   test.each([
@@ -267,27 +269,29 @@ describe('a removed node', () => {
     ['nothing shows the contact', []],
   ])('is inconclusive if %s', (_, messages) => {
     const result = membership({ ...disrupted(removed(), climbing).build(), messages });
-    expect(result).toMatchObject({ verdict: 'undecided' });
+    expect(result).toMatchObject({ outcome: 'inconclusive' });
   });
 
   test('may raise the term of voters that have no leader', () => {
-    expect(membership(disrupted(removed(), climbing, 'follower').build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(disrupted(removed(), climbing, 'follower').build())).toMatchObject({
+      outcome: 'passed',
+    });
   });
 
   test('is not blamed for elections that it did not start', () => {
-    expect(membership(disrupted(removed(), () => 1).build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(disrupted(removed(), () => 1).build())).toMatchObject({ outcome: 'passed' });
   });
 
   test('is not blamed during a fault or a leadership transfer, or if its removal is uncertain', () => {
     const faulty = removed().step(400, 3_400, 's', isolated);
-    expect(membership(disrupted(faulty, climbing).build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(disrupted(faulty, climbing).build())).toMatchObject({ outcome: 'passed' });
     const handedOver = [500, 1_000, 1_500, 2_000, 2_500, 3_000].reduce(
       (built, ms) => built.transfer(ms, 'n2'),
       removed(),
     );
-    expect(membership(disrupted(handedOver, climbing).build())).toMatchObject({ verdict: 'pass' });
+    expect(membership(disrupted(handedOver, climbing).build())).toMatchObject({ outcome: 'passed' });
     const unknown = run().change(200, 300, { from: five, to: four, outcome: 'info' });
-    expect(membership(disrupted(unknown, climbing).build())).toHaveProperty('notJudged');
+    expect(membership(disrupted(unknown, climbing).build())).toHaveProperty('outcome', 'skipped');
   });
 
   test('fails if it remains leader for more than a short time', () => {
@@ -300,7 +304,7 @@ describe('a removed node', () => {
           .phase(3_500, 'stop')
           .build(),
       );
-    expect(leading(4_000)).toMatchObject({ verdict: 'fail', concern: 'liveness' });
-    expect(leading(2_000)).toMatchObject({ verdict: 'pass' });
+    expect(leading(4_000)).toMatchObject({ outcome: 'failed', concern: 'liveness' });
+    expect(leading(2_000)).toMatchObject({ outcome: 'passed' });
   });
 });

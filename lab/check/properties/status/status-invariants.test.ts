@@ -12,7 +12,7 @@ const leads = (term: number) => ({ role: 'leader' as const, term });
 
 function reasons(run: Facts): string[] {
   const result = statusInvariants(run);
-  return 'evidence' in result && result.verdict === 'fail'
+  return 'evidence' in result && result.outcome === 'failed'
     ? result.evidence.map(({ summary }) => summary)
     : [];
 }
@@ -60,7 +60,7 @@ describe('one leader per term', () => {
       .status(30, 'n2', leads(3))
       .status(40, 'n2', leads(3))
       .build();
-    expect(statusInvariants(run)).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(statusInvariants(run)).toMatchObject({ outcome: 'failed', concern: 'safety' });
     expect(statusInvariants(run)).toMatchObject({ evidence: [{ rule: 'one-leader-a-term' }] });
     expect(reasons(run)).toEqual([
       expect.stringMatching(mentioning('n1', 'n2', 3, '0.010 s', '0.020 s', '0.030 s', '0.040 s')),
@@ -74,7 +74,7 @@ describe('one leader per term', () => {
       .status(30, 'n2', leads(3))
       .status(40, 'n2', leads(4))
       .build();
-    expect(statusInvariants(run)).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run)).toMatchObject({ outcome: 'passed' });
   });
 
   test('ignores two claims that are not consecutive', () => {
@@ -85,7 +85,7 @@ describe('one leader per term', () => {
       .status(40, 'n2', { role: 'follower', term: 3 })
       .status(50, 'n2', leads(3))
       .build();
-    expect(statusInvariants(run)).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run)).toMatchObject({ outcome: 'passed' });
   });
 
   test('ignores two claims from different incarnations', () => {
@@ -97,13 +97,13 @@ describe('one leader per term', () => {
       .life(35, 'n2', 'up', 2)
       .status(40, 'n2', leads(3), { life: 2 })
       .build();
-    expect(statusInvariants(run)).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run)).toMatchObject({ outcome: 'passed' });
   });
 
   test('allows a deposed leader to still claim its old term', () => {
     const run = base();
     for (let at = 10; at < 100; at += 10) run.status(at, 'n1', leads(3)).status(at + 1, 'n2', leads(4));
-    expect(statusInvariants(run.build())).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run.build())).toMatchObject({ outcome: 'passed' });
   });
 });
 
@@ -181,7 +181,7 @@ describe('monotonic fields', () => {
       .life(15, 'n1', 'up', 2)
       .status(20, 'n1', { [field]: 0 }, { life: 2 })
       .build();
-    expect(statusInvariants(run)).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run)).toMatchObject({ outcome: 'passed' });
   });
 
   test('does not compare overlapping polls', () => {
@@ -189,7 +189,7 @@ describe('monotonic fields', () => {
       .status(30, 'n1', { commitIndex: 9 }, { asked: 20 })
       .status(40, 'n1', { commitIndex: 8 }, { asked: 10 })
       .build();
-    expect(statusInvariants(run)).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run)).toMatchObject({ outcome: 'passed' });
   });
 
   test('assigns a poll that overlaps a restart to neither incarnation', () => {
@@ -201,7 +201,7 @@ describe('monotonic fields', () => {
       .life(16, 'n1', 'up', 2)
       .status(18, 'n1', { commitIndex: 1 }, { asked: 15, life: 1 })
       .build();
-    expect(statusInvariants(run)).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run)).toMatchObject({ outcome: 'passed' });
   });
 
   test('the log may shrink, but not below the commit index', () => {
@@ -210,7 +210,7 @@ describe('monotonic fields', () => {
         .status(10, 'n1', { commitIndex: 5, lastLogIndex: 9 })
         .status(20, 'n1', { commitIndex: 5, lastLogIndex: to })
         .build();
-    expect(statusInvariants(shrinks(5))).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(shrinks(5))).toMatchObject({ outcome: 'passed' });
     expect(reasons(shrinks(4))).toEqual([expect.stringMatching(mentioning('lastLogIndex', 4, 5))]);
   });
 });
@@ -225,7 +225,7 @@ describe('equal hashes', () => {
       .write('a', { process: 0, from: 105, to: 525 })
       .cutOff(105, ['n3'])
       .status(520, 'n2', applied('bb'));
-    expect(statusInvariants(run.build())).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(statusInvariants(run.build())).toMatchObject({ outcome: 'failed', concern: 'safety' });
     expect(reasons(run.build())).toEqual([
       expect.stringMatching(mentioning('n1', 'aa', '0.010 s', 'n2', 'bb', '0.520 s')),
     ]);
@@ -249,8 +249,8 @@ describe('equal hashes', () => {
         .life(15, 'n1', 'up', 2)
         .status(20, 'n1', applied(appliedHash), { life: 2 })
         .build();
-    expect(statusInvariants(restarted('aa'))).toMatchObject({ verdict: 'pass' });
-    expect(statusInvariants(restarted('cc'))).toMatchObject({ verdict: 'fail' });
+    expect(statusInvariants(restarted('aa'))).toMatchObject({ outcome: 'passed' });
+    expect(statusInvariants(restarted('cc'))).toMatchObject({ outcome: 'failed' });
   });
 
   test('a pass reports whether any hashes were compared', () => {
@@ -274,7 +274,7 @@ describe('every voter applies the highest commit index', () => {
 
   test('passes once every voter has applied it', () => {
     const run = base().status(160, 'n3', { appliedIndex: 50 }).phase(170, 'final-reads').phase(200, 'stop');
-    expect(statusInvariants(run.build())).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run.build())).toMatchObject({ outcome: 'passed' });
   });
 
   test('fails a voter that stays behind', () => {
@@ -282,7 +282,7 @@ describe('every voter applies the highest commit index', () => {
       .phase(170, 'final-reads')
       .status(5_200, 'n3', { appliedIndex: 49 })
       .phase(6_000, 'stop');
-    expect(inStoredRun(run.build())).toMatchObject({ verdict: 'fail', concern: 'liveness' });
+    expect(inStoredRun(run.build())).toMatchObject({ outcome: 'failed', concern: 'liveness' });
   });
 
   test('is inconclusive if the voter had too little time, or if the lab stalled', () => {
@@ -290,9 +290,9 @@ describe('every voter applies the highest commit index', () => {
       .phase(170, 'final-reads')
       .status(4_000, 'n3', { appliedIndex: 49 })
       .phase(4_100, 'stop');
-    expect(inStoredRun(short.build())).toMatchObject({ verdict: 'undecided' });
+    expect(inStoredRun(short.build())).toMatchObject({ outcome: 'inconclusive' });
     const lagged = base().lag(3_000, 200).phase(170, 'final-reads').status(6_000, 'n3', { appliedIndex: 49 });
-    expect(inStoredRun(lagged.build())).toMatchObject({ verdict: 'undecided' });
+    expect(inStoredRun(lagged.build())).toMatchObject({ outcome: 'inconclusive' });
   });
 
   test('does not require an isolated voter to apply entries committed during the final reads', () => {
@@ -302,12 +302,12 @@ describe('every voter applies the highest commit index', () => {
       .status(9_000, 'n1', { commitIndex: 90, appliedIndex: 90 })
       .status(9_000, 'n3', { appliedIndex: 50 })
       .phase(9_100, 'stop');
-    expect(statusInvariants(run.build())).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(run.build())).toMatchObject({ outcome: 'passed' });
   });
 });
 
 test('a run without any status response is inconclusive', () => {
-  expect(statusInvariants(new RunBuilder().allUp(1).build())).toMatchObject({ verdict: 'undecided' });
+  expect(statusInvariants(new RunBuilder().allUp(1).build())).toMatchObject({ outcome: 'inconclusive' });
 });
 
 describe('configurations in an idle cluster', () => {
@@ -326,7 +326,7 @@ describe('configurations in an idle cluster', () => {
       .status(20, 'n1', known(three, 4))
       .status(20, 'n2', known(['n1', 'n2'], 7))
       .build();
-    expect(statusInvariants(run)).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(statusInvariants(run)).toMatchObject({ outcome: 'failed', concern: 'safety' });
     expect(reasons(run)[0]).toMatch(mentioning('n1', '0.020 s', 'n1, n2 and n3'));
   });
 
@@ -370,16 +370,16 @@ describe('configurations at any time', () => {
 
   test('a committed configuration must have the same members on every node', () => {
     const result = checkPair(at(7, 7, three), at(7, 30, two));
-    expect(result).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(result).toMatchObject({ outcome: 'failed', concern: 'safety' });
     expect(result).toMatchObject({
       evidence: [{ rule: 'committed-never-changes', summary: expect.stringMatching(mentioning(7)) }],
     });
-    expect(checkPair(at(7, 7, two, ['n3']), at(7, 30, two))).toMatchObject({ verdict: 'fail' });
-    expect(checkPair(at(7, 7, three), at(7, 30, three.toReversed()))).toMatchObject({ verdict: 'pass' });
+    expect(checkPair(at(7, 7, two, ['n3']), at(7, 30, two))).toMatchObject({ outcome: 'failed' });
+    expect(checkPair(at(7, 7, three), at(7, 30, three.toReversed()))).toMatchObject({ outcome: 'passed' });
   });
 
   test('an uncommitted configuration may be overwritten by another leader', () => {
-    expect(checkPair(at(7, 6, three), at(7, 30, two))).toMatchObject({ verdict: 'undecided' });
+    expect(checkPair(at(7, 6, three), at(7, 30, two))).toMatchObject({ outcome: 'inconclusive' });
   });
 
   test('a node must not report a configuration older than one it has applied', () => {
@@ -395,21 +395,21 @@ describe('configurations at any time', () => {
     };
     const run = (...statuses: readonly Partial<Status>[]) => statusInvariants(factsOf(...statuses));
     const forgetful = run(knows(8, 4), knows(9, 4));
-    expect(forgetful).toMatchObject({ verdict: 'fail', concern: 'safety' });
+    expect(forgetful).toMatchObject({ outcome: 'failed', concern: 'safety' });
     expect(summaryOf(forgetful)).toMatch(mentioning('n2', 7, 'n1', '0.010 s', 8, '0.020 s', 4, '0.030 s'));
-    expect(run(knows(6, 4), knows(9, 4))).toMatchObject({ verdict: 'pass' });
+    expect(run(knows(6, 4), knows(9, 4))).toMatchObject({ outcome: 'passed' });
     const withoutSnapshots = { ...knows(8, 4), features: [] };
-    expect(run(withoutSnapshots, withoutSnapshots)).toMatchObject({ verdict: 'pass' });
+    expect(run(withoutSnapshots, withoutSnapshots)).toMatchObject({ outcome: 'passed' });
     const numberedByLab = {
       ...factsOf(knows(8, 4), knows(9, 4)),
       guarantees: { ...contractGuarantees, reportsExactStatus: false },
     } as const;
-    expect(statusInvariants(numberedByLab)).toMatchObject({ verdict: 'pass' });
-    expect(run(knows(8, 4), { ...knows(9, 7), voters: three })).toMatchObject({ verdict: 'pass' });
+    expect(statusInvariants(numberedByLab)).toMatchObject({ outcome: 'passed' });
+    expect(run(knows(8, 4), { ...knows(9, 7), voters: three })).toMatchObject({ outcome: 'passed' });
   });
 
   test('a node that is waiting to be added has no configuration', () => {
-    expect(checkPair(at(0, 0, []), at(0, 30, three))).toMatchObject({ verdict: 'undecided' });
+    expect(checkPair(at(0, 0, []), at(0, 30, three))).toMatchObject({ outcome: 'inconclusive' });
   });
 });
 

@@ -73,7 +73,7 @@ function mainCheck(fuzz: FuzzSummary): CheckResult {
     const { concern, rule = name, seen } = fuzz.failure;
     return { name, outcome: 'failed', concern, rule, seen };
   }
-  if ('examined' in fuzz) return { name, outcome: 'passed' };
+  if ('examined' in fuzz) return { name, outcome: 'passed', examined: fuzz.examined };
   return { name, outcome: 'inconclusive', cause: 'node', reason: describeSkip(fuzz.skipped) };
 }
 

@@ -1,4 +1,5 @@
 /** Turns the parts of a rubric into stages, for `verify --part` and `verify --rubric`. Each item is one check. */
+import { isBeyondLab, lacksFeature } from '../../../check/check-result.ts';
 import { listed } from '../../../check/format.ts';
 import type { NodeSpec } from '../../../cluster/node-spec.ts';
 import type { SavedProgress } from '../../../stages/progress.ts';
@@ -75,12 +76,10 @@ export function partStages(testbed: Testbed, rubric: Rubric, options: PartOption
           });
     const check = checkOfItem(name, result, only !== undefined);
     progress?.outcomes.delete(key);
-    if (check.outcome === 'passed' || (check.outcome === 'skipped' && check.cause === 'machine'))
+    if (check.outcome === 'passed' || (check.outcome === 'skipped' && isBeyondLab(check)))
       progress?.outcomes.set(key, check.outcome);
     await progress?.save();
-    const gaps = skippedChecks(result).filter(
-      (skip) => skip.cause !== 'feature' && check.outcome === 'passed',
-    );
+    const gaps = skippedChecks(result).filter((skip) => !lacksFeature(skip) && check.outcome === 'passed');
     return { ...result, failed: failedName(result), checks: [check, ...gaps] };
   }
 
@@ -95,13 +94,11 @@ export function partStages(testbed: Testbed, rubric: Rubric, options: PartOption
 
 /** An item is skipped if this machine could not run at least half of its tests. */
 function checkOfItem(name: string, result: StageResult, isSelected: boolean): CheckResult {
-  const impossible = skippedChecks(result).filter(({ cause }) => cause === 'machine');
+  const impossible = skippedChecks(result).filter(isBeyondLab);
   const passed = result.checks.filter(({ outcome }) => outcome === 'passed');
   const isSkipped = !isUnmet(result) && impossible.length >= Math.max(1, passed.length);
   const check = asOneCheck(name, isSkipped ? impossible : result.checks);
-  return check.outcome === 'skipped'
-    ? { ...check, isRequired: isSelected || check.cause !== 'feature' }
-    : check;
+  return check.outcome === 'skipped' ? { ...check, isRequired: isSelected || !lacksFeature(check) } : check;
 }
 
 /** Runs the items until one fails. Test cases come first, because they are fast and name the violated rule. */

@@ -1,5 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+import { skippedCheck } from '../../../check/check-result.ts';
 import { factsOf } from '../../../check/facts/facts.ts';
+import { resultOf } from '../../../check/testdata/results.ts';
 import { judge, overall, propertyNames } from '../../../check/verdict.ts';
 import type { JobOutcome } from '../work/job.ts';
 import { noDisks } from '../testdata/small-class.ts';
@@ -59,9 +61,9 @@ describe('a lost write', () => {
   });
 
   test('is detected even if the reads during faults are ignored', () => {
-    expect(linearizableWithoutReads(factsOf(smallRun({})))).toMatchObject({ verdict: 'pass' });
-    expect(linearizableWithoutReads(factsOf(smallRun({ stale: true })))).toMatchObject({ verdict: 'pass' });
-    expect(linearizableWithoutReads(factsOf(smallRun({ lost: true })))).toMatchObject({ verdict: 'fail' });
+    expect(linearizableWithoutReads(factsOf(smallRun({})))).toMatchObject({ outcome: 'passed' });
+    expect(linearizableWithoutReads(factsOf(smallRun({ stale: true })))).toMatchObject({ outcome: 'passed' });
+    expect(linearizableWithoutReads(factsOf(smallRun({ lost: true })))).toMatchObject({ outcome: 'failed' });
   });
 
   test('costs points if reads are graded too, with a hint that reads are not the cause', () => {
@@ -98,7 +100,7 @@ describe('an inconclusive run', () => {
   test('is attributed to the lab if load made a property inconclusive, however brief the load was', () => {
     const judgement = judgementOf({}, writes);
     const evidence = [{ summary: 'Late.', events: [], overloaded: true }] as const;
-    const late = { name: 'recovers', verdict: 'undecided', concern: 'liveness', evidence } as const;
+    const late = resultOf('recovers', 'undecided', 'liveness', evidence);
     const all = judgement.properties.map((result) => (result.name === late.name ? late : result));
     expect(judgeItem({ ...judgement, properties: all }, {})).toMatchObject({
       verdict: 'undecided',
@@ -126,7 +128,7 @@ describe('no points without evidence', () => {
   );
 
   test('a property that could not be checked skips the item if the rubric names it, and is reported otherwise', () => {
-    const gap = { name: 'messages', notJudged: 'a gap', remedy: 'Run again.', kind: 'not-checked' } as const;
+    const gap = skippedCheck('messages', 'no-evidence', { reason: 'a gap', remedy: 'Run again.' });
     const withGap = (judgedBy: readonly string[]) => ({ ...judgementOf({}, judgedBy), notJudged: [gap] });
     expect(judgeItem(withGap([...reads, 'messages']), {})).toMatchObject({
       verdict: 'skipped',
@@ -151,7 +153,7 @@ describe('no points without evidence', () => {
 test('nodes that bypass the links fail, and are not retried as a failure of the lab', () => {
   const broken = judgementOf({ labFailure: true }, writes);
   const { results } = selectResults(broken.facts, broken.properties, { summary: 'Bypassed.', events: [] });
-  const all = results.filter((result) => 'verdict' in result);
+  const all = results.filter((result) => result.outcome !== 'skipped');
   const judgement = { ...broken, ...overall(all), properties: all };
   expect(judgeItem(judgement, {})).toMatchObject({
     verdict: 'fail',
@@ -176,7 +178,7 @@ test('a node that forgets its term is charged for that, not for the two leaders 
     { summary: '', rule: 'one-leader-a-term', events: [54, 771] },
     { summary: '', rule: 'term-remembered', events: [64, 254] },
   ];
-  const properties = [{ name: 'status-promises', verdict: 'fail', concern: 'safety', evidence }];
+  const properties = [{ name: 'status-promises', outcome: 'failed', concern: 'safety', evidence }];
   const judgement = { exitCode: 1, properties } as unknown as Parameters<typeof violationsOf>[0];
   expect(violationsOf(judgement)).toMatchObject([{ violated: 'term-remembered' }]);
 });

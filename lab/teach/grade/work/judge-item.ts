@@ -1,5 +1,5 @@
 /** Converts the outcome of a plan into that of a grading job, without side effects. */
-import { bypassedLinks, isViolated } from '../../../check/judged-by.ts';
+import { bypassedLinks } from '../../../check/judged-by.ts';
 import { linearizableWithoutReads } from '../../../check/properties/linearizable-writes.ts';
 import type { PropertyResult } from '../../../check/property.ts';
 import { stuck, worstFirst } from '../../../check/rules/impacts.ts';
@@ -7,16 +7,17 @@ import { isRaftRule } from '../../../check/rules/rules.ts';
 import type { Judgement } from '../../../check/verdict.ts';
 import { isObserved } from '../../../explain/story/select-finding.ts';
 import { impactsOf } from '../../../stages/run-finding.ts';
-import { planOutcome } from '../../../stages/selection/plan-outcome.ts';
+import { planResult } from '../../../stages/selection/plan-outcome.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
 import { noEvidence, type JobEvidence, type JobFinding, type JobOutcome } from '../work/job.ts';
 
 export function judgeItem(judgement: Judgement, location: Pick<JobEvidence, 'run' | 'replay'>): JobOutcome {
-  const result = planOutcome(judgement);
+  const result = planResult(judgement);
   const about = { findings: [], remarks: judgement.ignored.map(findingOf), ...location };
+  const { properties = [] } = result;
   switch (result.outcome) {
     case 'passed': {
-      const unchecked = result.unchecked.map(describeSkip);
+      const unchecked = (result.unchecked ?? []).map(describeSkip);
       return {
         verdict: 'pass',
         ...about,
@@ -25,8 +26,8 @@ export function judgeItem(judgement: Judgement, location: Pick<JobEvidence, 'run
       };
     }
     case 'failed': {
-      const findings = result.properties.map((property) =>
-        property.name === 'linearizable' && isViolated(linearizableWithoutReads(judgement.facts))
+      const findings = properties.map((property) =>
+        property.name === 'linearizable' && linearizableWithoutReads(judgement.facts).outcome === 'failed'
           ? withHintAboutWrites(findingOf(property))
           : findingOf(property),
       );
@@ -35,14 +36,19 @@ export function judgeItem(judgement: Judgement, location: Pick<JobEvidence, 'run
     case 'inconclusive':
       return {
         verdict: 'undecided',
-        cause: result.cause,
+        cause: result.cause === 'node' ? 'node' : 'lab',
         ...about,
-        findings: result.properties.map(findingOf),
+        findings: properties.map(findingOf),
       };
     case 'skipped': {
       const { reason, remedy, cause } = result;
       const skipped = { reason, remedy, ...(cause === 'disk-faults' && { lacks: cause }) };
-      return { verdict: 'skipped', skipped, ...about, ...(cause === 'design' && { bridgeFailure: reason }) };
+      return {
+        verdict: 'skipped',
+        skipped,
+        ...about,
+        ...(cause === 'unmapped' && { bridgeFailure: reason }),
+      };
     }
   }
 }
@@ -68,8 +74,8 @@ export function worstFindings(failed: readonly PropertyResult[]): JobFinding[] {
 
 /** Returns all violations of a run. */
 export function violationsOf(judgement: Judgement): JobFinding[] {
-  const result = planOutcome(judgement);
-  return result.outcome === 'failed' ? explained(result.properties.map(findingOf), judgement) : [];
+  const { outcome, properties = [] } = planResult(judgement);
+  return outcome === 'failed' ? explained(properties.map(findingOf), judgement) : [];
 }
 
 /**
@@ -97,7 +103,7 @@ function earliestFirst(evidence: PropertyResult['evidence']): PropertyResult['ev
 }
 
 function findingOf(result: PropertyResult): JobFinding {
-  const { name, verdict, concern, evidence } = result;
+  const { name, outcome, concern, evidence } = result;
   const [first, ...others] = evidence.every(({ rule }) => rule !== undefined)
     ? earliestFirst(evidence)
     : evidence;
@@ -105,10 +111,10 @@ function findingOf(result: PropertyResult): JobFinding {
   return {
     property: name,
     ...(concern === 'safety' && violated !== undefined && { violated }),
-    summary: first?.summary ?? verdict,
+    summary: first?.summary ?? outcome,
     details: [...(first?.details ?? []), ...others.map(({ summary }) => summary)],
     ...(concern !== 'lab' &&
       name !== bypassedLinks &&
-      (verdict === 'fail' ? impactsOf(result).toSorted(worstFirst)[0] : stuck)),
+      (outcome === 'failed' ? impactsOf(result).toSorted(worstFirst)[0] : stuck)),
   };
 }

@@ -100,7 +100,7 @@ async function calibrate(
   if (outcome.interrupted) return undefined;
   if (outcome.failure !== undefined) throw outcome.failure;
   const { facts, properties } = judgement;
-  const broken = properties.find(({ verdict, concern }) => verdict === 'fail' && concern === 'safety');
+  const broken = properties.find(({ outcome, concern }) => outcome === 'failed' && concern === 'safety');
   if (broken !== undefined)
     throw new LabError(
       'environment',

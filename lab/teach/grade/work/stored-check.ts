@@ -1,5 +1,4 @@
 /** Encodes a stage's check of a test case in the format of the journal. */
-import type { Impact } from '../../../check/rules/impacts.ts';
 import { describeInconclusive } from '../../../conformance/harness/outcome.ts';
 import { realNode } from '../../../conformance/harness/settings.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
@@ -8,6 +7,7 @@ import { titleOf } from '../../../conformance/report/describe-failure.ts';
 import { renderNotTestable } from '../../../conformance/report/render-results.ts';
 import { renderTranscript } from '../../../conformance/report/transcript-lines.ts';
 import { NodeNotTestable } from '../../../conformance/runner/node-not-testable.ts';
+import { failureOfCase } from '../../../conformance/runner/severity.ts';
 import {
   isWaivable,
   type FailedResult,
@@ -57,7 +57,7 @@ export function storedCheck(check: StageCheck, result: TestResult, node: TestedN
         : withoutViolation(testCase, result.ownResult, result.seen);
     case 'failed': {
       const { rule, ownResult } = result;
-      const evidence = evidenceOf(result, 'impact' in check ? check.impact : undefined);
+      const evidence = evidenceOf(result);
       // The node violated a different Raft rule than the one that this test case is about. Whether that costs
       // points depends on the rubric (`checksOfItem`).
       if (ownResult !== undefined) return { ...withoutViolation(testCase, ownResult), ...evidence };
@@ -68,11 +68,12 @@ export function storedCheck(check: StageCheck, result: TestResult, node: TestedN
   }
 }
 
-function evidenceOf(
-  result: FailedResult,
-  impact: Impact | undefined,
-): Pick<JobCheck, 'seen' | 'diagnosis' | 'text' | 'output'> {
+function evidenceOf(result: FailedResult): Pick<JobCheck, 'seen' | 'diagnosis' | 'text' | 'output'> {
   const { testCase, rule, expected, seen, transcript, isCrash, isTimeout, location, output } = result;
+  const { severity, consequence } = failureOfCase(
+    result,
+    result.isCourseCode === true ? 'course' : 'general',
+  );
   const exception = exceptionRows({ logs: new Map([[realNode, output ?? '']]) });
   return {
     seen,
@@ -80,7 +81,8 @@ function evidenceOf(
       rule,
       ...(result.provenRule !== rule && { provesInstead: result.provenRule ?? null }),
       expected,
-      ...impact,
+      severity,
+      consequence,
       ...(isTimeout && { symptom: 'timeout' }),
       ...(isCrash && { symptom: 'crash' }),
       ...storedLocation(location),

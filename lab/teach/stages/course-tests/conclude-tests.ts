@@ -1,5 +1,6 @@
 /** Turns a search of the course's tests into checks, a summary and a failure screen. */
 import { basename } from 'node:path';
+import { concludeCheck } from '../../../check/check-result.ts';
 import { groupFailures } from '../../../check/rules/group-failures.ts';
 import { commandFor, type NodeSpec } from '../../../cluster/node-spec.ts';
 import { severityRow } from '../../../conformance/report/describe-failure.ts';
@@ -155,7 +156,7 @@ function checkOf(name: string, problems: readonly ReportedProblem[], search: End
   if (problem !== undefined)
     return { ...skipped, reason: fullReason(problem), remedy: `To see that run: ${problem.replay}` };
   const passes = tally.passes.get(name);
-  if (passes !== undefined && passes > 0) return { name, outcome: 'passed' };
+  if (passes !== undefined && passes > 0) return concludeCheck(name, { runs: passes });
   if (passes === 0) return { ...skipped, reason: 'the test called t.Skip', remedy: 'Remove that call.' };
   const remedy = `To run all tests: ${commandFor('verify', spec, '--stage course-tests --only . --seed 1')}`;
   if (omitted.includes(name))

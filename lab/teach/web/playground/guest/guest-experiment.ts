@@ -1,6 +1,5 @@
 /** A cluster of a student's node that the user controls. */
 import { factsOf, type Facts } from '../../../../check/facts/facts.ts';
-import { isViolated } from '../../../../check/judged-by.ts';
 import { messages } from '../../../../check/properties/messages.ts';
 import { raftRules } from '../../../../check/rules/rules.ts';
 import { detailsOf } from '../../../../check/violation-formats.ts';
@@ -121,7 +120,7 @@ export class GuestExperiment extends ManualRun {
     this.#checkedNs = this.nowNs;
     const facts = this.#facts();
     const result = messages(facts);
-    const [evidence] = isViolated(result) ? result.evidence : [];
+    const [evidence] = result.outcome === 'failed' ? result.evidence : [];
     const details = detailsOf(evidence);
     if (evidence?.rule === undefined || details === undefined) return;
     const { node, atNs = this.nowNs } = details;

@@ -1,0 +1,105 @@
+/**
+ * The result of a check of any kind: a property of a run, an API check, a test case, a scenario, a search or a course's
+ * test. Each producer adds its own evidence to these fields. Exit codes, JUnit and the lists of checks read only them.
+ */
+import { conclude, type Examined, type Skip } from '../support/check-outcome.ts';
+import type { HarmName } from './harms/harm.ts';
+
+export interface Passed {
+  readonly outcome: 'passed';
+  readonly examined: Examined;
+  /** What the node did that is legal, but probably unintended. */
+  readonly advice?: string;
+}
+
+export interface Failure {
+  readonly outcome: 'failed';
+  readonly concern: 'safety' | 'liveness';
+  /** What the node did, in one sentence. */
+  readonly seen: string;
+  /** The name under which the failure is filed. */
+  readonly rule?: string | undefined;
+  readonly harm?: HarmName;
+  /** The evidence as lines of text. */
+  readonly details?: readonly string[];
+  /** Set if the user's file of expected failures lists the failure. The failure then does not change the exit code. */
+  readonly isExpected?: boolean;
+}
+
+/**
+ * - `feature`: the node lacks something optional, or has another design that Raft allows.
+ * - `unreported`: the node's status omits an optional field.
+ * - `not-applicable`: the plan gives the check nothing to do.
+ * - `machine`: the lab cannot run the check on this machine, or in this kind of cluster.
+ * - `disk-faults`: the check needs a power cut or a disk fault, which this machine cannot inject.
+ * - `unmapped`: the lab cannot translate the node's messages, or does not support another part of its design.
+ * - `no-evidence`: the situation that the check is about did not arise, or its record is unusable.
+ * - `earlier-failure`: a check that this one depends on has failed.
+ */
+export type SkipCause =
+  | 'feature'
+  | 'unreported'
+  | 'not-applicable'
+  | 'machine'
+  | 'disk-faults'
+  | 'unmapped'
+  | 'no-evidence'
+  | 'earlier-failure';
+
+export interface Skipped extends Skip {
+  readonly outcome: 'skipped';
+  readonly cause: SkipCause;
+  /** Set if the user asked for this check. The result is then no pass. */
+  readonly isRequired?: boolean;
+}
+
+export interface Inconclusive {
+  readonly outcome: 'inconclusive';
+  /** `lab` is an error in the lab or its environment. `node` means that the node did too little for a verdict. */
+  readonly cause: 'lab' | 'overload' | 'node';
+  readonly reason: string;
+}
+
+export type Outcome = (Passed | Failure | Skipped | Inconclusive)['outcome'];
+
+export type CheckResult<Only extends Outcome = Outcome> = { readonly name: string } & Extract<
+  Passed | Failure | Skipped | Inconclusive,
+  { readonly outcome: Only }
+>;
+
+export function skippedCheck(
+  name: string,
+  cause: SkipCause,
+  { reason, remedy }: Skip,
+): CheckResult<'skipped'> {
+  return { name, outcome: 'skipped', cause, reason, remedy };
+}
+
+const nothingExamined: Skip = { reason: 'nothing was examined', remedy: 'Run the test again.' };
+
+/** Returns the result of a check that found no violation: passed if it examined anything, and otherwise skipped. */
+export function concludeCheck(
+  name: string,
+  counts: Readonly<Record<string, number>>,
+  ifNothing = nothingExamined,
+): CheckResult<'passed' | 'skipped'> {
+  const outcome = conclude(counts, ifNothing);
+  return 'examined' in outcome
+    ? { name, outcome: 'passed', ...outcome }
+    : skippedCheck(name, 'no-evidence', outcome.skipped);
+}
+
+/** Whether a check was skipped because the node omits something that is optional. */
+export function lacksFeature({ cause }: Pick<Skipped, 'cause'>): boolean {
+  return cause === 'feature' || cause === 'unreported';
+}
+
+/** Whether a check was skipped because of a limit of the lab or its machine. */
+export function isBeyondLab({ cause }: Pick<Skipped, 'cause'>): boolean {
+  return cause === 'machine' || cause === 'disk-faults' || cause === 'unmapped';
+}
+
+/** Whether the check shows a failure of the node or of the lab. */
+export function isFailure(check: CheckResult): boolean {
+  return check.outcome === 'failed' || (check.outcome === 'inconclusive' && check.cause === 'lab');
+}
