@@ -80,21 +80,6 @@ test('a copy whose build was interrupted does not count as built', async () => {
   expect((await grade([])).done).toEqual(['prepare', 'plan', 'plan', 'plan', 'plan']);
 });
 
-test('only the first failure is shrunk to a reproducer', async () => {
-  const shrinkRequests: boolean[] = [];
-  const pool: Pick<WorkerPool, 'do'> = {
-    async do(task, { copy }) {
-      await mkdir(copy, { recursive: true });
-      const isPlan = task.kind === 'plan';
-      if (isPlan) shrinkRequests.push(task.again !== undefined);
-      const outcome = isPlan ? fail : task.kind === 'contract' ? examined() : pass;
-      return { response: { kind: 'outcome', outcome }, ms: 1, by };
-    },
-  };
-  await gradeWith(pool);
-  expect(shrinkRequests).toEqual([true, false, false]);
-});
-
 test('a built copy is reused by the next grader run', async () => {
   await grade([pass], 1);
   expect((await grade([])).done).toEqual(['plan', 'plan', 'plan']);

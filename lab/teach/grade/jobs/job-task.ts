@@ -5,7 +5,6 @@ import { features } from '../../../formats/plan/features.ts';
 import { loadPlan } from '../../../legacy/graded-plans/load-plan.ts';
 import type { Plan } from '../../../formats/plan/plan.ts';
 import type { Skeleton } from '../../raftgo/go-test/skeleton.ts';
-import { runReproducer } from '../../../stages/cluster-stage.ts';
 import { clusterPlan } from '../../../legacy/graded-plans/cluster-plan.ts';
 import { labCommand, replayCommand } from '../../../support/lab-command.ts';
 import { shellWord } from '../../../support/shell-word.ts';
@@ -70,16 +69,14 @@ export function taskOf(
     const run = join('submissions', id, 'runs', folder);
     return { run, replay: replayCommand(join(out, run)) };
   };
-  const planTask = (plan: Plan, judgedBy: PlanTask['judgedBy'], folder: string): PlanTask => {
-    const { run, replay } = stored(folder);
-    // Only a submission's first failure is shrunk to a reproducer, because shrinking takes half a minute
-    // and the student should fix that failure first.
-    const hasFailed = [...progress.values()].some(({ outcome }) => outcome.verdict === 'fail');
-    // Shrinking uses the test cases of later steps.
-    const again =
-      hasFailed || hasCheckpoints(rubric) ? undefined : replayCommand(join(out, run, runReproducer));
-    return { kind: 'plan', plan, judgedBy, run, replay, replayedFrom: copy, again, ...about };
-  };
+  const planTask = (plan: Plan, judgedBy: PlanTask['judgedBy'], folder: string): PlanTask => ({
+    kind: 'plan',
+    plan,
+    judgedBy,
+    ...stored(folder),
+    replayedFrom: copy,
+    ...about,
+  });
   switch (job.kind) {
     case 'prepare':
       return { kind: 'prepare', log: buildLogOf(id), ...about };

@@ -3,7 +3,6 @@ import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { catalogue } from '../../../conformance/api/catalogue.ts';
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
-import { withReproducer } from '../../../stages/cluster-stage.ts';
 import type { StageResult } from '../../../stages/result.ts';
 import { judgedPlan } from '../../../stages/selection/selected-plan.ts';
 import { selectionStage } from '../../stages/selection-stage.ts';
@@ -90,7 +89,7 @@ async function removeIfPassed({ screen }: StageResult, path: string): Promise<vo
 async function runPlanTask(
   testbed: LocalTestbed,
   context: StageContext,
-  { plan, judgedBy, run, replay, again }: PlanTask,
+  { plan, judgedBy, run, replay }: PlanTask,
   widening: Widening,
 ): Promise<JobOutcome> {
   const judged = judgedBy === undefined ? excusingPauses(plan) : judgedPlan(plan, judgedBy);
@@ -101,13 +100,9 @@ async function runPlanTask(
     diskFaultsOptional: judgedBy === undefined,
   };
   const { outcome, stage } = await runPlanJob(testbed, context, job);
-  const { directory, cluster } = stage.evidence.info;
+  const { directory } = stage.evidence.info;
   if (outcome.verdict === 'pass' && outcome.remarks.length === 0)
     for (const name of ['history.jsonl', 'nodes', 'report.html'])
       await rm(join(directory, name), { recursive: true, force: true });
-  if (outcome.verdict !== 'fail' || again === undefined || cluster === 'sim') return outcome;
-  const { info, shrinkErrors = [] } = (await withReproducer(testbed.node, context, stage, { again }))
-    .evidence;
-  if (info.reproducer !== undefined) return { ...outcome, smallTest: info.reproducer };
-  return shrinkErrors.length === 0 ? outcome : { ...outcome, reproducerError: shrinkErrors.join('\n') };
+  return outcome;
 }

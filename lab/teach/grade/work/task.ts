@@ -47,8 +47,6 @@ export interface PlanTask extends TaskBase {
   readonly replay: string;
   /** The grader's copy of the submission, which a replay will use. */
   readonly replayedFrom: string;
-  /** The command that replays the reproducer of a failure. Undefined if no reproducer should be created. */
-  readonly again: string | undefined;
 }
 
 export interface GradingSearchTask extends TaskBase, Pick<PlanTask, 'run' | 'replay'> {
