@@ -1,4 +1,5 @@
-import { mkdtempDisposable, rename, writeFile } from 'node:fs/promises';
+import { existsSync, rmSync } from 'node:fs';
+import { mkdtempDisposable, readFile, rename, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -53,4 +54,47 @@ test.each([
     cluster.endpoint('n1', 'clients').send({ method: 'PUT', path: '/membership', body, timeoutMs: 1_000 }),
   ]);
   expect(await reported.promise).toBe(expected);
+});
+
+test('a joiner whose first start fails keeps its data, and the cluster keeps its disk faults', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'member-exits-'));
+  /** Like etcd, the joiner exits while it is not yet added. Each later start appends an entry, and shows its log. */
+  const script = `
+    if [ "$0" = n3 ]; then
+      [ -e added ] || { touch added; exit 1; }
+      echo entry >>"$1/log"; echo entry >>acknowledged; cp "$1/log" log; touch ready
+    fi
+    exec sleep 600`;
+  const ready = join(folder.path, 'ready');
+  const isReady = (id: string): boolean => voters.includes(id) || existsSync(ready);
+  let written: string | null = null;
+  const adapter: Adapter = {
+    links: 'assigned',
+    launch({ id, data }) {
+      rmSync(ready, { force: true });
+      return { arguments: [id, data] };
+    },
+    read: () => Promise.resolve(written),
+    write: (_, _key, value) => Promise.resolve(void (written = value)),
+    status: ({ id }) => (isReady(id) ? Promise.resolve({}) : Promise.reject(new Error('not ready'))),
+    members: { add: () => Promise.resolve(), remove: () => Promise.resolve() },
+  };
+  await using cluster = await createProcessCluster({
+    ...optionsOf('n1'),
+    nodes: [...voters, 'n3'],
+    voters,
+    adapter,
+    runId: basename(folder.path),
+    source: { kind: 'command', argv: ['sh', '-c', script], directory: folder.path },
+    logDirectory: folder.path,
+    powerCuts: true,
+    prefersLoopDisks: false,
+  });
+  for (const node of cluster.nodes) await cluster.start(node);
+  const body = JSON.stringify({ voters: cluster.nodes, learners: [] });
+  const request = { method: 'PUT', path: '/membership', body, timeoutMs: 30_000 } as const;
+  expect(await cluster.endpoint('n1', 'clients').send(request)).toMatchObject({ status: 200 });
+  const read = (name: string): Promise<string> => readFile(join(folder.path, name), 'utf8');
+  expect(await read('log')).toBe(await read('acknowledged'));
+  expect(cluster.recording('n3')).toBeDefined();
 });

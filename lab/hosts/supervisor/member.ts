@@ -7,6 +7,7 @@ import type { Endpoint, TlsOptions } from '../../adapters/endpoint.ts';
 import { HttpEndpoint } from '../../adapters/http-endpoint.ts';
 import { MembershipCoordinator, type CoordinatedCluster } from '../../adapters/membership/coordinator.ts';
 import type { AccessPath, Cluster, ClusterOptions, NodeExit } from '../../cluster/cluster.ts';
+import { validExcuse } from '../../cluster/exits.ts';
 import type { Disk, NodeDisks } from '../../disks/disk.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import type { ExitExcuse, NodeId } from '../../formats/history/history.ts';
@@ -21,7 +22,7 @@ import type { NodeHost } from './node-host.ts';
 import { NodeLog } from './node-log.ts';
 import { NodeSupervisor, type LinkGate } from './node-supervisor.ts';
 import type { StartingNode } from './ordered-start.ts';
-import { RecorderControl } from './recorder-control.ts';
+import type { NodeStanding, RecorderControl } from './recorder-control.ts';
 
 /** `peers` and `client-peers` lead to a node's peer port. Only the second is subject to the clients' faults. */
 export type LabAccess = AccessPath | 'peers' | 'client-peers';
@@ -59,6 +60,7 @@ export interface MemberParts {
   readonly disks: NodeDisks;
   readonly shortages: ShortageWatch;
   readonly links: Links & LinkGate;
+  readonly peerBytesSent: Cluster['peerBytesSent'];
   readonly addressesOf: (node: NodeId) => NodeAddresses;
   /** The lab's environment variables that a node needs to run, such as `PATH`. */
   readonly inherited: NodeJS.ProcessEnv;
@@ -126,11 +128,21 @@ export function createMember(id: NodeId, parts: MemberParts, shared: SharedByMem
   const hosts = adapter && hostsOf(addresses.peers);
   const disk = parts.disks.disks.get(id);
   const host: NodeHost = hostOf({ id, launch, initialData, hosts, disk, log });
+  const standing: NodeStanding = {
+    isExcused({ exit }) {
+      const excuse = joins?.excuseOf(id);
+      return (exit === undefined ? excuse : validExcuse(exit, excuse)) !== undefined;
+    },
+    hasContactedPeers: async () => (await parts.peerBytesSent().catch(() => undefined))?.get(id) !== 0,
+  };
   const supervisor: NodeSupervisor = new NodeSupervisor({
     id,
     host,
     disk,
-    control: disk instanceof RecordedDisk ? (start) => shared.control.start(id, disk, start) : undefined,
+    control:
+      disk instanceof RecordedDisk
+        ? (start) => shared.control.start(id, disk, { ...start, ...standing })
+        : undefined,
     log,
     gate: links,
     shortages: parts.shortages,

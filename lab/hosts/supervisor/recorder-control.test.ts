@@ -1,16 +1,26 @@
 import { randomUUID } from 'node:crypto';
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { NodeStartError, type ClusterOptions } from '../../cluster/cluster.ts';
 import { RecorderLimit, RecorderSkip } from '../../disks/recording.ts';
 import { RecorderControl } from './recorder-control.ts';
 
 type Launch = 'ready' | 'cancelled' | NodeStartError['reason'];
 
+interface Setting {
+  readonly isFirst?: boolean;
+  readonly node?: string;
+  /** What the lab knows about the node's peers: `fake`, or whether it has sent anything to the real ones. */
+  readonly peers?: 'fake' | 'uncontacted' | 'contacted';
+  readonly isExcused?: boolean;
+}
+
 /** Returns a function that makes the cluster of a new program, and starts one of its nodes with these launches. */
 function newProgram() {
   const options = { source: { kind: 'image', image: randomUUID() }, env: {}, voters: ['n1'] };
-  return async (launches: Launch[], { isFirst = true, node = 'n1' } = {}) => {
-    const control = new RecorderControl(options as unknown as ClusterOptions, () =>
+  return async (launches: Launch[], setting: Setting = {}) => {
+    const { isFirst = true, node = 'n1', peers = 'uncontacted', isExcused = false } = setting;
+    const alone = peers === 'fake' ? node : undefined;
+    const control = new RecorderControl({ ...options, alone } as unknown as ClusterOptions, () =>
       Promise.reject(new Error('no trial is expected')),
     );
     const steps: string[] = [];
@@ -34,7 +44,14 @@ function newProgram() {
         );
     };
     const error = await control
-      .start(node, disk, { isFirst, isCancelled: () => isCancelled, launch, kill: () => note('kill') })
+      .start(node, disk, {
+        isFirst,
+        isCancelled: () => isCancelled,
+        launch,
+        kill: () => note('kill'),
+        isExcused: () => isExcused,
+        hasContactedPeers: () => Promise.resolve(peers !== 'uncontacted'),
+      })
       .catch((thrown: unknown) => thrown);
     return { steps: steps.join(' '), error, skip: control.skip };
   };
@@ -63,24 +80,54 @@ test('a node that starts neither way is blamed, and later clusters do not repeat
   expect(await start(['exited'])).toEqual({ steps: 'recorded', ...blamed });
 });
 
-test.each<[string, Launch[], string, object]>([
-  ['neither way', ['exited', 'exited'], 'recorded rewind plain', blamed],
-  ['neither way, and may have responded to its peers', ['not-ready', 'not-ready'], 'recorded plain', blamed],
-  ['by chance', ['exited', 'ready', 'ready'], 'recorded rewind plain kill rewind recorded kill', blamed],
-  [
-    'only without the recorder',
-    ['exited', 'ready', 'exited'],
-    'recorded rewind plain kill rewind recorded',
-    givenUp,
-  ],
-])('a node that restarts %s', async (_how, launches, steps, result) => {
-  const start = newProgram();
-  await start(['ready']);
-  expect(await start(launches, { isFirst: false })).toEqual({ steps, ...result });
+test('a first start that has contacted a peer is repeated on the files that it left', async () => {
+  expect(await newProgram()(['exited'], { peers: 'contacted' })).toEqual({
+    steps: 'recorded plain',
+    skip: expect.any(RecorderSkip),
+  });
+});
+
+describe.each(['fake', 'uncontacted', 'contacted'] as const)('a restart among %s peers', (peers) => {
+  test.each<[string, Launch[], string, object]>([
+    ['exits either way', ['exited', 'exited', 'exited'], 'recorded rewind recorded rewind plain', blamed],
+    ['exits by chance', ['exited', 'ready'], 'recorded rewind recorded kill', blamed],
+    [
+      'exits only under the recorder',
+      ['exited', 'exited', 'ready'],
+      'recorded rewind recorded rewind plain kill',
+      givenUp,
+    ],
+    ['hangs either way', ['not-ready', 'not-ready'], 'recorded plain', blamed],
+    ['hangs by chance', ['not-ready', 'ready', 'ready'], 'recorded plain kill recorded kill', blamed],
+    [
+      'hangs only under the recorder',
+      ['not-ready', 'ready', 'not-ready'],
+      'recorded plain kill recorded',
+      givenUp,
+    ],
+  ])('that %s', async (_how, launches, steps, result) => {
+    const start = newProgram();
+    await start(['ready']);
+    expect(await start(launches, { isFirst: false, peers })).toEqual({
+      steps: peers === 'fake' ? steps : steps.replaceAll(' rewind', ''),
+      ...result,
+    });
+  });
+});
+
+test('a node that has been ready keeps its files', async () => {
+  const { steps } = await newProgram()(['not-ready', 'ready', 'ready'], { node: 'n4' });
+  expect(steps).toBe('recorded rewind plain kill recorded kill');
 });
 
 test('a spare node ends the test, whose disk faults have begun', async () => {
-  expect(await newProgram()(['exited', 'ready', 'exited'], { node: 'n4' })).toMatchObject(givenUp);
+  expect(await newProgram()(['exited', 'exited', 'ready'], { node: 'n4' })).toMatchObject(givenUp);
+});
+
+test('a joiner whose failed start is excused shows nothing about the recorder', async () => {
+  const start = newProgram();
+  expect(await start(['exited'], { node: 'n4', isExcused: true })).toEqual({ steps: 'recorded', ...blamed });
+  expect(await start(['exited', 'exited', 'ready'], { node: 'n4' })).toMatchObject(givenUp);
 });
 
 test.each(['cancelled', 'bad-status'] as const)('there is no experiment after %s', async (launch) => {

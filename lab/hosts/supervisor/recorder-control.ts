@@ -1,7 +1,10 @@
 /**
  * The control experiments that keep a node from being blamed for the recorder. A node that does not start under
- * the recorder is started once without it. If that fails too, and the recorder had rebuilt the node's directory, a
- * trial cluster shows whether the rebuilding is the cause.
+ * the recorder is launched again, with and without it. If the recorder had rebuilt the node's directory, a trial
+ * cluster shows whether the rebuilding is the cause.
+ *
+ * Invariant: a node's files are rewound only if it cannot have reached a peer since. A vote or an acknowledgement
+ * is a promise, and a node that has forgotten one makes a correct cluster fail.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -21,6 +24,14 @@ export interface NodeStart {
   /** Resolves when the node is ready. @param note for the node's log, if this is not the first launch */
   launch(note?: string): Promise<void>;
   kill(): Promise<void>;
+}
+
+/** What the cluster knows about a node that starts. */
+export interface NodeStanding {
+  /** Whether the failure counts against nobody, as when a joiner exits because it has not been added yet. */
+  isExcused(failure: NodeStartError): boolean;
+  /** False only if the node has certainly sent nothing to a peer since the cluster was created. */
+  hasContactedPeers(): Promise<boolean>;
 }
 
 type ControlledDisk = Pick<RecordedDisk, 'bypassRecorder' | 'markNextStart' | 'isRebuilt'>;
@@ -43,9 +54,10 @@ export class RecorderControl {
 
   /**
    * Starts a node. If it starts only without the recorder, it keeps running that way, and `skip` is set.
-   * @throws RecorderLimit if that shows only in the middle of a test, which then has no verdict
+   * @throws RecorderLimit if that shows only in the middle of a test, which then has no verdict. A joiner is
+   * launched again instead, without the recorder.
    */
-  async start(node: NodeId, disk: ControlledDisk, start: NodeStart): Promise<void> {
+  async start(node: NodeId, disk: ControlledDisk, start: NodeStart & NodeStanding): Promise<void> {
     const { starts } = this.findings;
     disk.bypassRecorder(this.skip !== undefined);
     if (this.skip !== undefined || this.#options.isTrial === true) return start.launch();
@@ -54,33 +66,21 @@ export class RecorderControl {
     const failure = await failureOf(start.launch());
     if (failure === undefined) return void starts.set(node, 'recorded');
     if (failure.reason === 'bad-status' || starts.get(node) === 'neither-way') throw failure;
+    if (start.isExcused(failure)) throw failure;
 
-    const startsAgain = async (isRecorded: boolean): Promise<boolean> => {
-      // A restarted node that never became ready may still have responded to its peers, so it must keep its data.
-      if (!start.isCancelled() && (start.isFirst || failure.reason === 'exited')) await rewind();
-      if (start.isCancelled()) throw failure;
-      disk.bypassRecorder(!isRecorded);
-      const note = `starting the node again, ${isRecorded ? 'under' : 'without'} the recorder`;
-      const again = await failureOf(start.launch(note));
-      if (start.isCancelled()) throw failure;
-      return again === undefined;
-    };
-    if (!(await startsAgain(false))) {
-      if (start.isFirst && !starts.has(node)) starts.set(node, 'neither-way');
-      // A trial that cannot be run does not clear the node.
-      if (isRebuilt) this.findings.rejectsRebuilt ??= this.#rejectsRebuilt().catch(() => false);
-      if (!isRebuilt || (await this.findings.rejectsRebuilt) !== true) throw failure;
-      const cause = 'does not start on a directory that the recorder has rebuilt, even if nothing is lost';
-      throw new RecorderLimit(this.#giveUp(`${node} ${cause}`, failure));
-    }
+    const hasFakePeers = this.#options.alone !== undefined;
+    const again = new Relaunches({ disk, start, failure, rewind, hasFakePeers });
     const cause = `${node} starts only without the recorder, which rules out io_uring, setuid programs and tracers such as LeakSanitizer`;
-    const isBeforeTest = start.isFirst && this.#options.voters.includes(node);
-    if (isBeforeTest && !starts.has(node)) return void this.#giveUp(cause, failure);
-    // The node has worked under the recorder before, so its failure may have been chance.
-    await start.kill();
-    if (!(await startsAgain(true))) throw new RecorderLimit(this.#giveUp(cause, failure));
-    await start.kill();
-    throw failure;
+    if (start.isFirst && this.#options.voters.includes(node) && !starts.has(node)) {
+      if (await again.starts('without')) return void this.#giveUp(cause, failure);
+    } else if (await again.startsOnlyWithout()) throw new RecorderLimit(this.#giveUp(cause, failure));
+    if (!again.wasReady && start.isFirst && !starts.has(node)) starts.set(node, 'neither-way');
+    // Among fake peers, a node that became ready has done so on rewound files, which are rebuilt too.
+    if (!isRebuilt || (again.wasReady && hasFakePeers)) throw failure;
+    // A trial that cannot be run does not clear the node.
+    if (!(await (this.findings.rejectsRebuilt ??= this.#rejectsRebuilt().catch(() => false)))) throw failure;
+    const rejection = 'does not start on a directory that the recorder has rebuilt, even if nothing is lost';
+    throw new RecorderLimit(this.#giveUp(`${node} ${rejection}`, failure));
   }
 
   /** Gives up a cluster's disk faults once a record is incomplete, so that its run goes on. A test case is repeated instead. */
@@ -122,6 +122,62 @@ export class RecorderControl {
       return (await failureOf(trial.start(node))) === undefined;
     };
     return !(await restarts(true)) && (await restarts(false));
+  }
+}
+
+interface FailedStart {
+  readonly disk: ControlledDisk;
+  readonly start: NodeStart & NodeStanding;
+  readonly failure: NodeStartError;
+  /** Gives the node the files that it had before the failure. */
+  readonly rewind: () => Promise<void>;
+  readonly hasFakePeers: boolean;
+}
+
+/** The further launches of a node whose start has failed. Each throws that failure if the lab ends the node. */
+class Relaunches {
+  wasReady = false;
+  readonly #failed: FailedStart;
+
+  constructor(failed: FailedStart) {
+    this.#failed = failed;
+  }
+
+  /** Returns whether the node has become ready. If so, it keeps running. */
+  async starts(how: 'under' | 'without'): Promise<boolean> {
+    const { disk, start, failure, rewind } = this.#failed;
+    if ((await this.#mayRewind()) && !start.isCancelled()) await rewind();
+    if (start.isCancelled()) throw failure;
+    disk.bypassRecorder(how === 'without');
+    const again = await failureOf(start.launch(`starting the node again, ${how} the recorder`));
+    if (start.isCancelled()) throw failure;
+    this.wasReady ||= again === undefined;
+    return again === undefined;
+  }
+
+  /**
+   * Tells a limit of the recorder from a failure by chance, and leaves the node down. The launch without the recorder
+   * comes last, because it could finish the very recovery that the recorder prevents. For a node that hangs it comes
+   * first, to save a timeout.
+   */
+  async startsOnlyWithout(): Promise<boolean> {
+    return this.#failed.failure.reason === 'exited'
+      ? !(await this.#startsOnce('under')) && (await this.#startsOnce('without'))
+      : (await this.#startsOnce('without')) && !(await this.#startsOnce('under'));
+  }
+
+  async #startsOnce(how: 'under' | 'without'): Promise<boolean> {
+    const isReady = await this.starts(how);
+    if (isReady) await this.#failed.start.kill();
+    return isReady;
+  }
+
+  /** Fake peers drop all messages during a start. Real peers may get a response long before the node is ready. */
+  async #mayRewind(): Promise<boolean> {
+    const { start, failure, hasFakePeers } = this.#failed;
+    if (this.wasReady) return false;
+    if (hasFakePeers) return start.isFirst || failure.reason === 'exited';
+    return start.isFirst && !(await start.hasContactedPeers());
   }
 }
 
