@@ -1,17 +1,21 @@
 /** Programs written against earlier releases must still compile (`make check` verifies this) and run. */
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { referenceComposition, runNode, type Composition } from '@raft-lab/node';
 import { checkOperations, drawHistory, type Model, type Operation, register } from 'porcupine-ts';
 import {
   adapterFor,
+  createProcessCluster,
   generatePlan,
   judge,
   type BasicAdapter,
   type Cluster,
-  type createProcessCluster,
   type Judgement,
   type NodeHandle,
 } from 'raft-lab';
+import { optionsOf } from '../lab/hosts/testdata/options.ts';
+import { eventually } from '../lab/support/testing/eventually.ts';
 
 type Input = { readonly f: 'read' } | { readonly f: 'write'; readonly value: number };
 
@@ -39,18 +43,28 @@ test('drawHistory accepts a describe callback', () => {
   expect(drawHistory({ history, result, describe: ({ input }) => input.f })).toContain('linearizable');
 });
 
-test('a node can be composed from the parts of the first release', () => {
-  const { rules, openStorage, createRegisters, acknowledgeAt, atDeadline } = referenceComposition;
-  const mine: Composition = { rules, openStorage, createRegisters, acknowledgeAt, atDeadline };
-  const run: (composition: Composition) => Promise<never> = runNode;
-  expect({ ...referenceComposition, ...mine }).toEqual(referenceComposition);
-  expect(run).toBeDefined();
-});
-
-test('a cluster still has the member `door`', () => {
-  type DoorOfTheLab = Awaited<ReturnType<typeof createProcessCluster>>['door'];
-  const given = (door: DoorOfTheLab): Cluster['door'] => door;
-  expect(given).toBeDefined();
+test('a node from the parts of the first release serves a client through `door`', async () => {
+  await using logs = await mkdtempDisposable(join(tmpdir(), 'first-release-'));
+  const program = join(import.meta.dirname, 'first-release-node.ts');
+  await using cluster = await createProcessCluster({
+    ...optionsOf('n1'),
+    runId: basename(logs.path),
+    source: { kind: 'command', argv: [process.execPath, '--conditions=raft-lab:source', program] },
+    logDirectory: logs.path,
+  });
+  await cluster.start('n1');
+  const door: Cluster['door'] = (node, via) => cluster.door(node, via);
+  const write = {
+    method: 'PUT',
+    path: '/registers/x',
+    headers: { 'content-type': 'application/json' },
+    body: '{"value":"1"}',
+    timeoutMs: 5_000,
+  } as const;
+  await eventually(async () =>
+    expect(await door('n1', 'clients').send(write)).toMatchObject({ status: 200 }),
+  );
+  expect(await cluster.output('n1')).toContain('my registers');
 });
 
 test('a basic adapter may omit methods of `members` (7a3bd828), and a program may call them unchecked (6ee7f8c3)', async () => {
