@@ -54,18 +54,6 @@ bench-course: $(RUNTIME) ## measure the speed of course code in virtual time (ne
 bench-course-determinism: $(RUNTIME) ## check that 100 seeds of course code repeat, also beside a busy loop and with prints added; OPTIONS=
 	$(RUN_TS) bench/soundness/course-determinism.ts $(OPTIONS)
 
-.PHONY: bench-disks
-bench-disks: $(RUNTIME) ## compare a cluster's throughput on recorded disks and on loop disks (needs root and Docker); TURNS= CLUSTER=
-	$(RUN_TS) bench/throughput/disks.ts $(or $(TURNS),12) $(filter process docker,$(CLUSTER))
-
-.PHONY: bench-links
-bench-links: $(RUNTIME) ## compare a cluster's throughput on transparent and on assigned links; fails below 0.9; TURNS= CLUSTER=
-	$(RUN_TS) bench/throughput/links.ts $(or $(TURNS),12) $(filter process docker,$(CLUSTER))
-
-.PHONY: bench-containers
-bench-containers: $(RUNTIME) ## run one plan in processes and in containers; fails below 0.9 of the throughput, or if over 5 % of the steps lose their order; SEED= lists the seeds
-	$(RUN_TS) bench/throughput/containers.ts $(SEED)
-
 .PHONY: bench-logs
 bench-logs: $(RUNTIME) ## measure how the time to check a run grows with its nodes' logs; fails if 10 times the size takes over 12 times as long
 	$(RUN_TS) bench/speed/logs.ts
@@ -73,10 +61,6 @@ bench-logs: $(RUNTIME) ## measure how the time to check a run grows with its nod
 .PHONY: bench-long-runs
 bench-long-runs: $(RUNTIME) ## measure how the time and memory to check a run grow with its length; fails if 10 times the length costs over 12 times as much
 	$(RUN_TS) bench/speed/long-runs.ts
-
-.PHONY: bench-student-bugs
-bench-student-bugs: $(RUNTIME) ## time ten typical bugs from the save to the failure under verify --watch; STEPS= OPTIONS=
-	$(RUN_TS) bench/student-bugs/run.ts $(OPTIONS) $(STEPS)
 
 .PHONY: bench-starter-seeds
 bench-starter-seeds: $(RUNTIME) ## run seeds on each starter's solution in virtual time, and repeat some in a second process; OPTIONS=
@@ -116,21 +100,9 @@ bench-seed-search: $(RUNTIME) ## search ten times for each rare bug of examples/
 bench-mutation: $(TOOLS) ## count the mechanical mutants that verify kills (needs Go 1.24); resumes where it stopped; HALF= SUBJECT= IDS= STAGES= BASE= OPTIONS=
 	$(RUN_TS) bench/mutation/run.ts $(if $(HALF),--half $(HALF)) $(if $(SUBJECT),--subject $(SUBJECT)) $(if $(IDS),--ids $(IDS)) $(if $(STAGES),--stages $(STAGES)) $(if $(BASE),--base $(BASE)) $(OPTIONS)
 
-.PHONY: bench-tutorial-mutation
-bench-tutorial-mutation: $(TOOLS) ## count the mechanical mutants of the tutorial's solution that its checkpoints kill; HALF= IDS= OPTIONS=
-	$(RUN_TS) bench/tutorial-mutation/run.ts $(if $(HALF),--half $(HALF)) $(if $(IDS),--ids $(IDS)) $(OPTIONS)
-
-.PHONY: bench-scenarios
-bench-scenarios: $(RUNTIME) ## run each ready-made scenario 20 times against its mutant and the reference node; resumes where it stopped
-	$(RUN_TS) bench/detection/scenarios.ts
-
 .PHONY: bench-yaml-power
 bench-yaml-power: $(RUNTIME) ## compare the membership and snapshot mutants caught through YAML and natively; resumes where it stopped; OPTIONS=
 	$(RUN_TS) bench/yaml-power/run.ts $(OPTIONS)
-
-.PHONY: bench-storage-bugs
-bench-storage-bugs: $(RUNTIME) ## count how many of twelve storage bugs the conformance tests find (needs python3); BUGS= OPTIONS=
-	node bench/storage-bugs/run.ts $(if $(BUGS),--bugs $(BUGS)) -- $(OPTIONS)
 
 .PHONY: bench-explanations
 bench-explanations: $(TOOLS) ## score the rules, links and marks of failures; OPTIONS=

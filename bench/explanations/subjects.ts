@@ -4,9 +4,9 @@ import { applyEdit } from '../mutation/edit.ts';
 import { describeMutant, mutantsOf, type Mutant } from '../mutation/mutants.ts';
 import { TrialRunner } from '../mutation/trial-runner.ts';
 import { home } from '../support/session.ts';
-import { mutatedLabs, type Lab, type StepMutant } from '../tutorial-mutation/mutants.ts';
-import { checkLab, describeInLab, methodAt } from '../tutorial-mutation/trial.ts';
 import { readScreen, type Explanation } from './explanation.ts';
+import { mutatedLabs, type Lab, type StepMutant } from './student-mutants.ts';
+import { checkLab, describeInLab, methodAt } from './student-trial.ts';
 
 /** `no verdict`: the trial crashed, or used up its time. */
 export type Outcome = Explanation | 'survived' | 'no verdict';
@@ -42,7 +42,7 @@ export async function studentMutants(node: string | undefined): Promise<Candidat
 
 async function explain(steps: readonly TutorialStep[], lab: Lab, mutant: StepMutant): Promise<Outcome> {
   const source = applyEdit(lab.source, mutant);
-  const unmet = await checkLab(steps, lab, source, { first: mutant.step });
+  const unmet = await checkLab(steps, lab, source, mutant.step);
   if (unmet === undefined) return 'survived';
   const { step, check, screen, seconds, line, leadLines = [] } = unmet;
   if (screen === undefined) return 'no verdict';

@@ -15,7 +15,7 @@ import { readSteps } from '../../lab/teach/tutorial/steps.ts';
 import { edited } from '../../lab/teach/tutorial/testing/solution.ts';
 import { print } from '../support/commits.ts';
 import { median } from '../support/session.ts';
-import { studentBugs } from '../student-bugs/bugs.ts';
+import { studentBugs } from './student-bugs.ts';
 
 interface Edit {
   readonly step: string;

@@ -25,7 +25,7 @@ export interface Lab {
  * @param node a folder with another solution than the tutorial's, in files such as `2.6.ts`
  */
 export async function mutatedLabs(steps: readonly TutorialStep[], node?: string): Promise<Lab[]> {
-  const folder = temporaryDirectory('raft-lab-tutorial-mutation');
+  const folder = temporaryDirectory('raft-lab-student-mutants');
   const labs: Lab[] = [];
   /** For each line, the step of the current lab that last added or changed it. */
   let teachers: (TutorialStep | undefined)[] = [];

@@ -14,9 +14,6 @@ export const studentBugs: readonly StudentBug[] = [
     edits: {
       python: [' and response["voteGranted"]', ''],
       typescript: [' && response.voteGranted', ''],
-      go: [' && response.VoteGranted', ''],
-      java: [' && response.voteGranted()', ''],
-      rust: [' && response.vote_granted', ''],
     },
   },
   {
@@ -25,9 +22,6 @@ export const studentBugs: readonly StudentBug[] = [
     edits: {
       python: ['self.voted_for = ME', 'self.voted_for = None'],
       typescript: ['this.votedFor = ME', 'this.votedFor = null'],
-      go: ['r.votedFor = Me', 'r.votedFor = ""'],
-      java: ['votedFor = ME', 'votedFor = null'],
-      rust: ['self.voted_for = Some(ME.clone())', 'self.voted_for = None'],
     },
   },
   {
@@ -36,9 +30,6 @@ export const studentBugs: readonly StudentBug[] = [
     edits: {
       python: ['request["prevLogIndex"] + len(request["entries"])', 'self.last_index()'],
       typescript: ['request.prevLogIndex + request.entries.length', 'this.lastIndex()'],
-      go: ['(peer, request.PrevLogIndex+len(request.Entries))', '(peer, r.lastIndex())'],
-      java: ['(peer, previous + request.entries().size())', '(peer, lastIndex())'],
-      rust: ['(peer, request.prev_log_index + request.entries.len())', '(peer, self.last_index())'],
     },
   },
   {

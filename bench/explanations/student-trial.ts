@@ -4,7 +4,7 @@ import type { TutorialStep } from '../../lab/teach/tutorial/steps.ts';
 import { firstUnmet, type Unmet } from '../../lab/teach/tutorial/testing/first-unmet.ts';
 import { threadGuest } from '../../lab/teach/web/runtime/testing/thread-guest.ts';
 import { applyEdit } from '../mutation/edit.ts';
-import type { Lab, StepMutant } from './mutants.ts';
+import type { Lab, StepMutant } from './student-mutants.ts';
 
 /** Shows the mutated line, with the change in brackets. */
 export function describeInLab({ source }: Lab, mutant: StepMutant): string {
@@ -20,10 +20,10 @@ export function checkLab(
   steps: readonly TutorialStep[],
   { end }: Lab,
   source: string,
-  { first = end, searches = true } = {},
+  first: TutorialStep,
 ): Promise<Unmet | undefined> {
   const order = new Set([first, ...steps.slice(0, steps.indexOf(end) + 1)]);
-  return firstUnmet(threadGuest(source), [...order], searches ? end : undefined, { findsLines: true });
+  return firstUnmet(threadGuest(source), [...order], end, { findsLines: true });
 }
 
 export function methodAt(text: string, line: number): string {
