@@ -1,6 +1,6 @@
 /** The import rules. `docs/__tests__/architecture.test.ts` violates each of them once and expects it to be reported. */
 
-/** The folders of `lab`, lowest first. Each may import only the ones before it. The engine ends with `stages`. */
+/** The folders of `lab`, lowest first. Each may import only the ones before it. The core ends with `stages`. */
 const layers = [
   'support',
   'search',
@@ -16,9 +16,9 @@ const layers = [
   'run',
   'explain',
   'results',
+  'stages',
   'conformance',
   'sim',
-  'stages',
   'legacy',
   'teach',
   'prepare',
@@ -31,14 +31,38 @@ const layers = [
 const sublayers = {
   formats: ['plan', 'history'],
   hosts: ['supervisor', 'process', 'compose', 'docker', 'project'],
-  conformance: ['api', 'harness', 'crash', 'cases', 'steps', 'runner', 'reproducer', 'report', 'shrink'],
+  conformance: [
+    'api',
+    'harness',
+    'crash',
+    'cases',
+    'steps',
+    'runner',
+    'reproducer',
+    'report',
+    'shrink',
+    'stages',
+  ],
   explain: ['diagram', 'story', 'marks'],
   results: ['report', 'run-store', 'serve'],
-  sim: ['world', 'reference', 'incarnation', 'clocked', 'simulator', 'counterexamples', 'campaign'],
+  sim: ['world', 'reference', 'incarnation', 'clocked', 'simulator', 'counterexamples', 'campaign', 'stages'],
   teach: ['raftgo', 'sources', 'sim', 'stages', 'tutorial', 'web', 'grade'],
   'teach/sim': ['guest', 'go', 'program', 'simulator'],
   'teach/web': ['runtime', 'playground', 'tutorial'],
 };
+
+/** The parts that plug into the core. */
+const parts = '^lab/(conformance|sim|legacy|teach)/';
+const partIndexes = '^lab/(conformance|conformance/api|sim|legacy|teach)/index\\.ts$';
+const entryPoints = '^lab/(prepare|testkit|jest|cli)/';
+/** The commands and functions that exist only for a part, and so may import all of it. */
+const entryPointsOfParts = [
+  '^lab/cli/(former|handout)/',
+  '^lab/cli/(grade-command|grade-worker|new-command|playground-command|verify-rubric|verify-steps)\\.ts$',
+  '^lab/cli/(list-cases|replay-reproducers|shrink|shrink-to-scenario|simulated-run)\\.ts$',
+  '^lab/testkit/(replay-reproducer|run-conformance-tests)\\.ts$',
+];
+const coreEntryPoints = { path: entryPoints, pathNot: [...entryPointsOfParts, '\\.test\\.ts$'] };
 
 function importsOnlyDownwards(parent, folders) {
   return folders.slice(0, -1).map((folder, index) => ({
@@ -52,6 +76,16 @@ module.exports = {
   forbidden: [
     ...importsOnlyDownwards('lab', layers),
     ...Object.entries(sublayers).flatMap(([layer, folders]) => importsOnlyDownwards(`lab/${layer}`, folders)),
+    {
+      name: 'entry-points-reach-a-part-through-its-index',
+      from: coreEntryPoints,
+      to: { path: parts, pathNot: partIndexes },
+    },
+    {
+      name: 'entry-points-load-a-part-on-demand',
+      from: coreEntryPoints,
+      to: { path: [partIndexes, ...entryPointsOfParts], dependencyTypesNot: ['dynamic-import', 'type-only'] },
+    },
     {
       name: 'no-cycles',
       from: {},
@@ -126,7 +160,7 @@ module.exports = {
           '^lab/run/run\\.ts$',
           '^lab/conformance/(api/examine|runner/test-node|reproducer/replay)\\.ts$',
           '^lab/teach/sim/(simulator/program-cases|program/simulate-program)\\.ts$',
-          '^lab/stages/testbed/(real|virtual)-host\\.ts$',
+          '^lab/(stages/testbed/real|sim/stages/virtual)-host\\.ts$',
           '^lab/hosts/choose-cluster\\.ts$',
         ],
         dependencyTypesNot: ['type-only'],

@@ -69,7 +69,7 @@ const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0,
 const results = lines.map((line) => JSON.parse(line) as Result);
 const bugs = options.only.split(',') as RareBugName[];
 for (const bug of bugs) {
-  let built: Simulation | undefined;
+  let built: Pick<Simulation, 'simulator'> | undefined;
   for (let search = 0; search < Number(options.searches); search += 1) {
     if (results.some((result) => result.bug === bug && result.search === search)) continue;
     built ??= await buildVirtualTestbed(

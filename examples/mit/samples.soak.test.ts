@@ -24,6 +24,7 @@ import { SuiteWork } from '../../lab/teach/sim/simulator/suite-work.ts';
 import { samples } from './samples.ts';
 import { writeSolution } from './write-solution.ts';
 import { testbedOf } from '../../lab/stages/testbed/testbed-of.ts';
+import { localHost } from '../../lab/sim/stages/local-host.ts';
 
 describeWithWasm()('a solution', () => {
   let bytes: Uint8Array;
@@ -180,7 +181,10 @@ describeWithWasm()('a solution', () => {
       spec: { program, cluster: 'auto', env: {} },
       create: () => Promise.reject(new Error('a real cluster was started')),
     };
-    const [testbed, { signal }] = [await testbedOf(node, goSimulator(simulated)), new AbortController()];
+    const [testbed, { signal }] = [
+      await testbedOf(node, localHost(node, goSimulator(simulated))),
+      new AbortController(),
+    ];
     return (await runRulesJob(testbed, { out: out.path, signal }, { questions: ['one-vote'] })).outcome
       .checks[0];
   }

@@ -7,13 +7,7 @@ import { kindsWhere, type FaultKind } from '../formats/plan/plan.ts';
 import { protocolNames } from './protocols/known-protocols.ts';
 import type { Adapter } from './adapter.ts';
 import { checkAdapter } from './check-adapter.ts';
-
-const builtInAdapters: Readonly<Record<string, () => Promise<Adapter>>> = {
-  etcd: async () => (await import('./etcd.ts')).etcd,
-  nats: async () => (await import('./nats/nats.ts')).nats,
-};
-
-export const adapterNames = Object.keys(builtInAdapters);
+import { adapterNames, builtInAdapters } from './built-in-adapters.ts';
 
 export function isYamlAdapter(source: string | Adapter | undefined): source is `${string}.${'yaml' | 'yml'}` {
   return typeof source === 'string' && /\.ya?ml$/i.test(source);

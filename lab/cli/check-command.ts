@@ -9,11 +9,8 @@ import { shellWord } from '../support/shell-word.ts';
 import { checkRun } from '../stages/check-run.ts';
 import { logLine } from './log-line.ts';
 import { printRun, storedInfo } from './report.ts';
-import {
-  addExpectedFailuresOptions,
-  openExpectedFailures,
-  type ExpectedFailuresOptions,
-} from './expected-failures.ts';
+import { openExpectedFailures } from './expected-failures.ts';
+import { addExpectedFailuresOptions, type ExpectedFailuresOptions } from './run-options.ts';
 import { withFormerLimits } from '../legacy/time-limits/former-limits.ts';
 
 /**

@@ -8,18 +8,18 @@ import type { Scenario } from '../scenario/scenario.ts';
 import type { VerifyOutcome } from '../stages/run-stages.ts';
 import type { Stage } from '../stages/stage.ts';
 import { noSeparateClocks } from '../stages/testbed/host.ts';
-import type { Testbed } from '../stages/testbed/testbed.ts';
 import { readText } from '../support/read-text.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import type { RunFlags } from './run-options.ts';
-import { serviceAt } from '../teach/raftgo/service-folder.ts';
+import type { Simulator } from '../sim/index.ts';
+import type { Testbed } from '../stages/testbed/testbed.ts';
 
 export interface ClockedFile {
   readonly file: string;
   readonly scenario: Scenario;
-  readonly testbed: Testbed;
+  readonly testbed: Testbed<Simulator>;
 }
 
 /** Returns undefined unless the file is a scenario with separate clocks. */
@@ -29,15 +29,15 @@ export async function readClocked(file: string): Promise<Scenario | undefined> {
 }
 
 /** @throws LabError if the node runs only in real time */
-export async function clockedTestbed(spec: NodeSpec, file: string): Promise<Testbed> {
+export async function clockedTestbed(spec: NodeSpec, file: string): Promise<Testbed<Simulator>> {
   const { buildVirtualTestbed } = await import('../prepare/build-testbed.ts');
   const { reason, remedy } = noSeparateClocks;
   using interrupt = interruptSignal('stopping');
-  const course = spec.program.kind === 'course' ? await serviceAt(spec.program.folder) : undefined;
-  if (course !== undefined)
-    return await (
-      await import('../teach/stages/service-testbed.ts')
-    ).buildServiceTestbed(spec, course, interrupt.signal);
+  const service =
+    spec.program.kind === 'course'
+      ? await (await import('../teach/index.ts')).serviceTestbed(spec, interrupt.signal)
+      : undefined;
+  if (service !== undefined) return service;
   return await buildVirtualTestbed(
     spec,
     { signal: interrupt.signal, logLine },
@@ -50,7 +50,7 @@ export async function runClockedFile(
   { out, json }: RunFlags,
   onInterrupt?: () => void,
 ): Promise<VerifyOutcome> {
-  const { scenarioFileStage } = await import('../sim/stages/counterexample-stage.ts');
+  const { scenarioFileStage } = await import('../sim/index.ts');
   const { showStages } = await import('./show-stages.ts');
   const { node } = testbed;
   using interrupt = interruptSignal('stopping');

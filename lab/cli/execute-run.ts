@@ -19,11 +19,11 @@ import { runCopies } from '../stages/pool/run-copies.ts';
 import { exitCodeOf, type StageResult } from '../stages/result.ts';
 import { withShrunkFailure } from '../stages/shrink/shrink-on-clusters.ts';
 import { messageOf } from '../support/lab-error.ts';
-import { openExpectedFailures, type ExpectedFailuresOptions } from './expected-failures.ts';
+import { openExpectedFailures } from './expected-failures.ts';
+import type { ExpectedFailuresOptions, RunFlags } from './run-options.ts';
 import { interruptSignal } from './interrupt.ts';
 import { eraseProgress, logLine } from './log-line.ts';
 import { printRun } from './report.ts';
-import type { RunFlags } from './run-options.ts';
 import { openScreen } from './screen.ts';
 
 export interface ExecuteOptions

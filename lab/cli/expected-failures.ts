@@ -1,30 +1,11 @@
-/** The flags for expected failures, which `rules`, `test`, `check` and `replay` share. */
-import type { Command } from 'commander';
+/** Reads and updates the file of expected failures that the flags name. */
 import type { Comparison, ExpectedFailures } from '../check/expected/expected-failures.ts';
 import { readExpectedFailures } from '../prepare/read-expected-failures.ts';
 import { updateExpectedFailures } from '../prepare/update-expected-failures.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { logLine } from './log-line.ts';
-
-export interface ExpectedFailuresOptions {
-  readonly expectedFailures?: string;
-  readonly updateExpectedFailures?: boolean;
-}
-
-const fileFlag = '--expected-failures';
-
-export function addExpectedFailuresOptions(command: Command): Command {
-  return command
-    .option(
-      `${fileFlag} <file>`,
-      'accept the failures that this file lists (docs/reference/expected-failures.md)',
-    )
-    .option(
-      '--update-expected-failures',
-      'write the failures of this run to that file, and keep its reasons',
-    );
-}
+import { expectedFailuresFlag as fileFlag, type ExpectedFailuresOptions } from './run-options.ts';
 
 /** Reads the file that the flags name. Call this before any node starts, so that a bad file costs no time. */
 export async function openExpectedFailures({

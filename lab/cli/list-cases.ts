@@ -1,8 +1,10 @@
 import { knownCases } from '../conformance/cases/all-cases.ts';
 import { caseToJson, renderCaseList } from '../conformance/report/render-results.ts';
 import { expectedIn, handwrittenScenarios } from '../sim/counterexamples/handwritten.ts';
-import { selectionNamed } from '../teach/stages/selection.ts';
 import { printLine } from './log-line.ts';
+import { checksNamed } from '../conformance/api/catalogue.ts';
+import { casesSelectedBy } from '../conformance/stages/case-suite.ts';
+import type { TestCase } from '../conformance/harness/test-case.ts';
 
 /** Prints the test cases for `--list`, and returns the exit code. */
 export function listCases({
@@ -15,9 +17,15 @@ export function listCases({
   readonly json: boolean;
 }): number {
   if (stage?.join() === 'scenarios') return listScenarios(json);
-  const cases = only === undefined ? knownCases : selectionNamed(only).cases;
+  const cases = only === undefined ? knownCases : casesOf(only);
   printLine(json ? JSON.stringify(cases.map(caseToJson), undefined, 2) : renderCaseList(cases));
   return 0;
+}
+
+/** The names of API checks are valid in `--only`, but select no test case. */
+function casesOf(only: string): TestCase[] {
+  const names = only.split(',').map((name) => name.trim());
+  return casesSelectedBy(names.filter((name) => checksNamed([name]).length === 0));
 }
 
 function listScenarios(json: boolean): number {

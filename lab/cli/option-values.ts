@@ -1,13 +1,6 @@
 /** Parsers of option values. An invalid value is a usage error that names the flag and its allowed values. */
 import { Option } from 'commander';
 import { usage } from '../support/lab-error.ts';
-import {
-  generatedKinds,
-  selectableKinds,
-  adviceForUnknownFault,
-  type FaultKind,
-} from '../formats/plan/plan.ts';
-import { requireAlone } from '../support/require-alone.ts';
 
 /** An option that takes a whole number in [low, high]. */
 export function numberOption(
@@ -46,22 +39,6 @@ export function durationOption(flags: string, description: string): Option {
 export const clusterKinds = ['auto', 'docker', 'process'] as const;
 export const clusterOption = (): Option =>
   new Option('--cluster <kind>', 'where nodes run').choices(clusterKinds).default('auto');
-
-/** Parses `--nemesis`: a list such as `partition,kill`, or `all` or `none`. */
-export function nemesisList(text: string): readonly FaultKind[] {
-  requireAlone('--nemesis', text, ['all', 'none']);
-  if (text === 'all') return generatedKinds;
-  if (text === 'none') return [];
-  return text.split(',').map((name) => {
-    const kind = selectableKinds.find((known) => known === name.trim());
-    const why = adviceForUnknownFault(name);
-    if (kind === undefined)
-      throw usage(
-        `Unknown fault "${name.trim()}"${why === undefined ? '' : `: ${why}`}. --nemesis takes all, none, or a list of: ${selectableKinds.join(', ')}.`,
-      );
-    return kind;
-  });
-}
 
 /** The `RAFT_` variables of the contract that the user may set. The lab sets all others. */
 const userVariables = ['RAFT_TRACE', 'RAFT_RPC'];

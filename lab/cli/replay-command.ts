@@ -24,15 +24,16 @@ import { usage } from '../support/lab-error.ts';
 import { readText } from '../support/read-text.ts';
 import { clockedTestbed, readClocked, runClockedFile } from './clocked-files.ts';
 import { executeRun } from './execute-run.ts';
+import { openExpectedFailures } from './expected-failures.ts';
 import {
   addExpectedFailuresOptions,
-  openExpectedFailures,
   type ExpectedFailuresOptions,
-} from './expected-failures.ts';
+  addRunOptions,
+  type RunFlags,
+} from './run-options.ts';
 import { clusterKinds, durationOption } from './option-values.ts';
 import { optionsNamed, rejectFlags } from './reject-flags.ts';
 import { addReproducerOptions, replayReproducers } from './replay-reproducers.ts';
-import { addRunOptions, type RunFlags } from './run-options.ts';
 import { shrink, shrinkDefaults } from './shrink.ts';
 
 interface ReplayOptions extends RunFlags, ExpectedFailuresOptions {

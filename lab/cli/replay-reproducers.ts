@@ -22,11 +22,8 @@ import { buildTestbed } from '../prepare/build-testbed.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { replaceFile } from '../support/replace-file.ts';
-import {
-  openExpectedFailures,
-  updateIfRequested,
-  type ExpectedFailuresOptions,
-} from './expected-failures.ts';
+import { openExpectedFailures, updateIfRequested } from './expected-failures.ts';
+import type { ExpectedFailuresOptions } from './run-options.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine, printLine } from './log-line.ts';
 import { numberOption } from './option-values.ts';

@@ -1,6 +1,6 @@
 /** Options that several commands share: the node under test, and how a run is stored and shown. */
 import type { Command } from 'commander';
-import { adapterNames } from '../adapters/load-adapter.ts';
+import { adapterNames } from '../adapters/built-in-adapters.ts';
 import type { NodeOptions } from '../cluster/node-spec.ts';
 import { addFlagAlias } from './flag-alias.ts';
 import { environmentEntry, numberOption } from './option-values.ts';
@@ -77,4 +77,23 @@ export function addRunOptions(command: Command): Command {
     .option('--no-shrink', 'do not shrink a failure to a scenario (docs/reference/scenario-files.md)')
     .option('--open', 'watch the run live in a browser', false)
     .option('--json', 'print results.json on standard output, and progress on standard error', false);
+}
+
+export interface ExpectedFailuresOptions {
+  readonly expectedFailures?: string;
+  readonly updateExpectedFailures?: boolean;
+}
+
+export const expectedFailuresFlag = '--expected-failures';
+
+export function addExpectedFailuresOptions(command: Command): Command {
+  return command
+    .option(
+      `${expectedFailuresFlag} <file>`,
+      'accept the failures that this file lists (docs/reference/expected-failures.md)',
+    )
+    .option(
+      '--update-expected-failures',
+      'write the failures of this run to that file, and keep its reasons',
+    );
 }

@@ -12,6 +12,8 @@ import { parseJson } from '../support/parse-json.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import { printRun } from './report.ts';
+import { fileStore } from '../sim/stages/file-store.ts';
+import type { Testbed } from '../stages/testbed/testbed.ts';
 
 type ReportOptions = SimulatedRunOptions & { readonly json: boolean };
 
@@ -46,14 +48,19 @@ async function readPlanAsWritten(file: string): Promise<Plan> {
 
 /** Runs a plan, prints its verdict, and returns the exit code. */
 export async function reportSimulatedRun(
-  simulation: Simulation,
+  { node, simulator }: Pick<Testbed, 'node'> & Pick<Simulation, 'simulator'>,
   context: StageContext,
   plan: Plan,
   { json, ...options }: ReportOptions,
 ): Promise<number> {
-  const stage = await simulatedRunStage(simulation, { ...context, onProgress }, plan, {
-    ...options,
-    onDigest: logLine,
-  });
+  const stage = await simulatedRunStage(
+    { simulator, store: fileStore(node) },
+    { ...context, onProgress },
+    plan,
+    {
+      ...options,
+      onDigest: logLine,
+    },
+  );
   return printRun(stage, { json, expected: context.expected });
 }

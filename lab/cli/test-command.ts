@@ -1,6 +1,7 @@
 import { Option, type Command } from 'commander';
 import { describeNode, type NodeSpec } from '../cluster/node-spec.ts';
-import { generatePlan, randomSeed, seedMax } from '../formats/plan/generate/generate-plan.ts';
+import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan.ts';
+import { seedMax } from '../support/seed-max.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import {
   defaultWorkload,
@@ -24,14 +25,19 @@ import { defaultSearchMs, type Searcher } from '../stages/search/search.ts';
 import { usage } from '../support/lab-error.ts';
 import { clockedTestbed, readClocked, runClockedFile, type ClockedFile } from './clocked-files.ts';
 import { executeRun, runAndPrint, type ExecuteOptions } from './execute-run.ts';
-import { addExpectedFailuresOptions } from './expected-failures.ts';
+import {
+  addExpectedFailuresOptions,
+  addFolderArgument,
+  addRunOptions,
+  type RunFlags,
+} from './run-options.ts';
 import { logLine } from './log-line.ts';
-import { clusterOption, durationOption, nemesisList, numberOption, rateOption } from './option-values.ts';
+import { clusterOption, durationOption, numberOption, rateOption } from './option-values.ts';
+import { nemesisList } from './nemesis-option.ts';
 import { testManually } from './test-manually.ts';
 import { separateFolder, testPlans, type PlanFile } from './test-plans.ts';
 import { givenOptions, rejectFlags } from './reject-flags.ts';
 import { printRun } from './report.ts';
-import { addFolderArgument, addRunOptions, type RunFlags } from './run-options.ts';
 
 interface TestOptions extends RunFlags {
   readonly nodes?: number;

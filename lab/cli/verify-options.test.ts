@@ -3,15 +3,18 @@ import { Command } from 'commander';
 import { nodeSpec } from '../cluster/node-spec.ts';
 import { catalogue } from '../conformance/api/catalogue.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';
-import { resolveStages } from '../stages/standard-stages.ts';
 import { addVerifyOptions, rejectUnusedFlags, selectingFlags, type VerifyOptions } from './verify-options.ts';
+import { verifyRequest } from '../prepare/suites.ts';
 
-function resolve(line: string) {
+async function resolve(line: string) {
   const options = addVerifyOptions(new Command().exitOverride())
     .parse(line.split(' '), { from: 'user' })
     .opts<VerifyOptions>();
   rejectUnusedFlags(options);
-  const { names } = resolveStages(nodeSpec({ cmd: 'node' }), { stages: options.stage, only: options.only });
+  const { named: names } = await verifyRequest(nodeSpec({ cmd: 'node' }), {
+    stages: options.stage,
+    only: options.only,
+  });
   return { names, rerun: [...selectingFlags(options).values()].join(' ').replaceAll("'", '') };
 }
 
@@ -21,12 +24,12 @@ test.each([
   ['--stage conformance,crash-points --only 5.4.1', ['conformance']],
   ['--stage course-tests --only 3C --seed 4 --no-stalls', ['course-tests']],
   ['--stage search --for 30s', ['search']],
-])('%s runs %j, and is repeated in the command after a failure', (line, names) => {
-  expect(resolve(line)).toEqual({ names, rerun: line });
+])('%s runs %j, and is repeated in the command after a failure', async (line, names) => {
+  expect(await resolve(line)).toEqual({ names, rerun: line });
 });
 
-test('simulation is the former name of the stage search', () => {
-  expect(resolve('--stage simulation')).toEqual(resolve('--stage search'));
+test('simulation is the former name of the stage search', async () => {
+  expect(await resolve('--stage simulation')).toEqual(await resolve('--stage search'));
 });
 
 test.each([
@@ -39,8 +42,8 @@ test.each([
   '--step 1 --thorough',
   '--all-stages --only one-vote',
   '--from-start',
-])('%s is a usage error', (line) => {
-  expect(() => resolve(line)).toThrow(expect.objectContaining({ code: 'usage' }));
+])('%s is a usage error', async (line) => {
+  await expect(resolve(line)).rejects.toMatchObject({ code: 'usage' });
 });
 
 test('no name for --only means both an API check and a test case', () => {

@@ -1,13 +1,19 @@
 /** The flags of `raft-lab verify`, and the combinations that make no sense. */
 import type { Command } from 'commander';
 import type { NodeOptions } from '../cluster/node-spec.ts';
-import { seedMax } from '../formats/plan/generate/generate-plan.ts';
-import { stageNamed, stageNames, type StageName } from '../stages/standard-stages.ts';
+import { seedMax } from '../support/seed-max.ts';
+import { stageNamed, stageNames, type StageName } from '../stages/stage-names.ts';
 import { flag } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
-import { addExpectedFailuresOptions, type ExpectedFailuresOptions } from './expected-failures.ts';
+import {
+  addExpectedFailuresOptions,
+  type ExpectedFailuresOptions,
+  addAdapterOption,
+  addFolderArgument,
+  addNodeOptions,
+  addOutOption,
+} from './run-options.ts';
 import { clusterOption, durationOption, numberOption } from './option-values.ts';
-import { addAdapterOption, addFolderArgument, addNodeOptions, addOutOption } from './run-options.ts';
 
 export interface VerifyOptions extends NodeOptions, ExpectedFailuresOptions {
   readonly stage?: readonly StageName[];

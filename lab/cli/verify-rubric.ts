@@ -1,15 +1,16 @@
 /** `raft-lab verify --part` and `verify --rubric`: runs the tests that grade a node, without points. */
-import { commandFor, describeNode, nodeArguments, type NodeSpec } from '../cluster/node-spec.ts';
+import { commandFor, describeNode, nodeArguments, type NodeSpec, isStarter } from '../cluster/node-spec.ts';
 import { diskFaultItems, diskFaultNotice } from '../teach/grade/disk-fault-items.ts';
 import { gradedStages } from '../teach/grade/rubric/graded-stages.ts';
 import { partsLeft, partStages, rubricFor } from '../teach/grade/rubric/part-stages.ts';
 import { partsNamed, type Part } from '../teach/grade/rubric/rubric.ts';
-import { withSavedReproducers } from '../stages/last-failure.ts';
+import { withSavedReproducers } from '../prepare/suites.ts';
 import { probeDisks } from '../conformance/stages/probe-disks.ts';
 import { readRubricProgress, type SavedProgress } from '../stages/progress.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';
-import { clockFor, type LocalTestbed } from '../stages/testbed/testbed.ts';
+import { clockFor } from '../stages/testbed/testbed.ts';
+import type { LocalSimTestbed } from '../sim/stages/sim-testbed.ts';
 import type { Subject } from '../stages/verify.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { flag } from '../support/lab-command.ts';
@@ -17,7 +18,6 @@ import { readSteps } from '../teach/tutorial/steps.ts';
 import { withTeachingStep } from '../teach/tutorial/teaching-step.ts';
 import { printerFor } from './log-line.ts';
 import { showStages } from './show-stages.ts';
-import { isStarter } from '../teach/sources/starters.ts';
 
 export interface RubricOptions {
   readonly part?: string;
@@ -81,7 +81,7 @@ async function progressOf(
 /** If this machine cannot inject disk faults, prints the items that need them, and returns the reason. */
 async function announceSkips(
   parts: readonly Part[],
-  testbed: LocalTestbed,
+  testbed: LocalSimTestbed,
   json: boolean,
 ): Promise<Skip | undefined> {
   const { node } = testbed;

@@ -13,6 +13,8 @@ import { readSteps, stepsNamed, waiversNamed, type TutorialStep } from '../teach
 import { waivedIn, waiverKey } from '../teach/tutorial/waivers.ts';
 import { printerFor } from './log-line.ts';
 import { showStages } from './show-stages.ts';
+import { withTeachingStep } from '../teach/tutorial/teaching-step.ts';
+import type { Subject } from '../stages/verify.ts';
 
 interface StepOptions {
   readonly step?: string;
@@ -72,4 +74,15 @@ async function saveWaivers(
   if (list === 'none') for (const name of waivedIn(outcomes.keys())) outcomes.delete(waiverKey(name));
   for (const name of waiversNamed(list, steps)) outcomes.set(waiverKey(name), 'skipped');
   await progress.save();
+}
+
+/** `verify --watch` calls this ahead of time. */
+export function preloadSteps(): Promise<unknown> {
+  return Promise.all([import('../teach/index.ts'), import('../teach/stages/simulate-guest.ts')]);
+}
+
+/** Returns what adds to a starter's failure the step that teaches the violated rule. */
+export async function linkToSteps(): Promise<Subject['explain']> {
+  const steps = await readSteps();
+  return (verdict) => withTeachingStep(steps, verdict);
 }

@@ -292,3 +292,8 @@ export function guaranteesOfSpec({
 }: NodeSpec): Omit<Guarantees, 'survivesPartialPartitions' | 'localReads'> {
   return guaranteesOf({ hasAdapter: adapter !== undefined });
 }
+
+/** Whether the node follows the steps of the tutorial. */
+export function isStarter({ program, adapter }: NodeSpec): boolean {
+  return program.kind === 'project' && program.manifest.steps === true && adapter === undefined;
+}

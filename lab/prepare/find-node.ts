@@ -9,16 +9,17 @@ import {
   type NodeSpec,
   type SpellOption,
 } from '../cluster/node-spec.ts';
-import { isLaterLab } from '../teach/raftgo/later-labs.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { labRoot } from '../support/lab-root.ts';
 import type { FolderEntry } from '../support/read-folder.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { nodeOfAdapter } from './adapter-program.ts';
-import { findCandidates, type Candidate } from '../teach/sources/candidates.ts';
+import type { Candidate as RankedFile } from '../teach/index.ts';
 import { isArchive, isClutter, manifestName } from '../hosts/project/file-names.ts';
 import { readManifest } from '../hosts/project/read-manifest.ts';
+
+type Candidate = Pick<RankedFile, 'kind' | 'entry'>;
 
 interface Search {
   /** The command that the user called, for the advice in an error. */
@@ -48,7 +49,7 @@ export async function findNode(
   if (isOptional && process.cwd() === labRoot) return nodeSpec(options, spell);
   const directory = folder ?? '.';
   const [only, ...others] = await bestCandidates(directory);
-  if (only === undefined && (await isLaterLab(directory))) {
+  if (only === undefined && (await (await import('../teach/index.ts')).isLaterLab(directory))) {
     if (acceptsLaterLab) return nodeSpec({ ...options, folder: undefined, course: directory }, spell);
     throw usage(
       `${resolve(directory)} is a later lab of the course, and no Raft node. Name the folder of your raft.go, or test that lab:\n  ${labCommand} verify ${shellWord(directory)}`,
@@ -86,6 +87,10 @@ const choicesShown = 5;
 
 /** Finds the node by the rules of grading, which prefer a manifest, `src/raft1`, and anything to a backup. */
 async function bestCandidates(directory: string): Promise<readonly Candidate[]> {
+  // Nothing ranks above the folder's own manifest.
+  const own = await stat(join(directory, manifestName)).catch(() => undefined);
+  if (own?.isFile() === true)
+    return [{ kind: 'manifest', entry: { path: manifestName, kind: 'file', bytes: own.size } }];
   const entries: FolderEntry[] = [];
   // The lab's examples count only if the user names them. Otherwise one could pass in place of the user's node.
   const isHidden = (path: string): boolean => isExample(join(directory, path)) && !isExample(directory);
@@ -100,7 +105,7 @@ async function bestCandidates(directory: string): Promise<readonly Candidate[]> 
     }
   };
   await search('', 0);
-  return (await findCandidates(directory, entries))[0] ?? [];
+  return (await (await import('../teach/index.ts')).findCandidates(directory, entries))[0] ?? [];
 }
 
 function severalFound(directory: string, candidates: readonly Candidate[], command: string): string {

@@ -7,9 +7,9 @@ import {
   isListed,
   type Comparison,
   type ExpectedFailure,
+  stepsCaseName,
 } from '../check/expected/expected-failures.ts';
 import { replaceFile } from '../support/replace-file.ts';
-import { stepsCaseName } from '../conformance/steps/steps-case.ts';
 import { parseEntries, readFileText } from './read-expected-failures.ts';
 
 /** Starts the comment that quotes the evidence above a new entry. */
@@ -29,7 +29,7 @@ export async function updateExpectedFailures({
   // Read the file again, because the user may have edited it during the run.
   const exists = existsSync(file);
   const text = exists ? await readFileText(file) : '';
-  const entries = parseEntries(text, file);
+  const entries = await parseEntries(text, file);
   const fixedIds = noLongerFailing.filter(isHandwritten).map(describeId);
   const isFixed = entries.map((entry) => fixedIds.includes(describeId(entry)));
   // A harm's rule is only a diagnosis, which varies between runs.

@@ -4,7 +4,7 @@ import type { Run } from '../check/facts/facts.ts';
 import { lateLines } from '../check/notes/late-lines.ts';
 import { notesOn } from '../check/notes/notes.ts';
 import type { Judgement } from '../check/verdict.ts';
-import { describeReports, reportsOfRule } from '../conformance/report/bug-reports.ts';
+import { describeReports, reportsOfRule } from '../check/rules/bug-reports.ts';
 import { testedOf, totalMs, type RunInfo } from '../results/report/run-info.ts';
 import { describeProxy } from '../results/report/skips.ts';
 import { writeReports } from '../results/report/write-reports.ts';

@@ -2,13 +2,11 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { concludeCheck } from '../check/check-result.ts';
-import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { LabError } from '../support/lab-error.ts';
 import { readText } from '../support/read-text.ts';
 import { runCopies } from './pool/run-copies.ts';
-import { replayStage } from '../conformance/stages/replay-stage.ts';
 import { countExpected, failedName, outcomeOf, skippedStage, type StageResult } from './result.ts';
 import type { StageGroups } from './run-stages.ts';
 import {
@@ -17,7 +15,6 @@ import {
   savedRerunOf,
   saveRerun,
   type Rerun,
-  type SavedReproducer,
 } from './saved-failures.ts';
 import { planOfFailedScenario } from './shrink/failed-scenario-plan.ts';
 import type { Stage, StageContext } from './stage.ts';
@@ -25,16 +22,20 @@ import type { LocalTestbed } from './testbed/testbed.ts';
 
 type RecordedNode = Parameters<typeof nodeRecord>[0];
 
-/** Puts a replay before the stages for each reproducer that one of them saved in an earlier call. */
-export async function withSavedReproducers(
+/** Returns the stages that replay the reproducers in these files. */
+export type ReplayStages = (saved: readonly string[]) => Promise<Stage['run'][]>;
+
+/** Puts a replay before the stages for each reproducer or scenario that one of them saved in an earlier call. */
+export async function withSavedFailures(
   testbed: LocalTestbed,
   out: string,
   groups: StageGroups,
+  replaysOf: ReplayStages,
 ): Promise<StageGroups> {
   const names = groups.flat().flatMap(({ name, savedAs = [name] }) => savedAs);
   const saved = await savedReproducersOf(out, nodeRecord(testbed.node), names);
-  const replays = saved.map((each): Stage[] => [
-    { name: 'last failure', run: (context) => replaySaved(testbed, context, each) },
+  const replays = (saved.length === 0 ? [] : await replaysOf(saved)).map((run): Stage[] => [
+    { name: 'last failure', run },
   ]);
   for (const name of names) {
     const { scenario, failed = name } = (await savedRerunOf(out, nodeRecord(testbed.node), name)) ?? {};
@@ -79,37 +80,11 @@ async function rerunScenario(
 }
 
 /** If the node no longer starts, or no longer has a feature, the stages that follow report that. */
-function notReplayed(file: string, reason: string): StageResult {
+export function notReplayed(file: string, reason: string): StageResult {
   return skippedStage(file, 'feature', {
     reason,
     remedy: 'Delete the file if it no longer applies to your node.',
   });
-}
-
-async function replaySaved(
-  testbed: LocalTestbed,
-  context: StageContext,
-  saved: SavedReproducer,
-): Promise<StageResult> {
-  const { file, test: reproducer } = saved;
-  const [first] = reproducer.steps;
-  const failed = first?.do === 'question' ? first.name : reproducer.mistake;
-  let stage;
-  try {
-    stage = await replayStage(testbed, context, { file, reproducer });
-  } catch (error) {
-    if (error instanceof LabError && error.code === 'usage') return notReplayed(file, error.message);
-    throw error;
-  }
-  const { result, obstacle } = stage.evidence;
-  if (obstacle !== undefined)
-    return notReplayed(file, obstacle instanceof NodeNotTestable ? obstacle.why : obstacle.reason);
-  if (result.outcome === 'skipped') return { ...stage, summary: result.skipped.reason };
-  if (result.outcome === 'inconclusive') return { ...stage, summary: stage.screen?.headline ?? '' };
-  if (outcomeOf(stage) === 'failed') return { ...stage, summary: `not fixed: ${failed}`, failed };
-  await deleteSavedFailure(saved);
-  const summary = `${countExpected(stage) > 0 ? 'fails as expected' : 'fixed'}: ${failed}`;
-  return { checks: [concludeCheck(file, { replays: 1 })], summary, evidence: stage.evidence };
 }
 
 /**

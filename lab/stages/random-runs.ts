@@ -19,11 +19,10 @@ import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import type { CheckResult, StageResult } from './result.ts';
 import { savedReproducerFile } from './saved-failures.ts';
-import { selectionStage } from '../teach/stages/selection-stage.ts';
-import { selectionOf } from '../teach/stages/selection.ts';
 import type { StageContext } from './stage.ts';
 import { steadyPlan } from './steady-plan.ts';
 import type { Testbed } from './testbed/testbed.ts';
+import { planStage } from './selection/plan-stage.ts';
 
 /** Five nodes tolerate two faults at once, and a minute leaves room for scenarios. The rate is more than two cores reach. */
 export const defaultRun = { nodes: 5, durationMs: 60_000, rate: 400 };
@@ -143,13 +142,11 @@ export async function randomRunsStage(
     seed,
   });
   const { plan } = requestedPlan(options, { hasNemesisOption: false, hasTimeOption: false });
-  const result = await selectionStage(testbed)(
+  const result = await planStage(
+    testbed,
     context,
-    selectionOf({
-      plans: [{ plan: isShort ? steadyPlan(plan) : plan, diskFaultsOptional: true }],
-      isEndToEnd: true,
-    }),
-    { name: 'cluster', reproducerFile: savedReproducerFile(context.out, 'cluster') },
+    { plan: isShort ? steadyPlan(plan) : plan, diskFaultsOptional: true },
+    { isEndToEnd: true, reproducerFile: savedReproducerFile(context.out, 'cluster') },
   );
   const skips = leftOut.flatMap(({ kinds, ...skip }) =>
     kinds.map((name): CheckResult => ({ name, outcome: 'skipped', cause: 'feature', ...skip })),

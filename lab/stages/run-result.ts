@@ -5,8 +5,7 @@ import { withEvidence } from '../check/property.ts';
 import { describeSurvived } from '../check/survived.ts';
 import { untestedIn } from '../check/untested.ts';
 import type { Judgement } from '../check/verdict.ts';
-import { severityRow } from '../conformance/report/describe-failure.ts';
-import type { FailureScreen } from '../results/report/failure-screen.ts';
+import { severityRow, type FailureScreen } from '../results/report/failure-screen.ts';
 import { headline } from '../results/report/headline.ts';
 import { heldGroups } from '../results/report/held.ts';
 import { runOutput, withNodeOutput } from '../results/report/node-output.ts';
@@ -16,10 +15,10 @@ import { testedOf, type RunInfo } from '../results/report/run-info.ts';
 import { scenarioLines } from '../results/report/scenario-table.ts';
 import { buildStory } from '../explain/story/build-story.ts';
 import type { Language } from '../explain/story/text.ts';
-import type { SimulatedRun } from '../sim/simulator/simulator.ts';
 import { countOf } from '../support/count-of.ts';
 import type { Finding, StageResult } from './result.ts';
 import { findingOfRun } from './run-finding.ts';
+import type { NodeLogs } from '../formats/history/free-form-lines.ts';
 
 export interface CheckedRun {
   /** The verdict with all failures, including the expected ones. */
@@ -29,7 +28,7 @@ export interface CheckedRun {
   readonly info: RunInfo;
   readonly results: Results;
   /** Set if the run is not stored in a folder. */
-  readonly inMemory?: Pick<SimulatedRun, 'logs' | 'digest'>;
+  readonly inMemory?: { readonly logs: NodeLogs; readonly digest: string };
 }
 
 export function runResult(

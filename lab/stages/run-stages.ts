@@ -4,7 +4,6 @@ import { describeOutages, type Outage } from '../check/facts/outage.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import { firstCause, LabError } from '../support/lab-error.ts';
 import { distinctFindings, screenOfAll, withFindings } from './findings.ts';
-import { simulationErrorStage } from './simulation-error-stage.ts';
 import {
   asRequired,
   exitCodeOf,
@@ -13,8 +12,7 @@ import {
   type Finding,
   type StageResult,
 } from './result.ts';
-import type { Stage, StageContext } from './stage.ts';
-import { SimulationError } from '../sim/simulator/simulation-error.ts';
+import { StageError, type Stage, type StageContext } from './stage.ts';
 
 /** The stages of a group share the cores, and the first failure stops the others. Groups run one after another. */
 export type StageGroups = readonly (readonly Stage[])[];
@@ -185,7 +183,7 @@ async function runStage(
       noteStop(error.code === 'interrupted' ? error.message : 'interrupted');
       return undefined;
     }
-    if (error instanceof SimulationError) result = simulationErrorStage(name, error);
+    if (error instanceof StageError) result = error.resultOf(name);
     else if (error.code === 'usage') throw thrown;
     else result = { ...inconclusiveStage(name, 'lab', error.message), blocks: true };
   }

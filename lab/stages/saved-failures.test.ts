@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { writeReproducer } from '../conformance/reproducer/reproducer.ts';
+import { writeReproducer, readReproducer } from '../conformance/reproducer/reproducer.ts';
 import { reproducerOfCase } from '../conformance/shrink/shrink-run.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { replaceFile } from '../support/replace-file.ts';
@@ -25,16 +25,16 @@ test('a failed test case is saved only for the node and the stage that failed', 
     savedReproducerFile(store, 'election-one-vote'),
     reproducerOfCase('one-vote', 'n1 voted twice', mine),
   );
-  const [saved, ...others] = await savedReproducersOf(store, mine, names);
+  const [file = '', ...others] = await savedReproducersOf(store, mine, names);
   expect(others).toEqual([]);
-  expect(saved?.test).toMatchObject({
+  expect(await readReproducer(file)).toMatchObject({
     mistake: 'one-vote-a-term',
     seen: 'n1 voted twice',
     steps: [{ do: 'question', name: 'one-vote' }],
   });
   expect(await savedReproducersOf(store, nodeRecord(commandNode('./theirs')), names)).toEqual([]);
   expect(await savedReproducersOf(store, mine, ['reads', 'election'])).toEqual([]);
-  if (saved !== undefined) await deleteSavedFailure(saved);
+  await deleteSavedFailure({ file });
   expect(await savedReproducersOf(store, mine, names)).toEqual([]);
   await rm(store, { recursive: true });
 });

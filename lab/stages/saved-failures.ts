@@ -6,17 +6,12 @@ import { existsSync, lstatSync } from 'node:fs';
 import { readFile, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
 import { imageOf } from '../hosts/project/run-build.ts';
 import { nodeRecordSchema, type NodeRecord } from '../results/run-store/node-record.ts';
 import { storedStageName } from '../support/former-names.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { replaceFile } from '../support/replace-file.ts';
-
-export interface SavedReproducer {
-  readonly file: string;
-  readonly test: Reproducer;
-}
+import { readText } from '../support/read-text.ts';
 
 const folderName = 'last-failures';
 const formerName = 'drill-mistakes';
@@ -38,15 +33,23 @@ export function savedReproducerFile(out: string, name: string): string {
   return join(folderIn(out), `${name}.json`);
 }
 
-/** Returns the reproducers of these names that were saved for this node. The results folder may also hold those of other nodes. */
+const reproducerOwner = z.object({ node: nodeRecordSchema.optional() });
+
+/**
+ * Returns the files of the reproducers of these names that were saved for this node. The results folder may also hold
+ * those of other nodes. A damaged file is included, so that its reader reports the damage.
+ */
 export async function savedReproducersOf(
   out: string,
   { node }: NodeRecord,
   names: readonly string[],
-): Promise<readonly SavedReproducer[]> {
-  const files = names.map((name) => savedReproducerFile(out, name)).filter((file) => existsSync(file));
-  const found = await Promise.all(files.map(async (file) => ({ file, test: await readReproducer(file) })));
-  return found.filter(({ test }) => test.node !== undefined && isSameNode(test.node.node, node));
+): Promise<readonly string[]> {
+  const own: string[] = [];
+  for (const file of names.map((name) => savedReproducerFile(out, name)).filter((path) => existsSync(path))) {
+    const { data } = reproducerOwner.safeParse(parseJson(await readText(file, 'the reproducer', 1)));
+    if (data === undefined || (data.node !== undefined && isSameNode(data.node.node, node))) own.push(file);
+  }
+  return own;
 }
 
 function isSameNode(...nodes: readonly [NodeRecord['node'], NodeRecord['node']]): boolean {

@@ -53,6 +53,11 @@ export interface Stage {
   run(context: StageContext, seed?: number): Promise<StageResult>;
 }
 
+/** An error that ends a stage with a result of its own, instead of ending the command. */
+export abstract class StageError extends LabError {
+  abstract resultOf(stageName: string): StageResult;
+}
+
 /** The limit of docs/reference/contract.md. */
 const readyMs = 10_000;
 

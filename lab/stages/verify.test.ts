@@ -8,10 +8,11 @@ import { concludeCheck } from '../check/check-result.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { outcomeOf } from './result.ts';
 import type { Stage } from './stage.ts';
-import { standardStages, type StageName } from './standard-stages.ts';
+import type { StageName } from './stage-names.ts';
 import { commandNode } from './testdata/nodes.ts';
 import { verifyStages } from './verify.ts';
 import { testbedOf } from './testbed/testbed-of.ts';
+import { suiteStages, verifyRequest } from '../prepare/suites.ts';
 
 let out: string;
 beforeEach(async () => {
@@ -32,7 +33,7 @@ async function verify(fields: Partial<Adapter>, only: readonly StageName[]) {
   const node = { ...described, spec: { ...described.spec, adapter } } as unknown as BuiltNode;
   const built = await testbedOf(node);
   const groups = [
-    ...(await standardStages(built, out, { stages: only })),
+    ...(await suiteStages(built, out, await verifyRequest(node.spec, { stages: only }))),
     [{ name: 'cluster', run: passes }],
   ];
   return verifyStages(built, groups, { out, signal: new AbortController().signal });

@@ -1,6 +1,6 @@
 /** The functions that the testkit exports, each with its parameters. */
 import * as z from 'zod';
-import { stageNames } from '../stages/standard-stages.ts';
+import { stageNames } from '../stages/stage-names.ts';
 import { anyMs, matching, text } from './argument-schemas.ts';
 import * as assertions from './assertions.ts';
 import type { Signature } from './check-arguments.ts';

@@ -18,6 +18,7 @@ import { printComparison } from './print-comparison.ts';
 import { renderScreen } from './run-history.ts';
 import { contextFrom, specFrom, type NodeSettings } from './settings.ts';
 import { outOfTime } from './test-time.ts';
+import type { Simulator } from '../sim/index.ts';
 
 export interface ConformanceSettings extends Omit<NodeSettings, 'seed' | 'keepGoing'> {
   /** Runs only one section of the Raft paper ("5.4"), one Raft rule or one test case. By default, all run. */
@@ -103,7 +104,7 @@ export function requireTestable({ screen }: StageResult, run: Pick<CaseRun, 'obs
 /** Builds the node and passes it to `work`, with a signal that aborts shortly before the test times out. */
 export async function withNode<Result>(
   settings: NodeSettings,
-  work: (testbed: LocalTestbed, context: StageContext) => Promise<Result>,
+  work: (testbed: LocalTestbed<Simulator>, context: StageContext) => Promise<Result>,
 ): Promise<Result> {
   using time = outOfTime();
   const spec = await specFrom(settings);

@@ -2,14 +2,14 @@
 import { join } from 'node:path';
 import { describeNode } from '../cluster/node-spec.ts';
 import { outcomeLines, passLines } from '../results/report/outcome-screen.ts';
-import { withSavedReproducers } from '../stages/last-failure.ts';
+import { withSavedReproducers, suiteStages, verifyRequest } from '../prepare/suites.ts';
 import { outcomeOf, type Outcome } from '../stages/result.ts';
 import type { StageGroups, VerifyOutcome } from '../stages/run-stages.ts';
 import { stageLine } from '../stages/stage-lines.ts';
 import { verifyFile } from '../stages/stage-reports.ts';
-import { stageNamed, standardStages, type AcceptedStageName } from '../stages/standard-stages.ts';
+import { stageNamed, type AcceptedStageName } from '../stages/stage-names.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';
-import type { Testbed } from '../stages/testbed/testbed.ts';
+import type { LocalTestbed } from '../stages/testbed/testbed.ts';
 import { passScreen } from '../stages/verdict-screen.ts';
 import { verifyStages } from '../stages/verify.ts';
 import { storedStageName } from '../support/former-names.ts';
@@ -17,6 +17,7 @@ import { usage } from '../support/lab-error.ts';
 import { renderScreen } from './run-history.ts';
 import { contextFrom, specFrom, type NodeSettings } from './settings.ts';
 import { outOfTime } from './test-time.ts';
+import type { Simulator } from '../sim/index.ts';
 
 export interface VerifySettings extends Omit<NodeSettings, 'seed' | 'keepGoing'> {
   /** Runs only these stages. If one of them is skipped, the result is inconclusive. */
@@ -75,13 +76,21 @@ export async function verify(settings: VerifySettings = {}): Promise<VerifyResul
   return new VerifyResult(describeNode(spec), verdict, join(context.out, verifyFile));
 }
 
-async function stagesFor(testbed: Testbed, out: string, settings: VerifySettings): Promise<StageGroups> {
+async function stagesFor(
+  testbed: LocalTestbed<Simulator>,
+  out: string,
+  settings: VerifySettings,
+): Promise<StageGroups> {
   const { part, stage, searchMs } = settings;
   if (part === undefined)
-    return standardStages(testbed, out, {
-      stages: stage === undefined ? undefined : [stage].flat().map(stageNamed),
-      searchMs,
-    });
+    return suiteStages(
+      testbed,
+      out,
+      await verifyRequest(testbed.node.spec, {
+        stages: stage === undefined ? undefined : [stage].flat().map(stageNamed),
+        searchMs,
+      }),
+    );
   const other = (['stage', 'thorough', 'searchMs', 'adapter', 'expectedFailures'] as const).find((name) =>
     Boolean(settings[name]),
   );
@@ -89,9 +98,5 @@ async function stagesFor(testbed: Testbed, out: string, settings: VerifySettings
     throw usage(
       `part runs the tests that grade a part of the rubric, so ${other} does not apply. Omit one of them.`,
     );
-  // Loaded lazily, because most tests need no rubric.
-  const { partStages, rubricFor } = await import('../teach/grade/rubric/part-stages.ts');
-  const { partsNamed } = await import('../teach/grade/rubric/rubric.ts');
-  const rubric = await rubricFor(testbed.node.spec);
-  return partStages(testbed, rubric, { only: partsNamed(part, rubric) });
+  return (await import('../teach/index.ts')).stagesOfParts(testbed, part);
 }

@@ -128,3 +128,6 @@ export function acceptedCheck(
 ): CheckResult<'failed'> {
   return { name, outcome: 'failed', concern, rule, ...(harm && { harm }), seen, isExpected: true };
 }
+
+/** The name of every test case that is made from a reproducer's steps. */
+export const stepsCaseName = 'steps';

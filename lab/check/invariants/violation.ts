@@ -3,7 +3,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import type { TraceEvent } from '../../formats/history/trace.ts';
 import type { Impact } from '../rules/impacts.ts';
-import type { RaftRuleName } from '../rules/rules.ts';
+import { type RaftRuleName, raftRuleNames } from '../rules/rules.ts';
 
 /** A trace line together with the node that printed it. */
 export interface NodeTraceEvent {
@@ -73,3 +73,10 @@ export interface SimViolation {
   readonly message: string;
   readonly atNs: number;
 }
+
+export const checkNames: readonly NonNullable<ViolatedCheck>[] = [
+  'answers',
+  'runs-on',
+  'messages',
+  ...raftRuleNames,
+];

@@ -80,7 +80,6 @@ export const clientRules = {
     impact: stuckClients,
     part: 'replication',
     step: '2.6',
-    reports: ['allengeorge/libraft#5, 2013', 'etcd-io/etcd#5214, 2016', 'camunda/camunda#42720, 2025'],
   },
   'leader-serves': {
     source: 'Raft §8',

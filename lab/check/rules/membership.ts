@@ -147,7 +147,6 @@ export const membershipRules = {
     impact: splitBrain,
     part: 'membership',
     step: '6.2',
-    reports: ['RedisLabs/redisraft#265, 2022', 'nats-io/nats-server#7561, 2025'],
   },
   'transfer-starts-election': {
     source: 'thesis §3.10',

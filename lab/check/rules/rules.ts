@@ -35,8 +35,6 @@ export interface Rule {
   readonly step?: `${number}.${number}`;
   /** The rules whose violation can lead to a violation of this one, likeliest first. */
   readonly causes?: readonly RaftRuleName[];
-  /** Public reports of violations, if the rule has no test case that lists them. */
-  readonly reports?: readonly string[];
   /** The "expected" line if the monitor finds a violation in a test case. By default, the rule's description. */
   readonly expected?: string;
   /** Continues a sentence about a message that a node sent, with what is wrong with it. */

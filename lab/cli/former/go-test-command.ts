@@ -9,7 +9,7 @@ import { inconclusiveExitCode } from '../exit-codes.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { logLine, printLine } from '../log-line.ts';
 import { printCase, printFailure } from '../print-failure.ts';
-import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
+import { seedMax } from '../../support/seed-max.ts';
 import { progressLine } from '../progress-line.ts';
 
 interface GoTestOptions {

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import type { NodeOptions } from '../../cluster/node-spec.ts';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
-import { randomSeed, seedMax } from '../../formats/plan/generate/generate-plan.ts';
+import { randomSeed } from '../../formats/plan/generate/generate-plan.ts';
+import { seedMax } from '../../support/seed-max.ts';
 import { findNode } from '../../prepare/find-node.ts';
 import { openResultsFolder } from '../../hosts/project/own-folders.ts';
 import { junitFile, summaryFile } from '../../stages/stage-reports.ts';
@@ -11,18 +12,20 @@ import { buildTestbed } from '../../prepare/build-testbed.ts';
 import { usage } from '../../support/lab-error.ts';
 import { openOutput } from '../../support/make-folder.ts';
 import { openOutputFile } from '../../support/open-output-file.ts';
+import { openExpectedFailures } from '../expected-failures.ts';
 import {
   addExpectedFailuresOptions,
-  openExpectedFailures,
   type ExpectedFailuresOptions,
-} from '../expected-failures.ts';
+  addAdapterOption,
+  addFolderArgument,
+  addNodeOptions,
+} from '../run-options.ts';
 import { addFlagAlias } from '../flag-alias.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { listCases } from '../list-cases.ts';
 import { logLine } from '../log-line.ts';
 import { clusterOption, durationOption, numberOption } from '../option-values.ts';
 import { verboseOption } from '../print-failure.ts';
-import { addAdapterOption, addFolderArgument, addNodeOptions } from '../run-options.ts';
 import { fuzzFailureFile } from './rules-fuzz/fuzz-stage.ts';
 import { showCases } from './show-cases.ts';
 

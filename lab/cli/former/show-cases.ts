@@ -18,7 +18,7 @@ import { verdictOf } from '../../stages/run-stages.ts';
 import { casesFormat } from '../../stages/stage-junit.ts';
 import { writeCiReports } from '../../stages/stage-reports.ts';
 import type { StageContext } from '../../stages/stage.ts';
-import type { Testbed } from '../../stages/testbed/testbed.ts';
+import type { SimTestbed } from '../../sim/stages/sim-testbed.ts';
 import { updateIfRequested } from '../expected-failures.ts';
 import { logLine, printLine } from '../log-line.ts';
 import { printCase, printFailure, testedLine, type CaseOptions } from '../print-failure.ts';
@@ -27,7 +27,7 @@ import { fuzzStage, type FuzzRequest } from './rules-fuzz/fuzz-stage.ts';
 
 /** @returns the exit code */
 export async function showCases(
-  testbed: Testbed,
+  testbed: SimTestbed,
   context: StageContext,
   options: ConformanceOptions & CaseOptions & { readonly fuzz?: FuzzRequest | undefined },
 ): Promise<number> {

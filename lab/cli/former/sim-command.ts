@@ -2,11 +2,12 @@
 import { availableParallelism } from 'node:os';
 import { Option, type Command } from 'commander';
 import { describeNode, nodeSpec, optionsOf, type NodeSpec } from '../../cluster/node-spec.ts';
-import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
+import { seedMax } from '../../support/seed-max.ts';
 import { findNode } from '../../prepare/find-node.ts';
 import { simDefaults } from '../../sim/sim-plan.ts';
 import { usage } from '../../support/lab-error.ts';
-import { durationOption, environmentEntry, nemesisList, numberOption, rateOption } from '../option-values.ts';
+import { durationOption, environmentEntry, numberOption, rateOption } from '../option-values.ts';
+import { nemesisList } from '../nemesis-option.ts';
 import { verboseOption } from '../print-failure.ts';
 import { msPerSecond, type SimCommandOptions } from './sim-options.ts';
 

@@ -12,7 +12,7 @@ import type { Search } from '../../stages/search/search.ts';
 import type { SearchResult } from '../../stages/search/tally.ts';
 import type { StageContext } from '../../stages/stage.ts';
 import { buildVirtualTestbed } from '../../prepare/build-testbed.ts';
-import type { Testbed } from '../../stages/testbed/testbed.ts';
+import type { SimTestbed } from '../../sim/stages/sim-testbed.ts';
 import { LabError, usage } from '../../support/lab-error.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { logLine } from '../log-line.ts';
@@ -107,7 +107,7 @@ function planShape(
 
 /** After Ctrl-C, the result is undefined or has no run, unless a seed has failed. */
 async function search(
-  testbed: Testbed,
+  testbed: SimTestbed,
   context: StageContext,
   options: SimCommandOptions & Pick<Search, 'shape'>,
   given: GivenFlags,

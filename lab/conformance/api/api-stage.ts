@@ -5,13 +5,13 @@ import type { ApiCheck } from './check.ts';
 import { isExpectedFinding } from './expected-findings.ts';
 import { withNodeOutput, type NodeOutput } from '../../results/report/node-output.ts';
 import { apiResult } from './api-result.ts';
-import type { ApiEvidence } from '../stages/evidence.ts';
+import type { ApiEvidence, ApiOptions, ApiSimulator } from './examination.ts';
 import { describeOverload } from '../../stages/overload.ts';
 import { asRequired, inconclusiveStage, type StageResult } from '../../stages/result.ts';
-import type { Purpose } from '../../teach/stages/selection.ts';
+import type { Purpose } from '../../stages/selection/selected-plan.ts';
 import { expectedFlag, interrupted, withNode, type StageContext } from '../../stages/stage.ts';
-import type { ApiOptions } from '../../stages/testbed/host.ts';
-import { requireHost, type Testbed } from '../../stages/testbed/testbed.ts';
+import { requireHost, verifyCommand, type Testbed } from '../../stages/testbed/testbed.ts';
+import { nodesStart } from './checks/start.ts';
 
 export function applicableChecks(spec: NodeSpec): readonly ApiCheck[] {
   return guaranteesOfSpec(spec).usesLabProtocols ? catalogue : checksOfSystems;
@@ -19,15 +19,15 @@ export function applicableChecks(spec: NodeSpec): readonly ApiCheck[] {
 
 /** Without `checks`, runs all that apply to the node. The reports are in `<out>/api`. */
 export async function apiStage(
-  testbed: Testbed,
+  testbed: Testbed<ApiSimulator>,
   context: StageContext,
   options: Partial<ApiOptions> & Purpose = {},
 ): Promise<StageResult<ApiEvidence>> {
-  const { node, store } = testbed;
+  const { node } = testbed;
   const { checks = applicableChecks(node.spec) } = options;
   const beganMs = performance.now();
-  const host = requireHost(testbed, { ...options, kind: 'api' });
-  const { wasOverloaded, ...evidence } = await host.examine(context, { ...options, checks });
+  const files = testbed.isInMemory === true ? undefined : await import('./api-files.ts');
+  const { wasOverloaded, ...evidence } = await examine(testbed, context, { ...options, checks });
   const { findings, output } = evidence;
   const { expected, signal } = context;
   if (
@@ -35,17 +35,51 @@ export async function apiStage(
     findings.every((finding) => finding.outcome !== 'failed' || isExpectedFinding(expected, finding))
   )
     throw interrupted('before all API checks had run');
-  const command = store.verifyCommand([selectingFlag(node.spec, checks), ...expectedFlag(context)].join(' '));
+  const command = verifyCommand(
+    testbed,
+    [selectingFlag(node.spec, checks), ...expectedFlag(context)].join(' '),
+  );
   const { screen, ...rest } = wasOverloaded
     ? overloaded(output)
     : apiResult(node, findings, output, { ...options, command, expected });
   const result = { ...rest, screen: screen && withNode(screen, node), evidence };
-  const report = await store.saveApi(context, {
+  const report = await files?.saveApi(node, context, {
     ...asRequired(result),
     name: 'api',
     ms: performance.now() - beganMs,
   });
   return { ...result, screen: result.screen && { ...result.screen, report } };
+}
+
+/** Runs the check that the nodes start, and then `selected`. A node that merely starts has passed nothing. */
+export async function selectedApiStage(
+  testbed: Testbed<ApiSimulator>,
+  context: StageContext,
+  selected: readonly ApiCheck[],
+  options: Omit<ApiOptions, 'checks'> & Purpose,
+): Promise<StageResult<ApiEvidence>> {
+  const result = await apiStage(testbed, context, {
+    ...options,
+    checks: [...new Set([nodesStart, ...selected])],
+  });
+  const checks = result.checks.filter(
+    ({ name, outcome }) => outcome !== 'passed' || selected.some((check) => check.name === name),
+  );
+  return { ...result, checks };
+}
+
+async function examine(
+  testbed: Testbed<ApiSimulator>,
+  context: StageContext,
+  options: ApiOptions & Purpose,
+): Promise<ApiEvidence & { readonly wasOverloaded?: true }> {
+  const host = requireHost(testbed, { ...options, kind: 'api' });
+  if (host.clock === 'real')
+    return (await import('./examine-cluster.ts')).examineCluster(host.node, context, options);
+  if (host.simulator.examine === undefined) throw new TypeError('this node has no API in virtual time');
+  const { logs, ...evidence } = await host.simulator.examine(options.checks, context.signal);
+  if (testbed.isInMemory === true) return { ...evidence, output: { logs } };
+  return { ...evidence, output: await (await import('./api-files.ts')).saveApiLogs(context, logs) };
 }
 
 /** A node that raises an exception also runs out of time, so its output is shown here too. */

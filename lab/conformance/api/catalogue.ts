@@ -61,3 +61,8 @@ export const checksOfSystems: readonly ApiCheck[] = checksIn([
   ...['readiness', 'status', 'promises', 'registers', 'compare-and-set', 'reading', 'outcomes'],
   ...['asking-a-node-that-does-not-lead', 'leadership-transfer', 'ends', 'the-cluster-as-a-whole'],
 ]);
+
+/** @param names those of checks, or of sections of the contract */
+export function checksNamed(names: readonly string[]): ApiCheck[] {
+  return catalogue.filter(({ name, section }) => names.includes(name) || names.includes(section));
+}

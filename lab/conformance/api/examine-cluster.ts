@@ -13,11 +13,10 @@ import { wasOverloaded } from '../../support/overload.ts';
 import { setupRecordOf } from '../../stages/adapter-check/setup-record.ts';
 import { needsChangeCheck, tryChanges } from '../../stages/adapter-check/try-changes.ts';
 import { withAdapterCheck } from '../../stages/adapter-check/with-adapter-check.ts';
-import type { ApiEvidence } from '../stages/evidence.ts';
+import type { ApiEvidence, ApiOptions } from './examination.ts';
 import { despiteOverload, startLoadMeter, type Load, type TimedAttempt } from '../../stages/overload.ts';
 import { toleratingCleanup, type StageContext } from '../../stages/stage.ts';
-import { apiLogFolder } from '../../sim/stages/file-store.ts';
-import type { ApiOptions, Host } from '../../stages/testbed/host.ts';
+import { apiLogFolder } from './api-files.ts';
 import { setupClusterOptions } from '../../stages/testbed/setup-cluster.ts';
 
 interface Examination extends TimedAttempt<Omit<ApiEvidence, 'output'>> {
@@ -30,7 +29,7 @@ export async function examineCluster(
   node: BuiltNode,
   context: StageContext,
   options: ApiOptions,
-): ReturnType<Host['examine']> {
+): Promise<ApiEvidence & { readonly wasOverloaded?: true }> {
   const logDirectory = apiLogFolder(context);
   const exits = new Map<string, CheckFinding>();
   let late: readonly string[] = [];

@@ -5,7 +5,6 @@
  */
 import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
 import type { Feature } from '../../formats/plan/features.ts';
-import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { NodeOutput } from '../../results/report/node-output.ts';
 import { killOnAbort } from '../kill-on-abort.ts';
@@ -18,6 +17,7 @@ import { defaultLimits, storeChecksMs, type DoctorLimits } from './limits.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import { clearLogs, readLogs } from '../../results/run-store/node-logs.ts';
 import { runCheck, skippedFinding } from './run-check.ts';
+import { examinedCluster } from '../../stages/testbed/examined-cluster.ts';
 
 /** After this many unexpected node exits, the remaining checks are skipped. Each would only cost another restart. */
 const exitsMax = 10;
@@ -26,17 +26,6 @@ const exitsMax = 10;
  */
 const timeoutsMax = 20;
 
-/** Three nodes are enough to check the whole contract, including elections and forwarding. */
-const nodeCount = 3;
-const { nodes, voters, heartbeatMs, electionMs, snapshotEntries } = generatePlan({
-  seed: 0,
-  nodes: nodeCount,
-  durationMs: 1_000,
-  kinds: [],
-  rate: 1,
-});
-/** The cluster options that are the same for every implementation. */
-export const examinedCluster = { nodes, voters, heartbeatMs, electionMs, snapshotEntries };
 /**
  * The environment variables that make a node use the RPCs of `docs/reference/rpc.md`, if the node supports those RPCs.
  */

@@ -1,8 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { raftRules } from '../../check/rules/rules.ts';
+import { raftRuleNames } from '../../check/rules/rules.ts';
 import { selectCases, allCases } from '../cases/all-cases.ts';
 import { renderCaseList } from './render-results.ts';
-import { reportsInMarkdown, describeReports, reportsOf, reportsOfRule } from './bug-reports.ts';
+import { reportsInMarkdown, describeReports, reportsOfRule } from '../../check/rules/bug-reports.ts';
+import { reportsOf } from './describe-failure.ts';
 
 const reports = ['etcd-io/etcd#13951, 2022', 'hashicorp/raft#94, 2016'];
 
@@ -19,14 +20,17 @@ test('a test case that violates another rule gets the bug reports of that rule',
   const [testCase] = selectCases('one-vote');
   if (testCase === undefined) throw new Error('no such test case');
   expect(reportsOf(testCase, testCase.rule)).toEqual(testCase.reports);
-  expect(reportsOf(testCase, 'clients-answered')).toEqual(raftRules['clients-answered'].reports);
+  expect(reportsOf(testCase, 'clients-answered')).toEqual(reportsOfRule('clients-answered'));
   expect(reportsOf(testCase, 'equal-applied-hash')).toEqual([]);
 });
 
-test('a rule gets the bug reports of its test cases, one per project', () => {
-  const projects = reportsOfRule('reads-need-round').map((report) => report.split('#')[0]);
-  expect(projects).toHaveLength(3);
-  expect(new Set(projects).size).toBe(3);
+test('a rule has up to three bug reports, one per project, and some if its test cases have any', () => {
+  for (const rule of raftRuleNames) {
+    const projects = reportsOfRule(rule).map((report) => report.split('#')[0]);
+    expect(projects).toEqual([...new Set(projects)].slice(0, 3));
+  }
+  const reported = allCases.filter((testCase) => testCase.reports !== undefined).map(({ rule }) => rule);
+  expect(reported.filter((rule) => reportsOfRule(rule).length === 0)).toEqual([]);
 });
 
 test('the list has every test case, and most have a bug report', () => {

@@ -1,13 +1,13 @@
 /** The text of a failure, shared by the terminal output and the reports. */
-import { severityLabels, type Impact } from '../../check/rules/impacts.ts';
 import { describeRule, type RaftRuleName } from '../../check/rules/rules.ts';
 import { describeLocation } from '../../explain/story/source-story.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { CaseGroup } from '../runner/findings.ts';
 import type { CrashReport, DeviationResult, FailedResult } from '../runner/test-result.ts';
-import { describeReports, reportsOf } from './bug-reports.ts';
-import type { Row } from '../../results/report/failure-screen.ts';
+import { describeReports, reportsOfRule } from '../../check/rules/bug-reports.ts';
+import { type Row, severityRow } from '../../results/report/failure-screen.ts';
+import type { TestCase } from '../harness/test-case.ts';
 
 export interface FailureDescription {
   /** The name of the test case. */
@@ -67,10 +67,6 @@ export function stuckHeadline({
 
 export function locationRows({ location }: Pick<FailedResult, 'location'>): FailureDescription['rows'] {
   return location === undefined ? [] : [['shows at', `${describeLocation(location)}: ${location.action}`]];
-}
-
-export function severityRow({ severity, consequence }: Impact): Row {
-  return ['severity', `${severityLabels[severity]}. ${consequence}`, 'detail'];
 }
 
 /** Returns the proven rule, or else the kind of failure. */
@@ -134,4 +130,9 @@ export function describeFinding(
     output,
     isCrash,
   };
+}
+
+/** Returns the bug reports for the violated rule, which may differ from the rule that the test case is about. */
+export function reportsOf(testCase: TestCase, rule: RaftRuleName): readonly string[] {
+  return rule === testCase.rule ? (testCase.reports ?? []) : reportsOfRule(rule);
 }

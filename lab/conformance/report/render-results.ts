@@ -14,7 +14,7 @@ import { countPassed, suiteFailure } from './suite-failure.ts';
 import { renderFailure } from '../../results/report/render-failure.ts';
 import type { NodeNotTestable } from '../runner/node-not-testable.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { describeReports } from './bug-reports.ts';
+import { describeReports } from '../../check/rules/bug-reports.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { skippedCases } from '../runner/skipped-cases.ts';
 import type { Comparison } from '../../check/expected/expected-failures.ts';

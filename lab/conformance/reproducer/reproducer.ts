@@ -11,7 +11,6 @@ import { LocatedDocument } from '../../formats/plan/located-document.ts';
 import { readText } from '../../support/read-text.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import { nodeRecordSchema } from '../../results/run-store/node-record.ts';
-import { raftRuleNames } from '../../check/rules/rules.ts';
 import type { CrashPoint } from '../harness/crash-plan.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { defaultHarnessSettings } from '../harness/settings.ts';
@@ -21,13 +20,13 @@ import { jsonProblem } from './json-problem.ts';
 import { referencedRun } from './run-reference.ts';
 import { stepSchema, type ReproducerScript, type ReproducerStep } from '../steps/steps.ts';
 import { rejectMisnamedScenario } from '../../formats/plan/scenario/scenario-file.ts';
+import { checkNames } from '../../check/invariants/violation.ts';
 
 const format = 'raft-lab small test';
 const version = 1;
 /** The fewest with which the fake peers are a majority without the node. */
 export const votersMin = 3;
 
-export const checkNames: readonly CheckName[] = ['answers', 'runs-on', 'messages', ...raftRuleNames];
 export const checkNameSchema = z.custom<CheckName>(
   (name) => checkNames.some((known) => known === name),
   'is not the name of a rule',

@@ -8,10 +8,10 @@ import {
   type ExpectedFailure,
   type ExpectedFailures,
   type ObservedFailure,
+  stepsCaseName,
 } from '../../check/expected/expected-failures.ts';
 import { allCases, knownCases } from '../cases/all-cases.ts';
 import type { CheckName } from '../harness/outcome.ts';
-import { stepsCaseName } from '../steps/steps-case.ts';
 import { findingsOf, type CaseGroup } from './findings.ts';
 import { exitCodeOfCases, failedCases } from './suite-result.ts';
 import type { FailedResult, TestResult } from './test-result.ts';

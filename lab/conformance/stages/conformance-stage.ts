@@ -19,8 +19,9 @@ import {
 } from '../../stages/result.ts';
 import { runCases, runUntilUnmet, type CaseRunOptions } from './run-cases.ts';
 import { expectedFlag, interrupted, withNode, type StageContext } from '../../stages/stage.ts';
-import type { CaseFiles } from '../../sim/stages/store.ts';
-import type { Testbed } from '../../stages/testbed/testbed.ts';
+import type { CaseFiles } from './case-files.ts';
+import { verifyCommand, type Testbed } from '../../stages/testbed/testbed.ts';
+import type { CaseSimulator } from './case-simulator.ts';
 
 export interface ConformanceOptions extends CaseFiles, CaseRunOptions {
   /** The name under which the whole stage is listed if it is skipped. */
@@ -31,7 +32,7 @@ export interface ConformanceOptions extends CaseFiles, CaseRunOptions {
 }
 
 export async function conformanceStage(
-  testbed: Testbed,
+  testbed: Testbed<CaseSimulator>,
   context: StageContext,
   options: ConformanceOptions,
 ): Promise<StageResult<ConformanceEvidence>> {
@@ -44,12 +45,13 @@ export async function conformanceStage(
 
 /** @param run may include other test cases, because stages can share a pool of nodes */
 export async function concludeCases(
-  { node, store }: Testbed,
+  testbed: Testbed,
   context: StageContext,
   options: ConformanceOptions,
   run: CaseRun,
 ): Promise<StageResult<ConformanceEvidence>> {
   const { name: stageName = 'conformance', cases, isCheckpoint = false } = options;
+  const { node } = testbed;
   const { obstacle } = run;
 
   const names = new Set(cases.map(({ name }) => name));
@@ -57,7 +59,8 @@ export async function concludeCases(
   const left = cases.filter(({ name }) => !ran.some(({ testCase }) => testCase.name === name));
   const found = newFindings(ran, compareSuite(context.expected, ran));
   const failure = found[0]?.evidence;
-  const command = store.verifyCommand(
+  const command = verifyCommand(
+    testbed,
     ...(context.isThorough === true ? ['--thorough'] : []),
     ...expectedFlag(context),
   );
@@ -84,7 +87,8 @@ export async function concludeCases(
     notTestable !== undefined && failure === undefined
       ? notTestableCases(node, notTestable, suite)
       : (suiteFailure(suite) ?? (isCheckpoint ? unfinishedCase : inconclusiveCases)(suite));
-  const saved = await store.saveCases(options, {
+  const files = testbed.isInMemory === true ? undefined : await import('./case-files.ts');
+  const saved = await files?.saveCases(node, options, {
     ...outcome,
     screen: explain(outcome),
     selected: cases.length,
@@ -108,10 +112,11 @@ export async function concludeCases(
     findings,
     comparison,
     screen: screen && withNode(screen, node),
-    report: saved.report,
+    report: saved?.report,
     evidence,
   };
-  await store.saveCaseVerdict(
+  await files?.saveCaseVerdict(
+    node,
     options,
     { ...stage, name: stageName, ms: run.ms },
     suiteHeadline(results, comparison),

@@ -4,27 +4,27 @@ import { clusterFlag, describeNode, unrecordedArguments } from '../../cluster/no
 import { describeInconclusive, type CheckName } from '../harness/outcome.ts';
 import { saveOutput, withCaseOutput } from '../report/case-output.ts';
 import { caseViewerPage } from '../report/case-viewer.ts';
-import { severityRow } from '../report/describe-failure.ts';
+import { severityRow, type FailureScreen } from '../../results/report/failure-screen.ts';
 import { replayFailure } from '../report/render-reproducer.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
-import { testCaseOf } from '../reproducer/replay.ts';
+import { replayReproducer, testCaseOf } from '../reproducer/replay.ts';
 import { writeReproducer, type Reproducer } from '../reproducer/reproducer.ts';
 import { failsAsExpected } from '../runner/expected-results.ts';
 import { NodeNotTestable } from '../runner/node-not-testable.ts';
 import { failureOfCase } from '../runner/severity.ts';
 import { interruptedResult, resultWithoutRun, type TestResult } from '../runner/test-result.ts';
-import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { nodeRecord } from '../../results/run-store/node-record.ts';
 import { replayCommand } from '../../support/lab-command.ts';
 import { checkOfCase, failedToStart, resultNotRun } from './case-checks.ts';
 import { explainNotTestable, startOutput } from './case-screens.ts';
 import type { CaseRun } from './evidence.ts';
 import { outcomeOf, type CheckResult, type StageResult } from '../../stages/result.ts';
-import { obstacleOf, runCases } from './run-cases.ts';
+import { obstacleOf, runCases, testOf } from './run-cases.ts';
 import { verdictOf } from '../../stages/run-stages.ts';
 import { writeCiReports, writeFailurePage } from '../../stages/stage-reports.ts';
-import { expectedFlag, withNode, type StageContext } from '../../stages/stage.ts';
+import { expectedFlag, toleratingCleanup, withNode, type StageContext } from '../../stages/stage.ts';
 import { requireHost, type LocalTestbed } from '../../stages/testbed/testbed.ts';
+import type { CaseSimulator } from './case-simulator.ts';
 
 interface ReplayOptions {
   readonly file: string;
@@ -39,7 +39,7 @@ export interface ReplayEvidence extends Pick<CaseRun, 'obstacle'> {
 
 /** The output and the reports of a replay that does not pass are in `<out>/replay-<name of the file>`. */
 export async function replayStage(
-  testbed: LocalTestbed,
+  testbed: LocalTestbed<CaseSimulator>,
   context: StageContext,
   options: ReplayOptions,
 ): Promise<StageResult<ReplayEvidence>> {
@@ -92,7 +92,7 @@ export async function replayStage(
 }
 
 async function replay(
-  testbed: LocalTestbed,
+  testbed: LocalTestbed<CaseSimulator>,
   context: StageContext,
   { reproducer, times }: ReplayOptions,
 ): Promise<ReplayEvidence> {
@@ -100,18 +100,18 @@ async function replay(
   const { node } = testbed;
   const named = first?.do === 'question' ? caseNamed(first.name) : undefined;
   // A list of actions depends on the timing and the files of a real node.
-  const host = requireHost(
-    testbed,
-    named === undefined ? { kind: 'case', isEndToEnd: true } : { kind: 'case', testCase: named },
-  );
+  const host = requireHost(testbed, named === undefined ? { kind: 'case', isEndToEnd: true } : testOf(named));
   const testCase = testCaseOf(reproducer);
   let obstacle: CaseRun['obstacle'] = testbed.noFakePeers;
   try {
-    if (host.replay === undefined) {
+    if (host.clock === 'virtual') {
       const run = await runCases(testbed, context, named === undefined ? [] : [named]);
       if (run.obstacle === undefined) return { result: run.results[0] ?? interruptedResult(testCase) };
       obstacle = run.obstacle;
-    } else if (obstacle === undefined) return { result: await host.replay(context, reproducer, times) };
+    } else if (obstacle === undefined) {
+      const options = { signal: context.signal, expected: context.expected, ...(times && { times }) };
+      return { result: await replayReproducer(reproducer, toleratingCleanup(node, context), options) };
+    }
   } catch (error) {
     obstacle = obstacleOf(error);
     if (obstacle === undefined) throw error;

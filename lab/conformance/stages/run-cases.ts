@@ -8,10 +8,12 @@ import { isUnmetCase, type TestResult } from '../runner/test-result.ts';
 import type { Feature } from '../../formats/plan/features.ts';
 import { LabError } from '../../support/lab-error.ts';
 import type { CaseRun } from './evidence.ts';
-import type { Purpose } from '../../teach/stages/selection.ts';
-import type { StageContext } from '../../stages/stage.ts';
-import type { Host } from '../../stages/testbed/host.ts';
+import type { Purpose } from '../../stages/selection/selected-plan.ts';
+import { readyTimeoutMs, toleratingCleanup, type StageContext } from '../../stages/stage.ts';
+import type { Host, Test } from '../../stages/testbed/host.ts';
 import { isHost, requireHost, simulatorIn, type Testbed } from '../../stages/testbed/testbed.ts';
+import type { CaseSimulator } from './case-simulator.ts';
+import type { UnfinishedNode } from '../runner/node-profiles.ts';
 
 export interface CaseRunOptions extends Purpose {
   /** The features that the node lists. A checkpoint needs them, because an unfinished node cannot be probed. */
@@ -20,7 +22,7 @@ export interface CaseRunOptions extends Purpose {
 }
 
 export async function runCases(
-  testbed: Testbed,
+  testbed: Testbed<CaseSimulator>,
   context: StageContext,
   cases: readonly TestCase[],
   options: CaseRunOptions = {},
@@ -51,7 +53,7 @@ export async function runCases(
 
 /** What the simulator leaves open joins the test cases that need real nodes, so that they share one pool. */
 async function* decidedResults(
-  testbed: Testbed,
+  testbed: Testbed<CaseSimulator>,
   context: StageContext,
   cases: readonly TestCase[],
   { features = [], ...purpose }: CaseRunOptions,
@@ -63,10 +65,10 @@ async function* decidedResults(
   let hasEnded = false;
   for (const [at, host] of hosts.entries()) {
     const own = [...left.values()].filter(
-      (testCase) => requireHost(testbed, { ...purpose, kind: 'case', testCase }, hosts.slice(0, at)) === host,
+      (testCase) => requireHost(testbed, testOf(testCase, purpose), hosts.slice(0, at)) === host,
     );
     if (own.length === 0 || hasEnded || context.signal.aborted) continue;
-    const results = host.testCases(context, own, unfinished);
+    const results = testCasesOn(host, context, own, unfinished);
     for await (const result of host === hosts.at(-1) ? results : onlyDecided(results, testbed, purpose)) {
       left.delete(result.testCase.name);
       hasEnded ||= endsSuite(result, context);
@@ -75,10 +77,31 @@ async function* decidedResults(
   }
 }
 
+/** A test case with crash points needs the node's real files. */
+export function testOf({ crashPlan }: TestCase, purpose: Purpose = {}): Test {
+  return { ...purpose, kind: 'case', isEndToEnd: purpose.isEndToEnd === true || crashPlan !== undefined };
+}
+
+/** @throws NodeNotTestable if the node does not start or respond */
+async function* testCasesOn(
+  host: Host<CaseSimulator>,
+  context: StageContext,
+  cases: readonly TestCase[],
+  unfinished: UnfinishedNode | undefined,
+): AsyncGenerator<TestResult> {
+  const { signal, expected } = context;
+  if (host.clock === 'virtual') yield* host.simulator.testCases(cases, { signal, expected, unfinished });
+  else {
+    const { testNode } = await import('../runner/test-node.ts');
+    const options = { ...context, cases, unfinished, readyTimeoutMs: readyTimeoutMs(context) };
+    yield* testNode(toleratingCleanup(host.node, context), options);
+  }
+}
+
 /** Leaves out the test cases that need a real disk, and all if a node with a server of its own does not start. */
 async function* onlyDecided(
   results: AsyncIterable<TestResult>,
-  testbed: Testbed,
+  testbed: Testbed<CaseSimulator>,
   purpose: Purpose,
 ): AsyncGenerator<TestResult> {
   try {
@@ -100,7 +123,7 @@ function isDecided(result: TestResult, { isCheckpoint = false }: Purpose): boole
 
 /** Runs the test cases in parallel, and returns those up to the first unmet one, as if they had run in turn. */
 export async function runUntilUnmet(
-  testbed: Testbed,
+  testbed: Testbed<CaseSimulator>,
   context: StageContext,
   all: readonly TestCase[],
   options: CaseRunOptions,

@@ -5,9 +5,7 @@ import type { TestCase } from '../harness/test-case.ts';
 import { checkLiveness } from './check-liveness.ts';
 import { StepExecutor } from './step-executor.ts';
 import { missingFeature, needsPowerCuts, type ReproducerScript, type ReproducerStep } from './steps.ts';
-
-/** The name of every test case that consists of steps, from a failed run or from a reproducer. */
-export const stepsCaseName = 'steps';
+import { stepsCaseName } from '../../check/expected/expected-failures.ts';
 
 /** The number of client requests that `checkLiveness` adds. */
 const finalRequests = 6;

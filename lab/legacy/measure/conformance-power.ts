@@ -5,7 +5,7 @@
 import type { NamedMutant } from '../../support/mutants.ts';
 import { failedCases } from '../../conformance/runner/suite-result.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
-import { reportsInMarkdown } from '../../conformance/report/bug-reports.ts';
+import { reportsInMarkdown, reportsOfRule } from '../../check/rules/bug-reports.ts';
 import { raftRuleNames, raftRules, describeRule } from '../../check/rules/rules.ts';
 import { runCasesInVirtualTime } from '../../sim/conformance.ts';
 import { markdownPage, markdownTable, type MarkdownBlock } from './markdown-table.ts';
@@ -164,7 +164,9 @@ function pageOf(rows: readonly Row[]): string {
  * test case, invariant or fault combination to the reported bugs that it targets.
  */
 function reportsTable(): readonly MarkdownBlock[] {
-  const invariants = raftRuleNames.map((name) => ({ name, ...raftRules[name] }));
+  const invariants = raftRuleNames
+    .filter((name) => !allCases.some(({ rule, reports }) => rule === name && reports !== undefined))
+    .map((name) => ({ name, ...raftRules[name], reports: reportsOfRule(name) }));
   const reported = [...allCases, ...invariants].flatMap(({ name, says, reports = [] }) =>
     reports.length > 0 ? [[name, says, reportsInMarkdown(reports)]] : [],
   );

@@ -132,3 +132,7 @@ export function countBySection(
   const parts = sections.map(({ name, passed, total }) => `${name} ${passed}/${total}`);
   return sum('passed') === 0 ? '' : `${sum('passed')} of ${sum('total')} that ran: ${parts.join(', ')}`;
 }
+
+export function severityRow({ severity, consequence }: Impact): Row {
+  return ['severity', `${severityLabels[severity]}. ${consequence}`, 'detail'];
+}

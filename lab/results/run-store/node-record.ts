@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path';
 import * as z from 'zod';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import { raftRuleNames } from '../../check/rules/rules.ts';
-import { adapterNames } from '../../adapters/load-adapter.ts';
+import { adapterNames } from '../../adapters/built-in-adapters.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { isSecret, type NodeSpec, type Program } from '../../cluster/node-spec.ts';
 import { ifPresent } from './if-present.ts';

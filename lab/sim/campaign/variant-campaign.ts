@@ -1,6 +1,6 @@
 /** Runs the conformance tests and the search against many random combinations of variants (`docs/evidence/variants.md`). */
 import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
-import { stepsCaseName } from '../../conformance/steps/steps-case.ts';
+import { stepsCaseName } from '../../check/expected/expected-failures.ts';
 import { usage } from '../../support/lab-error.ts';
 import { similarNames } from '../../support/similar-names.ts';
 import { randomVariants, variantsNamed } from '../../support/variants.ts';

@@ -1,8 +1,10 @@
-/** The test in which a node has exceeded a limit. */
-import { LabError } from '../../support/lab-error.ts';
 import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
+import type { Row } from '../../results/report/failure-screen.ts';
+import { inconclusiveStage, type StageResult } from '../../stages/result.ts';
+import { StageError } from '../../stages/stage.ts';
 
+/** The test in which a node has exceeded a limit. */
 export interface StoppedTest {
   /** As in "the test case one-vote". */
   readonly name: string;
@@ -11,7 +13,7 @@ export interface StoppedTest {
 }
 
 /** The node did something that virtual time cannot run, such as sleeping. That says nothing about its Raft. */
-export class SimulationError extends LabError {
+export class SimulationError extends StageError {
   /** The message without the location. */
   readonly problem: string;
   readonly location: SourceLocation | undefined;
@@ -31,5 +33,25 @@ export class SimulationError extends LabError {
     this.problem = problem;
     this.location = location;
     this.recording = recording;
+  }
+
+  resultOf(stageName: string): StageResult<undefined> {
+    const { message, problem, location, recording, test } = this;
+    const facts: Row[] =
+      test === undefined ? [] : [['stopped in', [test.name, test.progress ?? []].flat().join(', ')]];
+    return {
+      ...inconclusiveStage(stageName, 'node', message),
+      summary: 'the node cannot run in virtual time',
+      screen: {
+        verdict: 'unfinished',
+        headline: problem,
+        location,
+        facts,
+        isSimulationError: true,
+        links: [],
+      },
+      recording,
+      blocks: true,
+    };
   }
 }

@@ -1,11 +1,6 @@
 /** What the stages need from a node in virtual time. Each kind of node implements it in a file of its own. */
 import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 import type { Program } from '../../cluster/node-spec.ts';
-import type { ApiCheck } from '../../conformance/api/check.ts';
-import type { TestCase } from '../../conformance/harness/test-case.ts';
-import type { UnfinishedNode } from '../../conformance/runner/node-profiles.ts';
-import type { SuiteOptions } from '../../conformance/runner/run-suite.ts';
-import type { TestResult } from '../../conformance/runner/test-result.ts';
 import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { FaultKind, Plan } from '../../formats/plan/plan.ts';
 import type { RunInfo } from '../../results/report/run-info.ts';
@@ -14,11 +9,10 @@ import type { Scenario } from '../../scenario/scenario.ts';
 import type { ClockedOptions } from '../clocked/clocked-cluster.ts';
 import type { ClockedRun } from '../clocked/run-clocked.ts';
 import type { JudgedProgramRun } from '../../explain/marks/identify-failure.ts';
-import type { CheckFinding } from '../../conformance/api/finding.ts';
-import type { Feature } from '../../formats/plan/features.ts';
-import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import type { SourceFile } from '../../formats/source-location.ts';
 import type { SourceMap } from '../../formats/recording/source-map.ts';
+import type { ApiSimulator } from '../../conformance/api/examination.ts';
+import type { CaseSimulator } from '../../conformance/stages/case-simulator.ts';
 
 export type Reference = Extract<Program, { kind: 'reference' }>;
 
@@ -60,23 +54,9 @@ export interface Stallable {
   run(request: SimulationRequest): Promise<TraceableRun>;
 }
 
-export interface SimulatedExamination {
-  /** Ends with the first failure. */
-  readonly findings: readonly CheckFinding[];
-  readonly features: readonly Feature[];
-  readonly logs: NodeLogs;
-}
-
-export interface SimulatedCaseOptions extends Pick<SuiteOptions, 'expected'> {
-  readonly signal: AbortSignal;
-  readonly unfinished?: UnfinishedNode | undefined;
-}
-
-export interface Simulator {
+export interface Simulator extends ApiSimulator, CaseSimulator {
   /** The form in which a worker thread gets the node. Only that thread reads it. */
   readonly program: object;
-  /** Set if the node has no server or files of its own, so that a real cluster would test no more of its code. */
-  readonly replacesCluster?: true;
   /** Why the node's messages cannot be mapped. Unlike a real start, this never varies. */
   readonly unmapped?: string | undefined;
   /** Set if the node's server and files are the lab's: a given plan is simulated if it has only these faults. */
@@ -97,13 +77,6 @@ export interface Simulator {
   run(request: SimulationRequest): Promise<SimulatedRun>;
   /** Runs a scenario in which each node has its own clock. */
   runClocked(scenario: Scenario, options?: ClockedOptions): Promise<ClockedRun>;
-  /**
-   * A result depends only on the node and the test case, so a test case gives the same transcript alone as in a suite.
-   * @throws NodeNotTestable if the node does not start or respond
-   */
-  testCases(cases: readonly TestCase[], options: SimulatedCaseOptions): AsyncIterable<TestResult>;
-  /** Runs API checks, up to the first failure. The lab stands in for the HTTP server, so they test only Raft. */
-  examine?(checks: readonly ApiCheck[], signal: AbortSignal): Promise<SimulatedExamination>;
   /**
    * Only for a node whose own code can spoil a simulation.
    * @param digest that of an earlier run of the same request

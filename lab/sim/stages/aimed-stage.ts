@@ -7,12 +7,13 @@ import { type CheckResult, type StageResult, skippedStage } from '../../stages/r
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { StageContext } from '../../stages/stage.ts';
 import { type CounterexampleResult, resultsOf } from './counterexample-stage.ts';
-import { type Testbed, clockedSimulator } from '../../stages/testbed/testbed.ts';
+import { type SimTestbed, clockedSimulator } from './sim-testbed.ts';
 import { aimedStageName } from './select-tests.ts';
 import { hasSnapshots } from '../../scenario/topics.ts';
 import { screenOfAll } from '../../stages/findings.ts';
 import { worstFirst } from '../../check/rules/impacts.ts';
 import { featuresOf } from '../counterexamples/features.ts';
+import { verifyCommand } from '../../stages/testbed/testbed.ts';
 
 export interface AimedResult extends CounterexampleResult {
   readonly rule: RaftRuleName;
@@ -22,7 +23,7 @@ export interface AimedResult extends CounterexampleResult {
 }
 
 export async function aimedStage(
-  testbed: Testbed,
+  testbed: SimTestbed,
   outer: StageContext,
   aim: Aim,
 ): Promise<StageResult<AimedResult[] | undefined>> {
@@ -40,7 +41,7 @@ export async function aimedStage(
         ? await resultsOf(
             testbed,
             context,
-            { name: ended.name, replay: testbed.store.verifyCommand(`--only ${ended.name}`) },
+            { name: ended.name, replay: verifyCommand(testbed, `--only ${ended.name}`) },
             ended,
           )
         : [];

@@ -16,12 +16,13 @@ import { countOf } from '../../support/count-of.ts';
 import { screenOfAll } from '../../stages/findings.ts';
 import { inconclusiveStage, skippedStage, type CheckResult, type StageResult } from '../../stages/result.ts';
 import { featureSkip, interrupted, type StageContext } from '../../stages/stage.ts';
-import { clockedSimulator, type Testbed } from '../../stages/testbed/testbed.ts';
+import { type SimTestbed, clockedSimulator } from './sim-testbed.ts';
 import { reportCounterexample, type CounterexampleFinding, type Reported } from './report-counterexample.ts';
 import { stageName } from './select-tests.ts';
 import { featuresOf, takesNoSnapshots } from '../counterexamples/features.ts';
 import { hasSnapshots } from '../../scenario/topics.ts';
 import { layerOf } from '../counterexamples/layer.ts';
+import { verifyCommand } from '../../stages/testbed/testbed.ts';
 
 export interface CounterexampleResult {
   readonly check: CheckResult;
@@ -34,7 +35,7 @@ export interface CounterexampleEvidence {
 }
 
 export async function counterexampleStage(
-  testbed: Testbed,
+  testbed: SimTestbed,
   outer: StageContext,
   selected: readonly CounterexampleTest[],
 ): Promise<StageResult<CounterexampleEvidence | undefined>> {
@@ -51,7 +52,7 @@ export async function counterexampleStage(
   const results: CounterexampleResult[] = [];
   for await (const [test, outcome] of findCounterexamples(simulator, tests, context.signal)) {
     context.onProgress?.(`${tests.indexOf(test) + 1} of ${countOf(tests.length, 'test')}`);
-    const replay = testbed.store.verifyCommand(`--only ${test.name}`);
+    const replay = verifyCommand(testbed, `--only ${test.name}`);
     results.push(...(await resultsOf(testbed, context, { ...test, replay }, outcome)));
   }
   const stage = conclude(results);
@@ -71,7 +72,7 @@ export async function counterexampleStage(
 
 /** Runs a scenario file as it is. */
 export async function scenarioFileStage(
-  testbed: Testbed,
+  testbed: SimTestbed,
   context: StageContext,
   { file, scenario, replay }: { readonly file: string; readonly scenario: Scenario; readonly replay: string },
 ): Promise<StageResult> {
@@ -95,7 +96,7 @@ export async function scenarioFileStage(
 }
 
 export async function resultsOf(
-  testbed: Testbed,
+  testbed: SimTestbed,
   context: StageContext,
   test: Reported,
   ended: CounterexampleOutcome,

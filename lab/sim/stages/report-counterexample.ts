@@ -1,9 +1,13 @@
 /** Stores a counterexample, and describes it as a finding. */
 import { join } from 'node:path';
 import { writeLogs } from '../../results/run-store/node-logs.ts';
-import { severityRow } from '../../conformance/report/describe-failure.ts';
+import {
+  severityRow,
+  eventsOn,
+  numberedSteps,
+  type FailureScreen,
+} from '../../results/report/failure-screen.ts';
 import type { Recording } from '../../formats/recording/recording.ts';
-import { eventsOn, numberedSteps, type FailureScreen } from '../../results/report/failure-screen.ts';
 import { screenViewerPage } from '../../results/report/screen-viewer.ts';
 import { nodeFile, nodeRecord } from '../../results/run-store/node-record.ts';
 import { type Topic, isServiceTopic } from '../../scenario/topics.ts';
@@ -15,8 +19,9 @@ import { replaceFile } from '../../support/replace-file.ts';
 import type { Finding } from '../../stages/result.ts';
 import { writeFailurePage } from '../../stages/stage-reports.ts';
 import { withNode, type StageContext } from '../../stages/stage.ts';
-import type { Testbed } from '../../stages/testbed/testbed.ts';
+import type { SimTestbed } from './sim-testbed.ts';
 import { faultOfLayer } from '../counterexamples/layer.ts';
+import { fileStore } from './file-store.ts';
 
 export interface Reported {
   readonly name: string;
@@ -58,7 +63,7 @@ const stallsStep = {
 };
 
 export async function reportCounterexample(
-  testbed: Testbed,
+  testbed: SimTestbed,
   context: StageContext,
   test: Reported,
   counterexample: Counterexample,
@@ -107,7 +112,7 @@ export async function reportCounterexample(
 const folderOf = (name: string): string => name.replaceAll('/', '-');
 
 async function store(
-  { store: files, node }: Testbed,
+  { node }: SimTestbed,
   context: StageContext,
   { name, replay }: Reported,
   counterexample: Counterexample,
@@ -116,7 +121,7 @@ async function store(
   if ('run' in counterexample) {
     const { run } = counterexample;
     const details = await run.explain({ shrink: false, signal: context.signal });
-    const { screen, findings } = await files.saveRun(context, run, {
+    const { screen, findings } = await fileStore(node).saveRun(context, run, {
       mode: searchMode,
       fixed: { runId, replay },
       details,

@@ -8,25 +8,20 @@ import type { Simulator } from '../simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { type Simulation, explainedByShrunkRun } from './simulated-run.ts';
 import { virtualSearcher, type OpenPool } from './virtual-search.ts';
-import type { SelectedPlan } from '../../teach/stages/selection.ts';
+import type { SelectedPlan } from '../../stages/selection/selected-plan.ts';
 import { shrinkInSimulator } from './shrink-in-simulator.ts';
 import { interrupted, type StageContext } from '../../stages/stage.ts';
 import type { Host, Test, VirtualHost } from '../../stages/testbed/host.ts';
 
 /** @param openPool without it, a search runs its seeds in this thread */
-export function virtualHost(simulation: Simulation, openPool?: OpenPool): VirtualHost {
-  const { simulator, store } = simulation;
+export function virtualHost(simulation: Simulation, openPool?: OpenPool): VirtualHost<Simulator> {
+  const { simulator } = simulation;
   return {
     clock: 'virtual',
     simulator,
+    runsOwnCode: simulator.sources !== undefined,
+    ...('unmapped' in simulator && { unmapped: simulator.unmapped }),
     whyNot: (test) => whyNot(simulator, test),
-    async examine(context, { checks }) {
-      if (simulator.examine === undefined) throw new TypeError('this node has no API in virtual time');
-      const { logs, ...evidence } = await simulator.examine(checks, context.signal);
-      return { ...evidence, output: await store.saveApiLogs(context, logs) };
-    },
-    testCases: ({ signal, expected }, cases, unfinished) =>
-      simulator.testCases(cases, { signal, expected, unfinished }),
     runPlan: (...args) => runPlan(simulation, ...args),
     openSearch: (context, search) => Promise.resolve(virtualSearcher(simulation, context, search, openPool)),
   };
@@ -45,14 +40,13 @@ function whyNot(simulator: Simulator, test: Test): Skip | undefined {
     case 'api':
       // The API checks of a checkpoint are about Raft, and not about the HTTP server.
       return isCheckpoint && 'examine' in simulator ? undefined : endToEnd;
-    case 'case':
-      return test.testCase?.crashPlan === undefined ? undefined : endToEnd;
     case 'plan': {
       const faults = simulator.replacesCluster === true ? exactFaults : simulator.planFaults;
       if (faults === undefined) return endToEnd;
       const inexact = plannedFaults(test.plan).find((fault) => !faults.includes(fault.kind));
       return inexact && needsReal(`the fault ${inexact.kind} is not simulated`);
     }
+    case 'case':
     case 'separate-clocks':
     case 'search':
       return undefined;

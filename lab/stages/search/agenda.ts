@@ -12,7 +12,7 @@ import {
   splitsOf,
   type CoreScenario,
 } from '../../formats/plan/generate/core-plans.ts';
-import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
+import { seedMax } from '../../support/seed-max.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { sumCounts } from '../../support/sum-counts.ts';

@@ -5,7 +5,7 @@ import { injectedSteps } from '../../check/facts/steps.ts';
 import { adviceOf } from '../../check/progress/stalls.ts';
 import { adviceOnHalves } from '../../check/properties/quorum.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { seedVerdict } from '../../sim/simulator/seed-result.ts';
+import { seedVerdict } from './seed-verdict.ts';
 import { crashedAfterStart, type PooledRun } from '../pool/cluster-pool.ts';
 import type { Agenda, Booking } from './agenda.ts';
 import { Reach } from './reach.ts';

@@ -1,6 +1,6 @@
 /** Runs the seeds of a search on any host, and chooses the runs to report. */
 import type { OverallVerdict } from '../../check/verdict.ts';
-import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
+import { seedMax } from '../../support/seed-max.ts';
 import { searchLoop } from '../../search/search-loop.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';

@@ -1,7 +1,7 @@
 /** The stage `search`: runs one generated plan after another, until a run fails or the budget is spent. */
 import { compareFailures } from '../../check/expected/expected-failures.ts';
 import { exitCodeOf, outcomeOf, skippedStage } from '../result.ts';
-import type { Purpose } from '../../teach/stages/selection.ts';
+import type { Purpose } from '../selection/selected-plan.ts';
 import { interrupted, type StageContext } from '../stage.ts';
 import { hostFor, isHost, type Testbed } from '../testbed/testbed.ts';
 import { searchRuns } from './search-runs.ts';

@@ -5,8 +5,8 @@ import type { StageContext } from '../stage.ts';
 import type { Host } from '../testbed/host.ts';
 import { isHost, requireHost, type Testbed } from '../testbed/testbed.ts';
 import { asOneCheck } from './one-check.ts';
-import type { Purpose, SelectedPlan } from '../../teach/stages/selection.ts';
 import { planResult } from './plan-outcome.ts';
+import type { Purpose, SelectedPlan } from './selected-plan.ts';
 
 export interface PlanStageOptions extends Purpose {
   /** Where a failure is saved as a reproducer. Without it, a failed run is not shrunk. */

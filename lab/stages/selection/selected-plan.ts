@@ -1,4 +1,4 @@
-/** The plans that a rubric or a step of the tutorial names. */
+/** A plan that a stage, a rubric or a step of the tutorial names. */
 import * as z from 'zod';
 import { bypassedLinks } from '../../check/judged-by.ts';
 import { linearizableWrites } from '../../check/properties/linearizable-writes.ts';
@@ -7,6 +7,7 @@ import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { readPlanFile } from '../../formats/plan/read-plan-file.ts';
 import { excusingPauses } from '../../formats/plan/generate/plan-shape.ts';
+import type { RunOptions } from '../cluster-stage.ts';
 
 const judgedNames = [...propertyNames, ...workloadPropertyNames, linearizableWrites];
 export const propertySchema = z.string().refine((text) => judgedNames.includes(text), {
@@ -23,4 +24,22 @@ export function readSelectedPlan(file: string): Promise<Plan> {
 /** These plans run only on nodes that implement the contract, so a bypass of the lab's links always counts. */
 export function judgedPlan(plan: Plan, judgedBy: readonly string[]): Plan {
   return excusingPauses({ ...plan, judgedBy: [...judgedBy, bypassedLinks] });
+}
+
+/** What a test is for, if that changes where it runs or what counts. */
+export interface Purpose {
+  /** Set for a step of the tutorial: the node may be unfinished, and must also follow the test cases' advice. */
+  readonly isCheckpoint?: boolean | undefined;
+  /** Set if the node's real sockets and files are under test too. */
+  readonly isEndToEnd?: boolean | undefined;
+}
+
+/** One run. Its plan has the seed, and the properties by which it is judged. */
+export interface SelectedPlan extends Pick<RunOptions, 'plan' | 'name' | 'fixed' | 'diskFaultsOptional'> {
+  /** The plan for real time, if a slow machine needs longer limits. */
+  readonly realPlan?: Plan;
+  /** Set if the plan runs only in place of test cases that cannot test this node. */
+  readonly isFallback?: boolean;
+  /** If set, the run is reported as one check of this name, instead of one for each property. */
+  readonly checkName?: string;
 }

@@ -2,7 +2,7 @@
 import { bypassedLinks } from '../../check/judged-by.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { episodeOf } from '../../formats/plan/scenario/plan-scenarios.ts';
-import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
+import { seedMax } from '../../support/seed-max.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
 import { race } from '../../search/race.ts';
 import { Shrinker, type TryCandidate } from '../../search/shrinker.ts';

@@ -4,7 +4,7 @@ import { protocolNames } from '../../adapters/protocols/known-protocols.ts';
 import { commandFor } from '../../cluster/node-spec.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { usage } from '../../support/lab-error.ts';
-import type { NoFakePeers } from '../../conformance/stages/evidence.ts';
+import type { NoFakePeers } from './testbed.ts';
 
 export async function whyNoFakePeers({ spec, unmapped }: BuiltNode): Promise<NoFakePeers | undefined> {
   if (unmapped !== undefined)

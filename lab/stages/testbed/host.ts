@@ -1,28 +1,18 @@
 /** A host runs tests on one node: in processes or containers, or in virtual time. */
-import type { ApiCheck } from '../../conformance/api/check.ts';
-import type { CheckFinding } from '../../conformance/api/finding.ts';
-import type { CheckName } from '../../conformance/harness/outcome.ts';
-import type { TestCase } from '../../conformance/harness/test-case.ts';
-import type { Reproducer } from '../../conformance/reproducer/reproducer.ts';
-import type { UnfinishedNode } from '../../conformance/runner/node-profiles.ts';
-import type { TestResult } from '../../conformance/runner/test-result.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
-import type { Simulator } from '../../sim/simulator/simulator.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { Skip } from '../../support/check-outcome.ts';
-import type { ApiEvidence } from '../../conformance/stages/evidence.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import type { Search, Searcher } from '../search/search.ts';
-import type { Purpose, SelectedPlan } from '../../teach/stages/selection.ts';
+import type { Purpose, SelectedPlan } from '../selection/selected-plan.ts';
 import type { StageContext } from '../stage.ts';
 
 /** What the choice of a host depends on. */
 export type Test = Purpose &
   (
-    | { readonly kind: 'api' }
-    | { readonly kind: 'case'; readonly testCase?: TestCase }
+    | { readonly kind: 'api' | 'case' | 'separate-clocks' }
     | { readonly kind: 'plan'; readonly plan: Plan }
-    | { readonly kind: 'separate-clocks' }
     | { readonly kind: 'search'; readonly isOptional?: boolean | undefined }
   );
 
@@ -31,34 +21,16 @@ export const noSeparateClocks: Skip = {
   remedy: 'Separate clocks need virtual time: name a raft.go, a starter or the reference node.',
 };
 
-export interface ApiOptions {
-  readonly checks: readonly ApiCheck[];
-  /** Whether the node may be a student's unfinished work, which should fail soon if it elects no leader. */
-  readonly isCoursework?: boolean;
-  /** Whether a later stage changes the membership. A real host then checks the adapter's changes on the same cluster. */
-  readonly checksChanges?: boolean;
-  readonly onFinding?: (finding: CheckFinding) => void;
-}
+const searchRemedy = 'To search on real clusters, add --for 5m.';
 
-export interface Host {
-  readonly clock: 'real' | 'virtual';
+export const withoutSearch = (reason: string): Skip => ({ reason, remedy: searchRemedy });
+
+/** Every host runs plans and searches. A suite runs its other tests on the host's `node` or `simulator`. */
+export type Host<Simulator = unknown> = RealHost | VirtualHost<Simulator>;
+
+interface PlanHost {
   /** Returns undefined if the host can run the test. */
   whyNot(test: Test): Skip | undefined;
-  examine(
-    context: StageContext,
-    options: ApiOptions,
-  ): Promise<ApiEvidence & { readonly wasOverloaded?: true }>;
-  /** @throws NodeNotTestable if the node does not start or respond */
-  testCases(
-    context: StageContext,
-    cases: readonly TestCase[],
-    unfinished?: UnfinishedNode,
-  ): AsyncIterable<TestResult>;
-  /**
-   * Replays a reproducer, `times` times in parallel. Absent if the host repeats a test case exactly anyway.
-   * @throws NodeNotTestable if the node does not start or respond
-   */
-  replay?(context: StageContext, reproducer: Reproducer, times?: number): Promise<TestResult<CheckName>>;
   /**
    * Resolves with the reason if the run shows that the plan needs another host.
    * @param reproducerFile set if a failure is to be shrunk
@@ -71,6 +43,17 @@ export interface Host {
   openSearch(context: StageContext, search: Search): Promise<Searcher>;
 }
 
-export interface VirtualHost extends Host {
+export interface RealHost extends PlanHost {
+  readonly clock: 'real';
+  readonly node: BuiltNode;
+}
+
+export interface VirtualHost<Simulator = unknown> extends PlanHost {
+  readonly clock: 'virtual';
+  /** The core never looks inside it. Each suite states what it needs of it. */
   readonly simulator: Simulator;
+  /** Whether the simulated code is the user's own, and not the reference node. */
+  readonly runsOwnCode: boolean;
+  /** Why the node's messages cannot be mapped. If the field exists, it overrides that of a real start, which varies. */
+  readonly unmapped?: string | undefined;
 }

@@ -1,7 +1,5 @@
 /** The host that runs a node in processes or containers, in real time. */
 import { finalOutage } from '../../check/facts/outage.ts';
-import { replayReproducer } from '../../conformance/reproducer/replay.ts';
-import { testNode } from '../../conformance/runner/test-node.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { describePosition } from '../../run/describe-position.ts';
 import { Progress } from '../../run/progress.ts';
@@ -11,33 +9,17 @@ import { clusterStage } from '../cluster-stage.ts';
 import { outcomeOf, type StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import { clusterSearcher } from '../search/cluster-search.ts';
-import type { SelectedPlan } from '../../teach/stages/selection.ts';
+import type { SelectedPlan } from '../selection/selected-plan.ts';
 import { withShrunkFailure } from '../shrink/shrink-on-clusters.ts';
-import { interrupted, readyTimeoutMs, toleratingCleanup, type StageContext } from '../stage.ts';
-import { examineCluster } from '../../conformance/api/examine-cluster.ts';
-import { noSeparateClocks, type Host, type Test } from './host.ts';
+import { interrupted, type StageContext } from '../stage.ts';
+import { noSeparateClocks, withoutSearch, type RealHost, type Test } from './host.ts';
 import { ensureChangesChecked } from './setup-cluster.ts';
 
-export const searchRemedy = 'To search on real clusters, add --for 5m.';
-
-export function realHost(node: BuiltNode): Host {
+export function realHost(node: BuiltNode): RealHost {
   return {
     clock: 'real',
+    node,
     whyNot,
-    examine: (context, options) => examineCluster(node, context, options),
-    testCases: (context, cases, unfinished) =>
-      testNode(toleratingCleanup(node, context), {
-        ...context,
-        cases,
-        unfinished,
-        readyTimeoutMs: readyTimeoutMs(context),
-      }),
-    replay: (context, reproducer, times) =>
-      replayReproducer(reproducer, toleratingCleanup(node, context), {
-        signal: context.signal,
-        expected: context.expected,
-        ...(times && { times }),
-      }),
     runPlan: (...args) => runPlan(node, ...args),
     async openSearch(context, search) {
       await ensureChangesChecked(node, context);
@@ -49,7 +31,7 @@ export function realHost(node: BuiltNode): Host {
 function whyNot(test: Test): Skip | undefined {
   if (test.kind === 'separate-clocks') return noSeparateClocks;
   return test.kind === 'search' && test.isOptional === true
-    ? { reason: 'a search on real clusters takes minutes', remedy: searchRemedy }
+    ? withoutSearch('a search on real clusters takes minutes')
     : undefined;
 }
 

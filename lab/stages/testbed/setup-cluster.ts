@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { planOptionsForAdapter } from '../../adapters/load-adapter.ts';
 import type { ClusterOptions } from '../../cluster/cluster.ts';
-import { examinedCluster } from '../../conformance/api/examine.ts';
+import { examinedCluster } from './examined-cluster.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { allowsSpares, fixedSizeOf } from '../../hosts/cluster-size.ts';
 import { numberedNodes } from '../../scenario/node-ids.ts';

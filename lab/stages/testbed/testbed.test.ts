@@ -8,6 +8,8 @@ import { referenceSimulator } from '../../sim/simulator/reference-simulator.ts';
 import type { Test } from './host.ts';
 import { clockFor } from './testbed.ts';
 import { testbedOf } from './testbed-of.ts';
+import { localHost } from '../../sim/stages/local-host.ts';
+import { testOf } from '../../conformance/stages/run-cases.ts';
 
 const guest = (text: string, isStarter = true) =>
   guestSimulator(
@@ -30,7 +32,7 @@ const exact = searchPlan(guestPlanLimits, 1, { kinds: ['partition'] });
 
 test.each<[keyof typeof simulators, NodeSpec['cluster'], string | undefined, Test]>([
   ['reference', 'auto', 'virtual', { kind: 'case' }],
-  ['reference', 'auto', 'real', { kind: 'case', testCase: crashPoint }],
+  ['reference', 'auto', 'real', testOf(crashPoint)],
   ['reference', 'auto', 'real', { kind: 'api', isCheckpoint: true }],
   ['reference', 'process', 'real', { kind: 'case' }],
   ['reference', 'process', 'real', { kind: 'search' }],
@@ -50,5 +52,6 @@ test.each<[keyof typeof simulators, NodeSpec['cluster'], string | undefined, Tes
   ['other node', 'auto', undefined, { kind: 'search', isOptional: true }],
 ])('%#: a %s with the cluster %s gets the clock %s', async (kind, cluster, clock, wanted) => {
   const node = await buildNode(nodeSpec({ cmd: './node', cluster }));
-  expect(clockFor(await testbedOf(node, simulators[kind]), wanted)).toBe(clock);
+  const simulator = simulators[kind];
+  expect(clockFor(await testbedOf(node, simulator && localHost(node, simulator)), wanted)).toBe(clock);
 });

@@ -1,43 +1,37 @@
 /** A node with the hosts that can run it, and the choice between them. */
+import { commandFor } from '../../cluster/node-spec.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import type { Simulator, ClockedSimulator } from '../../sim/simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
-import { usage } from '../../support/lab-error.ts';
-import type { NoFakePeers } from '../../conformance/stages/evidence.ts';
-import { noSeparateClocks, type Host, type Test, type VirtualHost } from './host.ts';
-import type { EvidenceSink } from '../../sim/stages/store.ts';
-import type { StageContext, TestRequest } from '../stage.ts';
-import type { StageResult } from '../result.ts';
+import { usage, type LabError } from '../../support/lab-error.ts';
+import type { Host, RealHost, Test, VirtualHost } from './host.ts';
 
 /** What results and reports say about a node. Every `BuiltNode` has it. */
 export type TestedNode = Pick<BuiltNode, 'spec' | 'program' | 'kind' | 'labSyncsWrites'>;
 
-export interface Testbed {
+export interface Testbed<Simulator = unknown> {
   readonly node: TestedNode;
-  readonly real: Host | Skip;
-  readonly virtual: VirtualHost | Skip;
-  /** Set for a key-value service, which has no host, and runs only with separate clocks. */
-  readonly service?: ClockedSimulator | Skip;
-  readonly store: EvidenceSink;
+  readonly real: RealHost | Skip;
+  readonly virtual: VirtualHost<Simulator> | Skip;
+  /** Set in a browser, where the stages write no files and there is no command line. */
+  readonly isInMemory?: true;
   /** Whether the node's messages and initial log are known, so that test cases can run before it commits anything. */
   readonly canSkipProbe?: boolean;
-  /** Runs the tests that come with the node's code, if it has any. */
-  readonly ownTests?: (
-    context: StageContext,
-    request: TestRequest,
-    firstSeed?: number,
-  ) => Promise<StageResult>;
-  /** Set if no host can run test cases on the node. */
+  /** Set if no host can run the node among fake peers. */
   readonly noFakePeers?: NoFakePeers | undefined;
 }
 
 /** A testbed whose node can be started on this machine. */
-export interface LocalTestbed extends Testbed {
+export interface LocalTestbed<Simulator = unknown> extends Testbed<Simulator> {
   readonly node: BuiltNode;
-  readonly real: Host;
+  readonly real: RealHost;
 }
 
-export function isHost(host: Host | Skip): host is Host {
+/** Why fake peers cannot talk to a node. A command that runs only test cases throws `error`; `verify` goes on. */
+export interface NoFakePeers extends Skip {
+  readonly error: LabError;
+}
+
+export function isHost<Simulator>(host: Host<Simulator> | Skip): host is Host<Simulator> {
   return 'clock' in host;
 }
 
@@ -47,12 +41,13 @@ export function isHost(host: Host | Skip): host is Host {
  * @param tried the hosts that have run the test without deciding it
  * @returns why the test cannot run, if no host is left
  */
-export function hostFor(
-  { node, real, virtual }: Testbed,
+export function hostFor<Simulator>(
+  { node, real, virtual }: Testbed<Simulator>,
   test: Test,
   tried: readonly Host[] = [],
-): Host | Skip {
-  const offer = (host: Host | Skip): Host | Skip => (isHost(host) ? (host.whyNot(test) ?? host) : host);
+): Host<Simulator> | Skip {
+  const offer = (host: Host<Simulator> | Skip): Host<Simulator> | Skip =>
+    isHost(host) ? (host.whyNot(test) ?? host) : host;
   const order = node.spec.cluster === 'auto' ? [virtual, real] : [real, virtual];
   const chosen = order
     .map(offer)
@@ -64,7 +59,7 @@ export function hostFor(
 const undecided: Skip = { reason: 'no host could decide it', remedy: 'Try again on an idle machine.' };
 
 /** Like `hostFor`, for a test that the caller cannot skip. */
-export function requireHost(...args: Parameters<typeof hostFor>): Host {
+export function requireHost<Simulator>(...args: Parameters<typeof hostFor<Simulator>>): Host<Simulator> {
   const host = hostFor(...args);
   if (isHost(host)) return host;
   throw usage(`This test cannot run, because ${host.reason}. ${host.remedy}`);
@@ -75,20 +70,22 @@ export function clockFor(testbed: Testbed, test: Test): Host['clock'] | undefine
   return isHost(host) ? host.clock : undefined;
 }
 
-export function simulatorIn({ virtual }: Pick<Testbed, 'virtual'>): Simulator | undefined {
+export function simulatorIn<Simulator>({
+  virtual,
+}: Pick<Testbed<Simulator>, 'virtual'>): Simulator | undefined {
   return 'simulator' in virtual ? virtual.simulator : undefined;
 }
 
-/** Returns what runs the node with separate clocks, or why nothing can. */
-export function clockedSimulator(testbed: Testbed): ClockedSimulator | Skip {
-  if (testbed.service !== undefined) return testbed.service;
-  const host = hostFor(testbed, { kind: 'separate-clocks' });
-  if (isHost(host)) return simulatorIn(testbed) ?? noSeparateClocks;
-  return isHost(testbed.virtual) ? host : { ...noSeparateClocks, reason: host.reason };
+/** Returns the simulator if the node is the user's own code, and its tests run in virtual time. */
+export function ownCodeSimulator<Simulator>(testbed: Testbed<Simulator>): Simulator | undefined {
+  const host = hostFor(testbed, { kind: 'case' });
+  return 'simulator' in host && host.runsOwnCode ? host.simulator : undefined;
 }
 
-/** Returns the simulator if the node is the user's own code, and its tests run in virtual time. */
-export function ownCodeSimulator(testbed: Testbed): Simulator | undefined {
-  const simulator = clockFor(testbed, { kind: 'case' }) === 'virtual' ? simulatorIn(testbed) : undefined;
-  return simulator?.sources && simulator;
+/** Returns the command that runs `verify` on the node. It is empty where there is no command line. */
+export function verifyCommand(
+  { node, isInMemory }: Pick<Testbed, 'node' | 'isInMemory'>,
+  ...flags: readonly string[]
+): string {
+  return isInMemory === true ? '' : commandFor('verify', node.spec, ...flags);
 }

@@ -54,7 +54,7 @@ function simulatedTests(submission: SubmissionRecord, cluster: GradingCluster): 
   const hasSimulator = isStarter || isCourse(submission) || isLabNode(submission);
   return (test) =>
     test.kind === 'case'
-      ? hasSimulator && test.testCase?.crashPlan === undefined
+      ? hasSimulator && test.testCase.crashPlan === undefined
       : isStarter && plannedFaults(test.plan).every((fault) => simulatedStarterFaults.includes(fault.kind));
 }
 

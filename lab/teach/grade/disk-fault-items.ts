@@ -3,17 +3,20 @@
  * they will be skipped.
  */
 import { allCases } from '../../conformance/cases/all-cases.ts';
-import { needsDiskFaults } from '../../conformance/harness/test-case.ts';
+import { needsDiskFaults, type TestCase } from '../../conformance/harness/test-case.ts';
 import { affectsDisks, type Plan } from '../../formats/plan/plan.ts';
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
-import type { Test } from '../../stages/testbed/host.ts';
 import { describeSkip, type Skip } from '../../support/check-outcome.ts';
 import type { Item, Part, RulesItem } from './rubric/rubric.ts';
 import { isCourse } from './submission/submission.ts';
 import type { Task } from './work/task.ts';
 
 /** A test in virtual time has a simulated disk, so it runs on any machine. */
-export type IsSimulated = (test: Extract<Test, { kind: 'case' | 'plan' }>) => boolean;
+export type IsSimulated = (
+  test:
+    | { readonly kind: 'case'; readonly testCase: TestCase }
+    | { readonly kind: 'plan'; readonly plan: Plan },
+) => boolean;
 
 const inRealTime: IsSimulated = () => false;
 

@@ -4,7 +4,6 @@ import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { manifestSchema, type Manifest } from '../../formats/manifest.ts';
 import { manifestName } from '../../hosts/project/file-names.ts';
-import type { NodeSpec } from '../../cluster/node-spec.ts';
 
 /** `examples/starters` in a checkout, and a bundled copy in the package. */
 export const startersFolder = fileURLToPath(
@@ -54,9 +53,4 @@ export async function readSource(folder: string, path: string): Promise<string |
   return stats.isFile() && stats.size <= sourceBytesMax
     ? (await readFile(file, 'utf8')).replaceAll('\r\n', '\n')
     : undefined;
-}
-
-/** Whether the node follows the steps of the tutorial. */
-export function isStarter({ program, adapter }: NodeSpec): boolean {
-  return program.kind === 'project' && program.manifest.steps === true && adapter === undefined;
 }

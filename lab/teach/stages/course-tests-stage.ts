@@ -4,7 +4,7 @@ import { nodeSpec } from '../../cluster/node-spec.ts';
 import { listTests, type GoTestRunOptions } from '../raftgo/go-test/run-test.ts';
 import { searchSeeds, type FailedSeeds, type Tally } from '../raftgo/go-test/search-seeds.ts';
 import { readTestSuite, whyOptional } from '../raftgo/go-test/test-suite.ts';
-import { seedMax } from '../../formats/plan/generate/generate-plan.ts';
+import { seedMax } from '../../support/seed-max.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { usage } from '../../support/lab-error.ts';
 import { shellWord } from '../../support/shell-word.ts';

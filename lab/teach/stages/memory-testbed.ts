@@ -4,7 +4,7 @@ import type { Simulator } from '../../sim/simulator/simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { runResult } from '../../stages/run-result.ts';
 import type { EvidenceSink } from '../../sim/stages/store.ts';
-import type { Testbed } from '../../stages/testbed/testbed.ts';
+import type { SimTestbed } from '../../sim/stages/sim-testbed.ts';
 import { virtualHost } from '../../sim/stages/virtual-host.ts';
 
 const noRealHost: Skip = {
@@ -13,14 +13,13 @@ const noRealHost: Skip = {
 };
 
 /** @param simulator that of a starter */
-export function memoryTestbed(simulator: Simulator, language: Language): Testbed {
+export function memoryTestbed(simulator: Simulator, language: Language): SimTestbed {
   const program = { kind: 'command', argv: ['node'], directory: '' } as const;
-  const store = memoryStore(language);
   return {
     node: { spec: { program, cluster: 'auto', env: {} }, program, kind: 'process' },
     real: noRealHost,
-    virtual: virtualHost({ simulator, store }),
-    store,
+    virtual: virtualHost({ simulator, store: memoryStore(language) }),
+    isInMemory: true,
     canSkipProbe: true,
   };
 }
@@ -28,10 +27,6 @@ export function memoryTestbed(simulator: Simulator, language: Language): Testbed
 function memoryStore(language: Language): EvidenceSink {
   return {
     verifyCommand: () => '',
-    saveApiLogs: (_, logs) => Promise.resolve({ logs }),
-    saveApi: () => Promise.resolve(undefined),
-    saveCases: () => Promise.resolve({}),
-    saveCaseVerdict: () => Promise.resolve(),
     saveRun(_, { judgement, logs, digest }, { details }) {
       const about = { runId: '', node: '', directory: '', command: '', cluster: 'sim' } as const;
       const result = runResult(

@@ -1,20 +1,15 @@
 /** Runs a selection: its API checks, test cases, search and plans, in this order, up to the first that do not pass. */
-import { nodesStart } from '../../conformance/api/checks/start.ts';
 import { withoutFeatures } from '../../conformance/harness/outcome.ts';
 import type { Feature } from '../../formats/plan/features.ts';
-import { apiStage } from '../../conformance/api/api-stage.ts';
-import {
-  concludeCases,
-  conformanceStage,
-  type ConformanceOptions,
-} from '../../conformance/stages/conformance-stage.ts';
-import type { ApiEvidence, CaseRun, ConformanceEvidence } from '../../conformance/stages/evidence.ts';
+import { selectedApiStage } from '../../conformance/api/api-stage.ts';
+import { conformanceStage, type ConformanceOptions } from '../../conformance/stages/conformance-stage.ts';
+import type { ConformanceEvidence } from '../../conformance/stages/evidence.ts';
+import type { ApiEvidence, ApiOptions } from '../../conformance/api/examination.ts';
 import { isUnmet, outcomeOf, skippedStage, type StageResult } from '../../stages/result.ts';
 import { searchStage } from '../../stages/search/search-stage.ts';
 import type { SearchResult } from '../../stages/search/tally.ts';
 import { featureSkip, type StageContext } from '../../stages/stage.ts';
-import type { ApiOptions } from '../../stages/testbed/host.ts';
-import type { Testbed } from '../../stages/testbed/testbed.ts';
+import type { SimTestbed } from '../../sim/stages/sim-testbed.ts';
 import { needsFallback } from './fallback.ts';
 import { planStage, type PlanEvidence, type PlanStageOptions } from '../../stages/selection/plan-stage.ts';
 import type { Selection } from './selection.ts';
@@ -28,8 +23,6 @@ export interface SelectionOptions
   readonly name: string;
   /** The folder in the results folder for the reports of the test cases. By default, `conformance`. */
   readonly folder?: string;
-  /** Replaces the way in which the test cases are scheduled, to share their nodes with another stage. */
-  readonly runCases?: (context: StageContext) => Promise<CaseRun>;
 }
 
 /** The result of each kind of test that ran. */
@@ -52,7 +45,7 @@ export type SelectionStage = (
 ) => Promise<SelectionResult>;
 
 /** The returned stage can run many selections, and asks the node for its features only once. */
-export function selectionStage(testbed: Testbed): SelectionStage {
+export function selectionStage(testbed: SimTestbed): SelectionStage {
   let features: readonly Feature[] | undefined;
 
   async function checkApi(
@@ -60,16 +53,9 @@ export function selectionStage(testbed: Testbed): SelectionStage {
     api: Selection['api'],
     options: SelectionOptions,
   ): Promise<StageResult<ApiEvidence>> {
-    const result = await apiStage(testbed, context, {
-      ...options,
-      checks: [...new Set([nodesStart, ...api])],
-    });
+    const result = await selectedApiStage(testbed, context, api, options);
     if (!isUnmet(result)) ({ features } = result.evidence);
-    // A node that merely starts has passed nothing that was selected.
-    const checks = result.checks.filter(
-      ({ name, outcome }) => outcome !== 'passed' || api.some((check) => check.name === name),
-    );
-    return { ...result, checks };
+    return result;
   }
 
   async function* resultsOf(
@@ -112,15 +98,13 @@ export function selectionStage(testbed: Testbed): SelectionStage {
   };
 }
 
-async function testCases(
-  testbed: Testbed,
+function testCases(
+  testbed: SimTestbed,
   context: StageContext,
   cases: Selection['cases'],
-  { folder = 'conformance', runCases, ...rest }: SelectionOptions,
+  { folder = 'conformance', ...rest }: SelectionOptions,
 ): Promise<StageResult<ConformanceEvidence>> {
-  const options = { ...rest, cases, folder: `${context.out}/${folder}` };
-  if (runCases === undefined) return conformanceStage(testbed, context, options);
-  return concludeCases(testbed, context, options, await runCases(context));
+  return conformanceStage(testbed, context, { ...rest, cases, folder: `${context.out}/${folder}` });
 }
 
 function cannotTest(cases: SelectionEvidence['cases']): boolean {

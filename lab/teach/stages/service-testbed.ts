@@ -5,27 +5,27 @@ import type { ClockedSimulator } from '../../sim/simulator/simulator.ts';
 import { type GoProgram, loadGoProgram } from '../sim/go/go-program.ts';
 import type { NodeSpec } from '../../cluster/node-spec.ts';
 import { type ServiceCourse, serviceRemedy } from '../../teach/raftgo/service-folder.ts';
-import type { Testbed, TestedNode } from '../../stages/testbed/testbed.ts';
+import type { TestedNode } from '../../stages/testbed/testbed.ts';
+import type { SimTestbed } from '../../sim/stages/sim-testbed.ts';
 import { compileWasm } from '../../teach/raftgo/build-wasm.ts';
-import { fileStore } from '../../sim/stages/file-store.ts';
 import { onLabRaft } from '../../teach/raftgo/lab-raft.ts';
 import { serviceSimulator } from '../sim/simulator/service-simulator.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 
 const noHost = { reason: 'a key-value service runs only in scenarios with clerks', remedy: 'Use verify.' };
 
-export function serviceTestbed(spec: NodeSpec, service: ClockedSimulator | Skip): Testbed {
+export function serviceTestbed(spec: NodeSpec, service: ClockedSimulator | Skip): SimTestbed {
   const { program } = spec;
   if (program.kind !== 'course') throw new TypeError('this is not course code');
   const node: TestedNode = { spec, program, kind: 'process' };
-  return { node, service, store: fileStore(node), real: noHost, virtual: noHost };
+  return { node, service, real: noHost, virtual: noHost };
 }
 
 export async function buildServiceTestbed(
   spec: NodeSpec,
   course: ServiceCourse,
   signal: AbortSignal,
-): Promise<Testbed> {
+): Promise<SimTestbed> {
   const build = async (code: ServiceCourse): Promise<GoProgram | Skip> => {
     try {
       const built = await compileWasm(code, { signal });

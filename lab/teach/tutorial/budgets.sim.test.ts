@@ -7,16 +7,18 @@ import type { TestCase } from '../../conformance/harness/test-case.ts';
 import { guestSimulator } from '../sim/simulator/guest-simulator.ts';
 import { outcomeOf } from '../../stages/result.ts';
 import { runCases } from '../../conformance/stages/run-cases.ts';
-import { casesNamed, selectionNamed, selectionOf } from '../stages/selection.ts';
+import { casesNamed, selectionOf } from '../stages/selection.ts';
 import { memoryTestbed } from '../stages/memory-testbed.ts';
-import type { Testbed } from '../../stages/testbed/testbed.ts';
+import type { SimTestbed } from '../../sim/stages/sim-testbed.ts';
 import { threadGuest } from '../web/runtime/testing/thread-guest.ts';
 import { checkpointsOf } from './checkpoint.ts';
 import { edited, writeSolution } from './testing/solution.ts';
+import { checksNamed } from '../../conformance/api/catalogue.ts';
+import type { RealHost } from '../../stages/testbed/host.ts';
 
 const context = { out: '', signal: new AbortController().signal };
 
-async function testbedWith(step: string, from = '', to = ''): Promise<Testbed> {
+async function testbedWith(step: string, from = '', to = ''): Promise<SimTestbed> {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-budgets-'));
   const { source } = await writeSolution('typescript', folder.path, step);
   return memoryTestbed(guestSimulator(threadGuest(edited(source, from, to)), { findsLines: false }), 'en');
@@ -33,7 +35,11 @@ test('a leader without a no-op is asked for a read in one attempt, on one host',
       return testCase.run(harness);
     },
   }));
-  const { results } = await runCases({ ...testbed, real: { ...testbed.virtual } }, context, cases);
+  const { results } = await runCases(
+    { ...testbed, real: { ...testbed.virtual } as unknown as RealHost },
+    context,
+    cases,
+  );
   expect([results.map(({ outcome }) => outcome), attempts]).toEqual([['skipped'], 1]);
 });
 
@@ -48,8 +54,11 @@ test('a test case that never ends is inconclusive, and names its wait', async ()
 });
 
 test.each([
-  ['the API check one-leader', selectionNamed('one-leader')],
-  ['the test case heartbeats-are-regular, while it waited for', selectionNamed('heartbeats-are-regular')],
+  ['the API check one-leader', selectionOf({ api: checksNamed(['one-leader']) })],
+  [
+    'the test case heartbeats-are-regular, while it waited for',
+    selectionOf({ cases: casesNamed(['heartbeats-are-regular']) }),
+  ],
   ['seed 1', selectionOf({ search: { seeds: 100 } })],
 ])('a wasteful node is stopped in %s', async (where, selection) => {
   const place = 'becomeLeader(): void {';

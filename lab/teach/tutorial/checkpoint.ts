@@ -6,7 +6,6 @@ import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
 import { isWaivable } from '../../conformance/runner/test-result.ts';
 import { findException } from '../../formats/history/find-exception.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
-import { simulationErrorStage } from '../../stages/simulation-error-stage.ts';
 import {
   failedName,
   inconclusiveStage,
@@ -24,7 +23,8 @@ import {
 import type { Selection } from '../stages/selection.ts';
 import type { StageContext } from '../../stages/stage.ts';
 import type { Host, Test } from '../../stages/testbed/host.ts';
-import { clockFor, simulatorIn, type Testbed } from '../../stages/testbed/testbed.ts';
+import { clockFor, simulatorIn } from '../../stages/testbed/testbed.ts';
+import type { SimTestbed } from '../../sim/stages/sim-testbed.ts';
 import { jobAttemptsMax } from '../../support/overload.ts';
 import { SimulationError } from '../../sim/simulator/simulation-error.ts';
 import { excusingPauses } from '../../formats/plan/generate/plan-shape.ts';
@@ -49,7 +49,7 @@ export interface Checkpoints {
 type CheckpointOptions = Pick<SelectionOptions, 'saveLinked'> & Pick<Search, 'shrink'>;
 
 export function checkpointsOf(
-  testbed: Testbed,
+  testbed: SimTestbed,
   { saveLinked, ...searching }: CheckpointOptions = {},
 ): Checkpoints {
   const run = selectionStage(testbed);
@@ -79,8 +79,7 @@ export function checkpointsOf(
         return result;
       } catch (error) {
         // The step's own screen explains the error, so that it has the links to the tutorial.
-        if (error instanceof SimulationError)
-          return { ...simulationErrorStage('virtual time', error), hasCrashed: true };
+        if (error instanceof SimulationError) return { ...error.resultOf('virtual time'), hasCrashed: true };
         throw error;
       }
     },

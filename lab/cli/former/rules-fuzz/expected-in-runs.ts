@@ -4,8 +4,8 @@ import {
   type ExpectedFailure,
   type ExpectedFailures,
   type ObservedFailure,
+  stepsCaseName,
 } from '../../../check/expected/expected-failures.ts';
-import { stepsCaseName } from '../../../conformance/steps/steps-case.ts';
 
 /** The checks that are not Raft rules, and the properties that correspond to them. */
 const equivalents = [

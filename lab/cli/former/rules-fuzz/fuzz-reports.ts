@@ -3,11 +3,11 @@ import {
   compareFailures,
   type Comparison,
   type ExpectedFailures,
+  stepsCaseName,
 } from '../../../check/expected/expected-failures.ts';
 import type { SkippedCheck } from '../../../check/property.ts';
 import type { Supplement } from '../../../conformance/report/html.ts';
 import { renderSkip } from '../../../conformance/report/render-results.ts';
-import { stepsCaseName } from '../../../conformance/steps/steps-case.ts';
 import type { FailureScreen } from '../../../results/report/failure-screen.ts';
 import { definitions } from '../../../results/report/finding-html.ts';
 import { asRequired, exitCodeOf, type CheckResult, type StageResult } from '../../../stages/result.ts';

@@ -4,7 +4,7 @@ import { writeRunReference } from '../../../conformance/reproducer/run-reference
 import { searchStage } from '../../../stages/search/search-stage.ts';
 import { emptyTally } from '../../../stages/search/tally.ts';
 import type { StageContext } from '../../../stages/stage.ts';
-import type { Testbed } from '../../../stages/testbed/testbed.ts';
+import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
 import { LabError } from '../../../support/lab-error.ts';
 import { expectedInRuns } from './expected-in-runs.ts';
 import { failureOfRun, fuzzRunsFolder, summaryOf, type FuzzSummary } from './fuzz-summary.ts';
@@ -24,7 +24,7 @@ export interface FuzzRequest {
  * @param folder the folder of the reports of `rules`
  */
 export async function fuzzStage(
-  testbed: Testbed,
+  testbed: SimTestbed,
   context: StageContext,
   folder: string,
   request: FuzzRequest,

@@ -17,7 +17,7 @@ import {
   type EndpointResponse,
   type EndpointRequest,
 } from '../../../adapters/endpoint.ts';
-import { examinedCluster } from '../examine.ts';
+import { examinedCluster } from '../../../stages/testbed/examined-cluster.ts';
 
 /** Forwards the request to the reference node, with the given fields overridden. */
 export type Forward = (changed?: Partial<EndpointRequest>) => Promise<EndpointResponse>;

@@ -10,6 +10,7 @@ import {
 import type { ScenarioLimits } from './scenarios/chooser.ts';
 import { allAbilities, type Abilities } from './scenarios/source.ts';
 import { durationMsMin, withDefaultScenarios, withEpisodes } from './scenarios/with-scenarios.ts';
+import { seedMax } from '../../../support/seed-max.ts';
 
 /** The options of a generated plan. Everything else is derived from the seed. */
 export interface PlanOptions {
@@ -168,7 +169,5 @@ function hasSpare({ kinds, nodes }: PlanOptions): boolean {
  * Returns a seed based on the current time. This is the only random value that is not derived from a seed.
  */
 export function randomSeed(): number {
-  return seededRandom(Date.now() >>> 0).int(0, 2 ** 32 - 1);
+  return seededRandom(Date.now() >>> 0).int(0, seedMax);
 }
-
-export const seedMax = 2 ** 32 - 1;

@@ -11,17 +11,18 @@ import type { StageGroups } from '../../../stages/run-stages.ts';
 import { selectionStage } from '../../stages/selection-stage.ts';
 import { selectionOf } from '../../stages/selection.ts';
 import type { Stage } from '../../../stages/stage.ts';
-import { ownCodeSimulator, type Testbed } from '../../../stages/testbed/testbed.ts';
+import { ownCodeSimulator } from '../../../stages/testbed/testbed.ts';
+import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
 import { letterOf } from './chosen-rubric.ts';
 import { counterexampleNames } from './counterexample-names.ts';
 import { fittedSearch, type Part, type Rubric } from './rubric.ts';
 import { featuresOf } from '../../../sim/counterexamples/features.ts';
-import { isStarter } from '../../sources/starters.ts';
+import { isStarter } from '../../../cluster/node-spec.ts';
 import { excusingPauses } from '../../../formats/plan/generate/plan-shape.ts';
 
 /** @param only the names of the parts. By default, all. */
 export async function gradedStages(
-  testbed: Testbed,
+  testbed: SimTestbed,
   rubric: Rubric,
   only: readonly string[] | undefined,
   ofItems: StageGroups,
@@ -55,7 +56,7 @@ export async function gradedStages(
 }
 
 /** The search and the heavy load of the last part that a starter implements. */
-function searchStages(testbed: Testbed, simulator: Simulator, parts: readonly Part[]): StageGroups {
+function searchStages(testbed: SimTestbed, simulator: Simulator, parts: readonly Part[]): StageGroups {
   if (parts.every(({ search }) => search === undefined)) return [];
   const name = 'search';
   const run: Stage['run'] = async (context) => {

@@ -1,7 +1,7 @@
 import { catalogue } from '../../../conformance/api/catalogue.ts';
 import type { ApiCheck } from '../../../conformance/api/check.ts';
-import { judgedPlan } from '../../../stages/selection/selected-plan.ts';
-import { casesNamed, selectionOf, type SelectedPlan, type Selection } from '../../stages/selection.ts';
+import { judgedPlan, type SelectedPlan } from '../../../stages/selection/selected-plan.ts';
+import { casesNamed, selectionOf, type Selection } from '../../stages/selection.ts';
 import type { Item, Part, PlanItem } from './rubric.ts';
 
 /** Returns the tests that grade an item. */

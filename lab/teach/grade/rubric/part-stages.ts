@@ -17,7 +17,7 @@ import { savedReproducerFile } from '../../../stages/saved-failures.ts';
 import { asOneCheck } from '../../../stages/selection/one-check.ts';
 import { selectionStage } from '../../stages/selection-stage.ts';
 import type { StageContext } from '../../../stages/stage.ts';
-import type { Testbed } from '../../../stages/testbed/testbed.ts';
+import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
 import type { Skip } from '../../../support/check-outcome.ts';
 import { jobAttemptsMax } from '../../../support/overload.ts';
 import { itemSelection } from './item-selection.ts';
@@ -51,7 +51,7 @@ export function partsLeft({ parts }: Rubric, { only, progress }: PartOptions): P
     .filter(({ items }) => items.length > 0);
 }
 
-export function partStages(testbed: Testbed, rubric: Rubric, options: PartOptions): StageGroups {
+export function partStages(testbed: SimTestbed, rubric: Rubric, options: PartOptions): StageGroups {
   const { only, progress, noDiskFaults } = options;
   const run = selectionStage(testbed);
   const fileName = (part: Part, item: Item): string => itemFileName(rubric.parts, part.name, item.name);

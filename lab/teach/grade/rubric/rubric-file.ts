@@ -10,6 +10,7 @@ import { severities } from '../../../check/rules/impacts.ts';
 import { propertyNames } from '../../../check/verdict.ts';
 import { propertySchema } from '../../../stages/selection/selected-plan.ts';
 import { serviceApis } from '../../../formats/recording/source-map.ts';
+import { seedMax } from '../../../support/seed-max.ts';
 
 const name = z
   .string()
@@ -18,7 +19,6 @@ const name = z
     'a name must have 1-40 characters of a-z 0-9 -, contain a letter, and not start with -',
   );
 const needs = z.array(z.enum(features)).default([]);
-const seedMax = 2 ** 32 - 1;
 const seed = z.int().min(0).max(seedMax);
 const section = z
   .string()

@@ -5,7 +5,7 @@ import {
   storedOutcomes,
   type CheckFinding,
 } from '../../../conformance/api/doctor.ts';
-import type { ApiEvidence } from '../../../conformance/stages/evidence.ts';
+import type { ApiEvidence } from '../../../conformance/api/examination.ts';
 import type { StageResult } from '../../../stages/result.ts';
 import { failureFile } from '../../../stages/stage-reports.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';

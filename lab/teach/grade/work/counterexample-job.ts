@@ -3,7 +3,7 @@ import { relative } from 'node:path';
 import { counterexampleStage, type CounterexampleResult } from '../../../sim/stages/counterexample-stage.ts';
 import { stageName, testsNamed, aimedStageName } from '../../../sim/stages/select-tests.ts';
 import type { StageContext } from '../../../stages/stage.ts';
-import { type Testbed, clockedSimulator } from '../../../stages/testbed/testbed.ts';
+import { type SimTestbed, clockedSimulator } from '../../../sim/stages/sim-testbed.ts';
 import { notSimulable } from './graded-testbed.ts';
 import { clockFields, inconclusiveOutcome, type JobCheck, type JobOutcome } from './job.ts';
 import { storedLocation } from './stored-location.ts';
@@ -12,7 +12,7 @@ import { aimedStage } from '../../../sim/stages/aimed-stage.ts';
 import { SimulationError } from '../../../sim/simulator/simulation-error.ts';
 
 export async function runCounterexampleJob(
-  testbed: Testbed,
+  testbed: SimTestbed,
   context: StageContext,
   names: readonly string[],
 ): Promise<JobOutcome> {
@@ -34,7 +34,7 @@ export async function runCounterexampleJob(
 }
 
 /** Stores one check for each rule, which is its section. It has failed if a scenario of the rule shows harm. */
-export async function runAimedJob(testbed: Testbed, context: StageContext, aim: Aim): Promise<JobOutcome> {
+export async function runAimedJob(testbed: SimTestbed, context: StageContext, aim: Aim): Promise<JobOutcome> {
   const { evidence, summary } = await aimedStage(testbed, context, aim);
   if (evidence === undefined) return inconclusiveOutcome(aimedStageName, summary);
   const checks = evidence.map(({ rule, text, isHarmShown, ...result }): JobCheck => ({

@@ -14,7 +14,7 @@ import { goSimulator } from '../../sim/simulator/go-simulator.ts';
 import { guestSimulator } from '../../sim/simulator/guest-simulator.ts';
 import { referenceSimulator } from '../../../sim/simulator/reference-simulator.ts';
 import type { Simulator } from '../../../sim/simulator/simulator.ts';
-import type { LocalTestbed } from '../../../stages/testbed/testbed.ts';
+import type { LocalSimTestbed } from '../../../sim/stages/sim-testbed.ts';
 import type { Skip } from '../../../support/check-outcome.ts';
 import { LabError } from '../../../support/lab-error.ts';
 import { isCourse, isLabNode } from '../submission/submission.ts';
@@ -22,13 +22,14 @@ import { loadModule } from './course-module.ts';
 import type { Task } from './task.ts';
 import type { SourceFile } from '../../../formats/source-location.ts';
 import { testbedOf } from '../../../stages/testbed/testbed-of.ts';
+import { localHost } from '../../../sim/stages/local-host.ts';
 
 const noModule: Skip = {
   reason: 'the submission was rebuilt on a machine that cannot build it for WebAssembly',
   remedy: 'Grade it on one machine.',
 };
 
-export interface GradedTestbed extends LocalTestbed {
+export interface GradedTestbed extends LocalSimTestbed {
   /** Set if the task was meant for virtual time, but this worker cannot simulate the submission. */
   readonly whyRealTime: string | undefined;
   /** Whether `verify` prefers virtual time for the submission, even if this task does not use it. */
@@ -47,7 +48,10 @@ export async function gradedTestbed(
   // The API checks also test the node's HTTP server.
   const simulator = task.kind === 'contract' ? undefined : await gradedSimulator(cleanup, node, task, copy);
   // It gets no threads, because the other cores grade other submissions.
-  const testbed = await testbedOf(node, simulator);
+  const testbed = await testbedOf(
+    node,
+    simulator === undefined || 'reason' in simulator ? simulator : localHost(node, simulator),
+  );
   return {
     ...testbed,
     canSkipProbe: 'steps' in manifest && manifest.steps === true,

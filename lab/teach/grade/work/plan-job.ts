@@ -4,15 +4,17 @@ import { runScreen, type CheckedRun } from '../../../stages/run-result.ts';
 import type { StageResult } from '../../../stages/result.ts';
 import type { PlanEvidence } from '../../../stages/selection/plan-stage.ts';
 import { selectionStage } from '../../stages/selection-stage.ts';
-import { selectionOf, type SelectedPlan } from '../../stages/selection.ts';
+import { selectionOf } from '../../stages/selection.ts';
+import type { SelectedPlan } from '../../../stages/selection/selected-plan.ts';
 import { interrupted, type StageContext } from '../../../stages/stage.ts';
-import { simulatorIn, type Testbed } from '../../../stages/testbed/testbed.ts';
+import { simulatorIn } from '../../../stages/testbed/testbed.ts';
+import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
 import { judgeItem, judgeSearchRun } from './judge-item.ts';
 import { clockFields, type JobFinding, type JobOutcome } from './job.ts';
 import { storedLocation } from './stored-location.ts';
 
 export async function runPlanJob(
-  testbed: Testbed,
+  testbed: SimTestbed,
   context: StageContext,
   run: SelectedPlan,
 ): Promise<{ readonly outcome: JobOutcome; readonly stage: StageResult<PlanEvidence> }> {

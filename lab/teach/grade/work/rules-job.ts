@@ -9,7 +9,8 @@ import { requireFakePeers } from '../../../conformance/stages/run-cases.ts';
 import { selectionStage, type SelectionOptions } from '../../stages/selection-stage.ts';
 import { casesNamed, selectionOf } from '../../stages/selection.ts';
 import type { StageContext } from '../../../stages/stage.ts';
-import { simulatorIn, type Testbed } from '../../../stages/testbed/testbed.ts';
+import { simulatorIn } from '../../../stages/testbed/testbed.ts';
+import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
 import { replaceFile } from '../../../support/replace-file.ts';
 import { notSimulable } from './graded-testbed.ts';
 import { clockFields, type JobCheck, type JobOutcome } from './job.ts';
@@ -27,7 +28,7 @@ type RulesRequest = Pick<RulesTask, 'questions' | 'steps' | 'features' | 'simula
 
 /** A starter that stops the simulator, for example with an endless loop, is judged by what it does in real time. */
 export async function runRulesJob(
-  testbed: Testbed,
+  testbed: SimTestbed,
   context: StageContext,
   request: RulesRequest,
 ): Promise<RulesJob> {
@@ -41,7 +42,7 @@ export async function runRulesJob(
   }
 }
 
-async function runOn(testbed: Testbed, context: StageContext, request: RulesRequest): Promise<RulesJob> {
+async function runOn(testbed: SimTestbed, context: StageContext, request: RulesRequest): Promise<RulesJob> {
   const { questions, steps, features, replayFlags } = request;
   const cases = casesNamed(questions);
   const selection = selectionOf({ cases, isCheckpoint: steps !== undefined });

@@ -8,7 +8,8 @@ import { judgedPlan } from '../../../stages/selection/selected-plan.ts';
 import { selectionStage } from '../../stages/selection-stage.ts';
 import { selectionOf } from '../../stages/selection.ts';
 import type { StageContext } from '../../../stages/stage.ts';
-import { simulatorIn, type LocalTestbed } from '../../../stages/testbed/testbed.ts';
+import { simulatorIn } from '../../../stages/testbed/testbed.ts';
+import type { LocalSimTestbed } from '../../../sim/stages/sim-testbed.ts';
 import { widenedPlan, type Widening } from './calibration.ts';
 import { contractOutcome } from './contract-job.ts';
 import { runCounterexampleJob, runAimedJob } from './counterexample-job.ts';
@@ -87,7 +88,7 @@ async function removeIfPassed({ screen }: StageResult, path: string): Promise<vo
 }
 
 async function runPlanTask(
-  testbed: LocalTestbed,
+  testbed: LocalSimTestbed,
   context: StageContext,
   { plan, judgedBy, run, replay }: PlanTask,
   widening: Widening,

@@ -8,7 +8,8 @@ import { emptyTally } from '../../../stages/search/tally.ts';
 import { selectionStage } from '../../stages/selection-stage.ts';
 import { selectionOf } from '../../stages/selection.ts';
 import type { StageContext } from '../../../stages/stage.ts';
-import { simulatorIn, type Testbed } from '../../../stages/testbed/testbed.ts';
+import { simulatorIn } from '../../../stages/testbed/testbed.ts';
+import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
 import { violationsOf, worstFindings } from './judge-item.ts';
 import { notSimulable } from './graded-testbed.ts';
 import { asOneFailure, clockFields, inconclusiveOutcome, noEvidence, type JobOutcome } from './job.ts';
@@ -21,7 +22,7 @@ import { excusingPauses } from '../../../formats/plan/generate/plan-shape.ts';
 const workPerSeed = 1e8;
 
 export async function runSearchJob(
-  testbed: Testbed,
+  testbed: SimTestbed,
   context: StageContext,
   task: GradingSearchTask,
 ): Promise<JobOutcome> {

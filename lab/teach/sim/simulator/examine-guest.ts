@@ -1,6 +1,7 @@
 /** The checks of a guest that need a few running nodes, but no plan. */
 import type { ApiCheck } from '../../../conformance/api/check.ts';
-import { examine, examinedCluster, examinedFeatures } from '../../../conformance/api/examine.ts';
+import { examine, examinedFeatures } from '../../../conformance/api/examine.ts';
+import { examinedCluster } from '../../../stages/testbed/examined-cluster.ts';
 import type { CheckFinding } from '../../../conformance/api/finding.ts';
 import { courseworkLeaderMs, defaultLimits } from '../../../conformance/api/limits.ts';
 import type { GuestProgram } from '../guest/guest.ts';
@@ -9,7 +10,7 @@ import { ProgramCluster } from '../program/program-cluster.ts';
 import type { SourceTrace } from '../../../formats/recording/program-run.ts';
 import { nondeterminism, requireNoForbiddenCall } from '../program/guest-errors.ts';
 import { requireWithinLimitsOrRecord } from './recorded-limit.ts';
-import type { SimulatedExamination } from '../../../sim/simulator/simulator.ts';
+import type { SimulatedExamination } from '../../../conformance/api/examination.ts';
 
 function openCluster(program: GuestProgram, recordsStacks = false): ProgramCluster {
   const options = { program, recordsStacks, seed: 1, conditions: realConditions, stalls: 'none' } as const;

@@ -2,7 +2,7 @@
 import { runTest, type TestProgram } from '../../raftgo/go-test/run-test.ts';
 import { searchSeeds, type FailedSeeds, type Tally } from '../../raftgo/go-test/search-seeds.ts';
 import type { TestEnd } from '../../raftgo/go-test/test-output.ts';
-import { seedMax } from '../../../formats/plan/generate/generate-plan.ts';
+import { seedMax } from '../../../support/seed-max.ts';
 import { wasOverloaded } from '../../../support/overload.ts';
 import { startLoadMeter } from '../../../stages/overload.ts';
 import { isObstacle, type TestPrograms } from './test-programs.ts';

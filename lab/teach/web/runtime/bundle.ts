@@ -54,6 +54,18 @@ const assets: Plugin = {
   },
 };
 
+/** The suites import their code for real nodes and for files on demand. A browser has neither, and never asks for it. */
+const withoutRealNodes: Plugin = {
+  name: 'without-real-nodes',
+  setup(build) {
+    build.onResolve({ filter: /^\./ }, ({ kind, importer, path }) =>
+      kind === 'dynamic-import' && importer.startsWith(join(lab, 'conformance'))
+        ? { path, external: true }
+        : undefined,
+    );
+  },
+};
+
 /** For code that needs no replacements for Node's functions. */
 export const plainBuild = {
   bundle: true,
@@ -73,5 +85,5 @@ export const browserBuild = {
   ...plainBuild,
   absWorkingDir: labRoot,
   inject: [join(lab, 'teach/web/runtime/worker/polyfills.ts')],
-  plugins: [nodeBuiltIns, assets],
+  plugins: [nodeBuiltIns, withoutRealNodes, assets],
 } satisfies BuildOptions;

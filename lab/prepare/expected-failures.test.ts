@@ -3,12 +3,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { fencesIn } from '../../../docs/__tests__/testing/markdown.ts';
-import type { Comparison } from '../../check/expected/expected-failures.ts';
-import { messageOf } from '../../support/lab-error.ts';
-import { expectGolden } from '../../support/testing/golden.ts';
-import { parseEntries, readExpectedFailures } from '../../prepare/read-expected-failures.ts';
-import { updateExpectedFailures } from '../../prepare/update-expected-failures.ts';
+import { fencesIn } from '../../docs/__tests__/testing/markdown.ts';
+import type { Comparison } from '../check/expected/expected-failures.ts';
+import { messageOf } from '../support/lab-error.ts';
+import { expectGolden } from '../support/testing/golden.ts';
+import { parseEntries, readExpectedFailures } from './read-expected-failures.ts';
+import { updateExpectedFailures } from './update-expected-failures.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'raft-lab-expected-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -44,9 +44,9 @@ test.each(['', '[]', '# None yet.\n', '---\n'])('%j has no entries, and can be u
   expect(await entriesIn(file)).toEqual([added]);
 });
 
-test('the example in the docs is valid', () => {
+test('the example in the docs is valid', async () => {
   const [example] = fencesIn('reference/expected-failures.md').filter(({ language }) => language === 'yaml');
-  expect(parseEntries(example?.text ?? '', 'docs')).toHaveLength(3);
+  expect(await parseEntries(example?.text ?? '', 'docs')).toHaveLength(3);
 });
 
 test('a missing file is an error, unless it is about to be written', async () => {
@@ -55,7 +55,7 @@ test('a missing file is an error, unless it is about to be written', async () =>
   expect(await readExpectedFailures(file, true)).toMatchObject({ entries: [] });
 });
 
-test('an invalid file is rejected with the line and the cause', () => {
+test('an invalid file is rejected with the line and the cause', async () => {
   const messages = [
     '- case: one-vote',
     '- case: one-vote\n  reason: " "',
@@ -72,14 +72,17 @@ test('an invalid file is rejected with the line and the cause', () => {
     '- case: one-vote\n  reason: r\n- case: one-vote\n  reason: s',
     'one-vote: r',
     '- one-vote',
-  ].map((content) => {
+  ].map(async (content) => {
     try {
-      return `accepted: ${JSON.stringify(parseEntries(content, 'known.yaml'))}`;
+      return `accepted: ${JSON.stringify(await parseEntries(content, 'known.yaml'))}`;
     } catch (error) {
       return messageOf(error).split('\n').slice(0, -1).join('\n');
     }
   });
-  expectGolden(`${messages.join('\n')}\n`, new URL('testdata/errors.txt', import.meta.url));
+  expectGolden(
+    `${(await Promise.all(messages)).join('\n')}\n`,
+    new URL('testdata/expected-failures-errors.txt', import.meta.url),
+  );
 });
 
 const nothing: Omit<Comparison, 'file'> = { exitCode: 0, expected: [], unexpected: [], noLongerFailing: [] };

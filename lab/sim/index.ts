@@ -1,0 +1,17 @@
+/** What the simulator offers to the entry points. Each function loads only the modules that it needs. */
+import type { SuiteTests } from '../stages/suite.ts';
+import type { Simulate } from '../stages/testbed/node-kind.ts';
+import type { Simulator } from './simulator/simulator.ts';
+import type * as counterexamples from './stages/counterexample-stage.ts';
+
+export type { Simulator };
+
+export const scenarios = async (): Promise<SuiteTests<Simulator>> =>
+  (await import('./stages/scenario-suite.ts')).scenarios;
+
+export const simulateReference: Simulate<Simulator> = async (...args) =>
+  (await import('./stages/simulate-reference.ts')).simulateReference(...args);
+
+/** Runs a scenario file with separate clocks. */
+export const scenarioFileStage: typeof counterexamples.scenarioFileStage = async (...args) =>
+  (await import('./stages/counterexample-stage.ts')).scenarioFileStage(...args);

@@ -1,0 +1,23 @@
+/** The names of the stages of `verify`. The help imports this file, so it stays free of heavy imports. */
+import { usage } from '../support/lab-error.ts';
+
+export const stageNames = [
+  'scenarios',
+  'api',
+  'conformance',
+  'crash-points',
+  'search',
+  'course-tests',
+  'cluster',
+] as const;
+export type StageName = (typeof stageNames)[number];
+/** `simulation` is the former name of `search`. */
+export type AcceptedStageName = StageName | 'simulation';
+
+export function stageNamed(text: string): StageName {
+  const name = text.trim() === 'simulation' ? 'search' : stageNames.find((known) => known === text.trim());
+  if (name !== undefined) return name;
+  throw usage(
+    `Unknown stage "${text}". --stage takes ${stageNames.join(', ')}. For a part of a rubric, use --part.`,
+  );
+}
