@@ -6,7 +6,7 @@
 import { expect, jest, test } from '@jest/globals';
 import * as lab from '../lab/index.ts';
 import * as labJest from '../lab/jest/index.ts';
-import { ConformanceResults } from '../lab/testkit/run-conformance-tests.ts';
+import { ConformanceResults } from '../lab/testkit/case-results.ts';
 import { specFrom } from '../lab/testkit/settings.ts';
 import { TestCluster } from '../lab/testkit/test-cluster.ts';
 

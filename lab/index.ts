@@ -16,7 +16,7 @@ export { LabError, type LabErrorCode } from './support/lab-error.ts';
 export { generatePlan, type PlanOptions } from './formats/plan/generate/generate-plan.ts';
 export type { Fault, Plan, Step } from './formats/plan/plan.ts';
 export { readPlan } from './formats/plan/read-plan.ts';
-export { judge, run, type RunSettings } from './legacy/library.ts';
+export { judge, run, type RunSettings } from './legacy/index.ts';
 export type { RunOutcome } from './run/run.ts';
 export type { ExportedJudgement as Judgement, ReleasedProperty as PropertyResult } from './check/released.ts';
 

@@ -23,6 +23,11 @@ const planted: Record<string, { file: string; imports: string }> = {
         : [[name, { file: `${folder}/up.ts`, imports: `../${higher}/main.ts` }]];
     }),
   ),
+  'entry-points-reach-a-part-through-its-index': {
+    file: 'lab/prepare/x.ts',
+    imports: '../sim/stages/main.ts',
+  },
+  'entry-points-load-a-part-on-demand': { file: 'lab/prepare/y.ts', imports: '../sim/index.ts' },
   'no-cycles': { file: 'lab/run/a.ts', imports: './b.ts' },
   'checker-imports-nothing': { file: 'checker/model.ts', imports: 'node:fs' },
   'checker-imports-no-package-of-ours': { file: 'checker/cli/main.ts', imports: '../../workloads/index.ts' },
@@ -59,8 +64,9 @@ const otherFiles: Record<string, string> = {
   'lab/conformance/runner/test-node.ts': '',
   'lab/formats/history/main.ts': '',
   'lab/results/serve/main.ts': '',
-  'lab/conformance/shrink/main.ts': '',
-  'lab/sim/campaign/main.ts': '',
+  'lab/conformance/stages/main.ts': '',
+  'lab/sim/stages/main.ts': '',
+  'lab/sim/index.ts': '',
   'lab/teach/web/tutorial/main.ts': '',
   'node/index.ts': '',
   'node/registers/map.ts': '',

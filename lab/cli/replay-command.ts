@@ -1,7 +1,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { Option, type Command } from 'commander';
-import { referencedRun } from '../conformance/reproducer/run-reference.ts';
+import { referencedRun } from '../results/run-store/run-reference.ts';
 import { isScripted } from '../formats/history/operations.ts';
 import { readWholeHistory } from '../formats/history/read-history.ts';
 import { setupOf } from '../formats/history/setup.ts';
@@ -33,8 +33,7 @@ import {
 } from './run-options.ts';
 import { clusterKinds, durationOption } from './option-values.ts';
 import { optionsNamed, rejectFlags } from './reject-flags.ts';
-import { addReproducerOptions, replayReproducers } from './replay-reproducers.ts';
-import { shrink, shrinkDefaults } from './shrink.ts';
+import { addReproducerOptions, shrinkDefaults } from './reproducer-options.ts';
 
 interface ReplayOptions extends RunFlags, ExpectedFailuresOptions {
   readonly times: number;
@@ -87,7 +86,7 @@ async function replay(command: Command, paths: Paths, options: ReplayOptions): P
     paths.find((path) => isScenarioFile(path) || !isReproducer(path)) ?? (await referencedRun(paths[0]));
   if (run === undefined) {
     rejectFlags(command, runFlags, `applies only to a run, but ${paths[0]} is a reproducer file`);
-    return replayReproducers(paths, options);
+    return (await import('./replay-reproducers.ts')).replayReproducers(paths, options);
   }
   if (paths.length > 1)
     throw usage(
@@ -129,7 +128,7 @@ async function shrinkFolder(command: Command, paths: Paths, options: ReplayOptio
   if (folder === undefined || paths.length > 1)
     throw usage(`--shrink takes the folder of one failed run, such as store/latest, not ${paths.join(' ')}.`);
   const { out = shrinkDefaults.out, for: timeLimit = shrinkDefaults.timeLimit } = options;
-  return shrink(folder, { ...options, out, timeLimit });
+  return (await import('./shrink.ts')).shrink(folder, { ...options, out, timeLimit });
 }
 
 /**

@@ -1,11 +1,10 @@
 import { resolve } from 'node:path';
-import type { Command } from 'commander';
 import type { Comparison } from '../check/expected/expected-failures.ts';
 import { describeNode, namesProgram, type NodeOptions, type NodeSpec } from '../cluster/node-spec.ts';
 import { describeInconclusive } from '../conformance/harness/outcome.ts';
 import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
-import { defaultReplays, readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
+import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
 import { compareReplays } from '../conformance/runner/expected-results.ts';
 import { absentPeers } from '../conformance/steps/absent-peers.ts';
 import { openResultsFolder } from '../hosts/project/own-folders.ts';
@@ -26,8 +25,7 @@ import { openExpectedFailures, updateIfRequested } from './expected-failures.ts'
 import type { ExpectedFailuresOptions } from './run-options.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine, printLine } from './log-line.ts';
-import { numberOption } from './option-values.ts';
-import { printOutcome, printCase, printFailure, verboseOption } from './print-failure.ts';
+import { printOutcome, printCase, printFailure } from './print-failure.ts';
 
 interface ReproducerOptions extends NodeOptions, ExpectedFailuresOptions {
   readonly out?: string;
@@ -37,20 +35,6 @@ interface ReproducerOptions extends NodeOptions, ExpectedFailuresOptions {
 }
 
 /** Adds the flags that apply only to reproducer files. */
-export function addReproducerOptions(command: Command): Command {
-  return command
-    .addOption(
-      numberOption(
-        '--times <count>',
-        'how many parallel replays each reproducer gets',
-        [1, 100],
-        defaultReplays,
-      ),
-    )
-    .option('--junit <file>', 'also write the results of the reproducers as JUnit XML')
-    .addOption(verboseOption());
-}
-
 /** Replays the files one after another, prints the results, and returns the exit code. */
 export async function replayReproducers(
   files: readonly string[],

@@ -41,13 +41,13 @@ import { printFailure } from './print-failure.ts';
 import * as z from 'zod';
 import { withFormerLimits } from '../legacy/time-limits/former-limits.ts';
 import { shrinkToScenario } from './shrink-to-scenario.ts';
+import { shrinkDefaults } from './reproducer-options.ts';
 
 export interface ShrinkOptions extends NodeOptions {
   readonly out: string;
   readonly timeLimit: number;
 }
 
-export const shrinkDefaults: ShrinkOptions = { out: 'my-bug.json', timeLimit: 120_000 };
 const noReproducerExitCode = 3;
 const suiteFile = 'rules.json';
 const suiteMebibytesMax = 64;

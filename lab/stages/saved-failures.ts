@@ -93,3 +93,8 @@ export async function savedRerunOf(
   const { data } = rerunSchema.safeParse(parseJson(await readFile(file, 'utf8').catch(() => '')));
   return data !== undefined && isSameNode(data.node, node) ? { ...data, file } : undefined;
 }
+
+/**
+ * By default, a reproducer is replayed this many times. That is enough to trigger most timing-dependent bugs.
+ */
+export const defaultReplays = 5;

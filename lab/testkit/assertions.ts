@@ -9,8 +9,7 @@ import {
   checkRecoversWithin,
   type AssertionOutcome,
 } from './history-checks.ts';
-import type { ReproducerResult } from './replay-reproducer.ts';
-import type { ConformanceResults } from './run-conformance-tests.ts';
+import type { ReproducerResult, ConformanceResults } from './case-results.ts';
 import type { RunHistory } from './run-history.ts';
 import type { ScenarioResult } from './run-scenario.ts';
 import type { VerifyResult } from './verify.ts';

@@ -5,8 +5,9 @@ import { anyMs, matching, text } from './argument-schemas.ts';
 import * as assertions from './assertions.ts';
 import type { Signature } from './check-arguments.ts';
 import { guard } from './guard.ts';
-import { replayReproducer as replay, ReproducerResult } from './replay-reproducer.ts';
-import { ConformanceResults, runConformanceTests as conformance } from './run-conformance-tests.ts';
+import { ConformanceResults, ReproducerResult } from './case-results.ts';
+import type * as reproducers from './replay-reproducer.ts';
+import type * as cases from './run-conformance-tests.ts';
 import { RunHistory } from './run-history.ts';
 import { runPlan as plan } from './run-plan.ts';
 import { runScenario as scripted, ScenarioResult } from './run-scenario.ts';
@@ -45,11 +46,17 @@ export const runPlan = guard('runPlan', plan, {
   example: `'plan.yaml', ${exampleSettings}`,
 });
 
+const conformance: typeof cases.runConformanceTests = async (...args) =>
+  (await import('./run-conformance-tests.ts')).runConformanceTests(...args);
+
 export const runConformanceTests = guard('runConformanceTests', conformance, {
   parameters: { settings },
   ignores: ['rate', 'workload'],
   example: "{ command: './my-node', only: '5.4' }",
 });
+
+const replay: typeof reproducers.replayReproducer = async (...args) =>
+  (await import('./replay-reproducer.ts')).replayReproducer(...args);
 
 export const replayReproducer = guard('replayReproducer', replay, {
   parameters: { file: text, settings },

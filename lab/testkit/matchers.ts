@@ -9,8 +9,7 @@ import {
   checkRecoversWithin,
   type AssertionOutcome,
 } from './history-checks.ts';
-import { ReproducerResult } from './replay-reproducer.ts';
-import { ConformanceResults } from './run-conformance-tests.ts';
+import { ReproducerResult, ConformanceResults } from './case-results.ts';
 import { ScenarioResult } from './run-scenario.ts';
 import { VerifyResult } from './verify.ts';
 

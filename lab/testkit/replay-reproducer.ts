@@ -4,48 +4,11 @@ import { renderReplay, renderSteps } from '../conformance/report/render-reproduc
 import { readReproducer } from '../conformance/reproducer/reproducer.ts';
 import { compareReplays } from '../conformance/runner/expected-results.ts';
 import { replayStage } from '../conformance/stages/replay-stage.ts';
-import { asRequired, countExpected, skippedChecks, type StageResult } from '../stages/result.ts';
-import type { Skip } from '../support/check-outcome.ts';
+import { countExpected } from '../stages/result.ts';
 import { printComparison } from './print-comparison.ts';
-import {
-  requireTestable,
-  testOutcomeOf,
-  withNode,
-  type ConformanceSettings,
-} from './run-conformance-tests.ts';
+import { requireTestable, withNode, type ConformanceSettings } from './run-conformance-tests.ts';
 import { renderScreen } from './run-history.ts';
-
-/** The result of `replayReproducer`, for `toPassReproducer`. */
-export class ReproducerResult {
-  readonly #stage: Pick<StageResult, 'checks'>;
-  readonly #report: string;
-
-  constructor(stage: Pick<StageResult, 'checks'>, report: string) {
-    this.#stage = asRequired(stage);
-    this.#report = report;
-  }
-
-  /** `failed` if the node has a bug that is not expected, and `inconclusive` if the steps could not be run. */
-  get outcome(): 'passed' | 'failed' | 'inconclusive' {
-    return testOutcomeOf(this.#stage);
-  }
-
-  /** @deprecated Use `outcome`. */
-  get verdict(): 'kept' | 'broken' | 'undecided' {
-    return ({ passed: 'kept', failed: 'broken', inconclusive: 'undecided' } as const)[this.outcome];
-  }
-
-  /**
-   * Why a step was skipped, if one was. The outcome is then `inconclusive`, which fails `toPassReproducer`.
-   */
-  get skipped(): Skip | undefined {
-    return skippedChecks(this.#stage).map(({ reason, remedy }) => ({ reason, remedy }))[0];
-  }
-
-  toString(): string {
-    return this.#report;
-  }
-}
+import { ReproducerResult } from './case-results.ts';
 
 /**
  * Replays a file from `replay --shrink` against the node, which must list the feature `rpc` (docs/reference/rpc.md).

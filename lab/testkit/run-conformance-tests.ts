@@ -6,12 +6,11 @@ import { renderSkipped, renderSuiteResult } from '../conformance/report/render-r
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { conformanceStage } from '../conformance/stages/conformance-stage.ts';
 import type { CaseRun } from '../conformance/stages/evidence.ts';
-import { asRequired, exitCodeOf, outcomeOf, skippedChecks, type StageResult } from '../stages/result.ts';
+import { outcomeOf, type StageResult } from '../stages/result.ts';
 import { requireFakePeers } from '../conformance/stages/run-cases.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';
 import type { LocalTestbed } from '../stages/testbed/testbed.ts';
-import type { Skip } from '../support/check-outcome.ts';
 import { usage } from '../support/lab-error.ts';
 import { nameOfTest } from './open-run.ts';
 import { printComparison } from './print-comparison.ts';
@@ -19,45 +18,13 @@ import { renderScreen } from './run-history.ts';
 import { contextFrom, specFrom, type NodeSettings } from './settings.ts';
 import { outOfTime } from './test-time.ts';
 import type { Simulator } from '../sim/index.ts';
+import { ConformanceResults } from './case-results.ts';
 
 export interface ConformanceSettings extends Omit<NodeSettings, 'seed' | 'keepGoing'> {
   /** Runs only one section of the Raft paper ("5.4"), one Raft rule or one test case. By default, all run. */
   readonly only?: string;
   /** Tries every crash point (docs/reference/crash-points.md), instead of the few that are most likely to fail. */
   readonly thorough?: boolean;
-}
-
-/** The results of `runConformanceTests`, for `toPassConformanceTests`. */
-export class ConformanceResults {
-  readonly #stage: Pick<StageResult, 'checks'>;
-  readonly #report: string;
-
-  constructor(stage: Pick<StageResult, 'checks'>, report: string) {
-    this.#stage = asRequired(stage);
-    this.#report = report;
-  }
-
-  /**
-   * The suite's result. It is `failed` if a test case failed unexpectedly, and `inconclusive` if none failed but the
-   * results are not sufficient for a pass.
-   */
-  get outcome(): 'passed' | 'failed' | 'inconclusive' {
-    return testOutcomeOf(this.#stage);
-  }
-
-  /** @deprecated Use `outcome`. */
-  get verdict(): 'kept' | 'broken' | 'undecided' {
-    return ({ passed: 'kept', failed: 'broken', inconclusive: 'undecided' } as const)[this.outcome];
-  }
-
-  /** The test cases that were skipped. They fail `toPassConformanceTests` only if no other test case ran. */
-  get skipped(): readonly (Skip & { readonly name: string })[] {
-    return skippedChecks(this.#stage).map(({ name, reason, remedy }) => ({ name, reason, remedy }));
-  }
-
-  toString(): string {
-    return this.#report;
-  }
 }
 
 /**
@@ -86,12 +53,6 @@ export async function runConformanceTests({
         : `${renderSuiteResult(results, command, comparison, report)}\nTested: ${describeNode(node.spec)}\nReport: ${report}`;
     return new ConformanceResults({ checks: stage.checks.slice(0, results.length) }, text);
   });
-}
-
-/** A test passes only with exit code 0, so a result that was skipped as a whole is inconclusive. */
-export function testOutcomeOf(stage: Pick<StageResult, 'checks'>): 'passed' | 'failed' | 'inconclusive' {
-  if (outcomeOf(stage) === 'failed') return 'failed';
-  return outcomeOf(stage) === 'passed' && exitCodeOf(stage) === 0 ? 'passed' : 'inconclusive';
 }
 
 /** Like `startCluster`, the functions that run test cases reject with the verdict if the node does not start. */

@@ -3,7 +3,8 @@ import type { Command } from 'commander';
 import { addFlagAlias } from '../flag-alias.ts';
 import { clusterOption, durationOption } from '../option-values.ts';
 import { addAdapterOption, addNodeOptions } from '../run-options.ts';
-import { shrink, shrinkDefaults, type ShrinkOptions } from '../shrink.ts';
+import { shrink, type ShrinkOptions } from '../shrink.ts';
+import { shrinkDefaults } from '../reproducer-options.ts';
 
 export function defineShrink(command: Command, finish: (exitCode: number) => void): void {
   command.argument(

@@ -11,7 +11,7 @@ import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
 import { stepsCase } from '../steps/steps-case.ts';
 import { crashPointOf, isHandwritten, missingFeature, type ReproducerScript } from '../steps/steps.ts';
 import { caseNamed } from './replay-case.ts';
-import { defaultReplays } from './reproducer.ts';
+import { defaultReplays } from '../../stages/saved-failures.ts';
 
 interface ReplayOptions {
   /**

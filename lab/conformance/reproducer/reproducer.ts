@@ -17,7 +17,7 @@ import { defaultHarnessSettings } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { absentPeers } from '../steps/absent-peers.ts';
 import { jsonProblem } from './json-problem.ts';
-import { referencedRun } from './run-reference.ts';
+import { referencedRun } from '../../results/run-store/run-reference.ts';
 import { stepSchema, type ReproducerScript, type ReproducerStep } from '../steps/steps.ts';
 import { rejectMisnamedScenario } from '../../formats/plan/scenario/scenario-file.ts';
 import { checkNames } from '../../check/invariants/violation.ts';
@@ -132,8 +132,3 @@ export function writeReproducer(path: string, reproducer: Reproducer): Promise<v
   const compact = text.replace(/"steps": \[\n.*?\n {2}\]/s, () => `"steps": [\n${steps}\n  ]`);
   return replaceFile(path, compact);
 }
-
-/**
- * By default, a reproducer is replayed this many times. That is enough to trigger most timing-dependent bugs.
- */
-export const defaultReplays = 5;

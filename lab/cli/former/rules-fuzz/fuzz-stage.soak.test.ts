@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { nodeSpec } from '../../../cluster/node-spec.ts';
-import { referencedRun } from '../../../conformance/reproducer/run-reference.ts';
+import { referencedRun } from '../../../results/run-store/run-reference.ts';
 import { buildNode } from '../../../prepare/build-node.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import { retryIf, retryTest } from '../../../support/testing/retry-test.ts';

@@ -1,6 +1,6 @@
 /** Runs the stage `search` for `rules --fuzz`, and converts its result to the format of that command. */
 import { join } from 'node:path';
-import { writeRunReference } from '../../../conformance/reproducer/run-reference.ts';
+import { writeRunReference } from '../../../results/run-store/run-reference.ts';
 import { searchStage } from '../../../stages/search/search-stage.ts';
 import { emptyTally } from '../../../stages/search/tally.ts';
 import type { StageContext } from '../../../stages/stage.ts';
