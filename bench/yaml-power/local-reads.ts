@@ -4,6 +4,7 @@
  *
  *     node --conditions=raft-lab:source bench/yaml-power/local-reads.ts [FIRST_SEED] [EPISODES] [MUTANT,…]
  */
+import { isFailure } from '../../lab/check/check-result.ts';
 import type { LocalReads } from '../../lab/formats/history/history.ts';
 import { simulateStore, storeEpisode } from '../../lab/sim/testdata/local-reads.ts';
 import { mutantNamed } from '../../lab/support/mutants.ts';
@@ -21,7 +22,7 @@ async function firstFailure(
 ): Promise<string | undefined> {
   for (let at = 0; at < count; at += 1) {
     const { judgement } = await simulateStore(mutantNamed(name), storeEpisode(firstSeed + at), localReads);
-    const failed = judgement.properties.find(({ verdict }) => verdict === 'fail');
+    const failed = judgement.properties.find(isFailure);
     if (failed !== undefined) return `${failed.evidence[0]?.harm ?? failed.name} in ${at + 1}`;
   }
   return undefined;
