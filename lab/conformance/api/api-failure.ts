@@ -8,11 +8,11 @@ import {
 } from '../../results/report/failure-screen.ts';
 import { withNodeOutput, type NodeOutput } from '../../results/report/node-output.ts';
 import { failureOf } from './failure.ts';
-import type { CheckFinding, FailedCheck } from './finding.ts';
+import { isUntried, type CheckFinding, type FailedCheck } from './finding.ts';
 import { redact } from '../../support/secrets.ts';
 import { describeRule } from '../../check/rules/rules.ts';
 
-const headlineOf = ({ check, summary, seen }: FailedCheck): string => redact(`${check}: ${summary ?? seen}`);
+const headlineOf = ({ name, summary, seen }: FailedCheck): string => redact(`${name}: ${summary ?? seen}`);
 
 /**
  * Explains the first failed check, which often causes the later ones. Returns undefined if none failed.
@@ -27,12 +27,10 @@ export function apiFailure(
   const [first, ...others] = findings.filter((finding) => finding.outcome === 'failed');
   if (first === undefined) return undefined;
   const { link, expected, calls, hint } = failureOf(first);
-  const skipped = findings
-    .filter((finding) => finding.outcome === 'skipped')
-    .map(({ check: name, cause, reason }) => ({
-      name,
-      reason: cause === 'earlier-failure' ? 'an earlier check failed' : reason,
-    }));
+  const skipped = findings.filter(isUntried).map(({ name, cause, reason }) => ({
+    name,
+    reason: cause === 'earlier-failure' ? 'an earlier check failed' : reason,
+  }));
   const screen: FailureScreen = {
     headline: headlineOf(first),
     steps: numberedSteps(calls.map(({ request, outcome }) => `${request} → ${outcome}`)),
@@ -54,7 +52,7 @@ export function apiFailure(
 
 /** Counts the passed checks by their section of the contract. */
 export function countPassed(findings: readonly CheckFinding[]): string {
-  const ran = findings.filter(({ outcome }) => outcome !== 'skipped');
+  const ran = findings.filter((finding) => !isUntried(finding));
   const sections = Map.groupBy(ran, ({ link }) => link.replace(/.*#/, ''));
   return countBySection(
     [...sections].map(([name, own]) => ({

@@ -9,8 +9,16 @@ import type { Examined } from '../../support/check-outcome.ts';
 import { apiResult } from './api-result.ts';
 import { exitCodeOf } from '../../stages/result.ts';
 
-const info = { check: 'one-leader', says: '', link: '' };
-const failed = { ...info, outcome: 'failed', expected: '', seen: 'none', exchanges: [], hint: '' } as const;
+const info = { name: 'one-leader', says: '', link: '' };
+const failed = {
+  ...info,
+  outcome: 'failed',
+  concern: 'safety',
+  expected: '',
+  seen: 'none',
+  exchanges: [],
+  hint: '',
+} as const;
 
 test('an update lists a failed API check, which then excuses only that failure until it passes', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-api-'));
@@ -27,7 +35,7 @@ test('an update lists a failed API check, which then excuses only that failure u
   };
   expect(await exitCodeFor(failed, true)).toBe(0);
   expect(await exitCodeFor(failed)).toBe(0);
-  expect(await exitCodeFor({ ...failed, check: 'starts' })).toBe(1);
+  expect(await exitCodeFor({ ...failed, name: 'starts' })).toBe(1);
   expect(await exitCodeFor({ ...failed, hasExited: true })).toBe(1);
   await exitCodeFor({ ...info, outcome: 'passed', examined: {} as Examined }, true);
   expect(await exitCodeFor(failed)).toBe(1);

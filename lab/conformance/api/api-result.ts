@@ -1,4 +1,5 @@
 /** Derives the result of the stage `api` from its findings. */
+import { lacksFeature, type CheckResult } from '../../check/check-result.ts';
 import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 import { apiFailure } from './api-failure.ts';
 import { nodesElectLeader } from './checks/start.ts';
@@ -7,9 +8,8 @@ import type { CheckFinding } from './finding.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { withNodeOutput, type NodeOutput } from '../../results/report/node-output.ts';
 import { countOf } from '../../support/count-of.ts';
-import { apiChecks } from './api-checks.ts';
-import { exitCodeOf, inconclusiveStage, type CheckResult, type StageResult } from '../../stages/result.ts';
-import type { TestedProgram } from '../../stages/stage.ts';
+import { exitCodeOf, inconclusiveStage, type StageResult } from '../../stages/result.ts';
+import { featureSkip, type TestedProgram } from '../../stages/stage.ts';
 
 interface ApiResultOptions {
   readonly isCoursework?: boolean;
@@ -30,6 +30,23 @@ export function apiResult(
   return { ...result, comparison: { ...compareFindings(expected, findings), exitCode: exitCodeOf(result) } };
 }
 
+/** Decides how each finding counts. A check that the node or the lab's bridge kept from running leaves the verdict open. */
+export function apiChecks(
+  node: TestedProgram,
+  findings: readonly CheckFinding[],
+  expected?: ExpectedFailures,
+): CheckResult[] {
+  const hasFailure = findings.some(({ outcome }) => outcome === 'failed');
+  return findings.map((finding) => {
+    if (finding.outcome !== 'skipped')
+      return isExpectedFinding(expected, finding) ? { ...finding, isExpected: true } : finding;
+    if (finding.cause === 'unmapped') return { ...finding, outcome: 'inconclusive', cause: 'lab' };
+    if (finding.cause === 'earlier-failure' && !hasFailure)
+      return { ...finding, outcome: 'inconclusive', cause: 'node' };
+    return lacksFeature(finding) ? { ...finding, ...featureSkip(node, finding) } : finding;
+  });
+}
+
 function explain(
   checks: readonly CheckResult[],
   findings: readonly CheckFinding[],
@@ -39,8 +56,8 @@ function explain(
   const failed = findings.find((finding) => finding.outcome === 'failed');
   const screen = apiFailure(findings, command, output);
   if (failed !== undefined && screen !== undefined) {
-    const summary = `the check ${failed.check} failed`;
-    const isFirstStep = isCoursework && failed.check === nodesElectLeader.name;
+    const summary = `the check ${failed.name} failed`;
+    const isFirstStep = isCoursework && failed.name === nodesElectLeader.name;
     return {
       checks,
       summary,

@@ -10,5 +10,5 @@ export {
   renderCheckLine,
   renderFinding,
   renderSummary,
-  storedOutcomes,
+  storedOutcome,
 } from './render-findings.ts';

@@ -38,7 +38,7 @@ export async function examineCluster(
     const again = `again, since ${late.join(', ')} timed out under load: `;
     const onProgress = (text: string): void => context.onProgress?.(more > 1 ? again + text : text);
     const attempt = await examineOnce(node, { ...context, limitFactor, onProgress }, options, logDirectory);
-    for (const finding of attempt.result.findings.filter(isExit)) exits.set(finding.check, finding);
+    for (const finding of attempt.result.findings.filter(isExit)) exits.set(finding.name, finding);
     late = attempt.late ?? [];
     return attempt;
   });
@@ -49,7 +49,7 @@ export async function examineCluster(
   }
   // An exit counts even if the repetition does not show it.
   const findings = new Map([
-    ...examined.findings.map((finding) => [finding.check, finding] as const),
+    ...examined.findings.map((finding) => [finding.name, finding] as const),
     ...exits,
   ]);
   return { ...examined, findings: [...findings.values()], output };
@@ -87,13 +87,13 @@ async function examineOnce(
   const onFinding = (finding: CheckFinding): void => {
     // A shortage or a late client program explains a missing response, but no wrong one.
     if (finding.outcome === 'failed' && !hasWrongResponse(finding) && !isExit(finding)) {
-      const excuse = cluster.shortages?.explain(`the API check ${finding.check}.`) ?? stall;
+      const excuse = cluster.shortages?.explain(`the API check ${finding.name}.`) ?? stall;
       if (excuse !== undefined) throw excuse;
     }
     // With an adapter, its check has reported the formation.
     if (
       node.spec.adapter === undefined &&
-      finding.check === nodesElectLeader.name &&
+      finding.name === nodesElectLeader.name &&
       finding.outcome === 'passed'
     ) {
       const ms = (setupRecordOf(node).formationMs = performance.now() - beganMs);
@@ -118,10 +118,13 @@ async function examineOnce(
 
 /** Whether the command goes on after this finding, with all nodes up. Otherwise a new cluster checks the changes, if needed. */
 function leavesHealthy(finding: CheckFinding, { expected }: StageContext): boolean {
-  if (finding.outcome === 'skipped') return finding.cause !== 'earlier-failure' && finding.cause !== 'lab';
+  if (finding.outcome === 'skipped') return finding.cause !== 'earlier-failure';
   return (
     finding.outcome === 'passed' ||
-    (isExpectedFinding(expected, finding) && hasWrongResponse(finding) && !isExit(finding))
+    (finding.outcome === 'failed' &&
+      isExpectedFinding(expected, finding) &&
+      hasWrongResponse(finding) &&
+      !isExit(finding))
   );
 }
 
@@ -161,7 +164,7 @@ async function runChecks(
       finding.outcome === 'skipped' &&
       finding.cause === 'no-evidence';
     if (!isStoresOwn && mayBeTimeout(finding, load.ms, Math.min(leaderMs, defaultLimits.callMs)))
-      timeouts.set(finding.check, load);
+      timeouts.set(finding.name, load);
     if (stopsAtFailure === true && finding.outcome === 'failed' && !isExpectedFinding(expected, finding))
       break;
   }
@@ -171,7 +174,7 @@ async function runChecks(
       result: { findings: timeouts.size > 0 ? findings.filter(isExit) : findings, features: [] },
       timeouts: [],
     };
-  if (findings.some((finding) => finding.outcome === 'skipped' && finding.cause === 'lab'))
+  if (findings.some(({ outcome }) => outcome === 'inconclusive'))
     return { result: { findings, features: [] }, timeouts: [] };
   const { features, hasTimedOut } = await examinedFeatures(
     cluster,
@@ -193,7 +196,7 @@ const serverError = 500;
  */
 function mayBeTimeout(finding: CheckFinding, ms: number, limitMs: number): boolean {
   if (finding.outcome === 'passed' || isExit(finding)) return false;
-  if (finding.outcome === 'skipped') return ms >= limitMs;
+  if (finding.outcome !== 'failed') return ms >= limitMs;
   if (finding.wasAsleep === true) return false;
   const last = finding.exchanges.at(-1)?.outcome;
   return ms >= limitMs || (last?.kind === 'answer' && last.answer.status > serverError);

@@ -1,5 +1,6 @@
 /** All API checks on real processes. In CI, the tests of grading run them. */
 import { describe, expect } from '@jest/globals';
+import { isUntried } from './finding.ts';
 import { test, pathOf, findingsOf, failuresIn } from './testdata/examine-processes-tests.ts';
 
 const referenceNode = ['--conditions=raft-lab:source', pathOf('../../../node/main.ts')];
@@ -8,10 +9,10 @@ describe('the doctor', () => {
   test('passes the reference node', async () => {
     const findings = await findingsOf(referenceNode, 30_000, { callMs: 20_000, leaderMs: 60_000 });
     expect(failuresIn(findings)).toEqual([]);
-    const skipped = findings.filter((finding) => finding.outcome === 'skipped');
+    const skipped = findings.filter(isUntried);
     // The reference node forwards writes, so it never responds with `not-leader`.
     expect(skipped.filter(({ cause }) => cause !== 'feature')).toMatchObject([
-      { check: 'refusal-names-the-leader', cause: 'no-evidence' },
+      { name: 'refusal-names-the-leader', cause: 'no-evidence' },
     ]);
   });
 });

@@ -8,27 +8,27 @@ describe('the doctor', () => {
 
   test('fails a program that exits immediately', async () => {
     const failures = failuresIn(await findingsOf([pathOf('testdata/ends-at-once.mjs')], 30_000, limits));
-    expect(failures.map(({ check }) => check)).toEqual(['starts']);
+    expect(failures.map(({ name }) => name)).toEqual(['starts']);
     expect(failures[0]?.seen).toContain('3');
     expect(failures[0]?.output).toContain('quorum.conf: no such file');
   });
 
   test('fails a program that never becomes ready', async () => {
     const failures = failuresIn(await findingsOf([pathOf('testdata/never-ready.mjs')], 2_000, limits));
-    expect(failures.map(({ check }) => check)).toEqual(['starts']);
+    expect(failures.map(({ name }) => name)).toEqual(['starts']);
     expect(failures[0]?.seen).toContain('GET /status');
   });
 
   test('fails a program that does not respond with HTTP', async () => {
     const failures = failuresIn(await findingsOf([pathOf('testdata/not-http.mjs')], 2_000, limits));
-    expect(failures.map(({ check }) => check)).toEqual(['starts']);
+    expect(failures.map(({ name }) => name)).toEqual(['starts']);
     expect(failures[0]?.seen).toContain('GET /status');
   });
 
   test('fails a program that crashes on every write', async () => {
     const findings = await findingsOf([pathOf('testdata/crashes-on-write.mjs')], 30_000, limits);
     const [first] = failuresIn(findings);
-    expect(first).toMatchObject({ check: 'reads-what-was-written', expected: '200 {}' });
+    expect(first).toMatchObject({ name: 'reads-what-was-written', expected: '200 {}' });
     expect(first?.seen).toMatch(/^n1\b.*\bcode 1\b/);
     const thrownByFixture = 'writes are not implemented';
     expect(first?.output).toContain(thrownByFixture);
@@ -37,7 +37,7 @@ describe('the doctor', () => {
 
   test('fails a program that returns 200 for every request', async () => {
     const findings = await findingsOf([pathOf('testdata/always-200.mjs')], 30_000, limits);
-    const failed = failuresIn(findings).map(({ check }) => check);
+    const failed = failuresIn(findings).map(({ name }) => name);
     expect(failed.slice(0, 6)).toEqual([
       'status-id',
       'status-role',

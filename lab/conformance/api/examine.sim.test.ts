@@ -9,7 +9,7 @@ import type { ApiCheck } from './check.ts';
 import { connectionChecks } from './checks/connections.ts';
 import { followerChecks } from './checks/followers.ts';
 import { examine, type ExamineOptions } from './examine.ts';
-import type { CheckFinding } from './finding.ts';
+import { isUntried, type CheckFinding } from './finding.ts';
 import { plantedFaults, problem, refusing } from './testdata/faults.ts';
 import { FaultyCluster } from './testdata/faulty-cluster.ts';
 import { allowedVariants } from './testdata/allowed-variants.ts';
@@ -26,9 +26,9 @@ async function findingsOf(cluster: FaultyCluster, options?: ExamineOptions): Pro
  * writes to the leader instead.
  */
 const notApplicable = [...connectionChecks.map(({ name }) => name), 'refusal-names-the-leader'];
-const isApplicable = ({ check }: CheckFinding): boolean => !notApplicable.includes(check);
+const isApplicable = ({ name }: CheckFinding): boolean => !notApplicable.includes(name);
 const passedIn = (findings: readonly CheckFinding[]): string[] =>
-  findings.flatMap(({ outcome, check }) => (outcome === 'passed' ? check : []));
+  findings.flatMap(({ outcome, name }) => (outcome === 'passed' ? name : []));
 
 describe('the doctor passes a node that', () => {
   test.each(Object.entries({ 'is the reference node': {}, ...allowedVariants }))(
@@ -37,7 +37,7 @@ describe('the doctor passes a node that', () => {
       await using cluster = new FaultyCluster(variant);
       const findings = await findingsOf(cluster);
       expect(findings.filter(isApplicable).filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
-      expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
+      expect(findings.map(({ name }) => name)).toEqual(catalogue.map(({ name }) => name));
       expect(exitCodeOfFindings(findings)).toBe(0);
     },
   );
@@ -64,7 +64,7 @@ describe('connection checks, when connections are', () => {
     const limits = { callMs: 60_000, checkMs: Infinity };
     await using cluster = new FaultyCluster({ origin: `http://127.0.0.1:${port}` });
     const findings = await findingsOf(cluster, { checks: connectionChecks, limits });
-    expect(findings.filter(({ outcome }) => outcome !== 'passed').map(({ check }) => check)).toEqual(fails);
+    expect(findings.filter(({ outcome }) => outcome !== 'passed').map(({ name }) => name)).toEqual(fails);
   });
 });
 
@@ -75,9 +75,9 @@ describe('planted faults', () => {
       await using cluster = new FaultyCluster(fault);
       const findings = await findingsOf(cluster);
       const failed = findings.filter((finding) => finding.outcome === 'failed');
-      expect(failed.map(({ check }) => check)).toEqual(fails);
+      expect(failed.map(({ name }) => name)).toEqual(fails);
       if (hint !== undefined) expect(failed.map((finding) => finding.hint)).toEqual(fails.map(() => hint));
-      expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
+      expect(findings.map(({ name }) => name)).toEqual(catalogue.map(({ name }) => name));
       expect(exitCodeOfFindings(findings)).toBe(1);
     },
   );
@@ -143,10 +143,10 @@ describe('an examination', () => {
     const message = 'the Docker engine is unreachable';
     cluster.stop = () => Promise.reject(new Error(message));
     const findings = await findingsOf(cluster);
-    const skipped = findings.filter(isApplicable).filter(({ outcome }) => outcome === 'skipped');
+    const skipped = findings.filter(isApplicable).filter(isUntried);
     expect(skipped).toMatchObject([
-      { check: 'sigterm-ends-it', cause: 'lab', reason: expect.stringContaining(message) },
-      { check: 'restart-keeps-data', cause: 'lab' },
+      { name: 'sigterm-ends-it', cause: 'lab', reason: expect.stringContaining(message) },
+      { name: 'restart-keeps-data', cause: 'lab' },
     ]);
     expect(exitCodeOfFindings(findings)).toBe(4);
   });
@@ -163,7 +163,7 @@ describe('an examination', () => {
       reply: (request, forward) => (request.path === '/status' ? forward() : cluster.silence(request)),
     });
     const findings = await findingsOf(cluster);
-    const skipped = findings.flatMap((finding) => (finding.outcome === 'skipped' ? [finding] : []));
+    const skipped = findings.filter(isUntried);
     expect(skipped.findLast(({ cause }) => cause !== 'no-evidence')).toMatchObject({
       cause: 'earlier-failure',
       // The reason must state how many requests timed out (twenty-odd), and the timeout (5 s).
@@ -184,9 +184,9 @@ describe('an examination', () => {
     });
     const findings = await findingsOf(cluster);
     expect(findings.filter(({ outcome }) => outcome === 'failed')).toEqual([]);
-    const skipped = findings.filter(isApplicable).filter((finding) => finding.outcome === 'skipped');
+    const skipped = findings.filter(isApplicable).filter(isUntried);
     expect(new Set(skipped.map(({ cause }) => cause))).toEqual(new Set(['feature', 'unreported']));
-    expect(skipped.map(({ check }) => check)).toEqual(
+    expect(skipped.map(({ name }) => name)).toEqual(
       [
         'status-log-places',
         'status-applied-hash',
@@ -206,7 +206,7 @@ describe('an examination', () => {
       if (findings.length === 3) interrupt.abort();
     }
     expect(findings.slice(0, 3).map(({ outcome }) => outcome)).toEqual(['passed', 'passed', 'passed']);
-    expect(new Set(findings.slice(3).map(({ outcome }) => outcome))).toEqual(new Set(['skipped']));
+    expect(new Set(findings.slice(3).map(({ outcome }) => outcome))).toEqual(new Set(['inconclusive']));
     expect(findings).toHaveLength(catalogue.length);
   });
 
@@ -229,7 +229,7 @@ describe('an examination', () => {
       },
     };
     const first = await examine(cluster, { checks: [waiting], signal: interrupt.signal }).next();
-    expect(first).toMatchObject({ value: { outcome: 'skipped', cause: 'lab' } });
+    expect(first).toMatchObject({ value: { outcome: 'inconclusive', cause: 'lab' } });
     expect({ polls, running: cluster.running.size }).toEqual({ polls: 1, running: 0 });
   });
 });
@@ -244,7 +244,7 @@ test("a store's commit index may be ahead of its log", async () => {
   const checks = catalogue.filter(({ name }) => ['starts', 'status-log-places'].includes(name));
   const findings = await findingsOf(Object.assign(cluster, { hasAdapter: true }), { checks });
   expect(findings.at(-1)).toMatchObject({
-    check: 'status-log-places',
+    name: 'status-log-places',
     outcome: 'skipped',
     cause: 'no-evidence',
   });

@@ -224,7 +224,7 @@ export class ExaminedNodes {
 
   async follower(): Promise<NodeId> {
     const [follower] = await this.followers();
-    if (follower === undefined) throw new SkipError('impossible', 'the cluster has only one node');
+    if (follower === undefined) throw new SkipError('machine', 'the cluster has only one node');
     return follower;
   }
 

@@ -9,8 +9,8 @@ import {
 import type { CheckFinding, FailedCheck } from './finding.ts';
 
 /** An exit has its own rule, so that an accepted wrong response cannot hide a crash. */
-function observed({ check, seen, hasExited }: FailedCheck): ObservedFailure {
-  return { api: check, seen, ...(hasExited && { rule: 'runs-on' }) };
+function observed({ name, seen, hasExited }: FailedCheck): ObservedFailure {
+  return { api: name, seen, ...(hasExited && { rule: 'runs-on' }) };
 }
 
 export function isExpectedFinding(list: ExpectedFailures | undefined, finding: CheckFinding): boolean {
@@ -23,6 +23,6 @@ export function compareFindings(
 ): Omit<Comparison, 'exitCode'> {
   const failures = findings.filter((finding) => finding.outcome === 'failed').map(observed);
   return compareFailures(list, failures, ({ api }) =>
-    findings.some(({ check, outcome }) => check === api && outcome === 'passed'),
+    findings.some(({ name, outcome }) => name === api && outcome === 'passed'),
   );
 }

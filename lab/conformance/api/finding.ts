@@ -1,28 +1,20 @@
 /** The result of one check of the stage `api`. */
+import type { CheckResult } from '../../check/check-result.ts';
 import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
-import type { Examined } from '../../support/check-outcome.ts';
+import type { Skip } from '../../support/check-outcome.ts';
 import type { Exchange } from './exchange.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 
 interface CheckInfo {
-  /** The check's name, unique among the checks. */
-  readonly check: string;
   /** The requirement, in one sentence. */
   readonly says: string;
   /** The path and anchor of the contract section, such as `docs/reference/contract.md#values`. */
   readonly link: string;
 }
 
-export interface PassedCheck extends CheckInfo {
-  readonly outcome: 'passed';
-  readonly examined: Examined;
-}
-
-export interface FailedCheck extends CheckInfo {
-  readonly outcome: 'failed';
+export interface FailedCheck extends CheckInfo, CheckResult<'failed'> {
   readonly expected: string;
-  readonly seen: string;
   /** What was done and what happened, as a plain sentence, if `seen` is not one. */
   readonly summary?: string | undefined;
   /** The requests and responses that show the violation, in order. */
@@ -45,30 +37,11 @@ export interface FailedCheck extends CheckInfo {
   readonly hasAdapter?: true;
 }
 
-/**
- * Why a check was skipped.
- * - `feature`: a node does not list the feature that the check needs.
- * - `unreported`: a node omits an optional status field.
- * - `earlier-failure`: an earlier failure prevents the check from running.
- * - `impossible`: this kind of cluster does not support the check.
- * - `no-evidence`: the situation that the check tests never arose.
- * - `unmapped`: the lab's bridge cannot support the design of course code.
- * - `lab`: an error occurred in the lab itself.
- */
-export type CheckSkipCause =
-  | 'feature'
-  | 'unreported'
-  | 'earlier-failure'
-  | 'impossible'
-  | 'no-evidence'
-  | 'unmapped'
-  | 'lab';
+/** A check that was skipped, or that an error in the lab has made inconclusive. */
+export type UntriedCheck = CheckInfo & CheckResult<'skipped' | 'inconclusive'> & Skip;
 
-export interface SkippedApiCheck extends CheckInfo {
-  readonly outcome: 'skipped';
-  readonly cause: CheckSkipCause;
-  readonly reason: string;
-  readonly remedy: string;
+export type CheckFinding = (CheckInfo & CheckResult<'passed'>) | FailedCheck | UntriedCheck;
+
+export function isUntried(finding: CheckFinding): finding is UntriedCheck {
+  return finding.outcome === 'skipped' || finding.outcome === 'inconclusive';
 }
-
-export type CheckFinding = PassedCheck | FailedCheck | SkippedApiCheck;

@@ -1,6 +1,7 @@
+import type { SkipCause } from '../../check/check-result.ts';
 import type { Exchange } from './exchange.ts';
 import { messageOf } from '../../support/lab-error.ts';
-import type { FailedCheck, CheckSkipCause } from './finding.ts';
+import type { FailedCheck } from './finding.ts';
 
 /** Thrown by a check when a node violates the contract. */
 export class Mismatch extends Error {
@@ -28,14 +29,14 @@ export class Mismatch extends Error {
   }
 }
 
-/** Thrown by a check that can neither pass nor fail. The message is the reason for skipping it. */
+/** Thrown by a check that can neither pass nor fail. The message is the reason. `lab` is an error in the lab. */
 export class SkipError extends Error {
   override readonly name = 'SkipError';
-  readonly skipCause: CheckSkipCause;
+  readonly skipCause: Exclude<SkipCause, 'not-applicable' | 'disk-faults'> | 'lab';
   /** Replaces the usual remedy for the cause. */
   readonly remedy: string | undefined;
 
-  constructor(skipCause: CheckSkipCause, reason: string, remedy?: string) {
+  constructor(skipCause: SkipError['skipCause'], reason: string, remedy?: string) {
     super(reason);
     this.skipCause = skipCause;
     this.remedy = remedy;

@@ -21,20 +21,26 @@ const exchange: Exchange = {
   outcome: { kind: 'none', code: 'timeout', message: 'timed out' },
 };
 const examined = examinedOf({ responses: 1 });
-const passed: CheckFinding = { ...checkInfo, check: 'one', outcome: 'passed', examined };
+const passed: CheckFinding = { ...checkInfo, name: 'one', outcome: 'passed', examined };
 const skipped: CheckFinding = {
   ...checkInfo,
-  check: 'two',
+  name: 'two',
   outcome: 'skipped',
   cause: 'feature',
   reason: 'not listed',
   remedy: 'List it.',
 };
-const labFailed: CheckFinding = { ...skipped, cause: 'lab', reason: 'error in the lab: no disk' };
+const labFailed: CheckFinding = {
+  ...skipped,
+  outcome: 'inconclusive',
+  cause: 'lab',
+  reason: 'error in the lab: no disk',
+};
 const failed: CheckFinding = {
   ...checkInfo,
-  check: 'three',
+  name: 'three',
   outcome: 'failed',
+  concern: 'safety',
   expected: '200 {}',
   seen: 'no response within 5000 ms',
   exchanges: [exchange],
@@ -48,12 +54,12 @@ const asJson = (findings: readonly CheckFinding[]): unknown =>
 describe('findings as text', () => {
   test('match the golden file', () => {
     const blocked: CheckFinding = { ...skipped, cause: 'earlier-failure' };
-    const manySkipped = ['a', 'b', 'c', 'd', 'e', 'f', 'g'].map((check) => ({ ...skipped, check }));
+    const manySkipped = ['a', 'b', 'c', 'd', 'e', 'f', 'g'].map((name) => ({ ...skipped, name }));
     const summaries = [manySkipped, [blocked], [labFailed]].map((rest) =>
       renderSummary([passed, ...rest], exitCodeOfFindings([passed, ...rest]), 'raft-lab test'),
     );
     const failure = apiFailure(
-      [passed, skipped, failed, { ...failed, check: 'four' }],
+      [passed, skipped, failed, { ...failed, name: 'four' }],
       'raft-lab verify --stage api',
     );
     const screen = failure && renderFailure(failure);
@@ -73,11 +79,15 @@ test('findings as JSON include all fields and the exit code', () => {
   expect(asJson([passed, failed])).toEqual({
     exitCode: 1,
     findings: [
-      { ...passed, outcome: 'pass' },
-      { ...failed, outcome: 'fail' },
+      { ...passed, name: undefined, check: 'one', outcome: 'pass' },
+      { ...failed, name: undefined, concern: undefined, check: 'three', outcome: 'fail' },
     ],
   });
-  expect(asJson([labFailed])).toMatchObject({ exitCode: 4 });
+  expect(asJson([labFailed])).toMatchObject({
+    exitCode: 4,
+    findings: [{ outcome: 'not-tried', cause: 'lab' }],
+  });
+  expect(asJson([{ ...skipped, cause: 'machine' }])).toMatchObject({ findings: [{ cause: 'impossible' }] });
   expect(asJson([passed, skipped])).toMatchObject({ exitCode: 0, findings: [{}, { outcome: 'not-tried' }] });
 });
 

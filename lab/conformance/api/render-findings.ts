@@ -3,13 +3,13 @@ import type { ExitCode } from '../../check/verdict.ts';
 import { describeSkip } from '../../support/check-outcome.ts';
 import { countPassed } from './api-failure.ts';
 import { failureLines, failureOf } from './failure.ts';
-import type { CheckFinding } from './finding.ts';
+import { isUntried, type CheckFinding } from './finding.ts';
 
-const mark = { passed: 'ok  ', failed: 'FAIL', skipped: 'skip' } as const;
+const mark = { passed: 'ok  ', failed: 'FAIL', skipped: 'skip', inconclusive: 'skip' } as const;
 
 /** Formats a finding as one line. */
-export function renderCheckLine({ outcome, check }: CheckFinding): string {
-  return `${mark[outcome]} ${check}`;
+export function renderCheckLine({ outcome, name }: CheckFinding): string {
+  return `${mark[outcome]} ${name}`;
 }
 
 /** Formats a finding in full. A failure is followed by the expected and actual behaviour, and a hint. */
@@ -19,6 +19,7 @@ export function renderFinding(finding: CheckFinding): string {
     case 'passed':
       return line;
     case 'skipped':
+    case 'inconclusive':
       return `${line}  (${describeSkip(finding)})`;
     case 'failed':
       return [line, ...failureLines(failureOf(finding), finding.says)].join('\n     ');
@@ -32,10 +33,10 @@ const namesMax = 5;
  * @param test the command that tests the same node under faults
  */
 export function renderSummary(findings: readonly CheckFinding[], exitCode: ExitCode, test: string): string {
-  const skipped = findings.filter((finding) => finding.outcome === 'skipped');
+  const skipped = findings.filter(isUntried);
   const skipLines = [...Map.groupBy(skipped, describeSkip)].map(([why, group]) => {
     const more = group.length > namesMax ? ` and ${group.length - namesMax} more` : '';
-    const names = group.slice(0, namesMax).map(({ check }) => check);
+    const names = group.slice(0, namesMax).map(({ name }) => name);
     return `${mark.skipped} ${names.join(', ')}${more}  (${why})`;
   });
   const bySection = countPassed(findings);
@@ -50,7 +51,7 @@ export function renderSummary(findings: readonly CheckFinding[], exitCode: ExitC
 export function countFindings(findings: readonly CheckFinding[]): string {
   const count = (outcome: CheckFinding['outcome']): number =>
     findings.filter((finding) => finding.outcome === outcome).length;
-  return `${count('passed')} passed, ${count('failed')} failed, ${count('skipped')} skipped`;
+  return `${count('passed')} passed, ${count('failed')} failed, ${findings.filter(isUntried).length} skipped`;
 }
 
 function conclusionOf(exitCode: ExitCode, test: string): string {
@@ -61,16 +62,23 @@ function conclusionOf(exitCode: ExitCode, test: string): string {
     : 'Inconclusive: a problem with the node kept some checks from running. The reasons are listed above.';
 }
 
-/** The names of the outcomes in the output of `--json` and in grading's journal. */
-export const storedOutcomes = { passed: 'pass', failed: 'fail', skipped: 'not-tried' } as const;
+/** Returns the outcome and its cause as `--json` and grading's journal name them. */
+export function storedOutcome(finding: CheckFinding): {
+  readonly outcome: 'pass' | 'fail' | 'not-tried';
+  readonly cause?: string;
+} {
+  if (!isUntried(finding)) return { outcome: finding.outcome === 'passed' ? 'pass' : 'fail' };
+  return { outcome: 'not-tried', cause: finding.cause === 'machine' ? 'impossible' : finding.cause };
+}
 
 /** Formats all findings as the JSON object `{exitCode, findings}`. */
 export function findingsToJson(findings: readonly CheckFinding[], exitCode: ExitCode): string {
+  const unreleased = { name: undefined, concern: undefined, recording: undefined, provenRule: undefined };
   const stored = findings.map((finding) => ({
+    check: finding.name,
     ...finding,
-    outcome: storedOutcomes[finding.outcome],
-    recording: undefined,
-    provenRule: undefined,
+    ...storedOutcome(finding),
+    ...unreleased,
   }));
   return `${JSON.stringify({ exitCode, findings: stored }, undefined, 2)}\n`;
 }

@@ -1,11 +1,12 @@
 /** Runs one check, and converts its outcome into a finding. */
+import { concludeCheck } from '../../check/check-result.ts';
 import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
-import { conclude, nothingToFix } from '../../support/check-outcome.ts';
+import { nothingToFix } from '../../support/check-outcome.ts';
 import { describeCrash } from '../describe-crash.ts';
 import type { ApiCheck, ExaminedCounts } from './check.ts';
 import { featuresIn, isFromAdapter } from './exchange.ts';
 import { isUnknown, problemTypeOf } from './expectations.ts';
-import type { FailedCheck, CheckFinding, CheckSkipCause, SkippedApiCheck } from './finding.ts';
+import type { CheckFinding, FailedCheck, UntriedCheck } from './finding.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
 import { wordedForStores } from './store-wording.ts';
@@ -40,8 +41,7 @@ function referringToAdapter(finding: CheckFinding): CheckFinding {
 async function checkAndWatchNodes(nodes: ExaminedNodes, check: ApiCheck): Promise<CheckFinding> {
   const { records } = nodes;
   const finding = await attemptCheck(nodes, check);
-  if (finding.outcome === 'skipped' && finding.cause === 'lab' && records.newExit === undefined)
-    return finding;
+  if (finding.outcome === 'inconclusive' && records.newExit === undefined) return finding;
   // A node counts as unresponsive only if it misses two polls, because an overloaded machine can delay a
   // response.
   const [unresponsive] = await nodes.unresponsive(await nodes.unresponsive());
@@ -70,24 +70,25 @@ function withMalformedMessage(finding: CheckFinding, { cluster }: ExaminedNodes)
   return { ...finding, provenRule: undefined, summary: `${malformed}; ${finding.summary ?? finding.seen}` };
 }
 
-const remedies: Readonly<Record<CheckSkipCause, string>> = {
+const remedies: Readonly<Record<SkipError['skipCause'], string>> = {
   feature: 'The feature is optional. To test it, implement it and list it in /status.',
   unreported: 'The fields are optional. To test them, report them in /status.',
   'earlier-failure': 'Fix the earlier failure first, and run the checks again.',
-  impossible: 'Run the nodes as processes (--cmd with --cluster process).',
+  machine: 'Run the nodes as processes (--cmd with --cluster process).',
   'no-evidence': nothingToFix,
   unmapped: 'This is a limit of the lab (docs/test/course-code.md).',
   lab: 'This is not a problem with the node. Run the checks again.',
 };
 
-export function skippedFinding(check: ApiCheck, { skipCause, message, remedy }: SkipError): SkippedApiCheck {
-  return {
-    ...checkInfo(check),
-    outcome: 'skipped',
-    cause: skipCause,
-    reason: message,
-    remedy: remedy ?? remedies[skipCause],
-  };
+export function skippedFinding(
+  check: ApiCheck,
+  { skipCause: cause, message, remedy }: SkipError,
+): UntriedCheck {
+  const outcome =
+    cause === 'lab'
+      ? ({ outcome: 'inconclusive', cause } as const)
+      : ({ outcome: 'skipped', cause } as const);
+  return { ...checkInfo(check), ...outcome, reason: message, remedy: remedy ?? remedies[cause] };
 }
 
 /**
@@ -119,9 +120,8 @@ async function attemptCheck(
     const { counts, skipReason = 'no node responded' } = evidence ?? {
       counts: { responses: nodes.records.responses - before },
     };
-    const outcome = conclude(counts, { reason: skipReason, remedy: remedies['no-evidence'] });
-    if ('examined' in outcome) return { ...checkInfo(check), outcome: 'passed', ...outcome };
-    return { ...checkInfo(check), outcome: 'skipped', cause: 'no-evidence', ...outcome.skipped };
+    const ifNothing = { reason: skipReason, remedy: remedies['no-evidence'] };
+    return { ...checkInfo(check), ...concludeCheck(check.name, counts, ifNothing) };
   } catch (error) {
     if (!(error instanceof Mismatch)) return skippedFinding(check, SkipError.from(error));
     const last = error.exchanges.at(-1);
@@ -194,6 +194,7 @@ function failed(check: ApiCheck, { expected, seen, exchanges, overrides }: Misma
   return {
     ...checkInfo(check),
     outcome: 'failed',
+    concern: 'safety',
     expected,
     seen,
     exchanges,
@@ -203,7 +204,7 @@ function failed(check: ApiCheck, { expected, seen, exchanges, overrides }: Misma
 }
 
 const checkInfo = ({ name, says, section }: ApiCheck) => ({
-  check: name,
+  name,
   says,
   link: `docs/reference/contract.md#${section}`,
 });

@@ -130,8 +130,8 @@ test.each([
   await using cluster = new ReferenceCluster({ ...options, mutant: localReaders.all });
   Object.assign(cluster, { hasAdapter: true, localReads });
   const failed: string[] = [];
-  for await (const { outcome, check } of examine(cluster, { checks: checksOfSystems }))
-    if (outcome === 'failed') failed.push(check);
+  for await (const { outcome, name } of examine(cluster, { checks: checksOfSystems }))
+    if (outcome === 'failed') failed.push(name);
   expect(failed.filter((check) => localReads !== undefined || check.startsWith('follower-reads'))).toEqual(
     expected,
   );

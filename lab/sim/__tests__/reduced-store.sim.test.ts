@@ -83,7 +83,7 @@ describe.each(Object.entries(stores))('a store with %s', (_, store) => {
     for await (const finding of examine(cluster, { checks: checksOfSystems })) findings.push(finding);
     expect(findings.filter(({ outcome }) => outcome === 'failed')).toEqual([]);
     expect(exitCodeOfFindings(findings)).toBe(0);
-    expect(Object.fromEntries(findings.map(({ check, outcome }) => [check, outcome]))).toMatchObject({
+    expect(Object.fromEntries(findings.map(({ name, outcome }) => [name, outcome]))).toMatchObject({
       'majority-goes-on': 'passed',
       'kill-keeps-data': 'passed',
       'cas-swaps': 'skipped',

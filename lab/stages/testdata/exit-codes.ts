@@ -1,5 +1,5 @@
 import type { CheckFinding } from '../../conformance/api/finding.ts';
-import { apiChecks } from '../../conformance/api/api-checks.ts';
+import { apiChecks } from '../../conformance/api/api-result.ts';
 import { asRequired, exitCodeOf } from '../result.ts';
 
 /** The exit code of the stage `api`. */

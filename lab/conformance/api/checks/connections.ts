@@ -39,7 +39,7 @@ async function getStatus(agent: Agent, url: string, limitMs: number): Promise<St
 function statusUrl(nodes: ExaminedNodes): string {
   const { origin } = nodes.cluster.endpoint(nodes.first, 'clients');
   if (origin !== undefined) return `${origin}/status`;
-  throw new SkipError('impossible', 'this kind of cluster has no network to open connections on');
+  throw new SkipError('machine', 'this kind of cluster has no network to open connections on');
 }
 
 export const connectionChecks = inSection({ section: 'connections' }, [

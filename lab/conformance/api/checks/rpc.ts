@@ -20,7 +20,7 @@ export const rpcCheck: ApiCheck = {
     const { cluster, first, limits } = nodes;
     const [leader, ...others] = nodes.othersThan(first);
     if (cluster.playPeers === undefined || leader === undefined)
-      throw new SkipError('impossible', 'this kind of cluster cannot replace real nodes with fake peers');
+      throw new SkipError('machine', 'this kind of cluster cannot replace real nodes with fake peers');
     await nodes.end([leader, ...others], 'kill');
     const problems: Error[] = [];
     await using peers = await cluster.playPeers(first, {
@@ -28,7 +28,7 @@ export const rpcCheck: ApiCheck = {
       onBadLine: (to, problem, error) =>
         problems.push(
           isUnmapped(error)
-            ? new SkipError('impossible', problem)
+            ? new SkipError('machine', problem)
             : new Mismatch(
                 'messages in the format of docs/reference/rpc.md',
                 `an invalid message to ${to}: ${problem}`,

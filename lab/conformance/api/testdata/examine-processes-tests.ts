@@ -42,7 +42,7 @@ export async function findingsOf(
   });
   const findings: CheckFinding[] = [];
   for await (const finding of examine(cluster, { limits })) findings.push(finding);
-  expect(findings.map(({ check }) => check)).toEqual(catalogue.map(({ name }) => name));
+  expect(findings.map(({ name }) => name)).toEqual(catalogue.map(({ name }) => name));
   return findings;
 }
 

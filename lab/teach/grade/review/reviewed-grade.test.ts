@@ -12,7 +12,7 @@ import type { ReviewedGrade } from './reviewed-grade.ts';
 
 const skip = { reason: 'odd peers', remedy: 'Change them.' };
 const finding = {
-  check: 'starts',
+  name: 'starts',
   says: '',
   link: '',
   outcome: 'skipped',

@@ -2,7 +2,7 @@
 import {
   failureOf,
   renderFinding,
-  storedOutcomes,
+  storedOutcome,
   type CheckFinding,
 } from '../../../conformance/api/doctor.ts';
 import type { ApiEvidence } from '../../../conformance/api/examination.ts';
@@ -21,7 +21,7 @@ export function contractOutcome(
     .filter((finding) => finding.outcome === 'skipped')
     .find(({ cause }) => cause === 'unmapped');
   if (unmapped !== undefined) {
-    const finding = { property: unmapped.check, summary: describeSkip(unmapped), details: [] };
+    const finding = { property: unmapped.name, summary: describeSkip(unmapped), details: [] };
     return {
       verdict: 'undecided',
       cause: 'lab',
@@ -39,21 +39,20 @@ export function contractOutcome(
   const output = outputLines(screen?.exception ?? [], 'api/nodes');
   const stored = findings.map((finding) => ({
     ...resultOf(finding),
-    ...(replayFlags && finding.outcome !== 'passed' && { replayFlags: replayFlags(finding.check) }),
+    ...(replayFlags && finding.outcome !== 'passed' && { replayFlags: replayFlags(finding.name) }),
     ...(finding === failed && { output, view: `api/${failureFile}` }),
   }));
   return { verdict: 'examined', checks: stored, features: [...features] };
 }
 
 function resultOf(finding: CheckFinding): JobCheck {
-  const { check, says, link, outcome } = finding;
+  const { name: check, says, link } = finding;
   return {
     check,
     says,
     section: link.slice(link.indexOf('#') + 1),
-    outcome: storedOutcomes[outcome],
-    ...(finding.outcome === 'skipped' ? { cause: finding.cause } : {}),
-    ...(finding.outcome === 'skipped' && finding.cause === 'impossible'
+    ...storedOutcome(finding),
+    ...(finding.outcome === 'skipped' && finding.cause === 'machine'
       ? { skipped: { reason: finding.reason, remedy: finding.remedy } }
       : {}),
     ...(finding.outcome === 'passed' ? { examined: finding.examined } : {}),

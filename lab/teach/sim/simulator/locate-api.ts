@@ -24,13 +24,13 @@ export async function examineAndLocate(
   if (failed?.outcome !== 'failed') return examined;
   const { findings, trace } = await examineGuest(program, checks, signal, { recordsStacks: true });
   const again = findings.at(-1);
-  if (again?.outcome !== 'failed' || again.check !== failed.check) return examined;
+  if (again?.outcome !== 'failed' || again.name !== failed.name) return examined;
   const located = locate(program, trace, {}, () => byNames(again, trace, sourcesOf(program.sources)));
   return { ...examined, findings: examined.findings.with(-1, { ...failed, ...located }) };
 }
 
 function byNames(
-  { check, exchanges }: FailedCheck,
+  { name, exchanges }: FailedCheck,
   trace: SourceTrace,
   sources: Sources,
 ): SourceLocation | undefined {
@@ -45,7 +45,7 @@ function byNames(
   };
   const [crash] = trace.crashes;
   if (crash !== undefined) return on(crash.node, (own) => crashActions(crash, own, sources));
-  if (check === nodesElectLeader.name) {
+  if (name === nodesElectLeader.name) {
     const roles = changesOf('role', trace.steps);
     const last = roles.at(-1);
     if (last !== undefined && roles.some(({ to }) => /leader/i.test(to)))
