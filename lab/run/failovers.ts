@@ -33,7 +33,7 @@ export async function forceFailovers(
 
 async function servesWithout(voter: NodeId, id: string, nemesis: NemesisRunner): Promise<boolean> {
   const { context } = nemesis;
-  const { plan, controller, recorder, clock, configurations } = context;
+  const { plan, controller, recorder, configurations } = context;
   const fault = failoverFault(plan, voter);
   if (fault === undefined || controller.started.some((node) => !controller.isThere(node))) return false;
   const others = controller.running.filter((node) => node !== voter);
@@ -47,7 +47,7 @@ async function servesWithout(voter: NodeId, id: string, nemesis: NemesisRunner):
   });
   const ending = new AbortController();
   const signal = AbortSignal.any([context.signal, ending.signal]);
-  const over = nemesis.runStep({ id, afterMs: 0, forMs: durationMsMax, fault }, clock.nowNs(), signal);
+  const over = nemesis.inject({ id, afterMs: 0, forMs: durationMsMax, fault }, signal);
   await Promise.race([injected.promise, over]);
   const hasServed = await context.untilWritten(others);
   await context.sleep(afterWriteMs);

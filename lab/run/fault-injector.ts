@@ -14,10 +14,10 @@ import {
   type ResolvedFault,
   type NemesisView,
 } from './nemesis/nemesis.ts';
-import { pinnedFault, pinnedRemark, resolvePinned, turnOf, type Pins } from './nemesis/pins.ts';
+import { pinnedFault, pinnedRemark, resolvePinned, type Pins } from './nemesis/pins.ts';
 import { notCaptured } from './rounds/waits.ts';
 import type { RunContext } from './run-context.ts';
-import type { StepClock } from './step-clock.ts';
+import type { ActiveStep, Pacing } from './schedule-executor.ts';
 import { withNamedOthers, type Trigger, type Triggers } from './triggers.ts';
 
 /**
@@ -38,18 +38,16 @@ export class FaultInjector {
   readonly #context: RunContext;
   readonly #actors: Actors;
   readonly #pins: Pins;
-  readonly #clock: StepClock;
+  readonly #pacing: Pacing | undefined;
   readonly #triggers: Triggers;
   /** The target nodes of each step that has started, by step id. */
   readonly #targets = new Map<string, readonly NodeId[]>();
-  /** The steps that add a spare node, from when they are due until they have finished. */
-  readonly #additions = new Set<Step>();
 
-  constructor(context: RunContext, actors: Actors, pins: Pins, clock: StepClock, triggers: Triggers) {
+  constructor(context: RunContext, actors: Actors, pins: Pins, triggers: Triggers, pacing?: Pacing) {
     this.#context = context;
     this.#actors = actors;
     this.#pins = pins;
-    this.#clock = clock;
+    this.#pacing = pacing;
     this.#triggers = triggers;
   }
 
@@ -57,13 +55,7 @@ export class FaultInjector {
     return this.#targets.get(id);
   }
 
-  /** Notes that the step is due, until the result is disposed. A partition of a spare waits for its addition. */
-  markDue(step: Step): Disposable {
-    if (step.fault.kind === 'membership' && step.fault.change === 'add') this.#additions.add(step);
-    return { [Symbol.dispose]: () => void this.#additions.delete(step) };
-  }
-
-  /** A triggered step does not wait for its target. In a replay, it follows its event and not the recorded nodes. */
+  /** Injects the fault of a line or a triggered step. It does not wait for its target, and a replay does not pin that. */
   injectNow(step: Step, { event, view }: Trigger, signal: AbortSignal): Promise<void> {
     const random = this.randomOf(step);
     const isUncaptured =
@@ -146,7 +138,7 @@ export class FaultInjector {
       isTriggered: followsEvents(step),
       random,
       sleep: (ms) => this.#context.sleep(ms, signal),
-      delaySchedule: (work) => this.#clock.waitForNodes(work),
+      delaySchedule: (work) => this.#pacing?.waitForNodes(work) ?? work,
     };
     const nemesis = nemesisFor(step.fault);
     // A change of the faults would make a progress check void.
@@ -162,22 +154,9 @@ export class FaultInjector {
       return;
     }
     this.record('in-force', resolved);
-    if (step.anewEveryMs !== undefined)
-      await this.#whileShifting(step, step.anewEveryMs, resolved, random, signal);
-    else if (step.until !== undefined) await this.#triggers.untilEnd(step, resolved, signal);
-    else if (step.fault.kind === 'fall-behind' && step.fault.writes !== undefined)
-      await leaveBehind(
-        this.#context,
-        tools,
-        { ...resolved, writes: step.fault.writes, forMs: step.forMs },
-        signal,
-      );
-    else if (nemesis.isDone === undefined) await this.#clock.sleep(step.forMs, signal);
-    else await this.#whileActive(step, signal, () => nemesis.isDone?.(resolved, tools) === true);
-    if (this.#awaitsAddition(resolved)) {
-      await this.#context.until(() => !this.#awaitsAddition(resolved), leaderWithinMs, signal);
-      await this.#clock.sleep(step.forMs, signal);
-    }
+    const active = { step, resolved, random, signal };
+    const hold = (): Promise<void> => this.#hold(active, tools);
+    await (this.#pacing?.hold(active, hold) ?? hold());
     if (progress.current !== undefined) await progress.current;
     // After a failure of the lab, healing could hang on the same cause.
     if (this.#context.failure !== undefined) return;
@@ -186,39 +165,22 @@ export class FaultInjector {
     this.record('over', resolved);
   }
 
-  /**
-   * Whether the fault isolates a spare node whose addition is due, but still waits for a leader or an earlier
-   * change. Only its first addition can show a promotion without catching up, so the step cannot be repeated later.
-   */
-  #awaitsAddition({ fault, nodes }: ResolvedFault): boolean {
-    if (this.#context.isSimulated || fault.kind !== 'partition' || this.#additions.size === 0) return false;
-    const { spares } = this.#view();
-    return fault.target === 'spare' && nodes.every((node) => spares.includes(node));
+  /** Waits until the fault is due to end. */
+  #hold({ step, resolved, signal }: ActiveStep, tools: Context): Promise<void> {
+    const { fault, forMs } = step;
+    if (fault.kind === 'fall-behind' && fault.writes !== undefined)
+      return leaveBehind(this.#context, tools, { ...resolved, writes: fault.writes, forMs }, signal);
+    const nemesis = nemesisFor(fault);
+    if (nemesis.isDone === undefined) return (this.#pacing ?? this.#context).sleep(forMs, signal);
+    return this.#whileActive(step, signal, () => nemesis.isDone?.(resolved, tools) === true);
   }
 
-  /**
-   * Moves a partition by choosing new sides every `everyMs`. The time spent changing the links counts neither
-   * towards `everyMs` nor towards the step's duration.
-   */
-  async #whileShifting(
-    { id, fault, forMs }: Step,
-    everyMs: number,
-    first: ResolvedFault,
-    random: Random,
-    signal: AbortSignal,
-  ): Promise<void> {
-    await this.#context.sleep(everyMs, signal);
-    for (let turn = 2; turn <= forMs / everyMs && !signal.aborted; turn += 1) {
-      const found = this.targetOf(turnOf(id, turn), fault, random);
-      if (found.kind === 'resolved') {
-        const next = { ...first, nodes: found.nodes, rules: found.rules };
-        this.#targets.set(id, next.nodes);
-        this.record('begins', next);
-        await this.#orFail(next, this.#context.cluster.links.move(id, next.rules));
-        this.record('in-force', next);
-      }
-      await this.#context.sleep(everyMs, signal);
-    }
+  /** Gives an active partition new sides. */
+  async move(next: ResolvedFault): Promise<void> {
+    this.#targets.set(next.step, next.nodes);
+    this.record('begins', next);
+    await this.#orFail(next, this.#context.cluster.links.move(next.step, next.rules));
+    this.record('in-force', next);
   }
 
   /**
@@ -253,7 +215,7 @@ export class FaultInjector {
    */
   async #orFail<T>(resolved: ResolvedFault, done: Promise<T>): Promise<T> {
     try {
-      return await this.#context.unlessFailed(this.#clock.during(resolved, done));
+      return await this.#context.unlessFailed(this.#pacing?.during(resolved, done) ?? done);
     } catch (cause) {
       if (cause === this.#context.failure) throw cause;
       const reason = messageOf(cause);

@@ -179,12 +179,9 @@ export class ManualDriver implements RunDriver {
         );
     });
     const beganNs = clock.nowNs();
-    const over = this.#requireActors().nemesis.runStep(
-      step,
-      beganNs,
-      AbortSignal.any([signal, ending.signal]),
-      this.#hasWorkload,
-    );
+    const over = this.#requireActors().nemesis.inject(step, AbortSignal.any([signal, ending.signal]), {
+      hasWorkload: this.#hasWorkload,
+    });
     this.#steps.push({ fault: step.fault, ending, over });
     // If the plan step finishes before its fault became active, the whole run must have ended. Once the fault
     // is active, `injected` has already resolved, and rejecting it has no effect.

@@ -1,5 +1,6 @@
 /** Takes a run through the six phases that its history records. */
 import { Clients } from './clients.ts';
+import { loadSchedule } from './load-schedule.ts';
 import { NemesisRunner } from './nemesis-runner.ts';
 import { Operator } from './operator.ts';
 import type { RunContext } from './run-context.ts';
@@ -24,7 +25,7 @@ export async function runPhases(
   { onStarted, onClientsEnded }: PhaseHooks,
 ): Promise<void> {
   const { recorder } = context;
-  const actors = createActors(context, settings);
+  const actors = await createActors(context, settings);
 
   // 1. Start the nodes, wait for a leader, and start the load.
   await context.start();
@@ -60,9 +61,13 @@ export async function runPhases(
   }
 }
 
-function createActors(context: RunContext, { pins, customWorkload }: PhaseSettings): RunActors {
+async function createActors(context: RunContext, settings: PhaseSettings): Promise<RunActors> {
+  const { pins, customWorkload, conductor } = settings;
+  const createSchedule =
+    conductor === undefined ? (settings.createSchedule ?? (await loadSchedule(context.plan))) : undefined;
   const operator = new Operator(context);
   const clients = new Clients(context);
   clients.workload.custom = customWorkload;
-  return { context, clients, operator, nemesis: new NemesisRunner(context, { operator, clients }, pins) };
+  const nemesis = new NemesisRunner(context, { operator, clients }, pins, createSchedule);
+  return { context, clients, operator, nemesis };
 }

@@ -12,6 +12,7 @@ import { isClientEvent } from '../formats/history/operations.ts';
 import type { TraceEvent, TraceLine } from '../formats/history/trace.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import type { LiveCheck } from '../run/live-check.ts';
+import { loadSchedule } from '../run/load-schedule.ts';
 import { run } from '../run/run.ts';
 import { LabError } from '../support/lab-error.ts';
 import { MessageTranslator } from './reference/message-translator.ts';
@@ -103,6 +104,7 @@ export async function simulateReference(
   }: Observers = {},
 ): Promise<SimOutcome> {
   const { seed } = plan;
+  const createSchedule = await loadSchedule(plan);
   await using cluster = new ReferenceCluster({
     ...plan,
     ...machines,
@@ -123,6 +125,7 @@ export async function simulateReference(
   onCluster?.(cluster, () => stopping.abort());
   const { history, failure } = await run({
     plan,
+    createSchedule,
     createCluster: () => Promise.resolve(cluster),
     clusterOptions: simClusterOptions,
     openHistory: () => ({ append: (line) => digest.text(line), close: () => Promise.resolve() }),

@@ -3,10 +3,7 @@ import { isTriggered, type Plan } from '../../formats/plan/plan.ts';
 import { parsePlanned } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { completeChecks } from '../complete-checks.ts';
 import { forceFailovers } from '../failovers.ts';
-import { forceInstall } from '../force-install.ts';
-import type { NemesisRunner } from '../nemesis-runner.ts';
-import { revertWithinMs, type Operator } from '../operator.ts';
-import { retryForCoverage } from '../retry-steps.ts';
+import { revertWithinMs } from '../operator.ts';
 import { writeBallast } from '../workload/unchecked-writes.ts';
 import type { NextScenario, PhaseSettings, RunActors } from './inputs.ts';
 
@@ -33,11 +30,14 @@ export async function injectFaults(
   if (lacking !== undefined && mayExtend()) {
     const unmet = (): readonly string[] => lacking(recorder.events);
     if (isPlanned && !context.guarantees.keepsTimeLimits) await forceFailovers(nemesis, unmet);
-    await retrySteps(nemesis, operator, unmet);
-    if (isPlanned && plan.schedule.some(({ fault }) => 'writes' in fault)) await forceInstall(nemesis);
+    const missing = unmet();
+    // A change that could not be reverted may have left the spare node in the configuration.
+    if (missing.some((name) => name === 'fault:membership' || name.startsWith('change:')))
+      await operator.settle(revertWithinMs);
+    await nemesis.schedule?.retry(missing, unmet);
   }
   if (checkNeeds !== undefined && isPlanned && leastMs >= completeFromMs && mayExtend())
-    await completeChecks(context, nemesis, operator, checkNeeds(recorder.events));
+    await completeChecks(nemesis, operator, checkNeeds(recorder.events));
 }
 
 async function playFurtherScenarios({ context, nemesis }: RunActors, next: NextScenario): Promise<void> {
@@ -50,16 +50,4 @@ async function playFurtherScenarios({ context, nemesis }: RunActors, next: NextS
     const at = scenarios.push(scenario) - 1;
     await rounds.run(parsePlanned(scenario, plan, at), false, false);
   }
-}
-
-async function retrySteps(
-  nemesis: NemesisRunner,
-  operator: Operator,
-  lacking: () => readonly string[],
-): Promise<void> {
-  const unmet = lacking();
-  // A change that could not be reverted may have left the spare node in the configuration.
-  if (unmet.some((name) => name === 'fault:membership' || name.startsWith('change:')))
-    await operator.settle(revertWithinMs);
-  if (unmet.length > 0) await retryForCoverage(nemesis, lacking, nemesis.context.signal);
 }

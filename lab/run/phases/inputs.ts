@@ -4,7 +4,7 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import type { PlannedScenario } from '../../formats/plan/scenario/planned-scenario.ts';
 import type { Clients } from '../clients.ts';
 import type { CheckNeeds } from '../complete-checks.ts';
-import type { NemesisRunner } from '../nemesis-runner.ts';
+import type { CreateSchedule, NemesisRunner } from '../nemesis-runner.ts';
 import type { Pins } from '../nemesis/pins.ts';
 import type { Operator } from '../operator.ts';
 import type { RunContext } from '../run-context.ts';
@@ -39,6 +39,11 @@ export interface PhaseSettings {
   readonly customWorkload?: Workload | undefined;
   /** For a replay, the nodes that each plan step targeted in the original run. */
   readonly pins?: Pins;
+  /**
+   * The result of `loadSchedule`, which the run otherwise calls itself. A simulator with timers of its own must pass
+   * it, because virtual time would pass during the import.
+   */
+  readonly createSchedule?: CreateSchedule | undefined;
   /**
    * Set if a test or a user injects the faults manually. The plan's schedule and workload are then ignored.
    */

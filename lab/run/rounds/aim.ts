@@ -1,8 +1,8 @@
 /** Tells the nemesis which nodes a fault of a round means. */
 import type { NodeId } from '../../formats/history/history.ts';
-import type { Fault, Step } from '../../formats/plan/plan.ts';
+import type { Fault } from '../../formats/plan/plan.ts';
 import type { RunContext } from '../run-context.ts';
-import type { Trigger, Triggers } from '../triggers.ts';
+import type { Trigger } from '../triggers.ts';
 import { missed, type Miss } from './miss.ts';
 import type { Names } from './names.ts';
 
@@ -51,25 +51,4 @@ export function aimByName(
     return missed('a removed node may not rejoin; set "rejoin" in the adapter');
   // The voters are restored after the scenario, because a store may not be able to revert each change.
   return { fault: { ...fault, stays: true }, trigger };
-}
-
-/**
- * Leaves the targets of a plan's own round to the nemesis.
- * @param earlier the round's faults so far. `followers:K` skips the followers that they picked.
- */
-export function aimByTarget(
-  { observer }: RunContext,
-  names: Names,
-  triggers: Triggers,
-  step: Step,
-  earlier: readonly { readonly step: Step; readonly nodes: readonly NodeId[] }[],
-): AimedFault {
-  const picksFollowers = ({ fault }: Step): boolean => fault.target.startsWith('followers:');
-  const picked = earlier.flatMap((each) => (picksFollowers(each.step) ? each.nodes : []));
-  const view = {
-    event: names.event ?? triggers.defaultEnds(step),
-    leader: observer.leader,
-    ...(picksFollowers(step) && { voters: names.voters.filter((node) => !picked.includes(node)) }),
-  };
-  return { fault: step.fault, trigger: { event: names.event, view } };
 }

@@ -15,7 +15,6 @@ import {
 import { fallbackId } from '../nemesis/disks.ts';
 import { cannotHold } from '../nemesis/held-connection.ts';
 import type { RunContext } from '../run-context.ts';
-import { nodeWaitMsMax } from '../step-clock.ts';
 import type { Trigger } from '../triggers.ts';
 import type { AimedFault } from './aim.ts';
 import { missed, unconfirmed, type Miss } from './miss.ts';
@@ -39,6 +38,11 @@ const restartedBy = ({ step, nodes }: RoundFault): readonly NodeId[] =>
 
 /** How long a scenario waits for a request. It may need the scenario's other faults to end. */
 const requestWithinMs = 20_000;
+/**
+ * How long the next fault waits for one kill or start. A node may be unable to start until another fault ends, so
+ * this must be well below the time that a node is allowed for starting.
+ */
+export const nodeWaitMsMax = 3_000;
 
 /** Begins and ends the faults of the current round, and follows them in the history. */
 export class RoundFaults {

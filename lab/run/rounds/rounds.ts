@@ -2,7 +2,6 @@
 import { certainMembers } from '../../formats/history/configurations.ts';
 import type { ScenarioProgress, NodeId } from '../../formats/history/history.ts';
 import type { Feature } from '../../formats/plan/features.ts';
-import type { Step } from '../../formats/plan/plan.ts';
 import {
   faultsOf,
   featuresOf,
@@ -19,7 +18,6 @@ import { RoundFaults, type Inject } from './faults.ts';
 import { missed, stalled, type Miss } from './miss.ts';
 import { Names } from './names.ts';
 import { RoundOperations } from './operations.ts';
-import { playSteps } from './plan-round.ts';
 import { restoringChange } from './restore-voters.ts';
 import { Round, type RoundResult } from './round.ts';
 import { caughtUp, notCaptured, type RoundTools } from './waits.ts';
@@ -86,10 +84,10 @@ export class Rounds {
     this.#budget.charge(scenario, (recorder.timeNs() - beganNs) / 1e6);
   }
 
-  /** Does the same for the steps of the schedule that form one round. */
-  runSteps(steps: readonly Step[]): Promise<void> {
+  /** Does the same for a round that is not written as a scenario. */
+  runCustom(play: (tools: RoundTools) => Promise<void>): Promise<void> {
     return this.#whenRecovered(async () => {
-      await playSteps(this.#tools, steps);
+      await play(this.#tools);
       await this.#tools.faults.endAll();
     });
   }

@@ -27,6 +27,10 @@ export function parsePlanned(
   return { ...planned, ...scenario, idPrefix };
 }
 
+export function playableScenarios(plan: Plan): PlayableScenario[] {
+  return (plan.scenarios ?? []).map((planned, at) => parsePlanned(planned, plan, at));
+}
+
 /** @throws FileError if the text is invalid, or needs separate clocks */
 export function parseForPlan(text: string, options: ParseOptions & { readonly file: string }): Scenario {
   const scenario = parseScenario(text, options);

@@ -2,6 +2,7 @@
 import { unmetRequirements } from '../../../check/properties/coverage.ts';
 import { judge, type Judgement } from '../../../check/verdict.ts';
 import { hasFreeFormLines } from '../../../formats/history/free-form-lines.ts';
+import { loadSchedule } from '../../../run/load-schedule.ts';
 import { run } from '../../../run/run.ts';
 import { generateConditions } from '../../../sim/world/conditions.ts';
 import { ProgramCluster } from './program-cluster.ts';
@@ -22,11 +23,13 @@ export async function simulateProgram(
     ignoredRules = [],
     signal,
   } = options;
+  const createSchedule = await loadSchedule(plan);
   const cluster = new ProgramCluster({ ...plan, program, conditions, stalls, recordsStacks });
   const { clock, observed } = cluster;
   const stopping = new AbortController();
   const { history, failure, removed } = await run({
     plan,
+    createSchedule,
     createCluster: () => Promise.resolve(cluster),
     clusterOptions: {
       runId: `course-${plan.seed}`,

@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import type { Cluster } from '../cluster/cluster.ts';
-import type { NemesisEvent } from '../formats/history/history.ts';
-import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
-import { NemesisRunner } from './nemesis-runner.ts';
-import { Recorder } from './recorder.ts';
-import { retryForCoverage } from './retry-steps.ts';
-import { RunContext } from './run-context.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { NemesisEvent } from '../../formats/history/history.ts';
+import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
+import { NemesisRunner } from '../nemesis-runner.ts';
+import { Recorder } from '../recorder.ts';
+import { RunContext } from '../run-context.ts';
+import { createSchedule } from './create-schedule.ts';
 
 /**
  * Runs a plan on a cluster that has no leader for the first 15 seconds, and returns how each plan step ended.
@@ -38,9 +38,9 @@ async function ranWithLateLeader(demanded: readonly string[]): Promise<string[]>
       .filter((event): event is NemesisEvent => event.process === 'nemesis')
       .filter(({ value }) => value.stage === 'skipped' || value.stage === 'over')
       .map(({ value }) => `${value.step}: ${value.stage}`);
-  const runner = new NemesisRunner(context, {} as never);
+  const runner = new NemesisRunner(context, {} as never, undefined, createSchedule);
   await runner.run(context.signal);
-  await retryForCoverage(runner, () => (over().length > 2 ? [] : demanded), context.signal);
+  await runner.schedule?.retry(demanded, () => []);
   return over();
 }
 

@@ -1,4 +1,4 @@
-import type { Clock } from '../cluster/cluster.ts';
+import type { Clock } from '../../cluster/cluster.ts';
 
 /**
  * How long injecting or healing a fault can take without effect on the schedule. Any additional time

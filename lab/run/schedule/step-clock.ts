@@ -1,15 +1,11 @@
-import { restartsNodes } from '../formats/plan/plan.ts';
-import type { ResolvedFault } from './nemesis/nemesis.ts';
+import { restartsNodes } from '../../formats/plan/plan.ts';
+import type { ResolvedFault } from '../nemesis/nemesis.ts';
+import { nodeWaitMsMax } from '../rounds/faults.ts';
+import type { RunContext } from '../run-context.ts';
 import { ScheduleTime } from './schedule-time.ts';
-import type { RunContext } from './run-context.ts';
 
 /** Tolerance for clock rounding: a plan step that is due within a microsecond starts immediately. */
 const dueWithinMs = 0.001;
-/**
- * How long the schedule waits for one kill or start. A node may be unable to start until another fault ends, so
- * this must be well below the time that a node is allowed for starting.
- */
-export const nodeWaitMsMax = 3_000;
 
 /**
  * Decides when plan steps begin and end. Changing links, and killing or starting nodes, can take longer than the
@@ -20,7 +16,7 @@ export const nodeWaitMsMax = 3_000;
  */
 export class StepClock {
   readonly #context: RunContext;
-  /** Undefined if faults are injected manually. */
+  /** Undefined until the schedule starts. */
   #time: ScheduleTime | undefined;
   #linkChanges = Promise.resolve();
 

@@ -1,13 +1,13 @@
 /** Keeps a follower behind for longer and longer, until a store that compacts by itself sends it a snapshot. */
-import { behindMsMax, writesBeyondDefaults } from './leave-behind.ts';
-import type { NemesisRunner } from './nemesis-runner.ts';
+import { behindMsMax, writesBeyondDefaults } from '../leave-behind.ts';
+import type { TimedSteps } from './timed-steps.ts';
 
 /** A leader backs off from an unreachable follower, for longer after a longer absence. */
 const installWithinMs = { first: 5_000, later: 15_000 };
 
-export async function forceInstall(nemesis: NemesisRunner): Promise<void> {
-  const { context } = nemesis;
-  const { observer, recorder, clock, signal } = context;
+export async function forceInstall(runner: TimedSteps): Promise<void> {
+  const { context } = runner;
+  const { observer, recorder, signal } = context;
   for (const writes of [...writesBeyondDefaults, undefined]) {
     const last = recorder.events
       .filter((event) => event.process === 'nemesis')
@@ -23,10 +23,6 @@ export async function forceInstall(nemesis: NemesisRunner): Promise<void> {
     await context.until(() => isOver() || (observer.status(node)?.appliedIndex ?? 0) > goal, withinMs);
     if (isOver() || writes === undefined) return;
     const fault = { ...last.value.fault, target: 'followers:1', writes };
-    await nemesis.runStep(
-      { id: `behind-${writes}`, afterMs: 0, forMs: behindMsMax, fault },
-      clock.nowNs(),
-      signal,
-    );
+    await runner.runNow({ id: `behind-${writes}`, forMs: behindMsMax, fault });
   }
 }

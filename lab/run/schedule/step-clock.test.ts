@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import type { Cluster } from '../cluster/cluster.ts';
-import { planWithoutFaults } from '../formats/plan/generate/generate-plan.ts';
-import type { Step } from '../formats/plan/plan.ts';
-import { LabError } from '../support/lab-error.ts';
-import { NemesisRunner } from './nemesis-runner.ts';
-import { Recorder } from './recorder.ts';
-import { RunContext } from './run-context.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { planWithoutFaults } from '../../formats/plan/generate/generate-plan.ts';
+import type { Step } from '../../formats/plan/plan.ts';
+import { LabError } from '../../support/lab-error.ts';
+import { NemesisRunner } from '../nemesis-runner.ts';
+import { Recorder } from '../recorder.ts';
+import { RunContext } from '../run-context.ts';
+import { createSchedule } from './create-schedule.ts';
 
 beforeEach(() => void jest.useFakeTimers({ now: 0 }));
 afterEach(() => void jest.useRealTimers());
@@ -51,7 +52,7 @@ async function timesOf(schedule: Step[], parts: object, leaderAtMs = 0) {
   recorder.onEvent((event) => {
     if (event.process === 'nemesis') times[`${event.value.step} ${event.value.stage}`] = Date.now();
   });
-  const running = new NemesisRunner(context, { operator } as never)
+  const running = new NemesisRunner(context, { operator } as never, undefined, createSchedule)
     .run(context.signal)
     .catch(() => undefined);
   void running.then(() => (times.end = Date.now()));
