@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { generatePlan } from '../../lab/formats/plan/generate/generate-plan.ts';
-import { withFixedSteps } from '../../lab/formats/plan/generate/fixed-steps.ts';
+import { withQuietPhase } from '../../lab/formats/plan/generate/fixed-scenarios.ts';
 import { renderResults } from '../../lab/results/report/results.ts';
 import { judge, workloadPropertyNames } from '../../lab/check/verdict.ts';
 
@@ -15,7 +15,7 @@ function firstColumnUnder(heading: string): string[] {
 }
 
 const run = {
-  plan: withFixedSteps(generatePlan({ seed: 1, nodes: 3, durationMs: 30_000, kinds: [], rate: 10 }), []),
+  plan: withQuietPhase(generatePlan({ seed: 1, nodes: 3, durationMs: 30_000, kinds: [], rate: 10 })),
   history: [],
 };
 const judgement = judge(run);
@@ -36,7 +36,10 @@ describe('the results documentation', () => {
       durationsMs: { start: 1, run: 1, check: 1 },
       shrunkScenario: { reason: 'shrinking was interrupted' },
     });
-    expect(firstColumnUnder('results.json')).toEqual(Object.keys(results));
+    // The text below the table describes `scenarios`.
+    expect(firstColumnUnder('results.json')).toEqual(
+      Object.keys(results).filter((key) => key !== 'scenarios'),
+    );
   });
 
   test('lists the exit codes', () => {

@@ -25,7 +25,7 @@ function positionIn(
     const { stage, line = 1, timeNs } = progress.scenario;
     // Any of the later scenarios may still be left out.
     const total = ` of ${at + 1 < due.length ? 'up to ' : ''}${due.length}`;
-    const position = `scenario ${at + 1}${scenarios.at(-1)?.fillsTime === true ? '' : total}`;
+    const position = `scenario ${at + 1}${scenarios.some(({ fillsTime }) => fillsTime) ? '' : total}`;
     if (nowNs - timeNs < slowLineNs) return `${position}: ${titleOf(scenario)}`;
     return stage === 'runs'
       ? `${position}: waiting at ${quoteLine(scenario, line)} of ${scenario.name}`

@@ -177,7 +177,7 @@ export class Effects {
   }
 }
 
-/** Whether the fault can end node by node. A wipe waits until it is the only fault, so it stays whole. */
+/** Whether the fault can end node by node. File damage waits until it is the only fault, so it stays whole. */
 export function isDivisible(fault: Fault): boolean {
   return affectsProcesses(fault) && fault.kind !== 'corrupt';
 }

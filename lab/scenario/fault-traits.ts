@@ -71,7 +71,7 @@ export function kindsWhere(matches: (traits: FaultTraits) => boolean): FaultKind
 /** The kinds of `--nemesis all`. */
 export const generatedKinds = kindsWhere(({ isGenerated }) => isGenerated);
 
-/** The kinds that `fixed-steps.ts` adds to a generated plan. */
+/** The kinds that `storage-faults.ts` adds to a generated plan. */
 export const storageKinds: readonly FaultKind[] = ['corrupt', 'maintenance-kill'];
 
 /** The kinds that `--nemesis` can name. */

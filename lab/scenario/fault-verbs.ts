@@ -1,6 +1,5 @@
 /** The lines of a scenario that inject a fault. Each reads the rest of its line. */
 import { parseJson } from '../support/parse-json.ts';
-import { runsAlone } from './fault-traits.ts';
 import { faultKinds, faultSchema, messageEffectSchema, type Fault } from './fault.ts';
 import { LineError, type Line } from './line.ts';
 
@@ -87,6 +86,12 @@ const verbs = {
   kill: onNodes('kill'),
   stop: onNodes('kill', { graceful: true }),
   wipe: onNodes('corrupt', { how: 'wipe' }),
+  corrupt(line) {
+    const target = line.nodes();
+    line.oneOf(['by']);
+    return { kind: 'corrupt', target, how: line.oneOf(['flip', 'truncate']) };
+  },
+  'maintenance-kill': onNodes('maintenance-kill'),
   pause: onNodes('pause'),
   'power-cut': onNodes('power-cut'),
   'stall-disk': onNodes('stalled-disk'),
@@ -129,8 +134,6 @@ export function readFault(verb: FaultVerb, line: Line): Fault {
     throw new LineError(`${[...(issue?.path ?? []), issue?.message].join(': ')} (docs/reference/plan.md)`);
   }
   if (read.data.kind === 'quiet') throw new LineError('use "quiet majority" or "quiet all"');
-  if (runsAlone(read.data) && verb === 'inject')
-    throw new LineError(`${read.data.kind} must run alone, so only a plan can have it`);
   if (read.data.kind === 'membership' && verb === 'inject')
     throw new LineError('use add, add-learner, promote, demote or remove');
   return read.data;

@@ -65,7 +65,7 @@ test('every invalid line gets its own message', () => {
     'add followers',
     'isolate all',
     'inject reset a',
-    'inject corrupt a how=flip',
+    'corrupt a by fire',
     'end slow',
     'nodes 5',
     'send 5000 reads to a',

@@ -12,7 +12,8 @@ test('the short plan keeps the load, and the faults that move all the data', asy
   const short = steadyPlan(plan);
   requireValidPlan(short);
   expect(short.workload).toEqual(plan.workload);
-  expect(short.scenarios).toHaveLength(6);
+  expect(short.scenarios).toHaveLength(8);
+  expect(short.schedule).toEqual([]);
   expect(plannedFaults(short).map(({ kind }) => kind)).toEqual(
     expect.arrayContaining(['fall-behind', 'membership', 'kill', 'power-cut']),
   );

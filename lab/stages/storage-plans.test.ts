@@ -3,6 +3,7 @@ import type { NodeSpec } from '../cluster/node-spec.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import { storageKinds, type FaultKind, type Plan } from '../formats/plan/plan.ts';
 import { contradictions } from '../formats/plan/read-plan.ts';
+import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
 import { defaultRun, planRequest } from './random-runs.ts';
 
 async function planOf(adapter?: string, kinds?: FaultKind[], nodes = 5, seed = 1): Promise<Plan> {
@@ -22,7 +23,7 @@ test.each<[string | undefined, FaultKind[] | undefined, FaultKind[]]>([
   for (let seed = 1; seed <= 3; seed += 1) {
     const plan = await planOf(adapter, kinds, 5, seed);
     expect(contradictions(plan)).toEqual([]);
-    expect(storageKinds.filter((kind) => plan.schedule.some(({ fault }) => fault.kind === kind))).toEqual(
+    expect(storageKinds.filter((kind) => plannedFaults(plan).some((fault) => fault.kind === kind))).toEqual(
       expected,
     );
     expect(storageKinds.filter((kind) => plan.coverage.some(({ name }) => name === `fault:${kind}`))).toEqual(

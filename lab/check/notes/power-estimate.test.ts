@@ -15,8 +15,7 @@ function runOf(
 ): RunBuilder {
   const { durationMs, kinds } = { ...defaults, ...options };
   const { plan } = requestedPlan({ ...defaults, kinds }, { hasNemesisOption: false, hasTimeOption: true });
-  const schedule = plan.schedule.map((step) => ({ ...step, afterMs: durationMs - 1 }));
-  const run = new RunBuilder({ ...plan, durationMs, schedule });
+  const run = new RunBuilder({ ...plan, durationMs });
   for (let ms = 100; ms < durationMs; ms += 1_000 / rate)
     run.read(null, { process: 0, from: ms, to: ms + 1 });
   return run

@@ -29,8 +29,8 @@ function weaknessOf(facts: Facts): string | undefined {
   const { fromNs, toNs } = facts.phases.get('faults') ?? { fromNs: 0, toNs: 0 };
   const seconds = Math.max((toNs - fromNs) / 1e9, facts.plan.durationMs / 1_000);
   const rate = responseTimesDuringFaults(facts).length / seconds;
-  const last = facts.plan.schedule.at(-1);
-  if (last !== undefined && toNs - fromNs < last.afterMs * 1e6) return 'it ended before its last fault';
+  const lastMs = facts.plan.schedule.at(-1)?.afterMs ?? facts.plan.durationMs - 1;
+  if (toNs - fromNs < lastMs * 1e6) return 'it ended before its last fault';
   if (rate < responsesPerSecondMin)
     return `only ${Math.round(rate)} operations per second succeeded during the faults`;
   if (starvation(facts) !== undefined) return 'the cluster was unavailable for most of the faults';

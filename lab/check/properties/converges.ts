@@ -1,4 +1,5 @@
 /** Checks that a connected majority without load catches up and, in a quiet phase, keeps its leader. */
+import { quietPhaseName } from '../../formats/plan/scenario/planned-scenario.ts';
 import { conclude, type Skip } from '../../support/check-outcome.ts';
 import type { Facts } from '../facts/facts.ts';
 import { viewOf } from '../progress/check-view.ts';
@@ -12,9 +13,12 @@ export const withoutTerms: Skip = {
   remedy: 'Report both in the status.',
 };
 
-/** A run has this property only if it has a quiet step, or if a member lagged. */
+/** A run has this property only if it has a quiet phase or plans one, or if a member lagged. */
 export function checksConvergence(facts: Facts): boolean {
-  const isPlanned = [...facts.plan.schedule, ...facts.steps].some(({ fault }) => fault.kind === 'quiet');
+  const { schedule, scenarios = [] } = facts.plan;
+  const isPlanned =
+    scenarios.some(({ name }) => name === quietPhaseName) ||
+    [...schedule, ...facts.steps].some(({ fault }) => fault.kind === 'quiet');
   return isPlanned || stallsOf(facts, 'converges').length > 0;
 }
 

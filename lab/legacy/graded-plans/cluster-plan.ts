@@ -3,7 +3,7 @@
  * same plan again. In place of episodes, it has the pairs of a state and a fault that `pairs.json` lists.
  */
 import type { Random } from '@raft-lab/workloads';
-import { withFixedSteps } from '../../formats/plan/generate/fixed-steps.ts';
+import { quietStableMs } from '../../formats/plan/generate/fixed-scenarios.ts';
 import { planWithoutFaults, scenarioLimitsOf } from '../../formats/plan/generate/generate-plan.ts';
 import { shapedPlan, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
 import type { Chooser } from '../../formats/plan/generate/scenarios/chooser.ts';
@@ -17,14 +17,24 @@ import { generatedKinds, type Plan } from '../../formats/plan/plan.ts';
 import table from './pairs.json' with { type: 'json' };
 
 const load = { nodes: 5, durationMs: 60_000, rate: 400, workload: 'mixed' } as const;
+const quietFromMs = 15_000;
 const groups: Readonly<Record<string, readonly string[]>> = table.groups;
 
 export function clusterPlan(shape: PlanShape, seed: number): Plan {
   return shapedPlan(shape, generatedKinds, (kinds) => {
     const options = { ...load, ...shape, seed, kinds };
     const plan = withDefaultScenarios(planWithoutFaults(options), scenarioLimitsOf(options), pairs);
-    return withFixedSteps(plan, kinds);
+    return plan.durationMs < quietFromMs ? plan : withQuietStep(plan);
   });
+}
+
+function withQuietStep(plan: Plan): Plan {
+  const fault = { kind: 'quiet', target: 'majority', stableMs: quietStableMs(plan) } as const;
+  return {
+    ...plan,
+    schedule: [{ id: 'q1', afterMs: plan.durationMs - 1, forMs: 1, fault }],
+    scenarios: plan.scenarios?.map((scenario) => ({ ...scenario, before: 'q1' })),
+  };
 }
 
 /** Returns every state once, each with its faults. The pairs that the plan does not have yet come first. */

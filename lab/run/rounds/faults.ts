@@ -131,7 +131,7 @@ export class RoundFaults {
     const lost = ending.flatMap(restartedBy).find((node) => controller.state(node) === 'lost');
     if (lost === undefined) return undefined;
     const advice = controller.damaged.has(lost)
-      ? ', which a wiped node need not; "try restart" allows that'
+      ? ', which a damaged node need not; "try restart" allows that'
       : '';
     return missed(`${lost} did not start${advice}`);
   }

@@ -28,7 +28,9 @@ export class TimeBudget {
     const { plan, recorder } = this.#context;
     if (scenario.fillsTime === true) {
       const next = plan.schedule.find(({ id }) => id === scenario.before);
-      return this.#filledMs < (next?.afterMs ?? plan.durationMs) || this.#admitsLate(scenario);
+      return (
+        this.#filledMs < (scenario.untilMs ?? next?.afterMs ?? plan.durationMs) || this.#admitsLate(scenario)
+      );
     }
     const isChosenBySeed = scenario.isCore !== true && plan.scenarios?.some(({ isCore }) => isCore) === true;
     return !isChosenBySeed || recorder.timeNs() <= overtimeFactor * plan.durationMs * 1e6;

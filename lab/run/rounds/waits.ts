@@ -63,7 +63,7 @@ function usualLimitMs({ plan, guarantees }: RunContext): number {
 export async function untilRepaired({ context, watch }: RoundTools): Promise<Miss | undefined> {
   const { controller } = context;
   const damaged = [...controller.damaged];
-  const excuse = 'which a wiped node need not; "try converge" allows that';
+  const excuse = 'which a damaged node need not; "try converge" allows that';
   const lost = damaged.find((node) => controller.state(node) === 'lost');
   if (lost !== undefined) return missed(`${lost} did not keep running, ${excuse}`);
   const nodes = damaged.filter((node) => controller.isThere(node));

@@ -1,7 +1,7 @@
 /** Shared by `damage.sim.test.ts` and `damage.soak.test.ts`. */
 import { expect, test } from '@jest/globals';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
-import { withFixedSteps } from '../../formats/plan/generate/fixed-steps.ts';
+import { withStorageFaults } from '../../formats/plan/generate/storage-faults.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { simulateReference, type SimOutcome } from '../sim-run.ts';
 import { realConditions as conditions } from '../world/conditions.ts';
@@ -23,7 +23,7 @@ export function testSurvival(seeds: readonly number[]): void {
   test.each(seeds)('the reference node survives damage beside other faults, with seed %i', async (seed) => {
     const kinds = ['corrupt', 'kill', 'partition', 'power-cut'] as const;
     const plain = generatePlan({ ...options, seed, nodes: 3 + 2 * (seed % 2), durationMs: 10_000, kinds });
-    const { judgement } = await simulated({ ...withFixedSteps(plain, kinds), workload: plain.workload });
+    const { judgement } = await simulated({ ...withStorageFaults(plain, kinds), workload: plain.workload });
     expect(judgement.properties.filter(({ verdict }) => verdict === 'fail')).toEqual([]);
     expect(judgement.facts.damaged.size).toBeGreaterThan(0);
   });

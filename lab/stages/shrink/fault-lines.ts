@@ -18,6 +18,7 @@ export function faultLines({ fault, nodes, rules }: StepTimes, name: Naming): st
     case 'kill':
       return [`${fault.graceful === true ? 'stop' : 'kill'} ${target}`];
     case 'pause':
+    case 'maintenance-kill':
     case 'power-cut':
       return [`${fault.kind} ${target}`];
     case 'stalled-disk':
@@ -56,6 +57,8 @@ export function revertingLines({ fault, nodes }: StepTimes, name: Naming): strin
 
 function shortForm(fault: Fault, target: string, others: string | undefined): string | undefined {
   if (fault.kind === 'corrupt' && fault.how === 'wipe') return `wipe ${target}`;
+  if (fault.kind === 'corrupt' && (fault.file ?? fault.at) === undefined)
+    return `corrupt ${target} by ${fault.how}`;
   if (fault.kind === 'rest' && target === 'all') return 'stop-clients';
   if (fault.kind === 'message' && fault.nth === undefined && fault.entries !== false) {
     const { how, upTo = 1, of, entries, answer } = fault;

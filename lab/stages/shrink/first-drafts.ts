@@ -4,6 +4,7 @@ import type { Judgement } from '../../check/verdict.ts';
 import { defaultSnapshotEntries } from '../../formats/plan/generate/generate-plan.ts';
 import { isRequest, restartsNodes } from '../../formats/plan/plan.ts';
 import { onlyScenario } from '../../formats/plan/scenario/copies.ts';
+import { quietPhaseName } from '../../formats/plan/scenario/planned-scenario.ts';
 import { rateByDefault } from '../../formats/plan/scenario/scenario-file.ts';
 import { failureTimeNs } from '../../results/report/failure-faults.ts';
 import { parseScenario } from '../../scenario/parse-scenario.ts';
@@ -100,7 +101,7 @@ function asOptional(action: ScenarioLine): ScenarioLine {
   return mayMiss ? { ...action, text: `try ${action.text}` } : action;
 }
 
-/** Returns the lines of each scenario that had begun by this time. A line that did not succeed would end the draft. */
+/** Returns the lines of each scenario of faults that had begun by this time. A line that did not succeed would end the draft. */
 function begunScenarios({ plan, history }: Facts, untilNs: number): ScenarioLine[][] {
   const latest = new Map(
     history.flatMap(({ f, time, value }) =>
@@ -108,7 +109,7 @@ function begunScenarios({ plan, history }: Facts, untilNs: number): ScenarioLine
     ),
   );
   const begun = (plan.scenarios ?? []).filter(
-    ({ name }) => (latest.get(name)?.stage ?? 'skipped') !== 'skipped',
+    ({ name }) => name !== quietPhaseName && (latest.get(name)?.stage ?? 'skipped') !== 'skipped',
   );
   return begun.map(({ name, text }, at) => {
     const { stage, line: last = Infinity } = latest.get(name) ?? {};

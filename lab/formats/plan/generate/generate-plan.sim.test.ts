@@ -1,7 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { generatePlan, possibleKinds, type PlanOptions, type Times } from './generate-plan.ts';
-import { generatedKinds as kinds, planSchema } from '../plan.ts';
+import { manualPlan } from './manual-plan.ts';
+import { searchPlan, simulatedLimits } from './plan-shape.ts';
+import { requestedPlan } from './requested-plan.ts';
+import { coreOf, failoverPlan, splitsOf } from './core-plans.ts';
+import { generatedKinds as kinds, planSchema, storageKinds } from '../plan.ts';
 import { contradictions } from '../read-plan.ts';
 import { plannedFaults } from '../scenario/plan-scenarios.ts';
 
@@ -34,6 +38,41 @@ describe('a generated plan', () => {
       }),
       { numRuns: 50 },
     );
+  });
+
+  test('has no step, whatever the options of test are', () => {
+    const durations = fc.constantFrom(1_000, 14_000, 15_000, 45_000, 60_000);
+    fc.assert(
+      fc.property(
+        options,
+        durations,
+        fc.subarray([...storageKinds]),
+        fc.boolean(),
+        (generated, durationMs, storage, hasNemesisOption) => {
+          const damages = storage.includes('corrupt');
+          fc.pre(!damages || generated.nodes >= 3);
+          const others = possibleKinds(generated).filter((kind) => !damages || kind !== 'membership');
+          const wanted = { ...generated, durationMs, kinds: [...others, ...storage] };
+          const { plan } = requestedPlan(wanted, { hasNemesisOption, hasTimeOption: true });
+          expect(plan.schedule).toEqual([]);
+          expect(planSchema.parse(plan)).toEqual(plan);
+          expect(contradictions(plan)).toEqual([]);
+          expect(plannedFaults(plan).map(({ kind }) => kind)).toEqual(expect.arrayContaining(storage));
+        },
+      ),
+      { numRuns: 60 },
+    );
+  });
+
+  test('has no step in a search or a manual run', () => {
+    const owed = [...coreOf(simulatedLimits), ...splitsOf(simulatedLimits, 3)];
+    const plans = [
+      ...owed.map(({ planOf }, seed) => planOf(seed)),
+      ...Array.from({ length: 100 }, (_, seed) => searchPlan(simulatedLimits, seed)),
+      failoverPlan(simulatedLimits, 3, 1),
+      manualPlan({ seed: 1, nodes: 3, spares: 1, rate: 10 }),
+    ];
+    expect(plans.flatMap(({ schedule }) => schedule)).toEqual([]);
   });
 
   test('has one spare node, and only for membership changes', () => {

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { generatedKinds, type Plan } from '../plan.ts';
 import { requireValidPlan } from '../read-plan.ts';
 import { plannedFaults } from '../scenario/plan-scenarios.ts';
+import { quietPhaseName } from '../scenario/planned-scenario.ts';
 import type { PlanOptions, Times } from './generate-plan.ts';
 import { requestedPlan } from './requested-plan.ts';
 import { furtherScenarios } from './scenarios/catalogue.ts';
@@ -29,9 +30,8 @@ test('a short run of all kinds requires only a partition and an election, and sa
 test.each([14_000, 15_000, 60_000])(
   'a plan of %i ms ends with a quiet phase unless it is short',
   (durationMs) => {
-    const { schedule, scenarios } = requestedPlan({ ...base, durationMs }, all).plan;
-    expect(schedule.map(({ fault }) => fault.kind)).toEqual(durationMs < 15_000 ? [] : ['quiet']);
-    expect(scenarios?.at(-1)?.before).toBe(schedule[0]?.id);
+    const { scenarios } = requestedPlan({ ...base, durationMs }, all).plan;
+    expect(scenarios?.at(-1)?.name === quietPhaseName).toBe(durationMs >= 15_000);
   },
 );
 
@@ -64,7 +64,7 @@ test('rejects a named kind that needs more nodes', () => {
 test('plan validation names the invalid or inconsistent field', () => {
   const { plan } = requestedPlan(base, all);
   expect(() => requireValidPlan(plan)).not.toThrow();
-  const schedule = plan.schedule.map((step) => ({ ...step, afterMs: -1 }));
+  const schedule = [{ id: 'a', afterMs: -1, forMs: 1, fault: { kind: 'kill', target: 'leader' } } as const];
   expect(() => requireValidPlan({ ...plan, schedule })).toThrow('schedule.0.afterMs');
   expect(() => requireValidPlan({ ...plan, heartbeatMs: 500 })).toThrow('heartbeatMs');
 });

@@ -5,9 +5,10 @@
 import { dataKinds } from '@raft-lab/workloads';
 import { usage } from '../../../support/lab-error.ts';
 import { defaultWorkload, storageKinds, votersMax, type Plan } from '../plan.ts';
-import { withFixedSteps } from './fixed-steps.ts';
+import { withQuietPhase } from './fixed-scenarios.ts';
 import { generatePlan, hasCore, possibleKinds, type PlanOptions } from './generate-plan.ts';
 import { durationMsMin } from './scenarios/with-scenarios.ts';
+import { withStorageFaults } from './storage-faults.ts';
 
 /** Without captured messages, the scenarios are the only test of a store's Raft, so they get more time. */
 const uncapturedFactor = 1.5;
@@ -40,7 +41,10 @@ export function requestedPlan(
   const isShort = !hasNemesisOption && wanted.durationMs < durationMsMin;
   const lack = storeKinds.length === 0 ? '' : `, and no ${storeKinds.join(' and no ')}`;
   const note = `A run of less than ${durationMsMin / 1_000} s has only the faults that its episodes draw${lack}. Name those that it must have with --nemesis, or raise --time.`;
-  return { plan: withFixedSteps(plan, [...wanted.kinds, ...storeKinds]), notes: isShort ? [note] : [] };
+  return {
+    plan: withQuietPhase(withStorageFaults(plan, [...wanted.kinds, ...storeKinds])),
+    notes: isShort ? [note] : [],
+  };
 }
 
 function rejectImpossible(options: PlanOptions): void {

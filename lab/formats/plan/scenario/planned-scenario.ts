@@ -9,10 +9,11 @@ export const scenarioSchema = z.strictObject({
   /** Set if every default run has this scenario, whatever its seed. */
   isCore: z.literal(true).optional(),
   /**
-   * Set if it runs only until such scenarios have filled the time up to the following step, or else the plan's duration.
-   * A plan has more of them than fit.
+   * Set if it runs only until such scenarios have filled the time up to `untilMs`, the following step, or else the
+   * plan's duration. A plan has more of them than fit.
    */
   fillsTime: z.literal(true).optional(),
+  untilMs: z.int().min(0).optional(),
   /** Set if the run can pass although the scenario misses its state. A search sums up the coverage of all its runs. */
   mayMiss: z.literal(true).optional(),
   /** The start of its faults' ids, which also seed its random choices. Default: `r1.` for the first, and so on. */
@@ -26,6 +27,9 @@ export type PlannedScenario = z.infer<typeof scenarioSchema>;
 
 /** When the time is filled, this many more scenarios may run for each required kind of fault that has not occurred. */
 export const attemptsPerKind = 3;
+
+/** The last scenario of a long generated plan. */
+export const quietPhaseName = 'quiet-phase';
 
 export function episodeName(seed: number): string {
   return `episode-${seed}`;
