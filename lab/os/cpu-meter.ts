@@ -1,5 +1,5 @@
 import { hasLinuxFacilities } from '../support/linux-facilities.ts';
-import { cpuMsOf, type ProcessStat } from './proc.ts';
+import type { ProcessStat } from './proc.ts';
 import { ProcessSearch, type ProcessTest } from './process-search.ts';
 
 /**
@@ -11,7 +11,7 @@ export function cpuMeter(matches: (stat: ProcessStat) => boolean): (() => number
   const counts: ProcessTest = (stat, found) => found.has(stat.parent) || matches(stat);
   const read = (): ReadonlyMap<number, number> => {
     const search = new ProcessSearch(counts, counts);
-    return new Map(search.find().map(({ pid }) => [pid, cpuMsOf(pid) ?? 0]));
+    return new Map(search.sample().map(({ pid, cpuMs }) => [pid, cpuMs]));
   };
   let last = read();
   return () => {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError } from '../support/lab-error.ts';
 import { hasLinuxFacilities } from '../support/linux-facilities.ts';
 import { hasInEnvironment, programNameOf, signalTo, type ProcessStat } from './proc.ts';
-import { ProcessSearch } from './process-search.ts';
+import { ProcessSearch, type ProcessTest } from './process-search.ts';
 import { listWithPs, type ListedProcess } from './ps.ts';
 
 /** How long to wait for SIGKILL or SIGSTOP to take effect. */
@@ -15,11 +15,13 @@ const namedMax = 3;
 /**
  * Kills all processes that have `variable` (`NAME=value`) in their environment, even those that have left
  * their process group.
+ * @param sinceTicks the result of `ticksSinceBoot` before any process got the variable. Older ones are not read.
  */
-export async function killMarked(variable: string): Promise<void> {
+export async function killMarked(variable: string, sinceTicks = 0): Promise<void> {
   if (!hasLinuxFacilities()) return killMarkedWithPs(variable);
-  const search = new ProcessSearch(({ pid }) => pid !== process.pid && hasInEnvironment(pid, variable));
-  await killAll('processes of the run', search);
+  const isMarked: ProcessTest = ({ pid, startTime }) =>
+    startTime >= sinceTicks && pid !== process.pid && hasInEnvironment(pid, variable);
+  await killAll('processes of the run', new ProcessSearch(isMarked, isMarked));
 }
 
 async function killMarkedWithPs(variable: string): Promise<void> {

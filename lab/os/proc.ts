@@ -17,7 +17,13 @@ export interface ProcessStat {
    * even if the pid is reused later.
    */
   readonly startTime: number;
+  /** The CPU time of all its threads so far. */
+  readonly cpuMs: number;
+  /** Its resident memory, including mapped files. */
+  readonly pages: number;
 }
+
+const msPerClockTick = 10;
 
 /** Reads a file below /proc. Returns an empty string if it is missing or unreadable. */
 export function readProc(path: string): string {
@@ -43,10 +49,15 @@ export function readStat(pid: number): ProcessStat | undefined {
     session: Number(session),
     threads: Number(fields[17]),
     startTime: Number(fields[19]),
+    cpuMs: (Number(fields[11]) + Number(fields[12])) * msPerClockTick,
+    pages: Number(fields[21]),
   };
 }
 
-const msPerClockTick = 10;
+/** Returns a time that is not after the `startTime` of any process that starts from now on. */
+export function ticksSinceBoot(): number {
+  return Math.floor((Number.parseFloat(readProc('uptime')) * 1_000) / msPerClockTick) - 1 || 0;
+}
 
 /** Returns the CPU time of a process, or undefined if it does not exist. `withChildren` adds those that it has reaped. */
 export function cpuMsOf(pid: number, { withChildren = false } = {}): number | undefined {
@@ -62,7 +73,7 @@ export function cpuMsOf(pid: number, { withChildren = false } = {}): number | un
  */
 function statFields(path: string): string[] | undefined {
   const line = readProc(path);
-  return line === '' ? undefined : line.slice(line.lastIndexOf(')') + 2).split(' ');
+  return line === '' ? undefined : line.slice(line.lastIndexOf(')') + 2).split(' ', 22);
 }
 
 /** Returns the numeric entries of a directory below /proc, or none if the directory is missing. */
@@ -85,6 +96,11 @@ export function processIds(): number[] {
  */
 export function isAlive({ state, threads }: ProcessStat): boolean {
   return !'ZX'.includes(state) || threads > 1;
+}
+
+export function isStillAlive({ pid, startTime }: ProcessStat): boolean {
+  const now = readStat(pid);
+  return now?.startTime === startTime && isAlive(now);
 }
 
 /**
@@ -139,7 +155,7 @@ export function programNameOf(pid: number): string {
 
 /** Whether a process was started with `variable`, a `NAME=value`, in its environment. */
 export function hasInEnvironment(pid: number, variable: string): boolean {
-  return readProc(`${pid}/environ`).split('\0').includes(variable);
+  return `\0${readProc(`${pid}/environ`)}\0`.includes(`\0${variable}\0`);
 }
 
 /**

@@ -14,11 +14,12 @@ import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hasLinuxFacilities } from '../support/linux-facilities.ts';
 import { isForeign, killAll, notControlled, signalTimeoutMs } from './kill-all.ts';
-import { fileLockLimitOf, isStopped, readStat, signalTo, type ProcessStat } from './proc.ts';
+import { fileLockLimitOf, isStillAlive, isStopped, readStat, signalTo, type ProcessStat } from './proc.ts';
 import { killGroup, type ProcessGroup } from './process-group.ts';
 import { ProcessSearch, type ProcessTest } from './process-search.ts';
 
 const pollIntervalMs = 1;
+const exitPollMs = { min: 2, max: 8 };
 /** Without /proc the lab cannot see that SIGSTOP has taken effect, and waits this long instead. */
 const stopDelayMs = 10;
 
@@ -136,7 +137,11 @@ export class ProcessTree implements NodeProcesses {
     // flush its disk in that time.
     if (readStat(this.#root.pid)?.startTime === this.#root.startTime) signalTo(-this.#root.pid, 'SIGSTOP');
     const search = this.search();
-    signalGroups(search.find(), 'SIGKILL');
+    const found = search.find();
+    if (found.length === 0) return;
+    signalGroups(found, 'SIGKILL');
+    // A search costs far more than a look at these processes, and would most likely still find them.
+    for (let ms = exitPollMs.min; ms <= exitPollMs.max && found.some(isStillAlive); ms *= 2) await sleep(ms);
     await killAll('the node', search);
   }
 

@@ -11,6 +11,7 @@ import { SupervisedCluster, type SupervisedClusterOptions } from '../supervisor/
 import { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { ShortageWatch } from '../../os/limits/shortage-watch.ts';
 import { killMarked } from '../../os/kill-all.ts';
+import { ticksSinceBoot } from '../../os/proc.ts';
 import { environmentFor, sandboxUserOf, runAs } from '../../os/sandbox-user.ts';
 import { makeOutputPipes } from './output-pipe.ts';
 import { processDisks } from './process-disks.ts';
@@ -68,6 +69,7 @@ async function prepare(
   const token = randomBytes(16).toString('hex');
   watchdog.guard({ kind: 'directory', path: runDirectory });
   const variable = `RAFT_CLUSTER_TOKEN=${token}`;
+  const markedTicks = ticksSinceBoot();
   const releaseMarked = watchdog.guard({ kind: 'environment', variable });
   // On disposal, unregister the sandbox user from the watchdog. Otherwise the watchdog would kill the nodes
   // of other clusters that still run as the same user.
@@ -119,7 +121,7 @@ async function prepare(
       if (kills.some(({ status }) => status === 'rejected')) return;
       // Also kill any other process that has this cluster's token in its environment. If a node asked an
       // external service to start a process, that process is not among the node's descendants.
-      await killMarked(variable);
+      await killMarked(variable, markedTicks);
       releaseMarked();
     },
     resources: building,

@@ -15,7 +15,7 @@ import { listenersOn } from './listeners.ts';
 import type { Namespace } from './namespaces/namespace.ts';
 import type { SandboxUser } from '../../os/sandbox-user.ts';
 import type { Spawn } from '../../os/spawner/spawn.ts';
-import { catchesSignal, isAlive, readStat, signalTo, type ProcessStat } from '../../os/proc.ts';
+import { catchesSignal, isStillAlive, signalTo } from '../../os/proc.ts';
 import { ProcessTree, type NodeProcesses } from '../../os/process-tree.ts';
 import { processExec } from './process-exec.ts';
 import { portOf, requireControl } from './require-control.ts';
@@ -253,11 +253,6 @@ function commandOf(options: ProcessHostOptions): Command {
 
 function cannotRun({ argv: [program], directory }: Command, problem: string): LabError {
   return usage(`cannot run ${JSON.stringify(program)} in ${directory}: ${problem}`);
-}
-
-function isStillAlive({ pid, startTime }: ProcessStat): boolean {
-  const now = readStat(pid);
-  return now?.startTime === startTime && isAlive(now);
 }
 
 async function waitWhile(condition: () => boolean, limitMs = Infinity): Promise<void> {

@@ -20,14 +20,21 @@ interface ReadyNode {
 /** Whether each command's node leaves its process group. `lsof` is slow, so only the first node is checked. */
 const escapesByCommand = new Map<string, Promise<boolean>>();
 
+/** The commands and nodes that have passed in a network of their own, where no stranger can take the port. */
+const controlled = new Set<string>();
+
 /** @throws LabError `environment` */
 export async function requireControl(node: ReadyNode, processes: NodeProcesses): Promise<void> {
   const { id, clientAddress, command, directory } = node;
   const cannot = `The lab cannot pause or kill ${id}: the process that listens at ${clientAddress}`;
   if (processes instanceof ProcessTree) {
+    const checked = node.namespace && JSON.stringify([directory, command, id]);
+    if (checked !== undefined && controlled.has(checked)) return;
     const found = processes.search().find();
     if (found.some(isForeign)) throw notControlled(`pause or kill ${id}`, found);
-    if ((await listenersOn(portOf(clientAddress), found, node.namespace?.pid)) !== 'outsider') return;
+    const listeners = await listenersOn(portOf(clientAddress), found, node.namespace?.pid);
+    if (checked !== undefined && typeof listeners !== 'string') controlled.add(checked);
+    if (listeners !== 'outsider') return;
     throw new LabError(
       'environment',
       `${cannot} is not a descendant of its command. Start the node directly, not through a service such as docker, systemd-run or tmux. For a container, use --image.`,

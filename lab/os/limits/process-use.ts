@@ -1,5 +1,5 @@
 /** Measures the processes that descend from this one, which include those of further drivers. */
-import { cpuMsOf, fileLockLimitOf, programNameOf, readProc, type ProcessStat } from '../proc.ts';
+import { fileLockLimitOf, programNameOf, readProc, type ProcessStat } from '../proc.ts';
 import { ProcessSearch, type ProcessTest } from '../process-search.ts';
 import { fieldIn } from './cgroups.ts';
 
@@ -16,15 +16,18 @@ export interface ProcessUse {
 
 interface Seen extends Omit<ProcessUse, 'cpuMs'> {
   readonly startTime: number;
-  /** The text of `statm`, which changes when the process executes another program. */
-  readonly pages: string;
+  /** The resident pages when `owner` and `memory` were read. They change when the process executes another program. */
+  readonly pages: number;
   readonly totalCpuMs: number;
 }
+
+/** The memory of a process is read again once its resident pages have changed by this share. */
+const pagesTolerance = 0.03;
 
 const descends: ProcessTest = ({ parent }, found) => parent === process.pid || found.has(parent);
 
 export function descendants(): ProcessStat[] {
-  return new ProcessSearch(descends, descends).find();
+  return new ProcessSearch(descends, descends).sample();
 }
 
 export function processUseMeter(): () => ProcessUse[] {
@@ -38,12 +41,17 @@ export function processUseMeter(): () => ProcessUse[] {
   return () => {
     const before = last;
     last = new Map();
-    return descendants().map(({ pid, startTime, threads }) => {
+    return descendants().map(({ pid, startTime, threads, pages: pagesNow, cpuMs: totalCpuMs }) => {
       const known = before.get(pid)?.startTime === startTime ? before.get(pid) : undefined;
-      const pages = readProc(`${pid}/statm`);
-      const { owner, memory } =
-        known?.pages === pages ? known : { owner: ownerOf(pid), memory: memoryOf(pid) };
-      const totalCpuMs = cpuMsOf(pid) ?? known?.totalCpuMs ?? 0;
+      const isCurrent =
+        known !== undefined && Math.abs(pagesNow - known.pages) <= pagesTolerance * known.pages;
+      const { owner, memory, pages } = isCurrent
+        ? known
+        : {
+            owner: typeof known?.owner === 'number' ? known.owner : ownerOf(pid),
+            memory: memoryOf(pid),
+            pages: pagesNow,
+          };
       last.set(pid, { pid, startTime, pages, owner, memory, threads, totalCpuMs });
       return { pid, owner, memory, threads, cpuMs: totalCpuMs - (known?.totalCpuMs ?? 0) };
     });

@@ -30,7 +30,9 @@ export class DataMeter {
     const unmeasured = directories.find((directory) => !this.#sizes.has(directory));
     for (const directory of [oldest, unmeasured].filter((each) => each !== undefined)) {
       const uses = await Promise.all(
-        (await readdir(directory)).map((node) => diskUseOf(dataDirectoryIn(directory, node))),
+        (await readdir(directory, { withFileTypes: true }))
+          .filter((entry) => entry.isDirectory())
+          .map(({ name }) => diskUseOf(dataDirectoryIn(directory, name))),
       );
       this.#sizes.delete(directory);
       this.#sizes.set(directory, uses.map(({ bytes }) => bytes).filter(Number.isFinite));
