@@ -4,7 +4,8 @@ import { promptPollGapMs } from '../../support/overload.ts';
 import { lostElections } from '../diagnosis/lost-elections.ts';
 import { listed, nsPerMs, seconds } from '../format.ts';
 import { overloaded, type Evidence, type PropertyFinding } from '../property.ts';
-import { evidenceOf, type Diagnosis, type Explanation, type CheckView } from './check-view.ts';
+import type { CheckView } from './check-view.ts';
+import { evidenceOf, type Diagnosis, type Explanation } from './stall-evidence.ts';
 import type { Poll } from '../facts/polls.ts';
 import { configurationsBetween } from '../facts/facts.ts';
 
@@ -19,37 +20,37 @@ interface Campaign {
 }
 
 export function explainNoLeader(view: CheckView): Explanation {
-  const { facts, phase, span } = view;
-  const isIdle = view.exchanges().length > 0 && voteRequests(view, phase.sinceNs).length === 0;
-  const isLeaderless = phase.statuses.values().every(({ value }) => value.status.role !== 'leader');
-  const missing = phase.voters.filter((node) => !phase.statuses.has(node));
+  const { facts, check, span } = view;
+  const isIdle = view.exchanges().length > 0 && voteRequests(view, check.sinceNs).length === 0;
+  const isLeaderless = check.statuses.values().every(({ value }) => value.status.role !== 'leader');
+  const missing = check.voters.filter((node) => !check.statuses.has(node));
   const disagreement = missing.length > 0 ? `${listed(missing)} reported no status` : 'their terms differed';
   return {
     expected: 'agree on a leader',
-    actual: `${phase.leader === undefined ? 'none was elected' : disagreement} for ${seconds(span.toNs - phase.sinceNs)}`,
+    actual: `${check.leader === undefined ? 'none was elected' : disagreement} for ${seconds(span.toNs - check.sinceNs)}`,
     details: lostElections(facts, span),
     ...(isIdle && isLeaderless && { rule: 'voters-campaign' }),
   };
 }
 
 /** Returns the statuses of each term that began during the check. */
-export function newTerms({ facts, phase, span }: CheckView): Poll[][] {
+export function newTerms({ facts, check, span }: CheckView): Poll[][] {
   const polls = facts.polls.filter(
-    ({ node, askedNs }) => phase.voters.includes(node) && askedNs >= span.fromNs && askedNs < span.toNs,
+    ({ node, askedNs }) => check.voters.includes(node) && askedNs >= span.fromNs && askedNs < span.toNs,
   );
   const [, ...terms] = Map.groupBy(polls, ({ status }) => status.term).values();
   return terms;
 }
 
 export function explainUnstableLeader(view: CheckView): Explanation {
-  const { facts, phase, span } = view;
+  const { facts, check, span } = view;
   const campaigns = [...Map.groupBy(voteRequests(view, span.fromNs), ({ term }) => term).values()].flatMap(
-    ([first]) => (first !== undefined && phase.leaders.has(first.term) ? [first] : []),
+    ([first]) => (first !== undefined && check.leaders.has(first.term) ? [first] : []),
   );
   return {
     expected:
-      phase.stableMs === 0 ? 'keep one leader' : `keep one leader for ${seconds(phase.stableMs * nsPerMs)}`,
-    actual: `their term changed ${newTerms(view).length} times, and ${phase.leaders.size} terms had a leader`,
+      check.stableMs === 0 ? 'keep one leader' : `keep one leader for ${seconds(check.stableMs * nsPerMs)}`,
+    actual: `their term changed ${newTerms(view).length} times, and ${check.leaders.size} terms had a leader`,
     details: lostElections(facts, span),
     ...diagnose(view, campaigns),
   };
@@ -60,12 +61,12 @@ export function explainUnstableLeader(view: CheckView): Explanation {
  * the same code, so every follower must have done so repeatedly, and have followed the leader in between.
  */
 export function needlessPreVotes(view: CheckView): PropertyFinding | undefined {
-  const { facts, phase, span } = view;
-  const { leader, writtenNs = span.toNs } = phase;
+  const { facts, check, span } = view;
+  const { leader, writtenNs = span.toNs } = check;
   // A node that may have been removed can make the followers campaign.
   if (new Set(configurationsBetween(facts, span.fromNs, span.toNs)).size > 1) return undefined;
   const requests = voteRequests(view, writtenNs);
-  const followers = phase.voters.filter((node) => node !== leader);
+  const followers = check.voters.filter((node) => node !== leader);
   if (leader === undefined || followers.length === 0 || requests.length === 0) return undefined;
   const series = followers.map((node) => {
     const following = facts.pollsByNode.get(node)?.filter(({ status }) => status.leader === leader) ?? [];
@@ -75,10 +76,10 @@ export function needlessPreVotes(view: CheckView): PropertyFinding | undefined {
     );
   });
   if (series.some(({ length }) => length < campaignsMin)) return undefined;
-  const campaigns = series.flat().map((campaign) => ({ ...campaign, term: phase.term }));
+  const campaigns = series.flat().map((campaign) => ({ ...campaign, term: check.term }));
   const evidence = evidenceOf(view, {
     expected: 'keep following one leader',
-    actual: `${listed(followers)} campaigned ${campaigns.length} times while ${leader} led term ${phase.term}`,
+    actual: `${listed(followers)} campaigned ${campaigns.length} times while ${leader} led term ${check.term}`,
     ...diagnose(view, campaigns),
   });
   return series.every((own) => own.filter(({ atNs }) => wasPrompt(view, atNs)).length >= campaignsMin)
@@ -86,11 +87,11 @@ export function needlessPreVotes(view: CheckView): PropertyFinding | undefined {
     : excused(evidence);
 }
 
-function voteRequests({ facts: { messages = [] }, phase, span }: CheckView, fromNs: number): Campaign[] {
+function voteRequests({ facts: { messages = [] }, check, span }: CheckView, fromNs: number): Campaign[] {
   return messages
     .filter(({ time }) => time >= fromNs && time <= span.toNs)
     .flatMap((line) =>
-      'call' in line && line.call.type === 'RequestVote' && phase.voters.includes(line.from)
+      'call' in line && line.call.type === 'RequestVote' && check.voters.includes(line.from)
         ? [{ node: line.from, atNs: line.time, term: line.call.term - 1 }]
         : [],
     );
@@ -98,15 +99,15 @@ function voteRequests({ facts: { messages = [] }, phase, span }: CheckView, from
 
 /** Names a rule only if it explains most of the campaigns. */
 function diagnose(view: CheckView, campaigns: readonly Campaign[]): Diagnosis {
-  const { facts, phase } = view;
+  const { facts, check } = view;
   if (campaigns.length < campaignsMin || view.exchanges().length === 0) return {};
   const byFollowers = campaigns
-    .filter(({ node, term }) => node !== phase.leaders.get(term))
+    .filter(({ node, term }) => node !== check.leaders.get(term))
     .map((campaign) => ({ ...campaign, silenceMs: silenceBefore(view, campaign) / nsPerMs }));
   const early = byFollowers.filter(({ silenceMs }) => silenceMs < facts.plan.electionMs[0]);
   const last = early.at(-1) ?? byFollowers.at(-1);
   if (last === undefined) return { details: ['Each leader started the next election itself.'] };
-  const leader = phase.leaders.get(last.term) ?? '';
+  const leader = check.leaders.get(last.term) ?? '';
   const campaigned = `At ${seconds(last.atNs)}, ${last.node} campaigned against ${leader}`;
   if (2 * early.length > campaigns.length) {
     const details = [`${campaigned}, whose heartbeats it was receiving.`];
@@ -131,9 +132,9 @@ function silenceBefore(
 }
 
 /** Returns whether the lab and every voter kept up with the status polls in the election timeout before `atNs`. */
-export function wasPrompt({ facts, phase }: CheckView, atNs: number): boolean {
+export function wasPrompt({ facts, check }: CheckView, atNs: number): boolean {
   const fromNs = atNs - facts.plan.electionMs[1] * nsPerMs;
-  return phase.voters.every((node) => {
+  return check.voters.every((node) => {
     const times = [0, ...(facts.pollsByNode.get(node) ?? []).map(({ answeredNs }) => answeredNs)];
     return times.every((timeNs, at) => {
       const nextNs = times[at + 1] ?? atNs;

@@ -4,28 +4,29 @@ import type { Call } from '../../formats/history/rpc.ts';
 import { describeResult } from '../describe-operation.ts';
 import { counted, listed, seconds } from '../format.ts';
 import { rejectedAt, type RpcExchange } from '../invariants/messages/message-index.ts';
-import type { Diagnosis, Explanation, CheckView } from './check-view.ts';
+import type { CheckView } from './check-view.ts';
+import type { Diagnosis, Explanation } from './stall-evidence.ts';
 
 export function explainStall(view: CheckView): Explanation {
-  const { facts, phase, span } = view;
-  const waited = seconds(span.toNs - phase.sinceNs);
-  if (phase.goal === 'stability') return { expected: 'keep its leader', actual: 'a node stopped responding' };
-  if (phase.goal === 'visibility')
+  const { facts, check, span } = view;
+  const waited = seconds(span.toNs - check.sinceNs);
+  if (check.goal === 'stability') return { expected: 'keep its leader', actual: 'a node stopped responding' };
+  if (check.goal === 'visibility')
     return {
       expected: 'return a new write at every member',
-      actual: `${listed(phase.outdated ?? [])} kept returning an older value for ${waited}`,
+      actual: `${listed(check.outdated ?? [])} kept returning an older value for ${waited}`,
     };
-  const diagnosis = phase.goal === 'read' ? {} : diagnose(view);
-  if (phase.goal === 'catch-up') {
-    const whose = phase.leader === undefined ? '' : ` of the leader ${phase.leader}`;
-    const actual = `${listed(phase.lagging)} stayed behind index ${phase.targetIndex}${whose} for ${waited}`;
+  const diagnosis = check.goal === 'read' ? {} : diagnose(view);
+  if (check.goal === 'catch-up') {
+    const whose = check.leader === undefined ? '' : ` of the leader ${check.leader}`;
+    const actual = `${listed(check.lagging)} stayed behind index ${check.targetIndex}${whose} for ${waited}`;
     return { expected: 'apply the same entries', actual, ...diagnosis };
   }
   const requests = facts.operations.filter(
-    ({ f, startNs }) => f === phase.goal && startNs >= span.fromNs && startNs < span.toNs,
+    ({ f, startNs }) => f === check.goal && startNs >= span.fromNs && startNs < span.toNs,
   );
   return {
-    expected: phase.goal === 'read' ? `serve a read of ${requests.at(-1)?.key}` : 'commit a write',
+    expected: check.goal === 'read' ? `serve a read of ${requests.at(-1)?.key}` : 'commit a write',
     actual: `none succeeded for ${waited}`,
     details: counted(requests.map(describeResult)),
     ...diagnosis,
@@ -33,12 +34,12 @@ export function explainStall(view: CheckView): Explanation {
 }
 
 function diagnose(view: CheckView): Diagnosis {
-  const { leader, goal, lagging, voters, targetIndex = 0 } = view.phase;
+  const { leader, goal, lagging, voters, targetIndex = 0 } = view.check;
   const sent = sentByLeader(view);
   if (leader === undefined || sent.length === 0) return {};
   const sentEnd = highest(sent, ({ request }) => endOf(request));
   const needed =
-    goal === 'write' ? Math.max(sentEnd, view.phase.status(leader)?.lastLogIndex ?? 0) : targetIndex;
+    goal === 'write' ? Math.max(sentEnd, view.check.status(leader)?.lastLogIndex ?? 0) : targetIndex;
   const followers = (goal === 'write' ? voters : lagging).filter((node) => node !== leader);
   const toFollowers = sent.filter(({ to }) => followers.includes(to));
   const [stuck] = followers.flatMap((node) => diagnoseFollower(leader, node, toFollowers, needed) ?? []);
@@ -80,7 +81,7 @@ function diagnoseFollower(
   return { rule: 'followers-catch-up', node: leader, details };
 }
 
-export function sentByLeader({ phase: { leader, term }, exchanges }: CheckView): RpcExchange[] {
+export function sentByLeader({ check: { leader, term }, exchanges }: CheckView): RpcExchange[] {
   return exchanges().filter(
     ({ from, request }) => from === leader && request.term === term && endOf(request) >= 0,
   );

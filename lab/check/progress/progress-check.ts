@@ -1,27 +1,23 @@
+import { certainVoters } from '../../formats/history/configurations.ts';
 import type {
+  ChangeEvent,
   ClientEvent,
   HistoryEvent,
   NodeId,
-  Status,
-  ChangeEvent,
   ProgressDemand,
+  Status,
 } from '../../formats/history/history.ts';
-import type { ClusterState } from './cluster-state.ts';
-import { stallLimitMs } from './limits.ts';
-import {
-  appliedIn,
-  type Goal,
-  type Majority,
-  type StatusEvent,
-  type CheckedState,
-} from './progress-state.ts';
-import { LocalViews } from './local-views.ts';
-import { countedShare } from './promptness.ts';
-import { goalOf, hasStalled } from './rule.ts';
-import { StallTimer } from './stall-timer.ts';
-import { certainVoters } from '../../formats/history/configurations.ts';
 import { isClientEvent } from '../../formats/history/operations.ts';
 import { nsPerMs } from '../format.ts';
+import type { ClusterState } from './cluster-state.ts';
+import { Leadership } from './leadership.ts';
+import { stallLimitMs } from './limits.ts';
+import { LocalViews } from './local-views.ts';
+import { appliedIn, type Goal, type Majority, type StatusEvent } from './progress-state.ts';
+import { CountedTime } from './promptness.ts';
+import { Requests } from './requests.ts';
+import { goalOf, hasStalled, type CheckedState } from './rule.ts';
+import { StallTimer, type IndexSource } from './stall-timer.ts';
 
 type CheckEvent = Extract<HistoryEvent, { f: 'progress-check' }>;
 
@@ -35,70 +31,201 @@ export function isUnmet(outcome: ProgressOutcome): boolean {
   return outcome === 'stalled' || outcome === 'open';
 }
 
-/** The runner records an event at least this often during a check. A longer gap is the lab's, and does not count. */
-export const eventGapMsMax = 500;
+/** Where a majority stood after the latest event. The cluster moves on after a check has ended, so this is stored. */
+interface Standing extends Pick<CheckedState, 'voters' | 'hasTerms' | 'lagging' | 'goal'> {
+  readonly majority: Majority;
+}
 
-/** Collects what the events of one progress check show, and applies `rule.ts` after each. */
+/**
+ * Follows one progress check through its events, and applies `rule.ts` after each.
+ *
+ * Four transitions change its state: `#enterTerm`, `#serve`, `#advance` and `#close`. These invariants hold after every
+ * event, and `progress-check.test.ts` checks them on random histories:
+ *
+ * 1. `nodes` never changes, and `voters` and `lagging` are among `majority.members`, which are among `nodes`.
+ * 2. `start.time <= sinceNs`, and `sinceNs` never decreases.
+ * 3. `writtenNs` and `targetIndex` belong to `term`: a new term discards both. No node lags without a `targetIndex`.
+ * 4. `outcome` is `open` until `end` is set. After that, the check takes no event.
+ * 5. `met` implies that `goal` is `done`, and `stalled` that it is not, and that the limit has passed since `sinceNs`.
+ */
 export class ProgressCheck implements CheckedState {
+  /** The event that began the check, and says what is demanded. */
   readonly start: CheckEvent;
-  readonly demand: ProgressDemand;
-  end: HistoryEvent | undefined;
-  outcome: ProgressOutcome = 'open';
-  goal: Goal = 'leader';
-  hasTerms = false;
-  lagging: readonly NodeId[] = [];
-  majority: Majority;
-  voters: readonly NodeId[];
-  readonly statuses = new Map<NodeId, StatusEvent>();
-  readonly leaders = new Map<number, NodeId>();
+  /** Measures for how long the majority has not advanced. */
   readonly timer: StallTimer;
-  term = -1;
-  targetIndex: number | undefined;
+  /** When the majority last advanced. */
   sinceNs: number;
-  /** How much time has not counted, because the machine was busy. */
-  uncountedMs = 0;
-  readonly #cluster: ClusterState;
-  readonly #servedNs = new Map<Goal, number>();
-  /** The processes whose open operation began in this check. */
-  readonly #invoked = new Set<number>();
-  /** The nodes that have failed a request since the last advance. */
-  readonly #failing = new Set<NodeId>();
-  readonly #respondedNs: Map<NodeId, number>;
-  readonly #views: LocalViews | undefined;
+  /** The applied index that the members must reach. Undefined until the leader is known to have committed. */
+  targetIndex: number | undefined;
+  #standing: Standing;
+  #result: { readonly outcome: ProgressOutcome; readonly end: HistoryEvent } | undefined;
+  /** Whether captured messages show the replication, so that the limit need not allow for an unseen search of a log. */
   #seesReplication = false;
-  #nowNs: number;
-  #lateNs = -Infinity;
+
+  // Each of these follows one kind of evidence. Only `#cluster` knows of events before the check.
+  readonly #cluster: ClusterState;
+  readonly #leadership = new Leadership();
+  readonly #requests = new Requests();
+  readonly #time: CountedTime;
+  readonly #views: LocalViews | undefined;
 
   constructor(start: CheckEvent, majority: Majority, cluster: ClusterState) {
     this.start = start;
-    this.demand = start.value;
-    this.majority = majority;
+    this.sinceNs = start.time;
     this.#cluster = cluster;
-    this.voters = this.#votersIn(majority);
+    this.#time = new CountedTime(start.time);
     const readsShowLag = start.value.catchesUp === true && cluster.guarantees.localReads !== 'none';
     this.#views = readsShowLag ? new LocalViews() : undefined;
-    this.sinceNs = this.#nowNs = start.time;
-    this.#respondedNs = new Map(majority.nodes.map((node) => [node, start.time]));
     const ends = cluster.statuses.values().map(({ value }) => value.status.lastLogIndex ?? 0);
     this.timer = new StallTimer(Math.max(0, ...ends, ...cluster.applied.values()));
-    this.#updateGoal();
+    this.#standing = { ...this.#withVoters(majority), hasTerms: false, lagging: [], goal: 'leader' };
+    this.#reassess();
   }
 
-  get nodes(): readonly NodeId[] {
-    return this.majority.nodes;
+  /** @param majority the nodes that must make progress after the event */
+  take(event: HistoryEvent, majority: Majority | undefined): void {
+    if (this.#result !== undefined) throw new RangeError('a progress check takes no event after its end');
+    if (majority?.nodes.join() !== this.nodes.join()) {
+      this.#close('void', event);
+      return;
+    }
+    const { advances } = this.timer;
+    if (majority !== this.majority) this.#standing = { ...this.#standing, ...this.#withVoters(majority) };
+    this.timer.pass(this.#time.passTo(event.time, majority.members, this.#cluster.delays));
+    this.#takeEvidence(event);
+    this.#reassess();
+    this.timer.see(['goal', this.goal, this.#requests.servedNs.size, majority.members]);
+    if (this.timer.advances > advances) this.#advance(event.time);
+
+    if (this.goal === 'done') this.#close('met', event);
+    else if (hasStalled(this)) this.#close(this.#mayBeDisrupted ? 'void' : 'stalled', event);
+    else if (event.f === 'progress-check' && event.value.stage === 'ends') this.#close('open', event);
   }
+
+  /** The next leader must commit a write of its own, and gives a new target. */
+  #enterTerm(wasPrompt: boolean): void {
+    this.timer.seeNewTerm(wasPrompt);
+    this.#requests.servedNs.delete('write');
+    this.targetIndex = undefined;
+  }
+
+  /** A request of this kind has succeeded for the first time. */
+  #serve(request: Goal, nowNs: number): void {
+    this.#requests.servedNs.set(request, nowNs);
+    // With terms, the leader's next status gives an index that includes this write.
+    if (request === 'write') this.targetIndex = this.hasTerms ? undefined : Math.max(0, ...this.#applied);
+  }
+
+  /** The majority has reached a new milestone, so a stall needs new failures. */
+  #advance(nowNs: number): void {
+    this.sinceNs = nowNs;
+    this.#requests.failing.clear();
+  }
+
+  #close(outcome: Exclude<ProgressOutcome, 'advice'>, end: HistoryEvent): void {
+    this.#result = { outcome: this.isAdvisory && isUnmet(outcome) ? 'advice' : outcome, end };
+  }
+
+  #takeEvidence(event: HistoryEvent): void {
+    if (isClientEvent(event)) this.#takeOperation(event);
+    if (event.f === 'progress-check') this.#seesReplication = event.value.seesMessages === true;
+    if (!('node' in event) || !this.nodes.includes(event.node)) return;
+    if (event.f === 'status' || event.f === 'partial-status') {
+      if (event.value.asked < this.start.time) return;
+      this.#time.seeResponse(event.node, event.time);
+      if (event.f === 'status') this.#takeStatus(event);
+      for (const field of ['lastLogIndex', 'commitIndex', 'appliedIndex'] as const)
+        if (field !== 'lastLogIndex' || event.value.status.role !== 'leader')
+          this.#takeIndex([event.node, field], event.value.status[field] ?? 0);
+    } else if (event.f === 'replication') {
+      const { leader, response, index, offset = 0 } = event.value;
+      if (offset > 0) this.timer.see(['snapshot-offset', event.node, leader, offset]);
+      this.#takeIndex([event.node, response, leader], index);
+    } else if (event.f === 'change-membership') this.#takeRequest('change', event);
+  }
+
+  /** Only a write can depend on entries beyond the target. A store may append those by itself, or for each failed change. */
+  #takeIndex(source: IndexSource, index: number): void {
+    if (this.goal === 'write' || index <= (this.targetIndex ?? Infinity)) this.timer.seeIndex(source, index);
+  }
+
+  #takeOperation(event: ClientEvent): void {
+    if (!this.#requests.admit(event)) return;
+    this.#views?.see(event);
+    const isDemanded =
+      event.f === 'write' || (event.f === 'read' && event.key === (this.demand.key ?? event.key));
+    this.#takeRequest(isDemanded ? event.f : undefined, event);
+  }
+
+  #takeRequest(request: Goal | undefined, { type, node, time }: ClientEvent | ChangeEvent): void {
+    if (type === 'invoke' || type === 'fail') this.timer.seeRequest(type === 'invoke' ? 1 : -1);
+    if (type === 'invoke' || request === undefined || !this.servers.includes(node)) return;
+    if (type === 'ok' && !this.hasServed(request)) this.#serve(request, time);
+    if (type !== 'ok' && request === this.goal) this.#requests.failing.add(node);
+  }
+
+  #takeStatus(event: StatusEvent): void {
+    const { plan, writtenTerm } = this.#cluster;
+    const wasPrompt = this.#time.hasCountedFor(plan.electionMs[1]);
+    const { isNewTerm, isNewLeader } = this.#leadership.take(event, this.voters.includes(event.node));
+    if (isNewTerm) this.#enterTerm(wasPrompt);
+    if (isNewLeader && wasPrompt) this.timer.seeNewLeader();
+    // A leader without a no-op entry need not know or spread the commit index before its first write.
+    const hasCommitted = this.writtenNs !== undefined || writtenTerm === this.term;
+    if (event.node === this.leader && hasCommitted && event.value.asked >= (this.writtenNs ?? 0))
+      this.targetIndex ??= appliedIn(event) ?? 0;
+  }
+
+  /** The goal comes last, because `goalOf` reads the rest of the standing. */
+  #reassess(): void {
+    const { leaderTerm, statuses, applied } = this.#cluster;
+    const hasTerms = leaderTerm !== undefined && this.voters.every((node) => statuses.has(node));
+    const lagging = this.majority.members.filter(
+      (node) => (applied.get(node) ?? Infinity) < (this.targetIndex ?? 0),
+    );
+    this.#standing = { ...this.#standing, hasTerms, lagging };
+    this.#standing = { ...this.#standing, goal: goalOf(this) };
+  }
+
+  #withVoters(majority: Majority): Pick<Standing, 'majority' | 'voters'> {
+    const voters = certainVoters(this.#cluster.conditions.possible);
+    return { majority, voters: voters.filter((node) => majority.members.includes(node)) };
+  }
+
+  // The rest only reads the state. `ProgressState` and `CheckedState` describe these values.
+
+  get demand(): ProgressDemand { return this.start.value; }
+
+  get stableMs(): number { return this.demand.stableMs ?? 0; }
+
+  get outcome(): ProgressOutcome { return this.#result?.outcome ?? 'open'; }
+
+  get end(): HistoryEvent | undefined { return this.#result?.end; }
+
+  get majority(): Majority { return this.#standing.majority; }
+
+  get nodes(): readonly NodeId[] { return this.majority.nodes; }
+
+  get voters(): readonly NodeId[] { return this.#standing.voters; }
+
+  get hasTerms(): boolean { return this.#standing.hasTerms; }
+
+  get lagging(): readonly NodeId[] { return this.#standing.lagging; }
+
+  get goal(): Goal { return this.#standing.goal; }
+
+  get statuses(): ReadonlyMap<NodeId, StatusEvent> { return this.#leadership.statuses; }
+
+  get leaders(): ReadonlyMap<number, NodeId> { return this.#leadership.leaders; }
+
+  get term(): number { return this.#leadership.term; }
+
+  get leader(): NodeId | undefined { return this.#leadership.leader; }
+
+  get uncountedMs(): number { return this.#time.uncountedMs; }
 
   get isAdvisory(): boolean {
     return this.majority.cuts.length > 0 && !this.#cluster.guarantees.survivesPartialPartitions;
-  }
-
-  get stableMs(): number {
-    return this.demand.stableMs ?? 0;
-  }
-
-  get leader(): NodeId | undefined {
-    const node = this.leaders.get(this.term);
-    return node !== undefined && this.status(node)?.role === 'leader' ? node : undefined;
   }
 
   /** The nodes of which one must serve. If the voters must agree on a leader, that leader must. */
@@ -112,7 +239,7 @@ export class ProgressCheck implements CheckedState {
   }
 
   get writtenNs(): number | undefined {
-    return this.#servedNs.get('write');
+    return this.#requests.servedNs.get('write');
   }
 
   get keptLeaderMs(): number {
@@ -121,10 +248,10 @@ export class ProgressCheck implements CheckedState {
   }
 
   get hasFailedRequests(): boolean {
-    if (this.goal === 'change') return this.#failing.size > 0;
+    if (this.goal === 'change') return this.#requests.failing.size > 0;
     if (this.goal === 'visibility') return this.#views?.haveResponded(this.outdated) === true;
     return (
-      (this.goal !== 'read' && this.goal !== 'write') || this.servers.every((node) => this.#failing.has(node))
+      (this.goal !== 'read' && this.goal !== 'write') || this.servers.every((node) => this.#requests.failing.has(node))
     );
   }
 
@@ -146,29 +273,7 @@ export class ProgressCheck implements CheckedState {
   }
 
   hasServed(request: Goal): boolean {
-    return this.#servedNs.has(request);
-  }
-
-  /** @param majority the nodes that must make progress after the event */
-  take(event: HistoryEvent, majority: Majority | undefined): void {
-    if (majority?.nodes.join() !== this.nodes.join()) this.outcome = 'void';
-    else {
-      const { advances } = this.timer;
-      if (majority !== this.majority) [this.majority, this.voters] = [majority, this.#votersIn(majority)];
-      this.#passTime(event.time);
-      this.#see(event);
-      this.#updateGoal();
-      this.timer.see(`${majority.members.join()} owe ${this.goal} after ${this.#servedNs.size} requests`);
-      if (this.timer.advances > advances) {
-        this.sinceNs = event.time;
-        this.#failing.clear();
-      }
-      if (this.goal === 'done') this.outcome = 'met';
-      else if (hasStalled(this)) this.outcome = this.#mayBeDisrupted ? 'void' : 'stalled';
-    }
-    if (this.outcome !== 'open' || (event.f === 'progress-check' && event.value.stage === 'ends'))
-      this.end = event;
-    if (this.isAdvisory && this.end !== undefined && isUnmet(this.outcome)) this.outcome = 'advice';
+    return this.#requests.servedNs.has(request);
   }
 
   /** Whether a connected node may have been removed, which lets it depose correct leaders. */
@@ -181,95 +286,6 @@ export class ProgressCheck implements CheckedState {
 
   get #applied(): number[] {
     return this.majority.members.flatMap((node) => this.#cluster.applied.get(node) ?? []);
-  }
-
-  #updateGoal(): void {
-    const { leaderTerm, statuses, applied } = this.#cluster;
-    this.hasTerms = leaderTerm !== undefined && this.voters.every((node) => statuses.has(node));
-    this.lagging = this.majority.members.filter(
-      (node) => (applied.get(node) ?? Infinity) < (this.targetIndex ?? 0),
-    );
-    this.goal = goalOf(this);
-  }
-
-  #votersIn({ members }: Majority): NodeId[] {
-    return certainVoters(this.#cluster.conditions.possible).filter((node) => members.includes(node));
-  }
-
-  #passTime(nowNs: number): void {
-    const ms = Math.min(eventGapMsMax, (nowNs - this.#nowNs) / nsPerMs);
-    const share = countedShare(this.majority.members, this.#respondedNs, this.#cluster.delays, nowNs);
-    this.timer.pass(share * ms);
-    this.uncountedMs += (1 - share) * ms;
-    this.#nowNs = nowNs;
-    if (share < 1) this.#lateNs = nowNs;
-  }
-
-  #see(event: HistoryEvent): void {
-    if (isClientEvent(event)) this.#seeOperation(event);
-    if (event.f === 'progress-check') this.#seesReplication = event.value.seesMessages === true;
-    if (!('node' in event) || !this.nodes.includes(event.node)) return;
-    if (event.f === 'status' || event.f === 'partial-status') {
-      if (event.value.asked < this.start.time) return;
-      this.#respondedNs.set(event.node, event.time);
-      if (event.f === 'status') this.#seeStatus(event);
-      for (const field of ['lastLogIndex', 'commitIndex', 'appliedIndex'] as const)
-        if (field !== 'lastLogIndex' || event.value.status.role !== 'leader')
-          this.#seeIndex(event.node, field, event.value.status[field] ?? 0);
-    } else if (event.f === 'replication') {
-      const { leader, response, index, offset = 0 } = event.value;
-      if (offset > 0) this.timer.see(`${event.node} receives byte ${offset} from ${leader}`);
-      this.#seeIndex(event.node, `${response} from ${leader}`, index);
-    } else if (event.f === 'change-membership') this.#seeRequest('change', event);
-  }
-
-  /** Only a write can depend on entries beyond the target. A store may append those by itself, or for each failed change. */
-  #seeIndex(node: NodeId, name: string, index: number): void {
-    if (this.goal === 'write' || index <= (this.targetIndex ?? Infinity))
-      this.timer.seeIndex(`${node} ${name}`, index);
-  }
-
-  #seeOperation(event: ClientEvent): void {
-    if (event.type === 'invoke') this.#invoked.add(event.process);
-    else if (!this.#invoked.delete(event.process)) return;
-    this.#views?.see(event);
-    const isDemanded =
-      event.f === 'write' || (event.f === 'read' && event.key === (this.demand.key ?? event.key));
-    this.#seeRequest(isDemanded ? event.f : undefined, event);
-  }
-
-  #seeRequest(request: Goal | undefined, { type, node, time }: ClientEvent | ChangeEvent): void {
-    if (type === 'invoke' || type === 'fail') this.timer.seeRequest(type === 'invoke' ? 1 : -1);
-    if (type === 'invoke' || request === undefined || !this.servers.includes(node)) return;
-    if (type !== 'ok') {
-      if (request === this.goal) this.#failing.add(node);
-    } else if (!this.hasServed(request)) {
-      this.#servedNs.set(request, time);
-      // With terms, the leader's next status gives an index that includes this write.
-      if (request === 'write') this.targetIndex = this.hasTerms ? undefined : Math.max(0, ...this.#applied);
-    }
-  }
-
-  #seeStatus(event: StatusEvent): void {
-    const { node, time, value } = event;
-    const { role, term } = value.status;
-    const { plan, writtenTerm } = this.#cluster;
-    this.statuses.set(node, event);
-    const wasPrompt = time - this.#lateNs > plan.electionMs[1] * nsPerMs;
-    if (term > this.term && (role === 'leader' || this.voters.includes(node))) {
-      this.term = term;
-      this.timer.seeNewTerm(wasPrompt);
-      this.#servedNs.delete('write');
-      this.targetIndex = undefined;
-    }
-    if (role === 'leader' && !this.leaders.has(term)) {
-      this.leaders.set(term, node);
-      if (wasPrompt) this.timer.seeNewLeader();
-    }
-    // A leader without a no-op entry need not know or spread the commit index before its first write.
-    const hasCommitted = this.writtenNs !== undefined || writtenTerm === this.term;
-    if (node === this.leader && hasCommitted && value.asked >= (this.writtenNs ?? 0))
-      this.targetIndex ??= appliedIn(event) ?? 0;
   }
 
   /** Returns how many entries of the leader's log a member has not applied. */

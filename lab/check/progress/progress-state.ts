@@ -1,6 +1,5 @@
 import type { HistoryEvent, NodeId, ProgressDemand, Status } from '../../formats/history/history.ts';
 import type { Component } from '../facts/majorities.ts';
-import { StallTimer } from './stall-timer.ts';
 
 export type StatusEvent = Extract<HistoryEvent, { f: 'status' }>;
 
@@ -57,18 +56,4 @@ export interface Majority {
   readonly candidates: readonly NodeId[];
   /** Those that are certainly voters or learners. */
   readonly members: readonly NodeId[];
-}
-
-/** What the rule needs besides. */
-export interface CheckedState extends ProgressState {
-  readonly demand: ProgressDemand;
-  readonly timer: StallTimer;
-  readonly limitMs: number;
-  /** Whether the nodes are under a partial partition that they do not claim to survive. */
-  readonly isAdvisory: boolean;
-  /** For how long all voters have kept the term since the write. */
-  readonly keptLeaderMs: number;
-  /** Whether every node that could serve the awaited request has failed it since the last advance. */
-  readonly hasFailedRequests: boolean;
-  hasServed(request: Goal): boolean;
 }

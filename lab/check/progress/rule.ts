@@ -6,7 +6,22 @@ import { majorityComponent } from '../facts/majorities.ts';
 import type { Conditions } from '../facts/periods.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { canWin, hasPairwiseMajority, hubsOf } from './partial-partitions.ts';
-import type { Goal, CheckedState, Majority } from './progress-state.ts';
+import type { Goal, Majority, ProgressState } from './progress-state.ts';
+import type { StallTimer } from './stall-timer.ts';
+
+/** What the rule reads of a check. */
+export interface CheckedState extends ProgressState {
+  readonly demand: ProgressDemand;
+  readonly timer: StallTimer;
+  readonly limitMs: number;
+  /** Whether the nodes are under a partial partition that they do not claim to survive. */
+  readonly isAdvisory: boolean;
+  /** For how long all voters have kept the term since the write. */
+  readonly keptLeaderMs: number;
+  /** Whether every node that could serve the awaited request has failed it since the last advance. */
+  readonly hasFailedRequests: boolean;
+  hasServed(request: Goal): boolean;
+}
 
 /** Returns the nodes that may owe progress: a connected majority of every configuration that may be in use. */
 export function majorityOf(

@@ -1,6 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { StallTimer } from './stall-timer.ts';
 
+const applied = ['n1', 'appliedIndex'] as const;
+
 /** Returns the second in which a limit of 5 s expires, if `each` happens in every second. */
 function expiry(each: (timer: StallTimer, second: number) => void): number | undefined {
   const timer = new StallTimer(20);
@@ -14,11 +16,11 @@ function expiry(each: (timer: StallTimer, second: number) => void): number | und
 
 test('the limit runs from the last new index', () => {
   expect(expiry(() => undefined)).toBe(5);
-  expect(expiry((timer, second) => timer.seeIndex('n1', Math.min(second, 12)))).toBe(17);
+  expect(expiry((timer, second) => timer.seeIndex(applied, Math.min(second, 12)))).toBe(17);
 });
 
 test('a loop is no progress', () => {
-  expect(expiry((timer, second) => timer.seeIndex('n1', second % 3))).toBe(8);
+  expect(expiry((timer, second) => timer.seeIndex(applied, second % 3))).toBe(8);
 });
 
 test.each([
@@ -27,7 +29,7 @@ test.each([
 ])('applying %s', (_, perSecond, expected) => {
   const second = expiry((timer, at) => {
     timer.seeRequest();
-    timer.seeIndex('n1', 30 + perSecond * at);
+    timer.seeIndex(applied, 30 + perSecond * at);
   });
   expect(second).toBe(expected);
 });

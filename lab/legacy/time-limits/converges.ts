@@ -19,7 +19,8 @@ import {
   newTerms,
   wasPrompt,
 } from '../../check/progress/explain-elections.ts';
-import { evidenceOf, viewOf, type CheckView } from '../../check/progress/check-view.ts';
+import { viewOf, type CheckView } from '../../check/progress/check-view.ts';
+import { evidenceOf } from '../../check/progress/stall-evidence.ts';
 import {
   explainStall,
   acknowledged,
@@ -119,7 +120,7 @@ function unstableLeader(view: CheckView, limitNs: number): PropertyFinding {
 
 /** Returns whether the leader was still repairing a log in the second half of the wait. No status shows that. */
 function isRepairing(view: CheckView): boolean {
-  const { phase, span } = view;
+  const { check: phase, span } = view;
   const middleNs = (phase.sinceNs + span.toNs) / 2;
   const sent = sentByLeader(view);
   const backlogEnd = highest(

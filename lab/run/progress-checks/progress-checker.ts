@@ -1,10 +1,10 @@
 import {
-  eventGapMsMax,
   isUnmet,
   type ProgressCheck,
   type ProgressOutcome,
 } from '../../check/progress/progress-check.ts';
 import { ProgressTracker } from '../../check/progress/progress-tracker.ts';
+import { eventGapMsMax } from '../../check/progress/promptness.ts';
 import { isViolation } from '../../check/progress/stalls.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ProgressDemand } from '../../formats/history/history.ts';

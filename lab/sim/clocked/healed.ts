@@ -109,7 +109,7 @@ class StallWatch {
     timer.pass(pollEveryMs);
     for (const { id, status } of connected)
       for (const field of ['lastLogIndex', 'appliedIndex'] as const)
-        timer.seeIndex(`${id} ${field}`, Math.min(status?.[field] ?? 0, this.#logEnd));
+        timer.seeIndex([id, field], Math.min(status?.[field] ?? 0, this.#logEnd));
     if (leader !== undefined && !this.#ledTerms.has(leader.term)) {
       this.#ledTerms.add(leader.term);
       timer.seeNewLeader();
