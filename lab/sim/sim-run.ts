@@ -211,6 +211,7 @@ function findingOf(
       'environment',
       'A simulated run reported an environment error. This is a bug in the lab.',
     );
-  const { name, evidence } = properties.find((property) => property.verdict === verdict) ?? unknown;
+  const outcome = verdict === 'fail' ? 'failed' : 'inconclusive';
+  const { name, evidence } = properties.find((property) => property.outcome === outcome) ?? unknown;
   return { property: name, message: evidence[0]?.summary ?? 'no evidence was given', atSeconds };
 }

@@ -24,7 +24,13 @@ export function viewOf(facts: Facts, check: ProgressState): CheckView {
     return index.hasGap ? [] : index.exchanges;
   };
   let exchanges: readonly RpcExchange[] | undefined;
-  return { facts, check, span, silent: silentVoters(check, span), exchanges: () => (exchanges ??= capture()) };
+  return {
+    facts,
+    check,
+    span,
+    silent: silentVoters(check, span),
+    exchanges: () => (exchanges ??= capture()),
+  };
 }
 
 /** A store without terms may report no status at all, so its silence means nothing. */

@@ -24,9 +24,13 @@ function violated(check: ProgressCheck, before: ReturnType<typeof stateOf>, even
     targetOfTerm: !isNewTerm || targetIndex === undefined || ('node' in event && event.node === check.leader),
     lagsBehindTarget: lagging.length === 0 || targetIndex !== undefined,
     openUntilEnd: end !== undefined || outcome === 'open',
-    final: before.end === undefined || (end === before.end && outcome === before.outcome && goal === before.goal),
+    final:
+      before.end === undefined || (end === before.end && outcome === before.outcome && goal === before.goal),
     met: outcome !== 'met' || goal === 'done',
-    stalled: outcome !== 'stalled' || end !== event || (goal !== 'done' && event.time - sinceNs >= check.limitMs * 1e6),
+    stalled:
+      outcome !== 'stalled' ||
+      end !== event ||
+      (goal !== 'done' && event.time - sinceNs >= check.limitMs * 1e6),
   };
   return Object.entries(invariants).flatMap(([name, holds]) => (holds ? [] : name));
 }

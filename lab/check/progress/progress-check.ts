@@ -194,35 +194,65 @@ export class ProgressCheck implements CheckedState {
 
   // The rest only reads the state. `ProgressState` and `CheckedState` describe these values.
 
-  get demand(): ProgressDemand { return this.start.value; }
+  get demand(): ProgressDemand {
+    return this.start.value;
+  }
 
-  get stableMs(): number { return this.demand.stableMs ?? 0; }
+  get stableMs(): number {
+    return this.demand.stableMs ?? 0;
+  }
 
-  get outcome(): ProgressOutcome { return this.#result?.outcome ?? 'open'; }
+  get outcome(): ProgressOutcome {
+    return this.#result?.outcome ?? 'open';
+  }
 
-  get end(): HistoryEvent | undefined { return this.#result?.end; }
+  get end(): HistoryEvent | undefined {
+    return this.#result?.end;
+  }
 
-  get majority(): Majority { return this.#standing.majority; }
+  get majority(): Majority {
+    return this.#standing.majority;
+  }
 
-  get nodes(): readonly NodeId[] { return this.majority.nodes; }
+  get nodes(): readonly NodeId[] {
+    return this.majority.nodes;
+  }
 
-  get voters(): readonly NodeId[] { return this.#standing.voters; }
+  get voters(): readonly NodeId[] {
+    return this.#standing.voters;
+  }
 
-  get hasTerms(): boolean { return this.#standing.hasTerms; }
+  get hasTerms(): boolean {
+    return this.#standing.hasTerms;
+  }
 
-  get lagging(): readonly NodeId[] { return this.#standing.lagging; }
+  get lagging(): readonly NodeId[] {
+    return this.#standing.lagging;
+  }
 
-  get goal(): Goal { return this.#standing.goal; }
+  get goal(): Goal {
+    return this.#standing.goal;
+  }
 
-  get statuses(): ReadonlyMap<NodeId, StatusEvent> { return this.#leadership.statuses; }
+  get statuses(): ReadonlyMap<NodeId, StatusEvent> {
+    return this.#leadership.statuses;
+  }
 
-  get leaders(): ReadonlyMap<number, NodeId> { return this.#leadership.leaders; }
+  get leaders(): ReadonlyMap<number, NodeId> {
+    return this.#leadership.leaders;
+  }
 
-  get term(): number { return this.#leadership.term; }
+  get term(): number {
+    return this.#leadership.term;
+  }
 
-  get leader(): NodeId | undefined { return this.#leadership.leader; }
+  get leader(): NodeId | undefined {
+    return this.#leadership.leader;
+  }
 
-  get uncountedMs(): number { return this.#time.uncountedMs; }
+  get uncountedMs(): number {
+    return this.#time.uncountedMs;
+  }
 
   get isAdvisory(): boolean {
     return this.majority.cuts.length > 0 && !this.#cluster.guarantees.survivesPartialPartitions;
@@ -251,7 +281,8 @@ export class ProgressCheck implements CheckedState {
     if (this.goal === 'change') return this.#requests.failing.size > 0;
     if (this.goal === 'visibility') return this.#views?.haveResponded(this.outdated) === true;
     return (
-      (this.goal !== 'read' && this.goal !== 'write') || this.servers.every((node) => this.#requests.failing.has(node))
+      (this.goal !== 'read' && this.goal !== 'write') ||
+      this.servers.every((node) => this.#requests.failing.has(node))
     );
   }
 

@@ -38,7 +38,7 @@ export type Unshrinkable = 'not-failed' | 'no-messages' | 'needs-cluster';
 
 export function failedRun(judgement: Judgement): FailedRun | Unshrinkable {
   const { properties, facts } = judgement;
-  const allFailed = properties.filter(({ verdict, concern }) => verdict === 'fail' && concern !== 'lab');
+  const allFailed = properties.filter(({ outcome }) => outcome === 'failed');
   // Prefer a failed property whose evidence names the faulty node. Such evidence is closer to the bug,
   // whereas other properties may show only its consequences.
   const failed = allFailed.find(({ evidence }) => detailsOf(evidence[0]) !== undefined) ?? allFailed[0];

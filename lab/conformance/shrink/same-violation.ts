@@ -2,6 +2,7 @@
  * Decides whether a reproducer shows the same bug as a failed run. docs/reference/reproducers.md explains the criteria
  * for users.
  */
+import { isFailure } from '../../check/check-result.ts';
 import { isLinearizability, linearizableWrites } from '../../check/properties/linearizable-writes.ts';
 import { configurations, stateMachineSafety } from '../../check/rules/causes.ts';
 import { causesOf, type RaftRuleName } from '../../check/rules/rules.ts';
@@ -76,7 +77,7 @@ export function observedViolations({
   cause,
   properties,
 }: Pick<Judgement, 'cause' | 'properties'>): readonly CheckName[] {
-  const failed = properties.filter(({ verdict }) => verdict === 'fail');
+  const failed = properties.filter(isFailure);
   const rules = failed.flatMap(({ evidence }) => evidence.flatMap(({ rule }) => rule ?? []));
   // A failed property is used only if its evidence names no rule. The exception is `linearizable`, which is
   // always used: non-linearizable responses reproduce the failure, whatever their cause.

@@ -1,8 +1,4 @@
-import {
-  isUnmet,
-  type ProgressCheck,
-  type ProgressOutcome,
-} from '../../check/progress/progress-check.ts';
+import { isUnmet, type ProgressCheck, type ProgressOutcome } from '../../check/progress/progress-check.ts';
 import { ProgressTracker } from '../../check/progress/progress-tracker.ts';
 import { eventGapMsMax } from '../../check/progress/promptness.ts';
 import { isViolation } from '../../check/progress/stalls.ts';

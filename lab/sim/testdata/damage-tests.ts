@@ -1,5 +1,6 @@
 /** Shared by `damage.sim.test.ts` and `damage.soak.test.ts`. */
 import { expect, test } from '@jest/globals';
+import { isFailure } from '../../check/check-result.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { withStorageFaults } from '../../formats/plan/generate/storage-faults.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
@@ -24,7 +25,7 @@ export function testSurvival(seeds: readonly number[]): void {
     const kinds = ['corrupt', 'kill', 'partition', 'power-cut'] as const;
     const plain = generatePlan({ ...options, seed, nodes: 3 + 2 * (seed % 2), durationMs: 10_000, kinds });
     const { judgement } = await simulated({ ...withStorageFaults(plain, kinds), workload: plain.workload });
-    expect(judgement.properties.filter(({ verdict }) => verdict === 'fail')).toEqual([]);
+    expect(judgement.properties.filter(isFailure)).toEqual([]);
     expect(judgement.facts.damaged.size).toBeGreaterThan(0);
   });
 }

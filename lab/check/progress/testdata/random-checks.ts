@@ -34,12 +34,18 @@ export function randomCheck(seed: number): RunBuilder {
     if (random.chance(chances.apply)) behind = Math.min(50, behind + 1);
     if (random.chance(chances.busy / 8)) run.observe(ms, { f: 'processor-wait', value: { ms: 1_000 } });
     if (random.chance(chances.apply / 4)) {
-      const value = { leader, response: random.pick(['accepts', 'rejects']), index: behind, offset: random.int(0, 2) };
+      const value = {
+        leader,
+        response: random.pick(['accepts', 'rejects']),
+        index: behind,
+        offset: random.int(0, 2),
+      };
       run.observe(ms, { f: 'replication', node: 'n3', value });
     }
     for (const [process, node] of nodes.entries()) {
       const role = node === leader ? 'leader' : 'follower';
-      if (!random.chance(chances.silence)) run.status(ms, node, { role, term, appliedIndex: node === 'n3' ? behind : 50 });
+      if (!random.chance(chances.silence))
+        run.status(ms, node, { role, term, appliedIndex: node === 'n3' ? behind : 50 });
       if (!random.chance(0.25)) continue;
       const outcome = random.chance(chances.success) ? 'ok' : 'fail';
       const call = { process, node, from: ms + 10, to: ms + 20, outcome } as const;
