@@ -8,12 +8,13 @@ import type { Endpoint } from '../adapters/endpoint.ts';
 import type { PeerEvents, PeerSimulator } from '../adapters/peers/peer-simulator.ts';
 import type { StoredData } from '../disks/file-damage.ts';
 import type { DiskRecording } from '../disks/recording.ts';
-import type { Damage, ExitExcuse, LocalReads, NodeId } from '../formats/history/history.ts';
+import type { Damage, ExitExcuse, NodeId } from '../formats/history/history.ts';
 import type { MessageLine } from '../formats/history/messages.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
 import type { Links } from '../network/links.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import type { LabError } from '../support/lab-error.ts';
+import type { Guarantees } from '../formats/history/guarantees.ts';
 
 export interface MemberLimits {
   /** Whether a removed node can be added again. */
@@ -153,14 +154,12 @@ export type DamageData = (data: StoredData) => Promise<Damage | string>;
 
 export interface Cluster extends AsyncDisposable {
   readonly kind: ClusterKind;
-  /** Whether the nodes run through an adapter, instead of implementing the contract. `guaranteesOf` interprets it. */
+  /** What the nodes or their adapter declare. By default, all that the contract demands. */
+  readonly guarantees?: Guarantees;
+  /** Whether the nodes run through an adapter. That changes the wording of messages, and no verdict. */
   readonly hasAdapter?: boolean;
   /** Whether the adapter declares that the nodes keep no data across restarts. */
   readonly inMemory?: boolean;
-  /** Whether the adapter declares that the nodes have pre-vote and check-quorum. */
-  readonly survivesPartialPartitions?: boolean;
-  /** The nodes that the adapter declares to read from their own state. */
-  readonly localReads?: LocalReads | undefined;
   /** Whether the adapter has `append`. */
   readonly hasAppend?: boolean;
   /** Whether the adapter has `digest`. */

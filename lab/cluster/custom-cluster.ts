@@ -5,6 +5,7 @@
 import { withoutDiskFaults } from '../support/check-outcome.ts';
 import type { Cluster, ClusterOptions, AccessPath } from './cluster.ts';
 import type { Endpoint } from '../adapters/endpoint.ts';
+import { recordedGuarantees } from '../formats/history/guarantees.ts';
 
 type AddedMembers =
   | 'endpoint'
@@ -20,6 +21,8 @@ type DeprecatedEndpointMethod = (node: string, via: AccessPath) => Endpoint;
 export interface CustomCluster extends Omit<Cluster, AddedMembers>, Partial<Pick<Cluster, AddedMembers>> {
   /** @deprecated Use `endpoint`. A cluster must implement either `endpoint` or `door`. */
   door?: DeprecatedEndpointMethod;
+  /** @deprecated Use `guarantees`. */
+  readonly survivesPartialPartitions?: boolean;
   /** @deprecated Use `diskFaultsSkipped`. */
   readonly steadyPower?: string | undefined;
 }
@@ -29,9 +32,14 @@ export type CreateCustomCluster = (options: ClusterOptions) => Promise<CustomClu
 /** Adds fallbacks for the missing methods to the cluster, and returns it. */
 export function withFallbacks(cluster: CustomCluster): Cluster {
   const nothing = (): Promise<void> => Promise.resolve();
-  const former: { readonly steadyPower?: string | undefined } = cluster;
+  const former: { readonly steadyPower?: string | undefined; readonly survivesPartialPartitions?: boolean } =
+    cluster;
   const cause = 'steadyPower' in former ? former.steadyPower : 'this cluster does not support power cuts';
-  const substitutes: Pick<Cluster, AddedMembers> = {
+  const substitutes: Pick<Cluster, AddedMembers | 'guarantees'> = {
+    guarantees: recordedGuarantees({
+      hasAdapter: cluster.hasAdapter,
+      survivesPartialPartitions: former.survivesPartialPartitions,
+    }),
     endpoint(node, via) {
       const before: { readonly door?: DeprecatedEndpointMethod } = cluster;
       if (before.door === undefined) throw new TypeError('a cluster needs the method endpoint()');

@@ -5,12 +5,13 @@
 import { join, resolve } from 'node:path';
 import { parseArgsStringToArgv } from 'string-argv';
 import type { Manifest } from '../formats/manifest.ts';
-import { guaranteesOf, type Guarantees } from '../formats/history/guarantees.ts';
+import type { Guarantees } from '../formats/history/guarantees.ts';
 import { flag, labCommand } from '../support/lab-command.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import type { Adapter } from '../adapters/adapter.ts';
 import { imageFor } from './image-for.ts';
+import { declaredGuarantees } from '../adapters/declared-guarantees.ts';
 
 export type Argv = readonly [string, ...string[]];
 type Optional<Name extends string> = Readonly<Partial<Record<Name, string | undefined>>>;
@@ -290,7 +291,7 @@ export function isCoursework({ program, adapter }: NodeSpec): boolean {
 export function guaranteesOfSpec({
   adapter,
 }: NodeSpec): Omit<Guarantees, 'survivesPartialPartitions' | 'localReads'> {
-  return guaranteesOf({ hasAdapter: adapter !== undefined });
+  return declaredGuarantees(adapter === undefined ? undefined : {});
 }
 
 /** Whether the node follows the steps of the tutorial. */

@@ -22,6 +22,7 @@ import type { PhaseSettings } from './phases/inputs.ts';
 import { Recorder, type HistorySink } from './recorder.ts';
 import { RunContext } from './run-context.ts';
 import { adapterLimitMs } from '../formats/history/limits.ts';
+import { contractGuarantees, recordGuarantees } from '../formats/history/guarantees.ts';
 
 export interface RunnerSettings extends PhaseSettings {
   readonly plan: Plan;
@@ -287,8 +288,7 @@ function recordSetup(
     proxy,
     hasAdapter,
     hasTransparentLinks,
-    survivesPartialPartitions,
-    localReads,
+    guarantees = contractGuarantees,
     captureSkipped,
     timingSkipped,
     diskFaultsSkipped,
@@ -300,12 +300,14 @@ function recordSetup(
   const skipsDiskFaults = diskFaultsSkipped !== undefined && plansDiskFaults(settings);
   const value = {
     checksProgress: true as const,
-    ...(settings.plan.excusesPauses !== true && { checksPauses: true as const }),
+    ...((settings.plan.excusesPauses !== true || !guarantees.usesLabProtocols) && {
+      checksPauses: true as const,
+    }),
     ...(proxy && { proxy }),
-    ...(hasAdapter === true && { hasAdapter, progressWithinMs: adapterLimitMs }),
+    ...(hasAdapter === true && { hasAdapter }),
+    ...(!guarantees.keepsTimeLimits && { progressWithinMs: adapterLimitMs }),
     ...(hasTransparentLinks === true && { hasTransparentLinks }),
-    ...(survivesPartialPartitions === true && { survivesPartialPartitions }),
-    ...(localReads && { localReads }),
+    ...recordGuarantees(guarantees),
     ...(onSnapshotInstall && { logsInstalls: true as const }),
     ...(captureSkipped && { captureSkipped }),
     ...(timingSkipped && { timingSkipped }),

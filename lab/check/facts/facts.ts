@@ -3,7 +3,7 @@
  * and history.
  */
 import { certainVoters, possibleVoters } from '../../formats/history/configurations.ts';
-import { guaranteesOf, type Guarantees } from '../../formats/history/guarantees.ts';
+import { recordedGuarantees, type Guarantees } from '../../formats/history/guarantees.ts';
 import type {
   CertainViolation,
   HistoryEvent,
@@ -123,7 +123,7 @@ export function factsOf(run: Run): Facts {
   return {
     ...run,
     ...setup,
-    guarantees: guaranteesOf(setup),
+    guarantees: recordedGuarantees(setup),
     endNs,
     stoppedAt: history.findLast((event) => event.f === 'violation')?.value,
     operations: pairOperations(history),

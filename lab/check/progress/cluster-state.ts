@@ -1,7 +1,7 @@
 import { Configurations } from '../../formats/history/configurations.ts';
 import {
   contractGuarantees,
-  guaranteesOf,
+  recordedGuarantees,
   owesProgressInPauses,
   type Guarantees,
 } from '../../formats/history/guarantees.ts';
@@ -72,7 +72,7 @@ export class ClusterState {
   }
 
   #takeSetup(setup: RunSetup): void {
-    this.guarantees = guaranteesOf(setup);
+    this.guarantees = recordedGuarantees(setup);
     this.checksPauses = owesProgressInPauses(setup);
   }
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { LinkRule } from '../../formats/history/history.ts';
 import type { Fault } from '../../formats/plan/plan.ts';
 import { factsOf, type Facts } from '../facts/facts.ts';
-import { guaranteesOf } from '../../formats/history/guarantees.ts';
+import { raftGuarantees } from '../../formats/history/guarantees.ts';
 import { notesOn } from '../notes/notes.ts';
 import { isServedWithoutQuorum, quorum } from './quorum.ts';
 import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
@@ -258,7 +258,7 @@ describe('a store with an adapter', () => {
     cut(cutBetween(voters.slice(0, near), voters.slice(near)), base(voters));
   const asStore = (run: RunBuilder) => ({
     ...run.build(),
-    guarantees: guaranteesOf({ hasAdapter: true }),
+    guarantees: raftGuarantees,
     hasTransparentLinks: true as const,
   });
   const adviceIn = (facts: Facts) => notesOn(facts).filter((note) => note.includes('half'));

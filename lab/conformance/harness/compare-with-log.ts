@@ -12,6 +12,7 @@ import { completes, throwIfFound } from './outcome.ts';
 import { realNode } from './settings.ts';
 import { valueIn } from './client.ts';
 import type { Harness } from './harness.ts';
+import { guaranteesOf } from '../../formats/history/guarantees.ts';
 
 /**
  * How long to wait for the node to be elected, in multiples of the maximum election timeout. The wait is
@@ -39,7 +40,12 @@ export function mayContradictLog({ judge }: Harness): boolean {
  */
 export async function compareWithLog(harness: Harness): Promise<void> {
   // The harness does not know how the node encodes a compare-and-set, so it cannot decode a log with one.
-  if (harness.client.hasSwapped || harness.cluster.localReads === 'all' || !(await leads(harness))) return;
+  if (
+    harness.client.hasSwapped ||
+    guaranteesOf(harness.cluster).localReads === 'all' ||
+    !(await leads(harness))
+  )
+    return;
   const { index } = harness.peers.latestLog.last;
   const log = committedWrites(harness);
   if (log === undefined) return;

@@ -34,6 +34,7 @@ import {
 import { provenRule } from '../harness/proven-rule.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { withinTimeBudget } from './time-budget.ts';
+import { guaranteesOf } from '../../formats/history/guarantees.ts';
 
 /** @param hasKnownFormat whether the node has no format of its own, so that a message that the lab cannot decode is a bug */
 export async function runOnce<Rule extends CheckName>(
@@ -94,7 +95,7 @@ async function outcomeOf<Rule extends CheckName>(
   let ownResult: PassedOrSkipped | undefined;
   try {
     if (testCase.crashPlan === undefined) await harness.start();
-    if (harness.cluster.localReads !== undefined && testCase.rule.startsWith('reads-'))
+    if (guaranteesOf(harness.cluster).localReads !== 'none' && testCase.rule.startsWith('reads-'))
       throw notApplicable('the adapter declares local reads');
     await testCase.run(harness);
     harness.judge.throwIfViolated();

@@ -1,5 +1,7 @@
 /**
- * What the lab may assume of a node beyond Raft itself. Without a guarantee, the lab waits longer, demands less, or
+ * What the lab may assume of a node beyond Raft itself. A node declares that by implementing the contract, and a store
+ * in its adapter (`lab/adapters/declared-guarantees.ts`). The cluster carries the declaration, and the history records it.
+ * Without a guarantee, the lab waits longer, demands less, or
  * skips a check. The optional operations that a node offers are its features (`../plan/features.ts`).
  */
 import type { LocalReads } from './history.ts';
@@ -57,8 +59,8 @@ export const contractGuarantees: Guarantees = {
   survivesPartialPartitions: false,
 };
 
-/** Those of any correct Raft store. */
-const storeGuarantees: Guarantees = {
+/** Those of any correct Raft store, which declares nothing. */
+export const raftGuarantees: Guarantees = {
   usesLabProtocols: false,
   reportsExactStatus: false,
   keepsTimeLimits: false,
@@ -74,22 +76,47 @@ const storeGuarantees: Guarantees = {
   survivesPartialPartitions: false,
 };
 
-/** Only fields that the history records, so that a run and a later check of its files assume the same. */
-type Declared = {
-  readonly [Field in keyof Pick<RunSetup, 'hasAdapter' | 'survivesPartialPartitions'>]?: boolean | undefined;
-} & Pick<RunSetup, 'localReads'>;
-
-/** Takes a cluster, or the `setup` event of its history. */
+/** Returns what a cluster has declared. A cluster without a declaration runs nodes that implement the contract. */
 export function guaranteesOf({
-  hasAdapter = false,
-  survivesPartialPartitions = false,
-  localReads,
-}: Declared): Guarantees {
-  const common = hasAdapter ? storeGuarantees : contractGuarantees;
-  return { ...common, survivesPartialPartitions, ...(localReads && { localReads }) };
+  guarantees = contractGuarantees,
+}: {
+  readonly guarantees?: Guarantees;
+}): Guarantees {
+  return guarantees;
 }
 
-/** Whether a majority owes progress while other nodes are paused. Histories without `checksPauses` ask that only of a store. */
+/** Returns the fields of the `setup` event that record the guarantees. Those of the contract need none. */
+export function recordGuarantees({
+  localReads,
+  ...flags
+}: Guarantees): Pick<RunSetup, 'declares' | 'survivesPartialPartitions' | 'localReads'> {
+  const { survivesPartialPartitions, ...others } = flags;
+  const held = Object.entries(others).flatMap(([name, holds]) => (holds ? [name] : []));
+  return {
+    ...(held.length < Object.keys(others).length && { declares: held }),
+    ...(survivesPartialPartitions && { survivesPartialPartitions }),
+    ...(localReads !== 'none' && { localReads }),
+  };
+}
+
+type Recorded = Pick<RunSetup, 'declares' | 'localReads'> & {
+  readonly [Field in 'hasAdapter' | 'survivesPartialPartitions']?: boolean | undefined;
+};
+
+/** The inverse of `recordGuarantees`. Up to version 0.9, `hasAdapter` stood for an empty list. */
+export function recordedGuarantees({
+  hasAdapter,
+  declares: held = hasAdapter === true ? [] : undefined,
+  survivesPartialPartitions = false,
+  localReads,
+}: Recorded): Guarantees {
+  const known = held?.filter((name) => name in raftGuarantees).map((name) => [name, true] as const);
+  const flags =
+    known === undefined ? contractGuarantees : { ...raftGuarantees, ...Object.fromEntries(known) };
+  return { ...flags, survivesPartialPartitions, localReads: localReads ?? 'none' };
+}
+
+/** Whether a majority owes progress while other nodes are paused. Up to version 0.9, only a store did. */
 export function owesProgressInPauses({ checksPauses, hasAdapter }: RunSetup): boolean {
   return checksPauses ?? hasAdapter ?? false;
 }

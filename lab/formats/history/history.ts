@@ -262,13 +262,15 @@ export const observerEventSchema = z.discriminatedUnion('f', [
         reason: z.string().optional(),
       })
       .optional(),
-    /** Set if the nodes ran through an adapter, and so are not bound by the limits of the node contract. */
+    /** Set if the nodes ran through an adapter. Messages then refer to it. */
     hasAdapter: z.literal(true).optional(),
+    /** The guarantees of the node contract that the nodes give, unless they give all (`guarantees.ts`). */
+    declares: z.array(z.string()).optional(),
     /** Set if the nodes may take this long to make progress, even if the plan's `recoverWithinMs` is shorter. */
     progressWithinMs: z.int().min(0).optional(),
     /** Set if the runner confirms stalls by progress checks. */
     checksProgress: z.literal(true).optional(),
-    /** Set if a majority owes progress while other nodes are paused. With an adapter, it always does. */
+    /** Set if a majority owes progress while other nodes are paused. */
     checksPauses: z.literal(true).optional(),
     /** Set if the nodes had no network path around the lab's links. */
     hasTransparentLinks: z.literal(true).optional(),

@@ -18,7 +18,7 @@ import type { NodeDisks } from '../../disks/disk.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import type { DiskRecording } from '../../disks/recording.ts';
 import type { ExitExcuse, NodeId } from '../../formats/history/history.ts';
-import { guaranteesOf } from '../../formats/history/guarantees.ts';
+import type { Guarantees } from '../../formats/history/guarantees.ts';
 import type { DiskFailure } from '../../formats/plan/plan.ts';
 import type { Links } from '../../network/links.ts';
 import { TransparentLinks } from '../../network/transparent/transparent-links.ts';
@@ -37,6 +37,7 @@ import {
   type SharedByMembers,
   createMember,
 } from './member.ts';
+import { declaredGuarantees } from '../../adapters/declared-guarantees.ts';
 
 export interface SupervisedClusterOptions
   extends MemberParts, Pick<Cluster, 'proxy' | 'captureSkipped' | 'failure'> {
@@ -68,8 +69,7 @@ export class SupervisedCluster implements Cluster {
   readonly token: string;
   readonly hasAdapter: boolean;
   readonly inMemory: boolean;
-  readonly survivesPartialPartitions: boolean;
-  readonly localReads: Cluster['localReads'];
+  readonly guarantees: Guarantees;
   readonly hasAppend: boolean;
   readonly hasDigests: boolean;
   readonly hasTransparentLinks: boolean;
@@ -127,8 +127,7 @@ export class SupervisedCluster implements Cluster {
     this.kind = kind;
     this.hasAdapter = adapter !== undefined;
     this.inMemory = adapter?.inMemory === true;
-    this.survivesPartialPartitions = adapter?.survivesPartialPartitions === true;
-    this.localReads = adapter?.localReads;
+    this.guarantees = declaredGuarantees(adapter);
     this.hasAppend = adapter?.append !== undefined;
     this.hasDigests = adapter?.digest !== undefined;
     this.hasTransparentLinks = links instanceof TransparentLinks;
@@ -183,7 +182,7 @@ export class SupervisedCluster implements Cluster {
       preparation: { isDone: false },
       resources: this.#resources,
       printListeners: this.printListeners,
-      guarantees: guaranteesOf(this),
+      guarantees: this.guarantees,
       installListeners: this.#installListeners,
       handleOf,
       onExit: (exit, claimed) => this.#report(exit, claimed),

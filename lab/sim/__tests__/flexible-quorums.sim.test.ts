@@ -11,6 +11,7 @@ import { mutantNamed } from '../../support/mutants.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 import { ReducedStore } from '../testdata/reduced-store.ts';
 import { realConditions } from '../world/conditions.ts';
+import { asStore } from '../testdata/as-store.ts';
 
 test.each([
   ['commits-with-half', true, 'two-of-four-commit-nothing', 'advice'],
@@ -25,7 +26,7 @@ test.each([
     seed: 1,
     mutant: mutantNamed(mutant),
     cases: selectCases(name),
-    wrapCluster: (cluster) => Object.assign(cluster, { hasAdapter }),
+    wrapCluster: (cluster) => (hasAdapter ? asStore(cluster) : cluster),
   });
   expect(results.map((result) => result.outcome)).toEqual([outcome]);
 });

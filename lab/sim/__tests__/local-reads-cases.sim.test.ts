@@ -4,13 +4,14 @@ import { selectCases } from '../../conformance/cases/all-cases.ts';
 import type { LocalReads } from '../../formats/history/history.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 import { localReaders } from '../testdata/local-reads.ts';
+import { asStore } from '../testdata/as-store.ts';
 
 async function failedCases(reader: LocalReads, localReads: LocalReads | undefined, names?: string) {
   const results = await runCasesInVirtualTime({
     seed: 1,
     mutant: localReaders[reader],
     cases: selectCases(names),
-    wrapCluster: (cluster) => Object.assign(cluster, { hasAdapter: true, localReads }),
+    wrapCluster: (cluster) => asStore(cluster, { localReads }),
   });
   return results.filter(({ outcome }) => outcome === 'failed');
 }

@@ -15,6 +15,7 @@ import { simulateReference } from '../sim-run.ts';
 import { testLocalReaders } from '../testdata/local-reads-tests.ts';
 import { localReaders, simulateStore } from '../testdata/local-reads.ts';
 import { realConditions } from '../world/conditions.ts';
+import { asStore } from '../testdata/as-store.ts';
 
 const base = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 20 });
 const planOf = (text: string) => scenarioPlan(text, 'a.scenario', base);
@@ -53,7 +54,7 @@ type Send = (request: EndpointRequest, node: string, own: Endpoint) => ReturnTyp
 async function altered(plan: typeof base, traits: object, send: Send, node = localReaders.all) {
   const onCluster = (cluster: ReferenceCluster): void => {
     const endpoint = cluster.endpoint.bind(cluster);
-    Object.assign(cluster, { hasAdapter: true, ...traits });
+    Object.assign(asStore(cluster, traits), traits);
     cluster.endpoint = (to, via) => ({ send: (request) => send(request, to, endpoint(to, via)) });
   };
   return (await simulateReference(node, { plan, conditions: realConditions }, { onCluster })).judgement;
@@ -128,7 +129,7 @@ test.each([
 ] as const)('the API checks with localReads %s', async (localReads, expected) => {
   const options = { ...base, ...examinedCluster, conditions: realConditions, checksInvariants: false };
   await using cluster = new ReferenceCluster({ ...options, mutant: localReaders.all });
-  Object.assign(cluster, { hasAdapter: true, localReads });
+  asStore(cluster, { localReads });
   const failed: string[] = [];
   for await (const { outcome, name } of examine(cluster, { checks: checksOfSystems }))
     if (outcome === 'failed') failed.push(name);

@@ -10,6 +10,7 @@ import { ReferenceCluster } from '../reference/reference-cluster.ts';
 import { realConditions } from '../world/conditions.ts';
 import { simClusterOptions } from '../world/cluster-options.ts';
 import { judgedPlan } from '../../stages/selection/selected-plan.ts';
+import { contractGuarantees, raftGuarantees } from '../../formats/history/guarantees.ts';
 
 const base = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 20 });
 const error = { status: 500, body: '' };
@@ -66,7 +67,7 @@ test("a store's stall ends the run within 30 s, and its fault stays until then",
   const { failed, history } = await play(
     'isolate leader\nsleep 4s\nheal\nsleep 60s',
     (request, _, latest) => isOperation(request) && latest.has('partition') && error,
-    { hasAdapter: true },
+    { guarantees: raftGuarantees },
   );
   const [begins = 0, , ends = 0] = history.filter(({ f }) => f === 'partition').map(({ time }) => time);
   expect(failed).toEqual(['available']);
@@ -98,7 +99,7 @@ test('a write without a majority is not reached, and no stall', async () => {
   expect(latest.has('progress-check')).toBe(false);
 });
 
-const declared = { survivesPartialPartitions: true };
+const declared = { guarantees: { ...contractGuarantees, survivesPartialPartitions: true } };
 const refusesUnderFaults: Alter = (request, _, latest) =>
   isOperation(request) &&
   latest

@@ -9,6 +9,7 @@ import { mutantNamed } from '../../support/mutants.ts';
 import type { ReferenceCluster } from '../reference/reference-cluster.ts';
 import { simulateReference } from '../sim-run.ts';
 import { realConditions as conditions } from '../world/conditions.ts';
+import { asStore } from '../testdata/as-store.ts';
 
 const options = { seed: 1, nodes: 3, durationMs: 4_000, kinds: [], rate: 200 };
 const plan: Plan = {
@@ -68,7 +69,7 @@ test('the reference node passes, and gets a write without an idempotency key onl
 
 /** A store that ignores the case of keys, cuts them short, stores only ASCII, and hangs at a null character. */
 function limit(cluster: ReferenceCluster): void {
-  Object.assign(cluster, { hasAdapter: true });
+  asStore(cluster);
   intercept(cluster, async (request) => {
     const { path, body, timeoutMs } = request;
     if (body?.includes('\\u0000') === true) {

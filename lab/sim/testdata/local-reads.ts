@@ -10,6 +10,7 @@ import { generatedKinds, type Plan } from '../../formats/plan/plan.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { searchSetup } from '../sim-plan.ts';
 import { simulateReference, type SimOutcome } from '../sim-run.ts';
+import { asStore } from './as-store.ts';
 
 class ReadsAtOnce extends Raft {
   readonly #reads: RequestId[] = [];
@@ -44,6 +45,6 @@ export function simulateStore(
   return simulateReference(
     node,
     { ...searchSetup(plan), usesRpc: false },
-    { onCluster: (cluster) => void Object.assign(cluster, { hasAdapter: true, localReads }) },
+    { onCluster: (cluster) => void asStore(cluster, { localReads }) },
   );
 }

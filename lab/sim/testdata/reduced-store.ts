@@ -9,6 +9,7 @@ import {
 import type { AccessPath } from '../../cluster/cluster.ts';
 import type { NodeId, Status } from '../../formats/history/history.ts';
 import { ReferenceCluster } from '../reference/reference-cluster.ts';
+import { raftGuarantees } from '../../formats/history/guarantees.ts';
 
 export interface StoreTraits {
   /** The fields of its status. By default, it has none. */
@@ -22,6 +23,7 @@ export interface StoreTraits {
 
 export class ReducedStore extends ReferenceCluster {
   readonly hasAdapter = true;
+  readonly guarantees = raftGuarantees;
   readonly hasTransparentLinks = true;
   readonly #traits: StoreTraits;
   readonly #busyUntilMs = new Map<NodeId, number>();

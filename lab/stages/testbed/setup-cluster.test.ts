@@ -15,6 +15,7 @@ import { isAdapterChecked, withAdapterCheck } from '../adapter-check/with-adapte
 import type { StageContext } from '../stage.ts';
 import { examineCluster } from '../../conformance/api/examine-cluster.ts';
 import { ensureChangesChecked, setupClusterOptions } from './setup-cluster.ts';
+import { raftGuarantees } from '../../formats/history/guarantees.ts';
 
 const out = await mkdtemp(join(tmpdir(), 'raft-lab-setup-'));
 afterAll(() => rm(out, { recursive: true }));
@@ -59,6 +60,7 @@ function fakeStore(onChange: (exit: (exit: NodeExit) => void) => boolean = () =>
     return Promise.resolve({
       nodes,
       hasAdapter: true,
+      guarantees: raftGuarantees,
       clock: { nowNs: () => nowMs * 1e6, sleep: () => Promise.resolve(void (nowMs += 10_000)) },
       processorWaitMs: () => (isBusy ? nowMs : 0),
       links: {

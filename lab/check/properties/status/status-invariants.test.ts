@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Status } from '../../../formats/history/history.ts';
-import { contractGuarantees, guaranteesOf } from '../../../formats/history/guarantees.ts';
+import { contractGuarantees, raftGuarantees } from '../../../formats/history/guarantees.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { linesOf, MonitorScript } from '../../invariants/messages/testing/transcript.ts';
 import { RunBuilder } from '../../testdata/run-builder.ts';
@@ -32,7 +32,9 @@ test.each([
     .allUp(1)
     .status(10, 'n1', { role: 'idle', term: 44 })
     .status(30, 'n1', { term: 41 });
-  expect(reasons({ ...run.build(), guarantees: guaranteesOf({ hasAdapter }) })).toHaveLength(count);
+  expect(
+    reasons({ ...run.build(), guarantees: hasAdapter ? raftGuarantees : contractGuarantees }),
+  ).toHaveLength(count);
 });
 
 test.each([
@@ -43,7 +45,7 @@ test.each([
   const run = new RunBuilder().allUp(1);
   for (const [at, [commitIndex, lastLogIndex]] of [first, second].entries())
     run.status(10 + 20 * at, 'n1', { commitIndex, lastLogIndex });
-  expect(reasons({ ...run.build(), guarantees: guaranteesOf({ hasAdapter: true }) })).toHaveLength(count);
+  expect(reasons({ ...run.build(), guarantees: raftGuarantees })).toHaveLength(count);
   expect(reasons(run.build())).toHaveLength(1);
 });
 

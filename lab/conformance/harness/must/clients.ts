@@ -137,7 +137,7 @@ export async function readValue(
   harness.peers.deliveryFilter = allDelivered;
   // A local read may be behind for a while.
   const isFinal = (outcome: ClientOutcome): boolean =>
-    harness.cluster.localReads === undefined ? isServed(outcome) : valueIn(outcome) === value;
+    guaranteesOf(harness.cluster).localReads === 'none' ? isServed(outcome) : valueIn(outcome) === value;
   const { result, timeout } = await harness.time.retry(() => harness.client.read(key), isFinal);
   const valueRead = valueIn(result);
   if (valueRead === undefined || !isDefinite(result)) {

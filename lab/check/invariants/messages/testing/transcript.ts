@@ -1,5 +1,5 @@
 /** Parses the lines of a transcript into the inputs of the monitor. `../testdata/README.md` has the format. */
-import { contractGuarantees, guaranteesOf } from '../../../../formats/history/guarantees.ts';
+import { contractGuarantees, raftGuarantees } from '../../../../formats/history/guarantees.ts';
 import type { NodeId, Status } from '../../../../formats/history/history.ts';
 import type { MessageLine } from '../../../../formats/history/messages.ts';
 import type { Call, Configuration, LogEntry, RpcResponse } from '../../../../formats/history/rpc.ts';
@@ -54,7 +54,7 @@ export class MonitorScript {
         ...(fields.has('until-index') && { untilIndex: fields.number('until-index') }),
       });
     else if (first === 'only') this.testedNode = fields.text();
-    else if (first === 'store') this.guarantees = guaranteesOf({ hasAdapter: true });
+    else if (first === 'store') this.guarantees = raftGuarantees;
     else if (first === 'gap') this.messages.push({ time, unheard: 'a gap' });
     else if (first === 'deliver') this.messages.push({ time, delivered: this.#idOf(fields.text()) });
     else if (!fields.flag('>')) this.events.push(...readEvents(fields, first, time));
