@@ -47,18 +47,21 @@ test('explaining a failed run loads no part', async () => {
   expect([exitCode, ofParts]).toEqual([1, []]);
 });
 
-testOnLinux('verify of a store without a peer protocol loads only the API checks', async () => {
-  const adapter = join(labRoot, 'bench/yaml-power/reference.yaml');
-  const node = referenceCommand(process.execPath, await referenceNodeDirectory(), undefined)
-    .map(shellWord)
-    .join(' ');
-  const { stdout, modules, ofParts } = await recorded(async (cwd) => {
-    await writeFile(join(cwd, 'known.yaml'), '- property: available\n  reason: A known stall.\n');
-    const flags = ['--cmd', node, '--adapter', adapter, '--expected-failures', 'known.yaml', '--for', '2s'];
-    // All suites are loaded before the first stage, and the stage `cluster` is the run of the tests above.
-    return raftLab(['verify', ...flags, '--cluster', 'process'], cwd, interruptAt('search'));
-  });
-  expect(stdout).toMatch(/conformance .*the adapter names no peer protocol/);
-  expect(modules).toContain('conformance/api/index.ts');
-  expect(ofParts.filter((path) => !path.startsWith('conformance/api/'))).toEqual([]);
-});
+testOnLinux('a store in a network of its own')(
+  'verify of a store without a peer protocol loads only the API checks',
+  async () => {
+    const adapter = join(labRoot, 'bench/yaml-power/reference.yaml');
+    const node = referenceCommand(process.execPath, await referenceNodeDirectory(), undefined)
+      .map(shellWord)
+      .join(' ');
+    const { stdout, modules, ofParts } = await recorded(async (cwd) => {
+      await writeFile(join(cwd, 'known.yaml'), '- property: available\n  reason: A known stall.\n');
+      const flags = ['--cmd', node, '--adapter', adapter, '--expected-failures', 'known.yaml', '--for', '2s'];
+      // All suites are loaded before the first stage, and the stage `cluster` is the run of the tests above.
+      return raftLab(['verify', ...flags, '--cluster', 'process'], cwd, interruptAt('search'));
+    });
+    expect(stdout).toMatch(/api .* checks passed[^]*search/);
+    expect(modules).toContain('conformance/api/index.ts');
+    expect(ofParts.filter((path) => !path.startsWith('conformance/api/'))).toEqual([]);
+  },
+);

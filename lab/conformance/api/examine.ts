@@ -7,7 +7,7 @@ import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
 import type { Feature } from '../../formats/plan/features.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { NodeOutput } from '../../results/report/node-output.ts';
-import { killOnAbort } from '../kill-on-abort.ts';
+import { killOnAbort } from '../../cluster/kill-on-abort.ts';
 import { catalogue } from './catalogue.ts';
 import type { ApiCheck } from './check.ts';
 import { ExaminedNodes } from './examined-nodes.ts';

@@ -6,7 +6,7 @@ import { NodeStartError, type Cluster, type AccessPath } from '../../cluster/clu
 import type { EndpointRequest } from '../../adapters/endpoint.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { guaranteesOf, type Guarantees } from '../../formats/history/guarantees.ts';
-import { describeStartCrash } from '../describe-crash.ts';
+import { describeStartCrash } from './describe-crash.ts';
 import { write, type ApiRequest } from './requests.ts';
 import { exchange, exchangeWithStore, jsonObjectOf, responseOf, type Exchange } from './exchange.ts';
 import { isMaybe, meets, problemTypeOf, type ResponseExpectation } from './expectations.ts';

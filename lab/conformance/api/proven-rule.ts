@@ -2,7 +2,7 @@
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import type { Call } from '../../formats/history/rpc.ts';
-import { ruleOfStalledWrite } from '../stalled-write.ts';
+import { ruleOfStalledWrite } from './stalled-write.ts';
 import type { Exchange } from './exchange.ts';
 
 interface Request {

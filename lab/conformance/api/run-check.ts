@@ -2,7 +2,7 @@
 import { concludeCheck } from '../../check/check-result.ts';
 import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
 import { nothingToFix } from '../../support/check-outcome.ts';
-import { describeCrash } from '../describe-crash.ts';
+import { describeCrash } from './describe-crash.ts';
 import type { ApiCheck, ExaminedCounts } from './check.ts';
 import { featuresIn, isFromAdapter } from './exchange.ts';
 import { isUnknown, problemTypeOf } from './expectations.ts';

@@ -11,7 +11,7 @@ import type { Feature } from '../../formats/plan/features.ts';
 import { guaranteesOf } from '../../formats/history/guarantees.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { ClientOutcome } from '../../run/client/outcome.ts';
-import { describeCrash } from '../describe-crash.ts';
+import { describeCrash } from '../api/describe-crash.ts';
 import { attemptLog } from './attempt-log.ts';
 import { isAppend, isCampaign, isPreVote, logEndIn, showsLeader } from './calls.ts';
 import { HarnessClient, isServed, wasSent } from './client.ts';
@@ -30,7 +30,7 @@ import { ReplayedWrites } from './replayed-writes.ts';
 import { heartbeatMs, realNode, type HarnessSettings } from './settings.ts';
 import { HarnessTime, type StallCounter } from './time.ts';
 import { proving } from './proven-rule.ts';
-import { ruleOfStalledWrite } from '../stalled-write.ts';
+import { ruleOfStalledWrite } from '../api/stalled-write.ts';
 
 export interface HarnessOptions {
   readonly cluster: Cluster;

@@ -5,7 +5,7 @@
 import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
 import { HarnessStopped } from '../harness/outcome.ts';
 import { heartbeatMs, realNode, harnessNodes, type HarnessSettings } from '../harness/settings.ts';
-import { killOnAbort } from '../kill-on-abort.ts';
+import { killOnAbort } from '../../cluster/kill-on-abort.ts';
 
 /** Creates a cluster in which only n1, the node under test, will be started. */
 export type OpenCluster = (

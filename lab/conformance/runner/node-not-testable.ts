@@ -2,7 +2,7 @@ import { ViolationError } from '../../check/invariants/violation.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import type { Feature } from '../../formats/plan/features.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { describeStartCrash } from '../describe-crash.ts';
+import { describeStartCrash } from '../api/describe-crash.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { UnmetResult } from './test-result.ts';
 import { provenByWait } from '../harness/proven-rule.ts';

@@ -4,7 +4,7 @@ import { ViolationError } from '../../check/invariants/violation.ts';
 import { RecorderLimit } from '../../disks/recording.ts';
 import { exitLocation } from '../../results/report/node-output.ts';
 import { loadCouldExplain, type Attempt } from '../../support/overload.ts';
-import { describeStartCrash } from '../describe-crash.ts';
+import { describeStartCrash } from '../api/describe-crash.ts';
 import { compareWithLog, mayContradictLog } from '../harness/compare-with-log.ts';
 import { Harness, type HarnessOptions } from '../harness/harness.ts';
 import {

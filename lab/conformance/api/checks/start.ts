@@ -4,7 +4,7 @@ import { describeOutcome, jsonObjectOf, type Exchange } from '../exchange.ts';
 import { Mismatch, SkipError } from '../mismatch.ts';
 import type { ExaminedNodes } from '../examined-nodes.ts';
 import { summarizeElection } from '../summarize-election.ts';
-import { describeStartCrash } from '../../describe-crash.ts';
+import { describeStartCrash } from '../describe-crash.ts';
 import { ruleOfFailedElection } from '../proven-rule.ts';
 
 export const nodesStart: ApiCheck = {

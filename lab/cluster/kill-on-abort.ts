@@ -1,4 +1,4 @@
-import type { Cluster } from '../cluster/cluster.ts';
+import type { Cluster } from './cluster.ts';
 import type { NodeId } from '../formats/history/history.ts';
 
 /** A kill misses a node whose process is just being created, so it is repeated at this interval. */

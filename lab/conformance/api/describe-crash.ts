@@ -1,7 +1,7 @@
 /** The headline for a node that an exception or a panic has ended. */
-import { NodeStartError } from '../cluster/cluster.ts';
-import { parseExitOutput } from '../formats/history/exit-output.ts';
-import { findException } from '../formats/history/find-exception.ts';
+import { NodeStartError } from '../../cluster/cluster.ts';
+import { parseExitOutput } from '../../formats/history/exit-output.ts';
+import { findException } from '../../formats/history/find-exception.ts';
 
 /** Returns undefined if the node's last output has no exception. */
 export function describeCrash(node: string, output: string, when = ''): string | undefined {

@@ -1,6 +1,6 @@
 /** Tells from a leader's messages at which point a write got stuck. */
-import type { RaftRuleName } from '../check/rules/rules.ts';
-import type { AppendEntries } from '../formats/history/rpc.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
+import type { AppendEntries } from '../../formats/history/rpc.ts';
 
 interface StalledWrite {
   readonly value: string;
