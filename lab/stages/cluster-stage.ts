@@ -10,7 +10,6 @@ import { needsWholeRun } from '../check/expected/compare-run.ts';
 import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { commandFor, describeNode, unrecordedArguments } from '../cluster/node-spec.ts';
-import { reproducerOfRun } from '../conformance/shrink/reproducer-of-run.ts';
 import { isScripted } from '../formats/history/operations.ts';
 import { withOnlyData } from '../formats/history/workload-data.ts';
 import type { Plan } from '../formats/plan/plan.ts';
@@ -25,7 +24,7 @@ import { loadWorkload } from '../run/workload/custom-workload.ts';
 import { flag, labCommand, replayCommand } from '../support/lab-command.ts';
 import { adapterAdditions } from './adapter-additions.ts';
 import { withAdapterCheck, type AdapterCheck } from './adapter-check/with-adapter-check.ts';
-import { checkRun, reportRun } from './check-run.ts';
+import { checkRun } from './check-run.ts';
 import type { CheckedRun } from './run-result.ts';
 import { replayNotes } from './replay-notes.ts';
 import type { StageResult } from './result.ts';
@@ -214,37 +213,4 @@ function earlyEndNotes({ interrupted, stoppedBy, endedSince, history }: RunOutco
     return [`The run was stopped because ${endedSince}. Use --keep-going to continue after a violation.`];
   if (endedSince !== undefined) return [`The run ended early because ${endedSince}.`];
   return interrupted ? [interruptedNote] : [];
-}
-
-/** The name of a reproducer in the folder of its run. */
-export const runReproducer = 'small-test.json';
-
-/**
- * Searches briefly for a reproducer of a failed run, and adds it to the reports. They also name an error that stopped
- * the search. The verdict never changes.
- */
-export async function withReproducer<Evidence extends CheckedRun>(
-  node: BuiltNode,
-  context: StageContext,
-  result: StageResult<Evidence>,
-  {
-    file = join(result.evidence.info.directory, runReproducer),
-    again,
-  }: { readonly file?: string; readonly again?: string } = {},
-): Promise<StageResult<Evidence & { readonly shrinkErrors?: readonly string[] }>> {
-  const { whole, judgement, info } = result.evidence;
-  if (judgement.verdict !== 'fail') return result;
-  const shrinkErrors: string[] = [];
-  const reproducer = await reproducerOfRun(judgement, node, {
-    file,
-    again: again ?? [replayCommand(file), ...unrecordedArguments(node.spec)].join(' '),
-    record: nodeRecord(node),
-    signal: context.signal,
-    logLine: context.onProgress ?? context.logLine ?? (() => undefined),
-    onError: (error) => void shrinkErrors.push(error),
-  });
-  if (reproducer === undefined && shrinkErrors.length === 0) return result;
-  const notes = [...(info.notes ?? []), ...shrinkErrors];
-  const reported = await reportRun(whole, { ...info, notes, ...(reproducer && { reproducer }) }, context);
-  return { ...reported, evidence: { ...result.evidence, ...reported.evidence, shrinkErrors } };
 }

@@ -27,12 +27,8 @@ const explanations: Readonly<Record<NoReproducer['reason'], string>> = {
 
 /** Returns a sentence with the reason, followed by indented lines with the statistics of the search. */
 export function describeNoReproducer(outcome: NoReproducer): string {
-  return noReproducerLines(outcome).join('\n');
-}
-
-export function noReproducerLines(outcome: NoReproducer): readonly [reason: string, ...details: string[]] {
   const details = 'search' in outcome ? detailsOf(outcome.violations, outcome.search) : [];
-  return [`No reproducer: ${explanations[outcome.reason]}`, ...details.map((line) => `  ${line}`)];
+  return [`No reproducer: ${explanations[outcome.reason]}`, ...details.map((line) => `  ${line}`)].join('\n');
 }
 
 function detailsOf([main]: readonly CheckName[], search: NotFound): readonly string[] {

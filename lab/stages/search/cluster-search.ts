@@ -10,7 +10,6 @@ import { ClusterPool, type PooledRun } from '../pool/cluster-pool.ts';
 import { deadline } from '../pool/deadline.ts';
 import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
-import { savedReproducerFile } from '../saved-failures.ts';
 import { findingKey } from '../shrink/failure-kind.ts';
 import { withShrunkFailure } from '../shrink/shrink-on-clusters.ts';
 import type { StageContext } from '../stage.ts';
@@ -36,7 +35,6 @@ export async function clusterSearcher(
   const {
     firstSeed = randomSeed(),
     folder = join(outer.out, 'search'),
-    reproducerFile = savedReproducerFile(outer.out, 'search'),
     hasCore = false,
     seeds,
     shape,
@@ -103,7 +101,7 @@ export async function clusterSearcher(
     }
     const own = { fixed: { runId: `seed-${seed}` } };
     const report = async (shrinks: boolean | undefined): Promise<StageResult<CheckedRun>> =>
-      withShrunkFailure(node, { ...context, shrinks }, await run.report(own), reproducerFile);
+      withShrunkFailure(node, { ...context, shrinks }, await run.report(own));
     return {
       ...verdict,
       report: () => report(context.shrinks),

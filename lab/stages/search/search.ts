@@ -34,8 +34,6 @@ export interface Search {
   readonly reportsPass?: boolean;
   /** Where the runs are stored. By default, `<out>/search` for real clusters, and `out` for a simulated run. */
   readonly folder?: string;
-  /** Where the reproducer of a failure on a real cluster is written. By default, where `verify` tries it first. */
-  readonly reproducerFile?: string;
 
   // The other fields apply only in virtual time.
   /** Whether the simulator may hold a goroutine of a raft.go. By default it may. */
