@@ -4,7 +4,11 @@
  */
 import { toStoredFuzzSummary } from '../lab/cli/former/rules-fuzz/fuzz-summary.ts';
 import { withoutDiskFaults } from '../lab/support/check-outcome.ts';
-import type { TestResult } from '../lab/conformance/runner/test-result.ts';
+import {
+  preconditionNotMet,
+  skippedOutcome,
+  type TestResult,
+} from '../lab/conformance/runner/test-result.ts';
 import type { TranscriptEntry } from '../lab/conformance/harness/transcript.ts';
 import { selectCases } from '../lab/conformance/cases/all-cases.ts';
 import { suiteToJson } from '../lab/conformance/report/render-results.ts';
@@ -28,20 +32,21 @@ const skip = withoutDiskFaults('');
 
 const results = selectCases('one-vote').flatMap((testCase): TestResult[] => {
   const { rule } = testCase;
-  const about = { testCase, ms: 0, transcript: [line] };
+  const about = { name: testCase.name, testCase, ms: 0, transcript: [line] };
   return [
     { ...about, ...passed },
     {
       ...about,
       ...evidence,
       outcome: 'failed',
+      concern: 'safety',
       rule,
       isTimingIndependent: false,
       stepsRun: 1,
       ownResult: passed,
     },
-    { ...about, outcome: 'inconclusive', precondition: '', seen: '', wasOverloaded: false, requiredBy: rule },
-    { ...about, outcome: 'skipped', skipped: skip, skipCause: 'disk-faults' },
+    { ...about, ...preconditionNotMet('', ''), requiredBy: rule },
+    { ...about, ...skippedOutcome('disk-faults', skip) },
   ];
 });
 

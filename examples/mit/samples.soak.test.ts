@@ -228,7 +228,7 @@ describeWithWasm()('a solution', () => {
     ['polls-in-crowd', { testCase: Infinity, suite: 1e7 }],
   ])('with %s is stopped by the budget %j at its line, and not failed', async (sample, max) => {
     expect(await withinBudget(sample, max)).toMatchObject([
-      { outcome: 'inconclusive', wasOverloaded: false, location: lineOf(sample) },
+      { outcome: 'inconclusive', cause: 'node', location: lineOf(sample) },
     ]);
   });
 
@@ -240,7 +240,7 @@ describeWithWasm()('a solution', () => {
 
   test('is not blamed for a panic in the bridge', async () => {
     const names = 'panics-in-bridge';
-    expect(await resultOf(names, 'one-vote')).toMatchObject({ outcome: 'skipped', skipCause: 'unmapped' });
+    expect(await resultOf(names, 'one-vote')).toMatchObject({ outcome: 'skipped', cause: 'unmapped' });
     const { verdict, facts } = (await simulateProgram(programWith(names), { plan })).judgement;
     expect(verdict).toBe('undecided');
     expect(facts.history.find(({ f }) => f === 'limit')?.value).toMatchObject({ kind: unsupportedDesign });

@@ -1,4 +1,5 @@
 /** The exit codes, and their precedence. */
+import type { CheckResult } from './check-result.ts';
 
 /**
  * 0 for a pass, 1 for a safety violation, 2 for a liveness failure, 3 for an inconclusive result, and 4 for a failure
@@ -15,36 +16,16 @@ export function worstExitCode(codes: readonly ExitCode[]): ExitCode {
   return precedence.find((code) => codes.includes(code)) ?? 0;
 }
 
-/** What the exit code needs to know about a check of any kind. */
-export type CheckStatus =
-  | { readonly outcome: 'passed' }
-  | {
-      readonly outcome: 'failed';
-      readonly concern: 'safety' | 'liveness';
-      /** Set if the user's file of expected failures lists the failure. It then does not fail the stage. */
-      readonly isExpected?: boolean;
-    }
-  | {
-      readonly outcome: 'skipped';
-      /** Set if the user asked for this check. The result is then no pass. */
-      readonly isRequired?: boolean;
-    }
-  | {
-      readonly outcome: 'inconclusive';
-      /** `lab` is an error in the lab or its environment. `node` means that the node did too little for a verdict. */
-      readonly cause: 'lab' | 'overload' | 'node';
-    };
-
-export function exitCodeOfChecks(checks: readonly CheckStatus[]): ExitCode {
+export function exitCodeOfChecks(checks: readonly CheckResult[]): ExitCode {
   return worstExitCode(checks.map(exitCodeOfCheck));
 }
 
 /** The exit code of everything that the user asked for, which is no pass if no check ran. */
-export function exitCodeOfVerdict(checks: readonly CheckStatus[]): ExitCode {
+export function exitCodeOfVerdict(checks: readonly CheckResult[]): ExitCode {
   return checks.every(({ outcome }) => outcome === 'skipped') ? 3 : exitCodeOfChecks(checks);
 }
 
-function exitCodeOfCheck(check: CheckStatus): ExitCode {
+function exitCodeOfCheck(check: CheckResult): ExitCode {
   switch (check.outcome) {
     case 'passed':
       return 0;

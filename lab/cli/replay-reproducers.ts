@@ -1,7 +1,6 @@
 import { resolve } from 'node:path';
 import type { Comparison } from '../check/expected/expected-failures.ts';
 import { describeNode, namesProgram, type NodeOptions, type NodeSpec } from '../cluster/node-spec.ts';
-import { describeInconclusive } from '../conformance/harness/outcome.ts';
 import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
 import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
@@ -125,10 +124,10 @@ function firstFailure(
   if (first === undefined) return undefined;
   const passed = replays.filter(({ result }) => result.outcome === 'passed').length;
   const inconclusive = replays.flatMap(({ file: name, result }) =>
-    result.outcome === 'inconclusive' ? { name, reason: describeInconclusive(result) } : [],
+    result.outcome === 'inconclusive' ? { name, reason: result.reason } : [],
   );
   const skipped = replays.flatMap(({ file: name, result }) =>
-    result.outcome === 'skipped' ? { name, reason: result.skipped.reason } : [],
+    result.outcome === 'skipped' ? { name, reason: result.reason } : [],
   );
   return {
     ...first.screen,

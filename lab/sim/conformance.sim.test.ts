@@ -84,7 +84,7 @@ test('a correct node passes even if vote requests are delayed', async () => {
   // The delay makes one test case inconclusive: that case works only if its vote request arrives before the
   // node starts another election.
   expect(results.filter(({ outcome }) => outcome !== 'passed')).toMatchObject([
-    { testCase: { name: 'candidate-gives-pre-votes' }, skipCause: 'no-evidence' },
+    { testCase: { name: 'candidate-gives-pre-votes' }, cause: 'no-evidence' },
   ]);
 });
 

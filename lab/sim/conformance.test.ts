@@ -12,7 +12,7 @@ test('the reference node passes every test case, and those with crash points are
   const hasCrashPoints = ({ testCase }: TestResult): boolean => testCase.crashPlan !== undefined;
   expect(results.filter((result) => !hasCrashPoints(result) && result.outcome !== 'passed')).toEqual([]);
   expect(results.filter(hasCrashPoints)).toMatchObject(
-    selectCases('crash-consistency').map(() => ({ outcome: 'skipped', skipCause: 'disk-faults' })),
+    selectCases('crash-consistency').map(() => ({ outcome: 'skipped', cause: 'disk-faults' })),
   );
   expect(results).toHaveLength(knownCases.length);
   expect(exitCodeOfCases(results)).toBe(0);

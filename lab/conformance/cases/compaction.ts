@@ -30,7 +30,7 @@ export const compaction: CaseDefinitions = {
     isAdvice: true,
     cluster: { snapshotEntries: 8 },
     async run(harness) {
-      if (!harness.features.includes('snapshot')) throw new Skipped('node', withoutFeatures(['snapshot']));
+      if (!harness.features.includes('snapshot')) throw new Skipped('feature', withoutFeatures(['snapshot']));
       const leader = await harness
         .lead('n2')
         .write('x', ...fillerValues)

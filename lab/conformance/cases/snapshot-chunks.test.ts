@@ -14,6 +14,6 @@ test('a test case for chunks is skipped if the lab assembles them', async () => 
   };
   const cases = allCases.filter(({ name }) => name === 'repeated-piece-harmless');
   expect(await runCasesInVirtualTime({ seed: 1, cases, wrapCluster })).toMatchObject([
-    { outcome: 'skipped', skipCause: 'node' },
+    { outcome: 'skipped', cause: 'feature' },
   ]);
 });

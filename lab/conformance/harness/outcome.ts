@@ -1,4 +1,5 @@
 /** The exceptions that end a test case early. */
+import type { SkipCause } from '../../check/check-result.ts';
 import type { Impact } from '../../check/rules/impacts.ts';
 import { EndpointError } from '../../adapters/endpoint.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
@@ -130,16 +131,6 @@ export function describeInconclusive({
   return `precondition "${precondition}" was not met: ${seen}`;
 }
 
-/**
- * Why a test case was skipped.
- * - `node`: the test case does not apply, because the node is missing a feature or has a different design.
- * - `disk-faults`: this machine cannot inject the required power cut or disk fault.
- * - `no-evidence`: the test case ran, but the situation that it checks never arose.
- * - `unmapped`: the test case needs a message that cannot be mapped to or from the node's own types, or
- *   the lab does not support another part of the node's design, such as its amount of traffic.
- */
-export type SkipCause = 'node' | 'disk-faults' | 'no-evidence' | 'unmapped';
-
 /** Ends a test case as skipped. */
 export class Skipped extends Error {
   override readonly name = 'Skipped';
@@ -166,7 +157,7 @@ export function notApplicable(
   reason: string,
   remedy = 'Raft allows this design, so there is nothing to fix.',
 ): Skipped {
-  return new Skipped('node', { reason, remedy });
+  return new Skipped('feature', { reason, remedy });
 }
 
 export function unmappedMessage(error: Error): Skipped {

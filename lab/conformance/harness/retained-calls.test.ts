@@ -60,6 +60,6 @@ test('a test case is skipped, with the reason, if the node exceeds the limit', a
   };
   const cases = [{ name: 'scripted', rule: 'takes-entries', source: 'Raft §5', says: '', run } as const];
   expect(await runCasesInVirtualTime({ seed: 1, cases, wrapCluster })).toMatchObject([
-    { outcome: 'skipped', skipped: tooMuchTraffic },
+    { outcome: 'skipped', ...tooMuchTraffic },
   ]);
 });

@@ -9,7 +9,7 @@ import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import { scenarioOfCase } from '../reproducer/reproducer.ts';
 import { NodeNotTestable } from '../runner/node-not-testable.ts';
-import type { TestResult } from '../runner/test-result.ts';
+import { preconditionNotMet, type TestResult } from '../runner/test-result.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import { saveOutput } from './case-output.ts';
 import { replayFailure } from './render-reproducer.ts';
@@ -28,9 +28,11 @@ const testCase = caseNamed('one-vote');
 const evidence = { rule: testCase.rule, expected: '<expected>', seen: '<seen>', transcript, output };
 const failed: TestResult = {
   ...evidence,
+  name: testCase.name,
   testCase,
   ms: 1,
   outcome: 'failed',
+  concern: 'safety',
   isTimingIndependent: true,
   stepsRun: 1,
 };
@@ -73,17 +75,10 @@ test.each(Object.entries(screens))(
 );
 
 test('the summary quotes the exception of an inconclusive test case', () => {
-  const open = {
-    ms: 1,
-    transcript,
-    outcome: 'inconclusive',
-    precondition: '',
-    seen: '',
-    wasOverloaded: false,
-  } as const;
+  const open = { ms: 1, transcript, ...preconditionNotMet('', '') };
   const results = [
-    { ...open, testCase: caseNamed('gap-refused'), output: 'a print' },
-    { ...open, testCase, output },
+    { ...open, name: 'gap-refused', testCase: caseNamed('gap-refused'), output: 'a print' },
+    { ...open, name: testCase.name, testCase, output },
   ];
   expect(renderSuiteResult(results, command, undefined, 'out/rules.html')).toMatch(
     /KeyError.*node\.py:7.* out\/nodes\/one-vote\.log/s,
@@ -93,6 +88,8 @@ test('the summary quotes the exception of an inconclusive test case', () => {
 test('the output of a failure is removed once its test case passes', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-output-'));
   await suiteScreen(folder.path, [failed]);
-  await suiteScreen(folder.path, [{ testCase, ms: 1, transcript: [], outcome: 'passed', examined }]);
+  await suiteScreen(folder.path, [
+    { name: testCase.name, testCase, ms: 1, transcript: [], outcome: 'passed', examined },
+  ]);
   expect(await readdir(join(folder.path, 'nodes'))).toEqual([]);
 });

@@ -15,10 +15,10 @@ import { untranslated, type Text } from '../../explain/story/text.ts';
 import { markup, nothing, type Markup } from '../../support/escape.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
-import { isDeviation, type CrashReport, type TestResult } from '../runner/test-result.ts';
+import { failureHeadline, isDeviation, type CrashReport, type TestResult } from '../runner/test-result.ts';
 import { exceptionUnlessQuoted } from './case-exception.ts';
 import { caseCaptions, type CaseEnding } from './case-captions.ts';
-import { failureHeadline, ruleRows, stuckHeadline } from './describe-failure.ts';
+import { ruleRows, stuckHeadline } from './describe-failure.ts';
 import { renderTranscript } from './transcript-lines.ts';
 
 const texts = {
@@ -74,7 +74,7 @@ function describeOutcome(result: TestResult<CheckName>): string {
     case 'passed':
       return `The test case ${result.testCase.name} passed`;
     case 'skipped':
-      return `The test case was skipped: ${result.skipped.reason}`;
+      return `The test case was skipped: ${result.reason}`;
     case 'inconclusive':
       return stuckHeadline(result);
     case 'failed':

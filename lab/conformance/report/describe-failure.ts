@@ -4,7 +4,12 @@ import { describeLocation } from '../../explain/story/source-story.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { CaseGroup } from '../runner/findings.ts';
-import type { CrashReport, DeviationResult, FailedResult } from '../runner/test-result.ts';
+import {
+  failureHeadline,
+  type CrashReport,
+  type DeviationResult,
+  type FailedResult,
+} from '../runner/test-result.ts';
 import { describeReports, reportsOfRule } from '../../check/rules/bug-reports.ts';
 import { type Row, severityRow } from '../../results/report/failure-screen.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -41,15 +46,6 @@ export function listNames(names: readonly string[], shown = namesShown): string 
 export function countFindings(findings: readonly CaseGroup[]): string {
   const failed = findings.reduce((sum, { others }) => sum + 1 + others.length, 0);
   return `${findings.length} ${findings.length === 1 ? 'finding' : 'findings'} in ${failed} failed test ${failed === 1 ? 'case' : 'cases'}`;
-}
-
-/** Says what the node did. */
-export function failureHeadline({
-  expected,
-  seen,
-  needsExpected,
-}: Pick<FailedResult, 'expected' | 'seen' | 'needsExpected'>): string {
-  return needsExpected === true ? `Expected ${expected}, but ${seen}` : seen;
 }
 
 /** Says what an inconclusive test case waited for. */

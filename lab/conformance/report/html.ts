@@ -8,7 +8,6 @@ import type { ViewerLink } from '../../results/report/viewer.ts';
 import { untranslated } from '../../explain/story/text.ts';
 import { describeExamined } from '../../support/check-outcome.ts';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
-import { describeInconclusive } from '../harness/outcome.ts';
 import { expectedIn, newFindings } from '../runner/expected-results.ts';
 import { skippedCases, type SkippedCases } from '../runner/skipped-cases.ts';
 import { exitCodeOfCases } from '../runner/suite-result.ts';
@@ -188,9 +187,9 @@ function caseRow(result: TestResult, comparison: Comparison | undefined): CaseRo
       return { result, outcome: isExpected ? 'expected' : 'failed', detail: result.seen };
     }
     case 'inconclusive':
-      return { result, outcome: 'inconclusive', detail: describeInconclusive(result) };
+      return { result, outcome: 'inconclusive', detail: result.reason };
     case 'skipped':
-      return { result, outcome: 'skipped', detail: result.skipped.reason };
+      return { result, outcome: 'skipped', detail: result.reason };
   }
 }
 

@@ -2,11 +2,11 @@
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { describeExamined } from '../../support/check-outcome.ts';
 import { replayCommand } from '../../support/lab-command.ts';
-import { describeInconclusive, type CheckName } from '../harness/outcome.ts';
-import { isDeviation, type TestResult } from '../runner/test-result.ts';
+import type { CheckName } from '../harness/outcome.ts';
+import { failureHeadline, isDeviation, type TestResult } from '../runner/test-result.ts';
 import type { ReproducerScript } from '../steps/steps.ts';
 import { withCaseOutput } from './case-output.ts';
-import { failureHeadline, ruleRows } from './describe-failure.ts';
+import { ruleRows } from './describe-failure.ts';
 import { describeSteps } from './describe-steps.ts';
 import { evidenceOf } from './failure-evidence.ts';
 import { renderSkip } from './render-results.ts';
@@ -57,9 +57,9 @@ export function renderReplay(result: TestResult<CheckName>, ms: number, isExpect
     case 'skipped':
       return renderSkip(
         `no violation was found, but part of the reproducer could not run ${duration}`,
-        result.skipped,
+        result,
       );
     case 'inconclusive':
-      return `?     ${describeInconclusive(result)} ${duration}`;
+      return `?     ${result.reason} ${duration}`;
   }
 }

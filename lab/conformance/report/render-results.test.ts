@@ -8,27 +8,28 @@ import { renderReplay } from './render-reproducer.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
 import { resultsPage } from './html.ts';
 import { exitCodeOfCases } from '../runner/suite-result.ts';
-import type { PassedOrSkipped, TestResult } from '../runner/test-result.ts';
+import {
+  failureHeadline,
+  preconditionNotMet,
+  skippedOutcome,
+  type PassedOrSkipped,
+  type TestResult,
+} from '../runner/test-result.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import { allCases, selectCases } from '../cases/all-cases.ts';
 import { countCrashPoints, suiteToJson, renderCaseLine, renderSuiteResult } from './render-results.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import { compareSuite } from '../runner/expected-results.ts';
-import { failureHeadline } from './describe-failure.ts';
 import { groupBySection } from './sections.ts';
 
 const resultsOf = (name: string, result: PassedOrSkipped): TestResult[] =>
-  selectCases(name).map((testCase) => ({ testCase, ms: 1, transcript: [], ...result }));
+  selectCases(name).map((testCase) => ({ name: testCase.name, testCase, ms: 1, transcript: [], ...result }));
 
 const skip = withoutDiskFaults('no root');
 const examined = examinedOf({ peerMessages: 42 });
 const passed = resultsOf('one-vote', { outcome: 'passed', examined });
-const skipped = resultsOf('log-survives-restart', {
-  outcome: 'skipped',
-  skipped: skip,
-  skipCause: 'disk-faults',
-});
+const skipped = resultsOf('log-survives-restart', skippedOutcome('disk-faults', skip));
 const both = [...passed, ...skipped];
 
 test.each([
@@ -57,6 +58,7 @@ test('a run in which nothing passed is inconclusive', () => {
 });
 
 const allPassed = allCases.map((testCase): TestResult => ({
+  name: testCase.name,
   testCase,
   ms: 1,
   transcript: [],
@@ -78,7 +80,9 @@ test('the page opens with the section of a failure, lists the failure first, and
   } as const;
   const name = 'repeated-request-once';
   const results = allPassed.map((result): TestResult =>
-    result.testCase.name === name ? { ...result, ...violation, outcome: 'failed' } : result,
+    result.testCase.name === name
+      ? { ...result, ...violation, outcome: 'failed', concern: 'safety' }
+      : result,
   );
   const page = resultsPage(results, 'a node');
   const names = [...page.matchAll(/<td><code>(.*?)</g)].map(([, each]) => each);
@@ -134,22 +138,27 @@ test('the wording of the terminal output', () => {
     ...common,
     ...violation,
     outcome: 'failed',
+    concern: 'safety',
     isTimingIndependent: true,
     stepsRun: 1,
   } as const;
   const skipped = { reason: '<reason>', remedy: '<remedy>' };
-  const unmet = { precondition: '<precondition>', seen: '<seen>', wasOverloaded: false };
+  const unmet = preconditionNotMet('<precondition>', '<seen>');
   const results: TestResult[] = [
-    { ...common, testCase: testCase('a'), outcome: 'passed', examined },
+    { ...common, name: 'a', testCase: testCase('a'), outcome: 'passed', examined },
     {
       ...failure,
+      name: 'b',
       testCase: testCase('b', { reports: ['etcd-io/etcd#13951, 2022', 'hashicorp/raft#94, 2016'] }),
     },
-    { ...common, testCase: testCase('c'), outcome: 'inconclusive', ...unmet },
-    { ...common, testCase: testCase('d'), outcome: 'skipped', skipped, skipCause: 'node' },
-    { ...failure, outcome: 'advice', testCase: testCase('e') },
+    { ...common, name: 'c', testCase: testCase('c'), ...unmet },
+    { ...common, name: 'd', testCase: testCase('d'), ...skippedOutcome('feature', skipped) },
+    { ...failure, outcome: 'advice', name: 'e', testCase: testCase('e') },
   ];
-  const withMore = [...results, ...['f', 'g'].map((name) => ({ ...failure, testCase: testCase(name) }))];
+  const withMore = [
+    ...results,
+    ...['f', 'g'].map((name) => ({ ...failure, name, testCase: testCase(name) })),
+  ];
   const entries = [{ case: 'g', rule: violation.rule, reason: '<reason>' }];
   const comparison = compareSuite({ file: 'known.yaml', entries }, withMore);
   const sections = [

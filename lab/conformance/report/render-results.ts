@@ -6,7 +6,6 @@ import { mostInformative, outputFile } from './case-output.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { failedCases, exitCodeOfCases } from '../runner/suite-result.ts';
 import { toStoredCaseResult, toStoredFinding } from '../runner/stored-result.ts';
-import { describeInconclusive } from '../harness/outcome.ts';
 import { listNames } from './describe-failure.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { renderTranscript } from './transcript-lines.ts';
@@ -62,7 +61,7 @@ export function renderSuiteResult(
   return [
     ...renderSkipped(results),
     comparisonLines(comparison).join('\n'),
-    ...[...Map.groupBy(inconclusive, describeInconclusive)].map(
+    ...[...Map.groupBy(inconclusive, ({ reason }) => reason)].map(
       ([why, group]) => `?     ${group.map(({ testCase }) => testCase.name).join(', ')}: ${why}`,
     ),
     inconclusiveOutputRows(inconclusive, report).map(renderRow).join('\n'),

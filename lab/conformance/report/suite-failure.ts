@@ -10,7 +10,6 @@ import {
   type FailureScreen,
   type Row,
 } from '../../results/report/failure-screen.ts';
-import { describeInconclusive } from '../harness/outcome.ts';
 import { newFindings } from '../runner/expected-results.ts';
 import type { CaseGroup } from '../runner/findings.ts';
 import type { NodeNotTestable } from '../runner/node-not-testable.ts';
@@ -74,9 +73,7 @@ export function findingScreen(finding: CaseGroup, outcome: SuiteOutcome): Failur
 }
 
 function countRows(results: readonly TestResult[]): Row[] {
-  const inconclusive = results
-    .filter((result) => result.outcome === 'inconclusive')
-    .map((result) => ({ name: result.testCase.name, reason: describeInconclusive(result) }));
+  const inconclusive = results.filter((result) => result.outcome === 'inconclusive');
   // `skippedCases` ends with the test cases that this machine cannot run, which the user must not overlook.
   const skipped = skippedCases(results)
     .toReversed()

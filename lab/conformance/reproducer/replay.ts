@@ -82,10 +82,10 @@ export async function replayOn(
     results.find(({ outcome }) => outcome !== 'passed') ??
     results[0];
   if (worst === undefined) throw new RangeError('a reproducer must be replayed at least once');
-  if (worst.outcome !== 'skipped' || worst.skipCause !== 'node') return worst;
+  if (worst.outcome !== 'skipped' || worst.cause !== 'feature') return worst;
   const { features } = await runner.profileFor(testCase);
   const index = scenario.steps.findIndex((step) => missingFeature(step, features) !== undefined);
   const what =
     index < 0 ? `the test case "${testCase.name}"` : `step ${index + 1} ("${scenario.steps[index]?.do}")`;
-  throw usage(`${what} does not apply to this node: ${worst.skipped.reason}.`);
+  throw usage(`${what} does not apply to this node: ${worst.reason}.`);
 }

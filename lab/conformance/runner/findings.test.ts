@@ -8,7 +8,16 @@ function failure(name: string, details: Partial<FailedResult> = {}): FailedResul
   if (testCase === undefined) throw new Error(`no test case ${name}`);
   const texts = { expected: '', seen: '', transcript: [] };
   const run = { ms: 0, stepsRun: 1, isTimingIndependent: true };
-  return { testCase, outcome: 'failed', rule: testCase.rule, ...texts, ...run, ...details };
+  return {
+    name,
+    testCase,
+    outcome: 'failed',
+    concern: 'safety',
+    rule: testCase.rule,
+    ...texts,
+    ...run,
+    ...details,
+  };
 }
 
 test('findings come worst first, and a wrong quorum of four is harmless only in the course', () => {

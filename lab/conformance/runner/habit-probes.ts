@@ -66,7 +66,7 @@ export class HabitProbes {
 function dependsOnTimeouts(result: Result): boolean {
   if (isDeviation(result)) return !result.isTimingIndependent || result.rule === 'answers';
   return (
-    result.outcome === 'inconclusive' || (result.outcome === 'skipped' && result.skipCause === 'no-evidence')
+    result.outcome === 'inconclusive' || (result.outcome === 'skipped' && result.cause === 'no-evidence')
   );
 }
 
@@ -90,5 +90,5 @@ export function withOwnTimeouts<Rule extends CheckName>(
   if (result.outcome !== 'inconclusive' || electionMs === undefined) return result;
   const [min, max] = result.testCase.cluster?.electionMs ?? defaultHarnessSettings.electionMs;
   const note = `n1 uses election timeouts of about ${electionMs.join(' to ')} ms, but this test case asks for ${min} to ${max} ms (RAFT_ELECTION_MS)`;
-  return { ...result, seen: `${result.seen}; ${note}` };
+  return { ...result, seen: `${result.seen}; ${note}`, reason: `${result.reason}; ${note}` };
 }

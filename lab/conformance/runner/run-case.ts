@@ -8,7 +8,7 @@ import { Harness, type HarnessOptions } from '../harness/harness.ts';
 import { Inconclusive, isNoResponse, type CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { runOnce } from './run-once.ts';
-import { asAdvice, isDeviation, type TestResult } from './test-result.ts';
+import { asAdvice, isDeviation, preconditionNotMet, type TestResult } from './test-result.ts';
 import { lastMessageIn } from '../harness/transcript.ts';
 
 export interface RepeatOptions {
@@ -53,21 +53,13 @@ export async function runCase<Rule extends CheckName>(
     );
     if (isDeviation(result)) onSuspicion?.(result);
     if (!isInconclusive || !isDeviation(result)) return result;
-    const { ms, transcript, output } = result;
-    const reason = {
-      precondition: 'the lab runs without stalling',
-      seen: `a stall may explain why ${result.seen}`,
-    };
-    return {
-      testCase,
-      ms,
-      transcript,
-      output,
-      outcome: 'inconclusive',
-      ...reason,
-      wasOverloaded: true,
-      wasSpoiledByStall: true,
-    };
+    const { name, ms, transcript, output } = result;
+    const stall = preconditionNotMet(
+      'the lab runs without stalling',
+      `a stall may explain why ${result.seen}`,
+      true,
+    );
+    return { name, testCase, ms, transcript, output, ...stall, wasSpoiledByStall: true };
   };
   const result = await (confirms ? repeatUntilConfirmed(attempt, isUnfinished) : attempt());
   if (isUnfinished && hasTimedOut(result)) return result;
@@ -84,7 +76,7 @@ export function wasSpoiledByStall(result: TestResult<CheckName>): boolean {
 
 /** Whether the test case was skipped only because its situation did not arise in this attempt. */
 export function mayYetGiveEvidence(result: TestResult<CheckName>): boolean {
-  return result.outcome === 'skipped' && result.skipCause === 'no-evidence' && !hasTimedOut(result);
+  return result.outcome === 'skipped' && result.cause === 'no-evidence' && !hasTimedOut(result);
 }
 
 export function hasTimedOut(result: TestResult<CheckName>): boolean {
@@ -99,7 +91,7 @@ async function runUnfinished<Rule extends CheckName>(
   const first = await runOnce(testCase, options, true);
   const wasOverloaded =
     first.result.outcome === 'inconclusive'
-      ? first.result.wasOverloaded
+      ? first.result.cause === 'overload'
       : first.timingFailures.some(loadCouldExplain);
   const last = hasTimedOut(first.result) && wasOverloaded ? await runOnce(testCase, options, true) : first;
   if (!hasTimedOut(last.result)) return last;
@@ -131,7 +123,9 @@ async function repeatUntilConfirmed<Rule extends CheckName>(
     // machine.
     const isConsistent = agreeing.every(
       (other) =>
-        other.outcome === 'inconclusive' && !other.wasOverloaded && other.requiredBy === result.requiredBy,
+        other.outcome === 'inconclusive' &&
+        other.cause !== 'overload' &&
+        other.requiredBy === result.requiredBy,
     );
     return isConsistent ? result : { ...result, requiredBy: undefined, provenRule: undefined };
   }
@@ -143,18 +137,20 @@ async function repeatUntilConfirmed<Rule extends CheckName>(
  * event and the machine was not overloaded.
  */
 export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>): TestResult<Rule> {
-  if (result.outcome !== 'inconclusive' || result.requiredBy === undefined || result.wasOverloaded)
+  if (result.outcome !== 'inconclusive' || result.requiredBy === undefined || result.cause === 'overload')
     return result;
-  const { testCase, ms, transcript, output, crash, precondition, requiredBy } = result;
+  const { name, testCase, ms, transcript, output, crash, precondition, requiredBy } = result;
   const last = lastMessageIn(transcript);
   const lastMessage = last === undefined ? 'n1 sent nothing' : `the last message from n1 was "${last}"`;
   return {
+    name,
     testCase,
     ms,
     transcript,
     output,
     // What an advisory test case waits for is a part of its own expectation.
     outcome: testCase.isAdvice === true ? 'advice' : 'failed',
+    concern: 'liveness',
     rule: requiredBy,
     provenRule: result.provenRule,
     expected: precondition,

@@ -16,7 +16,7 @@ import { realNode } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import { runCase, type RepeatOptions } from './run-case.ts';
-import { isDeviation, type TestResult } from './test-result.ts';
+import { isDeviation, skippedOutcome, type TestResult } from './test-result.ts';
 
 export interface CrashOptions {
   /** Whether to try every fault and every crash state, without a time limit. */
@@ -68,15 +68,15 @@ export class CrashCaseRun<Rule extends CheckName> {
     return { ...(problem ?? this.#advice ?? this.#conclude(recorded)), ms: Math.round(this.#elapsedMs) };
   }
 
-  #conclude({ testCase, ms, transcript }: TestResult<Rule>): TestResult<Rule> {
+  #conclude({ name, testCase, ms, transcript }: TestResult<Rule>): TestResult<Rule> {
     const { skip, skipCause } = notApplicable(
       'n1 made no call that the fault can affect',
       'Check that the node writes and flushes its state below RAFT_DATA.',
     );
     const outcome = conclude(this.#counts.crashStatesTried > 0 ? this.#counts : {}, skip);
     return 'examined' in outcome
-      ? { testCase, ms, transcript, outcome: 'passed', ...outcome }
-      : { testCase, ms, transcript, outcome: 'skipped', skipCause, ...outcome };
+      ? { name, testCase, ms, transcript, outcome: 'passed', ...outcome }
+      : { name, testCase, ms, transcript, ...skippedOutcome(skipCause, skip) };
   }
 
   /** Returns the first result that is neither a pass nor advice. */

@@ -27,6 +27,8 @@ import { messageOf, type Timeout } from '../harness/witness.ts';
 import {
   interruptedResult,
   isDeviation,
+  preconditionNotMet,
+  skippedOutcome,
   type PassedOrSkipped,
   type TestOutcome,
   type TestResult,
@@ -56,7 +58,13 @@ export async function runOnce<Rule extends CheckName>(
   if (outcome === undefined || isAborted()) return interrupted;
   const { time, judge } = harness;
   const dependsOnOrder = isDeviation(outcome) && !outcome.isTimingIndependent;
-  const result = { testCase, ms: Math.round(time.nowMs), transcript: judge.transcript.lines, ...outcome };
+  const result = {
+    name: testCase.name,
+    testCase,
+    ms: Math.round(time.nowMs),
+    transcript: judge.transcript.lines,
+    ...outcome,
+  };
   const timingFailures = dependsOnOrder ? [{ kind: 'ordering', load: time.loadWhileConnected } as const] : [];
   if (outcome.outcome === 'passed' || outcome.outcome === 'skipped') return { result, timingFailures };
   const output = await harness.output();
@@ -70,7 +78,7 @@ async function unlessRecorderDied<Outcome>(
   { cluster }: Harness,
 ): Promise<Outcome | PassedOrSkipped> {
   const failure = await Promise.race([cluster.failure, Promise.resolve(undefined)]);
-  return failure instanceof RecorderLimit ? skipped(new Skipped('disk-faults', failure.skip)) : outcome;
+  return failure instanceof RecorderLimit ? skippedOutcome('disk-faults', failure.skip) : outcome;
 }
 
 /** A shortage explains a node's silence or refusal, but no message that violates a rule. */
@@ -156,7 +164,7 @@ function outcomeFromEvidence({ evidence, time }: Harness): PassedOrSkipped {
 }
 
 function skipped({ skip, skipCause }: Skipped): PassedOrSkipped {
-  return { outcome: 'skipped', skipped: skip, skipCause };
+  return skippedOutcome(skipCause, skip);
 }
 
 function failure<Rule extends CheckName>(
@@ -172,6 +180,8 @@ function failure<Rule extends CheckName>(
   const rule = named ?? testCase.rule;
   return {
     outcome: isExcused(testCase, error) ? 'advice' : 'failed',
+    // A node that only fails to act violates liveness, whichever rule the test case is about.
+    concern: isTimeout || violation.isRefusedVote === true ? 'liveness' : 'safety',
     rule,
     provenRule: provenRule(testCase, error, judge),
     expected: violation.expected ?? 'no violation',
@@ -204,12 +214,9 @@ function inconclusive({ time }: Harness, unmet: Inconclusive, proven?: RaftRuleN
   const { precondition, seen, requiredBy, timeout, exit } = unmet;
   const wasOverloaded = loadCouldExplain({ kind: 'no-progress', load: time.load() });
   return {
-    outcome: 'inconclusive',
-    precondition,
-    seen,
+    ...preconditionNotMet(precondition, seen, wasOverloaded),
     requiredBy,
     provenRule: wasOverloaded ? undefined : proven,
-    wasOverloaded,
     ...(exit !== undefined && { exit }),
     ...(timeout && { isTimeout: true }),
     ...(unmet instanceof BlockedByProbe && { isBlockedByProbe: true }),

@@ -89,7 +89,7 @@ async function* finalResults(
     else if (wasSpoiledByStall(result)) reruns.push(result.testCase);
     else inconclusive.push(result);
   const wasOverloaded = inconclusive.every(
-    (result) => result.outcome === 'inconclusive' && result.wasOverloaded,
+    (result) => result.outcome === 'inconclusive' && result.cause === 'overload',
   );
   if (inconclusive.length > (wasOverloaded ? overloadedRerunsMax : rerunsMax))
     yield* inconclusive.map(failIfRequired);

@@ -39,8 +39,3 @@ export function failureOfCase(
   const impact = impactOf({ ...result, rule, testCase }, setting);
   return { ...impact, location, symptom: rule, provenRule: result.provenRule };
 }
-
-/** A node that only fails to act violates liveness, whichever rule the test case is about. */
-export function concernOf({ isTimeout, isRefusedVote }: FailedResult<CheckName>): 'safety' | 'liveness' {
-  return (isTimeout ?? isRefusedVote) === true ? 'liveness' : 'safety';
-}

@@ -13,10 +13,8 @@ export interface SkippedCases {
 export function skippedCases(results: readonly TestResult[]): readonly SkippedCases[] {
   const all = results
     .filter((result) => result.outcome === 'skipped')
-    .toSorted((a, b) => Number(a.skipCause === 'disk-faults') - Number(b.skipCause === 'disk-faults'));
-  return [...Map.groupBy(all, ({ skipped }) => describeSkip(skipped)).values()].flatMap((group) =>
-    group[0] === undefined
-      ? []
-      : { skipped: group[0].skipped, names: group.map(({ testCase }) => testCase.name) },
+    .toSorted((a, b) => Number(a.cause === 'disk-faults') - Number(b.cause === 'disk-faults'));
+  return [...Map.groupBy(all, describeSkip).values()].flatMap((group) =>
+    group[0] === undefined ? [] : { skipped: group[0], names: group.map(({ name }) => name) },
   );
 }

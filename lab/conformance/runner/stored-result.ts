@@ -2,10 +2,10 @@
  * Converts results to the format of `rules.json` and the Jest API. That format keeps the field names and
  * values of earlier releases.
  */
+import type { SkipCause } from '../../check/check-result.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Examined, Skip } from '../../support/check-outcome.ts';
-import type { SkipCause } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { CaseGroup } from './findings.ts';
@@ -23,7 +23,7 @@ type StoredPassOrSkip =
       readonly outcome: 'not-asked';
       readonly why: string;
       readonly skipped: Skip;
-      readonly skipCause: SkipCause;
+      readonly skipCause: Exclude<SkipCause, 'feature'> | 'node';
     };
 
 /** The result of a handwritten test case in `rules.json` and `RuleAnswers`. */
@@ -80,14 +80,14 @@ export function toStoredCaseResult(result: TestResult): StoredCaseResult {
       };
     }
     case 'inconclusive': {
-      const { precondition, seen, requiredBy, wasOverloaded } = result;
+      const { precondition, seen, requiredBy, cause } = result;
       return {
         ...common,
         outcome: 'not-set-up',
         step: precondition,
         seen,
         owed: requiredBy,
-        wasBusy: wasOverloaded,
+        wasBusy: cause === 'overload',
       };
     }
   }
@@ -95,8 +95,13 @@ export function toStoredCaseResult(result: TestResult): StoredCaseResult {
 
 function toStoredPassOrSkip(result: PassedOrSkipped): StoredPassOrSkip {
   if (result.outcome === 'passed') return { outcome: 'kept', examined: result.examined };
-  const { skipped, skipCause } = result;
-  return { outcome: 'not-asked', why: skipped.reason, skipped, skipCause };
+  const { reason, remedy, cause } = result;
+  return {
+    outcome: 'not-asked',
+    why: reason,
+    skipped: { reason, remedy },
+    skipCause: cause === 'feature' ? 'node' : cause,
+  };
 }
 
 /** Converts a finding to the form in which `rules.json` stores it. Its test cases are given by name. */

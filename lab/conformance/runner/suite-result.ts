@@ -1,9 +1,8 @@
 /** The overall result of the conformance suite. */
-import { exitCodeOfVerdict, type CheckStatus, type ExitCode } from '../../check/exit-code.ts';
+import { exitCodeOfVerdict, type ExitCode } from '../../check/exit-code.ts';
 import { knownCases } from '../cases/all-cases.ts';
 import type { CheckName } from '../harness/outcome.ts';
-import { concernOf } from './severity.ts';
-import type { FailedResult, TestResult } from './test-result.ts';
+import { asCheck, type FailedResult, type TestResult } from './test-result.ts';
 
 /**
  * Returns the failed test cases in suite order,
@@ -19,29 +18,11 @@ export function failedCases(results: readonly TestResult[]): readonly FailedResu
     .toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** Returns how a test case counts towards a verdict. */
-export function statusOfCase<Outcome extends CheckStatus['outcome']>(
-  result: TestResult<CheckName> & { readonly outcome: Outcome },
-  isExpected?: boolean,
-): Extract<CheckStatus, { readonly outcome: Outcome }>;
-export function statusOfCase(result: TestResult<CheckName>, isExpected?: boolean): CheckStatus;
-export function statusOfCase(result: TestResult<CheckName>, isExpected = false): CheckStatus {
-  switch (result.outcome) {
-    case 'passed':
-    case 'skipped':
-      return { outcome: result.outcome };
-    case 'failed':
-      return { outcome: 'failed', concern: concernOf(result), isExpected };
-    case 'advice':
-      return result.isRequired === true ? { outcome: 'inconclusive', cause: 'node' } : { outcome: 'passed' };
-    case 'inconclusive':
-      return { outcome: 'inconclusive', cause: result.wasOverloaded ? 'overload' : 'node' };
-  }
-}
-
 export function exitCodeOfCases(
   results: readonly TestResult<CheckName>[],
   isExpected?: (result: TestResult<CheckName>) => boolean,
 ): ExitCode {
-  return exitCodeOfVerdict(results.map((result) => statusOfCase(result, isExpected?.(result))));
+  return exitCodeOfVerdict(
+    results.map((result) => ({ ...asCheck(result), isExpected: isExpected?.(result) === true })),
+  );
 }

@@ -1,6 +1,5 @@
 /** Nodes whose file operations the recorder cannot follow. */
 import { expect, test } from '@jest/globals';
-import { RecorderSkip } from '../../disks/recording.ts';
 import { nodeSpec } from '../../cluster/node-spec.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { referenceCommand, referenceNodeDirectory } from '../../hosts/reference-node.ts';
@@ -32,7 +31,7 @@ async function resultsAfter(script: string, mutant?: string): Promise<TestResult
 test('a node does not pass a power cut by refusing the recorder', async () => {
   using _disks = selectDisks('recorder');
   expect(await resultsAfter(refuseRecorder, 'never-flushes')).toMatchObject([
-    { outcome: 'skipped', skipCause: 'disk-faults', skipped: expect.any(RecorderSkip) },
+    { outcome: 'skipped', cause: 'disk-faults', isUnrecorded: true },
   ]);
 });
 
@@ -41,5 +40,5 @@ test('a correct node is not accused if its recorder is killed', async () => {
   // The script kills its own tracer as soon as the node's first entries have been written.
   const killsRecorder = `tracer=$(grep TracerPid /proc/$$/status | tr -dc 0-9)
     [ "$tracer" = 0 ] || (until [ -n "$(find "$RAFT_DATA" -name '*.log' -size +40c)" ]; do sleep 0.01; done; kill -9 "$tracer") &`;
-  expect(await resultsAfter(killsRecorder)).toMatchObject([{ outcome: 'skipped', skipCause: 'disk-faults' }]);
+  expect(await resultsAfter(killsRecorder)).toMatchObject([{ outcome: 'skipped', cause: 'disk-faults' }]);
 });

@@ -1,7 +1,6 @@
 /** Runs the conformance suite against a real node, in a process or a container. */
 import { availableParallelism } from 'node:os';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import { RecorderSkip } from '../../disks/recording.ts';
 import { isRoot } from '../../os/sandbox-user.ts';
 import { allCases } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -49,7 +48,7 @@ export async function* testNode(node: BuiltNode, options: TestNodeOptions = {}):
 
 /** A crash-point test case cannot run on a loop device, because it needs the record. */
 function needsLoopDisk(result: TestResult): boolean {
-  const isUnrecorded = result.outcome === 'skipped' && result.skipped instanceof RecorderSkip;
+  const isUnrecorded = result.outcome === 'skipped' && result.isUnrecorded === true;
   return isUnrecorded && result.testCase.crashPlan === undefined;
 }
 

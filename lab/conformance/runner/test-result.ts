@@ -1,37 +1,40 @@
-/** The result of a test case. Handwritten test cases and sequences of steps share this type. */
+/** The result of a test case or a sequence of steps: that of any check, with the transcript and what it proves. */
+import {
+  concludeCheck,
+  type CheckResult,
+  type Failure,
+  type Inconclusive,
+  type Passed,
+  type SkipCause,
+  type Skipped,
+} from '../../check/check-result.ts';
 import type { Impact } from '../../check/rules/impacts.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
+import { RecorderSkip } from '../../disks/recording.ts';
 import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
-import type { Examined, Skip } from '../../support/check-outcome.ts';
+import type { Skip } from '../../support/check-outcome.ts';
 import type { DescribedCalls } from '../crash/describe-calls.ts';
 import type { CrashPoint } from '../harness/crash-plan.ts';
-import type { CheckName, SkipCause } from '../harness/outcome.ts';
+import { describeInconclusive, type CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 
-interface Passed {
-  readonly outcome: 'passed';
-  readonly examined: Examined;
-}
-
-interface NotRun {
-  readonly outcome: 'skipped';
-  readonly skipped: Skip;
-  readonly skipCause: SkipCause;
+interface NotRun extends Skipped {
   /** Set if the node gave no evidence in a whole liveness timeout. Another attempt would only wait as long again. */
   readonly isTimeout?: true;
+  /** Set if the recorder could not follow the node, so that a loop device may still decide the test case. */
+  readonly isUnrecorded?: true;
 }
 
 export type PassedOrSkipped = Passed | NotRun;
 
 /** What the node did instead of what was expected. */
-interface Deviation<Rule> {
+interface Deviation<Rule extends CheckName> extends Omit<Failure, 'outcome'> {
   /** The name under which the failure is filed. Users are shown only `provenRule`. */
   readonly rule: RaftRuleName | Rule;
   readonly provenRule?: RaftRuleName | undefined;
   readonly expected: string;
-  readonly seen: string;
   /** Set if `seen` is a clause that is clear only after `expected`, such as "n1 rejected it". */
   readonly needsExpected?: true | undefined;
   /** True if the evidence does not depend on message order or timing, so that one run is enough. */
@@ -65,26 +68,23 @@ interface Deviation<Rule> {
   readonly ownResult?: PassedOrSkipped | undefined;
 }
 
-interface Failed<Rule> extends Deviation<Rule> {
+interface Failed<Rule extends CheckName> extends Deviation<Rule> {
   readonly outcome: 'failed';
 }
 
-/** A deviation that a correct node could show too. */
-interface Advice<Rule> extends Deviation<Rule> {
+/** A deviation that a correct node could show too. `asCheck` decides how it counts. */
+interface Advice<Rule extends CheckName> extends Deviation<Rule> {
   readonly outcome: 'advice';
   /** Set if the selection requires the recommended behaviour, as a checkpoint does. The result is then no pass. */
   readonly isRequired?: true;
 }
 
-interface PreconditionNotMet {
-  readonly outcome: 'inconclusive';
+interface PreconditionNotMet extends Inconclusive {
   /** The event that the test case waited for in vain, such as "n1 leads". */
   readonly precondition: string;
   readonly seen: string;
   /** Describes the node's crash, if that is why the precondition was not met. It is the headline then. */
   readonly exit?: string | undefined;
-  /** True if load on the machine, rather than the node, may be the cause. */
-  readonly wasOverloaded: boolean;
   /** Set if the attempt saw a violation, which was discarded because the lab stalled. */
   readonly wasSpoiledByStall?: true;
   /** Set if the node went wrong in the probe, so that the transcript of the test case does not show the cause. */
@@ -104,9 +104,14 @@ export interface CrashReport extends DescribedCalls {
   readonly point: CrashPoint;
 }
 
-export type TestOutcome<Rule> = PassedOrSkipped | Failed<Rule> | Advice<Rule> | PreconditionNotMet;
+export type TestOutcome<Rule extends CheckName> =
+  | PassedOrSkipped
+  | Failed<Rule>
+  | Advice<Rule>
+  | PreconditionNotMet;
 
 export type TestResult<Rule extends CheckName = RaftRuleName> = {
+  readonly name: string;
   readonly testCase: TestCase<Rule>;
   /** The duration of the last attempt. */
   readonly ms: number;
@@ -152,10 +157,51 @@ export function resultWithoutRun<Rule extends CheckName>(
   testCase: TestCase<Rule>,
   outcome: NotRun | PreconditionNotMet,
 ): TestResult<Rule> {
-  return { testCase, ms: 0, transcript: [], ...outcome };
+  return { name: testCase.name, testCase, ms: 0, transcript: [], ...outcome };
 }
 
 export function interruptedResult<Rule extends CheckName>(testCase: TestCase<Rule>): TestResult<Rule> {
-  const reason = { precondition: 'the test case runs to its end', seen: 'it was interrupted' };
-  return resultWithoutRun(testCase, { outcome: 'inconclusive', ...reason, wasOverloaded: false });
+  return resultWithoutRun(
+    testCase,
+    preconditionNotMet('the test case runs to its end', 'it was interrupted'),
+  );
+}
+
+/** @param wasOverloaded whether load on the machine, rather than the node, may be the cause */
+export function preconditionNotMet(
+  precondition: string,
+  seen: string,
+  wasOverloaded = false,
+): PreconditionNotMet {
+  const reason = describeInconclusive({ precondition, seen });
+  return { outcome: 'inconclusive', cause: wasOverloaded ? 'overload' : 'node', reason, precondition, seen };
+}
+
+export function skippedOutcome(cause: SkipCause, skip: Skip): NotRun {
+  const { reason, remedy } = skip;
+  return {
+    outcome: 'skipped',
+    cause,
+    reason,
+    remedy,
+    ...(skip instanceof RecorderSkip && { isUnrecorded: true }),
+  };
+}
+
+/** Says what the node did. */
+export function failureHeadline({
+  expected,
+  seen,
+  needsExpected,
+}: Pick<FailedResult, 'expected' | 'seen' | 'needsExpected'>): string {
+  return needsExpected === true ? `Expected ${expected}, but ${seen}` : seen;
+}
+
+/** Advice counts as a pass, unless the selection requires the behaviour. Every other result is a check as it is. */
+export function asCheck(result: TestResult<CheckName>): CheckResult {
+  if (result.outcome !== 'advice') return result;
+  const [{ name }, advice] = [result, failureHeadline(result)];
+  if (result.isRequired === true) return { name, outcome: 'inconclusive', cause: 'node', reason: advice };
+  const check = concludeCheck(name, { hints: 1 });
+  return check.outcome === 'passed' ? { ...check, advice } : check;
 }

@@ -56,7 +56,7 @@ test.each<[string, Attempt[], object]>([
   [
     'a violation is inconclusive if the lab stalls every time',
     Array<Attempt>(6).fill('stalled'),
-    { outcome: 'inconclusive', wasOverloaded: true },
+    { outcome: 'inconclusive', cause: 'overload' },
   ],
 ])('%s', async (_, attempts, expected) => {
   const stalls = { stalledMs: 0 };

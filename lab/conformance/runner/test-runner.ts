@@ -13,7 +13,13 @@ import { earlySnapshotEntries, NodeProfiles, type ProbedProfile } from './node-p
 import { hasTimedOut, type RepeatOptions } from './run-case.ts';
 import { CrashCaseRun, type CrashOptions } from './run-crash-case.ts';
 import { runInEachOrder } from './run-orders.ts';
-import { interruptedResult, resultWithoutRun, type TestResult } from './test-result.ts';
+import {
+  interruptedResult,
+  preconditionNotMet,
+  resultWithoutRun,
+  skippedOutcome,
+  type TestResult,
+} from './test-result.ts';
 
 /** Where the node under test runs: a `NodeLauncher`, or the simulator. */
 export interface TestTarget extends Pick<HarnessOptions, 'labSyncsWrites' | 'stalls'> {
@@ -148,21 +154,16 @@ export function resultIfNotRunnable<Rule extends CheckName>(
   const unmapped = unsupported ?? (missing.join() === 'snapshot' ? unmappedSnapshot : undefined);
   if (unmapped !== undefined) {
     const { skip, skipCause } = unmappedMessage(unmapped);
-    return resultWithoutRun(testCase, { outcome: 'skipped', skipped: skip, skipCause });
+    return resultWithoutRun(testCase, skippedOutcome(skipCause, skip));
   }
   if (missing.length > 0)
-    return resultWithoutRun(testCase, {
-      outcome: 'skipped',
-      skipped: withoutFeatures(missing),
-      skipCause: 'node',
-    });
+    return resultWithoutRun(testCase, skippedOutcome('feature', withoutFeatures(missing)));
   if (failure === undefined || testCase.withoutWrites === true) return undefined;
-  const reason = { precondition: 'n1 serves its first requests', seen: failure.why, exit: failure.exit };
+  const { why, exit, provenRule, wasOverloaded } = failure;
   return resultWithoutRun(testCase, {
-    outcome: 'inconclusive',
-    ...reason,
-    provenRule: failure.provenRule,
-    wasOverloaded: failure.wasOverloaded,
+    ...preconditionNotMet('n1 serves its first requests', why, wasOverloaded),
+    exit,
+    provenRule,
   });
 }
 

@@ -3,13 +3,14 @@
  * is on the cluster's clock, so it holds on every host, and is exact in virtual time.
  */
 import type { Harness } from '../harness/harness.ts';
-import type { TestOutcome } from './test-result.ts';
+import type { CheckName } from '../harness/outcome.ts';
+import { preconditionNotMet, type TestOutcome } from './test-result.ts';
 
 /** For one attempt, or one action of a reproducer. A failure can take over ten, while the lab probes a long log. */
 const livenessTimeoutsMax = 40;
 
 /** A slow node may be correct, so the outcome after the budget names no rule. */
-export async function withinTimeBudget<Rule>(
+export async function withinTimeBudget<Rule extends CheckName>(
   harness: Harness,
   running: Promise<TestOutcome<Rule>>,
 ): Promise<TestOutcome<Rule>> {
@@ -20,11 +21,7 @@ export async function withinTimeBudget<Rule>(
     const outcome = await time.within(running, budgetMs);
     if (outcome !== undefined) return outcome;
   }
-  return {
-    outcome: 'inconclusive',
-    precondition: time.awaited ?? 'the test case runs to its end',
-    seen: `the test case used up its budget of ${Math.round(budgetMs / 1_000)} s`,
-    wasOverloaded: time.wasOverloaded,
-    isTimeout: true,
-  };
+  const awaited = time.awaited ?? 'the test case runs to its end';
+  const seen = `the test case used up its budget of ${Math.round(budgetMs / 1_000)} s`;
+  return { ...preconditionNotMet(awaited, seen, time.wasOverloaded), isTimeout: true };
 }

@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import type { CheckName } from '../harness/outcome.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
-import { asAdvice, type TestResult } from '../runner/test-result.ts';
+import { asAdvice, preconditionNotMet, type TestResult } from '../runner/test-result.ts';
 import type { ReproducerStep } from '../steps/steps.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import type { ReproducerCandidate } from './candidates.ts';
@@ -13,11 +13,12 @@ import { confirmingReplays } from './shrink.ts';
 type Result = TestResult<CheckName>;
 type FakeNode = (steps: readonly string[], cancelled: AbortSignal) => Result | Promise<Result>;
 
-const common = { testCase: caseNamed('one-vote'), ms: 1, transcript: [] };
+const common = { name: 'one-vote', testCase: caseNamed('one-vote'), ms: 1, transcript: [] };
 const passed: Result = { ...common, outcome: 'passed', examined: examinedOf({ peerMessages: 1 }) };
 const failed = (stepsRun: number, rule: CheckName = 'log-remembered'): Result => ({
   ...common,
   outcome: 'failed',
+  concern: 'safety',
   rule,
   stepsRun,
   expected: '',
@@ -26,10 +27,7 @@ const failed = (stepsRun: number, rule: CheckName = 'log-remembered'): Result =>
 });
 const inconclusive = (wasOverloaded: boolean): Result => ({
   ...common,
-  outcome: 'inconclusive',
-  precondition: '',
-  seen: '',
-  wasOverloaded,
+  ...preconditionNotMet('', '', wasOverloaded),
 });
 
 const candidateOf = (steps: readonly ReproducerStep[]): ReproducerCandidate => ({

@@ -44,7 +44,7 @@ export async function findReproducer(
   let overloadedReplays = 0;
   const replay: SearchOptions['replay'] = async (...call) => {
     const result = await given.replay(...call);
-    if (result.outcome === 'inconclusive' && result.wasOverloaded) overloadedReplays += 1;
+    if (result.outcome === 'inconclusive' && result.cause === 'overload') overloadedReplays += 1;
     return result;
   };
   const options = { ...given, replay };
@@ -85,6 +85,6 @@ function summarize(
     unconfirmed: failed.filter((result) => reproduces(result, options)).length,
     inconclusive: results.filter(({ outcome }) => outcome === 'inconclusive').length,
     otherViolations: [...new Set(rules.filter((rule) => !options.violations.includes(rule)))],
-    skippedDiskFaults: skipped.find(({ skipCause }) => skipCause === 'disk-faults')?.skipped,
+    skippedDiskFaults: skipped.find(({ cause }) => cause === 'disk-faults'),
   };
 }

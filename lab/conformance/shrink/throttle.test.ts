@@ -1,19 +1,16 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, jest, test } from '@jest/globals';
 import { caseNamed } from '../reproducer/replay-case.ts';
-import type { TestResult } from '../runner/test-result.ts';
+import { preconditionNotMet, type TestResult } from '../runner/test-result.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import { throttled } from './throttle.ts';
 
-const common = { testCase: caseNamed('one-vote'), ms: 1, transcript: [] };
+const common = { name: 'one-vote', testCase: caseNamed('one-vote'), ms: 1, transcript: [] };
 const passed: TestResult = { ...common, outcome: 'passed', examined: examinedOf({ peerMessages: 1 }) };
 const stalled: TestResult = {
   ...common,
-  outcome: 'inconclusive',
-  precondition: 'the lab runs without stalling',
+  ...preconditionNotMet('the lab runs without stalling', '', true),
   wasSpoiledByStall: true,
-  seen: '',
-  wasOverloaded: true,
 };
 const call = [{ voters: 3, snapshotEntries: 8, steps: [] }, new AbortController().signal, 'search'] as const;
 

@@ -56,7 +56,7 @@ export function throttled(replay: Replay, concurrency: number, busyMs = 3_000): 
   return async (...call) => {
     for (let attempts = 1; ; attempts += 1) {
       const result = await attempt(...call);
-      if (result.outcome !== 'inconclusive' || !result.wasOverloaded) return result;
+      if (result.outcome !== 'inconclusive' || result.cause !== 'overload') return result;
       if (attempts >= (wasSpoiledByStall(result) ? stalledReplayAttemptsMax : timedOutReplayAttemptsMax))
         return result;
     }

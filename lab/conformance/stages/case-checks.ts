@@ -1,62 +1,36 @@
-/** Converts the results of test cases and reproducers into the checks of a stage. */
-import { concludeCheck } from '../../check/check-result.ts';
+/** The checks and findings of a stage that runs test cases or reproducers. */
+import { lacksFeature } from '../../check/check-result.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
-import { describeInconclusive, type CheckName } from '../harness/outcome.ts';
+import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { failureHeadline, locationRows, titleOf } from '../report/describe-failure.ts';
+import { locationRows, titleOf } from '../report/describe-failure.ts';
 import { renderTranscript } from '../report/transcript-lines.ts';
 import { failsAsExpected } from '../runner/expected-results.ts';
 import type { CaseGroup } from '../runner/findings.ts';
 import type { NodeNotTestable } from '../runner/node-not-testable.ts';
-import { statusOfCase } from '../runner/suite-result.ts';
-import { resultWithoutRun, type TestResult } from '../runner/test-result.ts';
+import { asCheck, preconditionNotMet, resultWithoutRun, type TestResult } from '../runner/test-result.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import type { CheckResult, Finding } from '../../stages/result.ts';
 import { featureSkip, type StageContext, type TestedProgram } from '../../stages/stage.ts';
 import { guaranteesOfSpec } from '../../cluster/node-spec.ts';
 
-const skipCauses = {
-  node: 'feature',
-  'disk-faults': 'machine',
-  unmapped: 'machine',
-  'no-evidence': 'no-evidence',
-} as const;
-
+/** Adds what only the stage knows: whether a failure is expected, its text for JUnit, and a remedy that suits the node. */
 export function checkOfCase(
   node: TestedProgram,
   { expected }: Pick<StageContext, 'expected'>,
   result: TestResult<CheckName>,
 ): CheckResult {
-  const { name } = result.testCase;
-  switch (result.outcome) {
-    case 'passed':
-      return { name, outcome: 'passed', examined: result.examined };
-    case 'advice': {
-      const [status, headline] = [statusOfCase(result), failureHeadline(result)];
-      return status.outcome === 'inconclusive'
-        ? { name, ...status, reason: headline }
-        : { ...concludeCheck(name, { hints: 1 }), ...{ advice: headline } };
-    }
-    case 'failed': {
-      const status = statusOfCase<'failed'>(result, failsAsExpected(expected, result));
-      const { rule, seen, crash, transcript } = result;
-      const details = [
-        `${titleOf(result)} Expected ${result.expected}; ${seen}`,
-        ...locationRows(result).map((row) => row.join(' ')),
-        ...(crash?.calls ?? []),
-        ...renderTranscript(transcript),
-      ];
-      return { name, ...status, rule, seen, details };
-    }
-    case 'skipped': {
-      const cause = skipCauses[result.skipCause];
-      const skip = cause === 'feature' ? featureSkip(node, result.skipped) : result.skipped;
-      return { name, outcome: 'skipped', cause, ...skip };
-    }
-    case 'inconclusive':
-      return { name, ...statusOfCase<'inconclusive'>(result), reason: describeInconclusive(result) };
-  }
+  if (result.outcome === 'skipped' && lacksFeature(result))
+    return { ...result, ...featureSkip(node, result) };
+  if (result.outcome !== 'failed') return asCheck(result);
+  const details = [
+    `${titleOf(result)} Expected ${result.expected}; ${result.seen}`,
+    ...locationRows(result).map((row) => row.join(' ')),
+    ...(result.crash?.calls ?? []),
+    ...renderTranscript(result.transcript),
+  ];
+  return { ...result, details, isExpected: failsAsExpected(expected, result) };
 }
 
 export function findingOfCases(
@@ -97,18 +71,14 @@ export function resultNotRun<Rule extends CheckName>(
   { why: seen, wasOverloaded, output }: NodeNotTestable,
   isFailure: boolean,
 ): TestResult<Rule> {
-  if (!isFailure)
-    return resultWithoutRun(testCase, {
-      outcome: 'inconclusive',
-      precondition: 'n1 runs',
-      seen,
-      wasOverloaded,
-    });
+  if (!isFailure) return resultWithoutRun(testCase, preconditionNotMet('n1 runs', seen, wasOverloaded));
   return {
+    name: testCase.name,
     testCase,
     ms: 0,
     transcript: [],
     outcome: 'failed',
+    concern: 'safety',
     rule: testCase.rule,
     expected: 'n1 to start',
     seen,

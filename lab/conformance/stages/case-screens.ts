@@ -1,11 +1,10 @@
 /** Explains test cases that are no pass, although the node violated no rule. */
-import { describeInconclusive } from '../harness/outcome.ts';
 import { mostInformative, outputBeside, withCaseOutput } from '../report/case-output.ts';
-import { failureHeadline, ruleRows, stuckHeadline } from '../report/describe-failure.ts';
+import { ruleRows, stuckHeadline } from '../report/describe-failure.ts';
 import { evidenceOf } from '../report/failure-evidence.ts';
 import { notTestableScreen, type SuiteOutcome } from '../report/suite-failure.ts';
 import type { NodeNotTestable } from '../runner/node-not-testable.ts';
-import { isDeviation, isUnmetCase, type UnmetResult } from '../runner/test-result.ts';
+import { failureHeadline, isDeviation, isUnmetCase, type UnmetResult } from '../runner/test-result.ts';
 import { untestedRow, type FailureScreen, type Row } from '../../results/report/failure-screen.ts';
 import { countOf } from '../../support/count-of.ts';
 import { failedToStart } from './case-checks.ts';
@@ -42,14 +41,10 @@ export function inconclusiveCases({ results, command, report }: SuiteOutcome): F
   const open = results.filter((result) => result.outcome === 'inconclusive');
   const first = mostInformative(open) ?? open[0];
   if (first === undefined) return undefined;
-  const reasons = open.map((result) => ({
-    name: result.testCase.name,
-    reason: describeInconclusive(result),
-  }));
   const screen: FailureScreen = {
     verdict: 'undecided',
     headline: `Nothing failed, but ${countOf(open.length, 'test case')} proved nothing.`,
-    facts: [untestedRow('inconclusive', reasons)],
+    facts: [untestedRow('inconclusive', open)],
     replay: `${command} --only ${first.testCase.name}`,
     report,
     links: [],
@@ -93,8 +88,9 @@ function unmetScreen(result: UnmetResult, report: string | undefined): FailureSc
   return {
     ...screen,
     headline: stuckHeadline(result),
-    notes: result.wasOverloaded
-      ? [['note', 'The machine was busy. If you have implemented this, try again.']]
-      : [],
+    notes:
+      result.cause === 'overload'
+        ? [['note', 'The machine was busy. If you have implemented this, try again.']]
+        : [],
   };
 }

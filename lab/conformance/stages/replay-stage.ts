@@ -1,7 +1,7 @@
 /** The stage that replays a reproducer. */
 import { basename, join } from 'node:path';
 import { clusterFlag, describeNode, unrecordedArguments } from '../../cluster/node-spec.ts';
-import { describeInconclusive, type CheckName } from '../harness/outcome.ts';
+import type { CheckName } from '../harness/outcome.ts';
 import { saveOutput, withCaseOutput } from '../report/case-output.ts';
 import { caseViewerPage } from '../report/case-viewer.ts';
 import { severityRow, type FailureScreen } from '../../results/report/failure-screen.ts';
@@ -12,7 +12,12 @@ import { writeReproducer, type Reproducer } from '../reproducer/reproducer.ts';
 import { failsAsExpected } from '../runner/expected-results.ts';
 import { NodeNotTestable } from '../runner/node-not-testable.ts';
 import { failureOfCase } from '../runner/severity.ts';
-import { interruptedResult, resultWithoutRun, type TestResult } from '../runner/test-result.ts';
+import {
+  interruptedResult,
+  resultWithoutRun,
+  skippedOutcome,
+  type TestResult,
+} from '../runner/test-result.ts';
 import { nodeRecord } from '../../results/run-store/node-record.ts';
 import { replayCommand } from '../../support/lab-command.ts';
 import { checkOfCase, failedToStart, resultNotRun } from './case-checks.ts';
@@ -49,9 +54,10 @@ export async function replayStage(
   const { result, obstacle } = evidence;
   const isDown = obstacle instanceof NodeNotTestable && failedToStart(node, obstacle);
   // A reproducer asks for this behaviour on purpose, so advice is no pass.
-  const counted = { ...result, isRequired: true, testCase: { ...result.testCase, name: file } } as const;
+  const counted = result.outcome === 'advice' ? { ...result, isRequired: true as const } : result;
   const check: CheckResult = {
     ...checkOfCase(node, {}, counted),
+    name: file,
     ...(!isDown && failsAsExpected(context.expected, result) && { isExpected: true }),
   };
   const stage = { checks: [check], summary: check.outcome, evidence };
@@ -118,8 +124,7 @@ async function replay(
   }
   if (obstacle instanceof NodeNotTestable)
     return { obstacle, result: resultNotRun(testCase, obstacle, failedToStart(node, obstacle)) };
-  const skipped = { reason: obstacle.reason, remedy: obstacle.remedy };
-  return { obstacle, result: resultWithoutRun(testCase, { outcome: 'skipped', skipped, skipCause: 'node' }) };
+  return { obstacle, result: resultWithoutRun(testCase, skippedOutcome('feature', obstacle)) };
 }
 
 async function explain(
@@ -133,7 +138,7 @@ async function explain(
   const failure = replayFailure(reproducer, result, undefined, path);
   if (failure !== undefined)
     return result.outcome === 'advice' ? { ...failure, verdict: 'undecided' } : failure;
-  const why = result.outcome === 'inconclusive' ? describeInconclusive(result) : result.outcome;
+  const why = result.outcome === 'inconclusive' ? result.reason : result.outcome;
   const headline = `The replay of ${file} proved nothing: ${why}`;
   return withCaseOutput({ verdict: 'undecided', headline, links: [] }, output, path);
 }

@@ -117,8 +117,8 @@ async function* onlyDecided(
 /** A checkpoint runs on each save, so it never waits in real time for evidence that virtual time did not give. */
 function isDecided(result: TestResult, { isCheckpoint = false }: Purpose): boolean {
   if (result.outcome === 'skipped')
-    return result.skipCause !== 'disk-faults' && (isCheckpoint || !mayYetGiveEvidence(result));
-  return result.outcome !== 'inconclusive' || !result.wasOverloaded;
+    return result.cause !== 'disk-faults' && (isCheckpoint || !mayYetGiveEvidence(result));
+  return result.outcome !== 'inconclusive' || result.cause !== 'overload';
 }
 
 /** Runs the test cases in parallel, and returns those up to the first unmet one, as if they had run in turn. */

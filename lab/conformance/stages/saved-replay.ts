@@ -42,7 +42,7 @@ async function replaySaved(
   const { result, obstacle } = stage.evidence;
   if (obstacle !== undefined)
     return notReplayed(file, obstacle instanceof NodeNotTestable ? obstacle.why : obstacle.reason);
-  if (result.outcome === 'skipped') return { ...stage, summary: result.skipped.reason };
+  if (result.outcome === 'skipped') return { ...stage, summary: result.reason };
   if (result.outcome === 'inconclusive') return { ...stage, summary: stage.screen?.headline ?? '' };
   if (outcomeOf(stage) === 'failed') return { ...stage, summary: `not fixed: ${failed}`, failed };
   await deleteSavedFailure({ file });

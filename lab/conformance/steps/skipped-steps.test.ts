@@ -36,7 +36,7 @@ test.each<[string, readonly ReproducerStep[]]>([
   ['a stalled disk', [{ do: 'stall' }, append]],
 ])('a reproducer with %s is skipped, with the remedy in every output', async (_, steps) => {
   const result = await run(steps, targetWithoutRoot('never-flushes'));
-  expect(result).toMatchObject({ outcome: 'skipped', skipped: withoutDiskFaults('no root') });
+  expect(result).toMatchObject({ outcome: 'skipped', ...withoutDiskFaults('no root') });
   const check = checkOfCase({ program: { kind: 'reference' } }, {}, result);
   expect(exitCodeOf(asRequired({ checks: [check] }))).toBe(3);
   expect(renderReplay(result, 1)).toContain('sudo');

@@ -215,7 +215,7 @@ test('a step that needs a missing feature is skipped by the runner, and is a usa
     { do: 'retry', back: 0 },
   ]);
   await using runner = new TestRunner({ open });
-  expect(await runner.run(stepsCase(scenario))).toMatchObject({ outcome: 'skipped', skipCause: 'node' });
+  expect(await runner.run(stepsCase(scenario))).toMatchObject({ outcome: 'skipped', cause: 'feature' });
   await expect(replayOn({ open }, scenario)).rejects.toMatchObject({
     code: 'usage',
     message: expect.stringMatching(/\b2\b.*"retry".*idempotency/),

@@ -96,8 +96,8 @@ describe('on a machine without disk faults', () => {
     expect(namesOf(results, 'passed')).toEqual([]);
     for (const result of results)
       expect(result).toMatchObject({
-        skipCause: 'disk-faults',
-        skipped: withoutDiskFaults('no root'),
+        cause: 'disk-faults',
+        ...withoutDiskFaults('no root'),
       });
     expect(exitCodeOfCases(results)).toBe(3);
   });

@@ -60,7 +60,7 @@ test('a follower that ignores large entries fails, and the report quotes its las
 
 test('on an overloaded machine the same follower is inconclusive', async () => {
   const [result] = await run(ignoresLargeEntries, ['long-log-survives-restart'], true);
-  expect(result).toMatchObject({ outcome: 'inconclusive', wasOverloaded: true });
+  expect(result).toMatchObject({ outcome: 'inconclusive', cause: 'overload' });
 });
 
 test('if a command cannot be learned, the first test case fails and those that do not need the command still run', async () => {

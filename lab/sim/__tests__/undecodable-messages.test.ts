@@ -21,6 +21,6 @@ function withUndecodableRpcs(): (cluster: Cluster) => Cluster {
 test('a message that the lab cannot decode is no violation: the test case is skipped, with the cause', async () => {
   const cases = allCases.filter(({ name }) => name === 'leads-and-commits');
   expect(await runCasesInVirtualTime({ seed: 1, cases, wrapCluster: withUndecodableRpcs() })).toMatchObject([
-    { outcome: 'skipped', skipped: { reason: expect.stringContaining('unknown-type') } },
+    { outcome: 'skipped', reason: expect.stringContaining('unknown-type') },
   ]);
 });

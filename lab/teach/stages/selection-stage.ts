@@ -111,12 +111,12 @@ function cannotTest(cases: SelectionEvidence['cases']): boolean {
   // A failure ends the selection.
   if (cases !== undefined && outcomeOf(cases) === 'failed') return false;
   const { results = [] } = cases?.evidence ?? {};
-  const applicable = results.filter((result) => result.outcome !== 'skipped' || result.skipCause !== 'node');
+  const applicable = results.filter((result) => result.outcome !== 'skipped' || result.cause !== 'feature');
   const open = applicable.filter(
     (result) => result.outcome === 'skipped' || result.outcome === 'inconclusive',
   );
   const isUnreadable = open.some((result) =>
-    result.outcome === 'skipped' ? result.skipCause === 'unmapped' : result.isCourseCode === true,
+    result.outcome === 'skipped' ? result.cause === 'unmapped' : result.isCourseCode === true,
   );
   return needsFallback({ decided: applicable.length - open.length, undecided: open.length, isUnreadable });
 }

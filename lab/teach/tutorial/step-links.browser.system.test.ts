@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
 import { resultsPage } from '../../conformance/report/html.ts';
-import type { TestResult } from '../../conformance/runner/test-result.ts';
+import { preconditionNotMet, type TestResult } from '../../conformance/runner/test-result.ts';
 import { barriersOn, describeInBrowser, launchBrowser } from '../../results/report/testdata/browser.ts';
 import { runCasesInVirtualTime } from '../../sim/conformance.ts';
 import { mutantNamed } from '../../support/mutants.ts';
@@ -14,12 +14,7 @@ import { stepLinks } from './step-links.ts';
 
 const excerpt = [41, 42, 43].map((line) => ({ line, text: `statement ${line}` }));
 const location = { file: 'raft.py', line: 42, action: 'n1 granted its vote', excerpt };
-const stuck = {
-  outcome: 'inconclusive',
-  precondition: 'n1 leads',
-  seen: 'no',
-  wasOverloaded: false,
-} as const;
+const stuck = preconditionNotMet('n1 leads', 'no');
 
 describeInBrowser('the report of a test case', () => {
   test('shows messages, states and the source line, moves one view at a time, and links to the step', async () => {

@@ -63,7 +63,7 @@ async function runOn(testbed: SimTestbed, context: StageContext, request: RulesR
       ({ testCase: { name } }) => name === testCase.name,
     );
     const stored =
-      check && result ? storedCheck(check, result, testbed.node) : notRun(testCase, testbed.node, obstacle);
+      check && result ? storedCheck(result, testbed.node) : notRun(testCase, testbed.node, obstacle);
     const isUnmet = check?.outcome === 'failed' || check?.outcome === 'inconclusive';
     return isUnmet
       ? {

@@ -1,5 +1,4 @@
-/** Encodes a stage's check of a test case in the format of the journal. */
-import { describeInconclusive } from '../../../conformance/harness/outcome.ts';
+/** Encodes the result of a test case in the format of the journal. */
 import { realNode } from '../../../conformance/harness/settings.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
 import { outputFile } from '../../../conformance/report/case-output.ts';
@@ -9,7 +8,9 @@ import { renderTranscript } from '../../../conformance/report/transcript-lines.t
 import { NodeNotTestable } from '../../../conformance/runner/node-not-testable.ts';
 import { failureOfCase } from '../../../conformance/runner/severity.ts';
 import {
+  failureHeadline,
   isWaivable,
+  skippedOutcome,
   type FailedResult,
   type PassedOrSkipped,
   type TestResult,
@@ -17,7 +18,6 @@ import {
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
 import { exceptionRows } from '../../../results/report/node-output.ts';
 import type { ConformanceEvidence } from '../../../conformance/stages/evidence.ts';
-import type { CheckResult as StageCheck } from '../../../stages/result.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
 import { outputLines, type JobCheck } from './job.ts';
 import { storedLocation } from './stored-location.ts';
@@ -33,23 +33,21 @@ export function notRun(
   obstacle: ConformanceEvidence['run']['obstacle'],
 ): JobCheck {
   if (obstacle instanceof NodeNotTestable)
-    return notTried(testCase, causeOf(obstacle, node), renderNotTestable(obstacle));
+    return notTried(testCase, causeOf(obstacle.wasOverloaded, node), renderNotTestable(obstacle));
   if (obstacle === undefined) throw new TypeError(`${testCase.name} has no result`);
-  const skipped = { reason: obstacle.reason, remedy: obstacle.remedy };
-  return withoutViolation(testCase, { outcome: 'skipped', skipped, skipCause: 'unmapped' });
+  return withoutViolation(testCase, skippedOutcome('unmapped', obstacle));
 }
 
-/** @param check decides the outcome and the severity. `result` adds the evidence. */
-export function storedCheck(check: StageCheck, result: TestResult, node: TestedNode): JobCheck {
+export function storedCheck(result: TestResult, node: TestedNode): JobCheck {
   const { testCase, outcome } = result;
   switch (outcome) {
     case 'passed':
     case 'skipped':
       return withoutViolation(testCase, result);
     case 'advice':
-      if (check.outcome === 'inconclusive')
+      if (result.isRequired === true)
         return {
-          ...notTried(testCase, 'earlier-failure', `${testCase.says} ${check.reason}`),
+          ...notTried(testCase, 'earlier-failure', `${testCase.says} ${failureHeadline(result)}`),
           ...(isWaivable(result) && { isWaivable: true }),
         };
       return result.ownResult === undefined
@@ -64,7 +62,7 @@ export function storedCheck(check: StageCheck, result: TestResult, node: TestedN
       return { ...aboutOf(testCase), section: rule, outcome: 'fail', ...evidence };
     }
     case 'inconclusive':
-      return notTried(testCase, causeOf(result, node), `Inconclusive: ${describeInconclusive(result)}`);
+      return notTried(testCase, causeOf(result.cause === 'overload', node), `Inconclusive: ${result.reason}`);
   }
 }
 
@@ -95,11 +93,10 @@ function evidenceOf(result: FailedResult): Pick<JobCheck, 'seen' | 'diagnosis' |
 function withoutViolation(testCase: TestCase, result: PassedOrSkipped, text = ''): JobCheck {
   if (result.outcome === 'passed')
     return { ...aboutOf(testCase), outcome: 'pass', text, examined: result.examined };
-  const { skipped, skipCause } = result;
-  if (skipCause === 'node')
-    return { ...notTried(testCase, 'feature', `Skipped: ${skipped.reason}`), reason: skipped.reason };
-  const lacks = skipCause === 'disk-faults' ? { lacks: skipCause } : {};
-  return { ...notTried(testCase, skipCause, describeSkip(skipped)), skipped: { ...skipped, ...lacks } };
+  const { reason, remedy, cause } = result;
+  if (cause === 'feature') return { ...notTried(testCase, cause, `Skipped: ${reason}`), reason };
+  const skipped = { reason, remedy, ...(cause === 'disk-faults' && { lacks: cause }) };
+  return { ...notTried(testCase, cause, describeSkip(result)), skipped };
 }
 
 /**
@@ -107,7 +104,7 @@ function withoutViolation(testCase: TestCase, result: PassedOrSkipped, text = ''
  * For a student's raft.go the cause is `unexplained`, because the lab's translation of the messages may be at
  * fault. The item's plan then decides (`testFor`).
  */
-function causeOf({ wasOverloaded }: { readonly wasOverloaded: boolean }, node: TestedNode): string {
+function causeOf(wasOverloaded: boolean, node: TestedNode): string {
   if (wasOverloaded) return 'lab';
   return node.labSyncsWrites === true ? 'unexplained' : 'earlier-failure';
 }

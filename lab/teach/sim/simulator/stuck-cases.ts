@@ -1,7 +1,11 @@
 /** The results of test cases that course code could not finish, because it hung or exceeded a limit. */
 import { realNode } from '../../../conformance/harness/settings.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
-import { resultWithoutRun, type TestResult } from '../../../conformance/runner/test-result.ts';
+import {
+  preconditionNotMet,
+  resultWithoutRun,
+  type TestResult,
+} from '../../../conformance/runner/test-result.ts';
 import { isGuest } from '../guest/guest.ts';
 import type { Deadlock, ExceededLimit, SourceTrace } from '../../../formats/recording/program-run.ts';
 import { nameOf, sourcesOf } from '../../../explain/marks/source-lines.ts';
@@ -19,10 +23,7 @@ export function beyondLimit(
   { message, at }: Pick<ExceededLimit, 'message' | 'at'>,
 ): TestResult {
   return resultWithoutRun(testCase, {
-    outcome: 'inconclusive',
-    precondition: "n1 stays within the simulator's limits",
-    seen: message,
-    wasOverloaded: false,
+    ...preconditionNotMet("n1 stays within the simulator's limits", message),
     location: at && locationOf({ atNs: 0, at, did: 'was busy here' }, realNode, sourcesOf(sources)),
   });
 }
@@ -30,7 +31,7 @@ export function beyondLimit(
 /** Returns the result as a failure if the trace shows that the node hung. */
 export function failIfHung(
   program: SimulatedProgram,
-  { testCase, ms, transcript, output }: TestResult,
+  { name, testCase, ms, transcript, output }: TestResult,
   trace: SourceTrace,
 ): TestResult | undefined {
   const sources = sourcesOf(program.sources ?? []);
@@ -40,8 +41,9 @@ export function failIfHung(
   ];
   if (action === undefined) return undefined;
   return {
-    ...{ testCase, ms, transcript, output },
+    ...{ name, testCase, ms, transcript, output },
     outcome: 'failed',
+    concern: 'liveness',
     rule: testCase.rule,
     expected: 'n1 to keep responding',
     seen: `at ${nameOf(action.at)} n1 ${action.did}`,

@@ -73,8 +73,10 @@ function runPages(text: string): Pages {
 function conformancePages(text: string): Pages {
   const results = selectCases('one-vote').flatMap((testCase) =>
     ['new', 'expected'].map((name): TestResult => ({
+      name: name + text,
       testCase: { ...testCase, name: name + text, says: text },
       outcome: 'failed',
+      concern: 'safety',
       rule: 'one-vote-a-term',
       expected: text,
       seen: text,

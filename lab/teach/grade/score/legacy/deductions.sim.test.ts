@@ -30,7 +30,16 @@ function failed(
   if (testCase === undefined) throw new Error(`there is no test case ${name}`);
   const evidence = { expected: 'this', seen: 'that', isTimingIndependent: true, stepsRun: 1, transcript: [] };
   return storedCase(
-    { testCase, ms: 1, outcome: 'failed', rule: testCase.rule, ...evidence, ...more },
+    {
+      name,
+      testCase,
+      ms: 1,
+      outcome: 'failed',
+      concern: 'safety',
+      rule: testCase.rule,
+      ...evidence,
+      ...more,
+    },
     { labSyncsWrites },
   );
 }
