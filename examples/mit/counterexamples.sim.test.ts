@@ -29,12 +29,12 @@ describeWithWasm()('a solution', () => {
   const simulatorWith = (names: string) => goSimulator({ ...built, env: { SAMPLES: names } });
   async function outcomesOf(samples: string, tests = usualTests()) {
     const outcomes = [];
-    for await (const [{ name }, outcome] of findCounterexamples(
+    for await (const [, result] of findCounterexamples(
       simulatorWith(samples),
       tests,
       new AbortController().signal,
     ))
-      outcomes.push({ name, ...outcome });
+      outcomes.push(result);
     return outcomes;
   }
   async function counterexampleOf(samples: string, name: string) {
@@ -46,7 +46,9 @@ describeWithWasm()('a solution', () => {
 
   test('that is correct reaches the state of every scenario, and shows no harm', async () => {
     expect(
-      (await outcomesOf('', usualTests({ hasRaces: false }))).filter(({ outcome }) => outcome !== 'passed'),
+      (await outcomesOf('', usualTests({ hasRaces: false }))).filter(
+        (result) => result?.outcome !== 'passed',
+      ),
     ).toEqual([]);
   });
 
@@ -57,7 +59,7 @@ describeWithWasm()('a solution', () => {
       design,
       usualTests().filter(({ kind }) => kind === 'handwritten'),
     );
-    const { failed, passed = [] } = Object.groupBy(outcomes, ({ outcome }) => outcome);
+    const { failed, passed = [] } = Object.groupBy(outcomes, (result) => result?.outcome ?? 'known');
     expect(failed).toBeUndefined();
     expect(passed.length).toBeGreaterThan(0.8 * outcomes.length);
   });
@@ -143,8 +145,8 @@ describeWithWasm()('a solution', () => {
     for await (const each of aimedSearch(simulatorWith(sample), aim, new AbortController().signal))
       outcomes.push(each);
     expect(outcomes).toMatchObject([
-      [rule, { outcome: 'failed', counterexample: { harm: { kind: 'different-commands' } } }],
-      [rule, { outcome: 'known' }],
+      { rule, outcome: 'failed', counterexample: { harm: { kind: 'different-commands' } } },
+      { rule, outcome: 'skipped', isHarmShown: true },
     ]);
   });
 
@@ -206,8 +208,8 @@ describeWithWasm()('a solution', () => {
     const tests = testsNamed(['replication/search-1', 'persistence/random-1', 'snapshots/search-1']);
     expect(await outcomesOf('panics-in-start', tests)).toMatchObject([
       { outcome: 'failed', counterexample: { needs: 'replication', harm: { kind: 'crash' } } },
-      { outcome: 'known' },
-      { outcome: 'known' },
+      undefined,
+      undefined,
     ]);
   });
 

@@ -8,6 +8,7 @@ import {
 } from '../adapters/load-adapter.ts';
 import { allowsAnyChange, hasLearners } from '../adapters/membership/steps.ts';
 import { isReadable } from '../adapters/protocols/known-protocols.ts';
+import type { CheckResult } from '../check/check-result.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { randomSeed, type PlanOptions } from '../formats/plan/generate/generate-plan.ts';
 import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
@@ -17,7 +18,7 @@ import { allowsSpares, defaultSizeOf } from '../hosts/cluster-size.ts';
 import type { Skip } from '../support/check-outcome.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
-import type { CheckResult, StageResult } from './result.ts';
+import type { StageResult } from './result.ts';
 import { savedReproducerFile } from './saved-failures.ts';
 import type { StageContext } from './stage.ts';
 import { steadyPlan } from './steady-plan.ts';

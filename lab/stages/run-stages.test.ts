@@ -5,20 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { concludeCheck } from '../check/check-result.ts';
+import { concludeCheck, type CheckResult } from '../check/check-result.ts';
 import { outcomeLines, passLines } from '../results/report/outcome-screen.ts';
 import { renderFailure, screenLines } from '../results/report/render-failure.ts';
 import { LabError, usage } from '../support/lab-error.ts';
 import { expectGolden } from '../support/testing/golden.ts';
 import { withReruns } from './last-failure.ts';
-import {
-  asRequired,
-  inconclusiveStage,
-  skippedStage,
-  type CheckResult,
-  type Finding,
-  type StageResult,
-} from './result.ts';
+import { asRequired, inconclusiveStage, skippedStage, type Finding, type StageResult } from './result.ts';
 import { runStages, type VerifyOutcome } from './run-stages.ts';
 import { toJunit } from './stage-junit.ts';
 import { stageLine } from './stage-lines.ts';

@@ -1,10 +1,11 @@
 /** Renders the checks of stages as JUnit XML, with one suite for each stage. */
+import type { CheckResult } from '../check/check-result.ts';
 import { comparisonLines } from '../results/report/comparison.ts';
 import { junitXml, type JunitCase, type JunitSuite } from '../results/report/junit-xml.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
 import { describeSkip } from '../support/check-outcome.ts';
 import { storedStageName } from '../support/former-names.ts';
-import { reportedNotes, type CheckResult } from './result.ts';
+import { reportedNotes } from './result.ts';
 import { verdictOf, type EndedStage, type VerifyOutcome } from './run-stages.ts';
 
 /** CI systems track a test by its suite and its name, so each report keeps those that it was released with. */

@@ -1,8 +1,9 @@
 /** Formats the line of a stage, and the sentences about a verdict that the terminal and the reports share. */
+import type { Outcome } from '../check/check-result.ts';
 import { passCaveats } from '../results/report/pass-caveats.ts';
 import { terminalStyle, type TerminalOptions } from '../results/report/terminal-style.ts';
 import { countOf } from '../support/count-of.ts';
-import { countExpected, outcomeOf, skippedChecks, type Outcome } from './result.ts';
+import { countExpected, outcomeOf, skippedChecks } from './result.ts';
 import type { EndedStage, VerifyOutcome } from './run-stages.ts';
 
 /** By exit code. */

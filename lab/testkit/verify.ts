@@ -1,9 +1,10 @@
 /** Runs the stages of `raft-lab verify` from a user's test. */
 import { join } from 'node:path';
+import type { Outcome } from '../check/check-result.ts';
 import { describeNode } from '../cluster/node-spec.ts';
 import { outcomeLines, passLines } from '../results/report/outcome-screen.ts';
 import { withSavedReproducers, suiteStages, verifyRequest } from '../prepare/suites.ts';
-import { outcomeOf, type Outcome } from '../stages/result.ts';
+import { outcomeOf } from '../stages/result.ts';
 import type { StageGroups, VerifyOutcome } from '../stages/run-stages.ts';
 import { stageLine } from '../stages/stage-lines.ts';
 import { verifyFile } from '../stages/stage-reports.ts';

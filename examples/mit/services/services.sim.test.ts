@@ -83,7 +83,9 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
 
     test('passes with quirks', async () => {
       const tests = testsNamed(serviceTopics.flatMap((topic) => scenarioNames(topic, 4)));
-      expect(await outcomesOf(quirks, tests)).toEqual(tests.map((each) => [each, { outcome: 'passed' }]));
+      expect(await outcomesOf(quirks, tests)).toMatchObject(
+        tests.map((each) => [each, { outcome: 'passed' }]),
+      );
     });
 
     test.each(bugs)('with the bug %s fails %s: %s', async (sample, name, kind) => {
@@ -96,7 +98,7 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
       const layersOf = async (samples: string) =>
         (await outcomesOf(samples, tests)).map(
           ([, ended]) =>
-            ended.outcome === 'failed' && !ended.counterexample.isRepeat && ended.counterexample.layer,
+            ended?.outcome === 'failed' && !ended.counterexample.isRepeat && ended.counterexample.layer,
         );
       expect(await layersOf('raft-panics')).toEqual(['raft', false]);
       expect(await layersOf('raft-forgets-log')).toEqual(['probably-raft', false]);

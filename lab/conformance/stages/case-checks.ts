@@ -1,5 +1,5 @@
 /** The checks and findings of a stage that runs test cases or reproducers. */
-import { lacksFeature } from '../../check/check-result.ts';
+import { lacksFeature, type CheckResult } from '../../check/check-result.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -11,7 +11,7 @@ import type { NodeNotTestable } from '../runner/node-not-testable.ts';
 import { asCheck, preconditionNotMet, resultWithoutRun, type TestResult } from '../runner/test-result.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
-import type { CheckResult, Finding } from '../../stages/result.ts';
+import type { Finding } from '../../stages/result.ts';
 import { featureSkip, type StageContext, type TestedProgram } from '../../stages/stage.ts';
 import { guaranteesOfSpec } from '../../cluster/node-spec.ts';
 

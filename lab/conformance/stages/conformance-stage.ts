@@ -1,4 +1,5 @@
 /** The stages `conformance` and `crash-points`: test cases, in which one real node runs among fake peers. */
+import type { CheckResult } from '../../check/check-result.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { findingScreen, suiteFailure } from '../report/suite-failure.ts';
 import { suiteHeadline } from '../report/suite-headline.ts';
@@ -9,14 +10,7 @@ import { countOf } from '../../support/count-of.ts';
 import { checkOfCase, failedToStart, findingOfCases, resultNotRun } from './case-checks.ts';
 import { inconclusiveCases, notTestableCases, unfinishedCase } from './case-screens.ts';
 import type { CaseRun, ConformanceEvidence } from './evidence.ts';
-import {
-  failedName,
-  outcomeOf,
-  skippedChecks,
-  skippedStage,
-  type CheckResult,
-  type StageResult,
-} from '../../stages/result.ts';
+import { failedName, outcomeOf, skippedChecks, skippedStage, type StageResult } from '../../stages/result.ts';
 import { runCases, runUntilUnmet, type CaseRunOptions } from './run-cases.ts';
 import { expectedFlag, interrupted, withNode, type StageContext } from '../../stages/stage.ts';
 import type { CaseFiles } from './case-files.ts';

@@ -1,5 +1,6 @@
 /** The stage that replays a reproducer. */
 import { basename, join } from 'node:path';
+import type { CheckResult } from '../../check/check-result.ts';
 import { clusterFlag, describeNode, unrecordedArguments } from '../../cluster/node-spec.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { saveOutput, withCaseOutput } from '../report/case-output.ts';
@@ -23,7 +24,7 @@ import { replayCommand } from '../../support/lab-command.ts';
 import { checkOfCase, failedToStart, resultNotRun } from './case-checks.ts';
 import { explainNotTestable, startOutput } from './case-screens.ts';
 import type { CaseRun } from './evidence.ts';
-import { outcomeOf, type CheckResult, type StageResult } from '../../stages/result.ts';
+import { outcomeOf, type StageResult } from '../../stages/result.ts';
 import { obstacleOf, runCases, testOf } from './run-cases.ts';
 import { verdictOf } from '../../stages/run-stages.ts';
 import { writeCiReports, writeFailurePage } from '../../stages/stage-reports.ts';

@@ -107,7 +107,7 @@ describe('disk faults that cannot be injected', () => {
   test('are listed as skipped in a passing run if they are optional', async () => {
     const history = await historyOf({ diskFaultsOptional: true });
     expect(judge({ plan, history })).toMatchObject({ verdict: 'pass' });
-    expect(skippedFaults({ plan, history })).toEqual(
+    expect(skippedFaults({ plan, history })).toMatchObject(
       diskFaults.map((name) => ({
         name,
         reason: expect.stringContaining(noRoot),

@@ -2,12 +2,14 @@
  * Runs conformance test cases and one seed of the search against one combination of variants, in virtual time. The
  * node is correct, so every failure is a false accusation. Each is reduced to the variants that cause it.
  */
+import type { CheckResult, Outcome } from '../../check/check-result.ts';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import type { CheckName } from '../../conformance/harness/outcome.ts';
 import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
 import { runSuite } from '../../conformance/runner/run-suite.ts';
-import { isDeviation, type TestResult } from '../../conformance/runner/test-result.ts';
+import type { TestResult } from '../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
+import { asOneCheck } from '../../stages/selection/one-check.ts';
 import { violationOf } from '../simulator/shrink-plan.ts';
 import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
 import { failureToExplain } from '../../explain/story/build-story.ts';
@@ -42,9 +44,8 @@ export interface Accusation {
   readonly failsAlone: boolean;
 }
 
-/** `hint` is the failure of a test case that checks only a recommendation. It is no accusation. */
-/** `sim-variants.json` calls advice a hint. */
-export type CaseOutcome = Exclude<TestResult['outcome'], 'advice'> | 'hint';
+/** `sim-variants.json` calls advice a hint. It is no accusation. */
+export type CaseOutcome = Outcome | 'hint';
 
 export interface CombinationResult {
   readonly seed: number;
@@ -54,22 +55,18 @@ export interface CombinationResult {
 
 type Trial = Omit<CombinationTask, 'known'>;
 
-interface CaseResult extends Pick<Accusation, 'testCase' | 'rule' | 'seen'> {
-  readonly outcome: CaseOutcome;
-}
-
 /** @param nodeWith builds the node for a set of variants. A test passes one that has a bug. */
 export async function checkCombination(
   { known, ...trial }: CombinationTask,
   nodeWith: (variants: readonly string[]) => ChangedNode = withVariants,
 ): Promise<CombinationResult> {
-  const run = (some: Trial): Promise<readonly CaseResult[]> => runCases(some, nodeWith(some.variants));
+  const run = (some: Trial): ReturnType<typeof runCases> => runCases(some, nodeWith(some.variants));
   const results = await run(trial);
   const accusations: Accusation[] = [];
-  for (const failure of results.filter(({ outcome }) => outcome === 'failed')) {
+  for (const failure of results.filter((result) => result.outcome === 'failed')) {
     const earlier = known.find(
       ({ testCase, rule, variants }) =>
-        testCase === failure.testCase &&
+        testCase === failure.name &&
         rule === failure.rule &&
         variants.every((name) => trial.variants.includes(name)),
     );
@@ -77,7 +74,7 @@ export async function checkCombination(
   }
   return {
     seed: trial.seed,
-    outcomes: results.map(({ testCase, outcome }) => [testCase, outcome]),
+    outcomes: results.map(({ name, outcome }) => [name, outcome === 'advice' ? 'hint' : outcome]),
     accusations,
   };
 }
@@ -85,12 +82,12 @@ export async function checkCombination(
 /** Removes ever smaller groups of variants, for as long as the test case still fails on the same rule. */
 async function reduce(
   trial: Trial,
-  { testCase, rule, seen }: CaseResult,
-  run: (trial: Trial) => Promise<readonly CaseResult[]>,
+  { name: testCase, rule = '', seen }: CheckResult<'failed'>,
+  run: (trial: Trial) => ReturnType<typeof runCases>,
 ): Promise<Accusation> {
   const fails = async (smaller: Trial): Promise<boolean> =>
     (await run(smaller)).some(
-      (result) => result.outcome === 'failed' && result.testCase === testCase && result.rule === rule,
+      (result) => result.outcome === 'failed' && result.name === testCase && result.rule === rule,
     );
   const failsAlone = await fails({ ...trial, cases: [testCase] });
   const cases = failsAlone ? [testCase] : trial.cases;
@@ -98,7 +95,10 @@ async function reduce(
   return { testCase, rule, seen, seed: trial.seed, variants, failsAlone };
 }
 
-async function runCases({ seed, cases }: Trial, mutant: ChangedNode): Promise<readonly CaseResult[]> {
+async function runCases(
+  { seed, cases }: Trial,
+  mutant: ChangedNode,
+): Promise<readonly (CheckResult | TestResult<CheckName>)[]> {
   const target = { open: simulatedSingleNode({ seed, mutant }) };
   const handwritten = allCases.filter(({ name }) => cases.includes(name));
   const results: TestResult<CheckName>[] = [];
@@ -110,43 +110,20 @@ async function runCases({ seed, cases }: Trial, mutant: ChangedNode): Promise<re
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;
     // To refuse to test a correct node is an accusation too.
-    const testCase =
-      cases.find((name) => results.every((result) => result.testCase.name !== name)) ?? searchCaseName;
+    const testCase = cases.find((name) => results.every((result) => result.name !== name)) ?? searchCaseName;
     return [
-      ...results.map(summarize),
-      { testCase, outcome: 'failed', rule: 'not-testable', seen: error.message },
+      ...results,
+      { name: testCase, outcome: 'failed', concern: 'liveness', rule: 'not-testable', seen: error.message },
     ];
   }
-  return [
-    ...results.map(summarize),
-    ...(cases.includes(searchCaseName) ? [await runSearch(seed, mutant)] : []),
-  ];
+  return [...results, ...(cases.includes(searchCaseName) ? [await runSearch(seed, mutant)] : [])];
 }
 
-async function runSearch(seed: number, node: ChangedNode): Promise<CaseResult> {
+async function runSearch(seed: number, node: ChangedNode): Promise<CheckResult> {
   const setup = searchSetup(searchPlan(referencePlanLimits(seed), seed));
   const { judgement } = await simulateReference(node, setup, { stopsAtExit: true });
-  const outcomes = {
-    pass: 'passed',
-    fail: 'failed',
-    undecided: 'inconclusive',
-    error: 'inconclusive',
-  } as const;
-  return {
-    testCase: searchCaseName,
-    outcome: outcomes[judgement.verdict],
-    rule: violationOf(judgement) ?? '',
-    seen: failureToExplain(judgement.properties)?.evidence[0]?.summary ?? '',
-  };
-}
-
-function summarize(result: TestResult<CheckName>): CaseResult {
-  const testCase = result.testCase.name;
-  if (!isDeviation(result)) return { testCase, outcome: result.outcome, rule: '', seen: '' };
-  return {
-    testCase,
-    outcome: result.outcome === 'advice' ? 'hint' : 'failed',
-    rule: result.rule,
-    seen: result.seen,
-  };
+  const check = asOneCheck(searchCaseName, judgement.properties);
+  if (check.outcome !== 'failed') return check;
+  const seen = failureToExplain(judgement.properties)?.evidence[0]?.summary ?? '';
+  return { ...check, rule: violationOf(judgement) ?? '', seen };
 }

@@ -1,12 +1,14 @@
 /** Looks for the harm of a rule whose violation is proven, among variations of that rule's scenarios. */
+import { skippedCheck } from '../../check/check-result.ts';
+import { countOf } from '../../support/count-of.ts';
 import type { ClockedSimulator } from '../simulator/simulator.ts';
-import type { Counterexample, Trial } from './counterexample.ts';
+import type { Trial } from './counterexample.ts';
 import { type CounterexampleTest, variationOf } from './tests.ts';
 import { type HandwrittenScenario, openings } from './handwritten.ts';
 import { type Harm, impactOfHarm } from '../clocked/harm.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { type Topic, isAfter } from '../../scenario/topics.ts';
-import { trialOf } from './find-counterexamples.ts';
+import { resultOfHarm, trialOf, type CounterexampleResult } from './find-counterexamples.ts';
 import { searchLoop } from '../../search/search-loop.ts';
 
 /** A counterexample that an earlier stage has found. */
@@ -22,11 +24,13 @@ export interface Aim {
   readonly earlier: readonly EarlierHarm[];
 }
 
-/** `known`: the test with this name shows harm of a kind that is already counted. */
-export type AimedOutcome =
-  | { readonly outcome: 'failed'; readonly name: string; readonly counterexample: Counterexample }
-  | { readonly outcome: 'known'; readonly name: string }
-  | { readonly outcome: 'passed'; readonly runs: number };
+/** The rule is violated, so the result is never a pass. It is skipped unless a scenario shows a new kind of harm. */
+export type AimedResult = CounterexampleResult & {
+  readonly rule: RaftRuleName;
+  readonly isHarmShown: boolean;
+  /** What the search has found, as a sentence. */
+  readonly text: string;
+};
 
 /** For each rule. An ordinary solution reaches both limits at about the same time. */
 const [runsMax, workMax] = [40, 2.5e8];
@@ -35,24 +39,25 @@ export async function* aimedSearch(
   simulator: ClockedSimulator,
   { rules, topics, earlier }: Aim,
   signal: AbortSignal,
-): AsyncGenerator<readonly [RaftRuleName, AimedOutcome]> {
+): AsyncGenerator<AimedResult> {
   const found = [...earlier];
   for (const rule of rules) {
     const scenarios = openings.filter((each) => each.rules.includes(rule) && topics.includes(each.topic));
-    const ended = await searchAmong(simulator, scenarios, found, signal);
+    const ended = await searchAmong(simulator, rule, scenarios, found, signal);
     if (signal.aborted) return;
     if (ended.outcome === 'failed')
       found.push({ harm: ended.counterexample.harm.kind, needs: ended.counterexample.needs });
-    yield [rule, ended];
+    yield ended;
   }
 }
 
 async function searchAmong(
   simulator: ClockedSimulator,
+  rule: RaftRuleName,
   scenarios: readonly HandwrittenScenario[],
   found: readonly EarlierHarm[],
   signal: AbortSignal,
-): Promise<AimedOutcome> {
+): Promise<AimedResult> {
   const tests = Array.from({ length: runsMax }, (_, at) => scenarios.map((each) => variationOf(each, at + 1)))
     .flat()
     .slice(0, runsMax);
@@ -71,13 +76,30 @@ async function searchAmong(
     if (losesData || worst === undefined) worst = { test, trial, harm };
     if (losesData) break;
   }
-  if (worst === undefined) return { outcome: 'passed', runs };
+  if (worst === undefined) {
+    const reason =
+      runs === 0
+        ? 'No scenario for this rule could run'
+        : `None of ${countOf(runs, 'further run')} of this rule's scenarios showed harm`;
+    return withoutNewHarm(rule, reason, false);
+  }
   const {
     test: { name, topic },
     trial,
     harm,
   } = worst;
-  return found.some((each) => each.harm === harm.kind && !isAfter(each.needs, topic))
-    ? { outcome: 'known', name }
-    : { outcome: 'failed', name, counterexample: await trial.shrink(harm, () => false) };
+  const reason = `A scenario for this rule, ${name}, shows harm, and such harm counts once`;
+  if (found.some((each) => each.harm === harm.kind && !isAfter(each.needs, topic)))
+    return withoutNewHarm(rule, reason, true);
+  return {
+    ...resultOfHarm(name, await trial.shrink(harm, () => false)),
+    rule,
+    isHarmShown: true,
+    text: `${reason}.`,
+  };
+}
+
+function withoutNewHarm(rule: RaftRuleName, reason: string, isHarmShown: boolean): AimedResult {
+  const check = skippedCheck(rule, 'no-evidence', { reason, remedy: 'Fix the violation.' });
+  return { ...check, rule, isHarmShown, text: `${reason}.` };
 }

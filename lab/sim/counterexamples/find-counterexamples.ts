@@ -1,4 +1,5 @@
 /** Runs tests on a program, and shrinks the first run with each kind of harm in each topic. Nothing here is timed. */
+import { concludeCheck, skippedCheck, type CheckResult } from '../../check/check-result.ts';
 import { isAfter, isServiceTopic } from '../../scenario/topics.ts';
 import { searchLoop } from '../../search/search-loop.ts';
 import type { Skip } from '../../support/check-outcome.ts';
@@ -11,11 +12,9 @@ import { searchTrial } from './search-trial.ts';
 import { scenarioOf, type CounterexampleTest } from './tests.ts';
 import { layerOf, isOfRaft } from './layer.ts';
 
-/** `known`: a generated test has only shown harm that an earlier test has shown. */
-export type CounterexampleOutcome =
-  | { readonly outcome: 'passed' | 'known' }
-  | { readonly outcome: 'failed'; readonly counterexample: Counterexample }
-  | ({ readonly outcome: 'skipped'; readonly cause: 'machine' | 'no-evidence' } & Skip);
+export type CounterexampleResult =
+  | CheckResult<'passed' | 'skipped'>
+  | (CheckResult<'failed'> & { readonly counterexample: Counterexample });
 
 /**
  * The tests of one kind in one topic share a budget, to which each adds this much work. An ordinary solution needs
@@ -24,14 +23,10 @@ export type CounterexampleOutcome =
 const workPerTest = { handwritten: 1.5e8, episode: 1.5e7, random: 5e7, search: 1.5e8 };
 
 const lessWork = 'Look for a loop that polls or retries without a pause.';
-const overBudget: CounterexampleOutcome = {
-  outcome: 'skipped',
-  cause: 'no-evidence',
-  reason: 'earlier tests have used up the budget of work',
-  remedy: lessWork,
-};
+const overBudget: Skip = { reason: 'earlier tests have used up the budget of work', remedy: lessWork };
 
 /**
+ * A generated test has no result if it has only shown harm that an earlier test has shown.
  * @param tests in the order of their topics
  * @throws SimulationError if a guest exceeds a limit
  */
@@ -39,7 +34,7 @@ export async function* findCounterexamples(
   simulator: ClockedSimulator,
   tests: readonly CounterexampleTest[],
   signal: AbortSignal,
-): AsyncGenerator<readonly [CounterexampleTest, CounterexampleOutcome]> {
+): AsyncGenerator<readonly [CounterexampleTest, CounterexampleResult | undefined]> {
   const found: HarmOfTopic[] = [];
   for (const group of Map.groupBy(tests, ({ topic, kind }) => `${topic} ${kind}`).values()) {
     const trials = searchLoop(
@@ -55,32 +50,33 @@ export async function* findCounterexamples(
       if (signal.aborted) return;
       simulator.requireWithinLimits?.(trial.limit, test.name);
       tried += 1;
-      yield [test, await outcomeOf(simulator, test, trial, found)];
+      yield [test, await resultOf(simulator, test, trial, found)];
     }
     // The budget is what ends a search, so the episodes after it are no gap.
-    for (const test of group.slice(tried)) if (test.kind !== 'episode') yield [test, overBudget];
+    for (const test of group.slice(tried))
+      if (test.kind !== 'episode') yield [test, skippedCheck(test.name, 'no-evidence', overBudget)];
   }
 }
 
 /** @param found the harm that earlier tests have shown. A new counterexample is added. */
-async function outcomeOf(
+async function resultOf(
   simulator: ClockedSimulator,
   test: CounterexampleTest,
   trial: Trial,
   found: HarmOfTopic[],
-): Promise<CounterexampleOutcome> {
+): Promise<CounterexampleResult | undefined> {
   const { harm } = trial;
   // An episode has no state that it must reach.
   if (harm === undefined)
-    return outcomeWithoutHarm(test.kind === 'episode' ? { ...trial, miss: undefined } : trial);
+    return resultWithoutHarm(test.name, test.kind === 'episode' ? { ...trial, miss: undefined } : trial);
   // A generated run can need a restart or a snapshot by chance, so a known bug could otherwise cap every later part.
   const same =
     test.kind === 'handwritten'
       ? []
       : found.filter((each) => !isAfter(each.needs, test.topic) && isSameHarm(each.harm, harm));
-  if (same.some((each) => !isOfRaft(each.layer))) return { outcome: 'known' };
+  if (same.some((each) => !isOfRaft(each.layer))) return undefined;
   const layer = isServiceTopic(test.topic) ? await layerOf(simulator, scenarioOf(test), harm) : undefined;
-  if (same.some((each) => each.layer === layer)) return { outcome: 'known' };
+  if (same.some((each) => each.layer === layer)) return undefined;
   const shrunk = await trial.shrink(harm, (other) =>
     found.some(
       (each) => each.layer === layer && each.needs === other.needs && isSameHarm(each.harm, other.harm),
@@ -88,7 +84,7 @@ async function outcomeOf(
   );
   const counterexample = { ...shrunk, layer };
   found.push(counterexample);
-  return { outcome: 'failed', counterexample };
+  return resultOfHarm(test.name, counterexample);
 }
 
 export async function trialOf(
@@ -102,24 +98,27 @@ export async function trialOf(
   return searchTrial(simulator.stallable, test.topic, test.seed, signal);
 }
 
-export function outcomeWithoutHarm({
-  limit,
-  unsupported,
-  miss,
-}: Omit<Trial, 'shrink'>): CounterexampleOutcome {
-  if (unsupported !== undefined) return { outcome: 'skipped', cause: 'machine', ...unsupported };
-  if (limit !== undefined)
-    return {
-      outcome: 'skipped',
-      cause: 'no-evidence',
-      reason: limit.message.replace(/\.$/, ''),
-      remedy: lessWork,
-    };
-  if (miss === undefined) return { outcome: 'passed' };
+export function resultOfHarm(name: string, counterexample: Counterexample): CounterexampleResult {
+  const { kind, seen } = counterexample.harm;
   return {
-    outcome: 'skipped',
-    cause: 'no-evidence',
+    name,
+    outcome: 'failed',
+    concern: kind === 'no-progress' ? 'liveness' : 'safety',
+    seen,
+    counterexample,
+  };
+}
+
+export function resultWithoutHarm(
+  name: string,
+  { limit, unsupported, miss }: Omit<Trial, 'shrink'>,
+): CounterexampleResult {
+  if (unsupported !== undefined) return skippedCheck(name, 'unmapped', unsupported);
+  if (limit !== undefined)
+    return skippedCheck(name, 'no-evidence', { reason: limit.message.replace(/\.$/, ''), remedy: lessWork });
+  if (miss === undefined) return concludeCheck(name, { runs: 1 });
+  return skippedCheck(name, 'no-evidence', {
     reason: `its state was not reached: ${miss}`,
     remedy: 'Some correct designs cannot get into every state.',
-  };
+  });
 }

@@ -3,7 +3,7 @@
  * and passes only if they cover every situation that the simulator counts.
  */
 import { join } from 'node:path';
-import { concludeCheck } from '../../check/check-result.ts';
+import { concludeCheck, type CheckResult } from '../../check/check-result.ts';
 import { fillRunDirectory } from '../../results/run-store/run-directory.ts';
 import { runCampaign, type CampaignResult } from '../campaign/campaign.ts';
 import type { SeedSummary } from '../campaign/seed-summary.ts';
@@ -16,7 +16,7 @@ import { countOf } from '../../support/count-of.ts';
 import { replayCommand } from '../../support/lab-command.ts';
 import { openOutput } from '../../support/make-folder.ts';
 import { replaceFile } from '../../support/replace-file.ts';
-import type { CheckResult, StageResult } from '../../stages/result.ts';
+import type { StageResult } from '../../stages/result.ts';
 import type { CheckedRun } from '../../stages/run-result.ts';
 import type { StageContext } from '../../stages/stage.ts';
 import { fileStore, simulatedRecord } from './file-store.ts';

@@ -1,37 +1,33 @@
 /** The stage `scenarios`: looks for runs of only the node's own code in which its users would see harm. */
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { concludeCheck } from '../../check/check-result.ts';
+import type { Outcome } from '../../check/check-result.ts';
 import { worstFirst } from '../../check/rules/impacts.ts';
 import { withoutFeatures } from '../../conformance/harness/outcome.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import {
   findCounterexamples,
-  outcomeWithoutHarm,
-  type CounterexampleOutcome,
+  resultOfHarm,
+  resultWithoutHarm,
+  type CounterexampleResult,
 } from '../counterexamples/find-counterexamples.ts';
 import { counterexampleOf } from '../counterexamples/scenario-trial.ts';
 import type { CounterexampleTest } from '../counterexamples/tests.ts';
 import { countOf } from '../../support/count-of.ts';
 import { screenOfAll } from '../../stages/findings.ts';
-import { inconclusiveStage, skippedStage, type CheckResult, type StageResult } from '../../stages/result.ts';
+import { inconclusiveStage, skippedStage, type StageResult } from '../../stages/result.ts';
 import { featureSkip, interrupted, type StageContext } from '../../stages/stage.ts';
 import { type SimTestbed, clockedSimulator } from './sim-testbed.ts';
-import { reportCounterexample, type CounterexampleFinding, type Reported } from './report-counterexample.ts';
+import { explained, type Explained } from './report-counterexample.ts';
 import { stageName } from './select-tests.ts';
 import { featuresOf, takesNoSnapshots } from '../counterexamples/features.ts';
 import { hasSnapshots } from '../../scenario/topics.ts';
 import { layerOf } from '../counterexamples/layer.ts';
 import { verifyCommand } from '../../stages/testbed/testbed.ts';
 
-export interface CounterexampleResult {
-  readonly check: CheckResult;
-  readonly finding?: CounterexampleFinding;
-}
-
 export interface CounterexampleEvidence {
   readonly features: readonly string[];
-  readonly results: readonly CounterexampleResult[];
+  readonly results: readonly Explained<CounterexampleResult>[];
 }
 
 export async function counterexampleStage(
@@ -49,11 +45,11 @@ export async function counterexampleStage(
   const tests = selected.filter(
     (test) => !lacksFeature(test) && (test.kind !== 'search' || simulator.stallable !== undefined),
   );
-  const results: CounterexampleResult[] = [];
-  for await (const [test, outcome] of findCounterexamples(simulator, tests, context.signal)) {
+  const results: Explained<CounterexampleResult>[] = [];
+  for await (const [test, result] of findCounterexamples(simulator, tests, context.signal)) {
     context.onProgress?.(`${tests.indexOf(test) + 1} of ${countOf(tests.length, 'test')}`);
     const replay = verifyCommand(testbed, `--only ${test.name}`);
-    results.push(...(await resultsOf(testbed, context, { ...test, replay }, outcome)));
+    if (result !== undefined) results.push(await explained(testbed, context, result, replay));
   }
   const stage = conclude(results);
   if (context.signal.aborted && stage.findings === undefined)
@@ -80,44 +76,22 @@ export async function scenarioFileStage(
   if ('reason' in simulator) return skippedStage(file, 'feature', simulator);
   const run = await simulator.runClocked(scenario, { signal: context.signal });
   if (context.signal.aborted) throw interrupted(`while running ${file}`);
-  const outcome: CounterexampleOutcome =
+  const name = `replay-${basename(file, '.scenario')}`;
+  const result =
     run.harm === undefined
-      ? outcomeWithoutHarm(run)
-      : {
-          outcome: 'failed',
-          counterexample: {
-            ...(await counterexampleOf(simulator, { ...run, harm: run.harm })),
-            layer: await layerOf(simulator, scenario, run.harm),
-          },
-        };
-  return conclude(
-    await resultsOf(testbed, context, { name: `replay-${basename(file, '.scenario')}`, replay }, outcome),
-  );
+      ? resultWithoutHarm(name, run)
+      : resultOfHarm(name, {
+          ...(await counterexampleOf(simulator, { ...run, harm: run.harm })),
+          layer: await layerOf(simulator, scenario, run.harm),
+        });
+  return conclude([await explained(testbed, context, result, replay)]);
 }
 
-export async function resultsOf(
-  testbed: SimTestbed,
-  context: StageContext,
-  test: Reported,
-  ended: CounterexampleOutcome,
-): Promise<CounterexampleResult[]> {
-  const { name } = test;
-  if (ended.outcome === 'skipped') return [{ check: { name, ...ended } }];
-  if (ended.outcome !== 'failed')
-    return ended.outcome === 'known' ? [] : [{ check: concludeCheck(name, { runs: 1 }) }];
-  const finding = await reportCounterexample(testbed, context, test, ended.counterexample);
-  const { kind, seen } = ended.counterexample.harm;
-  const concern = kind === 'no-progress' ? 'liveness' : 'safety';
-  return [{ finding, check: { name, outcome: 'failed', concern, seen, details: finding.events } }];
-}
-
-function conclude(results: readonly CounterexampleResult[]): StageResult<undefined> {
-  const checks = results.map(({ check }) => check);
-  const findings = results
+function conclude(checks: readonly Explained<CounterexampleResult>[]): StageResult<undefined> {
+  const findings = checks
     .flatMap(({ finding }) => (finding?.isRepeat === false ? finding : []))
     .toSorted(worstFirst);
-  const count = (outcome: CheckResult['outcome']): number =>
-    checks.filter((check) => check.outcome === outcome).length;
+  const count = (outcome: Outcome): number => checks.filter((check) => check.outcome === outcome).length;
   if (findings.length > 0) {
     const summary = `${count('failed')} of ${countOf(checks.length, 'run')} showed harm`;
     return { checks, summary, findings, screen: screenOfAll(findings), evidence: undefined };

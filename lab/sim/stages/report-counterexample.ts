@@ -13,6 +13,7 @@ import { nodeFile, nodeRecord } from '../../results/run-store/node-record.ts';
 import { type Topic, isServiceTopic } from '../../scenario/topics.ts';
 import { impactOfHarm, type Harm } from '../clocked/harm.ts';
 import type { Counterexample } from '../counterexamples/counterexample.ts';
+import type { CounterexampleResult } from '../counterexamples/find-counterexamples.ts';
 import { markedLine } from '../counterexamples/mark-harm.ts';
 import { searchMode } from '../counterexamples/search-trial.ts';
 import { replaceFile } from '../../support/replace-file.ts';
@@ -23,7 +24,7 @@ import type { SimTestbed } from './sim-testbed.ts';
 import { faultOfLayer } from '../counterexamples/layer.ts';
 import { fileStore } from './file-store.ts';
 
-export interface Reported {
+interface Reported {
   readonly name: string;
   readonly replay: string;
 }
@@ -62,7 +63,26 @@ const stallsStep = {
   isSetup: true,
 };
 
-export async function reportCounterexample(
+export type Explained<Result> = Result & { readonly finding?: CounterexampleFinding };
+
+/** Stores the counterexample of a failure, and adds its finding to the result. */
+export async function explained(
+  testbed: SimTestbed,
+  context: StageContext,
+  result: CounterexampleResult,
+  replay: string,
+): Promise<Explained<CounterexampleResult>> {
+  if (result.outcome !== 'failed') return result;
+  const finding = await reportCounterexample(
+    testbed,
+    context,
+    { name: result.name, replay },
+    result.counterexample,
+  );
+  return { ...result, details: finding.events, finding };
+}
+
+async function reportCounterexample(
   testbed: SimTestbed,
   context: StageContext,
   test: Reported,

@@ -1,4 +1,5 @@
 /** Renders the report of a call of `verify`: its stages, findings and scenarios, and what it did not test. */
+import type { CheckResult, Outcome } from '../../check/check-result.ts';
 import { severityLabels } from '../../check/rules/impacts.ts';
 import { additionsHtml } from '../../results/report/additions.ts';
 import { comparisonCss, comparisonHtml } from '../../results/report/comparison.ts';
@@ -13,7 +14,7 @@ import { describeSkip } from '../../support/check-outcome.ts';
 import { countOf } from '../../support/count-of.ts';
 import { markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import { describeRelated } from '../findings.ts';
-import { outcomeOf, reportedNotes, type CheckResult, type Finding, type Outcome } from '../result.ts';
+import { outcomeOf, reportedNotes, type Finding } from '../result.ts';
 import type { EndedStage, VerifyOutcome } from '../run-stages.ts';
 import { notTestedIn, shownBy, stageWord, untestedOf, untestedSentence } from '../stage-lines.ts';
 

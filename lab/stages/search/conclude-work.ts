@@ -1,8 +1,9 @@
 /** Decides whether a search on real clusters that found no failure has done enough to pass, and words its result. */
+import { skippedCheck, type CheckResult } from '../../check/check-result.ts';
 import { describeRequirement } from '../../check/properties/coverage-requirements.ts';
 import { countOf } from '../../support/count-of.ts';
 import { describeTime } from '../../support/describe-time.ts';
-import { inconclusiveStage, type CheckResult, type SearchWork } from '../result.ts';
+import { inconclusiveStage, type SearchWork } from '../result.ts';
 import type { Agenda } from './agenda.ts';
 import type { SearchResult } from './tally.ts';
 
@@ -75,21 +76,10 @@ function skipsOf({ outcomes, skipped }: Agenda): CheckResult[] {
     if (outcome === 'reached' || outcome === 'unconfirmed') return [];
     const remedy = 'The scenarios are described in docs/reference/scenarios.md.';
     return outcome === 'skipped'
-      ? [{ name, outcome: 'skipped', cause: 'feature', reason, remedy }]
-      : [
-          {
-            name,
-            outcome: 'skipped',
-            cause: 'no-evidence',
-            reason: `it missed its state (${reason})`,
-            remedy,
-          },
-        ];
+      ? [skippedCheck(name, 'feature', { reason, remedy })]
+      : [skippedCheck(name, 'no-evidence', { reason: `it missed its state (${reason})`, remedy })];
   });
-  return [
-    ...skipped.map(([name, skip]): CheckResult => ({ name, outcome: 'skipped', cause: 'feature', ...skip })),
-    ...ofScenarios,
-  ];
+  return [...skipped.map(([name, skip]) => skippedCheck(name, 'feature', skip)), ...ofScenarios];
 }
 
 function someOf(names: readonly string[]): string {

@@ -1,8 +1,8 @@
 /** Says how far a search on real clusters is, how long it will take, and what it has done. */
+import type { CheckResult } from '../../check/check-result.ts';
 import { countOf } from '../../support/count-of.ts';
 import { describeTime } from '../../support/describe-time.ts';
 import type { ClusterPool } from '../pool/cluster-pool.ts';
-import type { CheckResult } from '../result.ts';
 import type { StageContext } from '../stage.ts';
 import type { Agenda } from './agenda.ts';
 import type { ClusterRunner } from './cluster-runner.ts';

@@ -1,12 +1,12 @@
 /** Counts the runs of a search, in virtual or in real time, and derives the result of the stage. */
-import { concludeCheck, skippedCheck } from '../../check/check-result.ts';
+import { concludeCheck, skippedCheck, type CheckResult } from '../../check/check-result.ts';
 import { acceptedCheck, describeId, type ObservedFailure } from '../../check/expected/expected-failures.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { countOf } from '../../support/count-of.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 import type { CheckedRun } from '../run-result.ts';
-import { inconclusiveStage, type CheckResult, type StageResult } from '../result.ts';
+import { inconclusiveStage, type StageResult } from '../result.ts';
 
 export interface SearchEvidence {
   /** The number of runs that passed. A cluster that has run several episodes counts once for each. */

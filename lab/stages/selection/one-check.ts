@@ -1,4 +1,5 @@
-import { exitCodeOf, type CheckResult } from '../result.ts';
+import type { CheckResult } from '../../check/check-result.ts';
+import { exitCodeOf } from '../result.ts';
 
 /** Returns the check that decides the outcome of all `checks`, under another name. */
 export function asOneCheck(name: string, checks: readonly CheckResult[]): CheckResult {

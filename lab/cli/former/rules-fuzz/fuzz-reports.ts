@@ -1,16 +1,18 @@
 /** Adds the result of `rules --fuzz` to that of the test cases, in the formats that the command has released. */
+import { skippedCheck, type CheckResult } from '../../../check/check-result.ts';
 import {
+  acceptedCheck,
   compareFailures,
+  stepsCaseName,
   type Comparison,
   type ExpectedFailures,
-  stepsCaseName,
 } from '../../../check/expected/expected-failures.ts';
 import type { SkippedCheck } from '../../../check/property.ts';
 import type { Supplement } from '../../../conformance/report/html.ts';
 import { renderSkip } from '../../../conformance/report/render-results.ts';
 import type { FailureScreen } from '../../../results/report/failure-screen.ts';
 import { definitions } from '../../../results/report/finding-html.ts';
-import { asRequired, exitCodeOf, type CheckResult, type StageResult } from '../../../stages/result.ts';
+import { asRequired, exitCodeOf, type StageResult } from '../../../stages/result.ts';
 import { verdictWords } from '../../../stages/stage-lines.ts';
 import { describeExamined, describeSkip } from '../../../support/check-outcome.ts';
 import { countOf } from '../../../support/count-of.ts';
@@ -50,20 +52,10 @@ export function withFuzzing<Evidence>(
 }
 
 function checksOf(fuzz: FuzzSummary): CheckResult[] {
-  const accepted = (fuzz.expected ?? []).map(({ rule, property, seen }): CheckResult => {
-    return {
-      name: `${fuzzCaseName}/${rule ?? property}`,
-      outcome: 'failed',
-      concern: 'safety',
-      seen,
-      isExpected: true,
-    };
-  });
-  const skips = fuzzSkips(fuzz).map((skip): CheckResult => ({
-    ...skip,
-    outcome: 'skipped',
-    cause: 'machine',
-  }));
+  const accepted = (fuzz.expected ?? []).map(({ rule, property, seen }) =>
+    acceptedCheck({ property: `${fuzzCaseName}/${rule ?? property}`, seen }),
+  );
+  const skips = fuzzSkips(fuzz).map((skip) => skippedCheck(skip.name, 'machine', skip));
   return [mainCheck(fuzz), ...accepted, ...skips];
 }
 

@@ -1,5 +1,5 @@
 /** Turns the parts of a rubric into stages, for `verify --part` and `verify --rubric`. Each item is one check. */
-import { isBeyondLab, lacksFeature } from '../../../check/check-result.ts';
+import { isBeyondLab, lacksFeature, type CheckResult } from '../../../check/check-result.ts';
 import { listed } from '../../../check/format.ts';
 import type { NodeSpec } from '../../../cluster/node-spec.ts';
 import type { SavedProgress } from '../../../stages/progress.ts';
@@ -9,7 +9,6 @@ import {
   isUnmet,
   skippedChecks,
   skippedStage,
-  type CheckResult,
   type StageResult,
 } from '../../../stages/result.ts';
 import type { StageGroups } from '../../../stages/run-stages.ts';

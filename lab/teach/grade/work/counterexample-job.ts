@@ -1,6 +1,8 @@
 /** Runs the stage `scenarios` on a submission, and stores each of its tests as a check. */
 import { relative } from 'node:path';
-import { counterexampleStage, type CounterexampleResult } from '../../../sim/stages/counterexample-stage.ts';
+import type { CounterexampleResult } from '../../../sim/counterexamples/find-counterexamples.ts';
+import { counterexampleStage } from '../../../sim/stages/counterexample-stage.ts';
+import type { Explained } from '../../../sim/stages/report-counterexample.ts';
 import { stageName, testsNamed, aimedStageName } from '../../../sim/stages/select-tests.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import { type SimTestbed, clockedSimulator } from '../../../sim/stages/sim-testbed.ts';
@@ -37,11 +39,11 @@ export async function runCounterexampleJob(
 export async function runAimedJob(testbed: SimTestbed, context: StageContext, aim: Aim): Promise<JobOutcome> {
   const { evidence, summary } = await aimedStage(testbed, context, aim);
   if (evidence === undefined) return inconclusiveOutcome(aimedStageName, summary);
-  const checks = evidence.map(({ rule, text, isHarmShown, ...result }): JobCheck => ({
+  const checks = evidence.map((result): JobCheck => ({
     ...storedCheck(result, context),
-    section: rule,
-    outcome: isHarmShown ? 'fail' : 'not-tried',
-    text,
+    section: result.rule,
+    outcome: result.isHarmShown ? 'fail' : 'not-tried',
+    text: result.text,
   }));
   return { verdict: 'examined', checks, features: [] };
 }
@@ -50,7 +52,8 @@ function withoutResult(check: string, reason: string): JobCheck {
   return { check, section: stageName, says: '', outcome: 'not-tried', text: reason };
 }
 
-function storedCheck({ check, finding }: CounterexampleResult, { out }: StageContext): JobCheck {
+function storedCheck(check: Explained<CounterexampleResult>, { out }: StageContext): JobCheck {
+  const { finding } = check;
   if (check.outcome === 'skipped') return withoutResult(check.name, check.reason);
   const about = { check: check.name, section: stageName, says: finding?.expected ?? '', text: '' };
   if (finding === undefined) return { ...about, outcome: 'pass' };

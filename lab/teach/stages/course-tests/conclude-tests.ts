@@ -1,6 +1,6 @@
 /** Turns a search of the course's tests into checks, a summary and a failure screen. */
 import { basename } from 'node:path';
-import { concludeCheck } from '../../../check/check-result.ts';
+import { concludeCheck, type CheckResult } from '../../../check/check-result.ts';
 import { groupFailures } from '../../../check/rules/group-failures.ts';
 import { commandFor, type NodeSpec } from '../../../cluster/node-spec.ts';
 import { severityRow, type FailureScreen } from '../../../results/report/failure-screen.ts';
@@ -11,7 +11,7 @@ import { whyOptional, type TestSuite } from '../../raftgo/go-test/test-suite.ts'
 import { excerptOf, functionAt, sourcesOf } from '../../../explain/marks/source-lines.ts';
 import { shellWord } from '../../../support/shell-word.ts';
 import { screenOfAll } from '../../../stages/findings.ts';
-import type { CheckResult, Finding, StageResult } from '../../../stages/result.ts';
+import type { Finding, StageResult } from '../../../stages/result.ts';
 import type { JudgedProblem } from './confirm-failure.ts';
 import type { ListedProgram } from './test-programs.ts';
 
