@@ -19,7 +19,6 @@ import type { Skip } from '../support/check-outcome.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import type { StageResult } from './result.ts';
-import { savedReproducerFile } from './saved-failures.ts';
 import type { StageContext } from './stage.ts';
 import { steadyPlan } from './steady-plan.ts';
 import type { Testbed } from './testbed/testbed.ts';
@@ -147,7 +146,7 @@ export async function randomRunsStage(
     testbed,
     context,
     { plan: isShort ? steadyPlan(plan) : plan, diskFaultsOptional: true },
-    { isEndToEnd: true, reproducerFile: savedReproducerFile(context.out, 'cluster') },
+    { isEndToEnd: true, shrinksFailure: true },
   );
   const skips = leftOut.flatMap(({ kinds, ...skip }) =>
     kinds.map((name): CheckResult => ({ name, outcome: 'skipped', cause: 'feature', ...skip })),

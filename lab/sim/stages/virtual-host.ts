@@ -58,7 +58,7 @@ async function runPlan(
   { simulator, store }: Simulation,
   context: StageContext,
   { plan, name, fixed }: SelectedPlan,
-  reproducerFile?: string,
+  shrinksFailure: boolean,
 ): ReturnType<Host['runPlan']> {
   const { signal, expected } = context;
   const mode = { stalls: false, reliable: true };
@@ -67,7 +67,7 @@ async function runPlan(
   const judgement = reportedJudgement(run.judgement);
   if (isDecided(judgement)) {
     const explained = await run.explain({ shrink: false, signal });
-    const shrinks = reproducerFile !== undefined && context.shrinks !== false && judgement.verdict === 'fail';
+    const shrinks = shrinksFailure && context.shrinks !== false && judgement.verdict === 'fail';
     const shrunkScenario = shrinks
       ? await shrinkInSimulator(simulator, context, { ...run, mode })
       : undefined;

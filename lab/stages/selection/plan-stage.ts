@@ -9,8 +9,8 @@ import { planResult } from './plan-outcome.ts';
 import type { Purpose, SelectedPlan } from './selected-plan.ts';
 
 export interface PlanStageOptions extends Purpose {
-  /** Where a failure is saved as a reproducer. Without it, a failed run is not shrunk. */
-  readonly reproducerFile?: string;
+  /** Whether a failed run is turned into a scenario file. */
+  readonly shrinksFailure?: boolean;
   /** How often a plan runs if the lab or its machine makes it inconclusive. By default, once. */
   readonly attempts?: number;
 }
@@ -57,7 +57,7 @@ async function decide(
   const tried: Host[] = [];
   for (;;) {
     const host = requireHost(testbed, test, tried);
-    const result = await host.runPlan(context, selected, options.reproducerFile);
+    const result = await host.runPlan(context, selected, options.shrinksFailure === true);
     if (typeof result !== 'string') return { ...result, evidence: { ...result.evidence, whyRealTime } };
     whyRealTime = result;
     tried.push(host);

@@ -32,7 +32,6 @@ export async function withShrunkFailure<Evidence extends CheckedRun>(
   node: BuiltNode,
   context: StageContext,
   checked: StageResult<Evidence>,
-  _reproducerFile?: string,
 ): Promise<StageResult<Evidence>> {
   const { whole, judgement, info } = checked.evidence;
   if (judgement.verdict !== 'fail') return checked;

@@ -31,14 +31,11 @@ export type Host<Simulator = unknown> = RealHost | VirtualHost<Simulator>;
 interface PlanHost {
   /** Returns undefined if the host can run the test. */
   whyNot(test: Test): Skip | undefined;
-  /**
-   * Resolves with the reason if the run shows that the plan needs another host.
-   * @param reproducerFile set if a failure is to be shrunk
-   */
+  /** Resolves with the reason if the run shows that the plan needs another host. */
   runPlan(
     context: StageContext,
     plan: SelectedPlan,
-    reproducerFile?: string,
+    shrinksFailure: boolean,
   ): Promise<StageResult<CheckedRun> | string>;
   openSearch(context: StageContext, search: Search): Promise<Searcher>;
 }

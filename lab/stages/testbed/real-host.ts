@@ -39,7 +39,7 @@ async function runPlan(
   node: BuiltNode,
   context: StageContext,
   selected: SelectedPlan,
-  file?: string,
+  shrinksFailure: boolean,
 ): Promise<StageResult<CheckedRun>> {
   const plan = selected.realPlan ?? selected.plan;
   const progress = new Progress();
@@ -58,5 +58,5 @@ async function runPlan(
     context.onClusterInterrupted?.(finalOutage(checked.evidence.outcome.history));
     throw interrupted(`during the run ${checked.evidence.info.directory}`);
   }
-  return file === undefined ? checked : withShrunkFailure(node, context, checked);
+  return shrinksFailure ? withShrunkFailure(node, context, checked) : checked;
 }

@@ -18,7 +18,7 @@ export interface SelectionOptions
   extends
     Omit<ApiOptions, 'checks'>,
     PlanStageOptions,
-    Pick<ConformanceOptions, 'saveLinked' | 'replayFlags' | 'features'> {
+    Pick<ConformanceOptions, 'reproducerFile' | 'saveLinked' | 'replayFlags' | 'features'> {
   /** The name under which the selection is listed if it is skipped. */
   readonly name: string;
   /** The folder in the results folder for the reports of the test cases. By default, `conformance`. */

@@ -72,6 +72,7 @@ export function partStages(testbed: SimTestbed, rubric: Rubric, options: PartOpt
             isCoursework: true,
             attempts: jobAttemptsMax,
             reproducerFile: savedReproducerFile(context.out, fileName(part, item)),
+            shrinksFailure: true,
           });
     const check = checkOfItem(name, result, only !== undefined);
     progress?.outcomes.delete(key);
