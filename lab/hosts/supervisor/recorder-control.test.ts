@@ -117,7 +117,7 @@ describe.each(['fake', 'uncontacted', 'contacted'] as const)('a restart among %s
 
 test('a node that has been ready keeps its files', async () => {
   const { steps } = await newProgram()(['not-ready', 'ready', 'ready'], { node: 'n4' });
-  expect(steps).toBe('recorded rewind plain kill recorded kill');
+  expect(steps.split(' ')).toEqual(['recorded', 'rewind', 'plain', 'kill', 'recorded', 'kill']);
 });
 
 test('a spare node ends the test, whose disk faults have begun', async () => {
