@@ -86,7 +86,7 @@ class Parser {
     const invalid = whyUnavailable(action, this.settings) ?? this.#whyInvalid(action);
     if (invalid !== undefined) throw new LineError(invalid);
     const mayMiss = isOptional || this.effects.isImplied(action);
-    this.actions.push({ ...action, line: number, text: line.written, isOptional: mayMiss });
+    this.actions.push({ ...action, line: number, text: line.written, verb, isOptional: mayMiss });
     const reason = this.effects.add(action, isOptional);
     if (reason === undefined || mayMiss) return;
     if (this.#options.onNoEffect === undefined)

@@ -3,6 +3,7 @@ import { rateByDefault } from '../../formats/plan/scenario/scenario-file.ts';
 import { Effects } from '../../scenario/effects.ts';
 import { parseScenario } from '../../scenario/parse-scenario.ts';
 import { nodesOf } from '../../scenario/actions/action.ts';
+import { endingVerbs } from '../../scenario/actions/endings.ts';
 import type { ScenarioLine, Settings } from '../../scenario/scenario.ts';
 import { withSettings } from '../../scenario/settings.ts';
 import { FileError } from '../../support/file-error.ts';
@@ -21,46 +22,59 @@ export function textOf({ lines, ...settings }: Draft): string {
   return withSettings(lines.join('\n'), settings);
 }
 
+/** Returns the action of each line. */
+export function actionsOf({ lines, nodes }: Draft): readonly ScenarioLine[] {
+  return parseScenario(lines.join('\n'), { nodes, onNoEffect: () => undefined }).actions;
+}
+
 /** Drops the lines that an edit has left invalid or without effect, such as a `heal` whose fault is gone. */
 export function repaired(draft: Draft): Draft {
   let { lines } = draft;
   while (lines.length > 0) {
     const useless = uselessLines({ ...draft, lines });
-    if (useless.length === 0) return { ...draft, lines: withJoinedSleeps(withoutUnusedLabels(lines)) };
+    if (useless.length === 0)
+      return { ...draft, lines: withJoinedSleeps(withoutUnusedLabels(actionsOf({ ...draft, lines }))) };
     lines = lines.filter((_, at) => !useless.includes(at + 1));
   }
   return { ...draft, lines: [onlyClients] };
 }
 
-function withoutUnusedLabels(lines: readonly string[]): string[] {
-  const ended = lines.flatMap((line) => (/^(?:try )?end /.test(line) ? line.split(/[\s,]+/) : []));
-  return lines.map((line) =>
-    line.replace(/ as ([\w-]+)$/, (all, label: string) => (ended.includes(label) ? all : '')),
+function withoutUnusedLabels(actions: readonly ScenarioLine[]): ScenarioLine[] {
+  const ended = actions.flatMap((action) => (action.kind === 'end' ? (action.labels ?? []) : []));
+  return actions.map((action) =>
+    action.kind === 'inject' && action.label !== undefined && !ended.includes(action.label)
+      ? { ...action, text: action.text.replace(new RegExp(` as ${action.label}$`), '') }
+      : action,
   );
 }
 
-/** A sleep in the unit `timeouts` stays as it is. */
-function withJoinedSleeps(lines: readonly string[]): string[] {
-  const msOf = (line = ''): number => {
-    const [, amount, unit] = /^sleep ([\d.]+)(m?s)$/.exec(line) ?? [];
-    return Number(amount) * (unit === 's' ? 1_000 : 1);
-  };
+/** Returns the lines, with each series of sleeps as one. A sleep in the unit `timeouts` must still scale, so it stays. */
+function withJoinedSleeps(actions: readonly ScenarioLine[]): string[] {
   const joined: string[] = [];
-  for (const line of lines) {
-    const ms = msOf(joined.at(-1)) + msOf(line);
-    if (Number.isNaN(ms)) joined.push(line);
-    else joined.splice(-1, 1, `sleep ${duration(ms)}`);
+  let sleptMs = 0;
+  for (const action of actions) {
+    const isFixed = action.kind === 'sleep' && !action.isOptional && !action.text.includes('timeout');
+    if (isFixed && sleptMs > 0) {
+      sleptMs = rounded(sleptMs + action.ms);
+      joined.splice(-1, 1, `sleep ${duration(sleptMs)}`);
+    } else {
+      sleptMs = isFixed ? action.ms : 0;
+      joined.push(action.text);
+    }
   }
   return joined;
 }
 
-/** Writes a time with two significant digits. */
-export function duration(ms: number): string {
-  const rounded = Math.round(Number(ms.toPrecision(2)));
-  return rounded < 1_000 ? `${rounded}ms` : `${rounded / 1_000}s`;
+/** Keeps two significant digits. */
+function rounded(ms: number): number {
+  return Math.round(Number(ms.toPrecision(2)));
 }
 
-/** Returns their numbers, from 1. */
+export function duration(ms: number): string {
+  return rounded(ms) < 1_000 ? `${rounded(ms)}ms` : `${rounded(ms) / 1_000}s`;
+}
+
+/** Returns the numbers, from 1, of the lines that are invalid or have no effect. */
 function uselessLines({ lines, nodes }: Draft): number[] {
   try {
     const { actions } = parseScenario(lines.join('\n'), { nodes });
@@ -93,23 +107,35 @@ function uses(action: ScenarioLine, name: string): boolean {
   return lists.some((nodes) => nodes.split('+').includes(name));
 }
 
-/** A name disappears with its last use, so its line need not be tried. */
-const nameLine = /^(?:try )?let /;
-/** Without a fault, its end disappears too. And while the sleeps stay, the clients write as much data as before. */
-const nameEndOrSleep = /^(?:try )?(?:let |sleep |end\b|(?:heal|restart|resume|start-clients)$)/;
-/** The lines that each pass of delta debugging leaves alone. The first pass has few items, and so is quick. */
-export const sparedLines = [nameEndOrSleep, nameLine];
+/** Selects the lines that an edit leaves alone. */
+export type Spared = (action: ScenarioLine) => boolean;
 
-/** Returns the positions of the other lines. */
-export function removable({ lines }: Draft, spared: RegExp): number[] {
-  return lines.flatMap((line, at) => (spared.test(line) ? [] : at));
+/** A name disappears with its last use, so its line need not be tried. */
+export const isName: Spared = ({ kind }) => kind === 'let';
+
+/** Whether the line only ends faults, and so disappears with them. With nodes, `restart` can also kill. */
+export const isEnding: Spared = (action) =>
+  action.kind === 'end' || (action.kind in endingVerbs && nodesOf(action).length === 0);
+
+/**
+ * What each pass of delta debugging spares. The first pass has few items, and so is quick. While its sleeps stay, the
+ * clients write as much data as before.
+ */
+export const sparedLines: readonly Spared[] = [
+  (action) => isName(action) || isEnding(action) || action.kind === 'sleep',
+  isName,
+];
+
+/** Returns the positions of the lines that are not spared. */
+export function removable(draft: Draft, spared: Spared): number[] {
+  return actionsOf(draft).flatMap((action, at) => (spared(action) ? [] : at));
 }
 
-export function keeping(draft: Draft, spared: RegExp, kept: readonly number[]): Draft {
-  return repaired({
-    ...draft,
-    lines: draft.lines.filter((line, at) => spared.test(line) || kept.includes(at)),
-  });
+export function keeping(draft: Draft, spared: Spared, kept: readonly number[]): Draft {
+  const lines = actionsOf(draft).flatMap((action, at) =>
+    spared(action) || kept.includes(at) ? action.text : [],
+  );
+  return repaired({ ...draft, lines });
 }
 
 export function withFewerNodes(draft: Draft): Draft[] {
@@ -118,17 +144,22 @@ export function withFewerNodes(draft: Draft): Draft[] {
     .map((nodes) => repaired({ ...draft, nodes }));
 }
 
-/** The number of operations in `send`, or of messages in `drop`, `hold` and `repeat`. */
-const count = /(?<=^(?:try )?(?:send|drop|hold|repeat) )\d+/;
+/** Returns the number of operations or messages that follows the verb, or 1 if the line has none. */
+function countOf(action: ScenarioLine): number {
+  const messages =
+    action.kind === 'inject' && action.fault.kind === 'message' ? action.fault.upTo : undefined;
+  const count = action.kind === 'send' ? action.count : (messages ?? 1);
+  return action.text.includes(`${action.verb} ${count} `) ? count : 1;
+}
 
 /** Yields the draft with a lower rate, or with a smaller count in one line. */
 export function* withLessLoad(draft: Draft): Generator<Draft> {
   const { lines, rate = rateByDefault } = draft;
   if (rate > rateByDefault) yield { ...draft, rate: undefined };
   if (rate > 4 * rateByDefault) yield { ...draft, rate: Math.ceil(rate / 4) };
-  for (const [at, line] of lines.entries()) {
-    const now = Number(count.exec(line)?.[0] ?? 1);
-    for (const fewer of now > 1 ? [1, Math.ceil(now / 2)] : [])
-      yield { ...draft, lines: lines.with(at, line.replace(count, String(fewer))) };
+  for (const [at, action] of actionsOf(draft).entries()) {
+    const [{ verb, text }, count] = [action, countOf(action)];
+    for (const fewer of count > 1 ? [1, Math.ceil(count / 2)] : [])
+      yield { ...draft, lines: lines.with(at, text.replace(`${verb} ${count}`, `${verb} ${fewer}`)) };
   }
 }

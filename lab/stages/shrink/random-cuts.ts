@@ -3,21 +3,36 @@
  * rounds, but a pool can try many candidates in each.
  */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
-import { keeping, removable, textOf, withFewerNodes, type Draft } from './draft.ts';
+import {
+  actionsOf,
+  isEnding,
+  isName,
+  keeping,
+  removable,
+  textOf,
+  withFewerNodes,
+  type Draft,
+  type Spared,
+} from './draft.ts';
 
 const cutsPerRound = 24;
 /** How much a failure needs is unknown, so the cuts range from bold to cautious. */
 const keptShares = [0.25, 0.4, 0.55, 0.7];
 /** For fewer lines, delta debugging is as quick. */
 const linesMin = 7;
-/** A name or an end disappears with its last use, and the demand for progress is what shows a stall. */
-const spared = /^(?:try )?(?:let |end\b|(?:heal|restart|resume|start-clients|converge|wait progress)$)/;
+/** The demand for progress is what shows a stall. */
+const spared: Spared = (action) =>
+  isName(action) ||
+  isEnding(action) ||
+  action.kind === 'converge' ||
+  (action.kind === 'wait' && action.until === 'progress');
 
 export function* randomCuts(draft: Draft): Generator<Draft> {
   const positions = removable(draft, spared);
   if (positions.length < linesMin) return;
   const random = seededRandom(forkSeed(0, textOf(draft)));
-  const verbOf = (at: number): string | undefined => /^(?:try )?(\S+)/.exec(draft.lines[at] ?? '')?.[1];
+  const actions = actionsOf(draft);
+  const verbOf = (at: number): string | undefined => actions[at]?.verb;
   const verbs = [...new Set(positions.map(verbOf))];
 
   function withSomeVerbs(share: number): number[] {
