@@ -10,16 +10,22 @@ export const settingVerbs = {
   rate: (line) => ({ rate: line.count(100_000) }),
   seed: (line) => ({ seed: line.has('0') ? 0 : line.count(2 ** 32 - 1) }),
   copies: (line) => ({ copies: line.count(1_000) }),
+  /** A mark for the reports, which changes nothing in a run. */
+  shrunk: () => ({}),
   compact(line) {
     line.oneOf(['every']);
     return { compactEvery: line.count(1_000_000_000) };
   },
 } satisfies Record<string, (line: Line) => Partial<Settings>>;
 
-const settingLine = new RegExp(String.raw`^\s*(?:${Object.keys(settingVerbs).join('|')})\s`);
+const settingLine = new RegExp(String.raw`^\s*(${Object.keys(settingVerbs).join('|')})(?:\s|$)`);
 
 export function isSetting(line: string): boolean {
   return settingLine.test(line);
+}
+
+export function hasSetting(text: string, verb: keyof typeof settingVerbs): boolean {
+  return text.split('\n').some((line) => settingLine.exec(line)?.[1] === verb);
 }
 
 /** Replaces all settings of a text. The new ones follow its leading comments. */

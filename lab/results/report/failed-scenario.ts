@@ -5,7 +5,7 @@ import { buildStory } from '../../explain/story/build-story.ts';
 import type { RunInfo, ShrunkScenario } from './run-info.ts';
 import type { Story } from '../../explain/story/story.ts';
 import type { Text } from '../../explain/story/text.ts';
-import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
+import { isShrunkText } from '../../formats/plan/scenario/shrunk.ts';
 
 /** The name of the shrunk scenario's file in the folder of its run. */
 export const failedScenarioFile = 'failed.scenario';
@@ -61,11 +61,11 @@ export function describeShrunk(shrunk: ShrunkScenario): string {
     runs === 1 && !/^copies /m.test(text)
       ? 'again'
       : `in ${failures < runs ? 'only ' : ''}${failures} of ${runs} runs`;
-  if (!text.startsWith(shrunkHeader)) return `saved as ${lengthOf(text)} lines, which failed ${often}`;
+  if (!isShrunkText(text)) return `saved as ${lengthOf(text)} lines, which failed ${often}`;
   return `shrunk to ${lengthOf(text)} lines${isMinimal === false ? ' (some may be needless)' : ''}, which failed ${often}`;
 }
 
 /** Counts the settings and the actions of a shrunk scenario. */
 export function lengthOf(text: string): number {
-  return text.split('\n').filter((line) => /^\w/.test(line)).length;
+  return text.split('\n').filter((line) => /^(?!shrunk\b)\w/.test(line)).length;
 }

@@ -51,9 +51,9 @@ const faultClauses = new Map([
   ['closed connections', 'loses its connections'],
 ]);
 
-/** Returns the comment on the first line, or else the name. */
+/** Returns the comment on the first line, or else the name. After the setting `shrunk`, the comment continues that word. */
 export function titleOf({ name, text }: Written): string {
-  const title = /^# *(\S.*)/.exec(text)?.[1] ?? name;
+  const title = /^# *(\S.*)/.exec(text.replace(/^shrunk #/, '# Shrunk'))?.[1] ?? name;
   const [, state, fault = ''] = /^(a node .*); then (.*)$/.exec(title) ?? [];
   return faultClauses.has(fault) ? `${state}, and then ${faultClauses.get(fault)}` : title;
 }

@@ -49,6 +49,11 @@ export function upgradeText(text: string): string {
     : text;
 }
 
+/** Before the setting `shrunk` existed, this comment was the only mark of a shrunk scenario. Nothing writes it now. */
+export function hasFormerShrunkHeader(text: string): boolean {
+  return text.startsWith('# Shrunk from a failed run');
+}
+
 function excuseIdleLines(text: string, file: string, { nodes }: Plan): string {
   const idle = new Set<number>();
   parseScenario(text, { file, nodes: nodes.length, onNoEffect: (line) => idle.add(line) });
