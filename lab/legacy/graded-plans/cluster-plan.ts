@@ -12,7 +12,7 @@ import {
   type Alternatives,
   type ScenarioSource,
 } from '../../formats/plan/generate/scenarios/source.ts';
-import { withDefaultScenarios } from '../../formats/plan/generate/scenarios/with-scenarios.ts';
+import { withDefaultScenarios } from '../../formats/plan/generate/scenarios/with-default-scenarios.ts';
 import { generatedKinds, type Plan } from '../../formats/plan/plan.ts';
 import table from './pairs.json' with { type: 'json' };
 

@@ -9,7 +9,8 @@ import {
 } from '../plan.ts';
 import type { ScenarioLimits } from './scenarios/chooser.ts';
 import { allAbilities, type Abilities } from './scenarios/source.ts';
-import { durationMsMin, withDefaultScenarios, withEpisodes } from './scenarios/with-scenarios.ts';
+import { durationMsMin, withDefaultScenarios } from './scenarios/with-default-scenarios.ts';
+import { withEpisodes } from './scenarios/with-episodes.ts';
 import { seedMax } from '../../../support/seed-max.ts';
 
 /** The options of a generated plan. Everything else is derived from the seed. */

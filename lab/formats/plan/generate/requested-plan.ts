@@ -7,7 +7,7 @@ import { usage } from '../../../support/lab-error.ts';
 import { defaultWorkload, storageKinds, votersMax, type Plan } from '../plan.ts';
 import { withQuietPhase } from './fixed-scenarios.ts';
 import { generatePlan, hasCore, possibleKinds, type PlanOptions } from './generate-plan.ts';
-import { durationMsMin } from './scenarios/with-scenarios.ts';
+import { durationMsMin } from './scenarios/with-default-scenarios.ts';
 import { withStorageFaults } from './storage-faults.ts';
 
 /** Without captured messages, the scenarios are the only test of a store's Raft, so they get more time. */

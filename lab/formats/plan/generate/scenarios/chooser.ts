@@ -24,6 +24,8 @@ const withoutAbility: Readonly<Record<keyof Abilities, string>> = {
   list: 'the adapter does not list the members',
 };
 
+/** Keeps the plan of a whole day within the size limit of a file. */
+export const scenariosMax = 30_000;
 /** Each further node has links to all others, even before it starts. */
 const sparesMax = 11;
 
@@ -90,12 +92,14 @@ export class Chooser {
   }
 
   #whyImpossible(
-    { nodesMin = 3, nodesMax: votersMax = Infinity, needs = [] }: ScenarioSource,
+    { nodesMin = 3, nodesMax: votersMax = Infinity, needs = [], extraKinds = [] }: ScenarioSource,
     scenario: Scenario,
   ): string | undefined {
     const { nodes, kinds, changesJointly, abilities } = this.limits;
     const faults = faultsOf(scenario);
-    const absent = faults.find(({ kind }) => kind !== 'message' && !kinds.includes(kind));
+    const absent = faults.find(
+      ({ kind }) => kind !== 'message' && !kinds.includes(kind) && !extraKinds.includes(kind),
+    );
     const changes = faults.filter((fault) => fault.kind === 'membership');
     const demotes = changes.some(({ change }) => change === 'demote');
     const implied = {

@@ -1,5 +1,6 @@
 /** Fits the files of `lab/scenario/catalogue/` to a cluster. */
 import { builtInText } from '../../../../scenario/catalogue.ts';
+import type { FaultKind } from '../../../../scenario/fault.ts';
 import { withSettings } from '../../../../scenario/settings.ts';
 import type { Abilities } from '../../../../scenario/generate/limits.ts';
 
@@ -26,6 +27,8 @@ export interface ScenarioSource extends Requirements {
   /** A state or a topic, and a variant: `joined/kill`. */
   readonly name: string;
   readonly text: string;
+  /** The kinds of fault that it may have, although the run was not asked for them. */
+  readonly extraKinds?: readonly FaultKind[];
 }
 
 /** The first of these scenarios that the cluster can run is taken. */
