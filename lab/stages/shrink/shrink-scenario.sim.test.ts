@@ -64,7 +64,8 @@ describe('in real time', () => {
       ...each,
       name,
       concern: name === 'linearizable' ? 'safety' : 'liveness',
-      verdict: 'fail',
+      outcome: 'failed',
+      seen: '',
       evidence: [],
     })),
   });
@@ -82,7 +83,9 @@ describe('in real time', () => {
 
   test('earlier scenarios are included if the failure needs them, and counts are reduced', async () => {
     expect(await shrink((text) => (/snapshot[^]*send [2-8]/.test(text) ? failed : passed))).toEqual({
-      text: expect.stringMatching(/^#.*\nnodes 3\ncopies \d\nsnapshot all\nsend 2 writes to leader\n$/),
+      text: expect.stringMatching(
+        /^shrunk #.*\nnodes 3\ncopies \d\nsnapshot all\nsend 2 writes to leader\n$/,
+      ),
       runs: 4,
       failures: 4,
       isMinimal: true,
