@@ -96,7 +96,7 @@ function plainLines({ plan, title, progress, stream, nowNs }: ScreenOptions): Sc
 
 /** Announces a default plan, which takes much longer than its `--time`. */
 function outlook({ scenarios = [], omittedScenarios = [], durationMs }: Plan): string[] {
-  if (scenarios.at(-1)?.isCore !== true) return [];
+  if (scenarios.at(-1)?.isCore !== true || scenarios.some(({ fillsTime }) => fillsTime)) return [];
   const total = omittedScenarios.length === 0 ? '' : ` of ${scenarios.length + omittedScenarios.length}`;
   return [
     `Clients read and write during up to ${scenarios.length}${total} scenarios of faults, and then all data is read back.`,
