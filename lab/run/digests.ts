@@ -1,5 +1,5 @@
 import { certainVoters } from '../formats/history/configurations.ts';
-import { clusterClient } from './client/cluster-client.ts';
+import { storeClient } from './client/store-client.ts';
 import type { RunContext } from './run-context.ts';
 
 /** Longer than for other requests, because a node may hash all its data. */
@@ -16,13 +16,14 @@ const retryEveryMs = 250;
 export async function recordDigests(context: RunContext): Promise<void> {
   const { cluster, configurations, controller, recorder, signal } = context;
   if (cluster.hasDigests !== true) return;
-  const client = clusterClient(cluster.token, requestTimeoutMs);
   const hasTime = context.fairTime(withinMs, 2 * withinMs);
   while (hasTime() && !signal.aborted) {
     const voters = certainVoters(configurations.possible).filter((node) => controller.isThere(node));
     const indexes = await Promise.all(
       voters.map(async (node) => {
-        const value = await client.digest(cluster.endpoint(node, 'observer'));
+        const value = await storeClient(cluster.endpoint(node, 'observer'), cluster.token).digest(
+          requestTimeoutMs,
+        );
         recorder.observe({ f: 'digest', node, value });
         return 'error' in value ? undefined : value.appliedIndex;
       }),

@@ -1,16 +1,9 @@
-import * as z from 'zod';
-import { EndpointError } from '../adapters/endpoint.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Feature } from '../formats/plan/features.ts';
 import { guaranteesOf, type Guarantees } from '../formats/history/guarantees.ts';
-import {
-  partialStatusSchema,
-  statusSchema,
-  type PartialStatus,
-  type Status,
-  type NodeId,
-} from '../formats/history/history.ts';
-import { parseJson } from '../support/parse-json.ts';
+import type { PartialStatus, Status, NodeId } from '../formats/history/history.ts';
+import { StatusParser } from './client/status-parser.ts';
+import { storeClient } from './client/store-client.ts';
 import type { NodeController } from './node-controller.ts';
 import { PollDemand } from './poll-demand.ts';
 import type { Recorder } from './recorder.ts';
@@ -23,15 +16,11 @@ const pollEveryMs = 100;
 const earlyMs = 2;
 /** Must exceed a busy node's response time. A node is not polled again while a poll is open. */
 const pollTimeoutMs = 1_000;
-const bodyShownMax = 200;
 /** Rare, because measuring a node's disk costs far more than a status does. */
 const usageEveryMs = 5_000;
-/** A run parses thousands of statuses, and a compiled schema parses faster. */
-const compiledStatusSchema = z.compile(statusSchema);
 
 interface StatusPoll {
   readonly sentNs: number;
-  readonly body: string;
   readonly life: number;
   readonly reported: PartialStatus;
   /** `reported` with defaults for a missing role or term. It is never recorded in that case. */
@@ -55,6 +44,7 @@ export class Observer {
   readonly #controller: NodeController;
   readonly #recorder: Recorder;
   readonly #latest = new Map<NodeId, StatusPoll>();
+  readonly #parsers = new Map<NodeId, StatusParser>();
   /**
    * The features that each node listed in its latest status. A node's entry remains while the node is down.
    */
@@ -207,36 +197,18 @@ export class Observer {
     const latest = this.#latest.get(node);
     if (latest?.life === life && latest.reported.hasStatus === false && latest.status.role !== 'idle') return;
     const sentNs = this.#recorder.timeNs();
-    try {
-      const response = await this.#cluster
-        .endpoint(node, 'observer')
-        .send({ method: 'GET', path: '/status', timeoutMs: pollTimeoutMs });
-      if (response.status !== 200) return;
-      this.#recordStatus(node, life, sentNs, response.body);
-    } catch (error) {
-      if (!(error instanceof EndpointError)) throw error;
-    }
+    const parser = this.#parsers.get(node) ?? new StatusParser(this.#guarantees.reportsExactStatus);
+    this.#parsers.set(node, parser);
+    const reading = await storeClient(this.#cluster.endpoint(node, 'observer')).status(parser, pollTimeoutMs);
+    if (reading === undefined) return;
+    if ('status' in reading) this.#recordStatus(node, life, sentNs, reading.status);
+    else this.#recorder.observe({ node, f: 'bad-status', value: { life, ...reading } });
   }
 
-  #recordStatus(node: NodeId, life: number, sentNs: number, body: string): void {
+  #recordStatus(node: NodeId, life: number, sentNs: number, reported: PartialStatus): void {
     const latest = this.#latest.get(node);
-    const schema = this.#guarantees.reportsExactStatus ? compiledStatusSchema : partialStatusSchema;
-    // An idle node returns the same body every time, so it need not be parsed again.
-    const read =
-      latest?.body === body
-        ? { success: true as const, data: latest.reported }
-        : schema.safeParse(parseJson(body));
-    if (!read.success) {
-      const problem = read.error.issues
-        .map(({ path, message }) => `${path.join('.') || 'body'}: ${message}`)
-        .join('; ');
-      const value = { life, problem, body: body.slice(0, bodyShownMax) };
-      this.#recorder.observe({ node, f: 'bad-status', value });
-      return;
-    }
-    this.#features.set(node, read.data.features);
-    if (read.data.snapshotsInstalled !== undefined) this.#countInstalls(node, read.data.snapshotsInstalled);
-    const reported: PartialStatus = read.data;
+    this.#features.set(node, reported.features);
+    if (reported.snapshotsInstalled !== undefined) this.#countInstalls(node, reported.snapshotsInstalled);
     const status = isComplete(reported) ? reported : withDefaults(reported);
     this.hasSeen.status ||= reported.hasStatus !== false;
     this.hasSeen.role ||= reported.role !== undefined;
@@ -246,7 +218,7 @@ export class Observer {
       this.#demand?.wantAll();
     const sinceNs = latest?.status.role === status.role ? latest.sinceNs : sentNs;
     if (life === this.#controller.life(node))
-      this.#latest.set(node, { sentNs, body, life, reported, status, sinceNs });
+      this.#latest.set(node, { sentNs, life, reported, status, sinceNs });
     const value = { life, asked: sentNs, status };
     if (isComplete(reported))
       this.#recorder.record({ process: 'observer', type: 'info', node, f: 'status', value });

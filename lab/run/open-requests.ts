@@ -1,23 +1,20 @@
-import { EndpointError, type Endpoint } from '../adapters/endpoint.ts';
+import { EndpointError } from '../adapters/endpoint.ts';
+import type { RequestGuard } from './client/store-client.ts';
 
 /** Lets a run that has found a violation give up its requests, whose timeouts and retries could take seconds. */
 export class OpenRequests {
   readonly #rejections = new Set<(error: EndpointError) => void>();
   #state: 'open' | 'abandoned' | 'reopened' = 'open';
 
-  track(endpoint: Endpoint): Endpoint {
-    return {
-      send: (request) =>
-        new Promise((resolve, reject) => {
-          if (this.#state === 'abandoned') throw new EndpointError('not-sent', 'the run has stopped');
-          this.#rejections.add(reject);
-          void endpoint
-            .send(request)
-            .then(resolve, reject)
-            .then(() => this.#rejections.delete(reject));
-        }),
-    };
-  }
+  readonly track: RequestGuard = (send) =>
+    new Promise((resolve, reject) => {
+      if (this.#state === 'abandoned') throw new EndpointError('not-sent', 'the run has stopped');
+      const forget = (): boolean => this.#rejections.delete(reject);
+      this.#rejections.add(reject);
+      const sent = send();
+      sent.then(resolve, reject);
+      sent.then(forget, forget);
+    });
 
   /** Lets all further requests complete. */
   reopen(): void {

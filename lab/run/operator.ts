@@ -1,10 +1,6 @@
 import { hasRounds } from '../formats/plan/plan.ts';
-import {
-  clusterClient,
-  type ClusterClient,
-  type ClusterOutcome,
-  type TaggedMembership,
-} from './client/cluster-client.ts';
+import type { ClusterOutcome } from './client/outcome.ts';
+import type { StoreClient, TaggedMembership } from './client/store-client.ts';
 import { isSameMembership, possibleVoters } from '../formats/history/configurations.ts';
 import type { Membership, NodeId } from '../formats/history/history.ts';
 import { adapterLimitMs, storeChangeMs } from '../formats/history/limits.ts';
@@ -27,6 +23,8 @@ const transferTimeoutMs = 3_000;
 const retryIntervalMs = 100;
 /** After this time without a response, the outcome of a request is unknown. */
 const requestTimeoutMs = 5_000;
+/** As long as a status poll gets, so that a silent node does not hold up a change. */
+const listTimeoutMs = 1_000;
 /** The step id under which the history records the final membership change, which follows all plan steps. */
 export const settling = 'settle';
 
@@ -50,7 +48,7 @@ const noLeader = 'there was no leader';
  */
 export class Operator implements ClusterOperator {
   readonly #context: RunContext;
-  readonly #client: ClusterClient;
+  readonly #timeoutMs: number;
   /** The configuration that would be in effect if every requested membership change had been accepted. */
   #wanted: Membership;
   /** The ETag of the configuration before the first change. */
@@ -62,8 +60,7 @@ export class Operator implements ClusterOperator {
 
   constructor(context: RunContext) {
     this.#context = context;
-    const { token, memberLimits } = context.cluster;
-    this.#client = clusterClient(token, memberLimits === undefined ? requestTimeoutMs : storeChangeMs);
+    this.#timeoutMs = context.cluster.memberLimits === undefined ? requestTimeoutMs : storeChangeMs;
     this.#wanted = { voters: context.plan.voters, learners: [] };
   }
 
@@ -120,7 +117,7 @@ export class Operator implements ClusterOperator {
     const wasRejected = recorder.events.some(({ f, type }) => f === 'change-membership' && type === 'fail');
     const [leader, etag] = [observer.leader, this.#firstEtag];
     if (wasRejected || leader === null || etag === undefined || !guarantees.completesAdminRequests) return;
-    const now = await this.#client.membership(this.#context.endpoint(leader, 'observer'));
+    const now = await this.#store(leader).membership(listTimeoutMs);
     if (typeof now === 'string' || now.etag === etag) return;
     const follower = now.voters.filter((node) => node !== leader).slice(0, 1);
     const to = edited(now, editOf(follower, 'outside'));
@@ -131,7 +128,7 @@ export class Operator implements ClusterOperator {
   async takeSnapshot(step: string, node: NodeId): Promise<void> {
     const request = this.#requestFor(step, this.#newGoal());
     await this.#recorded({ f: 'take-snapshot', node, value: request }, () =>
-      this.#client.takeSnapshot(this.#context.endpoint(node, 'observer')),
+      this.#store(node).takeSnapshot(this.#timeoutMs),
     );
   }
 
@@ -140,7 +137,7 @@ export class Operator implements ClusterOperator {
     const beganNs = clock.nowNs();
     const value = this.#requestFor(step, this.#newGoal());
     const outcome = await this.#recorded({ f: 'maintain', node, value }, () =>
-      this.#client.maintain(this.#context.endpoint(node, 'observer')),
+      this.#store(node).maintain(this.#timeoutMs),
     );
     return outcome.type === 'ok' ? { tookMs: Math.ceil((clock.nowNs() - beganNs) / 1e6) } : outcome;
   }
@@ -149,9 +146,8 @@ export class Operator implements ClusterOperator {
     const goal = this.#newGoal();
     return this.#retryAtLeader(transferTimeoutMs, async (leader) => {
       const value = { ...this.#requestFor(step, goal), to };
-      const endpoint = this.#context.endpoint(leader, 'observer');
       const outcome = await this.#recorded({ f: 'transfer-leadership', node: leader, value }, () =>
-        this.#client.transfer(endpoint, to),
+        this.#store(leader).transfer(to, this.#timeoutMs),
       );
       // Treat an unknown outcome as success, because the leader has at least attempted the transfer. Status
       // polls will show which node leads next.
@@ -207,7 +203,7 @@ export class Operator implements ClusterOperator {
     node: NodeId,
     choose: (now: Membership) => MembershipEdit,
   ): Promise<Attempt> {
-    const now = await this.#client.membership(this.#context.endpoint(node, 'observer'));
+    const now = await this.#store(node).membership(listTimeoutMs);
     if (typeof now === 'string') return { type: 'unsent', error: now };
     return this.#requestChange(step, goal, node, now, edited(now, choose(now)));
   }
@@ -227,7 +223,7 @@ export class Operator implements ClusterOperator {
     const value = { ...this.#requestFor(step, goal), onTopOf, from, to };
     this.#firstEtag ??= etag;
     return this.#recorded({ f: 'change-membership', node, value }, () =>
-      this.#client.change(this.#context.endpoint(node, 'observer'), to, etag),
+      this.#store(node).changeMembership(to, etag, this.#timeoutMs),
     );
   }
 
@@ -282,6 +278,10 @@ export class Operator implements ClusterOperator {
     const turn = this.#changes.then(work, work);
     this.#changes = turn.catch(() => undefined);
     return turn;
+  }
+
+  #store(node: NodeId): StoreClient {
+    return this.#context.store(node, 'observer');
   }
 
   #newGoal(): number {

@@ -2,7 +2,6 @@
  * The state that the clients, the nemesis and the observer of a run share: the plan, the cluster, the history
  * recorder and the latest known state of the nodes.
  */
-import type { Endpoint } from '../adapters/endpoint.ts';
 import type { Clock, Cluster } from '../cluster/cluster.ts';
 import { Configurations, isQuorum } from '../formats/history/configurations.ts';
 import { guaranteesOf, type Guarantees } from '../formats/history/guarantees.ts';
@@ -12,6 +11,7 @@ import type { Plan } from '../formats/plan/plan.ts';
 import { isDoneBefore } from './is-done-before.ts';
 import { NodeController } from './node-controller.ts';
 import { Observer } from './observer.ts';
+import { storeClient, type StoreClient } from './client/store-client.ts';
 import type { OpenRequests } from './open-requests.ts';
 import type { Recorder } from './recorder.ts';
 import { adapterLimitMs } from '../formats/history/limits.ts';
@@ -88,10 +88,9 @@ export class RunContext implements Parts {
     this.signal.removeEventListener('abort', this.#onAbort);
   }
 
-  /** Returns an endpoint whose requests end soon after a violation has stopped the run. */
-  endpoint(...to: Parameters<Cluster['endpoint']>): Endpoint {
-    const endpoint = this.cluster.endpoint(...to);
-    return this.requests?.track(endpoint) ?? endpoint;
+  /** Returns a client whose requests end soon after a violation has stopped the run. */
+  store(...to: Parameters<Cluster['endpoint']>): StoreClient {
+    return storeClient(this.cluster.endpoint(...to), this.cluster.token, this.requests?.track);
   }
 
   get isSimulated(): boolean {

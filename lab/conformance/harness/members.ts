@@ -1,6 +1,6 @@
 /** Helpers that change the node's configuration, through a fake leader or through the node itself. */
 import { hasSameVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
-import { membershipIn } from '../../run/client/cluster-client.ts';
+import { membershipIn } from '../../run/client/contract-client.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { ignoreNoResponse, Inconclusive } from './outcome.ts';
 import type { FakeLeader } from './fake-leader.ts';

@@ -9,7 +9,7 @@ import { unsupported } from '../harness/members.ts';
 import { Inconclusive, provenViolation, violation } from '../harness/outcome.ts';
 import { heartbeatMs, realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
-import { membershipIn } from '../../run/client/cluster-client.ts';
+import { membershipIn } from '../../run/client/contract-client.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { changeByPeer, mustUseConfiguration, mustLeaveJoint } from './change-members.ts';

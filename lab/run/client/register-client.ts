@@ -1,8 +1,9 @@
 /** Performs one register operation, including its retries. */
-import { registerOperations, type KeyRequest } from '@raft-lab/workloads';
-import { EndpointError, type Endpoint, type EndpointRequest } from '../../adapters/endpoint.ts';
+import type { KeyRequest } from '@raft-lab/workloads';
+import type { Endpoint } from '../../adapters/endpoint.ts';
 import type { RequestAttempt, NodeId } from '../../formats/history/history.ts';
-import { outcomeOfResponse, outcomeOfError, type ClientOutcome } from './outcome.ts';
+import type { ClientOutcome } from './outcome.ts';
+import { storeClient, type RequestGuard } from './store-client.ts';
 
 /** Determines which nodes the attempts of an operation are sent to, and how long each attempt may take. */
 export interface RetryPolicy {
@@ -34,25 +35,12 @@ const attemptsMax = 3;
 
 interface RegisterClientOptions {
   readonly endpoint: (node: NodeId) => Endpoint;
+  readonly guard?: RequestGuard | undefined;
   /** Returns the nanoseconds since the start of the run, to timestamp attempts. */
   readonly timeNs: () => number;
 }
 
-export function registerClient({ endpoint, timeNs }: RegisterClientOptions): RegisterClient {
-  const attemptOnce = async (
-    request: KeyRequest,
-    node: NodeId,
-    key: string | undefined,
-    timeoutMs: number,
-  ): Promise<ClientOutcome> => {
-    try {
-      return outcomeOfResponse(request, await endpoint(node).send(endpointRequest(request, key, timeoutMs)));
-    } catch (error) {
-      if (error instanceof EndpointError) return outcomeOfError(error);
-      throw error;
-    }
-  };
-
+export function registerClient({ endpoint, guard, timeNs }: RegisterClientOptions): RegisterClient {
   return {
     async perform(request, policy) {
       const key = request.f === 'read' ? undefined : policy.idempotencyKey;
@@ -61,7 +49,11 @@ export function registerClient({ endpoint, timeNs }: RegisterClientOptions): Reg
       let node = policy.first;
       for (;;) {
         const time = timeNs();
-        const outcome = await attemptOnce(request, node, key, policy.timeoutMs);
+        const outcome = await storeClient(endpoint(node), undefined, guard).perform(
+          request,
+          policy.timeoutMs,
+          key,
+        );
         attempts.push({ node, time, result: outcome.type === 'ok' ? 'ok' : outcome.error });
         if (outcome.type === 'ok') return { outcome, node, attempts };
         // An attempt with an unknown outcome may still take effect. The whole operation's outcome then stays
@@ -76,18 +68,4 @@ export function registerClient({ endpoint, timeNs }: RegisterClientOptions): Reg
       }
     },
   };
-}
-
-function endpointRequest(
-  request: KeyRequest,
-  idempotencyKey: string | undefined,
-  timeoutMs: number,
-): EndpointRequest {
-  const call = registerOperations.httpCall(request);
-  if (call.body === undefined) return { ...call, timeoutMs };
-  const headers = {
-    'content-type': 'application/json',
-    ...(idempotencyKey === undefined ? {} : { 'idempotency-key': idempotencyKey }),
-  };
-  return { ...call, headers, timeoutMs };
 }
