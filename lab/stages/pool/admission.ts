@@ -48,6 +48,8 @@ const quickStartMs = 3_000;
 const idle = { cores: 0.5, ms: 300 };
 
 export class Admission {
+  /** How many of the machine's cores have been idle lately. */
+  idleCores = 0;
   readonly #clustersMax: number;
   readonly #cores: number;
   #limit: number;
@@ -73,6 +75,7 @@ export class Admission {
     const weight = Math.min(1, ms / smoothingMs);
     this.#lateShare += weight * (lateShare - this.#lateShare);
     this.#busyShare += weight * (busyShare - this.#busyShare);
+    this.idleCores += weight * (reading.idleCores - this.idleCores);
     const isPrompt = this.#lateShare < lateShares.grows && this.#busyShare < busyShares.grows;
     const isCongested = this.#lateShare > lateShares.shrinks || this.#busyShare > busyShares.shrinks;
     const seconds = Math.min(ms, smoothingMs) / 1_000;

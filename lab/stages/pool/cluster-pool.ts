@@ -51,11 +51,14 @@ export interface PooledOptions extends Pick<
 interface PoolSettings {
   /** The cores that the drivers may use. By default, those of the machine. */
   readonly cores?: number;
+  /** How many of them are idle. By default, that is measured. */
+  readonly spareCores?: number;
   readonly clustersPerDriver?: number;
 }
 
-/** A driver's nodes and proxy need at least as much CPU time as it does. */
-const coresPerDriver = 2;
+/** A driver's nodes and proxy usually need as much CPU time as it does. While a core is half idle, they do not. */
+const coresPerDriver = { usually: 2, whileSpare: 1 };
+const spareCoresMin = 0.5;
 /** All runs are checked in this process, which could not keep up with more. */
 const driversMax = 8;
 
@@ -201,7 +204,9 @@ export class ClusterPool implements Disposable {
     const { spec, program } = this.#node;
     const { logLine, limitFactor } = this.#context;
     const { cores = thisMachine().cores, clustersPerDriver: clustersMax } = this.#settings;
-    const hasCores = this.drivers + 1 <= Math.min(driversMax, cores / coresPerDriver);
+    const { spareCores = this.#local.spareCores } = this.#settings;
+    const needed = coresPerDriver[spareCores >= spareCoresMin ? 'whileSpare' : 'usually'];
+    const hasCores = this.drivers + 1 <= Math.min(driversMax, cores / needed);
     if (hasCores && this.limitedBy === undefined && !this.#isLocal && program.kind !== 'course')
       this.#drivers.push(
         new DriverProcess({ spec, program, out: this.#folder, limitFactor, clustersMax }, logLine),

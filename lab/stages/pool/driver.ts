@@ -1,5 +1,5 @@
 /** A driver runs the clients, faults and observers of several clusters on one event loop. */
-import { availableParallelism } from 'node:os';
+import { availableParallelism, cpus } from 'node:os';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { thisMachine } from '../../os/limits/machine.ts';
@@ -54,6 +54,7 @@ export class LocalDriver implements Driver {
   readonly #admission: Admission;
   readonly #meter = new PoolMeter();
   readonly #members = new Set<Member>();
+  readonly #forbiddenCores = Math.max(0, cpus().length - thisMachine().cores);
   #startMs = Infinity;
 
   constructor(node: BuiltNode, context: DriverContext) {
@@ -64,6 +65,11 @@ export class LocalDriver implements Driver {
 
   get isSaturated(): boolean {
     return this.#admission.isSaturated;
+  }
+
+  /** How many of the cores that the lab may use have been idle lately. */
+  get spareCores(): number {
+    return this.#admission.idleCores - this.#forbiddenCores;
   }
 
   admits(): boolean {

@@ -52,6 +52,25 @@ test('a driver in another process runs and cancels plans', async () => {
 });
 
 test.each([
+  [0.8, 2],
+  [0.1, 1],
+])(
+  'on two cores, of which %d are idle, a pool with a saturated driver has %i',
+  async (spareCores, drivers) => {
+    await using out = await folder();
+    const node = await buildNode(nodeSpec({ cluster: 'process' }));
+    using pool = new ClusterPool(
+      node,
+      { out: out.path, signal },
+      { cores: 2, spareCores, clustersPerDriver: 1 },
+    );
+    await decideCopies(pool, { signal }, scenarioPlan('copies 3\nwrite x', 'idle.scenario', base));
+    pool.admits();
+    expect(pool.drivers).toBe(drivers);
+  },
+);
+
+test.each([
   [undefined, 'pass'],
   ['forgets-log', 'fail'],
 ])('with several driver processes, the copies on the mutant %s %s', async (mutant, verdict) => {
