@@ -3,54 +3,69 @@ import { excerpt } from '../../support/excerpt.ts';
 import { usage } from '../../support/lab-error.ts';
 import { rememberCredentials } from '../../support/secrets.ts';
 import type { HttpResponse, NodeHandle } from '../adapter.ts';
+import { memoized } from './memoized.ts';
 import { exactJson, isCompleted, matches, select } from './responses.ts';
 import type { StoreCall, ResponseCondition } from './schema.ts';
 import { fill, fillArguments, fillIfKnown, type Scope } from './scope.ts';
 import { partsOfRequest } from './template.ts';
-
-/** A command's output counts as a body, with the status 200 if its exit code is 0, and otherwise 500. */
-export interface StoreExchange extends HttpResponse {
-  /** Quotes the request and the response. */
-  describe(): string;
-  /** @param statuses those besides a completed 2xx that a condition accepts without naming them */
-  matches(conditions: readonly ResponseCondition[], statuses?: readonly number[] | 'any'): boolean;
-  /** Whether the response promises that the request has taken effect. */
-  confirms(ok: readonly ResponseCondition[] | undefined): boolean;
-  select(selector: string): string | undefined;
-  /** Returns an error, which leaves the outcome unknown. */
-  unrecognised(advice: string): Error;
-}
 
 const acceptedAdvice =
   'The status 202 promises no result. If this store sends it only after the commit, name it: ok: 202';
 /** Any other body could be an error message. */
 const plainSuccess = ['/^("?ok"?|true)?$/i'];
 
-type Described = HttpResponse & Pick<StoreExchange, 'describe'>;
+/** A command's output counts as a body, with the status 200 if its exit code is 0, and otherwise 500. */
+export class StoreExchange implements HttpResponse {
+  readonly status: number;
+  readonly headers: HttpResponse['headers'];
+  readonly body: string;
+  readonly json: unknown;
+  /** Quotes the request and the response. */
+  readonly describe: () => string;
+  readonly #fill: (text: string) => string;
 
-export async function exchange(node: NodeHandle, call: StoreCall, scope: Scope): Promise<StoreExchange> {
-  const filled = (text: string): string => fill(text, scope);
-  const response = await (call.command === undefined
-    ? send(node, call, scope)
-    : run(node, call.command, scope));
-  return {
-    ...response,
-    confirms: (ok) => matches(response, ok ?? plainSuccess, isCompleted, filled, true),
-    matches(conditions, statuses = []) {
-      const isImplied = (status: number): boolean =>
-        statuses === 'any' || isCompleted(status) || statuses.includes(status);
-      return matches(response, conditions, isImplied, filled);
-    },
-    select: (selector) => select(response, filled(selector)),
-    unrecognised: (advice) =>
-      new Error(
-        `${response.describe()}, which the adapter does not recognise. ${response.status === 202 ? acceptedAdvice : advice} (docs/reference/yaml-adapter.md).`,
-      ),
-  };
+  constructor(response: HttpResponse, describe: () => string, scope: Scope) {
+    this.status = response.status;
+    this.headers = response.headers;
+    this.body = response.body;
+    this.json = response.json;
+    this.describe = describe;
+    this.#fill = (text) => fill(text, scope);
+  }
+
+  /** @param statuses those besides a completed 2xx that a condition accepts without naming them */
+  matches(conditions: readonly ResponseCondition[], statuses: readonly number[] | 'any' = []): boolean {
+    const isImplied = (status: number): boolean =>
+      statuses === 'any' || isCompleted(status) || statuses.includes(status);
+    return matches(this, conditions, isImplied, this.#fill);
+  }
+
+  /** Whether the response promises that the request has taken effect. */
+  confirms(ok: readonly ResponseCondition[] | undefined): boolean {
+    return matches(this, ok ?? plainSuccess, isCompleted, this.#fill, true);
+  }
+
+  select(selector: string): string | undefined {
+    return select(this, this.#fill(selector));
+  }
+
+  /** Returns an error, which leaves the outcome unknown. */
+  unrecognised(advice: string): Error {
+    return new Error(
+      `${this.describe()}, which the adapter does not recognise. ${this.status === 202 ? acceptedAdvice : advice} (docs/reference/yaml-adapter.md).`,
+    );
+  }
 }
 
-async function send(node: NodeHandle, call: StoreCall, scope: Scope): Promise<Described> {
-  const { method, ...parts } = partsOfRequest(call.request ?? '');
+export function exchange(node: NodeHandle, call: StoreCall, scope: Scope): Promise<StoreExchange> {
+  return call.command === undefined ? send(node, call, scope) : run(node, call.command, scope);
+}
+
+const requestParts = memoized((line) => partsOfRequest(line));
+
+async function send(node: NodeHandle, call: StoreCall, scope: Scope): Promise<StoreExchange> {
+  const parts = requestParts(call.request ?? '');
+  const { method } = parts;
   const headers: Record<string, string> =
     parts.body === undefined ? {} : { 'content-type': typeOf(parts.body) };
   for (const [name, template] of Object.entries(scope.store.headers ?? {})) {
@@ -64,27 +79,22 @@ async function send(node: NodeHandle, call: StoreCall, scope: Scope): Promise<De
   const path = fill(parts.path, scope, encodeURIComponent);
   const body = parts.body && fill(parts.body, scope, escapeFor(headers['content-type']));
   const response = await node.http(method, path, body, { headers });
-  return {
-    ...response,
-    json: exactJson(response.body),
-    describe: () =>
-      `${excerpt(`${method} ${path} ${body ?? ''}`)} returned ${response.status} ${excerpt(response.body) || 'with an empty body'}`,
-  };
+  const { status, body: text } = response;
+  const describe = (): string =>
+    `${excerpt(`${method} ${path} ${body ?? ''}`)} returned ${status} ${excerpt(text) || 'with an empty body'}`;
+  const json = exactJson(text, response.json);
+  return new StoreExchange(json === response.json ? response : { ...response, json }, describe, scope);
 }
 
-async function run(node: NodeHandle, command: string, scope: Scope): Promise<Described> {
+async function run(node: NodeHandle, command: string, scope: Scope): Promise<StoreExchange> {
   if (node.exec === undefined) throw usage(`This cluster cannot run ${command} on a node. Use a request.`);
   const [program = '', ...rest] = fillArguments(command, scope);
   const { code, stdout, stderr } = await node.exec([program, ...rest]);
   const body = `${stdout}\n${stderr}`.trim();
-  return {
-    status: code === 0 ? 200 : 500,
-    headers: {},
-    body,
-    json: exactJson(stdout),
-    describe: () =>
-      `${excerpt([program, ...rest].join(' '))} exited with code ${code} and printed ${excerpt(body) || 'nothing'}`,
-  };
+  const describe = (): string =>
+    `${excerpt([program, ...rest].join(' '))} exited with code ${code} and printed ${excerpt(body) || 'nothing'}`;
+  const response = { status: code === 0 ? 200 : 500, headers: {}, body, json: exactJson(stdout) };
+  return new StoreExchange(response, describe, scope);
 }
 
 function escapeFor(type = ''): ((text: string) => string) | undefined {

@@ -3,6 +3,7 @@ import type { AdapterStatus, NodeHandle } from '../adapter.ts';
 import { statusCounts } from '../client-program/protocol.ts';
 import { isValue, type AdapterOperations } from './encoding.ts';
 import { exchange, type StoreExchange } from './exchange.ts';
+import { memoized } from './memoized.ts';
 import { isSuccess } from './responses.ts';
 import type { RequestTemplate, Store } from './schema.ts';
 import { nodeNamed, type Scope } from './scope.ts';
@@ -64,16 +65,17 @@ async function statusOf(node: NodeHandle, fields: StatusFields, scope: Scope): P
   if (!isSuccess(sent.status) && fields.isLeader === undefined)
     throw sent.unrecognised('Check status.request');
   const role = roleOf(sent, fields);
-  const status = {
-    ...(role && { role }),
-    ...(fields.leader !== undefined && {
-      leader: nodeNamed(sent.select(fields.leader), fields.name, scope) ?? null,
-    }),
-    ...countsOf(sent, fields),
-  };
-  if (fields.term === undefined) return status;
-  const term = sent.select(fields.term) ?? '';
-  if (/^\d+$/.test(term)) return { ...status, term: Number(term) };
+  const status: { -readonly [Name in keyof AdapterStatus]: AdapterStatus[Name] } = role ? { role } : {};
+  if (fields.leader !== undefined)
+    status.leader = nodeNamed(sent.select(fields.leader), fields.name, scope) ?? null;
+  // Many stores omit these fields until their first entry or snapshot.
+  for (const name of statusCounts) {
+    const count = countAt(sent, fields[name]);
+    if (count !== undefined) status[name] = count;
+  }
+  const term = countAt(sent, fields.term);
+  if (term !== undefined) status.term = term;
+  if (term !== undefined || fields.term === undefined) return status;
   // Some stores omit the term, or report -1, until their first election.
   if (role !== 'leader') return status;
   throw sent.unrecognised('Make status.term point to a number');
@@ -82,9 +84,13 @@ async function statusOf(node: NodeHandle, fields: StatusFields, scope: Scope): P
 function roleOf(sent: StoreExchange, { role, isLeader }: StatusFields): AdapterStatus['role'] {
   if (isLeader !== undefined) return sent.confirms(isLeader) ? 'leader' : 'follower';
   if (role === undefined) return undefined;
-  const text = sent.select(role) ?? '';
-  if (!/[a-z]/i.test(text) || /^(true|false)$/i.test(text))
-    throw sent.unrecognised('Make status.role point to the name of a role, or use status.isLeader');
+  const named = roleNamed(sent.select(role) ?? '');
+  if (named !== undefined) return named;
+  throw sent.unrecognised('Make status.role point to the name of a role, or use status.isLeader');
+}
+
+const roleNamed = memoized((text): AdapterStatus['role'] => {
+  if (!/[a-z]/i.test(text) || /^(true|false)$/i.test(text)) return undefined;
   // In "NodeType.LEADER" and "raft.LeaderState@1f", the last part that has a role decides.
   const part = text.split(/\.|::/).findLast((each) => /leader|leading|follow|candidate/i.test(each)) ?? '';
   const words = part.replaceAll(/(?<=[a-z])(?=[A-Z])|[\W_]+/g, ' ').toLowerCase();
@@ -92,14 +98,9 @@ function roleOf(sent: StoreExchange, { role, isLeader }: StatusFields): AdapterS
   const isDenied =
     /follow|learner|\b(no[nt]?|pre|ex|former|lost|without|waiting|unknown|false)(\b|lead)/.test(words);
   return /lead(er|ing)(state|role)?\b/.test(words) && !isDenied ? 'leader' : 'follower';
-}
+});
 
-/** Many stores omit these fields until their first entry or snapshot. */
-function countsOf(sent: StoreExchange, fields: StatusFields): AdapterStatus {
-  return Object.fromEntries(
-    statusCounts.flatMap((name) => {
-      const text = fields[name] === undefined ? '' : (sent.select(fields[name]) ?? '');
-      return /^\d+$/.test(text) ? [[name, Number(text)]] : [];
-    }),
-  );
+function countAt(sent: StoreExchange, selector: string | undefined): number | undefined {
+  const text = selector === undefined ? '' : (sent.select(selector) ?? '');
+  return /^\d+$/.test(text) ? Number(text) : undefined;
 }

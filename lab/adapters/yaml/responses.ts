@@ -1,6 +1,7 @@
 /** Applies a YAML adapter's conditions, JSON paths and patterns to a response. */
 import { parseJson } from '../../support/parse-json.ts';
 import type { HttpResponse } from '../adapter.ts';
+import { memoized } from './memoized.ts';
 import type { ResponseCondition } from './schema.ts';
 
 /** Fills in the placeholders of a condition or a path. */
@@ -11,25 +12,28 @@ export const isSuccess = (status: number): boolean => status >= 200 && status < 
 /** With 202, a store has only accepted the request (RFC 9110, section 15.3.3). */
 export const isCompleted = (status: number): boolean => isSuccess(status) && status !== 202;
 
-/** Parses JSON. An integer that a double may not hold, such as a 64-bit id, becomes a string. */
-export function exactJson(body: string): unknown {
+/**
+ * Parses JSON. An integer that a double may not hold, such as a 64-bit id, becomes a string.
+ * @param parsed the result of an ordinary parser, which is used if the body has no such integer
+ */
+export function exactJson(body: string, parsed?: unknown): unknown {
   const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"?|[-\d][\d.eE+-]*/g;
   // Trimming also removes a byte-order mark.
   const text = body.trim();
-  if (!/\d{16}/.test(text)) return parseJson(text);
+  if (!/\d{16}/.test(text)) return parsed ?? parseJson(text);
   return parseJson(text.replaceAll(tokens, (token) => (/^-?\d{16,}$/.test(token) ? `"${token}"` : token)));
 }
 
 /** Returns undefined unless the text has the form `/pattern/flags`. */
-export function patternOf(text: string): RegExp | undefined {
+export const patternOf = memoized((text): RegExp | undefined => {
   const [, source, flags] = /^\/(.*)\/([ims]*)$/s.exec(text) ?? [];
   return source === undefined ? undefined : new RegExp(source, flags);
-}
+});
 
-export function partsOfCondition(text: string): { readonly status?: number; readonly body?: string } {
+export const partsOfCondition = memoized((text): { readonly status?: number; readonly body?: string } => {
   const [, status, body] = /^([1-5]\d\d)(?: +(.*))?$/s.exec(text) ?? [];
   return status === undefined ? { body: text } : { status: Number(status), ...(body && { body }) };
-}
+});
 
 /**
  * @param isImplied whether a condition that names no status accepts this one
@@ -108,7 +112,8 @@ export interface ResponseItem extends HttpResponse {
 /** Returns the items of the array or object at a JSON path, a pattern's matches, or the lines of a plain text. */
 export function selectAll(response: HttpResponse, selector: string): ResponseItem[] {
   const entryOf = (json: unknown): ResponseItem => ({
-    ...response,
+    status: response.status,
+    headers: response.headers,
     json,
     body: textOf(json) ?? JSON.stringify(json),
   });
@@ -125,14 +130,14 @@ export function selectAll(response: HttpResponse, selector: string): ResponseIte
 }
 
 /** Accepts `kvs.0.value`, and also `.kvs[0].value`, `$.kvs[0].value` and `."a.b".c`, as in jq and JSONPath. */
+const namesIn = memoized((path): readonly string[] =>
+  (path.replace(/^\$(?=[.[])/, '').match(/"[^"]*"|[^.[\]]+/g) ?? []).map((name) => name.replaceAll('"', '')),
+);
+
 function fieldAt(json: unknown, path: string): unknown {
-  const names: readonly string[] = /^\w+$/.test(path)
-    ? [path]
-    : (path.replace(/^\$(?=[.[])/, '').match(/"[^"]*"|[^.[\]]+/g) ?? []);
-  return names.reduce(
-    (value, name) => (value as Record<string, unknown> | undefined)?.[name.replaceAll('"', '')],
-    json,
-  );
+  let value = json;
+  for (const name of namesIn(path)) value = (value as Record<string, unknown> | undefined)?.[name];
+  return value;
 }
 
 function textOf(value: unknown): string | undefined {

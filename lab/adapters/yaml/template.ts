@@ -1,6 +1,7 @@
 /** The syntax of a YAML adapter's templates: placeholders, the words of a command, and the parts of a request. */
 import { usage } from '../../support/lab-error.ts';
 import type { EndpointRequest } from '../endpoint.ts';
+import { memoized } from './memoized.ts';
 
 /** The parts of `{n1.port+1|base64}`. */
 export interface Placeholder {
@@ -18,26 +19,40 @@ const braces = /(\\)?(?<!\$)\{( *[a-z_][\w.|+* -]*)\}/gi;
 /** Replaces each placeholder. The replacements are never searched for further placeholders. */
 export function substitute(template: string, valueOf: (placeholder: Placeholder) => string): string {
   if (!template.includes('{')) return template;
-  return template.replaceAll(braces, (whole, backslash: string | undefined, inside: string, at: number) => {
-    if (backslash !== undefined) return whole.slice(1);
-    const [, node, name, offset, base64] =
-      /^(?:(n\d+|leader)\.)?(\w+)([+-]\d+)?(\|base64)?$/.exec(inside) ?? [];
-    // Double braces belong to the store's own templates, unless they are JSON's around a placeholder.
-    const isDoubled = template[at - 1] === '{' && template[at + whole.length] === '}';
-    if (name === undefined && isDoubled) return whole;
-    if (name === undefined)
-      throw usage(
-        `${whole} is not a placeholder such as {id}, {n+7000}, {n1.ip} or {key|base64}. For literal braces, write \\${whole}`,
-      );
-    const isBase64 = base64 !== undefined;
-    return valueOf({
-      node,
-      name,
-      offset: offset === undefined ? undefined : Number(offset),
-      isBase64,
-      literal: isDoubled ? whole : undefined,
-    });
-  });
+  let text = '';
+  for (const piece of piecesOf(template)) text += typeof piece === 'string' ? piece : valueOf(piece);
+  return text;
+}
+
+const piecesOf = memoized((template): readonly (string | Placeholder)[] => {
+  const pieces: (string | Placeholder)[] = [];
+  let end = 0;
+  for (const match of template.matchAll(braces)) {
+    pieces.push(template.slice(end, match.index), pieceOf(match, template));
+    end = match.index + match[0].length;
+  }
+  return [...pieces, template.slice(end)];
+});
+
+function pieceOf(match: RegExpExecArray, template: string): string | Placeholder {
+  const [whole, backslash, inside = ''] = match;
+  if (backslash !== undefined) return whole.slice(1);
+  const [, node, name, offset, base64] =
+    /^(?:(n\d+|leader)\.)?(\w+)([+-]\d+)?(\|base64)?$/.exec(inside) ?? [];
+  // Double braces belong to the store's own templates, unless they are JSON's around a placeholder.
+  const isDoubled = template[match.index - 1] === '{' && template[match.index + whole.length] === '}';
+  if (name === undefined && isDoubled) return whole;
+  if (name === undefined)
+    throw usage(
+      `${whole} is not a placeholder such as {id}, {n+7000}, {n1.ip} or {key|base64}. For literal braces, write \\${whole}`,
+    );
+  return {
+    node,
+    name,
+    offset: offset === undefined ? undefined : Number(offset),
+    isBase64: base64 !== undefined,
+    literal: isDoubled ? whole : undefined,
+  };
 }
 
 export function placeholdersIn(template: string): Placeholder[] {
