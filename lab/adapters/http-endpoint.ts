@@ -18,8 +18,8 @@ const connectionsMax = 256;
 /** How often expired connections are closed. A server with few threads keeps one busy for each. */
 const sweepIntervalMs = 1_000;
 
-/** Opens a connection by another route than the origin's address. */
-export type Dial = () => Promise<Socket>;
+/** Opens a connection by another route than the origin's address. Without a socket, that address is used. */
+export type Dial = () => Promise<Socket | undefined>;
 
 interface HttpSettings {
   readonly dial?: Dial | undefined;

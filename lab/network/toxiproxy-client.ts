@@ -3,7 +3,7 @@
  * include the server's error text and the numeric HTTP status.
  */
 import { once } from 'node:events';
-import { request, type IncomingMessage, type RequestOptions } from 'node:http';
+import type { IncomingMessage, RequestOptions } from 'node:http';
 import { text as textOf } from 'node:stream/consumers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Toxiproxy } from 'toxiproxy-node-client';
@@ -148,6 +148,8 @@ async function call(
  */
 async function openCall(url: string, options: RequestOptions, body?: unknown): Promise<IncomingMessage> {
   const label = `${options.method ?? 'GET'} ${url} on the network proxy`;
+  // An `import` of this module would also load Node's WebSocket client, which takes about 50 ms.
+  const { request } = process.getBuiltinModule('node:http');
   // The default agent may use the machine's HTTP proxy (`NODE_USE_ENV_PROXY`), which cannot reach loopback.
   const sent = request(url, { ...options, agent: false }).on('error', () => undefined);
   sent.once('timeout', () => sent.destroy(new Error(`no response within ${options.timeout} ms`)));

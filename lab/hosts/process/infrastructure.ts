@@ -6,6 +6,7 @@ import { requireThreads } from '../../os/limits/shortage-watch.ts';
 import type { SandboxUser } from '../../os/sandbox-user.ts';
 import { spawnDirectly, type Spawn } from '../../os/spawner/spawn.ts';
 import { SpawnerProcess } from '../../os/spawner/spawner-process.ts';
+import { Dialler } from './namespaces/dialler/dialler.ts';
 import { NamespaceRouter } from './namespaces/namespace-router.ts';
 import type { Namespace } from './namespaces/namespace.ts';
 import { requireOwnHosts } from './spawn-command.ts';
@@ -15,8 +16,8 @@ const clustersMax = 64;
 /** How long a pool's infrastructure waits for its next cluster. It does not keep the lab alive meanwhile. */
 const idleMs = 10_000;
 
-/** A process of Node.js that cannot create its threads hangs. Each has seven, and a pool starts four instead of two. */
-const helperThreads = { alone: 16, pooled: 32 };
+/** A process of Node.js that cannot create its threads hangs. Each has seven, and a pool starts five instead of two. */
+const helperThreads = { alone: 16, pooled: 40 };
 
 /** The infrastructures that further clusters may join. */
 const joinable = new Set<Infrastructure>();
@@ -30,6 +31,7 @@ export class Infrastructure {
   /** By the namespace in which the proxy runs, which is undefined for assigned links. */
   readonly #proxies = new Map<Namespace | undefined, Promise<ProxyProcess>>();
   #router: Promise<NamespaceRouter> | undefined;
+  #dialler: Dialler | undefined;
   #hostsCheck: Promise<void> | undefined;
   #clusters = 0;
   #idleTimer: NodeJS.Timeout | undefined;
@@ -77,6 +79,13 @@ export class Infrastructure {
     return (this.#router ??= NamespaceRouter.create(owner, adapter?.localhost === true).then((router) =>
       this.#resources.use(router),
     ));
+  }
+
+  /** Returns undefined for a single cluster, whose requests would not repay another process. */
+  dialler(router: Namespace): Dialler | undefined {
+    return this.#poolKey === undefined
+      ? undefined
+      : (this.#dialler ??= this.#resources.use(new Dialler(router)));
   }
 
   /** @param address where the API listens, if the proxy is the cluster's own */

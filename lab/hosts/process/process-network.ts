@@ -21,7 +21,7 @@ import type { LabAccess } from '../supervisor/member.ts';
 
 export interface ProcessNetwork extends Pick<
   SupervisedClusterOptions,
-  'links' | 'originOf' | 'fakePeersOf' | 'failure'
+  'links' | 'originOf' | 'dialOf' | 'fakePeersOf' | 'failure'
 > {
   readonly proxy: ClusterProxy | undefined;
   readonly addressesOf: (node: NodeId) => Omit<NodeAddresses, 'data'>;
@@ -110,6 +110,7 @@ async function transparentNetwork(
   const toFakePeers = betweenNodes
     .filter(({ from }) => from === alone)
     .map((link) => ({ ...link, upstream: onLoopback(link.to, 'peers') }));
+  const dialler = alone === undefined ? infrastructure.dialler(router) : undefined;
   const proxy = resources.use(
     await (await infrastructure.proxy(options, `${host}:${first}`, router)).forCluster(),
   );
@@ -125,6 +126,14 @@ async function transparentNetwork(
     namespaces: network.ofNode,
     addressesOf: (node) => addressesOf(adapter, ips, node),
     originOf: (node, via) => `http://${onLoopback(node, via)}`,
+    dialOf(node, via) {
+      if (dialler === undefined || via !== 'observer') return undefined;
+      const address = `${ips.get(node)}:${portsOf(adapter, node).client}`;
+      return async () => {
+        if (!links.isOpenToObserver(node)) throw new Error(`${node} does not listen`);
+        return dialler.dial(address);
+      };
+    },
     fakePeersOf: () => new Map(toFakePeers.map(({ to, upstream }) => [to, upstream])),
   };
 }

@@ -4,12 +4,13 @@
  * container, standard input is `/dev/null`, and the proxy runs until the container stops.
  */
 import { fstatSync } from 'node:fs';
-import { createServer } from 'node:http';
 import { addressOf } from '../../support/address.ts';
 import { createApi } from './api-server.ts';
 import { ProxyCollection } from './collection.ts';
 import { ownSockets, socketsWithParent } from './sockets.ts';
 
+// An `import` of this module would also load Node's WebSocket client.
+const { createServer } = process.getBuiltinModule('node:http');
 const [, , address = '127.0.0.1:0'] = process.argv;
 const sockets = process.send === undefined ? ownSockets : socketsWithParent();
 const collections = new Map([['', new ProxyCollection(sockets)]]);

@@ -57,6 +57,7 @@ export class TransparentLinks implements Links, AsyncDisposable {
   readonly #listeners = new Map<NodeId, readonly Listener[]>();
   /** The further ports that have proxies, as `node:port`. */
   readonly #proxied = new Set<string>();
+  readonly #openToObserver = new Set<NodeId>();
   #cutRules: string;
   #hasSkippedCut = false;
   /** Changes of faults and nodes run concurrently, but never while proxies are being added. */
@@ -107,6 +108,7 @@ export class TransparentLinks implements Links, AsyncDisposable {
   suspend(node: NodeId): Promise<void> {
     this.#watches.get(node)?.abort();
     this.#watches.delete(node);
+    this.#openToObserver.delete(node);
     return this.#change(() => this.#links.suspend(node));
   }
 
@@ -127,6 +129,11 @@ export class TransparentLinks implements Links, AsyncDisposable {
       const message = `The lab could not open the links to ${node}: ${messageOf(cause)}`;
       this.#failure.resolve(new LabError('links', message, { cause }));
     });
+  }
+
+  /** A request that bypasses the proxy must wait for this, like one on the observer's link. */
+  isOpenToObserver(node: NodeId): boolean {
+    return this.#openToObserver.has(node);
   }
 
   /** Explains why the lab's requests do not reach a node, if its listeners show it. */
@@ -205,6 +212,7 @@ export class TransparentLinks implements Links, AsyncDisposable {
         ends.to === node && ports.has(portOf(ends)) && opensLast(ends) === isLast;
       await this.#change(() => this.#links.enable(isDue, true));
     }
+    if (ports.has(portsOf(adapter, node).client) && !signal.aborted) this.#openToObserver.add(node);
   }
 
   #change(change: () => Promise<void>): Promise<void> {
