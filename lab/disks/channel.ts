@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { runTool, spawnDirectly, type InheritedFile } from '../os/spawner/spawn.ts';
 import type { DiskFailure } from '../formats/plan/plan.ts';
 import type { CallFault } from './recording.ts';
+import { withoutStack } from '../support/without-stack.ts';
 
 export const eventsFile = 'events';
 export const controlFile = 'control';
@@ -64,7 +65,7 @@ export class Channel implements Disposable {
   read(): Buffer | undefined {
     if (this.#isClosed) return undefined;
     try {
-      const length = readSync(this.#events, readBuffer);
+      const length = withoutStack(() => readSync(this.#events, readBuffer));
       return length === 0 ? undefined : Buffer.from(readBuffer.subarray(0, length));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'EAGAIN') return Buffer.alloc(0);

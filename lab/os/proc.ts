@@ -2,6 +2,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { constants, cpus, loadavg } from 'node:os';
 import { hasLinuxFacilities } from '../support/linux-facilities.ts';
+import { withoutStack } from '../support/without-stack.ts';
 import { saturationMeter } from './saturation.ts';
 
 export interface ProcessStat {
@@ -30,7 +31,7 @@ export function readProc(path: string): string {
   if (!hasLinuxFacilities()) return '';
   try {
     // Node reads UTF-8 twice as fast as other encodings.
-    return readFileSync(`/proc/${path}`, 'utf8');
+    return withoutStack(() => readFileSync(`/proc/${path}`, 'utf8'));
   } catch {
     return '';
   }

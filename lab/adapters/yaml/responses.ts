@@ -88,12 +88,12 @@ function hasText(body: string, text: string, isPromise: boolean): boolean {
 }
 
 /** A text matches only whole words, so that `ok` does not match "broken". */
-export function bodyPattern(text: string): RegExp {
+export const bodyPattern = memoized((text): RegExp => {
   if (text === '') return /^$/;
   const literal = text.replaceAll(/[^\w\s]/g, '\\$&').replaceAll(/\s+/g, '\\s+');
   const [start, end] = [/^\w/, /\w$/].map((edge) => (edge.test(text) ? '\\b' : ''));
   return patternOf(text) ?? new RegExp(`${start}${literal}${end}`, 'i');
-}
+});
 
 /** Returns the text at a JSON path, or a pattern's first group. The path `.` is the whole body, JSON or not. */
 export function select({ body, json, headers }: HttpResponse, selector: string): string | undefined {

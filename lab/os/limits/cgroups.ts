@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { hasLinuxFacilities } from '../../support/linux-facilities.ts';
+import { withoutStack } from '../../support/without-stack.ts';
 
 /** Returns the text of a file of the kernel, or an empty string. */
 export type ReadFile = (path: string) => string;
@@ -9,7 +10,7 @@ export type ReadFile = (path: string) => string;
 export const readKernelFile: ReadFile = (path) => {
   if (!hasLinuxFacilities()) return '';
   try {
-    return readFileSync(path, 'utf8');
+    return withoutStack(() => readFileSync(path, 'utf8'));
   } catch {
     return '';
   }

@@ -20,15 +20,16 @@ export class Watch {
 
   /** Returns whether the condition held within `withinMs`, and before the run stopped. */
   async until(holds: () => boolean, withinMs: number): Promise<boolean> {
-    const { clock, signal } = this.#context;
+    const { clock, observer, signal } = this.#context;
+    // Most conditions hold at once, and the signals below are expensive.
+    if (observer.evaluate(holds)) return true;
     const untilMs = clock.nowNs() / 1e6 + withinMs;
     const met = new AbortController();
     const woken = AbortSignal.any([signal, met.signal]);
     const check = (): void => {
-      if (this.#context.observer.evaluate(holds)) met.abort('met');
+      if (observer.evaluate(holds)) met.abort('met');
     };
     this.#checks.add(check);
-    check();
     for (let leftMs = withinMs; leftMs >= 1 && !woken.aborted; leftMs = untilMs - clock.nowNs() / 1e6) {
       await this.#context.sleep(Math.min(leftMs, idleMs), woken);
       check();

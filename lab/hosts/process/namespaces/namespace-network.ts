@@ -37,7 +37,10 @@ export async function createNamespaceNetwork(
     subnet: subnet.index,
     router: router.namespace,
     ofNode,
-    applyRules: (commands) => router.namespace.run('nft', commands),
+    applyRules(commands) {
+      subnet.rules.size = 0;
+      return router.namespace.run('nft', commands);
+    },
     listenersOf(node) {
       const reader = readers.get(node);
       const listeners = reader?.read(usesLocalhost ? ['tcp', 'udp'] : ['tcp']) ?? [];

@@ -19,6 +19,8 @@ export interface NamespaceSubnet {
   readonly index: number;
   /** By the position of the node in its cluster. */
   readonly namespaces: Map<number, Namespace>;
+  /** For how many addresses the router has rules. It is 0 once a cluster has changed them. */
+  readonly rules: { size: number };
 }
 
 export class NamespaceRouter implements AsyncDisposable {
@@ -59,15 +61,16 @@ export class NamespaceRouter implements AsyncDisposable {
    * @param positions those that need a namespace
    */
   async lease(size: number, positions: readonly number[]): Promise<NamespaceSubnet & Disposable> {
-    const subnet = this.#free.shift() ?? {
+    const fitting = this.#free.findIndex(({ rules }) => rules.size === size);
+    const subnet = this.#free.splice(Math.max(0, fitting), 1)[0] ?? {
       index: this.#subnets.length,
       namespaces: new Map<number, Namespace>(),
+      rules: { size: 0 },
     };
     this.#subnets[subnet.index] = subnet;
     const release = (): void => void this.#free.push(subnet);
-    const ips = Array.from({ length: size }, (_, position) => ipOf(subnet.index, position));
     const steps = [
-      this.namespace.run('nft', subnetRules(ips, subnet.index)).catch(setupRefused),
+      this.#route(subnet, size),
       ...positions.map((position) => this.#provide(subnet, position)),
     ];
     if ((await Promise.allSettled(steps)).some(({ status }) => status === 'rejected')) release();
@@ -78,6 +81,13 @@ export class NamespaceRouter implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     const all = [...this.#subnets.flatMap(({ namespaces }) => [...namespaces.values()]), this.namespace];
     await Promise.all(all.map((namespace) => namespace[Symbol.asyncDispose]()));
+  }
+
+  async #route({ index, rules }: NamespaceSubnet, size: number): Promise<void> {
+    if (rules.size === size) return;
+    const ips = Array.from({ length: size }, (_, position) => ipOf(index, position));
+    await this.namespace.run('nft', subnetRules(ips, index)).catch(setupRefused);
+    rules.size = size;
   }
 
   async #provide({ index, namespaces }: NamespaceSubnet, position: number): Promise<void> {

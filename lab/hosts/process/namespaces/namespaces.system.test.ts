@@ -13,7 +13,7 @@ import { eventually } from '../../../support/testing/eventually.ts';
 import { leftoversOf } from '../../testdata/leftovers.ts';
 import { optionsOf } from '../../testdata/options.ts';
 import { describeWithNamespaces } from '../../testdata/with-namespaces.ts';
-import { livingProcesses, readStat } from '../../../os/proc.ts';
+import { livingProcesses, readProc, readStat, signalTo } from '../../../os/proc.ts';
 import { ProcessSearch } from '../../../os/process-search.ts';
 import { createProcessCluster } from '../process-cluster.ts';
 import { requireNetworkTools } from './prerequisites.ts';
@@ -111,6 +111,24 @@ describeWithNamespaces()('transparent links', () => {
     expect(await ask(next, 'n2', 'dial/n1:7001')).toBe('n1 peer');
     await ask(next, 'n2', 'send/n1:7001:after');
     await eventually(async () => expect(await ask(next, 'n1', 'received')).toBe('after'));
+  });
+
+  test("a pool's observer needs no proxy, and uses the proxy once the dialler is gone", async () => {
+    await using cluster = await startPooled('direct');
+    const helpers = (main: string): number[] =>
+      new ProcessSearch(({ parent }, found) => parent === process.pid || found.has(parent))
+        .find()
+        .flatMap(({ pid }) => (readProc(`${pid}/cmdline`).includes(main) ? [pid] : []));
+    const proxies = helpers('network/proxy/main');
+    for (const pid of proxies) signalTo(pid, 'SIGSTOP');
+    const whilePaused = await ask(cluster, 'n1', 'status').finally(() => {
+      for (const pid of proxies) signalTo(pid, 'SIGCONT');
+    });
+    expect([proxies.length > 0, whilePaused]).toEqual([true, await ask(cluster, 'n1', 'status', 'clients')]);
+    expect(helpers('dialler/main').map((pid) => signalTo(pid, 'SIGKILL'))).toContain(true);
+    await cluster.kill('n1');
+    await cluster.start('n1');
+    expect(await ask(cluster, 'n1', 'dial/n2:7001')).toBe('n2 peer');
   });
 
   test("the death of a pool's spawner is a failure of the lab, and the next cluster gets a new one", async () => {
