@@ -15,8 +15,6 @@ import {
 } from './endpoint.ts';
 import { problemOf, Refusal } from './refusal.ts';
 
-export { createHandle } from './node-handle.ts';
-
 export class AdapterEndpoint implements Endpoint {
   readonly store: AdaptedStore;
   readonly #client: AdaptedNode['client'];

@@ -1,10 +1,11 @@
 /** Puts one node of a `SupervisedCluster` together: its host, supervisor, log and endpoints. */
-import { AdapterEndpoint, createHandle } from '../../adapters/adapter-endpoint.ts';
+import { AdapterEndpoint } from '../../adapters/adapter-endpoint.ts';
 import type { Exec, Launch, LaunchSettings } from '../../adapters/adapter.ts';
 import type { NodeAddresses } from '../../adapters/addressing.ts';
 import { initialDataOf, type DataEntry } from '../../adapters/data-files.ts';
 import type { Endpoint, TlsOptions } from '../../adapters/endpoint.ts';
-import { HttpEndpoint } from '../../adapters/http-endpoint.ts';
+import { HttpEndpoint, type Dial } from '../../adapters/http-endpoint.ts';
+import { createHandle } from '../../adapters/node-handle.ts';
 import { MembershipCoordinator, type CoordinatedCluster } from '../../adapters/membership/coordinator.ts';
 import type { AccessPath, Cluster, ClusterOptions, NodeExit } from '../../cluster/cluster.ts';
 import { validExcuse } from '../../cluster/exits.ts';
@@ -67,6 +68,8 @@ export interface MemberParts {
   readonly hostOf: (hosted: HostedNode) => NodeHost;
   /** Returns the URL at which the lab reaches a node, such as `http://127.0.0.1:8080`. */
   readonly originOf: (node: NodeId, via: LabAccess) => string;
+  /** Returns a shorter route than that URL, if there is one. */
+  readonly dialOf?: (node: NodeId, via: LabAccess) => Dial | undefined;
 }
 
 /** What the members of one cluster share. */
@@ -89,7 +92,7 @@ export function createMember(id: NodeId, parts: MemberParts, shared: SharedByMem
   const { joins, names, resources, printListeners, installListeners } = shared;
   const hasFakePeers = options.alone !== undefined;
   const httpAt = (via: LabAccess, tls?: TlsOptions): HttpEndpoint =>
-    resources.use(new HttpEndpoint(originOf(id, via), tls));
+    resources.use(new HttpEndpoint(originOf(id, via), tls, { dial: parts.dialOf?.(id, via) }));
   const exec: Exec = (argv, timeoutMs) =>
     host.exec?.(argv, timeoutMs) ?? Promise.reject(new Error(`${id} cannot run commands`));
   const portsAt = (via: AccessPath) => ({
