@@ -29,7 +29,6 @@ describe('the most severe findings of a property determine its verdict and evide
       name: 'p',
       outcome: 'failed',
       concern: 'safety',
-      verdict: 'fail',
       seen: 'wrong',
       details: ['wrong'],
       evidence: [evidence('wrong')],
@@ -39,7 +38,6 @@ describe('the most severe findings of a property determine its verdict and evide
     expect(judged()).toEqual({
       name: 'p',
       outcome: 'passed',
-      verdict: 'pass',
       concern: 'safety',
       evidence: [],
       examined: { operations: 2 },

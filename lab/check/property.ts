@@ -53,8 +53,6 @@ export function isSubCheck({ name }: Pick<SkippedCheck, 'name'>): boolean {
 
 /** The result of a property that was checked. */
 export type PropertyResult = CheckResult<'passed' | 'failed' | 'inconclusive'> & {
-  /** The former name of `outcome`, for the readers that have not moved yet. */
-  readonly verdict: 'pass' | 'fail' | 'undecided';
   readonly concern: Concern;
   /** The evidence for the outcome. It can be empty if the property passed. */
   readonly evidence: readonly Evidence[];
@@ -115,7 +113,6 @@ export function property(name: string, concern: Concern, check: (facts: Facts) =
     return {
       name,
       outcome: 'passed',
-      verdict: 'pass',
       concern,
       evidence,
       examined: outcome.examined,
@@ -176,7 +173,7 @@ function unmet(
   verdict: PropertyFinding['verdict'],
   evidence: readonly Evidence[],
 ): PropertyResult {
-  const own = { name, verdict, evidence, ...(skipped && { skipped }) };
+  const own = { name, evidence, ...(skipped && { skipped }) };
   const { summary: seen = verdict, harm } = evidence[0] ?? {};
   if (verdict === 'fail' && (concern === 'safety' || concern === 'liveness')) {
     const details = evidence.flatMap(({ summary, details: lines = [] }) => [

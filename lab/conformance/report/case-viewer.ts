@@ -72,7 +72,7 @@ export function caseHeadline(result: TestResult<CheckName>): Text {
 function describeOutcome(result: TestResult<CheckName>): string {
   switch (result.outcome) {
     case 'passed':
-      return `The test case ${result.testCase.name} passed`;
+      return `The test case ${result.name} passed`;
     case 'skipped':
       return `The test case was skipped: ${result.reason}`;
     case 'inconclusive':

@@ -107,7 +107,7 @@ export function describeFinding(
   const title = titleOf(evidence);
   const reports = provenRule === undefined ? [] : reportsOf(testCase, provenRule);
   if (reports.length > 0) rows.push(['similar', describeReports(reports), 'detail']);
-  const names = others.map((other) => other.testCase.name);
+  const names = others.map((other) => other.name);
   const alike =
     isCrash === true ? 'with a crash' : provenRule === evidence.rule ? 'under this rule' : 'in a similar way';
   if (names.length > 0)

@@ -114,7 +114,7 @@ function caseSection(
   link: ViewerLink | undefined,
   pageHeadline: string,
 ): Markup {
-  const { name } = result.testCase;
+  const { name } = result;
   const { en: title } = caseHeadline(result);
   const file = outputFile('.', name);
   return caseViewer(result, {

@@ -62,7 +62,7 @@ export function renderSuiteResult(
     ...renderSkipped(results),
     comparisonLines(comparison).join('\n'),
     ...[...Map.groupBy(inconclusive, ({ reason }) => reason)].map(
-      ([why, group]) => `?     ${group.map(({ testCase }) => testCase.name).join(', ')}: ${why}`,
+      ([why, group]) => `?     ${group.map(({ name }) => name).join(', ')}: ${why}`,
     ),
     inconclusiveOutputRows(inconclusive, report).map(renderRow).join('\n'),
     ...advice.map(({ testCase, seen, crash }) =>
@@ -82,8 +82,7 @@ export function renderSuiteResult(
 function inconclusiveOutputRows(results: readonly TestResult[], report: string | undefined): readonly Row[] {
   const result = mostInformative(results);
   if (result === undefined) return [];
-  const path: Row[] =
-    report === undefined ? [] : [['output', outputFile(dirname(report), result.testCase.name)]];
+  const path: Row[] = report === undefined ? [] : [['output', outputFile(dirname(report), result.name)]];
   return [...caseException(result), ...path];
 }
 

@@ -35,7 +35,7 @@ export async function writeSuiteReports(
     'rules.json': suiteToJson(results, record, comparison, supplement?.fields),
   };
   for (const [name, text] of Object.entries(files)) await replaceFile(join(folder, name), text);
-  for (const result of results) await replaceOutput(folder, result.testCase.name, result);
+  for (const result of results) await replaceOutput(folder, result.name, result);
   return join(folder, 'rules.html');
 }
 

@@ -114,6 +114,6 @@ export function toStoredFinding({ evidence, others, severity, consequence }: Cas
     consequence,
     location,
     evidence: testCase.name,
-    others: others.map((other) => other.testCase.name),
+    others: others.map((other) => other.name),
   };
 }

@@ -40,7 +40,7 @@ export function findingOfCases(
   const { testCase, rule, provenRule, location } = evidence;
   return {
     name: testCase.name,
-    cases: [evidence, ...others].map((failure) => failure.testCase.name),
+    cases: [evidence, ...others].map((failure) => failure.name),
     symptom,
     provenRule,
     conditions,

@@ -45,18 +45,18 @@ export function inconclusiveCases({ results, command, report }: SuiteOutcome): F
     verdict: 'undecided',
     headline: `Nothing failed, but ${countOf(open.length, 'test case')} proved nothing.`,
     facts: [untestedRow('inconclusive', open)],
-    replay: `${command} --only ${first.testCase.name}`,
+    replay: `${command} --only ${first.name}`,
     report,
     links: [],
   };
-  return withCaseOutput(screen, first, outputBeside(report, first.testCase.name));
+  return withCaseOutput(screen, first, outputBeside(report, first.name));
 }
 
 /** In a checkpoint, what the node does not do yet is unfinished work. */
 export function unfinishedCase({ results, report, replays }: SuiteOutcome): FailureScreen | undefined {
   const first = results.find(isUnmetCase);
   if (first === undefined) return undefined;
-  const { name } = first.testCase;
+  const { name } = first;
   return withCaseOutput(
     { ...unmetScreen(first, report), replay: replays?.get(name) },
     first,

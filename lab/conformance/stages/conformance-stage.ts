@@ -50,7 +50,7 @@ export async function concludeCases(
 
   const names = new Set(cases.map(({ name }) => name));
   const ran = run.results.filter(({ testCase }) => names.has(testCase.name));
-  const left = cases.filter(({ name }) => !ran.some(({ testCase }) => testCase.name === name));
+  const left = cases.filter(({ name }) => !ran.some((result) => result.name === name));
   const found = newFindings(ran, compareSuite(context.expected, ran));
   const failure = found[0]?.evidence;
   const command = verifyCommand(
@@ -125,7 +125,7 @@ function withReplays(
   if (replayFlags === undefined) return evidence;
   const { results, command, run } = evidence;
   const commands = results.map(
-    ({ testCase: { name } }) => [name, `${command} ${replayFlags(name, run.simulated.has(name))}`] as const,
+    ({ name }) => [name, `${command} ${replayFlags(name, run.simulated.has(name))}`] as const,
   );
   return { ...evidence, replays: new Map(commands) };
 }

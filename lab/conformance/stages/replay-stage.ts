@@ -83,7 +83,7 @@ export async function replayStage(
     result.outcome === 'failed' && !isDown
       ? {
           ...failureOfCase(result, node.labSyncsWrites === true ? 'course' : 'general'),
-          name: result.testCase.name,
+          name: result.name,
         }
       : undefined;
   const facts = [...(explained.facts ?? []), ...(found ? [severityRow(found)] : [])];

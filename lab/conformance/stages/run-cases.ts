@@ -39,7 +39,7 @@ export async function runCases(
         ...(testbed.node.labSyncsWrites === true && { isCourseCode: true }),
         ...(options.isCheckpoint === true && found.outcome === 'advice' && { isRequired: true }),
       };
-      if (host.clock === 'virtual') simulated.add(result.testCase.name);
+      if (host.clock === 'virtual') simulated.add(result.name);
       results.push(result);
       options.onResult?.(result);
       onProgress?.(`${results.length} of ${cases.length} test cases`);
@@ -70,7 +70,7 @@ async function* decidedResults(
     if (own.length === 0 || hasEnded || context.signal.aborted) continue;
     const results = testCasesOn(host, context, own, unfinished);
     for await (const result of host === hosts.at(-1) ? results : onlyDecided(results, testbed, purpose)) {
-      left.delete(result.testCase.name);
+      left.delete(result.name);
       hasEnded ||= endsSuite(result, context);
       yield [host, result];
     }
@@ -136,7 +136,7 @@ export async function runUntilUnmet(
   const run = await runCases(testbed, { ...context, signal, stopsAtFailure: false }, all, {
     ...options,
     onResult(result) {
-      results[all.findIndex(({ name }) => name === result.testCase.name)] = result;
+      results[all.findIndex(({ name }) => name === result.name)] = result;
       if (isUnmetCase(firstOpen())) decided.abort();
     },
   });

@@ -27,7 +27,7 @@ export async function stepLinks(
   const steps = unmet.length === 0 ? [] : await readSteps();
   const stepOf = (result: TestResult): TutorialStep | undefined => {
     const rule = isUnmetCase(result) ? result.provenRule : undefined;
-    return teachingStep(steps, { name: result.testCase.name, rule });
+    return teachingStep(steps, { name: result.name, rule });
   };
   for (const step of new Set(unmet.map(stepOf)))
     if (step !== undefined) await replaceFile(join(folder, fileOf(step)), await stepPage(step));

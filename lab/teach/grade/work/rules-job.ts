@@ -60,7 +60,7 @@ async function runOn(testbed: SimTestbed, context: StageContext, request: RulesR
     const check = stage.checks.find(({ name }) => name === testCase.name);
     // The stage's own results also have the failure of a node that does not start.
     const result = (isCourseCode && check?.outcome === 'failed' ? stage.evidence.results : results).find(
-      ({ testCase: { name } }) => name === testCase.name,
+      ({ name }) => name === testCase.name,
     );
     const stored =
       check && result ? storedCheck(result, testbed.node) : notRun(testCase, testbed.node, obstacle);
@@ -73,7 +73,7 @@ async function runOn(testbed: SimTestbed, context: StageContext, request: RulesR
         }
       : stored;
   });
-  const real = results.map(({ testCase }) => testCase.name).filter((name) => !simulated.has(name));
+  const real = results.map(({ name }) => name).filter((name) => !simulated.has(name));
   const whyRealTime = real.length > 0 ? `the simulator cannot decide ${real.join(', ')}` : undefined;
   const harmless = harmlessRules(stage);
   return {
@@ -106,7 +106,7 @@ async function saveViews(
   );
   for (const [first, ...others] of groups.values()) {
     if (first === undefined) continue;
-    const path = `${casesFolder}/views/${first.testCase.name}.html`;
+    const path = `${casesFolder}/views/${first.name}.html`;
     await replaceFile(join(out, path), caseViewerPage(first));
     for (const { testCase } of [first, ...others]) paths.set(testCase.name, path);
   }
