@@ -157,7 +157,8 @@ export class ScenarioFaults {
     const { controller } = this.#tools.context;
     if (fault.kind === 'pause') return controller.state(node) === 'up';
     if (['kill', 'power-cut'].includes(fault.kind) && controller.isKillableInStart(node)) return true;
-    return !affectsProcesses(fault) || fault.kind === 'corrupt' || controller.isThere(node);
+    if (fault.kind === 'corrupt') return controller.state(node) !== 'lost';
+    return !affectsProcesses(fault) || controller.isThere(node);
   }
 
   /** Returns a miss for a membership change that would change nothing. */
