@@ -9,7 +9,7 @@ import { run } from '../../run/run.ts';
 import { ReferenceCluster } from '../reference/reference-cluster.ts';
 import { realConditions } from '../world/conditions.ts';
 import { simClusterOptions } from '../world/cluster-options.ts';
-import { judgedPlan } from '../../stages/selection/selected-plan.ts';
+import { excusingPauses } from '../../formats/plan/generate/plan-shape.ts';
 import { contractGuarantees, raftGuarantees } from '../../formats/history/guarantees.ts';
 
 const base = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 20 });
@@ -181,7 +181,7 @@ test('a stall during a pause fails without a line that asks, except in the plan 
   const text = 'write x\npause leader\nsleep 30s';
   expect((await play(text, () => false)).verdict).toBe('pass');
   expect((await play(text, refusesUnderFaults)).failed).toEqual(['available']);
-  expect((await play(text, refusesUnderFaults, {}, judgedPlan(base, ['available']))).failed).toEqual([]);
+  expect((await play(text, refusesUnderFaults, {}, excusingPauses(base))).failed).toEqual([]);
 });
 
 test.each(['hold connection from leader\nheal', 'wait traffic to n1', 'wait all prints new'])(

@@ -6,7 +6,6 @@ import { propertyNames, workloadPropertyNames } from '../../check/verdict.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { readPlanFile } from '../../formats/plan/read-plan-file.ts';
-import { excusingPauses } from '../../formats/plan/generate/plan-shape.ts';
 import type { RunOptions } from '../cluster-stage.ts';
 
 const judgedNames = [...propertyNames, ...workloadPropertyNames, linearizableWrites];
@@ -23,7 +22,7 @@ export function readSelectedPlan(file: string): Promise<Plan> {
 
 /** These plans run only on nodes that implement the contract, so a bypass of the lab's links always counts. */
 export function judgedPlan(plan: Plan, judgedBy: readonly string[]): Plan {
-  return excusingPauses({ ...plan, judgedBy: [...judgedBy, bypassedLinks] });
+  return { ...plan, judgedBy: [...judgedBy, bypassedLinks] };
 }
 
 /** What a test is for, if that changes where it runs or what counts. */

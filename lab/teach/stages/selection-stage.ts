@@ -1,6 +1,7 @@
 /** Runs a selection: its API checks, test cases, search and plans, in this order, up to the first that do not pass. */
 import { withoutFeatures } from '../../conformance/harness/outcome.ts';
 import type { Feature } from '../../formats/plan/features.ts';
+import { excusingPauses } from '../../formats/plan/generate/plan-shape.ts';
 import { selectedApiStage } from '../../conformance/api/api-stage.ts';
 import { conformanceStage, type ConformanceOptions } from '../../conformance/stages/conformance-stage.ts';
 import type { ConformanceEvidence } from '../../conformance/stages/evidence.ts';
@@ -87,7 +88,7 @@ export function selectionStage(testbed: SimTestbed): SelectionStage {
     const results: StageResult[] = [];
     for await (const result of resultsOf(
       context,
-      selection,
+      withExcusedPauses(selection),
       { ...options, isCheckpoint, isEndToEnd },
       evidence,
     )) {
@@ -95,6 +96,19 @@ export function selectionStage(testbed: SimTestbed): SelectionStage {
       if (isUnmet(result)) break;
     }
     return { summary: '', ...results.at(-1), checks: results.flatMap(({ checks }) => checks), evidence };
+  };
+}
+
+/** Every run of a rubric or the tutorial passes here. Their stored form, and so its digest, lacks this field. */
+function withExcusedPauses({ search, plans, ...rest }: Selection): Selection {
+  return {
+    ...rest,
+    search: search && { ...search, shape: excusingPauses(search.shape ?? {}) },
+    plans: plans.map(({ plan, realPlan, ...selected }) => ({
+      ...selected,
+      plan: excusingPauses(plan),
+      ...(realPlan && { realPlan: excusingPauses(realPlan) }),
+    })),
   };
 }
 

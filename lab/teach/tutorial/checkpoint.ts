@@ -27,7 +27,6 @@ import { clockFor, simulatorIn } from '../../stages/testbed/testbed.ts';
 import type { SimTestbed } from '../../sim/stages/sim-testbed.ts';
 import { jobAttemptsMax } from '../../support/overload.ts';
 import { SimulationError } from '../../sim/simulator/simulation-error.ts';
-import { excusingPauses } from '../../formats/plan/generate/plan-shape.ts';
 
 export interface CheckpointResult extends StageResult<Readonly<SelectionEvidence> | undefined> {
   /** Set if the result is inconclusive for a reason that no earlier step explains. */
@@ -67,7 +66,6 @@ export function checkpointsOf(
         search: given.search && {
           ...given.search,
           ...searching,
-          shape: excusingPauses(given.search.shape ?? {}),
           stopsAtLimit: true,
         },
         isCheckpoint: true,

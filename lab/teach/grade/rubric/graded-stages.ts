@@ -18,7 +18,6 @@ import { counterexampleNames } from './counterexample-names.ts';
 import { fittedSearch, type Part, type Rubric } from './rubric.ts';
 import { featuresOf } from '../../../sim/counterexamples/features.ts';
 import { isStarter } from '../../../cluster/node-spec.ts';
-import { excusingPauses } from '../../../formats/plan/generate/plan-shape.ts';
 
 /** @param only the names of the parts. By default, all. */
 export async function gradedStages(
@@ -69,13 +68,13 @@ function searchStages(testbed: SimTestbed, simulator: Simulator, parts: readonly
       features,
     );
     const plans = Array.from({ length: clusterRuns }, (_, at) => ({
-      plan: excusingPauses(loadPlan(shape, at + 1)),
+      plan: loadPlan(shape, at + 1),
       name: 'load',
       checkName: 'load',
     }));
     return selectionStage(testbed)(
       context,
-      selectionOf({ plans, ...(seeds > 0 && { search: { seeds, shape: excusingPauses(shape) } }) }),
+      selectionOf({ plans, ...(seeds > 0 && { search: { seeds, shape } }) }),
       { name },
     );
   };

@@ -19,7 +19,6 @@ import { runPlanJob } from './plan-job.ts';
 import { runRulesJob } from './rules-job.ts';
 import { runSearchJob } from './search-job.ts';
 import { buildLogOf, type ChecksTask, type PlanTask, type Task, type TaskFolders } from './task.ts';
-import { excusingPauses } from '../../../formats/plan/generate/plan-shape.ts';
 
 const onlyVirtual = { reason: 'feedback comes only from virtual time', remedy: 'Run it with verify.' };
 
@@ -93,7 +92,7 @@ async function runPlanTask(
   { plan, judgedBy, run, replay }: PlanTask,
   widening: Widening,
 ): Promise<JobOutcome> {
-  const judged = judgedBy === undefined ? excusingPauses(plan) : judgedPlan(plan, judgedBy);
+  const judged = judgedBy === undefined ? plan : judgedPlan(plan, judgedBy);
   const job = {
     plan: judged,
     realPlan: widenedPlan(judged, widening),

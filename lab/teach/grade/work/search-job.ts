@@ -16,7 +16,6 @@ import { asOneFailure, clockFields, inconclusiveOutcome, noEvidence, type JobOut
 import { explained } from './plan-job.ts';
 import type { GradingSearchTask } from './task.ts';
 import { SimulationError } from '../../../sim/simulator/simulation-error.ts';
-import { excusingPauses } from '../../../formats/plan/generate/plan-shape.ts';
 
 /** About twice what a typical solution needs. A wasteful one gets fewer seeds. */
 const workPerSeed = 1e8;
@@ -36,7 +35,7 @@ export async function runSearchJob(
   const search: Search = {
     seeds,
     workMax: seeds * workPerSeed,
-    shape: excusingPauses(shape),
+    shape,
     folder,
     replay,
     // A submission that is graded in real time has the stage `cluster` instead.
