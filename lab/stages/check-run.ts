@@ -1,4 +1,5 @@
 /** The last step of every run, real or simulated, new or stored: the verdict and the reports. */
+import type { CheckResult } from '../check/check-result.ts';
 import { reportedJudgement, withExpectedFailures } from '../check/expected/compare-run.ts';
 import type { Run } from '../check/facts/facts.ts';
 import { lateLines } from '../check/notes/late-lines.ts';
@@ -10,7 +11,7 @@ import { describeProxy } from '../results/report/skips.ts';
 import { writeReports } from '../results/report/write-reports.ts';
 import { judgeStored, type UnjudgedInfo } from '../results/run-store/stored-run.ts';
 import { LabError } from '../support/lab-error.ts';
-import type { CheckResult, StageResult } from './result.ts';
+import type { StageResult } from './result.ts';
 import { runResult, type CheckedRun } from './run-result.ts';
 import { verdictOf, type VerifyOutcome } from './run-stages.ts';
 import { asOneCheck } from './selection/one-check.ts';
