@@ -5,7 +5,7 @@
 import { conclude, type Examined, type Skip } from '../support/check-outcome.ts';
 import type { HarmName } from './harms/harm.ts';
 
-export interface Passed {
+interface Passed {
   readonly outcome: 'passed';
   readonly examined: Examined;
   /** What the node did that is legal, but probably unintended. */
@@ -46,14 +46,14 @@ export type SkipCause =
   | 'no-evidence'
   | 'earlier-failure';
 
-export interface Skipped extends Skip {
+interface Skipped extends Skip {
   readonly outcome: 'skipped';
   readonly cause: SkipCause;
   /** Set if the user asked for this check. The result is then no pass. */
   readonly isRequired?: boolean;
 }
 
-export interface Inconclusive {
+interface Inconclusive {
   readonly outcome: 'inconclusive';
   /** `lab` is an error in the lab or its environment. `node` means that the node did too little for a verdict. */
   readonly cause: 'lab' | 'overload' | 'node';

@@ -110,14 +110,7 @@ export function property(name: string, concern: Concern, check: (facts: Facts) =
     if (findings[0] !== undefined) return { ...worstOf(name, findings[0], findings), ...parts };
     if ('skipped' in outcome) return skippedCheck(name, skipCause, outcome.skipped);
     const evidence = holds === undefined ? [] : [{ summary: holds, events }];
-    return {
-      name,
-      outcome: 'passed',
-      concern,
-      evidence,
-      examined: outcome.examined,
-      ...parts,
-    };
+    return { name, outcome: 'passed', concern, evidence, examined: outcome.examined, ...parts };
   };
 }
 

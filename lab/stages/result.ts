@@ -1,11 +1,5 @@
 /** The result of a stage, and the exit code that follows from it. Every entry point gets its verdict from here. */
-import {
-  skippedCheck,
-  type CheckResult,
-  type Inconclusive,
-  type Outcome,
-  type SkipCause,
-} from '../check/check-result.ts';
+import { skippedCheck, type CheckResult, type Outcome, type SkipCause } from '../check/check-result.ts';
 import { exitCodeOfChecks, type ExitCode } from '../check/exit-code.ts';
 import type { Comparison } from '../check/expected/expected-failures.ts';
 import type { RatedFailure } from '../check/rules/group-failures.ts';
@@ -18,8 +12,6 @@ import type { FailureScreen } from '../results/report/failure-screen.ts';
 import type { HeldGroup } from '../results/report/held.ts';
 import type { Results } from '../results/report/results.ts';
 import type { Skip } from '../support/check-outcome.ts';
-
-export type { CheckResult, Outcome };
 
 /** The failures that violate one rule, or show at one source line. */
 export interface Finding extends RatedFailure {
@@ -151,7 +143,7 @@ export function skippedStage(name: string, cause: SkipCause, skip: Skip): StageR
 
 export function inconclusiveStage(
   name: string,
-  cause: Inconclusive['cause'],
+  cause: CheckResult<'inconclusive'>['cause'],
   reason: string,
 ): StageResult<undefined> & { readonly screen: FailureScreen } {
   return {

@@ -3,10 +3,8 @@ import {
   concludeCheck,
   type CheckResult,
   type Failure,
-  type Inconclusive,
-  type Passed,
+  type Outcome,
   type SkipCause,
-  type Skipped,
 } from '../../check/check-result.ts';
 import type { Impact } from '../../check/rules/impacts.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
@@ -20,14 +18,17 @@ import { describeInconclusive, type CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 
-interface NotRun extends Skipped {
+/** An attempt ends with an outcome, to which the runner adds the name. */
+type Unnamed<Only extends Outcome> = Omit<CheckResult<Only>, 'name'>;
+
+interface NotRun extends Unnamed<'skipped'> {
   /** Set if the node gave no evidence in a whole liveness timeout. Another attempt would only wait as long again. */
   readonly isTimeout?: true;
   /** Set if the recorder could not follow the node, so that a loop device may still decide the test case. */
   readonly isUnrecorded?: true;
 }
 
-export type PassedOrSkipped = Passed | NotRun;
+export type PassedOrSkipped = Unnamed<'passed'> | NotRun;
 
 /** What the node did instead of what was expected. */
 interface Deviation<Rule extends CheckName> extends Omit<Failure, 'outcome'> {
@@ -79,7 +80,7 @@ interface Advice<Rule extends CheckName> extends Deviation<Rule> {
   readonly isRequired?: true;
 }
 
-interface PreconditionNotMet extends Inconclusive {
+interface PreconditionNotMet extends Unnamed<'inconclusive'> {
   /** The event that the test case waited for in vain, such as "n1 leads". */
   readonly precondition: string;
   readonly seen: string;

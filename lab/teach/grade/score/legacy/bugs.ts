@@ -13,7 +13,7 @@ import { caseNamesOf, type Deductions, type Part } from '../../rubric/rubric.ts'
 import { cheapestCover } from './cheapest-cover.ts';
 import type { ItemScore } from '../item-score.ts';
 
-export interface Failure {
+export interface BugEvidence {
   readonly kind: 'case' | 'contract' | 'run';
   /** The name of the test case, check or property. */
   readonly name: string;
@@ -25,7 +25,7 @@ export interface Failure {
   readonly score: ItemScore;
 }
 
-export interface Bug<F extends Failure> {
+export interface Bug<F extends BugEvidence> {
   readonly severity: Severity;
   readonly failures: readonly F[];
 }
@@ -124,7 +124,11 @@ export const mechanisms: Readonly<Record<string, Mechanism>> = {
   snapshots: { rules: ['snapshots-are-whole', 'installs-news', 'snapshot-remembered'], cases: snapshotCases },
 };
 
-function causesOf({ name, rule, symptom }: Pick<Failure, 'name' | 'rule' | 'symptom'>): readonly string[] {
+function causesOf({
+  name,
+  rule,
+  symptom,
+}: Pick<BugEvidence, 'name' | 'rule' | 'symptom'>): readonly string[] {
   const isPlainCrash = symptom === 'crash' && !snapshotCases.includes(name);
   const shared = Object.entries(mechanisms).filter(
     ([, { rules, cases = [], crashes = false }]) =>
@@ -153,7 +157,7 @@ function firstParts(parts: readonly Part[]): ReadonlyMap<string, number> {
 const knownFirstParts = new WeakMap<readonly Part[], ReadonlyMap<string, number>>();
 
 /** Returns the bugs, worst first. Each failure belongs to one of them. */
-export function bugsOf<F extends Failure>(
+export function bugsOf<F extends BugEvidence>(
   failures: readonly F[],
   parts: readonly Part[],
   deductions: Deductions,

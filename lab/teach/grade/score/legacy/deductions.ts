@@ -4,13 +4,13 @@ import { severityLabels, worstFirst } from '../../../../check/rules/impacts.ts';
 import { countOf } from '../../../../support/count-of.ts';
 import type { Item, Rubric } from '../../rubric/rubric.ts';
 import type { SubmissionProgress } from '../../work/job.ts';
-import { bugsOf, type Bug, type Failure } from './bugs.ts';
+import { bugsOf, type Bug, type BugEvidence } from './bugs.ts';
 import { checksOfItem, tallyOf } from '../../jobs/case-tally.ts';
 import type { ItemFinding } from '../item-status.ts';
 import { isUngraded, rounded, type ItemScore } from '../item-score.ts';
 import { bypassedLinks } from '../../../../check/judged-by.ts';
 
-interface ItemFailure extends Failure {
+interface ItemFailure extends BugEvidence {
   readonly finding: ItemFinding;
 }
 
@@ -70,7 +70,7 @@ function violatesContract({ kind }: Item, { rule, property }: ItemFinding): bool
 }
 
 function uncharged({ severity, failures: all }: Bug<ItemFailure>): ChargedBug {
-  const rank = (failure: Failure): number => {
+  const rank = (failure: BugEvidence): number => {
     if (failure.severity === 'harmless') return 3;
     return failure.kind === 'case' ? Number(failure.symptom !== undefined) : 2;
   };
