@@ -27,7 +27,7 @@ test('Ctrl-C ends the shrinking of a run without changing the verdict', async ()
   const result = await raftLab(
     ['test', '--cluster', 'process', '--mutant', 'elected-by-half', ...brief('--nodes', '3')],
     cwd,
-    interruptAt('--no-shrink'),
+    interruptAt('Shrinking the run'),
   );
   expect(result).toMatchObject({
     exitCode: 1,

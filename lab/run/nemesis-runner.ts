@@ -31,7 +31,7 @@ const openEveryMs = 1;
 /** Of the runner, only `context` is set when this function is called. */
 export type CreateSchedule = (nemesis: NemesisRunner) => ScheduleExecutor;
 
-interface Patience {
+interface InjectOptions {
   /** Whether clients are running, as by default. If so, the fault waits for an operation to be in flight. */
   readonly hasWorkload?: boolean;
   /** The time until the plan ends, beyond which a request does not wait for a leader. By default, its whole duration. */
@@ -115,14 +115,14 @@ export class NemesisRunner {
    * Injects one fault as soon as its target exists, and resolves when it is healed. Aborting the signal heals it
    * immediately. Rejects with a `LabError` if the fault could not be injected or healed.
    */
-  async inject(step: Step, signal: AbortSignal, patience: Patience = {}): Promise<void> {
+  async inject(step: Step, signal: AbortSignal, options: InjectOptions = {}): Promise<void> {
     if (signal.aborted) return;
     if (step.fault.kind === 'quiet') {
       await this.quiet(step, signal);
       return;
     }
     const random = this.injector.randomOf(step);
-    const resolution = await this.#resolve(step, random, signal, patience);
+    const resolution = await this.#resolve(step, random, signal, options);
     await this.injector.carryOut(step, resolution, random, signal);
   }
 
@@ -130,7 +130,7 @@ export class NemesisRunner {
     step: Step,
     random: Random,
     signal: AbortSignal,
-    { hasWorkload = true, leftMs = this.context.plan.durationMs }: Patience,
+    { hasWorkload = true, leftMs = this.context.plan.durationMs }: InjectOptions,
   ): Promise<Resolution> {
     const { clock, recorder } = this.context;
     const beganNs = clock.nowNs();

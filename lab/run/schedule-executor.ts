@@ -16,7 +16,7 @@ export interface ScheduleExecutor {
   repeatChangeWithoutQuorum(): Promise<void>;
 }
 
-/** Lets a schedule end a fault, and stand still while the lab is slow to inject or heal one. */
+/** Lets a schedule end a fault, and pause while the lab is slow to inject or heal one. */
 export interface Pacing {
   /** Waits until the fault is due to end. `usual` is the wait of a step that has only `forMs`. */
   hold(active: ActiveStep, usual: () => Promise<void>): Promise<void>;
@@ -28,7 +28,7 @@ export interface Pacing {
   waitForNodes<T>(work: Promise<T>): Promise<T>;
 }
 
-/** A step whose fault is in force. Aborting the signal heals it. */
+/** A step whose fault is active. Aborting the signal heals it. */
 export interface ActiveStep {
   readonly step: Step;
   readonly resolved: ResolvedFault;

@@ -7,7 +7,7 @@ import { turnOf } from '../nemesis/pins.ts';
 import type { ActiveStep, Pacing } from '../schedule-executor.ts';
 import { StepClock } from './step-clock.ts';
 
-/** Decides how long the fault of a step stays in force. */
+/** Decides how long the fault of a step stays active. */
 export class StepPacing extends StepClock implements Pacing {
   readonly #nemesis: NemesisRunner;
   /** The steps that add a spare node, from when they are due until they have finished. */
