@@ -23,7 +23,7 @@ const { values } = parseArgs({
     adapter: { type: 'string' },
     parts: { type: 'string', default: 'cpu,minute' },
     first: { type: 'string', default: '1' },
-    seeds: { type: 'string', default: '100' },
+    seeds: { type: 'string', default: '50' },
     seconds: { type: 'string', default: '60' },
   },
 });

@@ -19,9 +19,9 @@ const namedMax = 3;
  */
 export async function killMarked(variable: string, sinceTicks = 0): Promise<void> {
   if (!hasLinuxFacilities()) return killMarkedWithPs(variable);
-  const isMarked: ProcessTest = ({ pid, startTime }) =>
-    startTime >= sinceTicks && pid !== process.pid && hasInEnvironment(pid, variable);
-  await killAll('processes of the run', new ProcessSearch(isMarked, isMarked));
+  const isYoung: ProcessTest = ({ pid, startTime }) => startTime >= sinceTicks && pid !== process.pid;
+  const isMarked: ProcessTest = (stat, found) => isYoung(stat, found) && hasInEnvironment(stat.pid, variable);
+  await killAll('processes of the run', new ProcessSearch(isMarked, isYoung));
 }
 
 async function killMarkedWithPs(variable: string): Promise<void> {

@@ -72,3 +72,21 @@ test.each([
   const machine = (running: number) => ({ startMs: 8_000, idleCores: 2 - coresEach * running });
   expect(Math.max(...sizes(machine))).toBe(most);
 });
+
+test.each([
+  ['a lasting limit of the event loop', () => ({ busyShare: 0.95, idleCores: 0.8 }), true],
+  ['a full machine', () => ({ busyShare: 0.95, idleCores: 0.25 }), false],
+  [
+    'a pool that fills the machine',
+    (second: number) => ({ busyShare: 0.95, idleCores: second < 4 ? 1 : 0.2 }),
+    false,
+  ],
+  ['an idle driver', () => ({ busyShare: 0.3, idleCores: 1.5 }), false],
+])('whether half a core is left for another driver, with %s', (_, machine, isLeft) => {
+  const admission = new Admission(64, 2);
+  const seen = Array.from({ length: 200 }, (_tick, tick) => {
+    admission.admits({ ...idle, running: 10, ...machine(tick / 10) });
+    return admission.idleCores;
+  });
+  expect(Math.max(...seen) >= 0.5).toBe(isLeft);
+});

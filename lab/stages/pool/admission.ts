@@ -24,6 +24,8 @@ export interface LoadSample {
 
 /** A cluster that starts or stops causes a short peak, so the shares are averaged over about this long. */
 const smoothingMs = 1_000;
+/** Longer, because a further driver starts cold, and slows the pool down on a machine that is about to be full. */
+const idleSmoothingMs = 5_000;
 /** The limit grows below the first share, and shrinks above the second. The gap keeps it from oscillating. */
 const lateShares = { grows: 0.3, shrinks: 0.5 };
 /** Close to 1, to use the event loop fully. At 1, its queue would grow and delay every cluster. */
@@ -48,7 +50,7 @@ const quickStartMs = 3_000;
 const idle = { cores: 0.5, ms: 300 };
 
 export class Admission {
-  /** How many of the machine's cores have been idle lately. */
+  /** How many of the machine's cores have lately been idle although the driver was saturated. */
   idleCores = 0;
   readonly #clustersMax: number;
   readonly #cores: number;
@@ -75,7 +77,8 @@ export class Admission {
     const weight = Math.min(1, ms / smoothingMs);
     this.#lateShare += weight * (lateShare - this.#lateShare);
     this.#busyShare += weight * (busyShare - this.#busyShare);
-    this.idleCores += weight * (reading.idleCores - this.idleCores);
+    const unused = this.isSaturated ? reading.idleCores : 0;
+    this.idleCores += Math.min(1, ms / idleSmoothingMs) * (unused - this.idleCores);
     const isPrompt = this.#lateShare < lateShares.grows && this.#busyShare < busyShares.grows;
     const isCongested = this.#lateShare > lateShares.shrinks || this.#busyShare > busyShares.shrinks;
     const seconds = Math.min(ms, smoothingMs) / 1_000;

@@ -67,7 +67,7 @@ export class LocalDriver implements Driver {
     return this.#admission.isSaturated;
   }
 
-  /** How many of the cores that the lab may use have been idle lately. */
+  /** How many of the cores that the lab may use have lately been idle although this driver was saturated. */
   get spareCores(): number {
     return this.#admission.idleCores - this.#forbiddenCores;
   }
