@@ -16,6 +16,7 @@ import {
 import { problemOf, Refusal } from './refusal.ts';
 
 export class AdapterEndpoint implements Endpoint {
+  /** `storeClient` finds this field, and then never calls `send`. */
   readonly store: AdaptedStore;
   readonly #client: AdaptedNode['client'];
 

@@ -2,7 +2,6 @@
  * A node's HTTP API, as used by the lab's clients and status polls. Each request ends in a response or an
  * `EndpointError`.
  */
-import type { AdaptedStore } from './adapted-store.ts';
 
 export interface EndpointRequest {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE' | 'PATCH' | 'HEAD';
@@ -36,8 +35,6 @@ export interface TlsOptions {
 export interface Endpoint {
   /** The base URL, such as `http://127.0.0.1:8080`. Undefined in the simulator, which has no real network. */
   readonly origin?: string;
-  /** Set if `send` only translates requests into calls of this store, which a caller can make itself. */
-  readonly store?: AdaptedStore;
   send(request: EndpointRequest): Promise<EndpointResponse>;
 }
 

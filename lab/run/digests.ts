@@ -1,5 +1,5 @@
 import { certainVoters } from '../formats/history/configurations.ts';
-import { storeClient } from './client/store-client.ts';
+import { storeClient } from './client/choose-client.ts';
 import type { RunContext } from './run-context.ts';
 
 /** Longer than for other requests, because a node may hash all its data. */

@@ -3,7 +3,7 @@ import type { Feature } from '../formats/plan/features.ts';
 import { guaranteesOf, type Guarantees } from '../formats/history/guarantees.ts';
 import type { PartialStatus, Status, NodeId } from '../formats/history/history.ts';
 import { StatusParser } from './client/status-parser.ts';
-import { storeClient } from './client/store-client.ts';
+import { storeClient } from './client/choose-client.ts';
 import type { NodeController } from './node-controller.ts';
 import { PollDemand } from './poll-demand.ts';
 import type { Recorder } from './recorder.ts';

@@ -5,7 +5,8 @@ import { EndpointError, type Endpoint } from '../../adapters/endpoint.ts';
 import { Refusal } from '../../adapters/refusal.ts';
 import { OpenRequests } from '../open-requests.ts';
 import { StatusParser } from './status-parser.ts';
-import { storeClient, type StoreClient } from './store-client.ts';
+import { storeClient } from './choose-client.ts';
+import type { StoreClient } from './store-client.ts';
 
 const timeoutMs = 60_000;
 const unused = (): never => {

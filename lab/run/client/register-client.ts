@@ -3,7 +3,8 @@ import type { KeyRequest } from '@raft-lab/workloads';
 import type { Endpoint } from '../../adapters/endpoint.ts';
 import type { RequestAttempt, NodeId } from '../../formats/history/history.ts';
 import type { ClientOutcome } from './outcome.ts';
-import { storeClient, type RequestGuard } from './store-client.ts';
+import { storeClient } from './choose-client.ts';
+import type { RequestGuard } from './store-client.ts';
 
 /** Determines which nodes the attempts of an operation are sent to, and how long each attempt may take. */
 export interface RetryPolicy {

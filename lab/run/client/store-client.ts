@@ -3,10 +3,7 @@
  * `adapter-client.ts` with a store's adapter. No method rejects because of the node: each returns an outcome.
  */
 import type { KeyRequest } from '@raft-lab/workloads';
-import type { Endpoint } from '../../adapters/endpoint.ts';
 import type { Digest, Membership, MembershipResponse, NodeId } from '../../formats/history/history.ts';
-import { AdapterClient } from './adapter-client.ts';
-import { ContractClient } from './contract-client.ts';
 import type { ClientOutcome, ClusterOutcome } from './outcome.ts';
 import type { StatusParser, StatusReading } from './status-parser.ts';
 
@@ -33,14 +30,3 @@ export interface StoreClient {
 
 /** Makes a request, and may end it early with an `EndpointError`. */
 export type RequestGuard = <T>(send: () => Promise<T>) => Promise<T>;
-
-/** @param token authorizes the administrative requests of the contract */
-export function storeClient(
-  endpoint: Endpoint,
-  token = '',
-  guard: RequestGuard = (send) => send(),
-): StoreClient {
-  return endpoint.store === undefined
-    ? new ContractClient(endpoint, token, guard)
-    : new AdapterClient(endpoint.store, guard);
-}
