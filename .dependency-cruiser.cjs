@@ -89,6 +89,11 @@ module.exports = {
       to: { path: [partIndexes, ...entryPointsOfParts], dependencyTypesNot: ['dynamic-import', 'type-only'] },
     },
     {
+      name: 'steps-load-only-for-a-plan-that-has-some',
+      from: { pathNot: '^lab/run/(schedule/|load-schedule\\.ts$)' },
+      to: { path: '^lab/run/schedule/' },
+    },
+    {
       name: 'no-cycles',
       from: {},
       to: { circular: true },

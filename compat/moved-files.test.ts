@@ -3,7 +3,7 @@ import { cp, mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { readSelectedPlan } from '../lab/stages/selection/selected-plan.ts';
+import { readSelectedPlan } from '../lab/teach/stages/judged-plan.ts';
 import { defaultRubric, readRubric } from '../lab/teach/grade/rubric/read-rubric.ts';
 
 test.each(['rubric/course/rubric.yaml', 'rubric/default/rubric.yaml', 'rubrics/default.yaml'])(

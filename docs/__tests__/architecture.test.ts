@@ -28,6 +28,7 @@ const planted: Record<string, { file: string; imports: string }> = {
     imports: '../sim/stages/main.ts',
   },
   'entry-points-load-a-part-on-demand': { file: 'lab/prepare/y.ts', imports: '../sim/index.ts' },
+  'steps-load-only-for-a-plan-that-has-some': { file: 'lab/run/e.ts', imports: './schedule/main.ts' },
   'no-cycles': { file: 'lab/run/a.ts', imports: './b.ts' },
   'checker-imports-nothing': { file: 'checker/model.ts', imports: 'node:fs' },
   'checker-imports-no-package-of-ours': { file: 'checker/cli/main.ts', imports: '../../workloads/index.ts' },
@@ -55,6 +56,7 @@ const planted: Record<string, { file: string; imports: string }> = {
 const otherFiles: Record<string, string> = {
   'lab/run/b.ts': "import './a.ts';",
   'lab/run/d.test.ts': '',
+  'lab/run/schedule/main.ts': '',
   'lab/index.ts': '',
   'lab/hosts/project/main.ts': '',
   'lab/explain/marks/main.ts': '',

@@ -6,7 +6,7 @@ import { documentMebibytesMax } from '../../formats/plan/located-document.ts';
 import { chosenRubric, type RubricChoice } from '../../teach/grade/rubric/chosen-rubric.ts';
 import { checkSkeleton } from '../../teach/raftgo/go-test/check-skeleton.ts';
 import { publishedSkeleton } from '../../teach/raftgo/go-test/skeleton.ts';
-import { readSelectedPlan } from '../../stages/selection/selected-plan.ts';
+import { readSelectedPlan } from '../../teach/stages/judged-plan.ts';
 import { flag } from '../../support/lab-command.ts';
 import { usage } from '../../support/lab-error.ts';
 import { labRoot } from '../../support/lab-root.ts';

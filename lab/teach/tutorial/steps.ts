@@ -6,7 +6,7 @@ import { knownCases } from '../../conformance/cases/all-cases.ts';
 import { features } from '../../formats/plan/features.ts';
 import { planShapeSchema } from '../../formats/plan/generate/plan-shape.ts';
 import { documentMebibytesMax, LocatedDocument } from '../../formats/plan/located-document.ts';
-import { judgedPlan, propertySchema, readSelectedPlan } from '../../stages/selection/selected-plan.ts';
+import { judgedPlan, propertySchema, readSelectedPlan } from '../stages/judged-plan.ts';
 import type { Selection } from '../stages/selection.ts';
 import { anchorOf } from '../../support/anchor.ts';
 import { FileError } from '../../support/file-error.ts';

@@ -1,6 +1,7 @@
 import { catalogue } from '../../../conformance/api/catalogue.ts';
 import type { ApiCheck } from '../../../conformance/api/check.ts';
-import { judgedPlan, type SelectedPlan } from '../../../stages/selection/selected-plan.ts';
+import type { SelectedPlan } from '../../../stages/selection/selected-plan.ts';
+import { judgedPlan } from '../../stages/judged-plan.ts';
 import { casesNamed, selectionOf, type Selection } from '../../stages/selection.ts';
 import type { Item, Part, PlanItem } from './rubric.ts';
 

@@ -5,7 +5,7 @@ import { documentMebibytesMax, LocatedDocument } from '../../../formats/plan/loc
 import { plannedFaults } from '../../../formats/plan/scenario/plan-scenarios.ts';
 import { topics } from '../../../scenario/topics.ts';
 import { scenarioNames } from '../../../sim/counterexamples/tests.ts';
-import { readSelectedPlan } from '../../../stages/selection/selected-plan.ts';
+import { readSelectedPlan } from '../../stages/judged-plan.ts';
 import { FileError } from '../../../support/file-error.ts';
 import { readText } from '../../../support/read-text.ts';
 import { casesOfItem } from './cases-of-item.ts';

@@ -8,7 +8,7 @@ import { selectCases } from '../../../conformance/cases/all-cases.ts';
 import { courseParts } from '../../../conformance/harness/test-case.ts';
 import { severities } from '../../../check/rules/impacts.ts';
 import { propertyNames } from '../../../check/verdict.ts';
-import { propertySchema } from '../../../stages/selection/selected-plan.ts';
+import { propertySchema } from '../../stages/judged-plan.ts';
 import { serviceApis } from '../../../formats/recording/source-map.ts';
 import { seedMax } from '../../../support/seed-max.ts';
 

@@ -8,7 +8,7 @@ import { noDisks } from '../testdata/small-class.ts';
 import { smallRun } from '../testdata/small-run.ts';
 import { judgeItem, violationsOf, notCausedByReads } from './judge-item.ts';
 import { linearizableWithoutReads } from '../../../check/properties/linearizable-writes.ts';
-import { judgedPlan } from '../../../stages/selection/selected-plan.ts';
+import { judgedPlan } from '../../stages/judged-plan.ts';
 import { selectResults } from '../../../check/judged-by.ts';
 
 const reads = ['alive', 'linearizable'];

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { catalogue } from '../../../conformance/api/catalogue.ts';
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
 import type { StageResult } from '../../../stages/result.ts';
-import { judgedPlan } from '../../../stages/selection/selected-plan.ts';
+import { judgedPlan } from '../../stages/judged-plan.ts';
 import { selectionStage } from '../../stages/selection-stage.ts';
 import { selectionOf } from '../../stages/selection.ts';
 import type { StageContext } from '../../../stages/stage.ts';
