@@ -5,7 +5,7 @@
  *   node bench/speed/overhead.ts ./raft-lab verify --adapter store.yaml
  *
  * With `--causes` before the command, it also divides the time of the command and its drivers by module and by thread.
- * The profiler then adds about a fifth to that time.
+ * The profiler itself then adds to that time.
  */
 import { spawn } from 'node:child_process';
 import { print } from '../support/commits.ts';

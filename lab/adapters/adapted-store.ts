@@ -15,7 +15,7 @@ import { EndpointError } from './endpoint.ts';
 import type { MembershipCoordinator } from './membership/coordinator.ts';
 import { allowsAnyChange } from './membership/steps.ts';
 import { DurableTerm } from './durable-term.ts';
-import { createHandle, type NodePorts } from './node-handle.ts';
+import { createHandle, type NodeAccess } from './node-handle.ts';
 import { Refusal } from './refusal.ts';
 import { requireListener } from './require-listener.ts';
 import { withinLimit } from './within-limit.ts';
@@ -23,7 +23,7 @@ import { withinLimit } from './within-limit.ts';
 /** A store may ask its leader for the members, which must not hold up the status. */
 const listMs = 300;
 
-export interface AdaptedNode extends NodePorts {
+export interface AdaptedNode extends NodeAccess {
   /** Undefined if the adapter does not support membership changes. */
   readonly joins: MembershipCoordinator | undefined;
   readonly handleOf?: (node: NodeId, timeoutMs: number) => NodeHandle;

@@ -1,6 +1,6 @@
 /**
  * The client's end of one HTTP/1.1 connection, which carries one request at a time. A search sends hundreds of requests
- * a second, and a general-purpose client would take about twice the CPU time for each.
+ * a second, and a general-purpose client costs the lab noticeably more (`bench/speed/README.md`).
  */
 import type { Socket } from 'node:net';
 import type { EndpointRequest, EndpointResponse } from './endpoint.ts';
@@ -109,16 +109,17 @@ export class HttpConnection {
 
   #receive(bytes: Buffer): void {
     const pending = this.#pending;
-    if (pending === undefined) return this.close();
+    let isClean = false;
     try {
+      if (pending === undefined) throw new Error('a response has no request');
       if (!pending.hasBegun) requireHttp(bytes);
       pending.hasBegun = true;
       this.#reader.push(bytes);
+      isClean = this.#reader.isBetweenMessages;
     } catch (error) {
-      if (!pending.isComplete) return this.#fail(error as Error);
-      return this.#respond(false);
+      if (pending?.isComplete !== true) this.#fail(error as Error);
     }
-    if (pending.isComplete) this.#respond(this.#reader.isBetweenMessages);
+    if (pending?.isComplete === true) this.#respond(isClean);
   }
 
   #onHead(text: string): BodyReader | undefined {
@@ -144,7 +145,10 @@ export class HttpConnection {
 
   /** @param isClean whether the response was followed by nothing */
   #respond(isClean: boolean): void {
-    if (this.#pending?.head === undefined) return this.#fail();
+    if (this.#pending?.head === undefined) {
+      this.#fail();
+      return;
+    }
     const { request, listener, chunks, head } = this.#pending;
     this.#pending = undefined;
     this.responses += 1;

@@ -94,13 +94,22 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
 
   #dispatch(call: Call): void {
     this.#waiting.delete(call);
-    if (this.#isDisposed) return this.#fail(call, 'not-sent', 'no connection (the endpoint is closed)');
+    const idle = this.#takeIdle();
+    if (this.#isDisposed) this.#fail(call, 'not-sent', 'no connection (the endpoint is closed)');
+    else if (idle !== undefined) this.#write(call, idle);
+    else if (this.#connections >= connectionsMax) this.#waiting.add(call);
+    else this.#writeOnNew(call);
+  }
+
+  #takeIdle(): HttpConnection | undefined {
     for (let idle = this.#idle.pop(); idle !== undefined; idle = this.#idle.pop()) {
-      if (idle.connection.isOpen && performance.now() < idle.untilMs)
-        return this.#write(call, idle.connection);
+      if (idle.connection.isOpen && performance.now() < idle.untilMs) return idle.connection;
       idle.connection.close();
     }
-    if (this.#connections >= connectionsMax) return void this.#waiting.add(call);
+    return undefined;
+  }
+
+  #writeOnNew(call: Call): void {
     this.#connections += 1;
     this.#connect(call.request).then(
       (connection) => (call.hasFailed ? connection.close() : this.#write(call, connection)),
@@ -137,7 +146,8 @@ export class HttpEndpoint implements Endpoint, AsyncDisposable {
   }
 
   #dispatchWaiting(): void {
-    for (const oldest of this.#waiting) return this.#dispatch(oldest);
+    const [oldest] = this.#waiting;
+    if (oldest !== undefined) this.#dispatch(oldest);
   }
 
   async #connect(request: EndpointRequest): Promise<HttpConnection> {

@@ -5,7 +5,7 @@ import { Refusal } from './refusal.ts';
 import { ExchangeLog } from './transcript.ts';
 
 /** How an adapter reaches a node. */
-export interface NodePorts extends Pick<NodeHandle, 'id' | 'token'> {
+export interface NodeAccess extends Pick<NodeHandle, 'id' | 'token'> {
   /** The endpoints for the node's client port and peer port. */
   readonly client: Endpoint & { readonly origin: string };
   readonly peer: Endpoint;
@@ -16,7 +16,7 @@ export interface NodePorts extends Pick<NodeHandle, 'id' | 'token'> {
  * Returns the `NodeHandle` for one request from the lab. The adapter may use the handle for several HTTP
  * calls.
  */
-export function createHandle({ id, token, client, peer, exec }: NodePorts, timeoutMs: number): NodeHandle {
+export function createHandle({ id, token, client, peer, exec }: NodeAccess, timeoutMs: number): NodeHandle {
   const untilMs = performance.now() + timeoutMs;
   let hasSent = false;
   return {

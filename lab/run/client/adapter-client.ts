@@ -52,8 +52,8 @@ export class AdapterClient implements StoreClient {
 
   changeMembership(to: Membership, _etag: string, timeoutMs: number): Promise<ClusterOutcome> {
     return this.#guard(() => this.#store.changeMembership(to, timeoutMs)).then((changed) => {
-      const answer = membershipResponseSchema.safeParse(changed).data;
-      return { type: 'ok', ...(answer && { answer }) };
+      const membership = membershipResponseSchema.safeParse(changed).data;
+      return { type: 'ok', ...(membership && { answer: membership }) };
     }, failureOf);
   }
 

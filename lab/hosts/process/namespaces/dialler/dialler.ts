@@ -16,7 +16,7 @@ export class Dialler implements Disposable {
   constructor(router: Namespace) {
     const { NODE_OPTIONS: _, ...env } = process.env;
     const main = siblingModule(import.meta.url, './main');
-    const [program = '', ...args] = [...router.entry(), process.execPath, '--max-semi-space-size=1', main];
+    const [program, ...args] = [...router.entry(), process.execPath, '--max-semi-space-size=1', main];
     this.#process = spawn(program, args, {
       detached: true,
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
