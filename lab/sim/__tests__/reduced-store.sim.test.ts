@@ -129,8 +129,8 @@ test('a run does not wait for a failover that two voters cannot have', async () 
 
 test('a write across a partition is a violation only if the links cannot be bypassed', async () => {
   const { facts } = await judged({ follower: 'error' }, 'commits-what-anyone-holds');
-  expect(quorum(facts)).toMatchObject({ verdict: 'fail' });
-  expect(quorum({ ...facts, hasTransparentLinks: undefined })).toMatchObject({ verdict: 'undecided' });
+  expect(quorum(facts)).toMatchObject({ outcome: 'failed' });
+  expect(quorum({ ...facts, hasTransparentLinks: undefined })).toMatchObject({ outcome: 'inconclusive' });
 });
 
 test('a store that never accepts a write fails', async () => {
