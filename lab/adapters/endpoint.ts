@@ -47,10 +47,8 @@ export type EndpointErrorCode = 'not-sent' | 'closed' | 'timeout';
 export class EndpointError extends Error {
   override readonly name = 'EndpointError';
   readonly code: EndpointErrorCode;
-  /** Whether the request's time ran out, before or after it was sent. */
-  readonly isLate: boolean;
 
-  constructor(code: EndpointErrorCode, message: string, isLate = code === 'timeout') {
+  constructor(code: EndpointErrorCode, message: string) {
     // Injected faults make these errors common. Callers use only the code and the message, and capturing a
     // stack trace is slow.
     const { stackTraceLimit } = Error;
@@ -58,7 +56,6 @@ export class EndpointError extends Error {
     super(message);
     Error.stackTraceLimit = stackTraceLimit;
     this.code = code;
-    this.isLate = isLate;
   }
 }
 

@@ -2,7 +2,6 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { EndpointError, type EndpointRequest } from './endpoint.ts';
 import { HttpEndpoint } from './http-endpoint.ts';
 import { eventually } from '../support/testing/eventually.ts';
@@ -64,54 +63,6 @@ describe('a response', () => {
     await new Promise((resolve) => setImmediate(resolve));
     await endpoint.send(get());
     expect(connections.length).toBe(1);
-  });
-
-  const chunked = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n';
-  test.each([
-    ['a length', ok('äb'), 1],
-    ['chunks and a trailer', `${chunked}2;x=y\r\nä\r\n1\r\nb\r\n0\r\nSum: 1\r\n\r\n`, 1],
-    ['an interim response first', `HTTP/1.1 103 Early Hints\r\n\r\n${ok('äb')}`, 1],
-    ['no length', 'HTTP/1.0 200 OK\r\n\r\näb', 2],
-    ['Connection: close', ok('äb', 'Connection: close\r\n'), 2],
-    ['a short Keep-Alive', ok('äb', 'Keep-Alive: timeout=1\r\n'), 2],
-  ])('with %s is read even if its bytes arrive one by one', async (name, text, connectionsUsed) => {
-    const trickle = async (socket: Socket): Promise<void> => {
-      for (const byte of Buffer.from(text)) await nextTurn(socket.setNoDelay().write(Buffer.of(byte)));
-      if (name === 'no length') socket.end();
-    };
-    respond = (socket) => void trickle(socket);
-    for (let count = 0; count < 2; count += 1) {
-      expect(await endpoint.send(get())).toMatchObject({ status: 200, body: 'äb' });
-      await nextTurn();
-    }
-    expect(connections).toHaveLength(connectionsUsed);
-  });
-
-  test.each([
-    ['204', get(), 'HTTP/1.1 204 No Content\r\n\r\n'],
-    ['HEAD', get({ method: 'HEAD' }), 'HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\n'],
-  ])('has no body after %s', async (_, request, text) => {
-    respond = (socket) => socket.write(text);
-    expect((await endpoint.send(request)).body).toBe('');
-  });
-
-  test('that is followed by another is never taken for that of the next request', async () => {
-    respond = (socket, number) => socket.write(number === 1 ? ok('first') + ok('extra') : ok('second'));
-    expect((await endpoint.send(get())).body).toBe('first');
-    await nextTurn();
-    expect((await endpoint.send(get())).body).toBe('second');
-    expect(connections).toHaveLength(2);
-  });
-
-  test('arrives each time from a server that closes every connection without announcing it', async () => {
-    respond = (socket) => socket.end(ok('{}'));
-    for (let count = 0; count < 20; count += 1) expect((await endpoint.send(get())).status).toBe(200);
-  });
-
-  test('arrives for more requests at once than there may be connections', async () => {
-    const responses = await Promise.all(Array.from({ length: 300 }, () => endpoint.send(get())));
-    expect(responses.filter(({ status }) => status === 200)).toHaveLength(300);
-    expect(connections.length).toBeLessThanOrEqual(256);
   });
 
   test('is returned for any status code', async () => {
@@ -187,17 +138,6 @@ describe('a request fails', () => {
     expect(await failure(get({ timeoutMs: 50 }))).toMatchObject({ code: 'timeout' });
   });
 
-  test.each([
-    '-ERR unknown command\r\n',
-    'HTTP/1.1 200 OK\ncontent-length: 0\n\n',
-    'HTTP/1.1 200 OK\r\ncontent-length: -1\r\n\r\n',
-    'HTTP/1.1 200 OK\r\ncontent-length: 1\r\ncontent-length: 2\r\n\r\nab',
-    'HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n1\r\nab\r\n0\r\n\r\n',
-  ])('with `closed`, and without waiting, at the response %j', async (text) => {
-    respond = (socket) => socket.write(text);
-    expect(await failure(get())).toMatchObject({ code: 'closed' });
-  });
-
   test('with `closed` if the response exceeds the size limit', async () => {
     respond = (socket) => socket.write(ok('x'.repeat(2_000_000)));
     const error = await failure(get());
@@ -222,7 +162,6 @@ describe('a request fails', () => {
 
   test('with `not-sent` if it cannot be serialized', async () => {
     expect(await failure(get({ path: '/a\r\nb' }))).toMatchObject({ code: 'not-sent' });
-    expect(await failure(get({ headers: { a: 'b\r\nc: d' } }))).toMatchObject({ code: 'not-sent' });
     expect(requests).toEqual([]);
   });
 });

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import { connect, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import type { EndpointError } from './endpoint.ts';
@@ -44,6 +44,25 @@ test.each([
     (error: unknown) => (error as EndpointError).code,
   );
   expect(outcome).toMatch(expected);
+});
+
+test('starts TLS on a socket that was dialled by another route', async () => {
+  await using server = createServer({ key, cert }, (_, response) => response.end('hello'));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const dialled: Socket[] = [];
+  const dial = async (): Promise<Socket> => {
+    const socket = connect((server.address() as AddressInfo).port, '127.0.0.1');
+    await once(socket, 'connect');
+    dialled.push(socket);
+    return socket;
+  };
+  await using endpoint = new HttpEndpoint(
+    `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    {},
+    dial,
+  );
+  expect((await endpoint.send({ method: 'GET', path: '/', timeoutMs: 30_000 })).body).toBe('hello');
+  expect(dialled.map(({ bytesRead }) => bytesRead > 0)).toEqual([true]);
 });
 
 test('accepts an intermediate authority, and sends the server name as Host', async () => {

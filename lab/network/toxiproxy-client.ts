@@ -2,14 +2,10 @@
  * Wraps toxiproxy-node-client. Every call gets a timeout, so that a stuck proxy cannot hang a run. Errors
  * include the server's error text and the numeric HTTP status.
  */
-import { once } from 'node:events';
-import type { IncomingMessage, RequestOptions } from 'node:http';
-import { text as textOf } from 'node:stream/consumers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Toxiproxy } from 'toxiproxy-node-client';
 import type { HttpClient, HttpResponse } from 'toxiproxy-node-client/dist/HttpClient.js';
-import { EndpointError, type EndpointRequest } from '../adapters/endpoint.ts';
-import { HttpEndpoint } from '../adapters/http-endpoint.ts';
+import { Agent, request } from 'undici';
 import { LineSplitter } from '../adapters/protocols/line-splitter.ts';
 import { LabError, messageOf } from '../support/lab-error.ts';
 import type { ApiCall, ApiResponse } from './proxy/api.ts';
@@ -19,8 +15,11 @@ import type { ApiCall, ApiResponse } from './proxy/api.ts';
  */
 const callTimeoutMs = 10_000;
 
-/** By the origin of an API. */
-const endpoints = new Map<string, HttpEndpoint>();
+/**
+ * A private agent for direct connections. The default agent may use the machine's HTTP proxy
+ * (`NODE_USE_ENV_PROXY`), which cannot reach this machine's loopback addresses.
+ */
+const dispatcher = new Agent();
 
 type CallFailure = ErrorOptions & { readonly status?: number; readonly timedOut?: boolean };
 
@@ -83,10 +82,18 @@ export function connectWithBatches(baseUrl: string): Toxiproxy {
 
 /** Resolves when an endless response has begun, and passes its lines of JSON to `listener` until the proxy exits. */
 export async function streamJson(url: string, listener: (value: unknown) => void): Promise<void> {
-  const response = await openCall(url, { timeout: callTimeoutMs });
+  const label = `GET ${url} on the network proxy`;
+  const limits = { headersTimeout: callTimeoutMs, bodyTimeout: 0 };
+  const { statusCode: status, body } = await request(url, { dispatcher, ...limits }).catch(
+    (cause: unknown) => {
+      throw new ProxyCallError(`${label} failed: ${messageOf(cause)}`, { cause });
+    },
+  );
+  if (status !== 200)
+    throw new ProxyCallError(`${label} was refused with ${status}: ${await body.text()}`, { status });
   // `node:readline` would also split at U+2028, which JSON does not escape.
   const splitter = new LineSplitter();
-  response
+  body
     .on('error', () => undefined)
     .on('data', (bytes: Buffer) => {
       for (const line of splitter.push(bytes)) listener(JSON.parse(line.toString()));
@@ -100,13 +107,10 @@ export async function longPoll<Data>(
   signal: AbortSignal,
 ): Promise<Data | undefined> {
   try {
-    return parse<Data>(url, await textOf(await openCall(url, { method: 'POST', signal }, body))).data;
+    return parse<Data>(url, await call(signal, 'POST', url, body)).data;
   } catch (error) {
     if (signal.aborted) return undefined;
-    if (error instanceof ProxyCallError) throw error;
-    throw new ProxyCallError(`POST ${url} on the network proxy failed: ${messageOf(error)}`, {
-      cause: error,
-    });
+    throw error;
   }
 }
 
@@ -119,46 +123,36 @@ function parse<Data>(url: string, text: string): HttpResponse<Data> {
   }
 }
 
+/** @param limit a timeout in milliseconds, or a signal that ends the call */
 async function call(
-  timeoutMs: number,
-  method: EndpointRequest['method'],
+  limit: number | AbortSignal,
+  method: string,
   url: string,
   body?: unknown,
 ): Promise<string> {
   const label = `${method} ${url} on the network proxy`;
-  const { origin, pathname: path } = new URL(url);
-  const endpoint = endpoints.get(origin) ?? new HttpEndpoint(origin, undefined, { isLogged: false });
-  endpoints.set(origin, endpoint);
-  const json = body !== undefined && {
-    body: JSON.stringify(body),
-    headers: { 'content-type': 'application/json' },
-  };
-  const response = await endpoint.send({ method, path, timeoutMs, ...json }).catch((cause: unknown) => {
-    const timedOut = cause instanceof EndpointError && cause.isLate;
-    const reason = timedOut ? `no response within ${timeoutMs} ms` : messageOf(cause).replace(/^.*?: /, '');
+  const signal = typeof limit === 'number' ? AbortSignal.timeout(limit) : limit;
+  const json = { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
+  let status: number;
+  let text: string;
+  try {
+    // `fetch` would cost several times as much CPU, and one partition takes dozens of calls.
+    const response = await request(url, {
+      method,
+      signal,
+      dispatcher,
+      headersTimeout: 0,
+      ...(body !== undefined && json),
+    });
+    status = response.statusCode;
+    text = await response.body.text();
+  } catch (cause) {
+    const timedOut = typeof limit === 'number' && signal.aborted;
+    const reason = timedOut ? `no response within ${limit} ms` : messageOf(cause);
     throw new ProxyCallError(`${label} failed: ${reason}`, { cause, timedOut });
-  });
-  if (response.status < 300) return response.body;
-  throw refusal(label, response.status, response.body);
-}
-
-/**
- * Starts a call whose response has no time limit, on a connection of its own.
- * @param options.timeout limits only the wait for the start of the response
- */
-async function openCall(url: string, options: RequestOptions, body?: unknown): Promise<IncomingMessage> {
-  const label = `${options.method ?? 'GET'} ${url} on the network proxy`;
-  // An `import` of this module would also load Node's WebSocket client, which takes about 50 ms.
-  const { request } = process.getBuiltinModule('node:http');
-  // The default agent may use the machine's HTTP proxy (`NODE_USE_ENV_PROXY`), which cannot reach loopback.
-  const sent = request(url, { ...options, agent: false }).on('error', () => undefined);
-  sent.once('timeout', () => sent.destroy(new Error(`no response within ${options.timeout} ms`)));
-  const [response] = (await once(sent.end(JSON.stringify(body)), 'response').catch((cause: unknown) => {
-    throw new ProxyCallError(`${label} failed: ${messageOf(cause)}`, { cause });
-  })) as [IncomingMessage];
-  sent.setTimeout(0);
-  if (response.statusCode !== 200) throw refusal(label, response.statusCode ?? 0, await textOf(response));
-  return response;
+  }
+  if (status < 300) return text;
+  throw refusal(label, status, text);
 }
 
 function refusal(label: string, status: number, text: string): ProxyCallError {

@@ -13,6 +13,7 @@ import { isUntried, type CheckFinding } from './finding.ts';
 import { plantedFaults, problem, refusing } from './testdata/faults.ts';
 import { FaultyCluster } from './testdata/faulty-cluster.ts';
 import { allowedVariants } from './testdata/allowed-variants.ts';
+import { raftGuarantees } from '../../formats/history/guarantees.ts';
 
 async function findingsOf(cluster: FaultyCluster, options?: ExamineOptions): Promise<CheckFinding[]> {
   const findings: CheckFinding[] = [];
@@ -242,7 +243,10 @@ function byCatalogue(a: string, b: string): number {
 test("a store's commit index may be ahead of its log", async () => {
   await using cluster = new FaultyCluster(plantedFaults['reports a commitIndex beyond its log']);
   const checks = catalogue.filter(({ name }) => ['starts', 'status-log-places'].includes(name));
-  const findings = await findingsOf(Object.assign(cluster, { hasAdapter: true }), { checks });
+  const findings = await findingsOf(
+    Object.assign(cluster, { hasAdapter: true, guarantees: raftGuarantees }),
+    { checks },
+  );
   expect(findings.at(-1)).toMatchObject({
     name: 'status-log-places',
     outcome: 'skipped',

@@ -6,9 +6,12 @@ import { nodesElectLeader, nodesStart } from './checks/start.ts';
 import { examine } from './examine.ts';
 import { ok, problem, refusing, rewriteResponses, status } from './testdata/faults.ts';
 import { FaultyCluster, type Fault, type Reply } from './testdata/faulty-cluster.ts';
+import { raftGuarantees } from '../../formats/history/guarantees.ts';
 
-async function outcomeOf(check: string, fault: Fault, hasAdapter = false): Promise<string | undefined> {
-  await using cluster = Object.assign(new FaultyCluster(fault), { hasAdapter });
+const store = { hasAdapter: true, guarantees: raftGuarantees };
+
+async function outcomeOf(check: string, fault: Fault, isStore = false): Promise<string | undefined> {
+  await using cluster = Object.assign(new FaultyCluster(fault), isStore && store);
   const checks = catalogue.filter(({ name }) => name === check);
   for await (const { outcome } of examine(cluster, { checks })) return outcome;
   return undefined;
@@ -97,8 +100,8 @@ test.each([
   ['a store', 0, 'passed', true],
   ['a store', 2, 'passed', true],
   ['a store', Infinity, 'failed', true],
-])('%s that responds before a transfer, and abandons %d: %s', async (_, abandoned, outcome, hasAdapter) => {
-  expect(await outcomeOf('transfer-leads', transfersLater(abandoned), hasAdapter)).toBe(outcome);
+])('%s that responds before a transfer, and abandons %d: %s', async (_, abandoned, outcome, isStore) => {
+  expect(await outcomeOf('transfer-leads', transfersLater(abandoned), isStore)).toBe(outcome);
 });
 
 test('another node may win the election that a transfer of a store starts', async () => {
@@ -161,7 +164,7 @@ test('an exit between two checks fails the second', async () => {
 });
 
 test('no check of a store begins after five minutes', async () => {
-  await using cluster = Object.assign(new FaultyCluster(), { hasAdapter: true });
+  await using cluster = Object.assign(new FaultyCluster(), store);
   const findings = examine(cluster, twoChecks);
   await findings.next();
   await cluster.clock.sleep(301_000);

@@ -92,7 +92,7 @@ export function createMember(id: NodeId, parts: MemberParts, shared: SharedByMem
   const { joins, names, resources, printListeners, installListeners } = shared;
   const hasFakePeers = options.alone !== undefined;
   const httpAt = (via: LabAccess, tls?: TlsOptions): HttpEndpoint =>
-    resources.use(new HttpEndpoint(originOf(id, via), tls, { dial: parts.dialOf?.(id, via) }));
+    resources.use(new HttpEndpoint(originOf(id, via), tls, parts.dialOf?.(id, via)));
   const exec: Exec = (argv, timeoutMs) =>
     host.exec?.(argv, timeoutMs) ?? Promise.reject(new Error(`${id} cannot run commands`));
   const portsAt = (via: AccessPath) => ({

@@ -4,7 +4,7 @@
  * each.
  */
 import { lengthPrefixed, appendsOnly, type Framing } from './framings.ts';
-import { HttpReader, type BodyReader } from '../../http-reader.ts';
+import { HttpReader, type BodyReader } from './http-reader.ts';
 import { readMessage, type RaftpbMessage } from './raftpb.ts';
 
 export class MemberConnection {
