@@ -64,11 +64,11 @@ export default tseslint.config(
   {
     files: ['lab/**/*.ts'],
     ignores: [
-      // These set the flag, record it, and interpret it.
+      // The files that set `hasAdapter`, record it, and interpret it.
       'lab/hosts/supervisor/supervised-cluster.ts',
       'lab/run/run.ts',
       'lab/formats/history/guarantees.ts',
-      // These word a remedy or a link about the adapter's file.
+      // The files that word a remedy or a link about the adapter's file.
       'lab/check/{progress/stalls,properties/skips,properties/status/equal-hashes}.ts',
       'lab/conformance/api/{api-failure,failure,run-check}.ts',
     ],
@@ -105,7 +105,8 @@ export default tseslint.config(
     },
   },
   {
-    // These test a timeout, rely on one to detect quadratic work, or belong to a project with Jest's default.
+    // The files that test a timeout, rely on one to detect quadratic work, or belong to a project with Jest's
+    // default.
     files: [
       'lab/jest/cluster.system.test.ts',
       'lab/**/large-{logs,traces}.test.ts',

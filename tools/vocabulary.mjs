@@ -1,6 +1,7 @@
 /**
- * Rejects retired words in file names, identifiers, comments, messages and docs, and exported types of the lab that
- * share a name (`make check`). Released names (`compat/*.txt`) keep their spelling and are accepted.
+ * Rejects retired words in file names, identifiers, comments, messages and docs, exported types of the lab
+ * that share a name, and comments that begin with a pronoun (`make check`). Released names (`compat/*.txt`)
+ * keep their spelling and are accepted.
  *
  * The glossary in docs/reference has the terms for users. These terms have one meaning too, which only a reader can check:
  *
@@ -158,6 +159,31 @@ function sharedTypeNames() {
   );
 }
 
+/** Accepts "This list" and "These lists", but not "This lists" or "These list", which have no noun. */
+const pronoun =
+  /^(?:Its?|They|Their|Those|That|Such|This \w*[^\Wsu]s|These(?! \w+s\b)|(?:All|Each) of them|(?:Without|With|After) (?:it|them|this|these)(?=,))\b/;
+
+/** Returns the text of a comment's first line, or undefined if no comment begins on this line. */
+function commentOpening(line, previous = '') {
+  if (/^\s*\/\*\*?$/.test(previous)) return /^\s*\* (.*)/.exec(line)?.[1];
+  const [, code, mark, text] = /^(|.*?\s)(\/\*\*?|\/\/|#) (.*)/.exec(line) ?? [];
+  const isContinued = code?.trim() === '' && mark !== '/**' && previous.trimStart().startsWith(mark);
+  return isContinued ? undefined : text;
+}
+
+function unnamedSubjects() {
+  return files
+    .filter((file) => /\.(ts|mjs|cjs|go|c|h|py|sh|java|rs)$/.test(file))
+    .flatMap((file) =>
+      linesOf(file).flatMap((line, at, lines) => {
+        const [word] = pronoun.exec(commentOpening(line, lines[at - 1]) ?? '') ?? [];
+        return word === undefined
+          ? []
+          : `${file}:${at + 1}: a comment begins with "${word}". Name its subject.`;
+      }),
+    );
+}
+
 const retiredWords = files.flatMap((file) =>
   [file, ...linesOf(file)].flatMap((line, number) =>
     [...check(line), ...textsForUsers(file, line).flatMap((text) => matches(text, forUsers))].map(
@@ -165,6 +191,6 @@ const retiredWords = files.flatMap((file) =>
     ),
   ),
 );
-const problems = [...retiredWords, ...sharedTypeNames()];
+const problems = [...retiredWords, ...sharedTypeNames(), ...unnamedSubjects()];
 for (const problem of problems) console.log(problem);
 process.exitCode = problems.length === 0 ? 0 : 1;

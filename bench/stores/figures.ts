@@ -8,7 +8,7 @@ interface Work {
   readonly setupMs: number;
 }
 
-/** Both times count from the command's start. */
+/** An estimate of the duration. Its two times count from the command's start. */
 interface Estimate {
   readonly atMs: number;
   readonly totalMs: number;

@@ -8,7 +8,7 @@ import { run } from '../support/session.ts';
 
 /** A release that the benchmark can install. */
 export interface Release {
-  /** Its folder in the cache. The name includes the version, so that a new pin installs again. */
+  /** The release's folder in the cache. The name includes the version, so that a new pin installs again. */
   readonly name: string;
   /** What the user can do if the installation fails. */
   readonly remedy: string;

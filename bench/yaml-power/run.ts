@@ -19,7 +19,10 @@ import { generatePlan } from '../../lab/formats/plan/generate/generate-plan.ts';
 import { allAbilities } from '../../lab/formats/plan/generate/scenarios/source.ts';
 import { referenceCommand, referenceNodeDirectory } from '../../lab/hosts/reference-node.ts';
 
-/** Those that bench/results/power.md lists as caught, unless they need messages, a joint change or a demotion. */
+/**
+ * The mutants that bench/results/power.md lists as caught, unless they need messages, a joint change or a
+ * demotion.
+ */
 const mutants = [
   ...['promotes-laggards', 'removed-leader-stays', 'installs-without-configuration'],
   ...['begins-with-first-configuration', 'drops-an-increment', 'forgets-snapshot', 'empty-snapshots'],

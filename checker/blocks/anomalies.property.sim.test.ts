@@ -55,8 +55,8 @@ interface Case {
   readonly history: readonly RegisterOperation[];
   readonly core: readonly RegisterOperation[];
   /**
-   * Both fields come from `violation.bounding`, the operations whose timing causes the violation. `late` is
-   * the one that was invoked last. `before` holds those that returned before `late` was invoked.
+   * `late` and `before` come from `violation.bounding`, the operations whose timing causes the violation.
+   * `late` is the one that was invoked last. `before` holds those that returned before `late` was invoked.
    */
   readonly late: RegisterOperation | undefined;
   readonly before: readonly RegisterOperation[];

@@ -26,8 +26,8 @@ function nest({ inAfter, inBefore, outAfter, outBefore, peeks, never }: Lifetime
   // Ignore an element if its pop can directly follow its push. Such an element constrains no other element.
   const byIn = bySlot(inBefore, never).filter((at) => (inBefore[at] ?? 0) < (outAfter[at] ?? 0));
   /**
-   * Both arrays are indexed by time. `inside` counts the elements that were certainly on the stack at that
-   * time. `entered` counts the elements that had certainly been pushed by then.
+   * `inside` and `entered` are indexed by time. `inside` counts the elements that were certainly on the stack
+   * at that time. `entered` counts the elements that had certainly been pushed by then.
    */
   const [inside, entered] = [new Int32Array(never + 1), new Int32Array(never + 1)];
   const count = (counts: Int32Array, slot: number, by: number) => (counts[slot] = (counts[slot] ?? 0) + by);

@@ -75,7 +75,7 @@ export interface Rules {
    */
   readonly place: (lifetimes: Lifetimes) => Placement | undefined;
   /**
-   * These two functions define which elements must be removed first. Each gives every element a number. If
+   * `ranks` and `bars` define which elements must be removed first. Each gives every element a number. If
    * `ranks[B] > bars[A]`, then B cannot be removed while A is present. In a FIFO queue, for example,
    * `ranks[B]` is B's earliest enqueue time, and `bars[A]` is A's latest enqueue time.
    */

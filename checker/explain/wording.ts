@@ -7,7 +7,7 @@ import type { Wording } from '../result.ts';
 /** Phrases that name an operation's client and times in an explanation. */
 export interface Phrases {
   who(operation: Operation): string;
-  /** These two return the phrases "began at …" and "ended at …". */
+  /** `began` and `ended` return the phrases "began at …" and "ended at …". */
   began(operation: Operation): string;
   ended(operation: Operation): string;
 }

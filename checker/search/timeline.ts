@@ -136,8 +136,8 @@ export function buildTimeline(
       }
       active[place] = index;
     } else if (!isReadOnly) {
-      // This is a write with an unknown outcome. Reads with an unknown outcome affect nothing, and are
-      // skipped.
+      // The operation is a write with an unknown outcome. Reads with an unknown outcome affect nothing, and
+      // are skipped.
       const found = machine.classOf(index);
       const last = lastOfClass.get(found);
       const classId = last?.classId ?? unknown.length;

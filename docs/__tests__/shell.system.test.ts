@@ -6,7 +6,10 @@ import { testCommands } from './testing/shell-tests.ts';
 import { walkthroughs } from './testing/walkthroughs.ts';
 
 const firstPages = /^(?:\.\.\/README|start\/|teach\/(?:README|hand-out))/;
-/** These start real nodes, shrink a run, build course code or grade a class. `shell.soak.test.ts` runs them. */
+/**
+ * Commands that start real nodes, shrink a run, build course code or grade a class. `shell.soak.test.ts` runs
+ * them.
+ */
 const slow = /^make |raft-lab test | --cmd | --stage search |~\/(?!course|raft-lab)| grade (?!.*--list)/;
 
 testCommands(walkthroughs((command, page) => firstPages.test(page) && !slow.test(command)));

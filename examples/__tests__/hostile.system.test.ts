@@ -4,7 +4,10 @@
  */
 import { describeHostileClass } from './testing/hostile-tests.ts';
 
-/** These take minutes to grade. In CI, the tests of the cluster and of runs cover what stops them. */
+/**
+ * The submissions that take minutes to grade. In CI, the tests of the cluster and of runs cover what stops
+ * them.
+ */
 const slowAttackers = [
   'disk-filler',
   'endless-build',

@@ -3,7 +3,7 @@ import { skippedCheck } from './check-result.ts';
 import type { Facts } from './facts/facts.ts';
 import { excused, type PropertyOrSkip } from './property.ts';
 
-/** These assume that a node is fast and loses no messages whenever the plan has no fault. */
+/** The properties that assume that a node is fast and loses no messages whenever the plan has no fault. */
 const boundTimesOrData = ['budget', 'compaction', 'coverage'];
 
 const stoppedByLimit = {

@@ -81,7 +81,7 @@ const listed: readonly CommandEntry[] = [
   },
 ];
 
-/** These keep their flags and their JSON formats. */
+/** The former commands, which keep their flags and their JSON formats. */
 const aliases = [
   {
     name: 'doctor',

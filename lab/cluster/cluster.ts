@@ -282,7 +282,10 @@ export interface Cluster extends AsyncDisposable {
   output(node: NodeId): Promise<string>;
   /** Returns all of a node's output with timestamps. A marker line precedes each start of the node. */
   log(node: NodeId): Promise<string>;
-  /** Each of these gets every line that a node prints, at once and without colours. A simulator has only `log`. */
+  /**
+   * Each listener gets every line that a node prints, at once and without colours. A simulator has only
+   * `log`.
+   */
   readonly printListeners?: Set<(node: NodeId, line: string) => void>;
   /**
    * Waits until the cluster's membership matches the test plan again, or until that has become impossible.

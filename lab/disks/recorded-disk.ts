@@ -236,7 +236,7 @@ export class RecordedDisk implements Disk, DiskRecording {
     if (incarnation === undefined || bytes === undefined) return false;
     if (bytes.length === 0) return true;
     if (bytes.length > quiet.bytesMax) incarnation.busyMs = performance.now();
-    // This is checked without the parser, which stops when the record becomes incomplete.
+    // The exit event is detected without the parser, which stops when the record becomes incomplete.
     incarnation.hasRecorderExited = bytes.toString('latin1', bytes.length - exitEvent.length) === exitEvent;
     this.#directory.record((interpreter) => {
       for (const event of incarnation.parser.parse(bytes)) {

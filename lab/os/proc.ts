@@ -18,9 +18,9 @@ export interface ProcessStat {
    * even if the pid is reused later.
    */
   readonly startTime: number;
-  /** The CPU time of all its threads so far. */
+  /** The CPU time of all the process's threads so far. */
   readonly cpuMs: number;
-  /** Its resident memory, including mapped files. */
+  /** The process's resident memory, including mapped files. */
   readonly pages: number;
 }
 

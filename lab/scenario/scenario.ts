@@ -10,7 +10,7 @@ export type ScenarioLine = Action & {
   readonly line: number;
   /** The line without its comment. */
   readonly text: string;
-  /** Its first word, after `try`. */
+  /** The line's first word, after `try`. */
   readonly verb: string;
   /** Set by `try`: the action need not succeed, so nothing waits for the response to its request. */
   readonly isOptional: boolean;

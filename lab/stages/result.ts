@@ -28,7 +28,7 @@ export interface Finding extends RatedFailure {
   /** A rule that simulated runs will violate because of this finding, without harm. The search goes on past it. */
   readonly harmlessRule?: RaftRuleName | undefined;
   readonly location?: SourceLocation | undefined;
-  /** The folder of its run, and the scenario that was saved there. */
+  /** The folder of the finding's run, and the scenario that was saved there. */
   readonly run?: string;
   readonly scenario?: string | undefined;
   /** Explains this finding alone. */

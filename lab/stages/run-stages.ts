@@ -53,7 +53,7 @@ interface StoppedStage {
   readonly name: string;
   readonly ms: number;
   readonly how: string;
-  /** Its last line of progress. */
+  /** The stage's last line of progress. */
   readonly position: string;
 }
 

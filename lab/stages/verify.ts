@@ -52,7 +52,7 @@ export async function verifyStages(
   let screen =
     shown &&
     withReportLink({ ...withPythonNote(shown, node.spec), node: description }, out, ended.findings.length);
-  // Such an error blocks all later stages.
+  // A simulation error blocks all later stages.
   const last = ended.stages.at(-1);
   if (screen?.isSimulationError === true && last?.recording !== undefined) {
     screen = { ...screen, report: await writeFailurePage(out, screenViewerPage(screen, last)) };
@@ -67,7 +67,7 @@ export async function verifyStages(
   return verdict;
 }
 
-/** Both files have the same page. */
+/** Adds the link to the report. `findingsFile` and `verifyFile` have the same page. */
 function withReportLink(screen: FailureScreen, out: string, findings: number): FailureScreen {
   const [label, file] = findings > 1 ? ['all findings', findingsFile] : ['all stages', verifyFile];
   return { ...screen, links: [[label, join(out, file)], ...screen.links] };

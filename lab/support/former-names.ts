@@ -8,15 +8,15 @@ export const formerMutants: ReadonlyMap<string, string> = new Map([
   ['acknowledges-when-appended', 'early-ack'],
   ['believes-torn-writes', 'keeps-torn-writes'],
   ['commits-what-the-union-holds', 'commits-what-union-holds'],
-  // This does not map to the similarly named `forgets-vote`, which loses its vote in a restart. The old
-  // mutant forgot its vote while running.
+  // `forgets-its-vote` does not map to the similarly named `forgets-vote`, which loses its vote in a restart.
+  // The old mutant forgot its vote while running.
   ['forgets-its-vote', 'votes-twice'],
   ['is-elected-by-half', 'elected-by-half'],
   ['is-elected-by-the-union', 'elected-by-union'],
   ['no-sessions', 'applies-twice'],
   ['reads-alone', 'stale-reads'],
   ['refuses-what-is-out', 'denies-appended'],
-  // This does not map to `never-flushes`: the old mutant flushed late, but it did flush.
+  // `speaks-before-disk` does not map to `never-flushes`: the old mutant flushed late, but it did flush.
   ['speaks-before-disk', 'says-done-early'],
   ['truncates-always', 'always-truncates'],
   ['truncates-never', 'never-truncates'],

@@ -51,7 +51,7 @@ export async function buildCommonJs(root, manifest) {
     format: 'cjs',
     supported: { 'dynamic-import': false },
     external: [...libraries, ...Object.keys(manifest.peerDependencies), 'esbuild'],
-    // Without this, esbuild would follow the `paths` in tsconfig.json to the TypeScript sources.
+    // Without an empty tsconfig, esbuild would follow the `paths` in tsconfig.json to the TypeScript sources.
     tsconfigRaw: {},
     banner: { js: banner },
     plugins: [replaceImportMeta(dist)],

@@ -33,7 +33,10 @@ const keys: Partial<Record<DataKind, (stem: string) => readonly string[]>> = {
   'long-keys': (stem) => ['a', 'b'].map((last) => stem.padEnd(keyLengthMax - 1, 'l') + last),
 };
 
-/** These mean something to a language or a file system. Each exists only once, so it cannot be tried before a run. */
+/**
+ * The keys that mean something to a language or a file system. Each exists only once, so it cannot be tried
+ * before a run.
+ */
 export const specialKeys = ['__proto__', 'constructor', '...', '0', '00', 'null'] as const;
 
 export function unusualValues(kind: DataKind): readonly string[] {
@@ -47,7 +50,7 @@ export function unusualKeys(kind: DataKind, stem: string): readonly string[] {
 
 const allValues = new Set(dataKinds.flatMap(unusualValues));
 
-/** Such a value is written to many keys, so it does not identify its write. */
+/** An unusual value is written to many keys, so it does not identify its write. */
 export function isUnusualValue(value: string): boolean {
   return allValues.has(value);
 }

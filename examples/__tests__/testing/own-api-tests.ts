@@ -65,7 +65,8 @@ export function testEtcdConformance(selection: readonly string[], passedMin: num
     const knownHints = [
       // etcd resets its election timer for every higher term, and has no PreVote by default until 3.5.
       'hopeless-candidate-keeps-nobody-quiet',
-      // It does not tell a client that a proposal was ignored or overwritten. The request times out instead.
+      // etcd does not tell a client that a proposal was ignored or overwritten. The request times out
+      // instead.
       'new-leader-refuses-change',
       'deposed-leader-ends-writes',
       'deposed-leader-ends-change',

@@ -76,7 +76,7 @@ export class ClientProcess {
     return this.#isReady;
   }
 
-  /** The end of its stderr, and of what it printed before it was ready. */
+  /** The end of the program's stderr, and of what it printed before it was ready. */
   get output(): string {
     return this.#output.trim();
   }

@@ -12,7 +12,7 @@ import type { ChangeRequest, ClientOperation, ClientRequest, ClientResponse, Res
 export interface ClientProgramOptions {
   /** The command, which runs on the lab's machine without a shell. */
   readonly argv: readonly [string, ...string[]];
-  /** Its working directory. */
+  /** The command's working directory. */
   readonly directory: string;
   /** What the program implements. `read` and `write` need not be listed. */
   readonly operations?: readonly ClientOperation[] | undefined;

@@ -290,7 +290,7 @@ export class MembershipCoordinator {
 
   async #startJoiner(node: NodeHandle, step: PendingStep): Promise<void> {
     const { subject } = step;
-    // Its arguments may make it join, even if the adapter also has a request for that.
+    // The node's arguments may make it join, even if the adapter also has a request for that.
     if (step.state === 'unsent') step.state = 'unknown';
     if (addsItself(this.#members) && (this.#processes.ageMs(subject) ?? 0) > selfJoinMs) {
       const listed = (await this.#list(node)) ?? this.#certain;

@@ -105,7 +105,7 @@ export function select({ body, json, headers }: HttpResponse, selector: string):
 
 /** One item of a list in a response. Conditions and selectors apply to it as to a whole response. */
 export interface ResponseItem extends HttpResponse {
-  /** Its name, if the list is a JSON object. */
+  /** The item's name, if the list is a JSON object. */
   readonly key?: string;
 }
 

@@ -62,7 +62,7 @@ export class ProgressCheck implements CheckedState {
   /** Whether captured messages show the replication, so that the limit need not allow for an unseen search of a log. */
   #seesReplication = false;
 
-  // Each of these follows one kind of evidence. Only `#cluster` knows of events before the check.
+  // Each field below follows one kind of evidence. Only `#cluster` knows of events before the check.
   readonly #cluster: ClusterState;
   readonly #leadership = new Leadership();
   readonly #requests = new Requests();

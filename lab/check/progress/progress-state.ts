@@ -52,8 +52,8 @@ export interface Majority {
   readonly cuts: Component['cuts'];
   /** Set if no majority is connected pairwise: the voters that reach one. */
   readonly hubs?: readonly NodeId[];
-  /** Those that may lead. */
+  /** The nodes that may lead. */
   readonly candidates: readonly NodeId[];
-  /** Those that are certainly voters or learners. */
+  /** The nodes that are certainly voters or learners. */
   readonly members: readonly NodeId[];
 }

@@ -29,7 +29,7 @@ export function majorityOf(
   inUse: readonly Membership[],
   guarantees: Guarantees,
 ): Majority | undefined {
-  // Its peers cannot tell a paused node from one whose messages are held back.
+  // Peers cannot tell a paused node from one whose messages are held back.
   const up = now.up.difference(now.cutOff).difference(now.paused);
   const { nodes: connected = [], cuts = [] } = majorityComponent({ ...now, up }, guarantees) ?? {};
   const nodes = connected.filter((node) => !now.damaged.has(node));

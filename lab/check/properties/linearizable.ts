@@ -101,7 +101,7 @@ function examine(
     if (result.verdict !== 'illegal') return [];
     const { harms, doubt } = findHarms(left, bounds);
     if (doubt !== undefined) undecided.push(doubt);
-    // This decides the verdict only if the user has accepted the stale read.
+    // The undecided result below affects the verdict only if the user has accepted the stale read.
     else if (
       harms.some(({ harm }) => harm === 'stale-read') &&
       !left.some(({ id }) => bounds.settled.has(id))

@@ -103,7 +103,7 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
   for (const option of command.options) if (maintainerFlags.includes(option.long ?? '')) option.hideHelp();
 }
 
-/** These measure the lab itself, for the targets of the Makefile. The help does not show them. */
+/** The flags that measure the lab itself, for the targets of the Makefile. The help does not show them. */
 const maintainerFlags = [
   '--mutants',
   '--power',

@@ -48,7 +48,7 @@ export async function rerunOnChange(folder: string, out: string, interrupt: Abor
     const cancel = new AbortController();
     const run: Run = { isBuilt: false, isOver: false };
     policy.startRun(scan());
-    // This does nothing unless the output is a terminal.
+    // `console.clear` does nothing unless the output is a terminal.
     console.clear();
     const child = next?.connected === true ? next : startProcess();
     next = undefined;

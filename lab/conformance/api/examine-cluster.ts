@@ -181,7 +181,7 @@ async function runChecks(
     limitFactor * defaultLimits.callMs,
     voters,
   );
-  // Without this, a node on an overloaded machine would seem to have no features.
+  // A missing status counts as a timeout, or a node on an overloaded machine would seem to have no features.
   if (hasTimedOut) timeouts.set('a status', meter.lap());
   const late = [...timeouts].flatMap(([name, load]) => (wasOverloaded(load) ? [name] : []));
   return { result: { findings, features }, timeouts: [...timeouts.values()], late };

@@ -63,7 +63,7 @@ async function checkAndWatchNodes(nodes: ExaminedNodes, check: ApiCheck): Promis
   return nodeFailure(check, finding, nodes, event, output);
 }
 
-/** Such a message fails no check by itself, because a node may have RPCs of its own. */
+/** A malformed message fails no check by itself, because a node may have RPCs of its own. */
 function withMalformedMessage(finding: CheckFinding, { cluster }: ExaminedNodes): CheckFinding {
   const malformed = cluster.peerTraffic?.().malformed;
   if (finding.outcome !== 'failed' || finding.output !== undefined || malformed === undefined) return finding;

@@ -1,4 +1,7 @@
-/** That no client waits longer than it has to. Raft promises no response, so all this is advice. */
+/**
+ * Test cases that check that no client waits longer than it has to. Raft promises no response, so all this is
+ * advice.
+ */
 import type { ClientOutcome } from '../../run/client/outcome.ts';
 import { followLeader } from '../harness/actions.ts';
 import { describeOutcome, isServed } from '../harness/client.ts';

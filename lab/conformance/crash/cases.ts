@@ -11,8 +11,8 @@ import * as scripts from './scripts.ts';
 type Details = Omit<CaseDefinitions[string], 'rule' | 'run'>;
 
 /**
- * All of them have a rule of their own and cite no section, so that a rubric includes them only if it names
- * them.
+ * The crash-point test cases have a rule of their own and cite no section, so that a rubric includes them
+ * only if it names them.
  */
 function crashCase(crashPlan: CrashPlan, details: Details): CaseDefinitions[string] {
   return {
@@ -28,7 +28,7 @@ function crashCase(crashPlan: CrashPlan, details: Details): CaseDefinitions[stri
 }
 
 const withSnapshots = { needs: ['snapshot'], cluster: { snapshotEntries: scripts.snapshotEntries } } as const;
-/** These test cases must request a second vote before the restarted node starts an election. */
+/** Test cases with votes must request a second vote before the restarted node starts an election. */
 const withVotes = { cluster: afterRestart } as const;
 const ioErrors = ['failed-write', 'short-write', 'failed-flush'] as const;
 /** The faults of the last script are tried first. */

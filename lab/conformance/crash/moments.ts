@@ -25,7 +25,7 @@ export interface CrashMoment {
 
 interface Grant {
   readonly term: number;
-  /** Such as "voted for n3 in term 40". */
+  /** The grant in words, such as "voted for n3 in term 40". */
   readonly says: string;
 }
 

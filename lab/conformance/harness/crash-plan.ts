@@ -20,7 +20,10 @@ export type CallFaultKind =
   | 'failed-flush';
 
 export interface CrashPlan {
-  /** They run in this order on one node. Without scripts, the test case interrupts the node's first start. */
+  /**
+   * The scripts run in this order on one node. Without scripts, the test case interrupts the node's first
+   * start.
+   */
   readonly scripts: readonly CrashScript[];
   /** If set, a script also runs alone for each call that such a fault can affect. The power fails after the fault. */
   readonly faults?: readonly CallFaultKind[];

@@ -118,7 +118,7 @@ export class HarnessTime {
         this.#afterWait();
         return this.nowMs <= endMs && (poll() ?? false) === false;
       } catch {
-        // Both calls are repeated after the wait, where they may throw.
+        // `#afterWait` and `poll` are repeated after the wait, where they may throw.
         return false;
       }
     };

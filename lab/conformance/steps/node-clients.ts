@@ -61,7 +61,7 @@ export class NodeClients {
   /** Resolves with the type of the outcome, or with undefined if no response came in time. */
   write({ key, client, large, open }: WriteStep): Promise<ClientOutcome['type'] | undefined> {
     const number = this.#writes.length + 1;
-    // These client names must differ from the names that the lab used when it probed the node. The snapshot
+    // The clients' names must differ from the names that the lab used when it probed the node. The snapshot
     // from that probe may still contain sessions of the earlier clients.
     const name = `tester${client ?? 1}`;
     // A client has only one request in flight, so a concurrent write uses a new client.

@@ -57,7 +57,7 @@ static void begin_flush(struct call *call) {
 }
 
 static void end_flush(struct call *call) {
-  // Both functions fail if the thread has been killed. Its flush must then have no effect.
+  // read_result and set_result fail if the thread has been killed. Its flush must then have no effect.
   int64_t result;
   if (call->has_run ? read_result(call, &result) : set_result(call, -call->flush_error))
     report_flush(call, "flush", call->thread);

@@ -36,9 +36,9 @@ export function codeAt(sources: Sources, { file, line }: SourceLine): string {
 
 interface DeclaredFunction {
   readonly name: string;
-  /** The lines of its body for which `isSignificant` holds. */
+  /** The lines of the function's body for which `isSignificant` holds. */
   readonly code: readonly string[];
-  /** Where its body begins and ends. */
+  /** Where the function's body begins and ends. */
   readonly firstLine: number;
   readonly lastLine: number;
 }

@@ -51,7 +51,9 @@ interface Downtime extends Span {
   readonly how: CrashKind;
 }
 
-/** These come from the nodes' lives, because the simulator also crashes nodes without a nemesis. */
+/**
+ * Downtimes come from the nodes' incarnations, because the simulator also crashes nodes without a nemesis.
+ */
 function downtimesIn({ periods, history }: Facts): Downtime[] {
   return periods.flatMap((now, at) => {
     const before = periods[at - 1];

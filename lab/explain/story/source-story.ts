@@ -43,7 +43,7 @@ export const sourceStory = z.object({
   stalls: z.string(),
 });
 export interface SourceStory extends Readonly<z.infer<typeof sourceStory>> {
-  /** It has a file of its own. Parsing with `sourceStory` removes it. */
+  /** The recording has a file of its own. Parsing with `sourceStory` removes it. */
   readonly recording?: Recording | undefined;
 }
 

@@ -7,7 +7,7 @@ import { traceFormats, type Frame, type TraceFormat } from './stack-traces.ts';
 import { withoutColours } from '../../support/without-colours.ts';
 
 export interface PrintedException {
-  /** Such as "KeyError: 'term'". */
+  /** The exception's text, such as "KeyError: 'term'". */
   readonly message: string;
   /** The line that failed, in the node or in a dependency: not in the runtime, a logger or an assertion function. */
   readonly frame: Frame | undefined;
@@ -15,7 +15,7 @@ export interface PrintedException {
   readonly ownFrame: Frame | undefined;
   /** If `frame` is in a dependency: the node's own line that called it. */
   readonly caller: Frame | undefined;
-  /** When it was printed, if the log has timestamps. */
+  /** When the exception was printed, if the log has timestamps. */
   readonly seconds: number | undefined;
   /** True for an error that usually has its cause elsewhere, such as a peer that closed its connection. */
   readonly isSecondary: boolean;

@@ -8,18 +8,26 @@ import type { LocalReads } from './history.ts';
 import type { RunSetup } from './setup.ts';
 
 export interface Guarantees {
-  /** It serves the lab's HTTP API, and the lab's RPCs if it lists `rpc`, so nothing is translated. */
+  /** The node serves the lab's HTTP API, and the lab's RPCs if it lists `rpc`, so nothing is translated. */
   readonly usesLabProtocols: boolean;
-  /** Its status has a role, a term and the leader, and its terms and indexes are those of its log and messages. */
+  /**
+   * The node's status has a role, a term and the leader, and its terms and indexes are those of its log and
+   * messages.
+   */
   readonly reportsExactStatus: boolean;
-  /** It starts, responds, retries, elects and stops within the time limits of the contract and the plan. */
+  /**
+   * The node starts, responds, retries, elects and stops within the time limits of the contract and the plan.
+   */
   readonly keepsTimeLimits: boolean;
   /**
-   * It compacts its log only if it lists `snapshot`, and then after the plan's `snapshotEntries`. Its disk usage and
-   * its traffic stay within the contract's bounds.
+   * The node compacts its log only if it lists `snapshot`, and then after the plan's `snapshotEntries`. Its
+   * disk usage and its traffic stay within the contract's bounds.
    */
   readonly keepsSizeLimits: boolean;
-  /** It has compare-and-set, and stores every key and value unchanged. An empty value differs from a missing key. */
+  /**
+   * The node has compare-and-set, and stores every key and value unchanged. An empty value differs from a
+   * missing key.
+   */
   readonly hasFullRegisters: boolean;
   /** A follower forwards a request, or refuses it and names the leader that it knows. It fails in no other way. */
   readonly forwardsOrRedirects: boolean;
@@ -27,22 +35,27 @@ export interface Guarantees {
   readonly readsFromAnyMajority: boolean;
   /** The nodes whose reads may be behind. Those of the others are linearizable. */
   readonly localReads: LocalReads | 'none';
-  /** It commits only on more than half of the voters. With flexible quorums, exactly half are enough. */
+  /**
+   * The node commits only on more than half of the voters. With flexible quorums, exactly half are enough.
+   */
   readonly commitsOnMajority: boolean;
-  /** It becomes ready without reaching a peer. */
+  /** The node becomes ready without reaching a peer. */
   readonly startsAlone: boolean;
-  /** It runs before it is added and after it is removed. Otherwise it may exit then, or the lab stops it. */
+  /**
+   * The node runs before it is added and after it is removed. Otherwise it may exit then, or the lab stops
+   * it.
+   */
   readonly runsAsNonMember: boolean;
   /**
-   * It carries out every valid membership change and transfer as the contract says, and responds when that is done.
-   * A request that it rejects has no effect.
+   * The node carries out every valid membership change and transfer as the contract says, and responds when
+   * that is done. A request that it rejects has no effect.
    */
   readonly completesAdminRequests: boolean;
   /** A majority makes progress while some of its links are cut, which takes pre-vote and check-quorum. */
   readonly survivesPartialPartitions: boolean;
 }
 
-/** Those of a node that implements `docs/reference/contract.md`. */
+/** The guarantees of a node that implements `docs/reference/contract.md`. */
 export const contractGuarantees: Guarantees = {
   usesLabProtocols: true,
   reportsExactStatus: true,
@@ -59,7 +72,7 @@ export const contractGuarantees: Guarantees = {
   survivesPartialPartitions: false,
 };
 
-/** Those of any correct Raft store, which declares nothing. */
+/** The guarantees of any correct Raft store, which declares nothing. */
 export const raftGuarantees: Guarantees = {
   usesLabProtocols: false,
   reportsExactStatus: false,

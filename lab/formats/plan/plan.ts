@@ -181,7 +181,7 @@ export const planSchema = z.strictObject({
    * The steps of the plan. The limit is this high because a generated plan has about 5,000 steps per hour.
    */
   schedule: z.array(stepSchema).max(200_000),
-  /** These run one after another, while no step with a fixed time does. */
+  /** The scenarios run one after another, while no step with a fixed time does. */
   scenarios: z.array(scenarioSchema).optional(),
   /** The scenarios of the core that this cluster cannot run. */
   omittedScenarios: z.array(z.strictObject({ name: z.string(), reason: z.string() })).optional(),

@@ -29,7 +29,7 @@ export interface ExecutedLine extends SourceLine {
 export interface Caused {
   /** The line that did it, if that is known. */
   readonly at?: SourceLine | undefined;
-  /** The position of that line in the event's `lines`, if they are in order. */
+  /** The position of the line `at` in the event's `lines`, if they are in order. */
   readonly position?: number | undefined;
 }
 
@@ -86,7 +86,7 @@ export interface RecordedEvent {
 
 /** A line of another function, which may have caused what the marked line did. */
 export interface Lead extends Caused {
-  /** It returned a value, wrote `path`, or only ran in the same event. */
+  /** Whether the line returned a value, wrote `path`, or only ran in the same event. */
   readonly kind: 'result' | 'writer' | 'ran';
   readonly at: SourceLine;
   /** Undefined if it ran before the first of `events`. */

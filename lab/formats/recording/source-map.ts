@@ -10,7 +10,7 @@ export type ServiceApi = (typeof serviceApis)[number];
 export const sourceMapSchema = z.object({
   /** The import path of the student's package. The file names in its stack traces begin with it. */
   packagePath: z.string(),
-  /** Their paths from that package. */
+  /** The paths of the student's files, relative to `packagePath`. */
   files: z.array(z.string()),
   /** Set for a key-value service, whose `packagePath` is the parent of its packages. `raft` is one of those. */
   service: z.object({ api: z.enum(serviceApis), raft: z.string() }).optional(),

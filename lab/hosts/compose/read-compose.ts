@@ -24,7 +24,7 @@ const mebibytesMax = 1;
 const keysMax = 5_000;
 const servicesMax = 200;
 const ignoredKeys = ['sysctls', 'read_only', 'dns', 'ipc', 'mem_limit', 'cpus', 'runtime', 'userns_mode'];
-/** These would reach outside the service's container, or run commands that the lab does not run. */
+/** The keys that would reach outside the service's container, or run commands that the lab does not run. */
 const unsupportedKeys = [
   'privileged',
   'devices',

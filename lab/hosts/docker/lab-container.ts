@@ -37,8 +37,8 @@ export class LabContainer extends GenericContainer {
     this.createOpts.Image = image;
     this.#engine = engine;
     this
-      // Without this, Testcontainers would start its reaper, Ryuk, which listens on all interfaces and removes
-      // whatever a client names. The lab's watchdog removes leftovers instead.
+      // With automatic cleanup, Testcontainers would start its reaper, Ryuk, which listens on all interfaces
+      // and removes whatever a client names. The lab's watchdog removes leftovers instead.
       .withAutoCleanup(false)
       .withWaitStrategy(new NoWait())
       .withNetworkMode('none')

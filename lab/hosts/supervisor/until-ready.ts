@@ -25,7 +25,9 @@ export interface ReadinessOptions {
   /** Returns the node's last output, for the error. */
   readonly output: () => string;
   readonly guarantees: Guarantees;
-  /** While this holds, the timeout does not run for a node that needs its peers to start. */
+  /**
+   * While the cluster lacks a majority, the timeout does not run for a node that needs its peers to start.
+   */
   readonly lacksMajority?: (() => boolean) | undefined;
   readonly whyUnreachable?: () => string | undefined;
   /** Returns the total time that processes on this machine have waited for a CPU. */

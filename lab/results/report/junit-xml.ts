@@ -5,8 +5,8 @@ export interface JunitCase {
   readonly name: string;
   readonly outcome: 'passed' | 'failure' | 'error' | 'skipped';
   /**
-   * These three fields describe a test case that did not pass. `type` is a one-word category, `message` is
-   * one sentence, and `text` is the full evidence.
+   * `type`, `message` and `text` describe a test case that did not pass. `type` is a one-word category,
+   * `message` is one sentence, and `text` is the full evidence.
    */
   readonly type?: string;
   readonly message?: string;

@@ -16,7 +16,10 @@ export const tutorialPath = 'tutorial/';
 export interface Tutorial {
   /** Returns the text of each file, by its path. It is called for the first request. */
   readonly files: () => Promise<ReadonlyMap<string, string>>;
-  /** It is called for each request, so that Pyodide can be installed while the server runs. */
+  /**
+   * Returns Pyodide's folder. It is called for each request, so that Pyodide can be installed while the
+   * server runs.
+   */
   readonly pyodideFolder: () => string | undefined;
 }
 

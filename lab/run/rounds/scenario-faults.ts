@@ -22,7 +22,7 @@ interface OpenFault {
   readonly id: string;
   readonly ending: Ending;
   readonly label: string | undefined;
-  /** Its target, as written and as resolved. */
+  /** The fault's target, as written and as resolved. */
   readonly words: readonly string[];
   readonly nodes: readonly NodeId[];
 }

@@ -15,7 +15,7 @@ export interface WaitAction {
   nodes?: Nodes;
   /** The receivers of traffic. `nodes` are its senders. */
   to?: Nodes;
-  /** Without it, `prints` waits for a new kind of line. */
+  /** Without a pattern, `prints` waits for a new kind of line. */
   pattern?: string;
   bytes?: number;
   chunks?: number;

@@ -29,7 +29,7 @@ const missedMoves: readonly FaultMove[] = [
       if (membershipMove.write(episode) !== undefined) episode.add('wait done within 3 timeouts');
     },
   },
-  // Its timers expire.
+  // The absent node's timers expire.
   { write: (episode) => episode.sleep(2) },
 ];
 

@@ -67,7 +67,7 @@ function responseAfterReelection(walk: EventWalk): void {
   episode.add(release, readmit);
 }
 
-/** These test the event's own RPC: whether it may arrive late, and whether its effect is durable. */
+/** The moves that test the event's own RPC: whether it may arrive late, and whether its effect is durable. */
 export const rpcMoves: readonly EventMove[] = [
   ...crashes,
   { kinds: ['message'], weight: 3, write: lateResponse },

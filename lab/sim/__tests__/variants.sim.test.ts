@@ -16,7 +16,10 @@ const short = { nodes: 3, durationMs: 6_000, rate: 30 };
 /** The number of seeds to try. It is generous, because some variants differ only in rare situations. */
 const seedsMax = 40;
 
-/** These rarely or never differ in a simulated cluster. Their tests are below, and in `node/variants/`. */
+/**
+ * The variants that rarely or never differ in a simulated cluster. Their tests are below, and in
+ * `node/variants/`.
+ */
 const testedDirectly = [
   'fixed-timeouts',
   'term-zero-is-local',

@@ -62,7 +62,7 @@ export interface RecordedWrite {
   readonly node: { readonly id: NodeId };
   readonly key: string;
   readonly value: string;
-  /** The writes of its key that had been acknowledged when it was sent. */
+  /** The writes of the same key that had been acknowledged when this one was sent. */
   readonly replaces: readonly RecordedWrite[];
   outcome: 'open' | 'acknowledged' | 'rejected' | 'unknown';
 }

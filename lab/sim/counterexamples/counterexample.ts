@@ -25,7 +25,7 @@ export type Counterexample = HarmOfTopic & {
         readonly events: readonly string[];
         readonly location: SourceLocation | undefined;
         readonly logs: NodeLogs;
-        /** Its mark is the event at which the harm shows. A repeat has none. */
+        /** The recording's mark is the event at which the harm shows. A repeat has none. */
         readonly recording?: Recording | undefined;
         /** For each sentence of `events`, how many events of the recording come before it. */
         readonly positions?: readonly number[];

@@ -125,7 +125,7 @@ const rulesByName: Readonly<Record<Topic, Record<string, readonly RaftRuleName[]
   },
 };
 
-/** These are no tests of their own: whether they reach their state depends too much on the design. */
+/** The races are no tests of their own: whether they reach their state depends too much on the design. */
 const rulesOfRaces: Partial<typeof rulesByName> = {
   election: {
     'stalled-winner': ['elected-by-quorum', 'one-leader-a-term'],

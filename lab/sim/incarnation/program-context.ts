@@ -23,7 +23,10 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 
 export interface ProgramRunOptions {
-  /** Its seed also determines the schedule of the goroutines, the network and the nodes' random numbers. */
+  /**
+   * The plan's seed also determines the schedule of the goroutines, the network and the nodes' random
+   * numbers.
+   */
   readonly plan: Plan;
   /** Defaults to the conditions that are generated from the plan's seed. */
   readonly conditions?: SimulatedConditions | undefined;

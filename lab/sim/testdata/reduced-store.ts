@@ -12,7 +12,7 @@ import { ReferenceCluster } from '../reference/reference-cluster.ts';
 import { raftGuarantees } from '../../formats/history/guarantees.ts';
 
 export interface StoreTraits {
-  /** The fields of its status. By default, it has none. */
+  /** The fields of the store's status. By default, it has none. */
   readonly reports?: readonly ('role' | 'leader' | 'term')[];
   readonly features?: Status['features'];
   /** How a follower responds. By default, it forwards the request. */

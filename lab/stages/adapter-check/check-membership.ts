@@ -40,7 +40,8 @@ export async function checkMembership(
     await change(probe, 'add', added, voters, [...voters, added]);
     await change(probe, 'remove', removed, [...voters, added], [...kept, added]);
   }
-  // These are a majority only if the new node votes. With an odd size, the removal must have happened too.
+  // The chosen nodes are a majority only if the new node votes. With an odd size, the removal must have
+  // happened too.
   const majority = [...new Set([added, kept.find((node) => node === leader) ?? added, ...kept])].slice(
     0,
     Math.floor(voters.length / 2) + 1,

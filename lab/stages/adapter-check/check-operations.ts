@@ -35,7 +35,10 @@ const retryMs = 100;
 const promotionPausesMs = [0, 1_000, 2_000, 4_000, 8_000, 30_000];
 /** A few heartbeats, in which a follower learns of the preceding write. */
 const visibleDelayMs = 200;
-/** These mean a wrong request. They get some time all the same, because a server may add its routes late. */
+/**
+ * The HTTP statuses that mean a wrong request. They get some time all the same, because a server may add its
+ * routes late.
+ */
 const wrongRequestStatuses = [401, 404, 405, 415, 501];
 
 /** No workload uses these keys. Like a workload's, they have only letters and digits. None is a prefix of another. */

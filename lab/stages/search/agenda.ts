@@ -156,7 +156,7 @@ export class Agenda {
         ? !this.unfitSizes.has(voters.length)
         : voters.length === fit.voters && nodes.length - voters.length <= fit.spares;
     if (this.#pending.length > 0) {
-      // Without this, the last cluster would start for a scenario that no other one fits.
+      // Prefer a scenario that fits no other cluster. Otherwise the last cluster would have to start for it.
       const ofOtherSize = fit === undefined && this.#bookings.size > 1;
       const episode =
         this.#pending.find((each) => ofOtherSize && !this.#hasClusterFor(each)) ??

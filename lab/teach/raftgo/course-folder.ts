@@ -39,7 +39,9 @@ export interface CourseFolder {
 export interface Service {
   readonly folder: string;
   readonly api: ServiceApi;
-  /** The files of its package, and of the student's other packages that it imports, except the Raft. */
+  /**
+   * The files of the service's package, and of the student's other packages that it imports, except the Raft.
+   */
   readonly files: readonly SourceFile[];
 }
 

@@ -17,7 +17,7 @@ interface Method {
   readonly body: string;
   /** The fields and methods of the receiver that the body uses. */
   readonly uses: readonly string[];
-  /** The text of its file. */
+  /** The text of the method's file. */
   readonly file: string;
 }
 

@@ -34,7 +34,7 @@ export class StepStages {
     return this.#stop?.step;
   }
 
-  /** The substep of that step that did not pass. */
+  /** The substep of `next` that did not pass. */
   get nextSubstep(): Substep | undefined {
     return this.#stop?.substep;
   }

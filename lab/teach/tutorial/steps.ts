@@ -49,7 +49,7 @@ const tutorialSchema = z.strictObject({
 });
 
 export interface TutorialStep extends Readonly<z.infer<typeof stepSchema>> {
-  /** Such as `2.3`. */
+  /** The step's number, such as `2.3`. */
   readonly id: string;
   readonly lab: number;
   /** The step's section, relative to the lab's folder. */

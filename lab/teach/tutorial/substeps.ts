@@ -6,7 +6,7 @@ import { electionSubsteps } from '../../conformance/cases/tutorial-substeps/elec
 import type { SubstepDefinition } from '../../conformance/cases/tutorial-substeps/substep.ts';
 
 export interface Substep extends Pick<TutorialStep, 'title' | 'link'> {
-  /** Such as `1.1a`. */
+  /** The substep's number, such as `1.1a`. */
   readonly id: string;
   readonly testCase: TestCase;
 }

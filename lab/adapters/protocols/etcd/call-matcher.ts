@@ -38,7 +38,8 @@ export class CallMatcher {
   match(from: NodeId, to: NodeId, message: RaftpbMessage): CallOrResponse | undefined {
     this.#configurations.setName(message.from, from);
     this.#configurations.setName(message.to, to);
-    // These frequent messages respond to no recorded RPC, and would each search all RPCs of their link.
+    // Proposals and read index responses are frequent, respond to no recorded RPC, and would each search all
+    // RPCs of their link.
     if (message.type === types.prop || message.type === types.readIndexResp) return undefined;
     const call = this.#callIn(message);
     // Skip ReadIndex requests, because they carry no term.

@@ -22,7 +22,7 @@ export interface SmallUpdate extends Timed {
 
 export interface SmallRead extends Timed {
   readonly node: string;
-  /** It must show what had ended before this time. */
+  /** The read must reflect every write that had ended before this time. */
   readonly since: number;
   readonly value: string | null;
 }

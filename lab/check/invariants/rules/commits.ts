@@ -212,8 +212,9 @@ export function checkCommittedEntryKept(node: NodeId, facts: CommittedLog): Viol
   switch (facts.kind) {
     case 'truncation': {
       const { fromIndex, committed, log } = facts;
-      // This is a violation only if the deleted entry had the same term as the committed entry. A node can
-      // learn that an index is committed while its disk still holds an older, conflicting entry there.
+      // A truncation is a violation only if the deleted entry had the same term as the committed entry. A
+      // node can learn that an index is committed while its disk still holds an older, conflicting entry
+      // there.
       if (fromIndex > committed.index || log.termAt(committed.index) !== committed.term) return undefined;
       return fail(`deleted entry ${fromIndex}, although its commit index was ${committed.index}`);
     }

@@ -121,7 +121,8 @@ function checkCommitOfLeader(
   const { node, term, index, entryTerm = 0, voterConfig, previousConfig } = mark;
   const entry = { index, term: entryTerm };
   if (entryTerm < term) {
-    // This is no violation if the index was already committed in an earlier term.
+    // Committing an entry of an earlier term is no violation if its index was already committed in an earlier
+    // term.
     if (index > committedInEarlierTerms) report(checkCommitInOwnTerm(node, term, entry), mark, [mark]);
     return;
   }

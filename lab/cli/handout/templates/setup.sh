@@ -55,7 +55,7 @@ for language in "${languages[@]}"; do
     java) install_packages openjdk-17-jdk-headless ;;
     python) install_python ;;
     rust) install_rust ;;
-    typescript) ;; # It runs on the lab's Node.
+    typescript) ;; # TypeScript runs on the lab's Node.
   esac
 done
 

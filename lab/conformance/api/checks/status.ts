@@ -180,7 +180,7 @@ export const statusChecks = inSection({ section: 'status', runsWithNodesDown: tr
   },
 ]);
 
-/** These run last, and examine the `/status` responses that all earlier checks received. */
+/** The checks that run last, and examine the `/status` responses that all earlier checks received. */
 export const monotonicChecks: readonly ApiCheck[] = [
   {
     name: 'status-never-goes-back',

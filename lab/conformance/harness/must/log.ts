@@ -46,7 +46,7 @@ async function notVoteWithout(harness: Harness, entry: Position, when: string): 
   judge.throwIfViolated();
   const call = urgentVoteRequest(harness, peers.newTerm(), initial);
   const response = await peers.whileIsolated(() => peers.call('n5', call));
-  // This replaces the judge's own violation, which would blame the rule for votes instead of the lost entry.
+  // Replace the judge's own violation, which would blame the rule for votes instead of the lost entry.
   if (isGrant(response))
     judge.violation = violation(
       { granted: response },

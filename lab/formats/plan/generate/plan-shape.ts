@@ -54,7 +54,7 @@ export const simulatedLimits: PlanLimits = {
 
 /** A round takes about this many election timeouts. */
 const roundTimeouts = 7;
-/** This keeps an episode's text within a few megabytes. */
+/** The limit on rounds keeps an episode's text within a few megabytes. */
 const roundsMax = 2_000;
 
 /** More entries than any run writes. A student may have written the compaction, but not yet the transfer. */

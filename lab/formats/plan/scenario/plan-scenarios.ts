@@ -64,7 +64,10 @@ export function faultsOf(scenario: Scenario): Fault[] {
   return basicActions(scenario).flatMap((action) => (action.kind === 'inject' ? action.fault : []));
 }
 
-/** Such a scenario has no state to reach, so it runs even if the nodes lack the feature for some of its lines. */
+/**
+ * A scenario whose actions are all optional has no state to reach, so it runs even if the nodes lack the
+ * feature for some of its lines.
+ */
 export function onlyTries({ actions }: Scenario): boolean {
   return actions.every(({ kind, isOptional }) => isOptional || kind === 'sleep' || kind === 'quiet');
 }

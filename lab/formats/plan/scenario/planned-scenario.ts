@@ -4,7 +4,7 @@ import { compiledFields } from './compiled-fields.ts';
 
 export const scenarioSchema = z.strictObject({
   name: z.string().min(1).max(64),
-  /** Its lines. The plan's fields take the place of its settings. */
+  /** The scenario's lines. The plan's fields take the place of its settings. */
   text: z.string(),
   /** Set if every default run has this scenario, whatever its seed. */
   isCore: z.literal(true).optional(),
@@ -16,7 +16,10 @@ export const scenarioSchema = z.strictObject({
   untilMs: z.int().min(0).optional(),
   /** Set if the run can pass although the scenario misses its state. A search sums up the coverage of all its runs. */
   mayMiss: z.literal(true).optional(),
-  /** The start of its faults' ids, which also seed its random choices. Default: `r1.` for the first, and so on. */
+  /**
+   * The start of the scenario's fault ids, which also seed its random choices. Default: `r1.` for the first,
+   * and so on.
+   */
   idPrefix: z.string().min(1).max(32).optional(),
   /** The id of the step that follows it. By default, it follows all steps. */
   before: z.string().optional(),

@@ -25,7 +25,7 @@ export async function requireBoundVolumes(
   const [name, labels] = [`raft-lab-${runId}-bound`, labelsOf(runId)];
   await shell('mkdir -p "$1/marker"', directory);
   try {
-    // If this fails, both are removed with the run.
+    // If the probe fails, its volume and its container are removed with the run.
     await engine.createVolume({ Name: name, Labels: labels, DriverOpts: boundTo(directory) });
     const container = await engine.createContainer({
       Image: image,

@@ -1,7 +1,9 @@
 /** A short recording of two nodes with unusual field names, in which n2 keeps an entry that conflicts with n1's. */
 import type { RecordedEvent, Recording, Value, Write } from '../../../formats/recording/recording.ts';
 
-/** It is a comment, a field's name and value, a part of a message, and a print. */
+/**
+ * Markup that the recording uses as a comment, a field's name and value, a part of a message, and a print.
+ */
 export const markupText = `"'><img src=x></script>`;
 
 const file = 'raft.ts';

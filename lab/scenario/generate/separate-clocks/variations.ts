@@ -33,7 +33,10 @@ function somePoint(random: Random): string {
   return point.endsWith('lock') || random.chance(0.3) ? `${point} ${random.int(1, ordinalMax)}` : point;
 }
 
-/** These keep the idea of a scenario, and fit it to another design. Each applies to a share of all its lines. */
+/**
+ * The variations that keep the idea of a scenario, and fit it to another design. Each applies to a share of
+ * all its lines.
+ */
 export const adjustments: readonly Variation[] = [
   {
     matches: /\d+ round-trip/,

@@ -18,7 +18,7 @@ export interface ClerkCall {
     readonly value: string;
     readonly version: number | undefined;
   };
-  /** There is no common clock, so these count the calls and returns of the run. */
+  /** There is no common clock, so `call` and `return` count the calls and returns of the run. */
   readonly call: number;
   return: number;
   result?: ClerkResult;

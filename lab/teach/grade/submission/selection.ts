@@ -35,7 +35,7 @@ export interface SubmissionFiles {
   readonly selectedFile: string | undefined;
   /** The candidates that were not selected, each with the reason if known. */
   readonly others: readonly string[];
-  /** Those of the others that the student may have meant instead. */
+  /** The unselected candidates that the student may have meant instead. */
   readonly rivals?: readonly string[];
   /** Set for a node that was chosen by content. */
   readonly work?: SubmittedWork;

@@ -39,7 +39,9 @@ export const submissionRecordSchema = z.strictObject({
   doubt: z.string().exactOptional(),
   /** Who gets the grade, if the export says so. A group has several students. */
   students: z.array(studentSchema).readonly().exactOptional(),
-  /** Its folder on the machine that graded it, for replay commands. Earlier releases stored none. */
+  /**
+   * The submission's folder on the machine that graded it, for replay commands. Earlier releases stored none.
+   */
   directory: z.string().optional(),
 });
 export type SubmissionRecord = z.infer<typeof submissionRecordSchema>;

@@ -47,7 +47,7 @@ export async function gradedTestbed(
   const { manifest } = submission;
   // The API checks also test the node's HTTP server.
   const simulator = task.kind === 'contract' ? undefined : await gradedSimulator(cleanup, node, task, copy);
-  // It gets no threads, because the other cores grade other submissions.
+  // The testbed gets no threads, because the other cores grade other submissions.
   const testbed = await testbedOf(
     node,
     simulator === undefined || 'reason' in simulator ? simulator : localHost(node, simulator),

@@ -67,7 +67,7 @@ const diagnosisSchema = z.strictObject({
   source: z.string().optional(),
   /** Set if no evidence names that line: it is only where the viewer opens. */
   isSourceSuggested: z.literal(true).optional(),
-  /** That line and its neighbours, from `excerptLines`. */
+  /** The source line and its neighbours, from `excerptLines`. */
   excerpt: z.array(z.string()).optional(),
   /** What led to the failure, as sentences. */
   events: z.array(z.string()).optional(),

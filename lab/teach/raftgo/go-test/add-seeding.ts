@@ -12,7 +12,10 @@ const callMethod = /^func\s*\(\w+ \*ClientEnd\)\s*Call\([^)]*\)[^{]*\{/m;
 const serverCheck =
   /^(func \(\w+ \*Network\) [pP]rocessReq\(.*\{)((?:(?!\n\})[^])*time\.After\()(100 \* time\.Millisecond)/m;
 
-/** It does not import `seeded`, which differs between solutions, so that Go can cache the network and the tester. */
+/**
+ * The addition to `labrpc` does not import `seeded`, which differs between solutions, so that Go can cache
+ * the network and the tester.
+ */
 const networkAdditions = `package labrpc
 
 import "time"

@@ -129,7 +129,7 @@ export interface Combination {
   readonly changedSupport: Files;
   /** The names of the tester's files whose code differs in the student's folder. */
   readonly changedTester: readonly string[];
-  /** The paths of its sources are relative to the combined module. */
+  /** The paths of the data's sources are relative to the combined module. */
   readonly data: CourseDataFiles | undefined;
 }
 

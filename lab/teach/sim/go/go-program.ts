@@ -13,7 +13,7 @@ import { OutputCollector } from '../../../sim/incarnation/node-output.ts';
 import { ProgramExit } from '../../../sim/incarnation/program-exit.ts';
 import { wasm, type WasmModule } from './web-assembly.ts';
 
-/** It can be posted to a worker, which then shares the compiled code. */
+/** A compiled program can be posted to a worker, which then shares the compiled code. */
 export interface GoProgram extends SourceMap, CompiledModule {
   /** The conventions of the student's Raft, as `labrpc.Learn` saved them. Empty if that Raft crashed. */
   readonly traits: string;

@@ -4,7 +4,7 @@ import type { EndpointRequest } from '../../../adapters/endpoint.ts';
 import type { Fields, Value } from '../../../formats/recording/recording.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 
-/** Without its field `now`. */
+/** An event for a guest, without its field `now`. */
 export type GuestEvent = { readonly event: string } & Readonly<Record<string, unknown>>;
 
 /** What comes before this character in a guest's output is a print. */

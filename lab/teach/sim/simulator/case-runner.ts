@@ -27,7 +27,7 @@ export interface RunnerOptions {
   readonly program: SimulatedProgram;
   readonly unfinished: UnfinishedNode | undefined;
   readonly work: SuiteWork;
-  /** If it is set, the clusters record stacks, and are added to it. */
+  /** If the list is given, the clusters record stacks, and are added to it. */
   readonly traced?: ProgramCluster[] | undefined;
 }
 

@@ -9,7 +9,7 @@ export interface CodeChange {
 }
 
 interface Declaration {
-  /** Its first words, such as `def tick`. They stay the same when it changes. */
+  /** The declaration's first words, such as `def tick`. They stay the same when its body changes. */
   readonly name: string;
   readonly isInClass: boolean;
   readonly text: string;

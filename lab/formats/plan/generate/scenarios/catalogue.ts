@@ -75,7 +75,10 @@ function electionsBeforeRepair(nodes: number, abilities: Abilities): ScenarioSou
   return states.map((state) => builtIn(`${state}/leader-loss`, {}, adaptationsFor(nodes, abilities)[state]));
 }
 
-/** These take a store long, or show little without its messages and sessions. It gets them if the core leaves time. */
+/**
+ * The scenarios that take a store long, or show little without its messages and sessions. A store gets them
+ * if the core leaves time.
+ */
 export const optionalForStores: readonly string[] = [
   'missed-change/disconnect',
   'took-snapshot/kill',

@@ -35,7 +35,7 @@ const usualMs = { action: 10, restart: 500, 'fall-behind': 1_000 };
 /** Collects the scenarios that a cluster can run. */
 export class Chooser {
   readonly chosen: PlannedScenario[] = [];
-  /** The kinds of their faults. */
+  /** The kinds of faults in the chosen scenarios. */
   readonly kinds = new Set<FaultKind>();
   /** The estimated time of the chosen scenarios. */
   lengthMs = 0;

@@ -20,7 +20,7 @@ export interface BugEvidence {
   readonly rule: string | undefined;
   readonly severity: Severity;
   readonly symptom?: 'crash' | 'timeout' | undefined;
-  /** The position of its part in the rubric. */
+  /** The position of the failure's part in the rubric. */
   readonly part: number;
   readonly score: ItemScore;
 }

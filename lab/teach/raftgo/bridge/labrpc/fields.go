@@ -88,7 +88,7 @@ func (f field) hint() (name, meaning string) {
 	return "", ""
 }
 
-// These cache the results and the patterns of matches, which runs for every message.
+// matched and compiled cache the results and the patterns of matches, which runs for every message.
 var matched, compiled sync.Map
 
 func (f field) matches(pattern string) bool {

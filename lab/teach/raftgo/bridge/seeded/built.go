@@ -5,5 +5,6 @@ package seeded
 // ownFiles has the paths of the student's files, as stack traces spell them.
 var ownFiles = map[string]bool{}
 
-// These point to the hooks that lab/teach/raftgo/go-test/native-runtime.ts adds to the standard library.
+// onEncode and onWrite point to the hooks that lab/teach/raftgo/go-test/native-runtime.ts adds to the
+// standard library.
 var onEncode, onWrite = new(func(int)), new(func(int))

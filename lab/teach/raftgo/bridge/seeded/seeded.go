@@ -56,7 +56,7 @@ func init() {
 		var stats runtime.MemStats
 		for live := uint64(0); ; {
 			time.Sleep(tick)
-			// After this, no other goroutine can run, so a collection cannot change the order of
+			// After Gosched, no other goroutine can run, so a collection cannot change the order of
 			// goroutines. Added prints therefore change nothing, although they create garbage.
 			runtime.Gosched()
 			if time.Since(began) > time.Duration(minutes)*time.Minute {

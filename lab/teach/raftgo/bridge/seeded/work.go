@@ -62,7 +62,8 @@ const (
 	// After a flood the network stays slow, because a fast one would only carry more of it.
 	floodRPCs    = 15000
 	floodLatency = 10 * time.Millisecond
-	// It is also slow while the code encodes this much. Otherwise logs would grow faster than on any real machine.
+	// The network is also slow while the code encodes this much. Otherwise logs would grow faster than on any
+	// real machine.
 	byteInterval = 200 * time.Nanosecond
 	floodBytes   = 20 << 20
 )

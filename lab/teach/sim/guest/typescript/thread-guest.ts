@@ -105,7 +105,7 @@ export class ThreadGuest implements Guest {
       onLoop: this.#requireTime,
       onCall: () => {
         if (++calls < callsPerClockReading) return;
-        // Once this has thrown, every further call throws too.
+        // Once `#requireTime` has thrown, every further call throws too.
         this.#requireTime();
         calls = 0;
       },

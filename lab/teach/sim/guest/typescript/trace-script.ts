@@ -70,7 +70,7 @@ function resultOf(node: AnyNode, ancestors: readonly AnyNode[]): Node | null | u
 }
 
 function traceFunction(node: AnyNode & FunctionNode, wrap: Wrap, hook: (node: AnyNode) => string): void {
-  // These return to their caller before they end.
+  // Generators and async functions return to their caller before they end.
   if (node.generator || node.async) return;
   const { body } = node;
   const enter = `${tracer}.enter();try{`;

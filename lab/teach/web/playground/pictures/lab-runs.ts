@@ -18,7 +18,7 @@ export interface LabRun {
 }
 
 const voters = ['n1', 'n2', 'n3'];
-/** These switch off optimizations that the course does not teach. */
+/** The variants that switch off optimizations that the tutorial does not teach. */
 export const labVariants = ['no-pre-vote', 'no-commit-notifications', 'keeps-no-trailing-entries'];
 export const labSetup = { rate: 0, voters };
 

@@ -51,7 +51,7 @@ const colours = HighlightStyle.define([
 /** Marks a change that the student did not type. */
 const external = Annotation.define<true>();
 
-/** Its value is the start of the line. */
+/** The effect that marks a line. Its value is the start of the line. */
 const markLine = StateEffect.define<number | undefined>();
 const markedLine = StateField.define({
   create: () => Decoration.none,

@@ -12,7 +12,7 @@ import { html, render } from 'lit-html';
 import type { Description, TextEdit } from '../type-protocol.ts';
 import type { TypeClient } from './type-client.ts';
 
-/** They are warnings, because the code runs in spite of them. */
+/** Type errors are shown as warnings, because the code runs in spite of them. */
 export async function typeDiagnostics(types: TypeClient, source: string): Promise<Diagnostic[]> {
   return ((await types.ask('problems', source)) ?? []).map(({ fixes, ...problem }) => ({
     ...problem,
