@@ -15,11 +15,8 @@ function isOnPath(program = ''): boolean {
 const findCommand = (): string =>
   process.env.RAFT_LAB_COMMAND ?? (isOnPath(process.argv[1]) ? 'raft-lab' : 'npx raft-lab');
 
-/**
- * The command by which the user starts the lab, so that printed commands can be copied and run. The annotation lets a
- * bundle for a browser leave it out.
- */
-export const labCommand = /* @__PURE__ */ findCommand();
+/** The command by which the user starts the lab, so that printed commands can be copied and run. A browser has no process. */
+export const labCommand = 'process' in globalThis ? findCommand() : 'raft-lab';
 
 /** Returns the command that replays a stored run or a reproducer file. */
 export function replayCommand(path: string): string {
