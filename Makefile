@@ -117,7 +117,7 @@ bench: ## run the benchmark NAME=, or list the benchmarks
 ifneq ($(and $(NAME),$(origin NAME)),command line)
 	@awk -v groups=Benchmarks -v prefix=bench- -f tools/make-help.awk bench/targets.mk
 else
-	$(if $(filter-out $(BENCHMARKS),$(NAME)),$(error There is no benchmark "$(NAME)". "make bench" lists them))
+	$(if $(filter-out $(BENCHMARKS) $(FORMER_BENCHMARKS),$(NAME)),$(error There is no benchmark "$(NAME)". "make bench" lists them))
 	@$(MAKE) --no-print-directory $(addprefix bench-,$(NAME))
 endif
 

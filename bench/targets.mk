@@ -111,3 +111,15 @@ bench-explanations: $(TOOLS) ## score the rules, links and marks of failures; OP
 .PHONY: bench-stores
 bench-stores: $(RUNTIME) ## run a default verify on released stores, and print its verdict, work, time and memory; STORES= OPTIONS= CACHE= OUT= LAB= INSTALL_ONLY=1
 	$(RUN_TS) bench/stores/run.ts $(if $(STORES),--stores $(STORES)) $(if $(CACHE),--cache $(CACHE)) $(if $(OUT),--out $(OUT)) $(if $(LAB),--lab $(LAB)) $(if $(INSTALL_ONLY),--install-only) -- $(OPTIONS)
+
+# The target of a deleted benchmark runs it in the last release that had it.
+FORMER_BENCHMARKS := containers disks links scenarios storage-bugs student-bugs tutorial-mutation
+FORMER_RELEASE := 4b30e0a2
+FORMER_CHECKOUT := .cache/release-$(FORMER_RELEASE)
+.PHONY: $(addprefix bench-,$(FORMER_BENCHMARKS))
+$(addprefix bench-,$(FORMER_BENCHMARKS)):
+	@echo 'make $@ measures release $(FORMER_RELEASE), not this checkout. "make bench" lists the current benchmarks.' >&2
+	@git cat-file -e $(FORMER_RELEASE) 2> /dev/null || { echo 'This clone lacks that commit. Run: git fetch --unshallow' >&2; exit 1; }
+	@[ -d $(FORMER_CHECKOUT) ] || git clone --quiet --no-checkout . $(FORMER_CHECKOUT)
+	@git -C $(FORMER_CHECKOUT) checkout --quiet $(FORMER_RELEASE)
+	@make --no-print-directory -C $(FORMER_CHECKOUT) $@
