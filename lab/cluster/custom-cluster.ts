@@ -32,14 +32,10 @@ export type CreateCustomCluster = (options: ClusterOptions) => Promise<CustomClu
 /** Adds fallbacks for the missing methods to the cluster, and returns it. */
 export function withFallbacks(cluster: CustomCluster): Cluster {
   const nothing = (): Promise<void> => Promise.resolve();
-  const former: { readonly steadyPower?: string | undefined; readonly survivesPartialPartitions?: boolean } =
-    cluster;
+  const former: { readonly steadyPower?: string | undefined } = cluster;
   const cause = 'steadyPower' in former ? former.steadyPower : 'this cluster does not support power cuts';
   const substitutes: Pick<Cluster, AddedMembers | 'guarantees'> = {
-    guarantees: recordedGuarantees({
-      hasAdapter: cluster.hasAdapter,
-      survivesPartialPartitions: former.survivesPartialPartitions,
-    }),
+    guarantees: recordedGuarantees(cluster),
     endpoint(node, via) {
       const before: { readonly door?: DeprecatedEndpointMethod } = cluster;
       if (before.door === undefined) throw new TypeError('a cluster needs the method endpoint()');

@@ -10,8 +10,8 @@ import { testOnLinux } from '../../support/testing/test-with.ts';
 import { withVariables } from '../../support/testing/with-variables.ts';
 import { folder, interruptAt, raftLab, testSingleNode } from '../testdata/command-line.ts';
 
-const hook = pathToFileURL(join(import.meta.dirname, '../testdata/record-modules.mjs'));
-const lab = `${pathToFileURL(join(labRoot, 'lab'))}/`;
+const hook = pathToFileURL(join(import.meta.dirname, '../testdata/record-modules.mjs')).href;
+const lab = `${pathToFileURL(join(labRoot, 'lab')).href}/`;
 
 /** Returns the command's output, and its modules by their paths in `lab/`. */
 async function recorded<Output>(command: (cwd: string) => Promise<Output>) {

@@ -113,7 +113,8 @@ export function recordGuarantees({
 }
 
 type Recorded = Pick<RunSetup, 'declares' | 'localReads'> & {
-  readonly [Field in 'hasAdapter' | 'survivesPartialPartitions']?: boolean | undefined;
+  readonly hasAdapter?: boolean | undefined;
+  readonly survivesPartialPartitions?: boolean | undefined;
 };
 
 /** The inverse of `recordGuarantees`. Up to version 0.9, `hasAdapter` stood for an empty list. */
