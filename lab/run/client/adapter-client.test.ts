@@ -69,6 +69,15 @@ test.each<[string, unknown, unknown]>([
   expect(outcomes[0]).toMatchObject(ofRead as Record<string, unknown>);
 });
 
+test("a bigint in an adapter's result is reported as invalid, and is no error of the lab", async () => {
+  const client = storeClient(endpointOf(() => Promise.resolve({ role: 'leader', term: 2n } as never)));
+  expect(await client.status(new StatusParser(false), timeoutMs)).toMatchObject({
+    body: expect.stringContaining('2n'),
+  });
+  expect(await client.perform({ f: 'read', key: 'a' }, timeoutMs)).toMatchObject({ type: 'info' });
+  expect(await client.digest(timeoutMs)).toHaveProperty('error');
+});
+
 test('a run that has stopped leaves an open write unknown, and sends no further one', async () => {
   const requests = new OpenRequests();
   const client = storeClient(

@@ -54,6 +54,11 @@ function isRefusal(status: number, type: string): boolean {
 const problemSchema = z.compile(z.looseObject({ type: z.string(), leader: z.string().nullish() }));
 export const bodyShownMax = 200;
 
+/** Returns an adapter's result as text for a message. A client library may return a `bigint`, which JSON lacks. */
+export function bodyOf(fields: unknown): string {
+  return JSON.stringify(fields, (_, value: unknown) => (typeof value === 'bigint' ? `${value}n` : value));
+}
+
 export function outcomeOfResponse(request: KeyRequest, response: EndpointResponse): ClientOutcome {
   const { status, body } = response;
   if (status >= 200 && status < 300) return outcomeOfSuccess(request, parseJson(body), response);
@@ -100,7 +105,7 @@ export function outcomeOfSuccess(
 ): ClientOutcome {
   const result = registerOperations.resultIn(request, fields);
   if (!('problem' in result)) return { type: 'ok', answer: result };
-  const { status = 200, body = JSON.stringify(fields) } = response ?? {};
+  const { status = 200, body = bodyOf(fields) } = response ?? {};
   return {
     type: 'info',
     error: `${status} with a body that violates the contract`,
@@ -108,10 +113,7 @@ export function outcomeOfSuccess(
   };
 }
 
-export function digestIn(
-  fields: unknown,
-  body = JSON.stringify(fields),
-): Digest | { readonly error: string } {
+export function digestIn(fields: unknown, body = bodyOf(fields)): Digest | { readonly error: string } {
   const error = `expected { appliedIndex, appliedHash }, found ${body.slice(0, bodyShownMax)}`;
   return digestSchema.safeParse(fields).data ?? { error };
 }

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { partialStatusSchema, statusSchema, type PartialStatus } from '../../formats/history/history.ts';
 import { parseJson } from '../../support/parse-json.ts';
-import { bodyShownMax } from './outcome.ts';
+import { bodyOf, bodyShownMax } from './outcome.ts';
 
 /** A valid status, or what is wrong with an invalid one and how that begins. */
 export type StatusReading =
@@ -33,6 +33,6 @@ export class StatusParser {
     const problem = read.error.issues
       .map(({ path, message }) => `${path.join('.') || 'body'}: ${message}`)
       .join('; ');
-    return { problem, body: (body ?? JSON.stringify(value)).slice(0, bodyShownMax) };
+    return { problem, body: (body ?? bodyOf(value)).slice(0, bodyShownMax) };
   }
 }
