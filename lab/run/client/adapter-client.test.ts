@@ -70,7 +70,9 @@ test.each<[string, unknown, unknown]>([
 });
 
 test("a bigint in an adapter's result is reported as invalid, and is no error of the lab", async () => {
-  const client = storeClient(endpointOf(() => Promise.resolve({ role: 'leader', term: 2n } as never)));
+  const client = storeClient(
+    endpointOf(() => Promise.resolve({ role: 'leader', appliedIndex: 2n } as never)),
+  );
   expect(await client.status(new StatusParser(false), timeoutMs)).toMatchObject({
     body: expect.stringContaining('2n'),
   });
