@@ -32,3 +32,11 @@ test('a scenario that was left out is not counted', () => {
   });
   expect(counts).toEqual([undefined, '1/3', '2/3', '2/2']);
 });
+
+test('a run without faults gives its duration, and is not said to wait', () => {
+  const long = generatePlan({ seed: 1, nodes: 1, durationMs: 60_000, kinds: [], rate: 1 });
+  const progress = new Progress();
+  progress.phase = 'faults';
+  progress.scenario = { name: long.scenarios?.[0]?.name ?? '', stage: 'runs', line: 2, timeNs: 0 };
+  expect(describePosition(long, progress, 9e9)).toBe('running clients and faults for at least 60 s');
+});

@@ -1,5 +1,5 @@
 import type { Plan } from '../formats/plan/plan.ts';
-import { quoteLine, titleOf } from '../formats/plan/scenario/planned-scenario.ts';
+import { noFaultsName, quoteLine, titleOf } from '../formats/plan/scenario/planned-scenario.ts';
 import { phaseLabels, type Progress } from './progress.ts';
 /** A line of a scenario is named once it has taken this long. */
 const slowLineNs = 3e9;
@@ -21,7 +21,8 @@ function positionIn(
   const due = scenarios.filter(({ name }) => !progress.leftOut.has(name));
   const at = due.findIndex(({ name }) => name === progress.scenario?.name);
   const scenario = due[at];
-  if (scenario !== undefined && progress.scenario !== undefined) {
+  // A scenario without faults only sleeps, so the duration of the plan says more.
+  if (scenario?.name.startsWith(noFaultsName) === false && progress.scenario !== undefined) {
     const { stage, line = 1, timeNs } = progress.scenario;
     // Any of the later scenarios may still be left out.
     const total = ` of ${at + 1 < due.length ? 'up to ' : ''}${due.length}`;

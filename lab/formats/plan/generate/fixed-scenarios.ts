@@ -1,6 +1,6 @@
 /** The scenarios without faults that a generated plan has whatever its seed. */
 import type { Plan } from '../plan.ts';
-import { quietPhaseName, type PlannedScenario } from '../scenario/planned-scenario.ts';
+import { noFaultsName, quietPhaseName, type PlannedScenario } from '../scenario/planned-scenario.ts';
 
 /** A shorter plan has no quiet phase. */
 const quietFromMs = 15_000;
@@ -23,7 +23,7 @@ export function quietStableMs({ electionMs }: Plan): number {
 /** @param fromMs the time in the plan at which the scenario is due, which makes its name unique */
 export function withoutFaults(ms: number, fromMs = 0): PlannedScenario {
   return {
-    name: fromMs === 0 ? 'no-faults' : `no-faults-from-${fromMs}`,
+    name: fromMs === 0 ? noFaultsName : `${noFaultsName}-from-${fromMs}`,
     text: `# the clients run without faults\nsleep ${ms}ms`,
   };
 }

@@ -33,6 +33,8 @@ export const attemptsPerKind = 3;
 
 /** The last scenario of a long generated plan. */
 export const quietPhaseName = 'quiet-phase';
+/** The name, or the start of the name, of a scenario in which only the clients run. */
+export const noFaultsName = 'no-faults';
 
 export function episodeName(seed: number): string {
   return `episode-${seed}`;
