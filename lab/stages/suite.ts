@@ -49,7 +49,7 @@ export interface SuiteCall<Simulator = unknown> {
   /** The stages, of all suites, that run side by side. */
   readonly group: readonly StageName[];
   /** The API checks explain best why a node does not start, so the others of their group report only after this. */
-  readonly started: PromiseWithResolvers<undefined>;
+  readonly started: { readonly promise: Promise<undefined>; resolve(value: undefined): void };
 }
 
 export interface OpenSuite {
