@@ -1,6 +1,6 @@
 /** Stores simulated runs in the context's folder. */
 import { join } from 'node:path';
-import { commandFor, describeNode, unrecordedArguments } from '../../cluster/node-spec.ts';
+import { describeNode, unrecordedArguments } from '../../cluster/node-spec.ts';
 import { nodeRecord, testedNode, type NodeRecord } from '../../results/run-store/node-record.ts';
 import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
 import type { RunMode, SimulatedRun } from '../simulator/simulator.ts';
@@ -12,12 +12,12 @@ import type { CheckedRun } from '../../stages/run-result.ts';
 import { withReplayCommand } from '../../stages/shrink/replay-command.ts';
 import { expectedFlag, type StageContext } from '../../stages/stage.ts';
 import type { SimulatedInfo, EvidenceSink } from './store.ts';
-import type { TestedNode } from '../../stages/testbed/testbed.ts';
+import { type TestedNode, verifyCommand } from '../../stages/testbed/testbed.ts';
 import { writeSimulatedRun } from './write-simulated-run.ts';
 
 export function fileStore(node: TestedNode): EvidenceSink {
   return {
-    verifyCommand: (...flags) => commandFor('verify', node.spec, ...flags),
+    verifyCommand: (...flags) => verifyCommand({ node }, ...flags),
     saveRun: (...args) => saveRun(node, ...args),
   };
 }
