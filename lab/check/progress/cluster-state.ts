@@ -34,6 +34,8 @@ export class ClusterState {
   writtenTerm: number | undefined;
   /** When every fault will have been over for as long as it lasted. */
   backoffEndsNs = 0;
+  /** The longest round trip under the lasting latency. */
+  roundTripMs = 0;
   /** The steps that leave a store's node running after its removal. */
   readonly keepingRemoved = new Set<string>();
   readonly #invokedInTerm = new Map<number, number | undefined>();
@@ -54,6 +56,8 @@ export class ClusterState {
     else if (event.process === 'nemesis') this.#takeFault(event);
     else if (event.f === 'setup') this.#takeSetup(event.value);
     else if (event.f === 'status' || event.f === 'partial-status') this.#takeStatus(event);
+    else if (event.f === 'latency')
+      this.roundTripMs = 2 * Math.max(0, ...event.value.links.map(({ ms }) => ms));
     else if (event.f === 'emptied')
       for (const known of [this.statuses, this.applied, this.committed]) known.delete(event.node);
   }

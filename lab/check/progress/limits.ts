@@ -17,15 +17,17 @@ interface Unobserved {
   readonly backoffMs: number;
   /** How many entries a leader may have to search without a captured message to show it. */
   readonly entries: number;
+  /** What a lasting latency adds to each step of that search. */
+  readonly roundTripMs: number;
 }
 
 export function stallLimitMs(
   plan: Plan,
   { goal, stableMs }: ProgressState,
-  { guarantees, isOpaque, backoffMs, entries }: Unobserved,
+  { guarantees, isOpaque, backoffMs, entries, roundTripMs }: Unobserved,
 ): number {
   const unobservedMs = Math.max(
-    entries * heartbeatsPerEntry * plan.heartbeatMs,
+    entries * (heartbeatsPerEntry * plan.heartbeatMs + roundTripMs),
     goal === 'change' ? catchUpMs : 0,
     guarantees.keepsTimeLimits ? 0 : Math.max(storeRetryMs, backoffMs),
     isOpaque && !guarantees.reportsExactStatus ? adapterLimitMs : 0,

@@ -287,7 +287,7 @@ export class ProgressCheck implements CheckedState {
   }
 
   get limitMs(): number {
-    const { plan, guarantees, backoffEndsNs } = this.#cluster;
+    const { plan, guarantees, backoffEndsNs, roundTripMs } = this.#cluster;
     if (this.isAdvisory) return plan.recoverWithinMs;
     const backoffMs = (backoffEndsNs - this.sinceNs) / nsPerMs;
     return stallLimitMs(plan, this, {
@@ -295,6 +295,7 @@ export class ProgressCheck implements CheckedState {
       // Only an index shows that a member with an old value is advancing.
       isOpaque: (!this.hasTerms || this.goal === 'visibility') && this.#applied.length === 0,
       backoffMs,
+      roundTripMs,
       entries: this.#seesReplication ? 0 : this.#gap(),
     });
   }

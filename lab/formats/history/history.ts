@@ -385,6 +385,10 @@ export const observerEventSchema = z.discriminatedUnion('f', [
   aboutNode('client-stall', { message: z.string() }),
   /** A simulated node used more work, messages or memory than the simulator allows. */
   aboutNode('limit', { kind: z.string(), message: z.string(), remedy: z.string().optional() }),
+  /** The one-way latency between each pair of nodes, until the next such event. A lasting latency is no fault. */
+  aboutRun('latency', {
+    links: z.array(z.strictObject({ between: z.array(node).length(2), ms: z.number() })),
+  }),
   /**
    * During the final reads, the nodes in `cut` are isolated until the next `cut-off` event, and the remaining
    * nodes must serve reads. An empty list ends the isolation.

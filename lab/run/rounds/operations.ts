@@ -4,6 +4,7 @@ import type { ActionOf } from '../../scenario/actions/action.ts';
 import type { ClientAction } from '../../scenario/actions/operations.ts';
 import type { Clients } from '../clients.ts';
 import type { RunContext } from '../run-context.ts';
+import type { LastingLatency } from './lasting-latency.ts';
 import { missed, missIfEmpty, stalled, type Miss } from './miss.ts';
 import type { Names } from './names.ts';
 import type { Watch } from './watch.ts';
@@ -20,6 +21,8 @@ const keysSampled = 24;
  * does not flood an election.
  */
 const retryShare = 1 / 4;
+/** Bounds the reads with which a line follows an election, if the latency is short or the election timeout long. */
+const readsPerTimeoutMax = 25;
 
 /** The reads and writes of rounds. They assert nothing, because the history is checked. */
 export class RoundOperations {
@@ -28,16 +31,18 @@ export class RoundOperations {
   readonly #context: RunContext;
   readonly #clients: Clients;
   readonly #watch: Watch;
+  readonly #latency: LastingLatency;
   readonly #random: Random;
   /** The keys that rounds have written. */
   readonly #keys = new Set<string>();
   #sent = 0;
   #latest = { open: 0 };
 
-  constructor(context: RunContext, clients: Clients, watch: Watch) {
+  constructor(context: RunContext, clients: Clients, watch: Watch, latency: LastingLatency) {
     this.#context = context;
     this.#clients = clients;
     this.#watch = watch;
+    this.#latency = latency;
     this.#random = seededRandom(forkSeed(context.plan.seed, 'rounds'));
   }
 
@@ -70,6 +75,7 @@ export class RoundOperations {
     const { observer, plan, clock, progress } = this.#context;
     const [, timeoutMs] = plan.electionMs;
     const isForLeader = operation.at === 'leader';
+    const racesEveryMs = this.#racesEveryMs(operation);
     // The concurrent reads of one line count once.
     const { timeouts } = this;
     const beganNs = clock.nowNs();
@@ -89,17 +95,19 @@ export class RoundOperations {
       const { leader } = observer;
       const isOverdue = waitedMs() > progress.suspicionMs;
       const batch = { open: 0 };
+      const isRacing = racesEveryMs !== undefined && !isOverdue;
       // Delays scale with the election timeout, so a slow store's round trip can outlast the timeout of a request.
       const minTimeoutMs = Math.floor(Math.min(waitedMs(), timeoutMs));
-      for (const node of isForLeader && (isOverdue || !observer.hasSeen.leader) ? names.voters : unserved())
+      const asksAll = isForLeader && (isRacing || isOverdue || !observer.hasSeen.leader);
+      for (const node of asksAll ? names.voters : unserved())
         this.#start(operation, node, batch, { minTimeoutMs, onServed: () => served.add(node) });
       // A new leader without a no-op entry serves reads only after a write.
       if (isOverdue && operation.f === 'read' && leader !== null)
         this.#start({ f: 'write', at: leader }, leader, batch);
       const hasNews = (): boolean => isDone() || observer.leader !== leader;
-      await this.#watch.until(hasNews, Math.min(leftMs(), retryShare * timeoutMs));
+      await this.#watch.until(hasNews, Math.min(leftMs(), isRacing ? racesEveryMs : retryShare * timeoutMs));
       await this.#watch.until(
-        () => hasNews() || (batch.open === 0 && !isOverdue),
+        () => isRacing || hasNews() || (batch.open === 0 && !isOverdue),
         Math.min(leftMs(), timeoutMs),
       );
       return isDone() || isBypassed() || leftMs() < 1;
@@ -111,6 +119,16 @@ export class RoundOperations {
     return (hasTimedOut ? stalled : missed)(
       `no ${operation.f} succeeded in ${Math.round(waitedMs() / 1_000)} s`,
     );
+  }
+
+  /**
+   * A new leader may serve a stale read only during its first round trip, which is over before a status shows it. So
+   * under a lasting latency, a read with a time limit goes to every voter at this interval.
+   */
+  #racesEveryMs({ f, withinMs }: Operation): number | undefined {
+    const { maxMs } = this.#latency;
+    if (f !== 'read' || withinMs === undefined || maxMs === 0) return undefined;
+    return Math.max(maxMs, this.#context.plan.electionMs[1] / readsPerTimeoutMax);
   }
 
   /** Reads the rounds' own keys, and a sample of the workload's, at the leader. */

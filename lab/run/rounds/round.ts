@@ -89,6 +89,8 @@ export class Round {
         return this.#faults.endLabelled(action.labels);
       case 'elect':
         return this.#elect(action.node);
+      case 'latency':
+        return this.#tools.latency.set(action.rangeMs);
       case 'sleep':
         names.event = undefined;
         await context.sleep(action.ms);

@@ -15,6 +15,7 @@ import type { RunContext } from '../run-context.ts';
 import type { Triggers } from '../triggers.ts';
 import { aimByName } from './aim.ts';
 import { RoundFaults, type Inject } from './faults.ts';
+import { LastingLatency } from './lasting-latency.ts';
 import { missed, stalled, type Miss } from './miss.ts';
 import { Names } from './names.ts';
 import { RoundOperations } from './operations.ts';
@@ -48,12 +49,14 @@ export class Rounds {
 
   constructor(context: RunContext, clients: Clients, triggers: Triggers, injector: Injector) {
     const watch = new Watch(context);
+    const latency = new LastingLatency(context);
     this.#tools = {
       context,
       triggers,
       watch,
       faults: new RoundFaults(context, watch, injector.inject),
-      operations: new RoundOperations(context, clients, watch),
+      latency,
+      operations: new RoundOperations(context, clients, watch, latency),
     };
     this.#injector = injector;
     this.#budget = new TimeBudget(context);
@@ -201,6 +204,7 @@ export class Rounds {
         this.#injector.quiet({ id: this.#extraId(kind), fault: { kind, target, stableMs } }, heal),
     }).run();
     await this.#tools.faults.endAll();
+    await this.#tools.latency.clear();
     return result;
   }
 

@@ -4,6 +4,7 @@ import type { ActionOf } from '../../scenario/actions/action.ts';
 import type { RunContext } from '../run-context.ts';
 import type { Triggers } from '../triggers.ts';
 import type { RoundFaults } from './faults.ts';
+import type { LastingLatency } from './lasting-latency.ts';
 import { missed, unconfirmed, type Miss } from './miss.ts';
 import type { Names } from './names.ts';
 import type { RoundOperations } from './operations.ts';
@@ -18,6 +19,7 @@ export interface RoundTools {
   readonly triggers: Triggers;
   readonly watch: Watch;
   readonly faults: RoundFaults;
+  readonly latency: LastingLatency;
   readonly operations: RoundOperations;
 }
 

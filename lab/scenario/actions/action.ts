@@ -7,6 +7,7 @@ import type { Line, Nodes } from '../line.ts';
 import { clockVerbs } from './clocks.ts';
 import { endingVerbs } from './endings.ts';
 import { namingVerbs } from './naming.ts';
+import { networkVerbs } from './network.ts';
 import { operationVerbs } from './operations.ts';
 import { waitVerbs } from './waits.ts';
 
@@ -14,6 +15,7 @@ export const actionVerbs = {
   ...endingVerbs,
   ...clockVerbs,
   ...namingVerbs,
+  ...networkVerbs,
   ...operationVerbs,
   ...waitVerbs,
 } satisfies Record<string, (line: Line, isOptional: boolean) => { kind: string }>;

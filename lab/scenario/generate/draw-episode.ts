@@ -4,13 +4,17 @@ import { parseScenario } from '../parse-scenario.ts';
 import { withSettings } from '../settings.ts';
 import { drawAlphabet } from './alphabet.ts';
 import { EpisodeWriter } from './episode-writer.ts';
+import { electionRound } from './election-round.ts';
 import { eventRound } from './event-round.ts';
 import { demand, faultRound, faultWithRequests } from './fault-round.ts';
-import type { EpisodeLimits } from './limits.ts';
-import { join, membershipMove } from './membership-moves.ts';
+import type { EpisodeLimits, Race } from './limits.ts';
+import { addFirstLearner, join, membershipMove } from './membership-moves.ts';
+import { varyLines, withoutDemands } from './neighbours.ts';
 import { drawProfile } from './profile.ts';
 import type { Episode } from './move.ts';
 import { absenceRound } from './absence-round.ts';
+import { raceRound } from './race-round.ts';
+import { withReadsAtReturn } from './returning-nodes.ts';
 import { splitRound } from './split-round.ts';
 import { demandOfAll } from './demands.ts';
 
@@ -24,6 +28,8 @@ export interface Opening {
 
 /** An opening reaches a state that chance seldom does, but always the same one. So most episodes have none. */
 const usualOpeningChance = 0.3;
+
+const races: readonly Race[] = ['handovers', 'handovers', 'learner', 'elections', 'elections'];
 
 /** A node of an opening may have to fall behind a snapshot. */
 const openingCompactEveryMax = 20;
@@ -51,21 +57,33 @@ export function drawEpisode(
   episode.lines.push(
     `# episode ${seed}${opening === undefined ? '' : `, which begins with ${opening.name}`}`,
   );
+  if (profile.latencyMs !== undefined && profile.nodes > 1 && opening?.text.includes('try latency') !== true)
+    episode.add(latencyLine(profile.latencyMs));
   if (opening === undefined) begin(episode);
   else {
     beginWith(episode, opening);
-    rounds -= 1;
+    // A neighbour is short, so that the search has time for many.
+    rounds = limits.latencyMsMax === undefined ? rounds - 1 : random.int(0, 1);
   }
   for (; rounds > 0; rounds -= 1) round(episode);
   if (limits.stableTimeouts !== undefined)
     episode.lines.push(`quiet ${random.pick(['majority', 'all'])} for ${limits.stableTimeouts} timeouts`);
-  return withSettings(episode.lines.join('\n'), { ...profile, seed });
+  const lines = limits.latencyMsMax === undefined ? episode.lines : withReadsAtReturn(episode.lines);
+  return withSettings(lines.join('\n'), { ...profile, seed });
+}
+
+function latencyLine([minMs, maxMs]: readonly [number, number]): string {
+  return minMs === maxMs ? `latency ${maxMs}ms` : `latency ${minMs}ms to ${maxMs}ms`;
 }
 
 function round(episode: Episode): void {
   const { random, alphabet, profile, limits } = episode;
   if (limits.split !== undefined) {
     splitRound(episode, limits.split);
+    return;
+  }
+  if (profile.raceChance > 0 && episode.canSpareMinority && random.chance(profile.raceChance)) {
+    race(episode, limits.race ?? random.pick(races));
     return;
   }
   if (profile.eventChance > 0 && episode.voters > 1 && random.chance(profile.eventChance)) {
@@ -79,10 +97,16 @@ function round(episode: Episode): void {
   else faultRound(episode);
 }
 
+function race(episode: Episode, kind: Race): void {
+  if (kind === 'learner') addFirstLearner(episode);
+  if (kind === 'elections' && episode.allows(electionRound)) electionRound.write(episode);
+  else raceRound(episode);
+}
+
 function begin(episode: Episode): void {
   const { random, alphabet } = episode;
   episode.writeAndRead(4);
-  if (episode.limits.split !== undefined) return;
+  if ((episode.limits.split ?? episode.limits.race) !== undefined) return;
   const joinChance = alphabet.requests.includes(membershipMove) ? 0.5 : 0.15;
   if (!episode.allows({ kinds: ['membership'], needs: ['spares'] }) || !random.chance(joinChance)) return;
   const role = episode.allows({ needs: ['learners'] }) && random.chance(0.7) ? 'learner' : 'voter';
@@ -92,15 +116,18 @@ function begin(episode: Episode): void {
 function beginWith(episode: Episode, { name, text, focus }: Opening): void {
   const { actions, spares } = parseScenario(text, { file: name, nodes: episode.voters });
   episode.spares = spares;
+  const varies = episode.limits.latencyMsMax !== undefined;
   for (const action of actions) {
     // The episode goes on even if the opening misses its state.
-    if (action.kind === 'wait' && !action.isOptional) episode.add(action.text);
+    if (varies) episode.lines.push(...withoutDemands(action));
+    else if (action.kind === 'wait' && !action.isOptional) episode.add(action.text);
     else episode.lines.push(action.text);
     if (action.kind !== 'inject' || action.fault.kind !== 'membership') continue;
     const { change, learner, target } = action.fault;
     episode.learner = learner === true ? target : undefined;
     if (learner !== true) episode.voters = Math.max(1, episode.voters + (change === 'add' ? 1 : -1));
   }
+  if (varies) varyLines(episode);
   if (focus === undefined) {
     episode.add('end');
     return;

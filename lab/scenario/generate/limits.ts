@@ -39,9 +39,19 @@ export interface EpisodeLimits {
   readonly openingChance?: number;
   /** How often the episode injects faults and then demands service. By default, two to four times. */
   readonly rounds?: number | undefined;
+  /**
+   * Set by the search of real nodes, whose links have no latency of their own. Its episodes draw one up to this many
+   * milliseconds, and a load. They also race with round trips, vary their openings, and read at returning nodes.
+   */
+  readonly latencyMsMax?: number | undefined;
+  /** If set, each round is a race of this kind. It needs `latencyMsMax`. */
+  readonly race?: Race;
   /** If set, each round is a `splitRound` of this kind. */
   readonly split?: Split;
 }
+
+/** What the faults of a round race with: changes of leader, the same beside a learner, or elections. */
+export type Race = 'handovers' | 'learner' | 'elections';
 
 /** A kind of partition that leaves the leader with at most half of the voters. */
 export interface Split {

@@ -16,6 +16,10 @@ export interface Profile {
   readonly triggerChance: number;
   /** The chance that a round follows protocol events. */
   readonly eventChance: number;
+  /** The range of the links' lasting one-way latencies. */
+  readonly latencyMs?: readonly [min: number, max: number];
+  /** The chance that a round is a race. */
+  readonly raceChance: number;
 }
 
 /** Three voters cost least of the sizes that survive a fault. A sole voter costs next to nothing. */
@@ -33,6 +37,8 @@ export function drawProfile(limits: EpisodeLimits, random: Random): Profile {
     repeatChance: random.pick([0.2, 0.5, 0.8]),
     triggerChance: random.pick([0, 0.25, 0.5]),
     eventChance: abilities.capture && limits.kinds.includes('message') ? random.pick([0, 0.5, 1]) : 0,
+    raceChance: 0,
+    ...drawNetwork(limits, random),
     ...(prefersEvents === true && {
       rate: random.pick([2, 2, 5]),
       compactEvery: random.pick([2, 3, 5, 10, 30, 1_000]),
@@ -43,5 +49,16 @@ export function drawProfile(limits: EpisodeLimits, random: Random): Profile {
     ...profile,
     rate: Math.ceil(rate ?? profile.rate),
     compactEvery: compactEvery ?? profile.compactEvery,
+  };
+}
+
+/** A quarter of the episodes keep the bare loopback, on which a node's own threads race most. */
+function drawNetwork({ latencyMsMax, race }: EpisodeLimits, random: Random): Partial<Profile> {
+  if (latencyMsMax === undefined || (race === undefined && random.chance(0.25))) return {};
+  const maxMs = Math.ceil(latencyMsMax * (race === undefined ? random.pick([0.3, 0.6, 1, 1]) : 1));
+  return {
+    latencyMs: [Math.ceil(maxMs * random.pick([0.1, 0.5, 1])), maxMs],
+    rate: random.pick([1, 1, 2, 2, 10, 30]),
+    raceChance: race === undefined ? random.pick([0, 0.5, 1]) : 1,
   };
 }

@@ -1,6 +1,6 @@
 /**
  * Decides which episode a cluster plays next, and whether a search has done its work: first the core of handwritten
- * scenarios, then episodes that aim at missing coverage, and then random ones. An episode counts only once the run of
+ * scenarios, then episodes that aim at missing coverage, and then random ones and neighbours. An episode counts only once the run of
  * its cluster is decided.
  */
 import { forkSeed } from '@raft-lab/workloads';
@@ -9,6 +9,7 @@ import {
   coreOf,
   failoverPlan,
   planWithFault,
+  racesOf,
   splitsOf,
   type CoreScenario,
 } from '../../formats/plan/generate/core-plans.ts';
@@ -17,6 +18,7 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { sumCounts } from '../../support/sum-counts.ts';
 import type { ClusterPlans } from './cluster-plans.ts';
+import { RareStates } from './rare-states.ts';
 import { aimsOf, kindOfNeed, neededCoverage, type Coverage } from './search-coverage.ts';
 
 export interface AgendaItem {
@@ -65,6 +67,8 @@ const attemptsMax = 3;
 export const episodesMin = 10;
 /** Bounds the search for a random episode that fits a cluster. */
 const drawsMax = 50;
+/** After this many random episodes, one varies an episode that has reached a rare state. */
+const episodesPerNeighbour = 5;
 
 export class Agenda {
   /** Grows once, if the node commits on half of its voters. */
@@ -77,6 +81,7 @@ export class Agenda {
   readonly unmeetable = new Map<string, Skip>();
   /** The sizes of which no cluster forms. */
   readonly unfitSizes = new Set<number>();
+  readonly rareStates = new RareStates();
   /** The other episodes whose run was decided. */
   episodes = 0;
   readonly #plans: ClusterPlans;
@@ -88,6 +93,7 @@ export class Agenda {
   #pending: AgendaItem[];
   #counts: Coverage = {};
   #generated = 0;
+  #neighbours = 0;
   #forks = 0;
   #lostEpisodes = 0;
   #hasSplits = false;
@@ -95,7 +101,7 @@ export class Agenda {
   constructor(plans: ClusterPlans, goal: SearchGoal) {
     this.#plans = plans;
     this.#goal = goal;
-    this.core = goal.hasCore ? coreOf(plans.limits) : [];
+    this.core = goal.hasCore ? [...racesOf(plans.limits, plans.voters), ...coreOf(plans.limits)] : [];
     this.#needed = goal.hasCore ? neededCoverage(plans) : {};
     this.#pending = this.core.map((core) => this.#episodeOf(core));
   }
@@ -173,7 +179,13 @@ export class Agenda {
     }
     const isRequired = this.#owedEpisodes > 0;
     if (!isRequired && !hasSpareTime) return undefined;
-    const { firstSeed, seeds = Infinity } = this.#goal;
+    const { firstSeed, hasCore, seeds = Infinity } = this.#goal;
+    if (hasCore && !isRequired && this.#generated >= episodesPerNeighbour * (this.#neighbours + 1)) {
+      this.#neighbours += 1;
+      const rare = this.rareStates.take(fits);
+      const plan = rare && this.#plans.neighbourOf(rare, this.#forkSeed());
+      if (plan !== undefined && fits(plan)) return { plan, aims: [], isRequired };
+    }
     for (let left = drawsMax; left > 0 && this.#generated < seeds; left -= 1) {
       const plan = this.#plans.planOf((firstSeed + this.#generated++) % (seedMax + 1), fit?.voters);
       if (fits(plan)) return { plan, aims: [], isRequired };

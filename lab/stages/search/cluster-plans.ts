@@ -4,7 +4,8 @@ import type { Facts } from '../../check/facts/facts.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 import { guaranteesOfSpec, type NodeSpec } from '../../cluster/node-spec.ts';
 import { features } from '../../formats/plan/features.ts';
-import type { EpisodePlanLimits } from '../../formats/plan/generate/episode-plan.ts';
+import { neighbourPlan, type EpisodePlanLimits } from '../../formats/plan/generate/episode-plan.ts';
+import { defaultTimes } from '../../formats/plan/generate/generate-plan.ts';
 import { searchPlan, type PlanLimits, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
 import { allAbilities } from '../../formats/plan/generate/scenarios/source.ts';
 import { faultKinds, faultTraits, storageKinds, type Plan } from '../../formats/plan/plan.ts';
@@ -12,6 +13,7 @@ import { clusterKindOf } from '../../hosts/choose-cluster.ts';
 import { fixedSizeOf } from '../../hosts/cluster-size.ts';
 import { startsInOrder } from '../../hosts/supervisor/ordered-start.ts';
 import { defaultRun, planRequest } from '../random-runs.ts';
+import type { RareEpisode } from './rare-states.ts';
 
 const adapterRemedy =
   'Add it to the adapter. Snapshots also need snapshotIndex in its status (docs/reference/adapter.md).';
@@ -32,12 +34,20 @@ export interface ClusterPlans {
   readonly voters: number;
   /** @param voters set for an episode that follows others on a cluster of this size */
   readonly planOf: (seed: number, voters?: number) => Plan;
+  /** Returns an episode that varies an earlier one, with that one's size and settings. */
+  readonly neighbourOf: (episode: RareEpisode, seed: number) => Plan;
   /** The kinds of faults that the plans leave out. */
   readonly skippedFaults: readonly SkippedCheck[];
 }
 
 /** Three voters cost least of the sizes that survive a fault. */
 const usualVoters = 3;
+
+/**
+ * The longest lasting latency of an episode. A round trip stays below a quarter of the shortest election timeout, and
+ * a request with several of them below the timeout of an impatient client.
+ */
+const latencyMax = { timeouts: 0.06, ms: 60 };
 
 /** @param probe what a cluster has shown. Without it, the node is taken to have every feature. */
 export async function clusterPlans(
@@ -65,8 +75,13 @@ export async function clusterPlans(
   for (const { kinds, ...skip } of leftOut) for (const kind of kinds) skips.set(kind, skip);
   const { times, abilities = allAbilities } = options;
   const sizes = await sizesOf(spec, shape);
+  const [, timeoutMs] = (times ?? defaultTimes).electionMs;
   const limits = {
     times,
+    // A rubric and the tutorial keep the episodes with which they were released.
+    ...(shape.excusesPauses !== true && {
+      latencyMsMax: Math.min(latencyMax.ms, Math.ceil(latencyMax.timeouts * timeoutMs)),
+    }),
     abilities: { ...abilities, capture: abilities.capture && !skips.has('message') },
     changesJointly: probe.features.has('joint'),
     sizes,
@@ -85,6 +100,7 @@ export async function clusterPlans(
     limits,
     voters: (await fixedSizeOf(spec)) ?? usualVoters,
     planOf: (seed, voters) => searchPlan(voters === undefined ? limits : inSequence(voters), seed, shape),
+    neighbourOf: (episode, seed) => neighbourPlan(limits, episode, episode.plan, seed),
     skippedFaults: [...skips].map(([name, skip]) => ({ name, ...skip })),
   };
 }

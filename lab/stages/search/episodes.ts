@@ -59,6 +59,7 @@ export class Episodes {
   #accept(verdict: ClusterVerdict, { facts }: Judgement, agenda?: Agenda, booking?: Booking): ClusterVerdict {
     const outcomes = scenarioOutcomes(facts);
     this.reach.add(facts);
+    agenda?.rareStates.add(facts);
     if (booking !== undefined)
       agenda?.accept(booking, {
         outcomes,

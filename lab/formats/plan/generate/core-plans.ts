@@ -2,7 +2,8 @@
 import { forkSeed } from '@raft-lab/workloads';
 import { alphabet } from '../../../scenario/generate/alphabet.ts';
 import { drawEpisode } from '../../../scenario/generate/draw-episode.ts';
-import { allows, type Split } from '../../../scenario/generate/limits.ts';
+import { electionRound } from '../../../scenario/generate/election-round.ts';
+import { allows, type Prerequisites, type Race, type Split } from '../../../scenario/generate/limits.ts';
 import { withSettings } from '../../../scenario/settings.ts';
 import type { FaultKind, Plan } from '../plan.ts';
 import { plannedFaults } from '../scenario/plan-scenarios.ts';
@@ -46,6 +47,7 @@ export function coreOf(limits: EpisodePlanLimits): CoreScenario[] {
       largeValues: false,
       rounds: 1,
       openingChance: 1,
+      latencyMsMax: undefined,
     };
     const textOf = (seed: number): string =>
       source.focus === undefined
@@ -53,6 +55,23 @@ export function coreOf(limits: EpisodePlanLimits): CoreScenario[] {
         : drawEpisode(ofState, seed, () => [source]);
     return { name, planOf: (seed) => named(name, planOfEpisode(textOf(seed), limits, seed)) };
   });
+}
+
+/** Returns an episode for each kind of race that the node can run. Even a slow store, which gets few episodes, has these. */
+export function racesOf(limits: EpisodePlanLimits, voters: number): CoreScenario[] {
+  const needs: Readonly<Record<Race, Prerequisites>> = {
+    handovers: { kinds: ['partition'] },
+    learner: { kinds: ['partition', 'membership'], needs: ['spares', 'learners'] },
+    elections: electionRound,
+  };
+  if (limits.latencyMsMax === undefined || voters < 3) return [];
+  const short = { ...limits, rate: 2, sizes: [voters], rounds: 2, openings: false, largeValues: false };
+  return (['handovers', 'learner', 'elections'] as const)
+    .filter((race) => allows(limits, voters, needs[race]))
+    .map((race) => {
+      const name = `race/${race}`;
+      return { name, planOf: (seed) => named(name, episodePlan({ ...short, race }, seed)) };
+    });
 }
 
 /** The first two leave a majority of the old voters on the other side, and race with the leader's timeout. So they repeat. */
@@ -81,6 +100,7 @@ export function splitsOf(limits: EpisodePlanLimits, voters: number): CoreScenari
     rounds: 1,
     openings: false,
     largeValues: false,
+    latencyMsMax: undefined,
   };
   return Object.entries(splits)
     .filter(([, { isEven, change }]) =>
@@ -107,7 +127,10 @@ export function planWithFault(
 ): Plan | undefined {
   const short = { ...limits, ...coreSettings, kinds: [kind], sizes: [voters], rounds: 1, openings: false };
   for (let draw = 0; draw < drawsMax; draw += 1) {
-    const plan = episodePlan({ ...short, largeValues: false }, forkSeed(seed, `draw ${draw}`));
+    const plan = episodePlan(
+      { ...short, largeValues: false, latencyMsMax: undefined },
+      forkSeed(seed, `draw ${draw}`),
+    );
     if (plannedFaults(plan).some((fault) => fault.kind === kind)) return plan;
   }
   return undefined;

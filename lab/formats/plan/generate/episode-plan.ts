@@ -1,5 +1,5 @@
 /** Turns an episode into the plan that its saved file would get. */
-import { drawEpisode } from '../../../scenario/generate/draw-episode.ts';
+import { drawEpisode, type Opening } from '../../../scenario/generate/draw-episode.ts';
 import type { EpisodeLimits } from '../../../scenario/generate/limits.ts';
 import type { Plan } from '../plan.ts';
 import { defaultTimes, type Times, planWithoutFaults } from './generate-plan.ts';
@@ -19,6 +19,19 @@ export function episodePlan(limits: EpisodePlanLimits, seed: number): Plan {
   const text = drawEpisode(limits, seed, (nodes) =>
     limits.openings === false ? [] : openingsFor({ ...limits, nodes, timeoutMs }),
   );
+  return planOfEpisode(text, limits, seed);
+}
+
+/** Returns an episode that varies the opening, on a cluster with the size and the settings of `base`. */
+export function neighbourPlan(limits: EpisodePlanLimits, opening: Opening, base: Plan, seed: number): Plan {
+  const settings = {
+    sizes: [base.voters.length],
+    rate: base.workload.rate,
+    compactEvery: base.snapshotEntries,
+  };
+  const text = drawEpisode({ ...limits, ...settings, largeValues: false, openingChance: 1 }, seed, () => [
+    opening,
+  ]);
   return planOfEpisode(text, limits, seed);
 }
 

@@ -4,19 +4,18 @@ import { type EpisodeDraft, draftClerks, nodesIn } from './draft.ts';
 import type { Opening } from '../draw-episode.ts';
 import type { Scenario } from '../../scenario.ts';
 import { type Topic, isServiceTopic, upToTopic } from '../../topics.ts';
-import { type Variation, adjustments, variations, ordinalMax } from './variations.ts';
+import { adjustments, variations, ordinalMax } from './variations.ts';
 import { numberedNodes } from '../../node-ids.ts';
 import { parseScenario, scenarioFrom } from '../../parse-scenario.ts';
 import { resize } from './resize.ts';
 import { someMoves } from '../move.ts';
 import { termRounds } from './term-rounds.ts';
+import { vary } from '../variation.ts';
 
 /** Mostly three, the cheapest size that survives a fault. Even sizes show a miscounted quorum. */
 const sizes = [2, 3, 3, 3, 3, 4, 4, 5];
 /** An even size tests only the quorums of Raft. */
 const fits = (topic: Topic, size: number): boolean => size % 2 === 1 || !isServiceTopic(topic);
-/** Races need the stalled goroutine or the late message to be overtaken by little else. */
-const endingDistances = [0, 1, 1, 2, 3, 5, 8];
 
 /** Varies a handwritten scenario, or random terms if there is none. The same arguments give the same episode. */
 export function drawClockedEpisode(topic: Topic, seed: number, opening?: Opening): Scenario {
@@ -41,7 +40,7 @@ export function drawClockedEpisode(topic: Topic, seed: number, opening?: Opening
   // Each move can spoil the state that an opening prepares. So its first seeds get few, above all if it has a stall already.
   const movesMax = draft.lines.some((line) => line.startsWith('stall')) ? seed - ordinalMax : seed;
   const moves = opening === undefined ? random.int(5, 12) : Math.min(movesMax, random.pick([0, 1, 1, 2, 3]));
-  for (let made = 0; made < moves && alphabet.length > 0; made += 1) apply(draft, random.pick(alphabet));
+  for (let made = 0; made < moves && alphabet.length > 0; made += 1) vary(draft, random.pick(alphabet));
 
   if (isServiceTopic(topic)) readAtEachNode(draft);
 
@@ -78,14 +77,4 @@ function beginWith(draft: EpisodeDraft, { name, text }: Opening, seed: number): 
 function readAtEachNode({ random, nodes, lines }: EpisodeDraft): void {
   for (const node of random.sample(nodes, 3))
     lines.push(`elect ${node} with all`, `call c1 get x at ${node}`, 'converge');
-}
-
-function apply(draft: EpisodeDraft, move: Variation): void {
-  const { random, lines } = draft;
-  const matching = [...lines.entries()].filter(([, line]) => move.matches.test(line));
-  for (const [at, line] of random.sample(matching, 1)) {
-    if (move.ending !== undefined)
-      lines.splice(Math.min(at + 1 + random.pick(endingDistances), lines.length - 1), 0, move.ending);
-    lines.splice(at, 1, ...move.rewrite(line, draft));
-  }
 }

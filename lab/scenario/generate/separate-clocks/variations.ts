@@ -1,18 +1,13 @@
-/** The alphabet of episodes with separate clocks. Each move rewrites one line, and may add its ending further down. */
+/** The alphabet of episodes with separate clocks. */
 import type { Random } from '@raft-lab/workloads';
 import { type EpisodeDraft, draftClerks, nodesIn, someOperation } from './draft.ts';
 import { type Interference, stallPoints } from '../../actions/clocks.ts';
-import type { Move } from '../move.ts';
+import type { Variation } from '../variation.ts';
 import { type Topic, serviceTopics } from '../../topics.ts';
 
-export interface Variation extends Move {
+export interface ClockedVariation extends Variation<EpisodeDraft> {
   /** By default, it fits every topic. */
   readonly topics?: readonly Topic[];
-  /** The lines that it can rewrite. */
-  readonly matches: RegExp;
-  /** Returns the lines that replace this one. */
-  rewrite(line: string, draft: EpisodeDraft): string[];
-  readonly ending?: string;
 }
 
 const withLateDelivery: readonly Topic[] = ['replication', 'persistence', 'snapshots', 'kv-snapshots'];
@@ -37,7 +32,7 @@ function somePoint(random: Random): string {
  * The variations that keep the idea of a scenario, and fit it to another design. Each applies to a share of
  * all its lines.
  */
-export const adjustments: readonly Variation[] = [
+export const adjustments: readonly ClockedVariation[] = [
   {
     matches: /\d+ round-trip/,
     rewrite: (line, { random }) => [
@@ -57,7 +52,7 @@ export const adjustments: readonly Variation[] = [
   },
 ];
 
-export const variations: readonly Variation[] = [
+export const variations: readonly ClockedVariation[] = [
   // A goroutine stalls, and others overtake it.
   {
     weight: 4,

@@ -1,0 +1,37 @@
+/** Turns the lines of a scenario into those of a neighbour, on one clock or on separate ones. */
+import type { Random } from '@raft-lab/workloads';
+import type { Move } from './move.ts';
+
+export interface Draft {
+  readonly random: Random;
+  readonly lines: string[];
+}
+
+/** A move that rewrites one line, and may add its ending further down. */
+export interface Variation<Of extends Draft> extends Move {
+  /** The lines that it can rewrite. */
+  readonly matches: RegExp;
+  /** Returns the lines that replace this one. */
+  rewrite(line: string, draft: Of): string[];
+  readonly ending?: string;
+  /** The ending precedes the next line of this kind. By default, it follows soon. */
+  readonly endsBefore?: RegExp;
+}
+
+/** Races need the stalled goroutine or the late message to be overtaken by little else. */
+const endingDistances = [0, 1, 1, 2, 3, 5, 8];
+
+/** Rewrites one of the lines that match, if there is any. */
+export function vary<Of extends Draft>(draft: Of, move: Variation<Of>): void {
+  const { random, lines } = draft;
+  const { matches, ending, endsBefore } = move;
+  const matching = [...lines.entries()].filter(([, line]) => matches.test(line));
+  for (const [at, line] of random.sample(matching, 1)) {
+    if (ending !== undefined) {
+      const next = lines.findIndex((later, position) => position > at && endsBefore?.test(later) === true);
+      const soon = (): number => Math.min(at + 1 + random.pick(endingDistances), lines.length - 1);
+      lines.splice(next === -1 ? (endsBefore === undefined ? soon() : lines.length) : next, 0, ending);
+    }
+    lines.splice(at, 1, ...move.rewrite(line, draft));
+  }
+}
