@@ -1,4 +1,4 @@
-/** The one shrinker. Its callers say what a candidate is, how it runs, and which smaller ones are worth trying. */
+/** Delta debugging, for runs that repeat. Its callers say what a candidate is, how it runs, and which smaller ones are worth trying. */
 import { race, type RaceOptions } from './race.ts';
 
 /**
