@@ -17,12 +17,14 @@ import {
 } from '../stages/cluster-stage.ts';
 import { runCopies } from '../stages/pool/run-copies.ts';
 import { exitCodeOf, type StageResult } from '../stages/result.ts';
+import { savedKindOf } from '../stages/shrink/failure-kind.ts';
 import { withShrunkFailure } from '../stages/shrink/shrink-on-clusters.ts';
 import { messageOf } from '../support/lab-error.ts';
 import { openExpectedFailures } from './expected-failures.ts';
 import type { ExpectedFailuresOptions, RunFlags } from './run-options.ts';
 import { interruptSignal } from './interrupt.ts';
 import { eraseProgress, logLine } from './log-line.ts';
+import { logFailure } from './print-failure.ts';
 import { printRun } from './report.ts';
 import { openScreen } from './screen.ts';
 
@@ -55,7 +57,7 @@ export async function runAndPrint(
   const out = await openResultsFolder(options.out);
   // From here on, Ctrl-C stops the run cleanly. Before this point there is nothing to clean up.
   using interrupt = interruptSignal();
-  const context = { out, expected, logLine, signal: interrupt.signal };
+  const context = { out, expected, logLine, onFailureFound: logFailure, signal: interrupt.signal };
   const node = await buildNode(spec, { ...context, prefersContainers: true });
   if (node.whyProcesses !== undefined) logLine(`Using processes: ${node.whyProcesses}`);
   if (runsCopies(options)) {
@@ -65,9 +67,11 @@ export async function runAndPrint(
       { ...context, onProgress: (text) => logLine(text, 'progress') },
       options,
     );
-    await printRun(copy, { ...options, expected });
+    const shrinks = options.shrink && savedKindOf(options.plan) === undefined;
+    const result = shrinks ? await withShrunkFailure(node, context, copy) : copy;
+    await printRun(result, { ...options, expected });
     if (interrupt.signal.aborted) options.onInterrupt?.();
-    return copy;
+    return result;
   }
   const run = await openRun(node, context, options);
   await showRun(options, out, run);

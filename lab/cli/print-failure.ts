@@ -18,6 +18,11 @@ export function printFailure(screen: FailureScreen, isNodeNamed = false): void {
   print(`\n${failureText(screen, isNodeNamed)}`);
 }
 
+/** Prints a failure that is about to be shrunk. Standard output gets only the final screen. */
+export function logFailure(screen: FailureScreen): void {
+  logLine(`\n${failureText(screen, true)}\n`);
+}
+
 export function failureText({ node, ...screen }: FailureScreen, isNodeNamed: boolean): string {
   const named = {
     ...screen,

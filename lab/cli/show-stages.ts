@@ -13,7 +13,7 @@ import { interruptScreen, passScreen } from '../stages/verdict-screen.ts';
 import { verifyStages, withOneReport, type Subject } from '../stages/verify.ts';
 import { estimatePrinter } from './estimates.ts';
 import { logLine, printerFor, printLine } from './log-line.ts';
-import { failureText, printOutcome, printFailure, terminalOptions } from './print-failure.ts';
+import { failureText, logFailure, printOutcome, printFailure, terminalOptions } from './print-failure.ts';
 import { progressLine } from './progress-line.ts';
 import { reportBuilt } from './watch/watch.ts';
 
@@ -48,7 +48,12 @@ export async function showStages(
   reportBuilt();
   print(title);
   const { onEstimate, estimates } = estimatePrinter(logLine);
-  const verdict = await withProgress(built, groups, { ...context, onEstimate }, presentation);
+  const verdict = await withProgress(
+    built,
+    groups,
+    { ...context, onEstimate, onFailureFound: logFailure },
+    presentation,
+  );
   const { exitCode, stages, screen, stopped } = verdict;
   const rerun = typeof presentation.rerun === 'string' ? presentation.rerun : presentation.rerun();
   const report: Row = ['report', join(context.out, verifyFile)];

@@ -15,6 +15,7 @@ import type { StageResult } from './result.ts';
 import { runResult, type CheckedRun } from './run-result.ts';
 import { verdictOf, type VerifyOutcome } from './run-stages.ts';
 import { asOneCheck } from './selection/one-check.ts';
+import { otherFailureNote } from './shrink/failure-kind.ts';
 import type { JunitFormat } from './stage-junit.ts';
 import { writeCiReports } from './stage-reports.ts';
 import type { StageContext } from './stage.ts';
@@ -41,7 +42,8 @@ export async function checkRun(
   // slow on purpose.
   const remarks = (exitCode === 0 || exitCode === 3) && info.cluster !== 'sim' ? notesOn(facts) : [];
   // Remove duplicates, because a stored run that is checked a second time already has these notes.
-  const notes = [...new Set([...(info.notes ?? []), ...remarks].concat(lateLines(facts) ?? []))];
+  const all = [otherFailureNote(whole), ...(info.notes ?? []), ...remarks, lateLines(facts)];
+  const notes = [...new Set(all.filter((note) => note !== undefined))];
   const publicReports = cause && describeReports(reportsOfRule(cause.rule));
   const details = { durationsMs, notes, expectedFailures: expected?.file };
   return reportRun(whole, { ...info, ...details, ...(publicReports && { known: publicReports }) }, context);

@@ -21,7 +21,7 @@ export interface StageContext {
   readonly stopsAtFailure?: boolean | undefined;
   /** Whether a failed run is shrunk. By default it is. */
   readonly shrinks?: boolean | undefined;
-  /** When the command should be over, on the clock of `performance.now`. Searching and shrinking adapt to it. */
+  /** When the command should be over, on the clock of `performance.now`. The search adapts to it. */
   readonly endMs?: number | undefined;
 
   /** What the earlier stages have found. */
@@ -33,6 +33,8 @@ export interface StageContext {
   readonly logLine?: LogLine | undefined;
   /** Receives the text for the stage's line while it runs. */
   readonly onProgress?: ((text: string) => void) | undefined;
+  /** Receives the failure of a real run before it is shrunk, which takes minutes. */
+  readonly onFailureFound?: ((screen: FailureScreen) => void) | undefined;
   /** Called when a cluster of the set-up has formed, with the time since the start of its first node. */
   readonly onClusterFormed?: ((ms: number) => void) | undefined;
   /** Receives how much longer the command will probably take. */

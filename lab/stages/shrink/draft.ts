@@ -17,6 +17,8 @@ export interface Draft extends Omit<Settings, 'clocks'> {
 const onlyClients = 'sleep 1s';
 /** Fewer voters tolerate no fault, so that most lines would never succeed on a node that is fixed. */
 export const votersMin = 3;
+/** Any length would do for the unit `timeouts`, because only texts leave this file. */
+const timeoutMs = 1_000;
 
 export function textOf({ lines, ...settings }: Draft): string {
   return withSettings(lines.join('\n'), settings);
@@ -24,7 +26,7 @@ export function textOf({ lines, ...settings }: Draft): string {
 
 /** Returns the action of each line. */
 export function actionsOf({ lines, nodes }: Draft): readonly ScenarioLine[] {
-  return parseScenario(lines.join('\n'), { nodes, onNoEffect: () => undefined }).actions;
+  return parseScenario(lines.join('\n'), { nodes, timeoutMs, onNoEffect: () => undefined }).actions;
 }
 
 /** Drops the lines that an edit has left invalid or without effect, such as a `heal` whose fault is gone. */
@@ -48,17 +50,22 @@ function withoutUnusedLabels(actions: readonly ScenarioLine[]): ScenarioLine[] {
   );
 }
 
-/** Returns the lines, with each series of sleeps as one. A sleep in the unit `timeouts` must still scale, so it stays. */
+/** Returns the lines, with each series of sleeps as one. The unit `timeouts` must still scale, so it joins no other. */
 function withJoinedSleeps(actions: readonly ScenarioLine[]): string[] {
   const joined: string[] = [];
-  let sleptMs = 0;
+  let slept = { unit: '', ms: 0 };
   for (const action of actions) {
-    const isFixed = action.kind === 'sleep' && !action.isOptional && !action.text.includes('timeout');
-    if (isFixed && sleptMs > 0) {
-      sleptMs = rounded(sleptMs + action.ms);
-      joined.splice(-1, 1, `sleep ${duration(sleptMs)}`);
+    const unit = action.kind !== 'sleep' ? '' : action.text.includes('timeout') ? 'timeouts' : 'ms';
+    const ms = action.kind === 'sleep' ? action.ms : 0;
+    if (unit !== '' && unit === slept.unit) {
+      slept.ms = rounded(slept.ms + ms);
+      joined.splice(
+        -1,
+        1,
+        `sleep ${unit === 'ms' ? duration(slept.ms) : `${slept.ms / timeoutMs} timeouts`}`,
+      );
     } else {
-      sleptMs = isFixed ? action.ms : 0;
+      slept = { unit, ms };
       joined.push(action.text);
     }
   }
@@ -108,13 +115,13 @@ function uses(action: ScenarioLine, name: string): boolean {
 }
 
 /** Selects the lines that an edit leaves alone. */
-export type Spared = (action: ScenarioLine) => boolean;
+type Spared = (action: ScenarioLine) => boolean;
 
 /** A name disappears with its last use, so its line need not be tried. */
-export const isName: Spared = ({ kind }) => kind === 'let';
+const isName: Spared = ({ kind }) => kind === 'let';
 
 /** Whether the line only ends faults, and so disappears with them. With nodes, `restart` can also kill. */
-export const isEnding: Spared = (action) =>
+const isEnding: Spared = (action) =>
   action.kind === 'end' || (action.kind in endingVerbs && nodesOf(action).length === 0);
 
 /**
@@ -145,11 +152,15 @@ export function withFewerNodes(draft: Draft): Draft[] {
 }
 
 /** Returns the number of operations or messages that follows the verb, or 1 if the line has none. */
-function countOf(action: ScenarioLine): number {
+export function countOf(action: ScenarioLine): number {
   const messages =
     action.kind === 'inject' && action.fault.kind === 'message' ? action.fault.upTo : undefined;
   const count = action.kind === 'send' ? action.count : (messages ?? 1);
   return action.text.includes(`${action.verb} ${count} `) ? count : 1;
+}
+
+export function withCount(action: ScenarioLine, count: number): string {
+  return action.text.replace(`${action.verb} ${countOf(action)}`, `${action.verb} ${count}`);
 }
 
 /** Yields the draft with a lower rate, or with a smaller count in one line. */
@@ -158,8 +169,8 @@ export function* withLessLoad(draft: Draft): Generator<Draft> {
   if (rate > rateByDefault) yield { ...draft, rate: undefined };
   if (rate > 4 * rateByDefault) yield { ...draft, rate: Math.ceil(rate / 4) };
   for (const [at, action] of actionsOf(draft).entries()) {
-    const [{ verb, text }, count] = [action, countOf(action)];
+    const count = countOf(action);
     for (const fewer of count > 1 ? [1, Math.ceil(count / 2)] : [])
-      yield { ...draft, lines: lines.with(at, text.replace(`${verb} ${count}`, `${verb} ${fewer}`)) };
+      yield { ...draft, lines: lines.with(at, withCount(action, fewer)) };
   }
 }

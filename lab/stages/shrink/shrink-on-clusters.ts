@@ -1,5 +1,6 @@
 /** Shrinks a failed run of real nodes. Each candidate gets a cluster of the pool. */
 import { availableParallelism } from 'node:os';
+import { nsPerMs } from '../../check/format.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { fixedSizeOf } from '../../hosts/cluster-size.ts';
@@ -9,20 +10,14 @@ import type { StageResult } from '../result.ts';
 import type { CheckedRun } from '../run-result.ts';
 import type { StageContext } from '../stage.ts';
 import { withReplayCommand } from './replay-command.ts';
-import {
-  describeWait,
-  shrinkMs,
-  shrinkScenario,
-  unshrunkScenario,
-  whyUnshrinkable,
-} from './shrink-scenario.ts';
+import { describeWait, shrinkMs, shrinkScenario, unshrunkScenario } from './shrink-scenario.ts';
 import type { ScenarioRunner } from './trials.ts';
 import { shrunkRunFolder } from '../../results/report/failed-scenario.ts';
 import { withShrunkRun } from './shrunk-run.ts';
 import { messageOf } from '../../support/lab-error.ts';
 
-/** Even at the end of a command's time, one round of copies runs. */
-const shrinkMsMin = 45_000;
+/** A slow store gets the time for this many runs one after another, each with its start and so many election timeouts. */
+const slowStore = { runs: 6, timeouts: 20, msMax: 480_000 };
 
 /** The pool starts a dozen clusters at once, but one with this many requests per second can keep a core busy. */
 const heavyRate = 200;
@@ -35,7 +30,7 @@ export async function withShrunkFailure<Evidence extends CheckedRun>(
 ): Promise<StageResult<Evidence>> {
   const { whole, judgement, info } = checked.evidence;
   if (judgement.verdict !== 'fail') return checked;
-  const { signal, logLine, onProgress, endMs = Infinity } = context;
+  const { signal, logLine, onProgress, onFailureFound } = context;
   const save = (
     result: StageResult<Evidence>,
     scenario: ShrunkScenario,
@@ -46,15 +41,18 @@ export async function withShrunkFailure<Evidence extends CheckedRun>(
   const unshrunk = unshrunkScenario(whole);
   const saved = unshrunk === undefined ? checked : await save(checked, unshrunk);
   if (context.shrinks === false) return saved;
-  const takesTime = whyUnshrinkable(judgement) === undefined && !signal.aborted;
-  if (takesTime) logLine?.(`The run failed: ${checked.screen?.headline}\nReport: ${checked.report}`);
-  const ms = Math.min(
-    shrinkMs,
-    Math.max(shrinkMsMin, 1_000 * Math.floor((endMs - performance.now()) / 1_000)),
-  );
-  if (takesTime) (onProgress ?? logLine)?.(describeWait(ms), 'progress');
+  const ms = timeLimitOf(judgement);
+  if (unshrunk !== undefined && !signal.aborted) {
+    if (saved.screen !== undefined) onFailureFound?.(saved.screen);
+    (onProgress ?? logLine)?.(describeWait(ms), 'progress');
+  }
   const { shrunk, example } = await shrinkOnClusters(node, { ...context, out: info.directory }, whole, ms);
   return save(saved, 'reason' in shrunk ? (unshrunk ?? shrunk) : shrunk, example);
+}
+
+function timeLimitOf({ facts: { phases, plan } }: Judgement): number {
+  const runMs = (phases.get('start')?.toNs ?? 0) / nsPerMs + slowStore.timeouts * plan.electionMs[1];
+  return Math.min(slowStore.msMax, Math.max(shrinkMs, 1_000 * Math.round((slowStore.runs * runMs) / 1_000)));
 }
 
 /** The candidates' files are in `context.out` while they run. One failed run of the result stays there. */
@@ -71,6 +69,7 @@ export async function shrinkOnClusters(
   const failures = new WeakMap<Judgement, PooledRun>();
   const runner: ScenarioRunner = {
     isExact: false,
+    isSizeFixed: size !== undefined,
     lanes: () => heavyRuns < availableParallelism() && pool.admits(),
     async run(plan, signal) {
       if (size !== undefined && plan.nodes.length !== size) return undefined;

@@ -8,8 +8,8 @@ import { changedNode } from '../../sim/reference/changed-node.ts';
 import { generateSimRun, simDefaults } from '../../sim/sim-plan.ts';
 import { simulateReference } from '../../sim/sim-run.ts';
 import { planOfFailedScenario } from './failed-scenario-plan.ts';
-import { failureKind } from './failure-kind.ts';
-import { shrinkScenario } from './shrink-scenario.ts';
+import { failureKind, otherFailureNote } from './failure-kind.ts';
+import { shrinkScenario, unshrunkScenario } from './shrink-scenario.ts';
 
 const setup = generateSimRun({ ...simDefaults, seed: 1, rate: 30, isDefaultRun: true });
 const limits = { signal: new AbortController().signal };
@@ -82,12 +82,10 @@ describe('in real time', () => {
     );
 
   test('earlier scenarios are included if the failure needs them, and counts are reduced', async () => {
-    expect(await shrink((text) => (/snapshot[^]*send [2-8]/.test(text) ? failed : passed))).toEqual({
+    expect(await shrink((text) => (/snapshot[^]*send [2-8]/.test(text) ? failed : passed))).toMatchObject({
       text: expect.stringMatching(
-        /^shrunk #.*\nnodes 3\ncopies \d\nsnapshot all\nsend 2 writes to leader\n$/,
+        /^shrunk #.*\nnodes 3\ncopies \d+\nsnapshot all\nsend 2 writes to leader\n$/,
       ),
-      runs: 4,
-      failures: 4,
       isMinimal: true,
     });
   });
@@ -101,7 +99,7 @@ describe('in real time', () => {
 
     test('is saved whole if it never fails again', async () => {
       expect(await shrink(() => passed, undefined, episode)).toMatchObject({
-        text: expect.stringContaining(text.replace('seed 7', 'seed 7\ncopies 40')),
+        text: expect.stringContaining('seed 7\ncopies 200\ntry snapshot all\ntry pause n1\ntry resume\n'),
         failures: 1,
       });
     });
@@ -116,7 +114,7 @@ describe('in real time', () => {
       if ('reason' in shrunk) throw new Error(shrunk.reason);
       const copies = copiesOf(planOfFailedScenario(shrunk.text, setup.plan));
       expect((1 - 1 / period) ** copies).toBeLessThan(0.1);
-      expect(copies).toBeLessThan(10 * period);
+      expect(copies).toBeLessThan(20 * period);
     });
   });
 
@@ -129,8 +127,22 @@ describe('in real time', () => {
   });
 
   test('another failure is no reproducer, but all stalls are one kind', async () => {
-    expect(await shrink(() => failing('recovers'))).toHaveProperty('reason');
-    expect(await shrink(() => failing('recovers'), undefined, failing('available'))).toHaveProperty('text');
+    expect(await shrink(() => failing('recovers'))).toMatchObject({
+      text: expect.stringMatching(/^# Saved.*linearizable\n[^]*snapshot[^]*pause[^]*isolate/),
+      failures: 1,
+    });
+    expect(await shrink(() => failing('recovers'), undefined, failing('available'))).toMatchObject({
+      text: expect.stringMatching(/^shrunk #.*no progress\n/),
+    });
+  });
+
+  test('a replay says if its failure is not the one that the scenario was saved for', async () => {
+    const saved = unshrunkScenario(failed);
+    const plan = planOfFailedScenario(saved !== undefined && 'text' in saved ? saved.text : '', setup.plan);
+    const replayed = (run: Judgement): Judgement => ({ ...run, facts: { ...run.facts, plan } });
+    expect(otherFailureNote(replayed(failing('recovers')))).toMatch(/no progress.*linearizable/);
+    for (const run of [replayed(failed), replayed(passed), failing('recovers')])
+      expect(otherFailureNote(run)).toBeUndefined();
   });
 
   test('an interrupt keeps the best so far, and nothing that has not failed', async () => {
@@ -141,7 +153,6 @@ describe('in real time', () => {
     };
     expect(await shrink(node, stop.signal)).toMatchObject({
       text: expect.stringContaining('send'),
-      failures: 1,
     });
     expect(await shrink(node, stop.signal)).toHaveProperty('reason');
   });

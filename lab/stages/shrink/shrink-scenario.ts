@@ -1,13 +1,17 @@
 /** Turns a failed run into a short scenario that fails in the same way, on any host. */
+import { seededRandom } from '@raft-lab/workloads';
 import { bypassedLinks } from '../../check/judged-by.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { episodeOf } from '../../formats/plan/scenario/plan-scenarios.ts';
-import { seedMax } from '../../support/seed-max.ts';
+import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
+import { FlakyShrinker, type FlakyProblem, type Tested } from '../../search/flaky-shrinker.ts';
 import { race } from '../../search/race.ts';
 import { Shrinker, type TryCandidate } from '../../search/shrinker.ts';
 import { countOf } from '../../support/count-of.ts';
+import { seedMax } from '../../support/seed-max.ts';
 import { withTimeLimit } from '../../support/with-time-limit.ts';
+import { copiesFor } from './copies-for.ts';
 import {
   keeping,
   removable,
@@ -17,12 +21,11 @@ import {
   withLessLoad,
   type Draft,
 } from './draft.ts';
-import { failureKind } from './failure-kind.ts';
-import { firstDrafts, ownDraft, sequenceDraft } from './first-drafts.ts';
-import { randomCuts } from './random-cuts.ts';
-import { copiesFor, copiesMax, mostReliable } from './reliability.ts';
-import { savedText, Trials, type ScenarioRunner } from './trials.ts';
-import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
+import { edited, editsOf, sizeOf, type DraftEdit } from './edits.ts';
+import { witnessOf } from './excerpts.ts';
+import { failureKind, savedHeader, withKind } from './failure-kind.ts';
+import { firstDrafts, wholeDraft } from './first-drafts.ts';
+import { Trials, type ScenarioRunner } from './trials.ts';
 
 interface ShrinkLimits {
   /** Ends the shrinking at once, with the best scenario so far. */
@@ -30,15 +33,22 @@ interface ShrinkLimits {
   readonly ms?: number | undefined;
 }
 
-/** The time limit, unless the user gives one. */
-export const shrinkMs = 120_000;
-/** In real time, this share of the time is kept for measuring the results, or more if the failed run took long. */
-const measuringShare = 0.25;
-const savedHeader = '# Saved from a failed run';
+interface Task {
+  readonly failed: Judgement;
+  readonly runner: ScenarioRunner;
+  readonly trials: Trials;
+  /** Aborts when the time is up, too. */
+  readonly signal: AbortSignal;
+  readonly ms: number;
+}
 
-/** The pool needs this long to fill. */
-const rampUpMs = 15_000;
-/** A bug may need luck, so each of the first drafts gets this many seeds. */
+type Result = Omit<Tested<Draft>, 'chance'> & { readonly isShrunk: boolean };
+
+/** The time limit, unless the user gives one or the store is slow. */
+export const shrinkMs = 120_000;
+/** In real time, this share of the time is kept for confirming the result. */
+const confirmingShare = 0.25;
+/** A bug may need luck, so in virtual time each of the first drafts gets this many seeds. */
 const seedsPerDraft = 12;
 /** Longer drafts take long to run and to shrink, so they wait for the second seed. */
 const shortLinesMax = 50;
@@ -47,22 +57,18 @@ export function describeWait(ms = shrinkMs): string {
   return `Shrinking the run for up to ${ms / 1_000} s. Ctrl-C keeps the best so far.`;
 }
 
-export function whyUnshrinkable(failed: Judgement): string | undefined {
+function whyUnshrinkable(failed: Judgement): string | undefined {
   if (failureKind(failed) === bypassedLinks) return 'the nodes bypass the links, whatever the faults are';
   return failed.facts.phases.has('faults') ? undefined : 'the run failed before its first fault could begin';
 }
 
-/** Returns the regression test for a real run that consists of scenarios, without running anything. */
+/** Returns the regression test for a real run, without running anything. */
 export function unshrunkScenario(failed: Judgement): ShrunkScenario | undefined {
-  const [kind, draft] = [failureKind(failed), ownDraft(failed) ?? sequenceDraft(failed)];
-  if (kind === undefined || draft === undefined) return undefined;
-  // All copies of a sequence together take as long as those of one episode.
-  const copies = Math.ceil(copiesMax / (failed.facts.plan.scenarios?.length ?? 1));
-  return {
-    text: savedText({ ...draft, copies }, kind, savedHeader),
-    runs: 0,
-    failures: 0,
-  };
+  const kind = failureKind(failed);
+  if (kind === undefined || whyUnshrinkable(failed) !== undefined) return undefined;
+  const draft = wholeDraft(failed);
+  const text = withKind(savedHeader, kind, textOf({ ...draft, copies: copiesFor(draft, 0) }));
+  return { text, runs: 0, failures: 0 };
 }
 
 export async function shrinkScenario(
@@ -72,78 +78,88 @@ export async function shrinkScenario(
 ): Promise<ShrunkScenario> {
   const [kind, obstacle] = [failureKind(failed), whyUnshrinkable(failed)];
   if (kind === undefined || obstacle !== undefined) return { reason: obstacle ?? 'the run did not fail' };
-  const { isExact, lanes, runsMax = Infinity } = runner;
   const trials = new Trials(failed.facts.plan, kind, runner);
-  const own = isExact ? undefined : ownDraft(failed);
-  const measuringMs = Math.max(
-    measuringShare * ms,
-    own === undefined ? 0 : failed.facts.endNs / 1e6 + rampUpMs,
-  );
-  const search = withTimeLimit(signal, Math.max(0, Math.round(ms - measuringMs)));
-  const whole = withTimeLimit(signal, ms);
-  const attempt: TryCandidate<Draft> = async (draft, cancelled) =>
-    (await trials.fails(draft, cancelled)) ? draft : undefined;
-  const isSpent = (): boolean => trials.runs >= runsMax || runner.isSpent?.() === true;
-  const options = { lanes, signal: search, isSpent, keyOf: textOf };
-  // The failed run was the first trial of its own scenario.
-  if (own !== undefined) Object.assign(trials.recordOf(own), { started: 1, runs: 1, failures: 1 });
-  // The first draft always runs, because that of an episode fails for certain.
-  const guess: TryCandidate<Draft> = async (...args) =>
-    trials.runs > 0 && isSpent() ? undefined : await attempt(...args);
-  const first =
-    own ?? (await race(startingDrafts(failed, isExact).slice(0, runsMax), guess, { lanes, signal: whole }));
-  if (first !== undefined) {
-    let best = first;
-    let isMinimal = false;
-    // One failure for each candidate is quick, but may lead to a scenario that needs luck. Only then are more required.
-    for (const failuresInARow of [1, 2]) {
-      const shrinker = new Shrinker(best, attempt, { ...options, failuresInARow });
-      if (own !== undefined && !isExact) await shrinker.simplify(randomCuts);
-      await reduce(shrinker);
-      best = isExact
-        ? shrinker.smallest
-        : await mostReliable(shrinker.adopted, best, trials, { lanes, signal: whole });
-      isMinimal = best === shrinker.smallest && !shrinker.wasStopped;
-      if (best === shrinker.smallest) break;
-    }
-    const record = trials.recordOf(best);
-    const { runs, failures, example } = record;
-    const isShrunk = isMinimal || best !== first;
-    const saved = { ...best, copies: isExact ? undefined : copiesFor(record) };
+  const task = { failed, runner, trials, ms, signal: withTimeLimit(signal, ms) };
+  const result = await (runner.isExact ? shrinkExactly(task) : shrinkFlaky(task));
+  if (result !== undefined) {
+    const { candidate, isShrunk, runs, failures, isMinimal } = result;
+    const example = trials.exampleOf({ ...candidate, copies: undefined });
     if (isShrunk && example !== undefined) await runner.onShrunk?.(example);
-    return { text: savedText(saved, kind, isShrunk ? shrunkHeader : savedHeader), runs, failures, isMinimal };
+    const text = withKind(isShrunk ? shrunkHeader : savedHeader, kind, textOf(candidate));
+    return { text, runs, failures, isMinimal };
   }
   if (signal.aborted) return { reason: 'shrinking was interrupted' };
-  const limit = whole.aborted ? ` within the time limit of ${ms / 1_000} s` : '';
+  const limit = task.signal.aborted ? ` within the time limit of ${ms / 1_000} s` : '';
   const error = trials.error === undefined ? '' : `; others could not run: ${trials.error}`;
   return {
     reason: `the failure did not recur in ${countOf(trials.runs, 'run')} of scenarios${limit}${error}`,
   };
 }
 
-function startingDrafts(failed: Judgement, isExact: boolean): Draft[] {
-  const drafts = [...new Map(firstDrafts(failed).map((draft) => [textOf(draft), draft])).values()];
-  const guesses = Array.from({ length: seedsPerDraft }, (_, round) =>
-    drafts
-      .filter(({ lines }) => round > 0 || lines.length <= shortLinesMax)
-      .map((draft) =>
-        isExact ? { ...draft, seed: (failed.facts.plan.seed + round) % (seedMax + 1) } : draft,
-      ),
-  ).flat();
-  const episode = isExact ? episodeOf(failed.facts.plan) : undefined;
-  if (episode === undefined) return guesses;
-  // Unchanged, it fails again for certain.
-  const { nodes, rate, seed, compactEvery, actions } = episode;
-  return [{ nodes, rate, seed, compactEvery, lines: actions.map(({ text }) => text) }, ...guesses];
+/** Returns undefined if no scenario has run to its end. */
+async function shrinkFlaky({ failed, runner, trials, signal, ms }: Task): Promise<Result | undefined> {
+  const whole = wholeDraft(failed);
+  const runOf = (draft: Draft): Judgement | undefined => (draft === whole ? failed : trials.exampleOf(draft));
+  const problem: FlakyProblem<Draft, DraftEdit> = {
+    keyOf: textOf,
+    sizeOf,
+    edited,
+    guessesFrom(draft) {
+      const run = runOf(draft);
+      return run === undefined ? [] : firstDrafts(run);
+    },
+    editsOf: (draft) =>
+      editsOf(draft, witnessOf(runOf(draft) ?? failed).write?.key, runner.isSizeFixed === true),
+    run: (draft, cancelled) => trials.run(draft, cancelled),
+  };
+  const lateMs = performance.now() + (1 - confirmingShare) * ms;
+  const { chance, ...tested } = await new FlakyShrinker(whole, problem, {
+    lanes: runner.lanes,
+    signal,
+    random: seededRandom(failed.facts.plan.seed),
+    isLate: () => performance.now() > lateMs || runner.isSpent?.() === true,
+  }).shrink();
+  if (trials.runs === 0) return undefined;
+  const { candidate, isMinimal } = tested;
+  const isShrunk = candidate !== whole || (isMinimal && chance > 0);
+  return { ...tested, isShrunk, candidate: { ...candidate, copies: copiesFor(candidate, chance) } };
 }
 
-async function reduce(shrinker: Shrinker<Draft>): Promise<void> {
+/** Returns undefined if no scenario has failed. */
+async function shrinkExactly({ failed, runner, trials, signal }: Task): Promise<Result | undefined> {
+  const { lanes, runsMax = Infinity } = runner;
+  const attempt: TryCandidate<Draft> = async (draft, cancelled) =>
+    (await trials.run(draft, cancelled)) === 'same' ? draft : undefined;
+  const isSpent = (): boolean => trials.runs >= runsMax || runner.isSpent?.() === true;
+  // The first draft always runs, because that of an episode fails for certain.
+  const guess: TryCandidate<Draft> = async (...args) =>
+    trials.runs > 0 && isSpent() ? undefined : await attempt(...args);
+  const first = await race(seededDrafts(failed), guess, { lanes, signal });
+  if (first === undefined) return undefined;
+  const shrinker = new Shrinker(first, attempt, { lanes, signal, isSpent, keyOf: textOf });
   // Fewer nodes make every later run cheaper. Less load comes last, because the random clients can stand in for lines.
-  await shrinker.adoptFirst(withFewerNodes(shrinker.smallest));
+  await shrinker.adoptFirst(withFewerNodes(first));
   for (const spared of sparedLines)
     await shrinker.removeChunks(
       (draft) => removable(draft, spared),
       (kept, draft) => keeping(draft, spared, kept),
     );
   await shrinker.simplify((draft) => [...withFewerNodes(draft), ...withLessLoad(draft)]);
+  const [candidate, isMinimal] = [shrinker.smallest, !shrinker.wasStopped];
+  return { candidate, runs: 1, failures: 1, isMinimal, isShrunk: isMinimal || candidate !== first };
+}
+
+function* seededDrafts(failed: Judgement): Generator<Draft> {
+  const { plan } = failed.facts;
+  const episode = episodeOf(plan);
+  if (episode !== undefined) {
+    // Unchanged, it fails again for certain.
+    const { nodes, rate, seed, compactEvery, actions } = episode;
+    yield { nodes, rate, seed, compactEvery, lines: actions.map(({ text }) => text) };
+  }
+  const drafts = firstDrafts(failed);
+  for (let round = 0; round < seedsPerDraft; round += 1)
+    for (const draft of drafts)
+      if (round > 0 || draft.lines.length <= shortLinesMax)
+        yield { ...draft, seed: (plan.seed + round) % (seedMax + 1) };
 }

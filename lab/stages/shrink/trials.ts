@@ -1,18 +1,22 @@
 import { forkSeed } from '@raft-lab/workloads';
+import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { copyOf } from '../../formats/plan/scenario/copies.ts';
+import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
+import type { TrialOutcome } from '../../search/flaky-shrinker.ts';
 import type { Lanes } from '../../search/search-loop.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { textOf, type Draft } from './draft.ts';
 import { planOfFailedScenario } from './failed-scenario-plan.ts';
-import { explainsKind, hasFailure } from './failure-kind.ts';
-import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
+import { explainsKind, hasFailure, withKind } from './failure-kind.ts';
 
 /** The part of shrinking that depends on the host. */
 export interface ScenarioRunner {
   /** Whether a seed repeats a run exactly. The scenario then states its seed, and one failure confirms it. */
   readonly isExact: boolean;
+  /** Whether every cluster has the same number of nodes. */
+  readonly isSizeFixed?: boolean;
   readonly lanes: Lanes;
   readonly runsMax?: number;
   /** Whether the runs so far have used up a budget of work. */
@@ -23,21 +27,7 @@ export interface ScenarioRunner {
   onShrunk?(example: Judgement): Promise<void>;
 }
 
-export interface DraftRecord {
-  readonly text: string;
-  /** Includes the runs that were cancelled. */
-  started: number;
-  runs: number;
-  failures: number;
-  /** The first run whose report would be about this failure. */
-  example?: Judgement;
-}
-
-export function savedText(draft: Draft, kind: string, header = shrunkHeader): string {
-  return `${header}: ${kind}\n${textOf(draft)}`;
-}
-
-/** Runs drafts, and counts how often each has the failure. */
+/** Runs drafts, and compares their failures with the original. */
 export class Trials {
   /** How many runs have come to their end. */
   runs = 0;
@@ -46,7 +36,7 @@ export class Trials {
   readonly #plan: Plan;
   readonly #kind: string;
   readonly #runner: ScenarioRunner;
-  readonly #records = new Map<string, DraftRecord>();
+  readonly #examples = new Map<string, Judgement>();
   #started = 0;
 
   constructor(plan: Plan, kind: string, runner: ScenarioRunner) {
@@ -55,35 +45,29 @@ export class Trials {
     this.#runner = runner;
   }
 
-  readonly fails = async (draft: Draft, cancelled: AbortSignal): Promise<boolean> => {
-    const record = this.recordOf(draft);
-    const judgement = await this.#run(record, cancelled);
-    if (judgement === undefined || cancelled.aborted) return false;
-    const fails = hasFailure(judgement, this.#kind);
+  async run(draft: Draft, cancelled: AbortSignal): Promise<TrialOutcome | undefined> {
+    const text = textOf(draft);
+    const judgement = await this.#judge(text, cancelled);
+    if (judgement === undefined || cancelled.aborted) return undefined;
     this.runs += 1;
-    record.runs += 1;
-    record.failures += Number(fails);
-    if (fails && explainsKind(judgement, this.#kind)) record.example ??= judgement;
-    return fails;
-  };
-
-  recordOf(draft: Draft): DraftRecord {
-    const text = savedText(draft, this.#kind);
-    const record = this.#records.get(text) ?? { text, started: 0, runs: 0, failures: 0 };
-    this.#records.set(text, record);
-    return record;
+    if (!hasFailure(judgement, this.#kind))
+      return reportedJudgement(judgement).verdict === 'fail' ? 'other' : 'none';
+    if (!this.#examples.has(text) && explainsKind(judgement, this.#kind)) this.#examples.set(text, judgement);
+    return 'same';
   }
 
-  async #run(record: DraftRecord, cancelled: AbortSignal): Promise<Judgement | undefined> {
+  /** Returns the first run of the draft whose report would be about this failure. */
+  exampleOf(draft: Draft): Judgement | undefined {
+    return this.#examples.get(textOf(draft));
+  }
+
+  async #judge(text: string, cancelled: AbortSignal): Promise<Judgement | undefined> {
     this.#started += 1;
-    record.started += 1;
     const seed = forkSeed(this.#plan.seed, `shrink ${this.#started}`);
     try {
-      const plan = planOfFailedScenario(record.text, this.#plan, seed);
-      return await this.#runner.run(
-        this.#runner.isExact ? plan : copyOf(plan, record.started - 1),
-        cancelled,
-      );
+      const plan = planOfFailedScenario(withKind(shrunkHeader, this.#kind, text), this.#plan, seed);
+      // As among the copies of a replay, about every other run has another seed.
+      return await this.#runner.run(this.#runner.isExact ? plan : copyOf(plan, seed), cancelled);
     } catch (error) {
       // The run already has its verdict, which no error here may replace.
       if (!cancelled.aborted) this.error ??= messageOf(error).split('\n')[0];
