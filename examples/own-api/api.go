@@ -26,7 +26,8 @@ func (a *api) ServeHTTP(writer http.ResponseWriter, request *http.Request) {
 	case request.URL.Path == "/raft":
 		leader := a.leader()
 		stats := a.library.Stats()
-		json.NewEncoder(writer).Encode(map[string]string{"state": stats["state"], "term": stats["term"], "leader": string(leader)})
+		stats["leader"] = string(leader)
+		json.NewEncoder(writer).Encode(stats)
 	case request.URL.Path == "/members":
 		a.members(writer)
 	case strings.HasPrefix(request.URL.Path, "/operate/"):

@@ -9,7 +9,14 @@ electionMs: [250, 500]
 read: GET /kv/{key}
 write: PUT /kv/{key} {value}
 refused: 421
-status: { request: GET /raft, role: state, term: term, leader: leader }
+status:
+  request: GET /raft
+  role: state
+  term: term
+  leader: leader
+  lastLogIndex: last_log_index
+  commitIndex: commit_index
+  appliedIndex: applied_index
 members:
   list: { request: GET /members, each: voters, learners: learners }
   add: POST /operate/add?node={id}&address={ip}:7000

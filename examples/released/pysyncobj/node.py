@@ -16,6 +16,7 @@ sys.dont_write_bytecode = True  # RAFT_DATA is the only directory that a node wr
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../python"))
 
 from pysyncobj import FAIL_REASON, SyncObj, SyncObjConf, replicated  # noqa: E402
+from pysyncobj.journal import createJournal  # noqa: E402
 from pysyncobj.node import Node, TCPNode  # noqa: E402
 
 from contract import Contract  # noqa: E402
@@ -26,6 +27,7 @@ from settings import read_settings  # noqa: E402
 
 settings = read_settings()
 TICK_S = 0.002
+JOURNAL_MIN_BYTES = 2**20  # larger than any entry
 ROLES = ["follower", "candidate", "leader"]
 
 
@@ -40,17 +42,24 @@ class Peer(TCPNode):
     port = property(lambda self: settings.peers[self.id][1])
 
 
+def journal_file() -> str:
+    """Creates the journal with spare room. Before 0.3.17, an append fails unless one doubling makes it fit."""
+    path = os.path.join(settings.data, "journal")
+    createJournal(path)
+    os.truncate(path, max(os.path.getsize(path), JOURNAL_MIN_BYTES))
+    return path
+
+
 def configuration() -> SyncObjConf:
     heartbeat_s, (shortest_s, longest_s) = settings.heartbeat_ms / 1000, (ms / 1000 for ms in settings.election_ms)
     return SyncObjConf(
         autoTick=False,
         bindAddress="{}:{}".format(*settings.listen_peer),
-        journalFile=os.path.join(settings.data, "journal"),
+        journalFile=journal_file(),
         fullDumpFile=os.path.join(settings.data, "dump"),
         logCompactionMinEntries=settings.snapshot_entries,
         appendEntriesPeriod=min(heartbeat_s, shortest_s / 4),  # must be under a third of raftMinTimeout
         appendEntriesUseBatch=False,
-        appendEntriesBatchSizeBytes=2**20,  # larger than any entry, so entries are never split
         raftMinTimeout=shortest_s,
         raftMaxTimeout=longest_s,
         leaderFallbackTimeout=longest_s,
@@ -84,8 +93,10 @@ class Library:
         self.tick()
 
     def tick(self) -> None:
-        self.replica.doTick()
-        self.loop.call_later(TICK_S, self.tick)
+        try:
+            self.replica.doTick()
+        finally:  # an exception must not stop the library's clock
+            self.loop.call_later(TICK_S, self.tick)
 
     async def read(self, key: str) -> Optional[str]:
         return await self.write({"do": "get", "key": key})
