@@ -60,7 +60,7 @@ const chanceExponent = 0.25;
 /** One run in this many goes to the best candidate, and to its edits while guesses are waiting. */
 const periods = { rerun: 6, edit: 3 };
 /** A guess is given up after this many times the runs that the best candidate needs for one failure. */
-const guessPatience = 1.5;
+const guessPatience = 1.2;
 /** Edits are combined while the failure has this chance to survive them all. One run then removes the most. */
 const survivalMin = 0.25;
 /** An edit with this risk is not tried any more. */
@@ -198,8 +198,9 @@ export class FlakyShrinker<Candidate, Edit extends Simplification> {
     const open = [...this.#guesses.values()]
       .flat()
       .filter(({ failures, started, cost }) => failures === 0 && started < runsMax && cost < best.cost);
-    // A small guess is quick, and gains most.
-    return open.toSorted((a, b) => (a.started + 1) * a.size - (b.started + 1) * b.size)[0];
+    // A small guess is quick and gains most, but is less often right.
+    const turnOf = ({ started, size }: Entry<Candidate, Edit>): number => (started + 1) * Math.sqrt(size);
+    return open.toSorted((a, b) => turnOf(a) - turnOf(b))[0];
   }
 
   #edit(): Entry<Candidate, Edit> | undefined {

@@ -44,7 +44,7 @@ export function editsOf(draft: Draft, key: string | undefined, isSizeFixed: bool
 function riskOf(action: ScenarioLine, key: string | undefined): number {
   if ('f' in action) return key !== undefined && action.key === key ? risks.witness : risks[action.f];
   if (action.kind === 'inject') return isRequest(action.fault) ? risks.request : risks.fault;
-  return action.kind in endingVerbs || action.kind === 'elect' ? risks.fault : risks.pause;
+  return action.kind in endingVerbs || ['elect', 'latency'].includes(action.kind) ? risks.fault : risks.pause;
 }
 
 export function edited(draft: Draft, edits: readonly DraftEdit[]): Draft {

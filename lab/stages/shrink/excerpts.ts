@@ -43,9 +43,17 @@ export function excerptsOf(lines: readonly PlayedLine[], witness: WitnessOperati
   const ofWitness = withWitness(lines, witness);
   const key = ofWitness === lines ? witness.write?.key : witnessKey;
   return [
-    ...rangesOf(ofWitness, witness).map((range) => leanExcerpt(ofWitness, range, key)),
+    ...rangesOf(untilRead(ofWitness, witness), witness).map((range) => leanExcerpt(ofWitness, range, key)),
     ...rangesOf(lines, witness).map((range) => fullExcerpt(lines, range, key)),
   ].map(withEffect);
+}
+
+/** A fault that began after the read did is seldom needed, even if the response came later. */
+function untilRead(lines: readonly PlayedLine[], { read }: WitnessOperations): readonly PlayedLine[] {
+  const next = lines.findIndex(
+    ({ begun, fromNs }) => begun.length > 0 && fromNs > (read?.startNs ?? Infinity),
+  );
+  return next > 0 ? lines.slice(0, next) : lines;
 }
 
 /** Each range begins with a fault or with a scenario. */
@@ -96,7 +104,7 @@ function wordsOf({ action }: PlayedLine): string[] {
   return nodesOf(action).flatMap((nodes) => nodes.split('+'));
 }
 
-/** Adds what the range builds on: the names, the faults that are still active, the members, and the key's last write. */
+/** Adds what the range builds on: names, latency, active faults, members, and the key's last write. */
 function withContext(
   lines: readonly PlayedLine[],
   [from, to]: Range,
@@ -108,6 +116,7 @@ function withContext(
   const changes = own.filter((line) => line.begun[0]?.kind === 'membership' && keepsChange(line));
   const context = new Set([
     ...own.filter(({ action }) => action.kind === 'let'),
+    own.findLast(({ action }) => action.kind === 'latency'),
     ...activeLines(earlier),
     ...changes,
     ...own.filter(({ action }, at) => action.kind === 'wait' && changes.some((line) => line === own[at - 1])),

@@ -40,17 +40,17 @@ test('a line that may succeed only because of the bug leaves a fixed node a pass
   expect((await simulateReference(changedNode({}), { ...setup, plan })).judgement.verdict).toBe('pass');
 });
 
-test('a guess leaves out the earlier rounds, keeps a lasting fault, and fails too', async () => {
-  const failed = await run(mutant, 1, `delay all by 5ms; ${round}; ${round}; ${staleRead}`);
+test('a guess leaves out the earlier rounds, keeps what lasts, and fails too', async () => {
+  const failed = await run(mutant, 1, `latency 2ms; delay all by 5ms; ${round}; ${round}; ${staleRead}`);
   const guess = firstDrafts(failed).find((draft) => joined(draft).includes('isolate'));
-  expect(guess && joined(guess)).toBe(`delay all by 5ms; ${staleRead}`);
+  expect(guess && joined(guess)).toBe(`latency 2ms; delay all by 5ms; ${staleRead}`);
   expect(failureKind(await run(mutant, 1, guess?.lines.join('; ') ?? ''))).toBe(failureKind(failed));
 });
 
 test('the scenarios of one cluster become one, and a guess has only the last', async () => {
-  const failed = await run(mutant, 1, 'let old = follower; kill old', round, staleRead);
+  const failed = await run(mutant, 1, 'latency 2ms; let old = follower; kill old', round, staleRead);
   expect(joined(wholeDraft(failed))).toBe(
-    `let old = follower; kill old; try end; try converge; ${round}; try converge; ${staleRead}`,
+    `latency 2ms; let old = follower; kill old; try end; try latency none; try converge; ${round}; try converge; ${staleRead}`,
   );
   expect(firstDrafts(failed).map(joined)).toContain(staleRead);
 });

@@ -24,7 +24,7 @@ export interface PlayedLine {
 }
 
 /** As in a run, each scenario begins on a recovered cluster. */
-const betweenScenarios = parseScenario('try end\ntry converge').actions;
+const betweenScenarios = parseScenario('try end\ntry latency none\ntry converge').actions;
 /** Long enough for the runner to suspect a stall. */
 const operationLimit = '12 timeouts';
 
@@ -94,7 +94,8 @@ function ownerOf(
 function separate(lines: PlayedLine[], atNs: number): void {
   const { scenario = 0, leader } = lines.at(-1) ?? {};
   const active = activeLines(lines);
-  for (const action of betweenScenarios) {
+  const hasLatency = lines.some((line) => line.scenario === scenario && line.action.kind === 'latency');
+  for (const action of betweenScenarios.filter(({ kind }) => kind !== 'latency' || hasLatency)) {
     const ended = action.kind === 'end' ? active : [];
     lines.push({ action, scenario, fromNs: atNs, toNs: atNs, leader, begun: [], ended });
   }
