@@ -21,6 +21,8 @@ const keysSampled = 24;
  * does not flood an election.
  */
 const retryShare = 1 / 4;
+/** An operation that is sent once outlasts a change of leader, even on a store whose elections take seconds. */
+const sendWaitMax = { timeouts: 3, ms: 10_000 };
 /** Bounds the reads with which a line follows an election, if the latency is short or the election timeout long. */
 const readsPerTimeoutMax = 25;
 
@@ -66,8 +68,9 @@ export class RoundOperations {
 
   #send(action: ActionOf<'send'>, names: Names): void {
     this.#latest = { open: 0 };
+    const minTimeoutMs = Math.min(sendWaitMax.ms, sendWaitMax.timeouts * this.#context.plan.electionMs[1]);
     for (const node of names.resolve(action.at))
-      for (let n = 0; n < action.count; n += 1) this.#start(action, node, this.#latest);
+      for (let n = 0; n < action.count; n += 1) this.#start(action, node, this.#latest, { minTimeoutMs });
   }
 
   /** Repeats an operation until it succeeds, its time is up, or the cluster has stalled. */

@@ -4,7 +4,7 @@ import { largestMinority } from '../node-ids.ts';
 import { someCut } from './fault-moves.ts';
 
 /** Long enough for an election or two. */
-const electionTimeouts = 4;
+export const electionTimeouts = 4;
 
 /** Long enough for the runner to suspect a stall. Its progress check then takes as long as it needs. */
 const demandTimeouts = 12;

@@ -64,6 +64,13 @@ export class EpisodeWriter {
     if (timeouts > 0) this.lines.push(`sleep ${timeouts} timeouts`);
   }
 
+  /** Sleeps for a random part of this many round trips of the slowest link. */
+  sleepRoundTrips(atMost: number): void {
+    const [, latencyMs] = this.profile.latencyMs ?? [0, 0];
+    const ms = this.random.int(0, 2 * latencyMs * atMost);
+    if (ms > 0) this.lines.push(`sleep ${ms}ms`);
+  }
+
   /** Gives a new name, such as `leader3`, to the nodes of a `let`. */
   name(selector: string): string {
     const name = this.#unique(/[a-z]+/.exec(selector)?.[0] ?? 'nodes');
@@ -132,6 +139,11 @@ export class EpisodeWriter {
     const key = `k${this.keys.length + 1}`;
     this.keys.push(key);
     return key;
+  }
+
+  /** Returns a new key for a write that will probably fail, so that later lines do not read it. */
+  otherKey(): string {
+    return this.#unique('key');
   }
 
   /** Reads the latest key, and does not wait. */

@@ -2,68 +2,32 @@
  * A round of quick changes of leader over links with a lasting latency. Each fault follows an acknowledgement or an
  * election within a round trip or two, while the nodes still disagree about what has happened.
  */
-import { someCut } from './fault-moves.ts';
-import type { EpisodeWriter } from './episode-writer.ts';
-import { type Episode, type Move, someMoves } from './move.ts';
-import { sendWrites, writeBurst } from './request-moves.ts';
 import { largestMinority } from '../node-ids.ts';
-
-/** Takes the leader away. Returns the fault's line. */
-interface Deposition extends Move {
-  /** Whether the next leader does not wait for a timeout. */
-  readonly isQuick?: true;
-  write(episode: EpisodeWriter, nodes: string, leader: string): string;
-}
-
-const depositions: readonly Deposition[] = [
-  { kinds: ['partition'], weight: 4, write: (episode, nodes) => `isolate ${nodes} by ${someCut(episode)}` },
-  // The leader still hears the others, and votes with entries that they lack.
-  { kinds: ['partition'], write: (_, nodes) => `cut ${nodes} -> all` },
-  { kinds: ['pause'], weight: 3, write: (_, nodes) => `pause ${nodes}` },
-  { kinds: ['kill'], write: (_, nodes) => `kill ${nodes}` },
-  { kinds: ['power-cut'], write: (_, nodes) => `power-cut ${nodes}` },
-  // A transfer ends a lease early.
-  {
-    kinds: ['partition', 'transfer'],
-    isQuick: true,
-    weight: 2,
-    write(episode, nodes, leader) {
-      episode.add(`transfer ${episode.name(`follower except ${nodes}`)} once`);
-      sleepRoundTrips(episode, 2);
-      return `isolate ${leader} by ${someCut(episode)}`;
-    },
-  },
-];
-
-/** The other faults would close a held connection. */
-const holdingCut: Deposition = { write: (_, nodes) => `isolate ${nodes} by hold` };
-
-/** Long enough for an election or two. */
-const electionTimeouts = 4;
+import { electionTimeouts } from './demands.ts';
+import { depositions, type Deposition } from './depositions.ts';
+import type { EpisodeWriter } from './episode-writer.ts';
+import { someCut } from './fault-moves.ts';
+import { type Episode, someMoves } from './move.ts';
+import { sendWrites, writeBurst } from './request-moves.ts';
 
 export function raceRound(episode: Episode): void {
   const { random } = episode;
-  const own = someMoves(
-    depositions.filter((move) => episode.allows(move)),
-    random.int(1, 3),
-    random,
-  );
-  if (own.length === 0) return;
+  const possible = depositions.filter((move) => episode.allows(move));
+  const own = someMoves(possible, random.int(2, 4), random);
   const chances = {
     lag: random.pick([0, 0.5, 1]),
     request: random.pick([0, 0.3, 0.7]),
-    hold: episode.allows({ kinds: ['held-connection'] }) ? random.pick([0, 0, 0.6]) : 0,
     interrupt: random.pick([0, 0, 0.4]),
   };
   episode.endAll();
   for (let left = random.int(3, 5); left > 0 && episode.canSpareMinority; left -= 1) {
+    const move = random.pick(own);
     if (episode.active.length === 0 && random.chance(chances.lag)) lag(episode);
-    const release = random.chance(chances.hold) ? holdRequests(episode) : undefined;
+    const followUp = move.prepare?.(episode);
     episode.add(`write ${episode.newKey()} within ${electionTimeouts} timeouts`);
-    if (release === undefined && random.chance(chances.request)) request(episode);
-    const move = release === undefined ? random.pick(own) : holdingCut;
+    if (followUp === undefined && random.chance(chances.request)) request(episode);
     let deposed = depose(episode, move);
-    if (release !== undefined) episode.add(release);
+    if (followUp !== undefined) episode.add(followUp);
     if (move.isQuick !== true) untilCampaign(episode, deposed);
     if (random.chance(chances.interrupt)) deposed = interrupt(episode, deposed, random.pick(own));
     readAtBothLeaders(episode, deposed);
@@ -81,45 +45,45 @@ function lag(episode: EpisodeWriter): void {
   if (missed > 0) writeBurst(episode, missed);
 }
 
-/** Holds a request of the leader, which then sends it again. Returns the line that delivers the first copy. */
-function holdRequests(episode: EpisodeWriter): string {
-  sendWrites(episode, 'leader', episode.random.int(1, 2));
-  return episode.begin('hold connections from leader by reset');
-}
-
 /** Begins something that the next fault leaves half done. */
 function request(episode: Episode): void {
   const { random, alphabet } = episode;
-  const moves = alphabet.requests.filter(({ kinds = [] }) =>
-    kinds.some((kind) => ['membership', 'snapshot'].includes(kind)),
+  const ofOperator = alphabet.requests.filter(({ kinds = [] }) =>
+    kinds.some((kind) => kind === 'membership' || kind === 'snapshot'),
   );
-  if (moves.length > 0 && random.chance(0.5)) random.pick(moves).write(episode);
+  // The focus may be several nodes here, and a request takes one.
+  const { focus } = episode;
+  episode.focus = undefined;
+  if (ofOperator.length > 0 && random.chance(0.5)) random.pick(ofOperator).write(episode);
+  else if (random.chance(0.3)) episode.add(`write ${episode.keys.at(-1)} at followers`);
   else sendWrites(episode, 'leader', random.pick([1, 4, 20]));
-  sleepRoundTrips(episode, 2);
+  episode.focus = focus;
+  episode.sleepRoundTrips(2);
 }
 
 /** Takes the leader away, and lets the absent nodes return at once. Returns the name of that leader. */
 function depose(episode: EpisodeWriter, move: Deposition): string {
-  const { random, active, learner } = episode;
+  const { random, active, learner, focus = [] } = episode;
   const leader = episode.name('leader');
-  const spared = largestMinority(episode.voters) - 1;
+  const absent = largestMinority(episode.voters);
   // The next majority then needs the nodes that return.
-  const others = [leader, episode.focus ?? []].flat().join(' ');
+  const needed = [leader, focus].flat().join(' ');
   const followers =
-    spared > 0 && random.chance(0.7) ? episode.name(`${spared} followers except ${others}`) : [];
-  const target = [leader, followers, learner !== undefined && random.chance(0.7) ? learner : []]
-    .flat()
-    .join(' ');
-  const endedBy = episode.begin(move.write(episode, target, leader));
+    absent > 1 && random.chance(0.7) && episode.name(`${absent - 1} followers except ${needed}`);
+  const target = [leader, followers, random.chance(0.7) && learner].filter(Boolean).join(' ');
+  const endings = move.write(episode, target);
   episode.end(active);
-  episode.track({ target, endedBy, absent: largestMinority(episode.voters) });
+  for (const endedBy of endings) episode.track({ target, endedBy, absent });
   episode.focus = target;
+  // The next leader overwrites this entry while its client still waits.
+  if (random.chance(0.4)) episode.add(`write ${episode.otherKey()} at ${leader}`);
   return leader;
 }
 
 /** The other nodes talk to each other only to elect a leader. Until then, reads would only cost time. */
 function untilCampaign(episode: EpisodeWriter, deposed: string): void {
-  if (!seesTraffic(episode)) return;
+  // The links that can hold a connection are those that report their traffic.
+  if (!episode.allows({ kinds: ['held-connection'] })) return;
   const others = episode.name(`voters except ${deposed}`);
   episode.add(`wait traffic from ${others} to ${others} within 2 timeouts`);
 }
@@ -131,27 +95,19 @@ function interrupt(episode: EpisodeWriter, deposed: string, move: Deposition): s
   return depose(episode, move);
 }
 
-/** The links that can hold a connection are those that report their traffic. */
-function seesTraffic(episode: EpisodeWriter): boolean {
-  return episode.allows({ kinds: ['held-connection'] });
-}
-
 /** The new leader gets reads from its first moment, and the old one as soon as its state is outdated. */
 function readAtBothLeaders(episode: EpisodeWriter, deposed: string): void {
-  const { random } = episode;
-  if (random.chance(0.8)) episode.add(`read ${episode.keys.at(-1)} within ${electionTimeouts} timeouts`);
-  const key = episode.newKey();
-  episode.add(`write ${key} within ${electionTimeouts} timeouts`);
-  episode.add(`read ${key} at ${deposed} within 0.1 timeouts`);
-  // Otherwise the old leader is the node that lags in the next change.
-  if (random.chance(0.6)) {
-    episode.end(episode.active);
-    episode.add(`wait ${deposed} catches-up within 1 timeout`);
+  const { random, keys, active } = episode;
+  const within = `within ${electionTimeouts} timeouts`;
+  if (random.chance(0.8)) episode.add(`read ${keys.at(-1)} ${within}`);
+  // A new key keeps a loss visible, and the old one shows a write that takes effect again.
+  const key = random.chance(0.8) ? episode.newKey() : keys.at(-1);
+  episode.add(`write ${key} ${within}`);
+  // If its last fault stays, the old leader is the node that lags in the next change.
+  const stays = random.chance(0.3) ? active.at(-1) : undefined;
+  for (const fault of active) {
+    episode.add(`read ${key} at ${deposed} within 0.1 timeouts`);
+    if (fault !== stays) episode.end([fault]);
   }
-}
-
-function sleepRoundTrips({ lines, profile, random }: EpisodeWriter, atMost: number): void {
-  const [, maxMs] = profile.latencyMs ?? [0, 0];
-  const ms = random.int(0, 2 * maxMs * atMost);
-  if (ms > 0) lines.push(`sleep ${ms}ms`);
+  if (stays === undefined) episode.add(`wait ${deposed} catches-up within 1 timeout`);
 }

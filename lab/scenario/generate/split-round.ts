@@ -2,6 +2,7 @@
  * A round that leaves the leader with at most half of the voters. If a node commits on exactly half, the next
  * election must still need one of them, although a restart or a membership change comes in between.
  */
+import { electionTimeouts } from './demands.ts';
 import type { EpisodeWriter } from './episode-writer.ts';
 import { someCut } from './fault-moves.ts';
 import type { Split } from './limits.ts';
@@ -14,9 +15,6 @@ interface Sides {
   readonly near: string;
   readonly far: string;
 }
-
-/** Long enough for an election or two. */
-const electionTimeouts = 4;
 
 export function splitRound(episode: EpisodeWriter, { isEven, change }: Split): void {
   const { random, limits } = episode;
