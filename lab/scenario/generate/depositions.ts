@@ -37,16 +37,15 @@ export const depositions: readonly Deposition[] = [
     weight: 2,
     write: (episode, nodes) => [isolate(episode, nodes), episode.begin(`pause ${nodes}`)].toReversed(),
   },
-  // It then gets responses from before its pause.
+  { kinds: ['partition', 'pause', 'latency'], weight: 3, write: pauseBeforeResponses },
+  // All crash, and the others return without it.
   {
-    kinds: ['partition', 'pause', 'held-connection'],
-    weight: 2,
+    kinds: ['kill'],
     write(episode, nodes) {
-      episode.readAt('leader');
-      const release = episode.begin('hold connections to leader');
-      episode.sleepRoundTrips(1);
-      const heal = isolate(episode, nodes, 'black-hole');
-      return [episode.begin(`pause ${nodes}`), release, heal];
+      const others = episode.name(`voters except ${nodes}`);
+      const restart = episode.begin(`kill ${nodes}`);
+      episode.add(`restart ${others}`);
+      return [restart];
     },
   },
   // A request that the leader has sent again arrives after the later ones, and no message repairs what it undoes.
@@ -72,3 +71,28 @@ export const depositions: readonly Deposition[] = [
     },
   },
 ];
+
+/** The leader resumes as above, and then gets old messages from as many followers as it needs for a majority. */
+function pauseBeforeResponses(episode: EpisodeWriter): string[] {
+  const { random } = episode;
+  const leader = episode.name('leader');
+  const slow = episode.name(`minority except ${leader}`);
+  const others = episode.name(`voters except ${leader} ${slow}`);
+  const timeouts = random.pick([0.2, 1, 2]);
+  const speedUp = episode.begin(`delay ${slow} -> ${leader} by ${timeouts} timeouts`);
+  // Behind a very slow link, a follower sends its request again before the first one has arrived.
+  const isRepeated = timeouts >= 1;
+  if (isRepeated) {
+    episode.readAt(slow);
+    episode.sleep(timeouts + 0.25);
+  }
+  const heal = episode.begin(`isolate ${leader} from ${others}`);
+  if (!isRepeated) {
+    episode.readAt(leader);
+    episode.sleep(0.1);
+  }
+  const cut = episode.begin(`cut ${leader} -> ${slow}`);
+  const release = episode.begin(`cut ${slow} -> ${leader} by hold`);
+  const rest = [speedUp, heal, cut].map((ending) => ending.replace('end ', '')).join(' ');
+  return [episode.begin(`pause ${leader}`), release, `end ${rest}`];
+}

@@ -2,18 +2,17 @@
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { parseScenario } from '../parse-scenario.ts';
 import { withSettings } from '../settings.ts';
+import { aimedRounds, races } from './aimed-rounds.ts';
 import { drawAlphabet } from './alphabet.ts';
 import { EpisodeWriter } from './episode-writer.ts';
-import { electionRound } from './election-round.ts';
 import { eventRound } from './event-round.ts';
 import { demand, faultRound, faultWithRequests } from './fault-round.ts';
-import type { EpisodeLimits, Race } from './limits.ts';
-import { addFirstLearner, join, membershipMove } from './membership-moves.ts';
+import type { EpisodeLimits } from './limits.ts';
+import { join, membershipMove } from './membership-moves.ts';
 import { varyLines, withoutDemands } from './neighbours.ts';
 import { drawProfile } from './profile.ts';
 import type { Episode } from './move.ts';
 import { absenceRound } from './absence-round.ts';
-import { raceRound } from './race-round.ts';
 import { withReadsAtReturn } from './returning-nodes.ts';
 import { splitRound } from './split-round.ts';
 import { demandOfAll } from './demands.ts';
@@ -28,8 +27,6 @@ export interface Opening {
 
 /** An opening reaches a state that chance seldom does, but always the same one. So most episodes have none. */
 const usualOpeningChance = 0.3;
-
-const races: readonly Race[] = ['handovers', 'handovers', 'learner', 'elections', 'elections'];
 
 /** A node of an opening may have to fall behind a snapshot. */
 const openingCompactEveryMax = 20;
@@ -82,8 +79,12 @@ function round(episode: Episode): void {
     splitRound(episode, limits.split);
     return;
   }
-  if (profile.raceChance > 0 && episode.canSpareMinority && random.chance(profile.raceChance)) {
-    race(episode, limits.race ?? random.pick(races));
+  const isRace = profile.raceChance > 0 && episode.canSpareMinority && random.chance(profile.raceChance);
+  const aim =
+    limits.aim ??
+    (isRace ? random.pick(races.filter((race) => episode.allows(aimedRounds[race]))) : undefined);
+  if (aim !== undefined) {
+    aimedRounds[aim].write(episode);
     return;
   }
   if (profile.eventChance > 0 && episode.voters > 1 && random.chance(profile.eventChance)) {
@@ -97,16 +98,10 @@ function round(episode: Episode): void {
   else faultRound(episode);
 }
 
-function race(episode: Episode, kind: Race): void {
-  if (kind === 'learner') addFirstLearner(episode);
-  if (kind === 'elections' && episode.allows(electionRound)) electionRound.write(episode);
-  else raceRound(episode);
-}
-
 function begin(episode: Episode): void {
   const { random, alphabet } = episode;
   episode.writeAndRead(4);
-  if ((episode.limits.split ?? episode.limits.race) !== undefined) return;
+  if ((episode.limits.split ?? episode.limits.aim) !== undefined) return;
   const joinChance = alphabet.requests.includes(membershipMove) ? 0.5 : 0.15;
   if (!episode.allows({ kinds: ['membership'], needs: ['spares'] }) || !random.chance(joinChance)) return;
   const role = episode.allows({ needs: ['learners'] }) && random.chance(0.7) ? 'learner' : 'voter';

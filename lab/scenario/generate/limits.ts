@@ -44,14 +44,13 @@ export interface EpisodeLimits {
    * milliseconds, and a load. They also race with round trips, vary their openings, and read at returning nodes.
    */
   readonly latencyMsMax?: number | undefined;
-  /** If set, each round is a race of this kind. It needs `latencyMsMax`. */
-  readonly race?: Race;
+  /** If set, each round is the one of `aimedRounds`. It needs `latencyMsMax`. */
+  readonly aim?: Aim;
   /** If set, each round is a `splitRound` of this kind. */
   readonly split?: Split;
 }
 
-/** What the faults of a round race with: changes of leader, the same beside a learner, or elections. */
-export type Race = 'handovers' | 'learner' | 'elections';
+export type Aim = 'handovers' | 'learner' | 'elections' | 'maintenance' | 'partial-partitions';
 
 /** A kind of partition that leaves the leader with at most half of the voters. */
 export interface Split {

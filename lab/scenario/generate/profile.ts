@@ -52,13 +52,12 @@ export function drawProfile(limits: EpisodeLimits, random: Random): Profile {
   };
 }
 
-/** A quarter of the episodes keep the bare loopback, on which a node's own threads race most. */
-function drawNetwork({ latencyMsMax, race }: EpisodeLimits, random: Random): Partial<Profile> {
-  if (latencyMsMax === undefined || (race === undefined && random.chance(0.25))) return {};
-  const maxMs = Math.ceil(latencyMsMax * (race === undefined ? random.pick([0.3, 0.6, 1, 1]) : 1));
-  return {
-    latencyMs: [Math.ceil(maxMs * random.pick([0.1, 0.5, 1])), maxMs],
-    rate: random.pick([1, 1, 2, 2, 10, 30]),
-    raceChance: race === undefined ? random.pick([0, 0.5, 1]) : 1,
-  };
+function drawNetwork({ latencyMsMax, aim }: EpisodeLimits, random: Random): Partial<Profile> {
+  if (latencyMsMax === undefined) return {};
+  const rate = random.pick([1, 1, 1, 2, 2, 2, 10, 30, 30, 100]);
+  // A quarter of the episodes keep the bare loopback, on which a node's own threads race most.
+  if (aim === undefined && random.chance(0.25)) return { rate };
+  const maxMs = Math.ceil(latencyMsMax * (aim === undefined ? random.pick([0.3, 0.6, 1, 1]) : 1));
+  const minMs = Math.ceil(maxMs * random.pick([0.1, 0.5, 1]));
+  return { rate, latencyMs: [minMs, maxMs], raceChance: random.pick([0, 0.5, 1]) };
 }

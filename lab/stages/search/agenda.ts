@@ -9,7 +9,6 @@ import {
   coreOf,
   failoverPlan,
   planWithFault,
-  racesOf,
   splitsOf,
   type CoreScenario,
 } from '../../formats/plan/generate/core-plans.ts';
@@ -101,7 +100,7 @@ export class Agenda {
   constructor(plans: ClusterPlans, goal: SearchGoal) {
     this.#plans = plans;
     this.#goal = goal;
-    this.core = goal.hasCore ? [...racesOf(plans.limits, plans.voters), ...coreOf(plans.limits)] : [];
+    this.core = goal.hasCore ? [...plans.aimed, ...coreOf(plans.limits)] : [];
     this.#needed = goal.hasCore ? neededCoverage(plans) : {};
     this.#pending = this.core.map((core) => this.#episodeOf(core));
   }

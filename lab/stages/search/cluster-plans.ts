@@ -4,6 +4,8 @@ import type { Facts } from '../../check/facts/facts.ts';
 import type { SkippedCheck } from '../../check/property.ts';
 import { guaranteesOfSpec, type NodeSpec } from '../../cluster/node-spec.ts';
 import { features } from '../../formats/plan/features.ts';
+import { aimedEpisodes } from '../../formats/plan/generate/aimed-plans.ts';
+import type { CoreScenario } from '../../formats/plan/generate/core-plans.ts';
 import { neighbourPlan, type EpisodePlanLimits } from '../../formats/plan/generate/episode-plan.ts';
 import { defaultTimes } from '../../formats/plan/generate/generate-plan.ts';
 import { searchPlan, type PlanLimits, type PlanShape } from '../../formats/plan/generate/plan-shape.ts';
@@ -32,6 +34,8 @@ export interface ClusterPlans {
   readonly limits: EpisodePlanLimits;
   /** The voters of most clusters. */
   readonly voters: number;
+  /** The episodes that precede the handwritten scenarios in the core. */
+  readonly aimed: readonly CoreScenario[];
   /** @param voters set for an episode that follows others on a cluster of this size */
   readonly planOf: (seed: number, voters?: number) => Plan;
   /** Returns an episode that varies an earlier one, with that one's size and settings. */
@@ -52,7 +56,9 @@ const latencyMax = { timeouts: 0.06, ms: 60 };
 /** @param probe what a cluster has shown. Without it, the node is taken to have every feature. */
 export async function clusterPlans(
   spec: NodeSpec,
-  probe: Pick<Facts, 'features' | 'captureSkipped'> = { features: new Set(features) },
+  probe: Pick<Facts, 'features' | 'captureSkipped'> & Partial<Pick<Facts, 'guarantees'>> = {
+    features: new Set(features),
+  },
   shape: PlanShape = {},
 ): Promise<ClusterPlans> {
   const { options, leftOut } = await planRequest(spec, { ...defaultRun, seed: 0 });
@@ -90,16 +96,18 @@ export async function clusterPlans(
     ),
   };
   // Large values would stay in the registers, and slow down every later snapshot.
-  const inSequence = (voters: number): PlanLimits => ({
+  const inSequence = (size: number): PlanLimits => ({
     ...limits,
-    sizes: [voters],
+    sizes: [size],
     largeValues: false,
     rounds: 2,
   });
+  const voters = (await fixedSizeOf(spec)) ?? usualVoters;
   return {
     limits,
-    voters: (await fixedSizeOf(spec)) ?? usualVoters,
-    planOf: (seed, voters) => searchPlan(voters === undefined ? limits : inSequence(voters), seed, shape),
+    voters,
+    aimed: aimedEpisodes(limits, voters, probe.guarantees?.survivesPartialPartitions === true),
+    planOf: (seed, size) => searchPlan(size === undefined ? limits : inSequence(size), seed, shape),
     neighbourOf: (episode, seed) => neighbourPlan(limits, episode, episode.plan, seed),
     skippedFaults: [...skips].map(([name, skip]) => ({ name, ...skip })),
   };

@@ -2,8 +2,7 @@
 import { forkSeed } from '@raft-lab/workloads';
 import { alphabet } from '../../../scenario/generate/alphabet.ts';
 import { drawEpisode } from '../../../scenario/generate/draw-episode.ts';
-import { electionRound } from '../../../scenario/generate/election-round.ts';
-import { allows, type Prerequisites, type Race, type Split } from '../../../scenario/generate/limits.ts';
+import { allows, type Split } from '../../../scenario/generate/limits.ts';
 import { withSettings } from '../../../scenario/settings.ts';
 import type { FaultKind, Plan } from '../plan.ts';
 import { plannedFaults } from '../scenario/plan-scenarios.ts';
@@ -55,23 +54,6 @@ export function coreOf(limits: EpisodePlanLimits): CoreScenario[] {
         : drawEpisode(ofState, seed, () => [source]);
     return { name, planOf: (seed) => named(name, planOfEpisode(textOf(seed), limits, seed)) };
   });
-}
-
-/** Returns an episode for each kind of race that the node can run. Even a slow store, which gets few episodes, has these. */
-export function racesOf(limits: EpisodePlanLimits, voters: number): CoreScenario[] {
-  const needs: Readonly<Record<Race, Prerequisites>> = {
-    handovers: { kinds: ['partition'] },
-    learner: { kinds: ['partition', 'membership'], needs: ['spares', 'learners'] },
-    elections: electionRound,
-  };
-  if (limits.latencyMsMax === undefined || voters < 3) return [];
-  const short = { ...limits, rate: 2, sizes: [voters], rounds: 2, openings: false, largeValues: false };
-  return (['handovers', 'learner', 'elections'] as const)
-    .filter((race) => allows(limits, voters, needs[race]))
-    .map((race) => {
-      const name = `race/${race}`;
-      return { name, planOf: (seed) => named(name, episodePlan({ ...short, race }, seed)) };
-    });
 }
 
 /** The first two leave a majority of the old voters on the other side, and race with the leader's timeout. So they repeat. */
@@ -148,6 +130,6 @@ export function failoverPlan(limits: EpisodePlanLimits, voters: number, seed: nu
   return named('failovers', planOfEpisode(text, limits, seed));
 }
 
-function named(name: string, plan: Plan): Plan {
+export function named(name: string, plan: Plan): Plan {
   return { ...plan, scenarios: plan.scenarios?.map((each) => ({ ...each, name, mayMiss: true })) };
 }

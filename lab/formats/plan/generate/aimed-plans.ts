@@ -1,0 +1,47 @@
+/** The episodes that the core of a search has beside its handwritten scenarios. Even a slow store, which gets few episodes, has these. */
+import { aimedRounds } from '../../../scenario/generate/aimed-rounds.ts';
+import { allows, type Aim } from '../../../scenario/generate/limits.ts';
+import { named, type CoreScenario } from './core-plans.ts';
+import { episodePlan, type EpisodePlanLimits } from './episode-plan.ts';
+
+interface Aimed {
+  readonly name: string;
+  readonly aim: Aim;
+  /** By default, the size of most clusters. */
+  readonly nodes?: number;
+  readonly rate?: number;
+}
+
+const usual: readonly Aimed[] = [
+  { name: 'race/handovers', aim: 'handovers' },
+  { name: 'race/learner', aim: 'learner' },
+  { name: 'race/elections', aim: 'elections' },
+  { name: 'race/maintenance', aim: 'maintenance', rate: 100 },
+];
+
+/** Only four and five voters have many shapes of partial partition, and one episode has about six. */
+const partial = [4, 5, 4, 5, 4, 5, 5].map((nodes, at): Aimed => ({
+  name: `partial-partitions/${at + 1}`,
+  aim: 'partial-partitions',
+  nodes,
+}));
+
+/**
+ * @param voters the size of most clusters
+ * @param survivesPartialPartitions whether the store declares it. No other can fail by a stall under them.
+ */
+export function aimedEpisodes(
+  limits: EpisodePlanLimits,
+  voters: number,
+  survivesPartialPartitions: boolean,
+): CoreScenario[] {
+  if (limits.latencyMsMax === undefined) return [];
+  return [...usual, ...(survivesPartialPartitions ? partial : [])].flatMap(
+    ({ name, aim, nodes = voters, rate = 2 }) => {
+      const fits = nodes >= 3 && (nodes === voters || limits.sizes?.includes(nodes) !== false);
+      if (!fits || !allows(limits, nodes, aimedRounds[aim])) return [];
+      const own = { ...limits, aim, rate, sizes: [nodes], rounds: 2, openings: false, largeValues: false };
+      return { name, planOf: (seed) => named(name, episodePlan(own, seed)) };
+    },
+  );
+}
