@@ -20,7 +20,7 @@ export function raceRound(episode: Episode): void {
     interrupt: random.pick([0, 0, 0.4]),
   };
   episode.endAll();
-  for (let left = random.int(3, 5); left > 0 && episode.canSpareMinority; left -= 1) {
+  for (let left = random.int(2, 4); left > 0 && episode.canSpareMinority; left -= 1) {
     const move = random.pick(own);
     if (episode.active.length === 0 && random.chance(chances.lag)) lag(episode);
     const followUp = move.prepare?.(episode);
@@ -40,7 +40,6 @@ function lag(episode: EpisodeWriter): void {
   const target = episode.name('minority except leader');
   const endedBy = episode.begin(`isolate ${target} by ${someCut(episode)}`);
   episode.track({ target, endedBy, absent: largestMinority(episode.voters) });
-  episode.focus = target;
   const missed = episode.random.pick([0, 0, 2, 20]);
   if (missed > 0) writeBurst(episode, missed);
 }
@@ -51,30 +50,26 @@ function request(episode: Episode): void {
   const ofOperator = alphabet.requests.filter(({ kinds = [] }) =>
     kinds.some((kind) => kind === 'membership' || kind === 'snapshot'),
   );
-  // The focus may be several nodes here, and a request takes one.
-  const { focus } = episode;
-  episode.focus = undefined;
   if (ofOperator.length > 0 && random.chance(0.5)) random.pick(ofOperator).write(episode);
   else if (random.chance(0.3)) episode.add(`write ${episode.keys.at(-1)} at followers`);
   else sendWrites(episode, 'leader', random.pick([1, 4, 20]));
-  episode.focus = focus;
   episode.sleepRoundTrips(2);
 }
 
 /** Takes the leader away, and lets the absent nodes return at once. Returns the name of that leader. */
 function depose(episode: EpisodeWriter, move: Deposition): string {
-  const { random, active, learner, focus = [] } = episode;
+  const { random, active, learner } = episode;
   const leader = episode.name('leader');
   const absent = largestMinority(episode.voters);
   // The next majority then needs the nodes that return.
-  const needed = [leader, focus].flat().join(' ');
+  const needed = [leader, ...new Set(active.map(({ target }) => target))].join(' ');
   const followers =
     absent > 1 && random.chance(0.7) && episode.name(`${absent - 1} followers except ${needed}`);
   const target = [leader, followers, random.chance(0.7) && learner].filter(Boolean).join(' ');
   const endings = move.write(episode, target);
   episode.end(active);
   for (const endedBy of endings) episode.track({ target, endedBy, absent });
-  episode.focus = target;
+  episode.focus = leader;
   // The next leader overwrites this entry while its client still waits.
   if (random.chance(0.4)) episode.add(`write ${episode.otherKey()} at ${leader}`);
   return leader;

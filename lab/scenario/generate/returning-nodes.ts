@@ -1,9 +1,15 @@
 /** Asks a node for the latest write as it returns, before any message can repair its state. */
 
-const writeLine = /^(?:try write (\S+) (?:at .* )?within|write (\S+))/;
-const pauseLine = /^(?:try )?pause (.+?)(?: as \S+)?$/;
-const endingLine = /^(?:try )?(?:heal|restart|resume|end)\b/;
-const installLine = /^(?:try )?wait .*installs-snapshot/;
+/** A write that the scenario waits for. */
+const writeLine = /^try write (\S+) (?:at .* )?within/;
+const pauseLine = /^try pause (.+?)(?: as (\S+))?$/;
+const endingLine = /^try (?:heal|restart|resume|end)\b/;
+const installLine = /^try wait .*installs-snapshot/;
+
+interface Pause {
+  readonly nodes: string;
+  readonly label: string | undefined;
+}
 
 /**
  * Adds reads after each run of lines that end faults, and after each wait for a snapshot install. A paused node gets
@@ -11,20 +17,29 @@ const installLine = /^(?:try )?wait .*installs-snapshot/;
  */
 export function withReadsAtReturn(lines: readonly string[]): string[] {
   let key: string | undefined;
-  let paused: string[] = [];
+  const pauses = new Set<Pause>();
   return lines.flatMap((line, at) => {
-    const [, bounded, awaited] = writeLine.exec(line) ?? [];
-    key = bounded ?? awaited ?? key;
-    paused.push(...(pauseLine.exec(line)?.slice(1) ?? []));
+    key = writeLine.exec(line)?.[1] ?? key;
+    const [, nodes, label] = pauseLine.exec(line) ?? [];
+    if (nodes !== undefined) pauses.add({ nodes, label });
+    const ended = [...pauses].filter((pause) => ends(line, pause));
+    for (const pause of ended) pauses.delete(pause);
     if (key === undefined || !(endingLine.test(line) || installLine.test(line))) return line;
-    const isAsked = (other = ''): boolean => other.startsWith(`try read ${key} at`);
-    const mayResume = paused.length > 0 && /^(?:try )?(?:resume|end)\b/.test(line);
-    const before =
-      mayResume && !isAsked(lines[at - 1])
-        ? [`try read ${key} at ${paused.join(' ')} within 0.1 timeouts`]
-        : [];
-    if (/^(?:try )?(?:resume|end$)/.test(line)) paused = [];
-    const next = lines[at + 1] ?? '';
-    return [...before, line, ...(endingLine.test(next) || isAsked(next) ? [] : [`try read ${key} at all`])];
+    const read = `try read ${key} at`;
+    const [previous = '', next = ''] = [lines[at - 1], lines[at + 1]];
+    const resumed = ended.map((pause) => pause.nodes).join(' ');
+    const isAsked = previous.startsWith(read) && previous.includes(' within ');
+    return [
+      ...(resumed === '' || isAsked ? [] : [`${read} ${resumed} within 0.1 timeouts`]),
+      line,
+      ...(endingLine.test(next) || next.startsWith(read) ? [] : [`${read} all`]),
+    ];
   });
+}
+
+function ends(line: string, { label }: Pause): boolean {
+  const [, verb, ...labels] = line.split(' ');
+  return (
+    verb === 'resume' || (verb === 'end' && (labels.length === 0 || labels.some((each) => each === label)))
+  );
 }

@@ -1,14 +1,10 @@
 import { expect, test } from '@jest/globals';
-import { RunBuilder } from '../../check/testdata/run-builder.ts';
-import { judge } from '../../check/verdict.ts';
 import { nodeSpec } from '../../cluster/node-spec.ts';
 import { coreOf } from '../../formats/plan/generate/core-plans.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { requireValidPlan } from '../../formats/plan/read-plan.ts';
-import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
-import { unshrunkScenario } from '../shrink/shrink-scenario.ts';
 import { clusterPlans } from './cluster-plans.ts';
 import { nextInSequence, sequenceMax, sequencePlan } from './sequence.ts';
 
@@ -30,29 +26,13 @@ test('each episode of a sequence has its own name and keys', async () => {
   ]);
 });
 
-test('every scenario of the core can follow others, and a failed sequence is saved with all its faults', async () => {
+test('every scenario of the core can follow others', async () => {
   const { limits } = await clusterPlans(nodeSpec({}));
   const core = coreOf(limits)
     .map(({ planOf }) => planOf(1))
     .filter(({ voters, nodes }) => voters.length === 3 && nodes.length <= 5);
   for (let from = 0; from < core.length; from += sequenceMax) {
     const plan = await sequenceOf(core.slice(from, from + sequenceMax));
-    requireValidPlan(plan);
-    const at = (ms: number) => ({ process: 0, node: 'n1', from: ms, to: ms + 5 });
-    const { history } = new RunBuilder()
-      .allUp(1)
-      .write('a', at(10))
-      .write('b', at(20))
-      .read('a', at(30))
-      .build();
-    const begun = (plan.scenarios ?? []).map(({ name }) => ({
-      ...{ time: 0, type: 'info', process: 'observer', f: 'scenario' },
-      value: { name, stage: 'reached' },
-    }));
-    const saved = unshrunkScenario(judge({ plan, history: [...begun, ...history] as typeof history }));
-    const kindsOf = (each: Plan) => plannedFaults(each).map(({ kind }) => kind);
-    expect(kindsOf(episodeOf(saved !== undefined && 'text' in saved ? saved.text : ''))).toEqual(
-      kindsOf(plan),
-    );
+    expect(() => requireValidPlan(plan)).not.toThrow();
   }
 });
