@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
+import { savedHeader, withKind } from '../shrink/failure-kind.ts';
 import type { PooledRun } from './cluster-pool.ts';
 import { decideCopies } from './run-copies.ts';
 
@@ -41,4 +42,35 @@ test.concurrent.each([
   ['most never form', 2, ['pass', 'fail unformed', 'fail unformed', 'fail unformed'], undefined],
 ])('the verdict of copies when %s', async (_, copies, script, verdict) => {
   expect(await decide(copies, script)).toBe(verdict);
+});
+
+test.concurrent.each([
+  ['goes on until it has its own', 5, ['alive', 'quorum'], 'quorum'],
+  ['still fails if its own does not come', 3, ['alive', 'pass', 'pass'], 'alive'],
+  ['gives up after a few', 20, Array.from({ length: 8 }, () => 'alive'), 'alive'],
+])('after another failure, a saved scenario %s', async (_, copies, script, reported) => {
+  const left = [...script];
+  const run = () => {
+    const name = left.shift();
+    const judgement = {
+      verdict: name === 'pass' ? 'pass' : 'fail',
+      properties: [{ name, outcome: 'failed', evidence: [] }],
+      facts: { phases: new Map([['faults', {}]]) },
+    };
+    const ended = {
+      hasFormed: true,
+      judge: () => Promise.resolve(judgement),
+      discard: () => Promise.resolve(),
+    };
+    return Promise.resolve(ended as unknown as PooledRun);
+  };
+  const pool = { run, admits: () => true, stop: () => undefined, running: 0 };
+  const text = withKind(savedHeader, 'quorum', `copies ${copies}\nwrite x`);
+  const signal = new AbortController().signal;
+  const { decisive, hasFailed } = await decideCopies(
+    pool,
+    { signal },
+    scenarioPlan(text, 'a.scenario', base),
+  );
+  expect([left, hasFailed, (await decisive?.judge())?.properties[0]?.name]).toEqual([[], true, reported]);
 });

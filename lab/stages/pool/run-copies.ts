@@ -8,6 +8,7 @@ import { searchLoop, whileAvailable, type Slot } from '../../search/search-loop.
 import { LabError } from '../../support/lab-error.ts';
 import { clusterStage, type ClusterEvidence, type RunOptions } from '../cluster-stage.ts';
 import type { StageResult } from '../result.ts';
+import { hasFailure, savedKindOf } from '../shrink/failure-kind.ts';
 import type { StageContext } from '../stage.ts';
 import { ClusterPool, crashedAfterStart, type PooledOptions, type PooledRun } from './cluster-pool.ts';
 import { deadline } from './deadline.ts';
@@ -15,9 +16,13 @@ import { deadline } from './deadline.ts';
 type CopiesOptions = Pick<RunOptions, 'plan' | 'workload' | 'name' | 'keepGoing' | 'diskFaultsOptional'>;
 type Pool = Pick<ClusterPool, 'run' | 'admits' | 'stop' | 'running'>;
 
-/** `unusable` means that not even a single cluster forms. A `cancelled` or `unformed` copy has not tested the node. */
+/**
+ * `unusable` means that not even a single cluster forms. A `cancelled` or `unformed` copy has not tested the node.
+ * `other-failure` is not the one that the scenario was saved for.
+ */
 type Outcome =
   | 'fail'
+  | 'other-failure'
   | 'unusable'
   | 'expected'
   | 'hidden-loss'
@@ -33,7 +38,12 @@ export interface Copies {
   readonly hasFailed: boolean;
   readonly ended: number;
   readonly passed: number;
+  /** How many have failed, but not in the way that the scenario was saved for. */
+  readonly otherFailures: number;
 }
+
+/** One bug often shows in several ways, so a saved scenario gets this many failures to show its own. */
+const otherFailuresMax = 8;
 
 /** @param ms no copy starts after this time, once one has ended */
 export async function runCopies(
@@ -48,8 +58,15 @@ export async function runCopies(
     ...context,
     onClusterInterrupted: (outage) => void outages.push(outage),
   });
-  const { decisive, hasFailed, ended, passed } = await decideCopies(pool, context, plan, options, ms);
-  const counts = `Of ${copiesOf(plan)} copies of the scenario, ${ended} ended and ${passed} passed.`;
+  const { decisive, hasFailed, ended, passed, otherFailures } = await decideCopies(
+    pool,
+    context,
+    plan,
+    options,
+    ms,
+  );
+  const others = otherFailures === 0 ? '' : ` ${otherFailures} failed in another way.`;
+  const counts = `Of ${copiesOf(plan)} copies of the scenario, ${ended} ended and ${passed} passed.${others}`;
   const notes = [`${counts} ${describeOutages(outages)}`.trim()];
   // After Ctrl-C, an ordinary run ends at once, and is inconclusive.
   if (context.signal.aborted && !hasFailed)
@@ -59,7 +76,7 @@ export async function runCopies(
   throw new LabError('environment', `${counts} The other clusters did not form. Check ${cause}.`);
 }
 
-/** Runs copies until one fails. Without a failure, the scenario passes only if most of its copies have passed. */
+/** Runs copies until one fails, a saved scenario in its own way. Without a failure, the scenario passes only if most of its copies have passed. */
 export async function decideCopies(
   pool: Pool,
   { signal, onProgress }: Pick<StageContext, 'signal' | 'onProgress'>,
@@ -68,16 +85,21 @@ export async function decideCopies(
   ms = Infinity,
 ): Promise<Copies> {
   const total = copiesOf(plan);
+  const savedKind = savedKindOf(plan);
   const endMs = performance.now() + ms;
   const first: Partial<Record<Outcome, PooledRun>> = {};
-  let [started, repeats, ended, passed] = [0, 0, 0, 0];
+  let [started, repeats, ended, passed, otherFailures] = [0, 0, 0, 0, 0];
   const isUp = (): boolean => ended > 0 && performance.now() > endMs;
   const plans = whileAvailable(() =>
     started < total + repeats && !isUp() ? copyOf(plan, started++) : undefined,
   );
   const runCopy = async (copy: Plan, { cancelled }: Slot): Promise<[Outcome, PooledRun] | undefined> => {
     const run = await pool.run(copy, cancelled, options);
-    return cancelled.aborted ? undefined : [outcomeOf(run, await run.judge()), run];
+    if (cancelled.aborted) return undefined;
+    const judgement = await run.judge();
+    const outcome = outcomeOf(run, judgement);
+    const isOther = outcome === 'fail' && savedKind !== undefined && !hasFailure(judgement, savedKind);
+    return [isOther ? 'other-failure' : outcome, run];
   };
   using _ = deadline(pool, isUp);
   for await (const copy of searchLoop(plans, runCopy, { lanes: pool.admits, order: 'completion', signal })) {
@@ -88,13 +110,21 @@ export async function decideCopies(
     else ended += 1;
     passed += Number(outcome === 'pass' || outcome === 'expected' || outcome === 'hidden-loss');
     onProgress?.(`${ended} of ${total} copies done, ${pool.running} running`);
-    if (outcome === 'fail' || outcome === 'unusable') break;
+    otherFailures += Number(outcome === 'other-failure');
+    if (outcome === 'fail' || outcome === 'unusable' || otherFailures === otherFailuresMax) break;
   }
   const hasPassed = 2 * passed > (isUp() ? ended : total);
   const others = hasPassed
     ? (first['hidden-loss'] ?? first.expected ?? first.pass)
     : (first.error ?? first.undecided);
-  return { decisive: first.fail ?? first.unusable ?? others, hasFailed: 'fail' in first, ended, passed };
+  const failed = first.fail ?? first['other-failure'];
+  return {
+    decisive: failed ?? first.unusable ?? others,
+    hasFailed: failed !== undefined,
+    ended,
+    passed,
+    otherFailures,
+  };
 }
 
 function outcomeOf({ hasFormed, isFirst, wasCancelled }: PooledRun, judgement: Judgement): Outcome {

@@ -19,8 +19,8 @@ import { messageOf } from '../../support/lab-error.ts';
 /** A slow store gets the time for this many runs one after another, each with its start and so many election timeouts. */
 const slowStore = { runs: 6, timeouts: 20, msMax: 480_000 };
 
-/** The pool starts a dozen clusters at once, but one with this many requests per second can keep a core busy. */
-const heavyRate = 200;
+/** The pool starts a dozen clusters at once, but a few with this many requests per second can keep a core busy. */
+const heavy = { rate: 200, perCore: 2 };
 
 /** Shrinks a failed run to a scenario, and adds that to its reports. The verdict never changes. */
 export async function withShrunkFailure<Evidence extends CheckedRun>(
@@ -70,10 +70,10 @@ export async function shrinkOnClusters(
   const runner: ScenarioRunner = {
     isExact: false,
     isSizeFixed: size !== undefined,
-    lanes: () => heavyRuns < availableParallelism() && pool.admits(),
+    lanes: () => heavyRuns < heavy.perCore * availableParallelism() && pool.admits(),
     async run(plan, signal) {
       if (size !== undefined && plan.nodes.length !== size) return undefined;
-      const weight = Number(plan.workload.rate >= heavyRate);
+      const weight = Number(plan.workload.rate >= heavy.rate);
       heavyRuns += weight;
       using _ = { [Symbol.dispose]: () => (heavyRuns -= weight) };
       const run = await pool.run(plan, signal);
