@@ -2,9 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Results } from '../../lab/results/report/results.ts';
-import { home, writeResults } from '../support/session.ts';
+import { writeResults } from '../support/session.ts';
 import type { Case } from './cases.ts';
+import { failuresOf, type RunResults } from './failures.ts';
 
 const commandTimeoutMs = 30 * 60_000;
 
@@ -21,7 +21,20 @@ export interface Finding {
   readonly counts: boolean;
   /** From the start of the command to the end of the failed run. */
   readonly seconds: number;
+  /** Absent if the finding has no run, as in the stage `api`. */
+  readonly harm?: string | undefined;
   readonly scenario?: string | undefined;
+  /** The scenario's lines, without comments and blank lines. */
+  readonly lines?: number | undefined;
+}
+
+export interface Replays {
+  readonly commands: number;
+  readonly sameHarm: number;
+  /** One entry for each command that failed without the finding's harm. */
+  readonly otherHarms: readonly string[];
+  readonly passed: number;
+  readonly longestSeconds: number;
 }
 
 interface Reported {
@@ -35,8 +48,8 @@ export function hasFailed({ exitCode }: Command): boolean {
   return exitCode === 1 || exitCode === 2;
 }
 
-/** Runs a command of the lab, unless the folder has a pass or a failure of the same command. */
-export function runLab(out: string, argv: readonly string[]): Command {
+/** Runs a command line of the lab, unless the folder has a pass or a failure of the same one. */
+export function runLab(out: string, argv: readonly [string, ...string[]]): Command {
   const file = join(out, 'command.json');
   if (existsSync(file)) {
     const stored = JSON.parse(readFileSync(file, 'utf8')) as Command & { readonly argv: string[] };
@@ -46,8 +59,9 @@ export function runLab(out: string, argv: readonly string[]): Command {
   rmSync(out, { recursive: true, force: true });
   mkdirSync(out, { recursive: true });
   const beganMs = Date.now();
-  const { status, stdout, stderr } = spawnSync(join(home, 'raft-lab'), [...argv, '--out', out], {
+  const { status, stdout, stderr } = spawnSync(argv[0], [...argv.slice(1), '--out', out], {
     encoding: 'utf8',
+    maxBuffer: Infinity,
     timeout: commandTimeoutMs,
   });
   const command = { argv, exitCode: status, beganMs, seconds: (Date.now() - beganMs) / 1_000, stdout };
@@ -65,20 +79,25 @@ export function findingsOf(verify: Command, wanted: Case): Finding[] {
     .map(({ headline, run, scenario }): Finding => {
       if (run === undefined)
         return { headline, counts: wanted.breaks === undefined, seconds: verify.seconds };
+      const failures = failuresOf(JSON.parse(readFileSync(join(run, 'results.json'), 'utf8')) as RunResults);
+      const named = failures.find(({ property }) => wanted.breaks?.includes(property));
       return {
         headline,
-        counts: shows(run, wanted),
+        counts: wanted.breaks === undefined || (named !== undefined && hasLogged(run, wanted)),
         seconds: (statSync(join(run, 'history.jsonl')).mtimeMs - verify.beganMs) / 1_000,
+        harm: (named ?? failures[0])?.harm,
         scenario,
+        lines: scenario === undefined ? undefined : linesOf(readFileSync(scenario, 'utf8')),
       };
     })
     .toSorted((a, b) => a.seconds - b.seconds);
 }
 
-function shows(run: string, { breaks, logs }: Case): boolean {
-  if (breaks === undefined) return true;
-  const { properties } = JSON.parse(readFileSync(join(run, 'results.json'), 'utf8')) as Results;
-  if (!properties.some(({ name, verdict }) => verdict === 'fail' && breaks.includes(name))) return false;
+function linesOf(scenario: string): number {
+  return scenario.split('\n').filter((line) => /^\s*[^\s#]/.test(line)).length;
+}
+
+function hasLogged(run: string, { logs }: Case): boolean {
   const nodes = join(run, 'nodes');
   return (
     logs === undefined ||
@@ -86,4 +105,19 @@ function shows(run: string, { breaks, logs }: Case): boolean {
       (name) => name.endsWith('.log') && logs.test(readFileSync(join(nodes, name), 'utf8')),
     )
   );
+}
+
+/** Compares the outcomes of several `replay --json` with the harm of their finding. */
+export function replaysOf(commands: readonly Command[], harm: string | undefined): Replays {
+  const failed = commands
+    .filter(hasFailed)
+    .map(({ stdout }) => failuresOf(JSON.parse(stdout) as RunResults).map((failure) => failure.harm));
+  const others = failed.filter((harms) => !harms.some((each) => each === harm));
+  return {
+    commands: commands.length,
+    sameHarm: failed.length - others.length,
+    otherHarms: others.map(([first = 'unknown']) => first),
+    passed: commands.filter(({ exitCode }) => exitCode === 0).length,
+    longestSeconds: Math.max(...commands.map(({ seconds }) => seconds)),
+  };
 }

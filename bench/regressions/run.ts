@@ -3,21 +3,19 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../lab/support/lab-error.ts';
-import { home, machine, median, writeResults } from '../support/session.ts';
+import { home, machine, refuse, writeResults } from '../support/session.ts';
 import type { Build } from './builds.ts';
 import { cases, type Case } from './cases.ts';
-import { findingsOf, hasFailed, runLab, type Command, type Finding } from './measure.ts';
-
-const sides = ['buggy', 'fixed'] as const;
-type Side = (typeof sides)[number];
-
-interface Row {
-  readonly name: string;
-  readonly side: Side;
-  readonly outcome: 'red' | 'other' | 'green' | 'undecided' | 'error';
-  readonly seconds: number;
-  readonly findings: readonly Finding[];
-}
+import {
+  findingsOf,
+  hasFailed,
+  replaysOf,
+  runLab,
+  type Command,
+  type Finding,
+  type Replays,
+} from './measure.ts';
+import { describeReplays, sides, summarize, type ReplayedFinding, type Row, type Side } from './summary.ts';
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -25,19 +23,23 @@ const { values: options, positionals } = parseArgs({
     out: { type: 'string', default: join(home, 'store/regressions') },
     side: { type: 'string' },
     replays: { type: 'string', default: '0' },
+    'fixed-replays': { type: 'string' },
+    lab: { type: 'string', default: home },
     verify: { type: 'string', default: '' },
   },
 });
 const chosenSides = sides.filter((side) => side === (options.side ?? side));
 if (chosenSides.length === 0) refuse(`--side must be buggy or fixed, not ${options.side}.`);
-if (!/^\d+$/.test(options.replays)) refuse(`--replays must be a whole number, not ${options.replays}.`);
+const replayCounts = { buggy: countOf('replays'), fixed: countOf('fixed-replays') };
+const lab = resolve(options.lab, 'raft-lab');
+if (!existsSync(lab)) refuse(`--lab must be a checkout of Raft Lab, but ${lab} does not exist.`);
 const out = resolve(options.out);
 const chosen = positionals.length === 0 ? cases : positionals.map(caseOf);
 process.chdir(home);
 
-function refuse(message: string): never {
-  console.error(message);
-  process.exit(64);
+function countOf(option: 'replays' | 'fixed-replays'): number {
+  const text = options[option] ?? options.replays;
+  return /^\d+$/.test(text) ? Number(text) : refuse(`--${option} must be a whole number, not ${text}.`);
 }
 
 function caseOf(argument: string): Case {
@@ -80,34 +82,39 @@ function outcomeOf(command: Command, findings: readonly Finding[]): Row['outcome
 function verify(subject: Case, side: Side, flags: readonly string[]): Row {
   const { name } = subject;
   const folder = join(out, name, side, 'verify');
-  const command = runLab(folder, ['verify', '--json', ...flags, ...(options.verify.match(/\S+/g) ?? [])]);
+  const command = runLab(folder, [
+    lab,
+    'verify',
+    '--json',
+    ...flags,
+    ...(options.verify.match(/\S+/g) ?? []),
+  ]);
   const findings = findingsOf(command, subject);
   const outcome = outcomeOf(command, findings);
   console.log(`${name}, ${side}: ${outcome} in ${Math.round(command.seconds)} s`);
   if (outcome !== 'green') console.log(`  ${join(folder, 'output.txt')}`);
-  for (const [at, { counts, seconds, headline, scenario }] of findings.entries()) {
-    console.log(`  after ${Math.round(seconds)} s${counts ? '' : ', not counted'}: ${headline}`);
-    if (scenario === undefined) console.log('    no saved scenario');
-    else if (side === 'buggy' && Number(options.replays) > 0)
-      replay(subject, scenario, join(folder, `replays-${at + 1}`));
-  }
-  return { name, side, outcome, seconds: command.seconds, findings };
+  const replayed = findings.map((finding, at): ReplayedFinding => {
+    const { counts, seconds, harm = 'no run', headline, scenario, lines } = finding;
+    console.log(`  after ${Math.round(seconds)} s${counts ? '' : ', not counted'}: ${headline} (${harm})`);
+    console.log(scenario === undefined ? '    no saved scenario' : `    ${lines} lines: ${scenario}`);
+    if (side === 'fixed') return finding;
+    const [buggy, fixed] = sides.map((each) =>
+      replay(subject, each, finding, join(folder, `replays-${at + 1}`)),
+    );
+    return { ...finding, replays: { buggy, fixed } };
+  });
+  return { name, side, outcome, seconds: command.seconds, findings: replayed };
 }
 
-function replay(subject: Case, scenario: string, folder: string): void {
-  for (const side of sides) {
-    const flags = flagsOf(subject, side);
-    if (flags === undefined) continue;
-    const commands = Array.from({ length: Number(options.replays) }, (_, at) =>
-      runLab(join(folder, `${side}-${at + 1}`), ['replay', scenario, ...flags]),
-    );
-    const failed = commands.filter(hasFailed).length;
-    const passed = commands.filter(({ exitCode }) => exitCode === 0).length;
-    const longest = Math.round(Math.max(...commands.map(({ seconds }) => seconds)));
-    console.log(
-      `    replays, ${side}: ${failed} red and ${passed} green of ${commands.length}, in at most ${longest} s`,
-    );
-  }
+function replay(subject: Case, side: Side, { scenario, harm }: Finding, folder: string): Replays | undefined {
+  const flags = replayCounts[side] === 0 ? undefined : flagsOf(subject, side);
+  if (scenario === undefined || flags === undefined) return undefined;
+  const commands = Array.from({ length: replayCounts[side] }, (_, at) =>
+    runLab(join(folder, `${side}-${at + 1}`), [lab, 'replay', scenario, '--json', '--no-shrink', ...flags]),
+  );
+  const replays = replaysOf(commands, harm);
+  console.log(`    replays, ${side}: ${describeReplays(replays)}`);
+  return replays;
 }
 
 const rows: Row[] = [];
@@ -127,13 +134,7 @@ for (const side of chosenSides) {
     }
   }
 }
-for (const [side, builds] of Map.groupBy(rows, (row) => row.side)) {
-  const times = builds.flatMap(({ findings }) => findings.find(({ counts }) => counts)?.seconds ?? []);
-  const green = builds.filter(({ outcome }) => outcome === 'green').length;
-  const speed =
-    times.length === 0 ? '' : ` The median time to the finding is ${Math.round(median(times))} s.`;
-  console.log(`${side} builds: ${times.length} red and ${green} green of ${builds.length}.${speed}`);
-}
-writeResults(join(out, 'results.json'), { machine, verify: options.verify, rows });
+for (const sentence of summarize(rows)) console.log(sentence);
+writeResults(join(out, 'results.json'), { machine, lab, verify: options.verify, rows });
 if (rows.some(({ side, outcome }) => outcome === 'error' || (side === 'fixed' && outcome === 'red')))
   process.exitCode = 1;
