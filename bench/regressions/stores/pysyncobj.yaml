@@ -8,6 +8,8 @@ env:
   RAFT_DATA: '{data}'
   RAFT_ELECTION_MS: '{electionMs}-{electionMaxMs}'
   RAFT_CLUSTER_TOKEN: unused
+  # In every release, a late request on a replaced connection loses writes too.
+  ONE_CONNECTION: '1'
 vars:
   peers: { all: '{id}={ip}:7000' }
   voters: { all: '{id}' }

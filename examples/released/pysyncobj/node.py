@@ -18,6 +18,7 @@ sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../
 from pysyncobj import FAIL_REASON, SyncObj, SyncObjConf, replicated  # noqa: E402
 from pysyncobj.journal import createJournal  # noqa: E402
 from pysyncobj.node import Node, TCPNode  # noqa: E402
+from pysyncobj.transport import TCPTransport  # noqa: E402
 
 from contract import Contract  # noqa: E402
 from driver import RESPONSE_TIMEOUT_S, Driver, Maybe, NotLeader, fail, succeed  # noqa: E402
@@ -40,6 +41,16 @@ class Peer(TCPNode):
     address = property(lambda self: self.id)
     ip = property(lambda self: settings.peers[self.id][0])
     port = property(lambda self: settings.peers[self.id][1])
+
+
+class OneConnectionTransport(TCPTransport):
+    """Closes a peer's connection when a new one replaces it, so that its late messages never arrive (README.md)."""
+
+    def _onIncomingMessageReceived(self, connection: Any, message: Any) -> None:
+        before = set(self._connections.values())
+        super()._onIncomingMessageReceived(connection, message)
+        for replaced in before - set(self._connections.values()):
+            replaced.disconnect()
 
 
 def journal_file() -> str:
@@ -71,9 +82,9 @@ def configuration() -> SyncObjConf:
 
 class ReplicatedRegisters(SyncObj):
     def __init__(self) -> None:
-        super().__init__(
-            Peer(settings.id), [Peer(name) for name in settings.voters if name != settings.id], configuration()
-        )
+        others = [Peer(name) for name in settings.voters if name != settings.id]
+        transport = OneConnectionTransport if os.environ.get("ONE_CONNECTION") == "1" else TCPTransport
+        super().__init__(Peer(settings.id), others, configuration(), transportClass=transport)
         self.registers = Registers()  # the library's snapshots include fields set after its __init__
 
     @replicated
