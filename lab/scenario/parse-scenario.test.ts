@@ -69,6 +69,7 @@ test('every invalid line gets its own message', () => {
     'end slow',
     'nodes 5',
     'send 5000 reads to a',
+    'latency 20ms to 5ms',
   ];
   const messages = [lines.join('\n'), '# nothing'].map((text) => {
     try {

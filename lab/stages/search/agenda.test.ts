@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { mentioning } from '../../check/testdata/evidence.ts';
 import { nodeSpec } from '../../cluster/node-spec.ts';
 import { Agenda, type DecidedRun, type AgendaItem } from './agenda.ts';
@@ -143,6 +143,14 @@ test.each([
   const { length } = agenda.core;
   agenda.aimAtHalves();
   expect(agenda.core.slice(length).map(({ planOf }) => planOf(1).voters.length)).toEqual(split);
+});
+
+test('in spare time, some episodes vary one that has reached a rare state', async () => {
+  const { agenda, all } = await setUp();
+  const [{ plan } = {} as AgendaItem] = play(agenda, () => ({ counts: all }));
+  jest.spyOn(agenda.rareStates, 'take').mockReturnValue({ name: 'rare-one', text: 'write x', plan });
+  const texts = Array.from({ length: 30 }, () => agenda.next(true)?.plan.scenarios?.[0]?.text ?? '');
+  expect(texts.filter((text) => text.includes('rare-one'))).toHaveLength(6);
 });
 
 test('without a core, one episode is enough', async () => {

@@ -1,0 +1,103 @@
+/** The episodes that the search of real nodes draws. */
+import { expect, test } from '@jest/globals';
+import { parseScenario } from '../../../scenario/parse-scenario.ts';
+import { withReadsAtReturn } from '../../../scenario/generate/returning-nodes.ts';
+import { withSettings } from '../../../scenario/settings.ts';
+import { faultKinds, type Plan } from '../plan.ts';
+import { plannedFaults } from '../scenario/plan-scenarios.ts';
+import { aimedEpisodes } from './aimed-plans.ts';
+import { episodePlan, neighbourPlan, planOfEpisode, type EpisodePlanLimits } from './episode-plan.ts';
+import { allAbilities } from './scenarios/source.ts';
+
+const ofStore: EpisodePlanLimits = {
+  kinds: faultKinds.filter((kind) => !['message', 'corrupt', 'maintenance-kill'].includes(kind)),
+  abilities: { ...allAbilities, contract: false, capture: false, rejoin: false },
+  changesJointly: false,
+  latencyMsMax: 18,
+};
+const seeds = (length: number) => Array.from({ length }, (_, seed) => seed);
+const textOf = ({ scenarios }: Plan) => scenarios?.[0]?.text ?? '';
+const latencyOf = (plan: Plan) =>
+  parseScenario(textOf(plan)).actions.find((action) => action.kind === 'latency')?.rangeMs;
+
+test('most episodes have a latency, some on every link the same, and quiet ones remain among busy ones', () => {
+  const plans = seeds(150).map((seed) => episodePlan({ ...ofStore, sizes: [3] }, seed));
+  const ranges = plans.map(latencyOf).filter((range) => range !== undefined);
+  const share = (count: number) => count / plans.length;
+  expect(share(ranges.length)).toBeGreaterThan(0.6);
+  expect(share(ranges.length)).toBeLessThan(0.9);
+  expect(Math.max(...ranges.flat())).toBe(18);
+  expect(new Set(ranges.map(([min, max]) => min === max))).toEqual(new Set([true, false]));
+  expect(share(plans.filter(({ workload }) => workload.rate <= 2).length)).toBeGreaterThan(0.4);
+  expect(share(plans.filter(({ workload }) => workload.rate >= 30).length)).toBeGreaterThan(0.2);
+});
+
+test('links that have a latency of their own get none', () => {
+  const plans = seeds(30).map((seed) => episodePlan({ ...ofStore, latencyMsMax: undefined }, seed));
+  expect(plans.map(latencyOf)).toEqual(plans.map(() => undefined));
+});
+
+test.each([
+  ['all faults', ofStore.kinds],
+  ['partitions', ['partition']],
+  ['kills', ['kill']],
+  ['pauses and latency', ['pause', 'latency']],
+] as const)('with %s, episodes and their neighbours are valid, and have no other fault', (_, kinds) => {
+  const limits = { ...ofStore, kinds };
+  const used = seeds(60).flatMap((seed) => {
+    const plan = episodePlan(limits, seed);
+    const opening = { name: 'earlier', text: withSettings(textOf(plan), {}) };
+    return [plan, neighbourPlan(limits, opening, plan, seed + 1)].flatMap(plannedFaults);
+  });
+  // An opening keeps its optional lines for single messages.
+  expect([...kinds, 'message']).toEqual(expect.arrayContaining([...new Set(used.map(({ kind }) => kind))]));
+});
+
+test('the neighbours of a scenario have a learner, another fault, and a line less or later', () => {
+  const text = 'let a = follower\nisolate a\nwrite x\nheal\nread x';
+  const base = planOfEpisode(withSettings(text, { nodes: 4, rate: 7 }), ofStore, 1);
+  const plans = seeds(100).map((seed) => neighbourPlan(ofStore, { name: 'base', text }, base, seed));
+  const texts = plans.map(textOf);
+  expect(new Set(plans.map(({ voters, workload }) => `${voters.length} ${workload.rate}`))).toEqual(
+    new Set(['4 7']),
+  );
+  for (const part of [
+    /add-learner a\n.*\ntry isolate a\n/,
+    /pause a as other\ntry write x .*\ntry read x at a within .*\ntry end other/,
+    /let a = follower\ntry write x/,
+    /sleep .*\ntry (?:isolate a|write x|heal)/,
+  ])
+    expect(texts).toContainEqual(expect.stringMatching(part));
+});
+
+test('a node is asked for the latest write before it resumes, and all are once its faults have ended', () => {
+  const lines = [
+    'pause a as p',
+    'isolate b as q',
+    'write x within 1s',
+    'write y',
+    'end q',
+    'converge',
+    'end p',
+    'heal',
+  ];
+  expect(withReadsAtReturn(lines.map((line) => `try ${line}`)).slice(4)).toEqual([
+    'try end q',
+    'try read x at all',
+    'try converge',
+    'try read x at a within 0.1 timeouts',
+    'try end p',
+    'try heal',
+    'try read x at all',
+  ]);
+});
+
+test('the core aims only at what the node can do, or has declared', () => {
+  const names = (limits: Partial<EpisodePlanLimits>, declares = false) =>
+    aimedEpisodes({ ...ofStore, ...limits }, 3, declares).map(({ name }) => name);
+  expect(names({})).toEqual(['race/handovers', 'race/learner', 'race/elections']);
+  expect(names({ kinds: ['kill', 'maintenance-kill'] })).toEqual(['race/maintenance']);
+  expect(names({ kinds: ['partition'] }, true)).toHaveLength(8);
+  expect(names({ kinds: ['partition'], sizes: [3] }, true)).toEqual(['race/handovers']);
+  expect(names({ latencyMsMax: undefined }, true)).toEqual([]);
+});
