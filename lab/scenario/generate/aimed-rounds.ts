@@ -1,8 +1,9 @@
 /** The rounds that make up a whole episode in the core of a search of real nodes. Other episodes draw the races too. */
 import { demandOfAll } from './demands.ts';
 import { electionRound } from './election-round.ts';
+import { someCut } from './fault-moves.ts';
 import type { Aim } from './limits.ts';
-import { addFirstLearner } from './membership-moves.ts';
+import { addFirstLearner, join } from './membership-moves.ts';
 import type { Episode, Move } from './move.ts';
 import { partialPartitionRound } from './partial-partition-round.ts';
 import { raceRound } from './race-round.ts';
@@ -34,6 +35,7 @@ export const aimedRounds: Readonly<Record<Aim, AimedRound>> = {
       episode.add('converge');
     },
   },
+  'failed-requests': { kinds: ['partition'], write: failedRequests },
   'partial-partitions': {
     ...partialPartitionRound,
     write(episode) {
@@ -42,6 +44,21 @@ export const aimedRounds: Readonly<Record<Aim, AimedRound>> = {
     },
   },
 };
+
+/** An operator's request may fail if its node is away, but the cluster must go on. An election would hide that it does not. */
+function failedRequests(episode: Episode): void {
+  const absent = episode.name('follower except leader');
+  episode.add(`isolate ${absent} by ${someCut(episode)}`);
+  const request = (line: string): void => episode.add(line, 'wait done within 2 timeouts', 'wait progress');
+  if (episode.allows({ kinds: ['transfer'] })) request(`transfer ${absent} once`);
+  // The lab confirms an abandoned change by the list of members.
+  if (episode.allows({ kinds: ['membership'], needs: ['spares', 'list'] })) {
+    const line = join(episode, episode.allows({ needs: ['learners'] }) ? 'learner' : 'voter');
+    episode.add('end', `isolate ${episode.focus} by close`);
+    request(`${line} once`);
+  }
+  episode.add('end');
+}
 
 /** The aims that a random episode can have, each as often as it is listed. */
 export const races: readonly Aim[] = ['handovers', 'handovers', 'learner', 'elections', 'elections'];

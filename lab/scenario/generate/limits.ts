@@ -50,7 +50,13 @@ export interface EpisodeLimits {
   readonly split?: Split;
 }
 
-export type Aim = 'handovers' | 'learner' | 'elections' | 'maintenance' | 'partial-partitions';
+export type Aim =
+  | 'handovers'
+  | 'learner'
+  | 'elections'
+  | 'maintenance'
+  | 'failed-requests'
+  | 'partial-partitions';
 
 /** A kind of partition that leaves the leader with at most half of the voters. */
 export interface Split {

@@ -9,14 +9,16 @@ interface Aimed {
   readonly aim: Aim;
   /** By default, the size of most clusters. */
   readonly nodes?: number;
-  readonly rate?: number;
+  readonly limits?: Pick<EpisodePlanLimits, 'rate' | 'compactEvery' | 'rounds'>;
 }
 
 const usual: readonly Aimed[] = [
   { name: 'race/handovers', aim: 'handovers' },
   { name: 'race/learner', aim: 'learner' },
   { name: 'race/elections', aim: 'elections' },
-  { name: 'race/maintenance', aim: 'maintenance', rate: 100 },
+  // A snapshot from the leader would replace what a kill has spoilt.
+  { name: 'race/maintenance', aim: 'maintenance', limits: { rate: 100, compactEvery: 10_000 } },
+  { name: 'failed-requests', aim: 'failed-requests', limits: { rounds: 1 } },
 ];
 
 /** Only four and five voters have many shapes of partial partition, and one episode has about six. */
@@ -37,10 +39,19 @@ export function aimedEpisodes(
 ): CoreScenario[] {
   if (limits.latencyMsMax === undefined) return [];
   return [...usual, ...(survivesPartialPartitions ? partial : [])].flatMap(
-    ({ name, aim, nodes = voters, rate = 2 }) => {
+    ({ name, aim, nodes = voters, limits: special }) => {
       const fits = nodes >= 3 && (nodes === voters || limits.sizes?.includes(nodes) !== false);
       if (!fits || !allows(limits, nodes, aimedRounds[aim])) return [];
-      const own = { ...limits, aim, rate, sizes: [nodes], rounds: 2, openings: false, largeValues: false };
+      const own = {
+        ...limits,
+        aim,
+        rate: 2,
+        sizes: [nodes],
+        rounds: 2,
+        openings: false,
+        largeValues: false,
+        ...special,
+      };
       return { name, planOf: (seed) => named(name, episodePlan(own, seed)) };
     },
   );

@@ -95,9 +95,9 @@ test('a node is asked for the latest write before it resumes, and all are once i
 test('the core aims only at what the node can do, or has declared', () => {
   const names = (limits: Partial<EpisodePlanLimits>, declares = false) =>
     aimedEpisodes({ ...ofStore, ...limits }, 3, declares).map(({ name }) => name);
-  expect(names({})).toEqual(['race/handovers', 'race/learner', 'race/elections']);
+  expect(names({})).toEqual(['race/handovers', 'race/learner', 'race/elections', 'failed-requests']);
   expect(names({ kinds: ['kill', 'maintenance-kill'] })).toEqual(['race/maintenance']);
-  expect(names({ kinds: ['partition'] }, true)).toHaveLength(8);
-  expect(names({ kinds: ['partition'], sizes: [3] }, true)).toEqual(['race/handovers']);
+  expect(names({ kinds: ['partition'] }, true)).toHaveLength(9);
+  expect(names({ kinds: ['partition'], sizes: [3] }, true)).toEqual(['race/handovers', 'failed-requests']);
   expect(names({ latencyMsMax: undefined }, true)).toEqual([]);
 });
