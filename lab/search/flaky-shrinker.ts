@@ -68,7 +68,7 @@ const riskMax = 0.8;
 /** Scales the risk of an edit that the failure has survived, perhaps by luck. */
 const riskAfterFailure = 0.25;
 /** Bound the attempts to find a new combination of edits, and the runs of a failure that hardly ever repeats. */
-const limits = { draws: 8, runsOfGuess: 12, runsOfOne: 60, runs: 2_000 };
+const limits = { draws: 8, runsOfGuess: 30, runsOfOne: 60, runs: 2_000 };
 
 /** The chances that a run has the wanted failure, and that it has another. */
 interface Chances {

@@ -17,7 +17,7 @@ import { withShrunkRun } from './shrunk-run.ts';
 import { messageOf } from '../../support/lab-error.ts';
 
 /** A slow store gets the time for this many runs one after another, each with its start and so many election timeouts. */
-const slowStore = { runs: 6, timeouts: 20, msMax: 480_000 };
+const slowStore = { runs: 5, timeouts: 15, msMax: 360_000 };
 
 /** The pool starts a dozen clusters at once, but a few with this many requests per second can keep a core busy. */
 const heavy = { rate: 200, perCore: 2 };
