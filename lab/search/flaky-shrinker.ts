@@ -60,7 +60,7 @@ const chanceExponent = 0.25;
 /** One run in this many goes to the best candidate, and to its edits while guesses are waiting. */
 const periods = { rerun: 6, edit: 3 };
 /** A guess is given up after this many times the runs that the best candidate needs for one failure. */
-const guessPatience = 1.2;
+const guessRunsFactor = 1.2;
 /** Edits are combined while the failure has this chance to survive them all. One run then removes the most. */
 const survivalMin = 0.25;
 /** An edit with this risk is not tried any more. */
@@ -194,7 +194,7 @@ export class FlakyShrinker<Candidate, Edit extends Simplification> {
       const own = this.#problem.guessesFrom(best.candidate).map((guess) => this.#entryOf(guess, assumed));
       this.#guesses.set(best, own);
     }
-    const runsMax = Math.min(limits.runsOfGuess, Math.round(guessPatience / best.likely.same));
+    const runsMax = Math.min(limits.runsOfGuess, Math.round(guessRunsFactor / best.likely.same));
     const open = [...this.#guesses.values()]
       .flat()
       .filter(({ failures, started, cost }) => failures === 0 && started < runsMax && cost < best.cost);

@@ -9,7 +9,7 @@ import { planOfFailedScenario } from './failed-scenario-plan.ts';
 import { failureKind } from './failure-kind.ts';
 import { firstDrafts, wholeDraft } from './first-drafts.ts';
 import { withChosenNodes, withFewerNames } from './node-names.ts';
-import { playedLines } from './played-lines.ts';
+import { executedLines } from './executed-lines.ts';
 
 const setup = generateSimRun({ ...simDefaults, seed: 1, rate: 30, isDefaultRun: true, blackBox: true });
 
@@ -67,9 +67,9 @@ test('a follower gets the name that it had before, or else avoids that name', as
     (name) => `let ${name} = follower except leader; kill ${name}; restart ${name}`,
   );
   const { facts } = await run(undefined, 1, `${lines.join('; ')}; converge`);
-  const played = playedLines(facts, Infinity);
-  const pinned = withChosenNodes(played);
-  const killed = played.flatMap(({ begun }) => begun.map(({ target }) => target));
+  const executed = executedLines(facts, Infinity);
+  const pinned = withChosenNodes(executed);
+  const killed = executed.flatMap(({ begun }) => begun.map(({ target }) => target));
   const names = pinned.flatMap((line) => /^kill (\w)/.exec(line)?.[1] ?? []);
   expect(names.map((name) => names.indexOf(name))).toEqual(killed.map((node) => killed.indexOf(node)));
   expect(pinned.filter((line) => line.startsWith('let')).map((line) => line.slice(8))).toEqual([

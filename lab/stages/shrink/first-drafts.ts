@@ -11,7 +11,7 @@ import { duration, repaired, textOf, votersMin, type Draft } from './draft.ts';
 import { excerptsOf, witnessOf } from './excerpts.ts';
 import { linesOfHistory } from './lines-of-history.ts';
 import { withChosenNodes, withFewerNames } from './node-names.ts';
-import { playedLines, withEffect, type PlayedLine } from './played-lines.ts';
+import { executedLines, withEffect, type ExecutedLine } from './executed-lines.ts';
 
 /** Busy clients get this long to write data in place of a part of the run that is left out. */
 const omissionMs = 3_000;
@@ -25,7 +25,7 @@ export function wholeDraft(judgement: Judgement): Draft {
   const lines =
     facts.plan.schedule.length > 0 || facts.plan.scenarios === undefined
       ? linesOfHistory(facts, stepsUntil(facts, untilNs), untilNs)
-      : withEffect(playedLines(facts, untilNs)).map(({ action }) => action.text);
+      : withEffect(executedLines(facts, untilNs)).map(({ action }) => action.text);
   return repaired({ ...settingsOf(facts.plan), seed: facts.plan.seed, lines });
 }
 
@@ -35,12 +35,12 @@ export function firstDrafts(judgement: Judgement): Draft[] {
   const untilNs = failureTimeNs(judgement);
   const settings = settingsOf(facts.plan);
   const isBusy = facts.plan.workload.rate > rateByDefault;
-  const played = playedLines(facts, untilNs);
-  const textsOf = (lines: readonly PlayedLine[]): string[] => [
+  const executed = executedLines(facts, untilNs);
+  const textsOf = (lines: readonly ExecutedLine[]): string[] => [
     ...(isBusy && lines[0]?.scenario !== 0 ? [`sleep ${duration(omissionMs)}`] : []),
     ...withChosenNodes(lines),
   ];
-  const excerpts = played.length === 0 ? [] : excerptsOf(played, witnessOf(judgement)).map(textsOf);
+  const excerpts = executed.length === 0 ? [] : excerptsOf(executed, witnessOf(judgement)).map(textsOf);
   const isLong = onlyScenario(facts.plan) === undefined;
   const drafts = [...excerpts, ...(isLong ? lastFaults(facts, untilNs) : [])].map((lines) => ({
     ...settings,
@@ -50,7 +50,7 @@ export function firstDrafts(judgement: Judgement): Draft[] {
     nodes: Math.min(settings.nodes, votersMin),
     rate: isBusy ? undefined : settings.rate,
     lines: isLong
-      ? withChosenNodes(withEffect(played.filter(({ scenario }) => scenario === played.at(-1)?.scenario)))
+      ? withChosenNodes(withEffect(executed.filter(({ scenario }) => scenario === executed.at(-1)?.scenario)))
       : [],
   };
   const usable = [light, ...drafts]

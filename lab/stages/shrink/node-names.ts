@@ -4,14 +4,14 @@ import { nodesOf, type ActionOf } from '../../scenario/actions/action.ts';
 import { keywords } from '../../scenario/line.ts';
 import type { ScenarioLine } from '../../scenario/scenario.ts';
 import { actionsOf, repaired, type Draft } from './draft.ts';
-import type { PlayedLine } from './played-lines.ts';
+import type { ExecutedLine } from './executed-lines.ts';
 
 type LetLine = ScenarioLine & ActionOf<'let'>;
 
 interface Binding {
   readonly name: string;
   readonly node: NodeId | undefined;
-  readonly line: PlayedLine;
+  readonly line: ExecutedLine;
 }
 
 /**
@@ -19,15 +19,15 @@ interface Binding {
  * another leader, so node ids would not do. A node gets the name that it had before, or else differs from the named
  * ones. After an election, that holds only for former leaders, because any other node may have won it.
  */
-export function withChosenNodes(lines: readonly PlayedLine[]): string[] {
+export function withChosenNodes(lines: readonly ExecutedLine[]): string[] {
   const renamed = new Map<string, string>();
   const bindings: Binding[] = [];
   return lines.flatMap((line, at) => {
     const { action } = line;
     if (action.kind !== 'let') return withNames(action, renamed);
     const node = nodeOf(action.name, lines.slice(at + 1));
-    const isDrawn = node !== undefined && (action.count === 1 || action.selector === 'minority');
-    const known = (isDrawn ? bindings : []).filter(
+    const isRandom = node !== undefined && (action.count === 1 || action.selector === 'minority');
+    const known = (isRandom ? bindings : []).filter(
       (other) =>
         other.node !== undefined && (other.line.leader === line.leader || other.node === other.line.leader),
     );
@@ -42,7 +42,7 @@ export function withChosenNodes(lines: readonly PlayedLine[]): string[] {
 }
 
 /** Returns the one node that the name stood for, if a fault of these lines shows it. */
-function nodeOf(name: string, later: readonly PlayedLine[]): NodeId | undefined {
+function nodeOf(name: string, later: readonly ExecutedLine[]): NodeId | undefined {
   for (const { action, begun } of later) {
     if (action.kind === 'let' && action.name === name) break;
     const [fault, ...others] = begun;
