@@ -56,7 +56,7 @@ export class ClusterState {
     else if (event.process === 'nemesis') this.#takeFault(event);
     else if (event.f === 'setup') this.#takeSetup(event.value);
     else if (event.f === 'status' || event.f === 'partial-status') this.#takeStatus(event);
-    else if (event.f === 'latency')
+    else if (event.f === 'network')
       this.roundTripMs = 2 * Math.max(0, ...event.value.links.map(({ ms }) => ms));
     else if (event.f === 'emptied')
       for (const known of [this.statuses, this.applied, this.committed]) known.delete(event.node);

@@ -386,7 +386,7 @@ export const observerEventSchema = z.discriminatedUnion('f', [
   /** A simulated node used more work, messages or memory than the simulator allows. */
   aboutNode('limit', { kind: z.string(), message: z.string(), remedy: z.string().optional() }),
   /** The one-way latency between each pair of nodes, until the next such event. A lasting latency is no fault. */
-  aboutRun('latency', {
+  aboutRun('network', {
     links: z.array(z.strictObject({ between: z.array(node).length(2), ms: z.number() })),
   }),
   /**

@@ -35,7 +35,7 @@ export class LastingLatency {
         effect: { kind: 'latency', latencyMs: ms, jitterMs: 0 },
       })),
     );
-    recorder.observe({ f: 'latency', value: { links } });
+    recorder.observe({ f: 'network', value: { links } });
     this.maxMs = Math.max(...links.map(({ ms }) => ms));
     await this.#context.unlessFailed(cluster.links.impose(imposition, rules));
     return undefined;
@@ -48,6 +48,6 @@ export class LastingLatency {
     await progress.current;
     await this.#context.unlessFailed(cluster.links.lift(imposition));
     this.maxMs = 0;
-    recorder.observe({ f: 'latency', value: { links: [] } });
+    recorder.observe({ f: 'network', value: { links: [] } });
   }
 }

@@ -1,12 +1,13 @@
 /** The rounds that make up a whole episode in the core of a search of real nodes. Other episodes draw the races too. */
 import { demandOfAll } from './demands.ts';
+import { depositions } from './depositions.ts';
 import { electionRound } from './election-round.ts';
 import { someCut } from './fault-moves.ts';
 import type { Aim } from './limits.ts';
 import { addFirstLearner, join } from './membership-moves.ts';
 import type { Episode, Move } from './move.ts';
 import { partialPartitionRound } from './partial-partition-round.ts';
-import { raceRound } from './race-round.ts';
+import { raceWithEach, raceWithSome } from './race-round.ts';
 import { sendWrites } from './request-moves.ts';
 
 interface AimedRound extends Move {
@@ -14,13 +15,16 @@ interface AimedRound extends Move {
 }
 
 export const aimedRounds: Readonly<Record<Aim, AimedRound>> = {
-  handovers: { kinds: ['partition'], write: raceRound },
+  handovers: { kinds: ['partition'], write: raceWithSome },
+  partitions: { kinds: ['partition'], write: (episode) => raceWithEach(episode, depositions.partitions) },
+  pauses: { kinds: ['pause'], write: (episode) => raceWithEach(episode, depositions.pauses) },
+  crashes: { kinds: ['kill'], write: (episode) => raceWithEach(episode, depositions.crashes) },
   learner: {
     kinds: ['partition', 'membership'],
     needs: ['spares', 'learners'],
     write(episode) {
       addFirstLearner(episode);
-      raceRound(episode);
+      raceWithSome(episode);
     },
   },
   elections: electionRound,

@@ -24,30 +24,10 @@ const ofOneLine = (kind: 'pause' | 'kill' | 'power-cut'): Deposition => ({
   write: (episode, nodes) => [episode.begin(`${kind} ${nodes}`)],
 });
 
-export const depositions: readonly Deposition[] = [
+const partitions: readonly Deposition[] = [
   { kinds: ['partition'], weight: 4, write: (episode, nodes) => [isolate(episode, nodes)] },
   // The leader still hears the others, and votes with entries that they lack.
   { kinds: ['partition'], write: (episode, nodes) => [episode.begin(`cut ${nodes} -> all`)] },
-  ofOneLine('pause'),
-  ofOneLine('kill'),
-  ofOneLine('power-cut'),
-  // The leader resumes with its timers where they were, and no message tells it of the new term.
-  {
-    kinds: ['partition', 'pause'],
-    weight: 2,
-    write: (episode, nodes) => [isolate(episode, nodes), episode.begin(`pause ${nodes}`)].toReversed(),
-  },
-  { kinds: ['partition', 'pause', 'latency'], weight: 3, write: pauseBeforeResponses },
-  // All crash, and the others return without it.
-  {
-    kinds: ['kill'],
-    write(episode, nodes) {
-      const others = episode.name(`voters except ${nodes}`);
-      const restart = episode.begin(`kill ${nodes}`);
-      episode.add(`restart ${others}`);
-      return [restart];
-    },
-  },
   // A request that the leader has sent again arrives after the later ones, and no message repairs what it undoes.
   {
     kinds: ['partition', 'held-connection'],
@@ -72,16 +52,48 @@ export const depositions: readonly Deposition[] = [
   },
 ];
 
-/** The leader resumes as above, and then gets old messages from as many followers as it needs for a majority. */
-function pauseBeforeResponses(episode: EpisodeWriter): string[] {
-  const { random } = episode;
+const pauses: readonly Deposition[] = [
+  ofOneLine('pause'),
+  // The leader resumes with its timers where they were, and no message tells it of the new term.
+  {
+    kinds: ['partition', 'pause'],
+    weight: 2,
+    write: (episode, nodes) => [isolate(episode, nodes), episode.begin(`pause ${nodes}`)].toReversed(),
+  },
+  ...[false, true].map((isRepeated): Deposition => ({
+    kinds: ['partition', 'pause', 'latency'],
+    weight: 2,
+    write: (episode) => pauseBeforeResponses(episode, isRepeated),
+  })),
+];
+
+const crashes: readonly Deposition[] = [
+  ofOneLine('kill'),
+  ofOneLine('power-cut'),
+  // All crash, and the others return without the leader.
+  {
+    kinds: ['kill'],
+    write(episode, nodes) {
+      const others = episode.name(`voters except ${nodes}`);
+      const restart = episode.begin(`kill ${nodes}`);
+      episode.add(`restart ${others}`);
+      return [restart];
+    },
+  },
+];
+
+export const depositions = { partitions, pauses, crashes };
+
+/**
+ * The leader resumes while it is cut off, and then gets old messages from as many followers as it needs for a majority.
+ * @param isRepeated whether their link is so slow that they send a request again before the first one has arrived
+ */
+function pauseBeforeResponses(episode: EpisodeWriter, isRepeated: boolean): string[] {
   const leader = episode.name('leader');
   const slow = episode.name(`minority except ${leader}`);
   const others = episode.name(`voters except ${leader} ${slow}`);
-  const timeouts = random.pick([0.2, 1, 2]);
+  const timeouts = isRepeated ? episode.random.pick([1, 2]) : 0.2;
   const speedUp = episode.begin(`delay ${slow} -> ${leader} by ${timeouts} timeouts`);
-  // Behind a very slow link, a follower sends its request again before the first one has arrived.
-  const isRepeated = timeouts >= 1;
   if (isRepeated) {
     episode.readAt(slow);
     episode.sleep(timeouts + 0.25);

@@ -52,6 +52,9 @@ export interface EpisodeLimits {
 
 export type Aim =
   | 'handovers'
+  | 'partitions'
+  | 'pauses'
+  | 'crashes'
   | 'learner'
   | 'elections'
   | 'maintenance'

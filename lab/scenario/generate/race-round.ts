@@ -10,26 +10,39 @@ import { someCut } from './fault-moves.ts';
 import { type Episode, someMoves } from './move.ts';
 import { sendWrites, writeBurst } from './request-moves.ts';
 
-export function raceRound(episode: Episode): void {
+/** Plays each of these depositions once. */
+export function raceWithEach(episode: Episode, moves: readonly Deposition[]): void {
+  const possible = moves.filter((move) => episode.allows(move));
+  race(episode, episode.random.sample(possible, possible.length));
+}
+
+export function raceWithSome(episode: Episode): void {
   const { random } = episode;
-  const possible = depositions.filter((move) => episode.allows(move));
-  const own = someMoves(possible, random.int(2, 4), random);
+  const possible = Object.values(depositions)
+    .flat()
+    .filter((move) => episode.allows(move));
+  race(episode, someMoves(possible, random.int(2, 4), random));
+}
+
+function race(episode: Episode, moves: readonly Deposition[]): void {
+  const { random } = episode;
   const chances = {
     lag: random.pick([0, 0.5, 1]),
     request: random.pick([0, 0.3, 0.7]),
     interrupt: random.pick([0, 0, 0.4]),
   };
   episode.endAll();
-  for (let left = random.int(2, 4); left > 0 && episode.canSpareMinority; left -= 1) {
-    const move = random.pick(own);
-    if (episode.active.length === 0 && random.chance(chances.lag)) lag(episode);
+  for (const move of moves) {
+    // A request may have removed a voter.
+    if (largestMinority(episode.voters) === 0) break;
+    if (episode.active.length === 0 && episode.canSpareMinority && random.chance(chances.lag)) lag(episode);
     const followUp = move.prepare?.(episode);
     episode.add(`write ${episode.newKey()} within ${electionTimeouts} timeouts`);
     if (followUp === undefined && random.chance(chances.request)) request(episode);
     let deposed = depose(episode, move);
     if (followUp !== undefined) episode.add(followUp);
     if (move.isQuick !== true) untilCampaign(episode, deposed);
-    if (random.chance(chances.interrupt)) deposed = interrupt(episode, deposed, random.pick(own));
+    if (random.chance(chances.interrupt)) deposed = interrupt(episode, deposed, random.pick(moves));
     readAtBothLeaders(episode, deposed);
   }
   episode.endAll();

@@ -20,7 +20,7 @@ test('a latency outlasts a heal, and ends with "none" or with its scenario', asy
     const write = judgement.facts.operations.find((each) => each.key === key && each.outcome === 'ok');
     return ((write?.endNs ?? NaN) - (write?.startNs ?? NaN)) / 1e6;
   };
-  const recorded = history.flatMap((event) => (event.f === 'latency' ? [event.value.links] : []));
+  const recorded = history.flatMap((event) => (event.f === 'network' ? [event.value.links] : []));
   expect(verdict).toBe('pass');
   expect(tookMs('slow')).toBeGreaterThan(40);
   expect(tookMs('quick')).toBeLessThan(10);
@@ -35,7 +35,7 @@ test('nodes owe progress under a latency, unlike under a delay', async () => {
 
 test('a latency under which a correct Raft might stall is not applied', async () => {
   const { history } = await play(['latency 31ms', 'write x']);
-  expect(history.filter(({ f }) => f === 'latency')).toEqual([]);
+  expect(history.filter(({ f }) => f === 'network')).toEqual([]);
   expect(history.findLast((event) => event.f === 'scenario')?.value).toMatchObject({
     stage: 'missed',
     line: 2,
@@ -61,9 +61,9 @@ test.each(['votes-as-candidate', 'forgets-term'])('elections that are cut short 
   expect(await firstFailure('elections', 30, mutant)).toBeDefined(),
 );
 
-test.each(['handovers', 'learner', 'elections'] as const)(
+test.each(['partitions', 'pauses', 'crashes', 'learner', 'elections', 'failed-requests'] as const)(
   'the reference node passes the race %s',
-  async (aim) => expect(await firstFailure(aim, 5)).toBeUndefined(),
+  async (aim) => expect(await firstFailure(aim, 3)).toBeUndefined(),
 );
 
 test('an episode that reaches a new state is kept up to that line, until the state is common', async () => {

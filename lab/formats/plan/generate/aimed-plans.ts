@@ -3,6 +3,7 @@ import { aimedRounds } from '../../../scenario/generate/aimed-rounds.ts';
 import { allows, type Aim } from '../../../scenario/generate/limits.ts';
 import { named, type CoreScenario } from './core-plans.ts';
 import { episodePlan, type EpisodePlanLimits } from './episode-plan.ts';
+import { defaultTimes } from './generate-plan.ts';
 
 interface Aimed {
   readonly name: string;
@@ -13,7 +14,9 @@ interface Aimed {
 }
 
 const usual: readonly Aimed[] = [
-  { name: 'race/handovers', aim: 'handovers' },
+  { name: 'race/partitions', aim: 'partitions' },
+  { name: 'race/pauses', aim: 'pauses' },
+  { name: 'race/crashes', aim: 'crashes' },
   { name: 'race/learner', aim: 'learner' },
   { name: 'race/elections', aim: 'elections' },
   // A snapshot from the leader would replace what a kill has spoilt.
@@ -28,6 +31,9 @@ const partial = [4, 5, 4, 5, 4, 5, 5].map((nodes, at): Aimed => ({
   nodes,
 }));
 
+/** With longer election timeouts, one round takes as long as several handwritten scenarios. */
+const slowAboveMs = 2_000;
+
 /**
  * @param voters the size of most clusters
  * @param survivesPartialPartitions whether the store declares it. No other can fail by a stall under them.
@@ -38,6 +44,7 @@ export function aimedEpisodes(
   survivesPartialPartitions: boolean,
 ): CoreScenario[] {
   if (limits.latencyMsMax === undefined) return [];
+  const rounds = (limits.times ?? defaultTimes).electionMs[1] > slowAboveMs ? 1 : 2;
   return [...usual, ...(survivesPartialPartitions ? partial : [])].flatMap(
     ({ name, aim, nodes = voters, limits: special }) => {
       const fits = nodes >= 3 && (nodes === voters || limits.sizes?.includes(nodes) !== false);
@@ -47,7 +54,7 @@ export function aimedEpisodes(
         aim,
         rate: 2,
         sizes: [nodes],
-        rounds: 2,
+        rounds,
         openings: false,
         largeValues: false,
         ...special,

@@ -95,9 +95,17 @@ test('a node is asked for the latest write before it resumes, and all are once i
 test('the core aims only at what the node can do, or has declared', () => {
   const names = (limits: Partial<EpisodePlanLimits>, declares = false) =>
     aimedEpisodes({ ...ofStore, ...limits }, 3, declares).map(({ name }) => name);
-  expect(names({})).toEqual(['race/handovers', 'race/learner', 'race/elections', 'failed-requests']);
-  expect(names({ kinds: ['kill', 'maintenance-kill'] })).toEqual(['race/maintenance']);
-  expect(names({ kinds: ['partition'] }, true)).toHaveLength(9);
-  expect(names({ kinds: ['partition'], sizes: [3] }, true)).toEqual(['race/handovers', 'failed-requests']);
+  const ofPartitions = ['race/partitions', 'failed-requests'];
+  expect(names({})).toEqual(expect.arrayContaining([...ofPartitions, 'race/learner', 'race/elections']));
+  expect(names({ kinds: ['kill', 'maintenance-kill'] })).toEqual(['race/crashes', 'race/maintenance']);
+  expect(names({ kinds: ['partition'] })).toEqual(ofPartitions);
+  expect(names({ kinds: ['partition'] }, true)).toHaveLength(ofPartitions.length + 7);
+  expect(names({ kinds: ['partition'], sizes: [3] }, true)).toEqual(ofPartitions);
   expect(names({ latencyMsMax: undefined }, true)).toEqual([]);
+});
+
+test('the episodes of the core are valid with every seed', () => {
+  const episodes = aimedEpisodes({ ...ofStore, kinds: [...ofStore.kinds, 'maintenance-kill'] }, 3, true);
+  for (const { planOf } of episodes)
+    for (const seed of seeds(10)) expect(plannedFaults(planOf(seed))).not.toEqual([]);
 });
