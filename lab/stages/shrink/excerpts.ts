@@ -4,7 +4,7 @@ import { failureToExplain } from '../../explain/story/build-story.ts';
 import { hasWritten, type Operation } from '../../formats/history/operations.ts';
 import { nodesOf } from '../../scenario/actions/action.ts';
 import { parseScenario } from '../../scenario/parse-scenario.ts';
-import { activeLines, withEffect, type ExecutedLine } from './executed-lines.ts';
+import { activeLines, withEffect, type LineRecord } from './executed-lines.ts';
 
 /** The operations that show a failure: the last write, and the read that contradicts it. */
 export interface WitnessOperations {
@@ -39,7 +39,7 @@ export function witnessOf({ properties, facts }: Judgement): WitnessOperations {
 }
 
 /** Returns some excerpts, each in a full and in a lean form. */
-export function excerptsOf(lines: readonly ExecutedLine[], witness: WitnessOperations): ExecutedLine[][] {
+export function excerptsOf(lines: readonly LineRecord[], witness: WitnessOperations): LineRecord[][] {
   const ofWitness = withWitness(lines, witness);
   const key = ofWitness === lines ? witness.write?.key : witnessKey;
   return [
@@ -49,7 +49,7 @@ export function excerptsOf(lines: readonly ExecutedLine[], witness: WitnessOpera
 }
 
 /** A fault that began after the read did is seldom needed, even if the response came later. */
-function untilRead(lines: readonly ExecutedLine[], { read }: WitnessOperations): readonly ExecutedLine[] {
+function untilRead(lines: readonly LineRecord[], { read }: WitnessOperations): readonly LineRecord[] {
   const next = lines.findIndex(
     ({ begun, fromNs }) => begun.length > 0 && fromNs > (read?.startNs ?? Infinity),
   );
@@ -57,7 +57,7 @@ function untilRead(lines: readonly ExecutedLine[], { read }: WitnessOperations):
 }
 
 /** Each range begins with a fault or with a scenario. */
-function rangesOf(lines: readonly ExecutedLine[], { write }: WitnessOperations): Range[] {
+function rangesOf(lines: readonly LineRecord[], { write }: WitnessOperations): Range[] {
   const faults = lines.flatMap(({ begun }, at) => (begun.length > 0 ? at : []));
   const lastScenario = lines.at(-1)?.scenario ?? 0;
   const startOf = (position: number): number => lines.findIndex(({ scenario }) => scenario >= position);
@@ -81,25 +81,17 @@ function rangesOf(lines: readonly ExecutedLine[], { write }: WitnessOperations):
 }
 
 /** Also has the lines that lead up to the range's first fault, and all changes of the members. */
-function fullExcerpt(
-  lines: readonly ExecutedLine[],
-  [from, to]: Range,
-  key: string | undefined,
-): ExecutedLine[] {
-  const isBoundary = ({ begun, ended, scenario }: ExecutedLine): boolean =>
+function fullExcerpt(lines: readonly LineRecord[], [from, to]: Range, key: string | undefined): LineRecord[] {
+  const isBoundary = ({ begun, ended, scenario }: LineRecord): boolean =>
     begun.length + ended.length > 0 || scenario !== lines[from]?.scenario;
   const start = lines.slice(0, from).findLastIndex(isBoundary) + 1;
   return withContext(lines, [start, to], key, () => true);
 }
 
 /** Has no reads of other keys, no waits that took no time, and only the members that the range names. */
-function leanExcerpt(
-  lines: readonly ExecutedLine[],
-  [from, to]: Range,
-  key: string | undefined,
-): ExecutedLine[] {
+function leanExcerpt(lines: readonly LineRecord[], [from, to]: Range, key: string | undefined): LineRecord[] {
   const words = new Set(lines.slice(from, to).flatMap(wordsOf));
-  const isIdle = ({ action, fromNs, toNs }: ExecutedLine): boolean =>
+  const isIdle = ({ action, fromNs, toNs }: LineRecord): boolean =>
     action.kind === 'wait'
       ? toNs - fromNs < instantNs && !['traffic', 'prints'].includes(action.until)
       : action.kind === 'send' && action.f === 'read' && action.key !== undefined && action.key !== key;
@@ -108,17 +100,17 @@ function leanExcerpt(
   );
 }
 
-function wordsOf({ action }: ExecutedLine): string[] {
+function wordsOf({ action }: LineRecord): string[] {
   return nodesOf(action).flatMap((nodes) => nodes.split('+'));
 }
 
 /** Adds what the range builds on: names, latency, active faults, members, and the key's last write. */
 function withContext(
-  lines: readonly ExecutedLine[],
+  lines: readonly LineRecord[],
   [from, to]: Range,
   key: string | undefined,
-  keepsChange: (line: ExecutedLine) => boolean,
-): ExecutedLine[] {
+  keepsChange: (line: LineRecord) => boolean,
+): LineRecord[] {
   const earlier = lines.slice(0, from);
   const own = earlier.filter(({ scenario }) => scenario === lines[from]?.scenario);
   const changes = own.filter((line) => line.begun[0]?.kind === 'membership' && keepsChange(line));
@@ -133,7 +125,7 @@ function withContext(
   return [...earlier.filter((line) => context.has(line)), ...lines.slice(from, to)];
 }
 
-function writes(action: ExecutedLine['action'], key: string): boolean {
+function writes(action: LineRecord['action'], key: string): boolean {
   return 'f' in action && action.f === 'write' && action.key === key;
 }
 
@@ -144,14 +136,14 @@ const witnessActions = parseScenario(
 
 /** The random clients need luck to repeat their operations. So lines do that, each after the same fault as in the run. */
 function withWitness(
-  lines: readonly ExecutedLine[],
+  lines: readonly LineRecord[],
   { write, read }: WitnessOperations,
-): readonly ExecutedLine[] {
+): readonly LineRecord[] {
   if (write === undefined || lines.some(({ action }) => writes(action, write.key))) return lines;
   return [write, read].reduce((all, operation, turn) => {
     const action = witnessActions[turn];
     if (operation === undefined || action === undefined) return all;
-    const isEarlier = ({ fromNs, begun, ended, action: other }: ExecutedLine): boolean =>
+    const isEarlier = ({ fromNs, begun, ended, action: other }: LineRecord): boolean =>
       (fromNs <= operation.startNs && begun.length + ended.length > 0) || writes(other, witnessKey);
     const at = all.findLastIndex(isEarlier);
     const { scenario = 0, leader, fromNs = 0 } = all[at] ?? {};

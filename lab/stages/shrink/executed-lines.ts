@@ -7,7 +7,7 @@ import { endingVerbs } from '../../scenario/actions/endings.ts';
 import { parseScenario } from '../../scenario/parse-scenario.ts';
 import type { ScenarioLine } from '../../scenario/scenario.ts';
 
-export interface ExecutedLine {
+export interface LineRecord {
   /** The text may differ from the original, so that it means the same among the lines of other scenarios. */
   readonly action: ScenarioLine;
   /** The position of its scenario among those that ran. */
@@ -20,7 +20,7 @@ export interface ExecutedLine {
   /** The faults that it began, with nodes in place of names. */
   readonly begun: Fault[];
   /** The lines whose faults it ended. */
-  readonly ended: ExecutedLine[];
+  readonly ended: LineRecord[];
 }
 
 /** As in a run, each scenario begins on a recovered cluster. */
@@ -29,13 +29,13 @@ const betweenScenarios = parseScenario('try end\ntry latency none\ntry converge'
 const operationLimit = '12 timeouts';
 
 /** Returns the lines that had begun by this time, as those of one scenario. */
-export function executedLines({ plan, history }: Facts, untilNs: number): ExecutedLine[] {
+export function executedLines({ plan, history }: Facts, untilNs: number): LineRecord[] {
   const scenarios = new Map((plan.scenarios ?? []).map(({ name, text }) => [name, text]));
-  const lines: ExecutedLine[] = [];
-  const owners = new Map<string, ExecutedLine>();
+  const lines: LineRecord[] = [];
+  const owners = new Map<string, LineRecord>();
   const leadership = new Leadership();
   let current = { name: '', position: -1, actions: [] as readonly ScenarioLine[] };
-  let running: ExecutedLine | undefined;
+  let running: LineRecord | undefined;
 
   function begin(action: ScenarioLine, fromNs: number): void {
     const { leader } = leadership;
@@ -83,15 +83,15 @@ function endsFaults({ kind }: ScenarioLine): boolean {
 /** A request is sent in the background, and so may begin during a later line. */
 function ownerOf(
   fault: Fault,
-  running: ExecutedLine | undefined,
-  lines: readonly ExecutedLine[],
-): ExecutedLine | undefined {
+  running: LineRecord | undefined,
+  lines: readonly LineRecord[],
+): LineRecord | undefined {
   if (running === undefined || !isRequest(fault)) return running;
   return lines.findLast(({ action }) => action.kind === 'inject' && action.fault.kind === fault.kind);
 }
 
 /** Adds the lines that do what the lab did after the last scenario. */
-function separate(lines: ExecutedLine[], atNs: number): void {
+function separate(lines: LineRecord[], atNs: number): void {
   const { scenario = 0, leader } = lines.at(-1) ?? {};
   const active = activeLines(lines);
   const hasLatency = lines.some((line) => line.scenario === scenario && line.action.kind === 'latency');
@@ -102,7 +102,7 @@ function separate(lines: ExecutedLine[], atNs: number): void {
 }
 
 /** Returns the lines whose faults none of these lines has ended. A request needs no end. */
-export function activeLines(lines: readonly ExecutedLine[]): ExecutedLine[] {
+export function activeLines(lines: readonly LineRecord[]): LineRecord[] {
   const ended = new Set(lines.flatMap((line) => line.ended));
   return lines.filter((line) => !ended.has(line) && line.begun.some((fault) => !isRequest(fault)));
 }
@@ -111,7 +111,7 @@ export function activeLines(lines: readonly ExecutedLine[]): ExecutedLine[] {
  * Returns the lines that had an effect: not a fault that never began, and not the end of one that these lines lack.
  * The last line may have been cut short.
  */
-export function withEffect(lines: readonly ExecutedLine[]): ExecutedLine[] {
+export function withEffect(lines: readonly LineRecord[]): LineRecord[] {
   return lines.filter(({ action, begun, ended, toNs }) => {
     if (toNs === Infinity || begun.length > 0) return true;
     return action.kind in endingVerbs ? ended.some((line) => lines.includes(line)) : action.kind !== 'inject';

@@ -4,7 +4,7 @@ import type { Judgement } from '../../check/verdict.ts';
 import { changedNode } from '../../sim/reference/changed-node.ts';
 import { generateSimRun, simDefaults } from '../../sim/sim-plan.ts';
 import { simulateReference } from '../../sim/sim-run.ts';
-import { repaired, textOf, type Draft } from './draft.ts';
+import { actionsOf, repaired, textOf, type Draft } from './draft.ts';
 import { planOfFailedScenario } from './failed-scenario-plan.ts';
 import { failureKind } from './failure-kind.ts';
 import { firstDrafts, wholeDraft } from './first-drafts.ts';
@@ -57,9 +57,14 @@ test('the scenarios of one cluster become one, and a guess has only the last', a
 
 test('lines repeat the operations with which the random clients showed the failure', async () => {
   const failed = await run(mutant, 20, 'let a = follower; isolate a; sleep 3s');
-  expect(firstDrafts(failed).map(textOf)).toContainEqual(
-    expect.stringMatching(/isolate a\ntry write witness .*\ntry read witness at all\nsleep 3s/),
-  );
+  const withWitness = firstDrafts(failed).find(({ lines }) => lines.some((line) => line.includes('witness')));
+  expect(withWitness && actionsOf(withWitness)).toMatchObject([
+    { kind: 'let' },
+    { verb: 'isolate' },
+    { kind: 'perform', f: 'write', key: 'witness' },
+    { f: 'read', key: 'witness', at: 'all' },
+    { kind: 'sleep' },
+  ]);
 });
 
 test('a follower gets the name that it had before, or else avoids that name', async () => {
@@ -72,9 +77,9 @@ test('a follower gets the name that it had before, or else avoids that name', as
   const killed = executed.flatMap(({ begun }) => begun.map(({ target }) => target));
   const names = pinned.flatMap((line) => /^kill (\w)/.exec(line)?.[1] ?? []);
   expect(names.map((name) => names.indexOf(name))).toEqual(killed.map((node) => killed.indexOf(node)));
-  expect(pinned.filter((line) => line.startsWith('let')).map((line) => line.slice(8))).toEqual([
-    'follower except leader',
-    'follower except leader a',
+  expect(actionsOf({ nodes: 3, lines: pinned }).filter(({ kind }) => kind === 'let')).toMatchObject([
+    { except: 'leader' },
+    { except: 'leader+a' },
   ]);
 });
 

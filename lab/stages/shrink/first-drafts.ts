@@ -11,7 +11,7 @@ import { duration, repaired, textOf, votersMin, type Draft } from './draft.ts';
 import { excerptsOf, witnessOf } from './excerpts.ts';
 import { linesOfHistory } from './lines-of-history.ts';
 import { withChosenNodes, withFewerNames } from './node-names.ts';
-import { executedLines, withEffect, type ExecutedLine } from './executed-lines.ts';
+import { executedLines, withEffect, type LineRecord } from './executed-lines.ts';
 
 /** Busy clients get this long to write data in place of a part of the run that is left out. */
 const omissionMs = 3_000;
@@ -36,7 +36,7 @@ export function firstDrafts(judgement: Judgement): Draft[] {
   const settings = settingsOf(facts.plan);
   const isBusy = facts.plan.workload.rate > rateByDefault;
   const executed = executedLines(facts, untilNs);
-  const textsOf = (lines: readonly ExecutedLine[]): string[] => [
+  const textsOf = (lines: readonly LineRecord[]): string[] => [
     ...(isBusy && lines[0]?.scenario !== 0 ? [`sleep ${duration(omissionMs)}`] : []),
     ...withChosenNodes(lines),
   ];

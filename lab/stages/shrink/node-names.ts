@@ -4,14 +4,14 @@ import { nodesOf, type ActionOf } from '../../scenario/actions/action.ts';
 import { keywords } from '../../scenario/line.ts';
 import type { ScenarioLine } from '../../scenario/scenario.ts';
 import { actionsOf, repaired, type Draft } from './draft.ts';
-import type { ExecutedLine } from './executed-lines.ts';
+import type { LineRecord } from './executed-lines.ts';
 
 type LetLine = ScenarioLine & ActionOf<'let'>;
 
 interface Binding {
   readonly name: string;
   readonly node: NodeId | undefined;
-  readonly line: ExecutedLine;
+  readonly line: LineRecord;
 }
 
 /**
@@ -19,7 +19,7 @@ interface Binding {
  * another leader, so node ids would not do. A node gets the name that it had before, or else differs from the named
  * ones. After an election, that holds only for former leaders, because any other node may have won it.
  */
-export function withChosenNodes(lines: readonly ExecutedLine[]): string[] {
+export function withChosenNodes(lines: readonly LineRecord[]): string[] {
   const renamed = new Map<string, string>();
   const bindings: Binding[] = [];
   return lines.flatMap((line, at) => {
@@ -42,7 +42,7 @@ export function withChosenNodes(lines: readonly ExecutedLine[]): string[] {
 }
 
 /** Returns the one node that the name stood for, if a fault of these lines shows it. */
-function nodeOf(name: string, later: readonly ExecutedLine[]): NodeId | undefined {
+function nodeOf(name: string, later: readonly LineRecord[]): NodeId | undefined {
   for (const { action, begun } of later) {
     if (action.kind === 'let' && action.name === name) break;
     const [fault, ...others] = begun;

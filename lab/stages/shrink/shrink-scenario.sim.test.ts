@@ -136,7 +136,7 @@ describe('in real time', () => {
     });
   });
 
-  test('a replay says if its failure is not the one that the scenario was saved for', async () => {
+  test('a replay says if its failure is not the one that the scenario was saved for', () => {
     const saved = unshrunkScenario(failed);
     const plan = planOfFailedScenario(saved !== undefined && 'text' in saved ? saved.text : '', setup.plan);
     const replayed = (run: Judgement): Judgement => ({ ...run, facts: { ...run.facts, plan } });
