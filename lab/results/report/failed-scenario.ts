@@ -60,7 +60,7 @@ export function describeShrunk(shrunk: ShrunkScenario): string {
   const often =
     runs === 1 && !/^copies /m.test(text)
       ? 'again'
-      : `in ${failures < runs ? 'only ' : ''}${failures} of ${runs} runs`;
+      : `in ${2 * failures < runs ? 'only ' : ''}${failures} of ${runs} runs`;
   if (!isShrunkText(text)) return `saved as ${lengthOf(text)} lines, which failed ${often}`;
   return `shrunk to ${lengthOf(text)} lines${isMinimal === false ? ' (some may be needless)' : ''}, which failed ${often}`;
 }
