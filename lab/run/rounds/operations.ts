@@ -75,7 +75,7 @@ export class RoundOperations {
 
   /** Repeats an operation until it succeeds, its time is up, or the cluster has stalled. */
   async perform(operation: Operation, names: Names): Promise<Miss | undefined> {
-    const { observer, plan, clock, progress } = this.#context;
+    const { observer, controller, plan, clock, progress } = this.#context;
     const [, timeoutMs] = plan.electionMs;
     const isForLeader = operation.at === 'leader';
     const racesEveryMs = this.#racesEveryMs(operation);
@@ -102,7 +102,9 @@ export class RoundOperations {
       // Delays scale with the election timeout, so a slow store's round trip can outlast the timeout of a request.
       const minTimeoutMs = Math.floor(Math.min(waitedMs(), timeoutMs));
       const asksAll = isForLeader && (isRacing || isOverdue || !observer.hasSeen.leader);
-      for (const node of asksAll ? names.voters : unserved())
+      // A paused node would have these reads first in its queue, where they keep it from answering later ones.
+      const isAsked = (node: NodeId): boolean => !isRacing || controller.state(node) !== 'paused';
+      for (const node of asksAll ? names.voters.filter(isAsked) : unserved())
         this.#start(operation, node, batch, { minTimeoutMs, onServed: () => served.add(node) });
       // A new leader without a no-op entry serves reads only after a write.
       if (isOverdue && operation.f === 'read' && leader !== null)

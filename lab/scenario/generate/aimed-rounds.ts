@@ -24,7 +24,7 @@ export const aimedRounds: Readonly<Record<Aim, AimedRound>> = {
     needs: ['spares', 'learners'],
     write(episode) {
       addFirstLearner(episode);
-      raceWithSome(episode);
+      raceWithEach(episode, depositions.partitions);
     },
   },
   elections: electionRound,

@@ -7,6 +7,8 @@ import { sendWrites } from './request-moves.ts';
 export interface Deposition extends Move {
   /** Whether the next leader does not wait for a timeout. */
   readonly isQuick?: true;
+  /** Whether the leader must keep its majority without any one follower for a while, so that none may lag. */
+  readonly needsAll?: true;
   /** Runs before the leader's last write. Returns a line that must follow the deposition. */
   prepare?(episode: EpisodeWriter): string;
   /**
@@ -63,6 +65,7 @@ const pauses: readonly Deposition[] = [
   ...[false, true].map((isRepeated): Deposition => ({
     kinds: ['partition', 'pause', 'latency'],
     weight: 2,
+    needsAll: true,
     write: (episode) => pauseBeforeResponses(episode, isRepeated),
   })),
 ];

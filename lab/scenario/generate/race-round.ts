@@ -35,7 +35,9 @@ function race(episode: Episode, moves: readonly Deposition[]): void {
   for (const move of moves) {
     // A request may have removed a voter.
     if (largestMinority(episode.voters) === 0) break;
-    if (episode.active.length === 0 && episode.canSpareMinority && random.chance(chances.lag)) lag(episode);
+    if (move.needsAll === true) episode.endAll();
+    else if (episode.active.length === 0 && episode.canSpareMinority && random.chance(chances.lag))
+      lag(episode);
     const followUp = move.prepare?.(episode);
     episode.add(`write ${episode.newKey()} within ${electionTimeouts} timeouts`);
     if (followUp === undefined && random.chance(chances.request)) request(episode);

@@ -2,13 +2,13 @@
 import type { Random } from '@raft-lab/workloads';
 import type { Move } from './move.ts';
 
-export interface Draft {
+interface Varied {
   readonly random: Random;
   readonly lines: string[];
 }
 
 /** A move that rewrites one line, and may add its ending further down. */
-export interface Variation<Of extends Draft> extends Move {
+export interface Variation<Of extends Varied> extends Move {
   /** The lines that it can rewrite. */
   readonly matches: RegExp;
   /** Returns the lines that replace this one. */
@@ -22,7 +22,7 @@ export interface Variation<Of extends Draft> extends Move {
 const endingDistances = [0, 1, 1, 2, 3, 5, 8];
 
 /** Rewrites one of the lines that match, if there is any. */
-export function vary<Of extends Draft>(draft: Of, move: Variation<Of>): void {
+export function vary<Of extends Varied>(draft: Of, move: Variation<Of>): void {
   const { random, lines } = draft;
   const { matches, ending, endsBefore } = move;
   const matching = [...lines.entries()].filter(([, line]) => matches.test(line));
