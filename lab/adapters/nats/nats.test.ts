@@ -60,3 +60,11 @@ test('returns null only for "no message", not for "no stream", which a new leade
   responses = [error(10_059, 404), stored];
   await expect(nats.read(node, 'x')).rejects.toThrow('no');
 });
+
+test('a transfer asks again without the successor if an older server rejects the request', async () => {
+  responses = [error(10_003), { success: true }];
+  await nats.transfer?.(node, 'n2');
+  expect(responses).toEqual([]);
+  responses = [error(10_008, 503), { success: true }];
+  await expect(nats.transfer?.(node, 'n2')).rejects.toThrow('no');
+});

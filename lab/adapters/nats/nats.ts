@@ -15,6 +15,7 @@ const replicasMax = 5;
 const statusMs = 300;
 /** JetStream's error code for "no message found". All codes are in `server/errors.json` of nats-server. */
 const noMessage = 10_037;
+const badRequest = 10_003;
 /**
  * The error codes for a conditional write that lost a race with another write. 10071: the other write is
  * already stored. 10164 (since NATS 2.11): the other write is still in flight.
@@ -73,11 +74,13 @@ export const nats: FullAdapter = {
     return found === from || { found };
   },
 
-  /** Before NATS 2.11, the leader chooses its successor itself. */
+  /** Before NATS 2.11, the leader rejects a request that names its successor, and chooses one itself. */
   async transfer(node, to) {
     if (to === node.id) return;
     const wanted = JSON.stringify({ placement: { preferred: to } });
-    const { error } = await request(node, `$JS.API.STREAM.LEADER.STEPDOWN.${stream}`, wanted);
+    const subject = `$JS.API.STREAM.LEADER.STEPDOWN.${stream}`;
+    const named = await request(node, subject, wanted);
+    const { error } = named.error?.err_code === badRequest ? await request(node, subject, '') : named;
     if (error !== undefined) throw new Error(error.description);
   },
 
