@@ -1,11 +1,13 @@
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import type { LinkRule } from '../../formats/history/history.ts';
-import { latencyTimeoutsMax, type LatencyAction } from '../../scenario/actions/network.ts';
+import type { LatencyAction } from '../../scenario/actions/network.ts';
 import { bothWays } from '../nemesis/partition.ts';
 import type { RunContext } from '../run-context.ts';
 import { missed, type Miss } from './miss.ts';
 
 const imposition = 'lasting-latency';
+/** Nodes owe progress under a lasting latency, so it is at most this share of their shortest election timeout. */
+const timeoutShareMax = 0.2;
 
 /** Performs the line `latency`. That latency is no fault: `heal` leaves it, and the nodes owe progress under it. */
 export class LastingLatency {
@@ -19,7 +21,7 @@ export class LastingLatency {
 
   async set(rangeMs: LatencyAction['rangeMs']): Promise<Miss | undefined> {
     const { plan, cluster, recorder } = this.#context;
-    const limitMs = Math.round(latencyTimeoutsMax * plan.electionMs[1]);
+    const limitMs = Math.round(timeoutShareMax * plan.electionMs[0]);
     if (rangeMs !== undefined && rangeMs[1] > limitMs)
       return missed(`a lasting latency is at most ${limitMs} ms with these timeouts; use "delay" for more`);
     await this.clear();

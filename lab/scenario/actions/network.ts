@@ -1,9 +1,6 @@
 /** The action that sets the latency of a healthy network. */
 import { LineError, type Line } from '../line.ts';
 
-/** Nodes owe progress under a lasting latency, so a round trip must stay far below the election timeout. */
-export const latencyTimeoutsMax = 0.1;
-
 export interface LatencyAction {
   kind: 'latency';
   /** Each pair of nodes gets a one-way latency from this range. Without a range, the links have none. */

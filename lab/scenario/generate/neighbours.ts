@@ -10,7 +10,7 @@ type Neighbour = Variation<EpisodeWriter>;
 
 /** A fault of some nodes, which are the pattern's group. */
 const simpleFault =
-  /^try (?:isolate|kill|stop|power-cut|pause) (?!all\b)((?:(?!from |by |as )\S+ ?)+?)(?: by \S+)?(?: as \S+)?$/;
+  /^try (?:isolate|kill|stop|power-cut|pause) (?!all\b)(\S+(?: (?!from |by |as )\S+)*)(?: by \S+)?(?: as \S+)?$/;
 const ending = /^try (?:heal|restart|resume|end)\b/;
 /** A line that changes the cluster's state, or waits for a change. */
 const step = /^(?:sleep|try (?!let |latency|add|wait done))/;

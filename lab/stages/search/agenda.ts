@@ -1,7 +1,7 @@
 /**
  * Decides which episode a cluster plays next, and whether a search has done its work: first the core of handwritten
- * scenarios, then episodes that aim at missing coverage, and then random ones and neighbours. An episode counts only once the run of
- * its cluster is decided.
+ * scenarios, then episodes that aim at missing coverage, and then random ones and neighbours. An episode counts only
+ * once the run of its cluster is decided.
  */
 import { forkSeed } from '@raft-lab/workloads';
 import type { ScenarioOutcome } from '../../check/facts/scenarios.ts';

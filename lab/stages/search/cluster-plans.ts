@@ -51,7 +51,7 @@ const usualVoters = 3;
  * The longest lasting latency of an episode. A round trip stays below a quarter of the shortest election timeout, and
  * a request with several of them below the timeout of an impatient client.
  */
-const latencyMax = { timeouts: 0.06, ms: 60 };
+const latencyMax = { timeoutShare: 0.12, ms: 60 };
 
 /** @param probe what a cluster has shown. Without it, the node is taken to have every feature. */
 export async function clusterPlans(
@@ -81,12 +81,12 @@ export async function clusterPlans(
   for (const { kinds, ...skip } of leftOut) for (const kind of kinds) skips.set(kind, skip);
   const { times, abilities = allAbilities } = options;
   const sizes = await sizesOf(spec, shape);
-  const [, timeoutMs] = (times ?? defaultTimes).electionMs;
+  const [shortestMs] = (times ?? defaultTimes).electionMs;
   const limits = {
     times,
     // A rubric and the tutorial keep the episodes with which they were released.
     ...(shape.excusesPauses !== true && {
-      latencyMsMax: Math.min(latencyMax.ms, Math.ceil(latencyMax.timeouts * timeoutMs)),
+      latencyMsMax: Math.min(latencyMax.ms, Math.ceil(latencyMax.timeoutShare * shortestMs)),
     }),
     abilities: { ...abilities, capture: abilities.capture && !skips.has('message') },
     changesJointly: probe.features.has('joint'),
