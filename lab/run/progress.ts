@@ -136,6 +136,7 @@ export class Progress {
       case 'read-back':
       case 'workload-check':
       case 'workload-data':
+      case 'network':
       case 'cut-off':
       case 'usage':
     }

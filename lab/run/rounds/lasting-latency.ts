@@ -46,7 +46,7 @@ export class LastingLatency {
   async clear(): Promise<void> {
     const { cluster, recorder, progress, failure } = this.#context;
     if (this.maxMs === 0 || failure !== undefined) return;
-    // Lifting a latency may close connections, which would disturb a progress check.
+    // Lifting a latency may close connections, which would be a fault during a progress check.
     await progress.current;
     await this.#context.unlessFailed(cluster.links.lift(imposition));
     this.maxMs = 0;

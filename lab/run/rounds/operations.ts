@@ -101,10 +101,10 @@ export class RoundOperations {
       const isRacing = racesEveryMs !== undefined && !isOverdue;
       // Delays scale with the election timeout, so a slow store's round trip can outlast the timeout of a request.
       const minTimeoutMs = Math.floor(Math.min(waitedMs(), timeoutMs));
-      const asksAll = isForLeader && (isRacing || isOverdue || !observer.hasSeen.leader);
-      // A paused node would have these reads first in its queue, where they keep it from answering later ones.
-      const isAsked = (node: NodeId): boolean => !isRacing || controller.state(node) !== 'paused';
-      for (const node of asksAll ? names.voters.filter(isAsked) : unserved())
+      const goesToAll = isForLeader && (isRacing || isOverdue || !observer.hasSeen.leader);
+      // A paused node would have these reads first in its queue, where they delay the later ones.
+      const getsRequest = (node: NodeId): boolean => !isRacing || controller.state(node) !== 'paused';
+      for (const node of goesToAll ? names.voters.filter(getsRequest) : unserved())
         this.#start(operation, node, batch, { minTimeoutMs, onServed: () => served.add(node) });
       // A new leader without a no-op entry serves reads only after a write.
       if (isOverdue && operation.f === 'read' && leader !== null)

@@ -3,7 +3,7 @@ import { demandOfAll } from './demands.ts';
 import { depositions } from './depositions.ts';
 import { electionRound } from './election-round.ts';
 import { someCut } from './fault-moves.ts';
-import type { Aim } from './limits.ts';
+import type { EpisodeAim } from './limits.ts';
 import { addFirstLearner, join } from './membership-moves.ts';
 import type { Episode, Move } from './move.ts';
 import { partialPartitionRound } from './partial-partition-round.ts';
@@ -14,7 +14,7 @@ interface AimedRound extends Move {
   write(episode: Episode): void;
 }
 
-export const aimedRounds: Readonly<Record<Aim, AimedRound>> = {
+export const aimedRounds: Readonly<Record<EpisodeAim, AimedRound>> = {
   handovers: { kinds: ['partition'], write: raceWithSome },
   partitions: { kinds: ['partition'], write: (episode) => raceWithEach(episode, depositions.partitions) },
   pauses: { kinds: ['pause'], write: (episode) => raceWithEach(episode, depositions.pauses) },
@@ -65,4 +65,4 @@ function failedRequests(episode: Episode): void {
 }
 
 /** The aims that a random episode can have, each as often as it is listed. */
-export const races: readonly Aim[] = ['handovers', 'handovers', 'learner', 'elections', 'elections'];
+export const races: readonly EpisodeAim[] = ['handovers', 'handovers', 'learner', 'elections', 'elections'];

@@ -28,7 +28,7 @@ const ofOneLine = (kind: 'pause' | 'kill' | 'power-cut'): Deposition => ({
 
 const partitions: readonly Deposition[] = [
   { kinds: ['partition'], weight: 4, write: (episode, nodes) => [isolate(episode, nodes)] },
-  // The leader still hears the others, and votes with entries that they lack.
+  // The leader still receives messages, and votes with entries that they lack.
   { kinds: ['partition'], write: (episode, nodes) => [episode.begin(`cut ${nodes} -> all`)] },
   // A request that the leader has sent again arrives after the later ones, and no message repairs what it undoes.
   {

@@ -45,12 +45,12 @@ export interface EpisodeLimits {
    */
   readonly latencyMsMax?: number | undefined;
   /** If set, each round is the one of `aimedRounds`. It needs `latencyMsMax`. */
-  readonly aim?: Aim;
+  readonly aim?: EpisodeAim;
   /** If set, each round is a `splitRound` of this kind. */
   readonly split?: Split;
 }
 
-export type Aim =
+export type EpisodeAim =
   | 'handovers'
   | 'partitions'
   | 'pauses'

@@ -28,9 +28,9 @@ export function withReadsAtReturn(lines: readonly string[]): string[] {
     const read = `try read ${key} at`;
     const [previous = '', next = ''] = [lines[at - 1], lines[at + 1]];
     const resumed = ended.map((pause) => pause.nodes).join(' ');
-    const isAsked = previous.startsWith(read) && previous.includes(' within ');
+    const hasRead = previous.startsWith(read) && previous.includes(' within ');
     return [
-      ...(resumed === '' || isAsked ? [] : [`${read} ${resumed} within 0.1 timeouts`]),
+      ...(resumed === '' || hasRead ? [] : [`${read} ${resumed} within 0.1 timeouts`]),
       line,
       ...(endingLine.test(next) || next.startsWith(read) ? [] : [`${read} all`]),
     ];

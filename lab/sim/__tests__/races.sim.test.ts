@@ -1,7 +1,7 @@
 /** A lasting latency, and the episodes that race with it. */
 import { expect, test } from '@jest/globals';
 import { episodePlan, planOfEpisode } from '../../formats/plan/generate/episode-plan.ts';
-import type { Aim } from '../../scenario/generate/limits.ts';
+import type { EpisodeAim } from '../../scenario/generate/limits.ts';
 import { RareStates } from '../../stages/search/rare-states.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { realLimits, simulateRealEpisode } from '../testdata/real-episodes.ts';
@@ -42,7 +42,7 @@ test('a latency under which a correct Raft might stall is not applied', async ()
   });
 });
 
-async function firstFailure(aim: Aim, episodes: number, mutant?: string): Promise<string | undefined> {
+async function firstFailure(aim: EpisodeAim, episodes: number, mutant?: string): Promise<string | undefined> {
   const limits = { ...realLimits, aim, sizes: [3, 3, 5], rounds: 2, rate: 2, openings: false };
   for (let seed = 1; seed <= episodes; seed += 1) {
     const node = mutant === undefined ? undefined : mutantNamed(mutant);

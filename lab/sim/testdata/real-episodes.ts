@@ -9,7 +9,7 @@ import { simulateReference, type SimOutcome } from '../sim-run.ts';
 import { realConditions } from '../world/conditions.ts';
 import { asStore } from './as-store.ts';
 
-/** Those of a store with the default timeouts. The simulator skips the lines that hold a connection. */
+/** The limits of a store with the default timeouts. The simulator skips the lines that hold a connection. */
 export const realLimits: EpisodePlanLimits = {
   kinds: [...generatedKinds, 'held-connection'],
   abilities: { ...allAbilities, contract: false, capture: false },

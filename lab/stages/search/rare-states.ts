@@ -4,7 +4,7 @@ import type { Poll } from '../../check/facts/polls.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { isSetting } from '../../scenario/settings.ts';
 
-/** The beginning of an episode, and the plan whose cluster played it. */
+/** The beginning of an episode, and the plan whose cluster ran it. */
 export interface RareEpisode {
   readonly name: string;
   readonly text: string;
@@ -66,11 +66,12 @@ export class RareStates {
 }
 
 /** Describes how a node has changed between two statuses, without the numbers. */
-function transitionOf({ status: from, life }: Poll, { status: to, life: nextLife }: Poll): string {
+function transitionOf(before: Poll, after: Poll): string {
+  const [from, to] = [before.status, after.status];
   const { lastLogIndex = 0, commitIndex = lastLogIndex } = from;
   return [
     `${from.role} to ${to.role}`,
-    life !== nextLife && 'restarted',
+    before.life !== after.life && 'restarted',
     `${Math.max(-1, Math.min(2, to.term - from.term))} terms later`,
     lastLogIndex > commitIndex && 'had uncommitted entries',
     (to.lastLogIndex ?? 0) < lastLogIndex && 'lost entries',

@@ -1,13 +1,13 @@
 /** The episodes that the core of a search has beside its handwritten scenarios. Even a slow store, which gets few episodes, has these. */
 import { aimedRounds } from '../../../scenario/generate/aimed-rounds.ts';
-import { allows, type Aim } from '../../../scenario/generate/limits.ts';
+import { allows, type EpisodeAim } from '../../../scenario/generate/limits.ts';
 import { named, type CoreScenario } from './core-plans.ts';
 import { episodePlan, type EpisodePlanLimits } from './episode-plan.ts';
 import { defaultTimes } from './generate-plan.ts';
 
 interface Aimed {
   readonly name: string;
-  readonly aim: Aim;
+  readonly aim: EpisodeAim;
   /** By default, the size of most clusters. */
   readonly nodes?: number;
   readonly limits?: Pick<EpisodePlanLimits, 'rate' | 'compactEvery' | 'rounds'>;

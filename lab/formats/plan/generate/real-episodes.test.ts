@@ -81,15 +81,17 @@ test('a node is asked for the latest write before it resumes, and all are once i
     'end p',
     'heal',
   ];
-  expect(withReadsAtReturn(lines.map((line) => `try ${line}`)).slice(4)).toEqual([
-    'try end q',
-    'try read x at all',
-    'try converge',
-    'try read x at a within 0.1 timeouts',
-    'try end p',
-    'try heal',
-    'try read x at all',
-  ]);
+  const read = [
+    'end q',
+    'read x at all',
+    'converge',
+    'read x at a within 0.1 timeouts',
+    'end p',
+    'heal',
+    'read x at all',
+  ];
+  const tried = (texts: string[]) => texts.map((text) => `try ${text}`);
+  expect(withReadsAtReturn(tried(lines)).slice(4)).toEqual(tried(read));
 });
 
 test('the core aims only at what the node can do, or has declared', () => {
