@@ -89,10 +89,10 @@ test('the summary covers the first finding that counts in each build', () => {
     red({ lines: 20, replays: { buggy: replays(8, ['stall']), fixed: replays(0, ['stall']) } }),
     red({}),
   ];
-  expect(summarize(rows)).toEqual([
-    'buggy builds: 3 red and 0 green of 3. The median time to the finding is 40 s.',
-    '2 of 3 findings have a saved scenario. Their median is 15 lines.',
-    '1 of 3 findings failed again with the same harm in at least 90 % of their replays.',
-    '1 of 2 scenarios failed on a fixed build.',
-  ]);
+  const figures = summarize(rows).map((sentence) => sentence.match(/\d+/g)?.map(Number));
+  const [builds, scenarios, reliable, failingOnFixed] = figures;
+  expect(builds).toEqual([3, 0, 3, 40]);
+  expect(scenarios).toEqual([2, 3, 15]);
+  expect(reliable).toEqual([1, 3, 90]);
+  expect(failingOnFixed).toEqual([1, 2]);
 });

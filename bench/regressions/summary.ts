@@ -6,7 +6,7 @@ export const sides = ['buggy', 'fixed'] as const;
 export type Side = (typeof sides)[number];
 
 export interface ReplayedFinding extends Finding {
-  readonly replays?: { readonly [Each in Side]?: Replays | undefined } | undefined;
+  readonly replays?: Readonly<Record<Side, Replays | undefined>>;
 }
 
 export interface Row {

@@ -8,7 +8,7 @@ env:
   RAFT_DATA: '{data}'
   RAFT_ELECTION_MS: '{electionMs}-{electionMaxMs}'
   RAFT_CLUSTER_TOKEN: unused
-  # In every release, a late request on a replaced connection loses writes too.
+  # In all four versions, a late request on a replaced connection loses writes too.
   ONE_CONNECTION: '1'
 vars:
   peers: { all: '{id}={ip}:7000' }
