@@ -47,6 +47,16 @@ test('a guess leaves out the earlier rounds, keeps what lasts, and fails too', a
   expect(failureKind(await run(mutant, 1, guess?.lines.join('; ') ?? ''))).toBe(failureKind(failed));
 });
 
+test('a guess replaces the earlier lines by as many writes as they have made', async () => {
+  const data = `send 20 writes to leader; wait responses; ${round}`;
+  const bursts = async (lines: string) =>
+    firstDrafts(await run(mutant, 1, `${lines}; ${staleRead}`))
+      .map(actionsOf)
+      .flatMap(([first]) => (first?.kind === 'send' && first.count > 20 ? first.count : []));
+  expect(await bursts(round)).toEqual([]);
+  expect(Math.min(...(await bursts(`${data}; ${data}`)))).toBeLessThan(50);
+});
+
 test('the scenarios of one cluster become one, and a guess has only the last', async () => {
   const failed = await run(mutant, 1, 'latency 2ms; let old = follower; kill old', round, staleRead);
   expect(joined(wholeDraft(failed))).toBe(

@@ -2,6 +2,7 @@
 import type { Facts } from '../../check/facts/facts.ts';
 import type { StepTimes } from '../../check/facts/steps.ts';
 import type { Judgement } from '../../check/verdict.ts';
+import { hasWritten } from '../../formats/history/operations.ts';
 import { defaultSnapshotEntries } from '../../formats/plan/generate/generate-plan.ts';
 import { isRequest, restartsNodes, type Plan } from '../../formats/plan/plan.ts';
 import { onlyScenario } from '../../formats/plan/scenario/copies.ts';
@@ -15,6 +16,8 @@ import { executedLines, withEffect, type LineRecord } from './executed-lines.ts'
 
 /** Busy clients get this long to write data in place of a part of the run that is left out. */
 const omissionMs = 3_000;
+/** An excerpt writes a few entries itself, and more concurrent writes would be expensive to check. */
+const burst = { writesMin: 30, writesMax: 100, excerpts: 3 };
 /** Longer drafts could not be shrunk in time. */
 const linesMax = 1_000;
 
@@ -42,7 +45,11 @@ export function firstDrafts(judgement: Judgement): Draft[] {
   ];
   const excerpts = executed.length === 0 ? [] : excerptsOf(executed, witnessOf(judgement)).map(textsOf);
   const isLong = onlyScenario(facts.plan) === undefined;
-  const drafts = [...excerpts, ...(isLong ? lastFaults(facts, untilNs) : [])].map((lines) => ({
+  const drafts = [
+    ...excerpts,
+    ...(isBusy ? [] : afterBurst(excerpts, facts, untilNs)),
+    ...(isLong ? lastFaults(facts, untilNs) : []),
+  ].map((lines) => ({
     ...settings,
     lines,
   }));
@@ -59,6 +66,17 @@ export function firstDrafts(judgement: Judgement): Draft[] {
   return [...new Map(usable.map((draft) => [textOf(draft), draft])).values()].toSorted(
     (a, b) => a.lines.length - b.lines.length,
   );
+}
+
+/** A bug may need the earlier lines only for their data. So one burst replaces them before the shortest excerpts. */
+function afterBurst(excerpts: readonly string[][], { operations }: Facts, untilNs: number): string[][] {
+  const writes = operations.filter(
+    ({ completion, endNs }) => hasWritten(completion) && endNs < untilNs,
+  ).length;
+  if (writes < burst.writesMin) return [];
+  const lines = [`try send ${Math.min(writes, burst.writesMax)} writes to leader`, 'try wait responses'];
+  const shortest = excerpts.toSorted((a, b) => a.length - b.length).slice(0, burst.excerpts);
+  return shortest.map((excerpt) => [...lines, ...excerpt]);
 }
 
 function settingsOf({ voters, workload, snapshotEntries }: Plan): Omit<Draft, 'lines'> {
