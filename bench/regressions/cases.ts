@@ -68,6 +68,7 @@ export const cases: readonly Case[] = [
     fixed: server(etcdAdapter, etcdFromSource('v3.6.8')),
     breaks: ['status-promises'],
     logs: /defragment/,
+    expected: 'etcd-expected.yaml',
   },
   {
     name: 'nats-two-swaps',
