@@ -69,3 +69,17 @@ testGrading(
     expect(selectedIn(await classSubmissions(folder.path(), options)).a).toBe('a/2/raft.go');
   },
 );
+
+testGrading(
+  "a class in which each of Autolab's versions was graded keeps them until it is regraded",
+  async () => {
+    const ids = ['a@example.org_1_raft.go', 'a@example.org_2_raft.go'];
+    const before = await folder.read(Object.fromEntries(ids.map((id) => [id, raftGo(id)])), {
+      ignoresAutolab: true,
+    });
+    const options = { out: await record(before), logLine: () => undefined };
+    const graded = async (regrade: boolean): Promise<string[]> =>
+      Object.keys(selectedIn(await classSubmissions(folder.path(), { ...options, regrade })));
+    expect([await graded(false), await graded(true)]).toEqual([ids, ids.slice(1)]);
+  },
+);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { someNames } from '../../hosts/project/file-names.ts';
 import { gradedSoFar, type ClassRubricOptions } from './class-rubric.ts';
 import { readClass, type ClassOptions, type FoundClass } from './submission/find-submissions.ts';
+import { uploadsAmong } from './submission/lms-names.ts';
 import type { SubmissionRecord } from './submission/submission.ts';
 import { journalName } from './work/journal.ts';
 
@@ -35,14 +36,21 @@ async function byEarlierRules(directory: string, options: ClassOptions): Promise
   const { gradedClass, jobs } = await gradedSoFar(out);
   if (gradedClass?.submissions.some(({ byContent }) => byContent !== true) ?? jobs.length > 0)
     return readClass(directory, { ...options, byName: true });
+  const recorded = gradedClass?.submissions ?? [];
+  const autolab = [...uploadsAmong(recorded.map(({ id }) => id)).values()].filter(
+    ({ system }) => system === 'Autolab',
+  );
+  const ignoresAutolab = new Set(autolab.map(({ student }) => student)).size < autolab.length;
+  const read = (ignoresVersions: boolean): Promise<FoundClass> =>
+    readClass(directory, { ...options, ignoresAutolab, ignoresVersions });
   // Every choice among versions with different code used to be in doubt.
-  const doubted = gradedClass?.submissions.filter(({ doubt }) => doubt !== undefined) ?? [];
-  if (doubted.length === 0) return undefined;
+  const doubted = recorded.filter(({ doubt }) => doubt !== undefined);
+  if (doubted.length === 0 && !ignoresAutolab) return undefined;
   const has = ({ submissions }: FoundClass, { id, digest }: SubmissionRecord): boolean =>
     submissions.some((each) => each.id === id && each.digest === digest);
-  const current = await readClass(directory, options);
+  const current = await read(false);
   const changed = doubted.filter((record) => !has(current, record));
-  if (changed.length === 0) return undefined;
-  const earlier = await readClass(directory, { ...options, ignoresVersions: true });
-  return changed.some((record) => has(earlier, record)) ? earlier : undefined;
+  const earlier = changed.length === 0 ? current : await read(true);
+  if (changed.some((record) => has(earlier, record))) return earlier;
+  return ignoresAutolab ? current : undefined;
 }

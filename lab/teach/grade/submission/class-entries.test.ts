@@ -97,6 +97,22 @@ describe('loose files', () => {
     expect(idsOf(await folder.read(Object.fromEntries(files)))).toEqual(names);
   });
 
+  test('Autolab: the highest version is graded', async () => {
+    const found = await folder.read({
+      'a@example.org_9_handin.zip': raftZip('9'),
+      'a@example.org_10_handin.zip': raftZip('10'),
+      'b@example.org_1_raft.go': raftGo('1'),
+      'b@example.org_2_raft.go': raftGo('2'),
+      'c@example.org_1_handin/raft.go': raftGo('1'),
+      'c@example.org_2_handin/raft.go': raftGo('2'),
+    });
+    expect(found.submissions.map(({ id, doubt }) => doubt ?? id)).toEqual([
+      'a@example.org_10_handin.zip',
+      'b@example.org_2_raft.go',
+      'c@example.org_2_handin',
+    ]);
+  });
+
   test('Moodle: with and without folders', async () => {
     const found = await folder.read({
       'A A_31_assignsubmission_file/raft.go': raftGo(),
@@ -153,6 +169,17 @@ describe('entries with similar names', () => {
     const found = await folder.read(Object.fromEntries(names.map((name) => [name, raftZip()])));
     expect(idsOf(found)).toEqual(names);
     expect(found.lookalikes).toEqual([names.slice(0, 3), ['e\u0301.zip', '\u00E9.zip']]);
+  });
+
+  test.each([
+    ['a-v2.zip', 'a.zip'],
+    ['a_attempt1_raft.zip', 'a_attempt2_raft.zip'],
+    ['a_2026-03-01_10-00.zip', 'a_2026-03-02_09-30_LATE.zip'],
+    ['a@example.org first.zip', 'a@example.org_second.zip'],
+  ])('%s and %s may be versions of one student', async (...names) => {
+    const all = [...names, 'b-v2.zip', 'b@example.org_second.zip'];
+    const found = await folder.read(Object.fromEntries(all.map((name) => [name, raftZip()])));
+    expect(found.lookalikes).toEqual([names]);
   });
 
   test('a dot in a name does not shorten it', async () => {

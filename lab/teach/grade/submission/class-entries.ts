@@ -39,7 +39,7 @@ export interface ClassEntries {
   readonly ignored: readonly IgnoredEntry[];
 }
 
-export interface ListOptions extends Pick<Reading, 'byName'> {
+export interface ListOptions extends Pick<Reading, 'byName' | 'ignoresAutolab'> {
   /** The absolute path of the output folder. */
   readonly out: string;
   /**
@@ -55,7 +55,7 @@ export const outputFolders: readonly string[] = ['submissions', 'work', 'shares'
 /** @throws LabError `usage` if the folder cannot be read */
 export async function listClass(
   directory: string,
-  { out, followsLinks, byName }: ListOptions,
+  { out, followsLinks, byName, ignoresAutolab }: ListOptions,
 ): Promise<ClassEntries> {
   const names = await readdir(directory, { encoding: 'buffer' }).catch((cause: unknown) => {
     throw new LabError('usage', `cannot read the submissions in ${directory}: ${messageOf(cause)}`, {
@@ -64,7 +64,7 @@ export async function listClass(
   });
   const uploads = uploadsAmong(
     names.map(printableName).filter((name) => !isClutter(name)),
-    byName,
+    { byName, ignoresAutolab },
   );
   const entries: ClassEntry[] = [];
   const ignored: IgnoredEntry[] = [];

@@ -52,12 +52,12 @@ const repositoryPaths = ['src/raft1', 'src/raft', 'raft1', 'raft'].map((folder) 
 /** @throws LabError `usage` if there is nothing to grade */
 export async function layoutOf(
   directory: string,
-  { out, staging, single, byName }: LayoutOptions,
+  { out, staging, single, byName, ignoresAutolab }: LayoutOptions,
 ): Promise<ClassLayout> {
   const root = await entryAt(Buffer.from(resolve(directory)));
   const asOne = (layoutNote?: string): ClassLayout => ({ students: [[root]], ignored: [], layoutNote });
   if (single && root.kind !== 'broken link' && root.kind !== 'special') return asOne();
-  const options = { out, byName, followsLinks: root.kind !== 'archive' };
+  const options = { out, byName, ignoresAutolab, followsLinks: root.kind !== 'archive' };
   const folder = root.kind === 'archive' ? await unpackClass(root, staging) : resolve(directory);
   const listed = await listClass(folder, options);
   const marker = await singleSubmissionMarker(folder, listed.students, byName);

@@ -4,9 +4,9 @@ import { usage } from '../../../support/lab-error.ts';
 import { inParallel } from '../../../support/in-parallel.ts';
 import { outputFolders, type StudentEntries, type IgnoredEntry } from './class-entries.ts';
 import { layoutOf } from './class-layout.ts';
-import { looseKey } from '../../../hosts/project/file-names.ts';
 import { idOf, readSubmission, type ReadSubmission } from './read-submission.ts';
-import { readRoster, studentsOf } from './roster.ts';
+import { explainUnused, readRoster, studentsOf } from './roster.ts';
+import { studentKey } from './versions.ts';
 import { shareOf, type Share } from './share.ts';
 import type { Student, Submission } from './submission.ts';
 
@@ -22,6 +22,7 @@ export interface ClassOptions {
   /** See `Reading`. */
   readonly byName?: boolean;
   readonly ignoresVersions?: boolean;
+  readonly ignoresAutolab?: boolean;
 }
 
 export interface FoundClass {
@@ -68,6 +69,7 @@ export async function readClass(directory: string, options: ClassOptions): Promi
     staging,
     single,
     byName,
+    ignoresAutolab: options.ignoresAutolab,
   });
   const roster = await readRoster(byName ? undefined : folder, students);
   const submissions = await inParallel(
@@ -105,6 +107,7 @@ export async function readClass(directory: string, options: ClassOptions): Promi
       `${join(options.out, taken)} contains submitted files, but the lab writes its own files there. Choose another output folder with --out.`,
     );
   const own = new Set(shareOf(students, share).flat());
+  const alike = [...lookalikesAmong(students), ...withSameStudent(submissions)];
   return {
     submissions,
     uploads: students
@@ -112,9 +115,9 @@ export async function readClass(directory: string, options: ClassOptions): Promi
       .map((entry) => ({ id: idOf(entry), path: entry.path.toString(), isInShare: own.has(entry) })),
     absent: roster.absent,
     layoutNote,
-    lookalikes: [...lookalikesAmong(students), ...withSameStudent(submissions)],
+    lookalikes: [...new Map(alike.map((names) => [names.join('/'), names])).values()],
     ignored: [
-      ...ignored.filter(({ name }) => name !== roster.file),
+      ...(byName ? ignored : explainUnused(ignored, roster)),
       ...submissions.flatMap((submission) => submission.ignored),
     ],
   };
@@ -131,7 +134,7 @@ export async function findSubmissions(
 
 function lookalikesAmong(students: readonly StudentEntries[]): readonly (readonly string[])[] {
   const names = students.map(([{ name }]) => name);
-  return [...Map.groupBy(names, looseKey).values()].filter((alike) => alike.length > 1);
+  return [...Map.groupBy(names, studentKey).values()].filter((alike) => alike.length > 1);
 }
 
 function withSameStudent(submissions: readonly Submission[]): readonly (readonly string[])[] {

@@ -2,11 +2,12 @@
 import { isArchive, isManifest, looseKey, stemOf } from '../../../hosts/project/file-names.ts';
 import { isGoFile, raftName } from '../../sources/raft-sources.ts';
 import { sortableTime } from './brightspace-time.ts';
+import type { Reading } from './selection.ts';
 import { isNamedRaft } from './starter-files.ts';
 import type { Student } from './submission.ts';
 
 export interface Upload {
-  readonly system: 'Canvas' | 'Moodle' | 'Blackboard' | 'Brightspace';
+  readonly system: 'Canvas' | 'Moodle' | 'Blackboard' | 'Brightspace' | 'Autolab';
   /** A key that identifies the student across all of their files. */
   readonly student: string;
   /** The original file name. Empty for Moodle's folders and for files that the LMS generated. */
@@ -34,6 +35,8 @@ const patterns: readonly (readonly [Upload['system'], RegExp])[] = [
     'Brightspace',
     /^(?<student>\d+-\d+) - (?<person>.+?) ?- (?<time>(?:(?! - ).){0,24}\b20\d\d\b(?:(?! - ).){0,16}\d\d(?:(?! - ).){0,16})(?: - (?<file>.+))?$/s,
   ],
+  // `EMAIL_VERSION_FILE`. An address after two numbers is in the name of a file that was uploaded to Canvas.
+  ['Autolab', /^(?![^@]*\d_\d+_)(?<student>[^@\s]+@[^@_\s]+)_(?<uploaded>\d{1,4})_(?<file>.+)$/s],
   // With anonymous grading, Canvas omits the student's name and may replace the user id.
   [
     'Canvas',
@@ -47,10 +50,10 @@ const patterns: readonly (readonly [Upload['system'], RegExp])[] = [
 const uploadsMax = 6;
 const digitsMax = 20;
 
-function uploadOf(name: string): Upload | undefined {
+function uploadOf(name: string, ignoresAutolab: boolean): Upload | undefined {
   for (const [system, pattern] of patterns) {
     const groups: Partial<Record<string, string>> | undefined = pattern.exec(name)?.groups;
-    if (groups === undefined) continue;
+    if (groups === undefined || (ignoresAutolab && system === 'Autolab')) continue;
     const {
       student = '',
       user,
@@ -65,7 +68,7 @@ function uploadOf(name: string): Upload | undefined {
       student: key.normalize(),
       file,
       uploaded: uploaded === '' ? '' : uploaded.padStart(digitsMax, '0'),
-      batch: system === 'Blackboard' ? uploaded : time,
+      batch: system === 'Blackboard' || system === 'Autolab' ? uploaded : time,
       owner: ownerOf(system, key.normalize(), person.normalize()),
     };
   }
@@ -78,11 +81,12 @@ const ownerPatterns: Readonly<Record<Upload['system'], RegExp>> = {
   Moodle: /^(?<name>.+?)(?:_(?<id>\d+))?$/s,
   Blackboard: /^[^_]+_(?<id>[^_]+)$/,
   Brightspace: /^(?<id>\d+)/,
+  Autolab: /^(?<email>.+)$/,
 };
 
 function ownerOf(system: Upload['system'], student: string, person: string): Student | undefined {
   const groups: Partial<Record<string, string>> | undefined = ownerPatterns[system].exec(student)?.groups;
-  return groups && { name: groups.name ?? person, id: groups.id ?? '', email: '' };
+  return groups && { name: groups.name ?? person, id: groups.id ?? '', email: groups.email ?? '' };
 }
 
 /** Whether the names show which of two uploads is the later one. */
@@ -98,13 +102,13 @@ export function nameBeforeResubmission({ system, file }: Upload): string {
   return system === 'Canvas' ? file.replace(/(?<=.)-\d+(?=(?:\.tar)?(?:\.\w+)?$)/, '') : file;
 }
 
-/**
- * Returns the parsed upload for each name that follows the pattern of an LMS.
- * @param byName see `Reading`
- */
-export function uploadsAmong(names: readonly string[], byName = false): ReadonlyMap<string, Upload> {
+/** Returns the parsed upload for each name that follows the pattern of an LMS. */
+export function uploadsAmong(
+  names: readonly string[],
+  { byName = false, ignoresAutolab = byName }: Partial<Reading> = {},
+): ReadonlyMap<string, Upload> {
   const all = names.flatMap((name) => {
-    const upload = uploadOf(name);
+    const upload = uploadOf(name, ignoresAutolab);
     return upload === undefined || (byName && upload.system === 'Brightspace')
       ? []
       : [[name, upload] as const];

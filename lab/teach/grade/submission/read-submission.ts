@@ -156,7 +156,7 @@ function hasFileOf({ used }: Attempt, { directory, node }: Attempt): boolean {
 
 /** Returns whether this upload is the one to grade, so that older uploads are not considered. */
 function isDecisive({ entry: { kind, upload }, used, selectedFile, node }: Attempt): boolean {
-  // An unreadable attempt in Blackboard or Brightspace could contain the student's newest code. Do not grade
+  // An unreadable attempt in Blackboard, Brightspace or Autolab could contain the student's newest code. Do not grade
   // an older upload in its place.
   if (selectedFile === undefined) return 'cause' in node && upload?.batch !== undefined;
   // An upload that consists of only a manifest has no code to run.
@@ -165,8 +165,8 @@ function isDecisive({ entry: { kind, upload }, used, selectedFile, node }: Attem
 
 /**
  * Groups a student's files and folders into uploads, newest first. A folder comes before an archive with the
- * same timestamp, from which it may have been unpacked. Loose files from Blackboard and Brightspace form one
- * upload per timestamp. All other loose files form a single upload.
+ * same timestamp, from which it may have been unpacked. Loose files from Blackboard, Brightspace and Autolab
+ * form one upload per timestamp or version. All other loose files form a single upload.
  */
 function attemptsOf(studentEntries: StudentEntries): readonly StudentEntries[] {
   const timeOf = ({ upload }: ClassEntry): string => upload?.uploaded ?? '';

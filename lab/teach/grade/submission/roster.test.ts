@@ -81,11 +81,33 @@ test.each([
   '\uFEFF"username","first_name","submission_tag"\n"a","A, Jr.",""\n"lee","Lee",""\n',
   'first_name\tusername\tsubmission_tag\nA, Jr.\ta\nLee\tlee\n',
   'sep=;\nusername;first_name;submission_tag\na;A, Jr.;\nlee;Lee;\n',
+  'Scores, week 3\n\nusername,first_name,submission_tag\ra,"A, Jr.",\r\nlee,Lee,\n',
+  ' Username , First Name , Submission Tag\n a , "A, Jr." ,\nusername,first_name,submission_tag\nlee,Lee,\n,,\n',
 ])("Classroom 50: reads a spreadsheet's %j, and lists who has no repository", async (scores) => {
   const found = await folder.read({ ...nodes('ds-a', 'ds-b'), 'scores.csv': scores });
   expect(found.submissions[0]?.students).toMatchObject([{ name: 'A, Jr.', id: 'a' }]);
   expect(found.absent).toMatchObject([{ id: 'lee' }]);
   expect(classListing(found).join()).toContain('Lee');
+});
+
+test.each([
+  ['scores.csv', 'login,tag\na,\n', 'submission_tag'],
+  ['scores.csv', 'username,submission_tag\nz,\n', 'a row for a repository'],
+  ['Scores (1).xlsx', '', 'only scores.csv'],
+  ['submission_metadata.yml', '', 'none of its submissions'],
+])('says why %s with %j names no student', async (name, text, cause) => {
+  const { ignored } = await folder.read({ ...nodes('ds-a', 'ds-b'), [name]: text });
+  expect(ignored).toEqual([{ name, reason: expect.stringContaining(cause) }]);
+});
+
+test('Classroom 50: a row with too many columns is refused with its line', async () => {
+  const scores = 'Title\nusername,first_name,submission_tag\na,A, Jr.,submit/1\n';
+  await expect(folder.read({ ...nodes('ds-a', 'ds-b'), 'scores.csv': scores })).rejects.toThrow('line 3');
+});
+
+test("Autolab's names have the address", async () => {
+  const name = 'a_1@example.org_2_handin.go';
+  expect(await gradebookOf({ [name]: raftGo() })).toEqual([expect.stringMatching(/\|a_1@example.org$/)]);
 });
 
 test.each([

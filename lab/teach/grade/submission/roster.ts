@@ -1,14 +1,14 @@
 /** Finds the students who get a submission's grade, in the metadata and the names of an export. */
 import { lstat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { parse as parseCsv } from 'csv-parse/sync';
 import { parse as parseYaml } from 'yaml';
 import * as z from 'zod';
-import { stemOf } from '../../../hosts/project/file-names.ts';
+import { intendedName, stemOf } from '../../../hosts/project/file-names.ts';
 import { readSource } from '../../sources/starters.ts';
 import { messageOf, usage } from '../../../support/lab-error.ts';
 import { readText } from '../../../support/read-text.ts';
-import type { StudentEntries } from './class-entries.ts';
+import type { IgnoredEntry, StudentEntries } from './class-entries.ts';
+import { readTable } from './read-table.ts';
 import type { Student } from './submission.ts';
 
 /** The students of each folder. */
@@ -51,6 +51,30 @@ export async function readRoster(
   return { file: undefined, owners: new Map(), absent: [] };
 }
 
+const whyUnused: Readonly<Record<string, string>> = {
+  'submission_metadata.yml': 'none of its submissions is in this folder',
+  'scores.csv':
+    'it needs a header with the columns username and submission_tag, and a row for a repository in this folder',
+};
+
+/** Removes the list of students from the ignored entries, and says why a file that looks like one was not used. */
+export function explainUnused(ignored: readonly IgnoredEntry[], { file }: Roster): IgnoredEntry[] {
+  if (file !== undefined) return ignored.filter(({ name }) => name !== file);
+  const bare = (name: string): string => intendedName(name).replace(/\.\w+$/, '');
+  return ignored.map(({ name, reason }) => {
+    const [expected, why] = Object.entries(whyUnused).find(([each]) => bare(each) === bare(name)) ?? [];
+    if (expected === undefined) return { name, reason };
+    const fix =
+      name === expected
+        ? `${why}. Export the class again`
+        : `the lab reads only ${expected}. Save it as text with that name`;
+    return {
+      name,
+      reason: `not used as the list of students, because ${fix}, or the gradebook has no names`,
+    };
+  });
+}
+
 export async function studentsOf(entries: StudentEntries, { owners }: Roster): Promise<readonly Student[]> {
   const [{ name, upload }] = entries;
   const named = (await blackboardStudent(entries)) ?? upload?.owner;
@@ -69,7 +93,7 @@ const gradescopeSchema = z.record(z.string(), z.object({ ':submitters': z.array(
 /** The file also has the output of every autograder run, which would take minutes to parse, and is cut out first. */
 function gradescopeOwners(text: string): Owners {
   let isKept = true;
-  const lines = text.split('\n').filter((line) => {
+  const lines = text.split(/\r\n?|\n/).filter((line) => {
     if (/^(?:\w| {2}:\w)/.test(line)) isKept = /^(?:\w| {2}:submitters:)/.test(line);
     return isKept;
   });
@@ -104,7 +128,7 @@ const classroom50Row = z.object({
  * also that of a group. Without a graded push, the repository is `CLASSROOM-ASSIGNMENT-USERNAME`.
  */
 function classroom50Owners(text: string, folders: readonly string[]): Owners {
-  const rows = z.array(classroom50Row).parse(tableWith(['username', 'submission_tag'], text));
+  const rows = z.array(classroom50Row).parse(readTable(text, ['username', 'submission_tag']));
   const latest = new Map(rows.toReversed().map((row) => [row.username.toLowerCase(), row]));
   const prefixes = [...latest.keys()].flatMap((user) =>
     folders.filter((folder) => folder.endsWith(`-${user}`)).map((folder) => folder.slice(0, -user.length)),
@@ -120,23 +144,6 @@ function classroom50Owners(text: string, folders: readonly string[]): Owners {
     owners.set(folder, [student, ...(owners.get(folder) ?? [])]);
   }
   return owners;
-}
-
-/** Reads a CSV file in any dialect that a spreadsheet saves. Returns no rows unless it has these columns. */
-function tableWith(columns: readonly string[], text: string): unknown[] {
-  const table = text.replace(/^sep=.\r?\n/, '');
-  const [header = ''] = table.split(/[\r\n]/, 1);
-  const delimiter = [',', ';', '\t'].find((each) =>
-    columns.every((column) => header.replaceAll('"', '').split(each).includes(column)),
-  );
-  if (delimiter === undefined) return [];
-  return parseCsv(table, {
-    delimiter,
-    columns: true,
-    skip_empty_lines: true,
-    skip_records_with_empty_values: true,
-    relax_column_count_less: true,
-  });
 }
 
 /** Blackboard adds a receipt to each attempt, which begins with `Name: NAME (USER)` in the course's language. */

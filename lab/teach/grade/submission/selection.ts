@@ -9,6 +9,8 @@ export interface Reading {
   readonly byName: boolean;
   /** Set for a class in which release 0.8.0 has chosen among numbered versions. It took the first. */
   readonly ignoresVersions?: boolean | undefined;
+  /** Set for a class in which a release up to 0.8.0 has graded each of Autolab's versions as a student. */
+  readonly ignoresAutolab?: boolean | undefined;
 }
 
 export interface SubmittedWork {

@@ -1,7 +1,7 @@
 /** Recognizes the numbered versions of a submission. */
 import { basename, dirname, join, relative } from 'node:path';
 import * as z from 'zod';
-import { stemOf } from '../../../hosts/project/file-names.ts';
+import { looseKey, stemOf } from '../../../hosts/project/file-names.ts';
 import { readSource } from '../../sources/starters.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import type { FolderEntry } from '../../../support/read-folder.ts';
@@ -21,6 +21,22 @@ const versionName = /(?:^|(?:^|[-_. ])(?:v|version|attempt|submission)[-_ ]?)(\d
 /** Submitty keeps this file beside the folders 1, 2 and so on. */
 const settingsName = 'user_assignment_settings.json';
 const settingsSchema = z.object({ active_version: z.int() });
+
+/** `submission_8` and `group-2` are different students, so a number alone is no version here. */
+const versionMarks = [
+  /[-_. ]+(?:v|ver|version|attempt|try|rev|revision|resubmission)[-_ ]?\d{1,4}(?=$|[-_. ])/g,
+  /[-_. ]+(?:late|final|resubmission|resubmit)(?=$|[-_. ])/g,
+  /[-_. ]+20\d\d-\d\d-\d\d(?:[-_t ]\d\d(?:[-_.:]?\d\d){1,2}z?)?(?=$|[-_. ])/g,
+];
+
+/** Returns a key that is equal for entries of a class whose names differ only in a version, or begin with the same address. */
+export function studentKey(name: string): string {
+  const key = looseKey(name);
+  return (
+    /^[^@]+@[a-z\d-]+(?:\.[a-z\d-]+)+(?=$|[_ ])/.exec(key)?.[0] ??
+    versionMarks.reduce((rest, mark) => rest.replaceAll(mark, ''), key)
+  );
+}
 
 export async function readVersions(directory: string, entries: readonly FolderEntry[]): Promise<VersionOf> {
   const active = await activeFolder(
