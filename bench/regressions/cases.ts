@@ -48,6 +48,7 @@ export const cases: readonly Case[] = [
     buggy: pysyncobj('0.3.11', withoutKills),
     fixed: pysyncobj('0.3.12', withoutKills),
     breaks: ['linearizable'],
+    expected: 'pysyncobj-expected.yaml',
   },
   {
     name: 'pysyncobj-lost-writes',

@@ -4,3 +4,7 @@
 - rule: one-leader-a-term
   reason: The term is not persisted, so a restarted majority uses old terms again.
   flaky: true
+- property: available
+  signature: 'stall: no write'
+  reason: A follower may never catch up (docs/evidence/bugs.md, pysyncobj-endless-catch-up).
+  flaky: true
