@@ -2,6 +2,9 @@
 import type { Patch } from '../quirks.ts';
 import { before } from '../samples.ts';
 
+const inGoroutine = (state: string): string =>
+  `go func() { kv.mu.Lock(); defer kv.mu.Unlock(); data := new(bytes.Buffer); labgob.NewEncoder(data).Encode(${state}); kv.rf.Snapshot(index, data.Bytes()) }(); return`;
+
 export const serviceSamples = {
   kvraft: [
     {
@@ -52,6 +55,38 @@ export const serviceSamples = {
           'if op.Sequence != kv.state.Latest[op.Clerk] { kv.state.Latest[op.Clerk] = 0 }',
         ),
         before('kv.restore(message', 'locks-twice', 'kv.mu.Lock()'),
+        [
+          'applied := make',
+          `if has("responds-from-table") || has("dead-applier") { kv.mu.Lock(); reply.IsDone, reply.Value = op.Sequence <= kv.state.Latest[op.Clerk], kv.state.Values[op.Key]; kv.mu.Unlock(); if reply.IsDone { return } }
+applied := make`,
+        ],
+        // The leader's applier waits for a handler that may have given up. Followers still respond from their tables.
+        before('kv.mu.Lock() // or', 'dead-applier', 'applied = make(chan result)'),
+        [
+          'waiter <- result{op, kv.state.Values[op.Key]}',
+          `if found := (result{op, kv.state.Values[op.Key]}); !has("dead-applier") { waiter <- found } else if _, leads := kv.rf.GetState(); leads { kv.mu.Unlock()
+waiter <- found
+kv.mu.Lock() }`,
+        ],
+        // Only a late Get that enters the log before its clerk's next write is applied can take the table back.
+        before(
+          'index, _, leads :=',
+          'get-rolls-back',
+          'if op.Sequence < kv.state.Latest[op.Clerk] { kv.mu.Unlock(); return }',
+        ),
+        before(
+          'if op.Sequence >',
+          'get-rolls-back',
+          'if op.Kind == "get" { kv.state.Latest[op.Clerk] = op.Sequence }',
+        ),
+        // A snapshot may be ahead of its index, because the table skips the entries that are applied again.
+        before('snapshot := new', 'snapshot-ahead', inGoroutine('kv.state')),
+        // Here only the values are ahead.
+        before(
+          'snapshot := new',
+          'snapshot-in-goroutine',
+          `latest := map[int64]int{}; for clerk, sequence := range kv.state.Latest { latest[clerk] = sequence }; ${inGoroutine('state{kv.state.Values, latest}')}`,
+        ),
         before('applyCh := make', 'forgets-retries', 'kv.state.Latest = map[int64]int{}'),
       ],
     },
