@@ -217,7 +217,7 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
   const { signal } = interrupt;
   // A class that was started with this skeleton can go on.
   if (options.skeleton !== undefined && (await gradedSoFar(out)).rubrics.at(-1)?.skeleton !== rubric.skeleton)
-    await checkSkeleton(options.skeleton, signal);
+    await checkSkeleton(options.skeleton, rubric.service, signal);
   // Loaded lazily, because the grader is slow to load and `--list` does not need it.
   const { grade } = await import('../teach/grade/grade.ts');
   const { gradeWithSlurm } = await import('../teach/grade/slurm/grade-with-slurm.ts');

@@ -4,6 +4,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { documentMebibytesMax } from '../../formats/plan/located-document.ts';
 import { chosenRubric, type RubricChoice } from '../../teach/grade/rubric/chosen-rubric.ts';
+import type { ServiceApi } from '../../formats/recording/source-map.ts';
 import { checkSkeleton } from '../../teach/raftgo/go-test/check-skeleton.ts';
 import { publishedSkeleton } from '../../teach/raftgo/go-test/skeleton.ts';
 import { readSelectedPlan } from '../../teach/stages/judged-plan.ts';
@@ -51,11 +52,11 @@ export async function packAutograder(options: AutograderOptions): Promise<Buffer
   const { rubric, skeleton, step, waive, part } = options;
   // Rejects now what `grade` would reject for every student.
   const { service } = (await chosenRubric(options)).rubric;
-  if (skeleton !== undefined) await checkSkeleton(skeleton);
+  if (skeleton !== undefined) await checkSkeleton(skeleton, service);
   const toolchains = toolchainsFor(options, (skeleton ?? service) !== undefined);
   const inputs = [
     ...(rubric === undefined ? [] : [await packRubric(serviceRubrics.get(rubric) ?? rubric)]),
-    ...(skeleton === undefined ? [] : [await packSkeleton(skeleton)]),
+    ...(skeleton === undefined ? [] : [await packSkeleton(skeleton, service)]),
   ];
   const flags = [
     ...inputs.flatMap((input) => input.flags),
@@ -136,8 +137,8 @@ async function packRubric(file: string): Promise<Packed> {
   };
 }
 
-async function packSkeleton(named: string): Promise<Packed> {
-  const { files, raft } = await publishedSkeleton(named);
+async function packSkeleton(named: string, api: ServiceApi | undefined): Promise<Packed> {
+  const { files, raft } = await publishedSkeleton(named, api);
   const root = 'skeleton/src';
   return {
     entries: Object.entries(files).map(([path, text]) => ({

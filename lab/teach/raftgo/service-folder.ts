@@ -10,6 +10,7 @@ import {
 } from './course-folder.ts';
 import { importsOf, namesDeclaredIn } from './go-source.ts';
 import type { ServiceApi } from '../../formats/recording/source-map.ts';
+import type { Topic } from '../../scenario/topics.ts';
 
 export type ServiceCourse = CourseFolder & { readonly service: Service };
 
@@ -20,6 +21,12 @@ export const raftFolders = ['raft1', 'raft'];
 export const serviceFolders: Readonly<Record<ServiceApi, string>> = {
   versioned: 'kvraft1',
   append: 'kvraft',
+};
+
+/** The letters of the parts. Part A of the API with versions is the package `rsm`, which has no clerks. */
+export const topicsOfParts: Readonly<Record<ServiceApi, Partial<Record<string, Topic>>>> = {
+  append: { a: 'kv', b: 'kv-snapshots' },
+  versioned: { b: 'kv', c: 'kv-snapshots' },
 };
 
 /** Returns undefined unless the folder has a service, and its Raft is beside it. */

@@ -46,6 +46,7 @@ interface CourseTestsOptions extends Pick<GoTestRunOptions, 'stalls' | 'output'>
   readonly isolation?: Isolation;
   /** Whether it is an error if the tests are missing or do not build. Otherwise the stage is skipped. */
   readonly mustRun?: boolean;
+  readonly needsRealTime?: boolean;
   /** Receives each new kind of problem at once, before it is confirmed. */
   readonly onProblem?: ((description: string) => void) | undefined;
 }
@@ -100,7 +101,7 @@ async function runTests(
   const suite = await readTestSuite(course, isolation?.top);
   onProgress?.('building the tests');
   await using programs = new TestPrograms(suite, { env, signal }, isolation);
-  const program = await programs.preferred();
+  const program = await (options.needsRealTime === true ? programs.real() : programs.preferred());
   const isReal = program.clock === 'real';
   if (isReal && findings.length > 0)
     return notRun('earlier-failure', {
@@ -198,7 +199,7 @@ export function requestedCourseTests(
   code: Parameters<typeof courseTestsStage>[0],
   context: StageContext,
   { only: pattern, seed, searchMs, stalls = true, output }: TestRequest,
-  options: { readonly firstSeed: number | undefined; readonly mustRun?: boolean },
+  options: Pick<CourseTestsOptions, 'firstSeed' | 'mustRun' | 'needsRealTime'>,
 ): Promise<StageResult> {
   const isReplay = pattern !== undefined && seed !== undefined && searchMs === undefined;
   return courseTestsStage(code, context, {

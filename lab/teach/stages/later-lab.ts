@@ -13,9 +13,8 @@ import { isExact } from '../../stages/standard-stages.ts';
 import type { StageRequest } from '../../stages/suite.ts';
 import type { StageName } from '../../stages/stage-names.ts';
 import type { Subject } from '../../stages/verify.ts';
-import type { ServiceApi } from '../../formats/recording/source-map.ts';
-import { type ServiceCourse, serviceAt } from '../raftgo/service-folder.ts';
-import { type Topic, serviceTopics } from '../../scenario/topics.ts';
+import { type ServiceCourse, serviceAt, topicsOfParts } from '../raftgo/service-folder.ts';
+import { serviceTopics } from '../../scenario/topics.ts';
 import { asRequired } from '../../stages/result.ts';
 import { testsNamed, usualTests, withoutStalls } from '../../sim/stages/select-tests.ts';
 import { topicIn } from '../../sim/counterexamples/tests.ts';
@@ -54,7 +53,7 @@ export async function laterLabStages(
       { course, env: spec.env },
       context,
       { ...request, only },
-      { firstSeed: request.seed ?? seed, mustRun: true },
+      { firstSeed: request.seed ?? seed, mustRun: true, needsRealTime: cluster === 'process' },
     );
   const stages = [
     service === undefined ? [] : serviceStage(spec, service, request, part),
@@ -66,12 +65,6 @@ export async function laterLabStages(
     groups: isExact(request) ? groups : await withReruns({ spec, program, kind: 'process' }, out, groups),
   };
 }
-
-/** The letters of the parts. Part A of the API with versions is the package `rsm`, which has no clerks. */
-const topicsOfParts: Readonly<Record<ServiceApi, Partial<Record<string, Topic>>>> = {
-  append: { a: 'kv', b: 'kv-snapshots' },
-  versioned: { b: 'kv', c: 'kv-snapshots' },
-};
 
 function serviceStage(
   spec: NodeSpec,

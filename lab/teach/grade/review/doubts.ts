@@ -139,7 +139,12 @@ function skeletonDoubts(
     ];
   const open = checks.filter(({ cause }) => cause === 'unexplained');
   const failed = checks.filter(({ diagnosis }) => diagnosis !== undefined && replacedFiles.length > 0);
+  const ofRaft = checks.filter(({ passesOnLabRaft }) => passesOnLabRaft);
   return [
+    about(
+      ofRaft,
+      `The service fails ${ofRaft.map(({ check }) => check).join(', ')} on the student's Raft, but not on the lab's. That costs points as in the course, although the bug may be in the Raft.`,
+    ),
     about(
       open,
       `${open.map(({ check }) => check).join(', ')} had no result, which counts as not passed (${open[0]?.text}).`,

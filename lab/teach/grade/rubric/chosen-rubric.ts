@@ -2,9 +2,11 @@
 import { readSkeleton, type Skeleton } from '../../raftgo/go-test/skeleton.ts';
 import { usage } from '../../../support/lab-error.ts';
 import { courseRubric, defaultRubric, readRubric, serviceRubrics } from './read-rubric.ts';
-import { partsNamed, withDigest, type Rubric } from './rubric.ts';
+import { partsNamed, withDigest, type Part, type Rubric } from './rubric.ts';
 import { stepsRubric } from './steps-rubric.ts';
-import { serviceFolders } from '../../raftgo/service-folder.ts';
+import { serviceFolders, topicsOfParts } from '../../raftgo/service-folder.ts';
+import type { ServiceApi } from '../../../formats/recording/source-map.ts';
+import { topicIn } from '../../../sim/counterexamples/tests.ts';
 
 export type RubricChoice = Readonly<
   Partial<Record<'rubric' | 'step' | 'waive' | 'part' | 'skeleton' | 'clock', string | undefined>>
@@ -24,14 +26,15 @@ export async function chosenRubric(
     throw usage(
       `--waive ${choice.waive} needs --step, because only the tutorial's steps require recommendations.`,
     );
-  const skeleton = choice.skeleton === undefined ? undefined : await readSkeleton(choice.skeleton);
-  const isForCourse = (skeleton ?? letterOf(choice.part?.split(',')[0] ?? '')) !== undefined;
+  const isForCourse = (choice.skeleton ?? letterOf(choice.part?.split(',')[0] ?? '')) !== undefined;
   const file = choice.rubric ?? serviceRubricFor(choice.part) ?? (isForCourse ? courseRubric : defaultRubric);
   const read = await readRubric(serviceRubrics.get(file) ?? file);
-  if (read.service !== undefined && (skeleton !== undefined || choice.clock === 'real'))
+  if (read.service !== undefined && choice.clock === 'real')
     throw usage(
-      "The key-value lab is graded by the lab's scenarios, in virtual time. Omit --skeleton and --clock.",
+      "The scenarios of the key-value lab need virtual time. Omit --clock. With --skeleton, the course's tests run in real time.",
     );
+  const skeleton =
+    choice.skeleton === undefined ? undefined : await readSkeleton(choice.skeleton, read.service);
   const rubric = skeleton === undefined ? read : withCourseTests(read, skeleton);
   const names = partsNamed(choice.part, rubric);
   return {
@@ -49,16 +52,26 @@ function serviceRubricFor(parts = ''): string | undefined {
   return serviceFolders[/4c/i.test(parts) ? 'versioned' : 'append'];
 }
 
+/** The parts' names differ by year, so the topic decides. The tests of `rsm` count for the part without snapshots. */
+function servicePartOf({ parts }: Rubric, api: ServiceApi, letter: string): Part | undefined {
+  const topic = topicsOfParts[api][letter.toLowerCase()] ?? 'kv';
+  return parts.find(({ scenarios = [] }) => scenarios.some((name) => topicIn(name) === topic));
+}
+
 /** A part for which the skeleton has no tests is left out, because that year's course did not have it. */
-function withCourseTests(rubric: Rubric, { tests, digest }: Skeleton): Rubric {
+function withCourseTests(rubric: Rubric, { tests, digest, service }: Skeleton): Rubric {
   if (rubric.caps === undefined)
     throw usage(
       '--skeleton needs a rubric with caps (docs/reference/grading.md). Omit --rubric to use the built-in one.',
     );
   const parts = rubric.parts.flatMap((part) => {
     const letter = letterOf(part.name);
-    if (letter === undefined) return part;
-    const courseTests = tests.filter((test) => test.part === letter).map(({ name }) => name);
+    if (service === undefined && letter === undefined) return part;
+    const courseTests = tests
+      .filter((test) =>
+        service === undefined ? test.part === letter : servicePartOf(rubric, service.api, test.part) === part,
+      )
+      .map(({ name }) => name);
     return courseTests.length === 0 ? [] : { ...part, courseTests };
   });
   if (parts.every(({ courseTests }) => courseTests === undefined))

@@ -121,7 +121,8 @@ export function resultsOfCourseTests(part: Part, progress: SubmissionProgress): 
     if (check === undefined) return [withoutResult(name, progress, 'skeleton-tests')];
     // A test that ends on neither clock has not passed. The grade is then marked for review.
     const replayFlags = check.replayFlags ?? `--stage course-tests --only '^${name}$'`;
-    if (check.cause === 'unexplained') return [{ name, outcome: 'failed', why: check.text, replayFlags }];
+    if (check.cause === 'unexplained')
+      return [{ name, outcome: 'failed', why: check.text, replay: check.replay, replayFlags }];
     return resultOfCheck(check, replayFlags);
   });
 }

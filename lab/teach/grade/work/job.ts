@@ -144,6 +144,8 @@ const checkSchema = z.strictObject({
       layer: z.enum(layers).optional(),
     })
     .optional(),
+  /** Set if a service fails this test of the course, but passed it on the lab's Raft. */
+  passesOnLabRaft: z.literal(true).optional(),
   /** The human-readable report. */
   text: z.string(),
   /** Why the check does not apply to the node, if it lacks a feature. */

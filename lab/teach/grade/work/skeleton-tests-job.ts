@@ -1,11 +1,15 @@
-/** Runs the tests of the instructor's skeleton on a submission's Raft. */
+/** Runs the tests of the instructor's skeleton on a submission's Raft or key-value service. */
 import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { readCourseFolder } from '../../raftgo/course-folder.ts';
 import { embeddedFiles } from '../../raftgo/data-files.ts';
 import { CompileError } from '../../raftgo/go-build.ts';
-import { combine, type Combination } from '../../raftgo/go-test/skeleton.ts';
+import { combine, foldersOfTests, type Combination, type Files } from '../../raftgo/go-test/skeleton.ts';
+import { testLimits } from '../../raftgo/go-test/test-limits.ts';
 import { readTestSuite } from '../../raftgo/go-test/test-suite.ts';
+import { onLabRaft } from '../../raftgo/lab-raft.ts';
+import { serviceFolders, serviceOn, type ServiceCourse } from '../../raftgo/service-folder.ts';
+import { nodeSpec, commandFor } from '../../../cluster/node-spec.ts';
 import { impactOfProblem, replayFlags } from '../../stages/course-tests/conclude-tests.ts';
 import type { JudgedProblem } from '../../stages/course-tests/confirm-failure.ts';
 import { decideTests, gradedRuns } from '../../stages/course-tests/decide-tests.ts';
@@ -31,9 +35,13 @@ export async function runSkeletonTests(
   const top = `${copy}.tests`;
   try {
     await copySubmission(source, top, removeLinks);
-    const student = await readCourseFolder(join(top, manifest.course), top);
-    const combined = await combine(task.skeleton, student);
-    const outcome = await runWithSupport(task, top, combined, control);
+    const raft = await readCourseFolder(join(top, manifest.course), top);
+    const service = task.skeleton.service && (await serviceOn(raft));
+    const combined = await combine(task.skeleton, service ?? raft);
+    // The first run replaces the student's files.
+    const onOurs = service && (await combinedWithLabRaft(task, service));
+    const own = await runWithSupport(task, top, combined, control);
+    const outcome = onOurs === undefined ? own : await withLabRaftResults(own, task, top, onOurs, control);
     if (combined.changedTester.length === 0) return outcome;
     const note = `To repeat this run, restore the course's ${combined.changedTester.join(' and ')}.`;
     return withNote(outcome, testsWith('fail', outcome), note);
@@ -84,6 +92,44 @@ async function runWithSupport(
   return { ...withNote(given, passed, note), replacedFiles };
 }
 
+async function combinedWithLabRaft({ skeleton }: TestsTask, service: ServiceCourse): Promise<Combination> {
+  const combined = await combine(skeleton, await onLabRaft(service));
+  // The course renamed this method of its persister in 2023.
+  if (skeleton.files[join(skeleton.raft, 'persister.go')]?.includes(') Save(') !== true) return combined;
+  const files: Files = Object.fromEntries(
+    Object.entries(combined.files).map(([path, text]) => [
+      path,
+      text.replaceAll('.SaveStateAndSnapshot(', '.Save('),
+    ]),
+  );
+  return { ...combined, files };
+}
+
+/**
+ * Repeats a service's failed tests on the lab's Raft, until one fails there too. A test counts even if it passes there,
+ * as it does in the course: one pass in real time cannot show that the service has no race.
+ */
+async function withLabRaftResults(
+  own: Examined,
+  task: TestsTask,
+  top: string,
+  combined: Combination,
+  control: Control,
+): Promise<Examined> {
+  const passed: string[] = [];
+  for (const test of testsWith('fail', own)) {
+    const again = await runTests({ ...task, tests: [test] }, top, combined, control).catch(ignoreObstacle);
+    if (testsWith('pass', again).length === 0) break;
+    passed.push(test);
+  }
+  const note = "It passes on the lab's Raft, so the bug may be in your Raft.";
+  const { checks } = withNote(own, passed, note);
+  return {
+    ...own,
+    checks: checks.map((each) => (passed.includes(each.check) ? { ...each, passesOnLabRaft: true } : each)),
+  };
+}
+
 function testsWith(wanted: JobCheck['outcome'], examined: Examined | undefined): string[] {
   return examined?.checks.filter(({ outcome }) => outcome === wanted).map(({ check }) => check) ?? [];
 }
@@ -100,7 +146,7 @@ function ignoreObstacle(error: unknown): undefined {
 }
 
 async function runTests(
-  { skeleton, tests, cluster, clock }: TestsTask,
+  task: TestsTask,
   top: string,
   { files, data }: Pick<Combination, 'files' | 'data'>,
   { signal, onProgress }: Control,
@@ -111,28 +157,53 @@ async function runTests(
       await writeFile(join(temporary, path), content);
     }
   });
+  const { skeleton, tests, cluster, clock } = task;
+  const sources = data?.sources.map((file) => ({ ...file, path: resolve(top, file.path) })) ?? [];
+  // The course's tester fails a test after two minutes, so waiting longer would change no result.
+  const options = { signal, limits: testLimits };
+  await using cleanup = new AsyncDisposableStack();
   onProgress?.('building the tests');
-  const suite = {
-    ...(await readTestSuite(join(top, skeleton.raft), top)),
-    data: data && {
-      ...data,
-      sources: data.sources.map((file) => ({ ...file, path: resolve(top, file.path) })),
-    },
-  };
-  await using programs = new TestPrograms(suite, { signal }, { top, cluster, image: goImage });
-  const program = await (clock === 'virtual' ? programs.preferred() : programs.real());
-  const problems = await decideTests(programs, program, tests, onProgress);
-  const checks = tests.map((test) => checkOf(test, problems));
-  const clause = program.whyRealTime?.replace(/^./, (first) => first.toLowerCase()).replace(/\.$/, '');
+  const built = [];
+  for (const folder of foldersOfTests({ tests: skeleton.tests.filter(({ name }) => tests.includes(name)) })) {
+    const read = await readTestSuite(join(top, skeleton.service?.folder ?? skeleton.raft, folder), top);
+    const suite = {
+      ...read,
+      data: data && { ...data, sources, workingFolder: join(data.workingFolder, folder) },
+    };
+    const programs = cleanup.use(new TestPrograms(suite, options, { top, cluster, image: goImage }));
+    const isVirtual = clock === 'virtual' && skeleton.service === undefined;
+    built.push({ folder, programs, program: await (isVirtual ? programs.preferred() : programs.real()) });
+  }
+  const problems = new Map<string, JudgedProblem>();
+  for (const { folder, programs, program } of built) {
+    const names = tests.filter((test) => dirname(test) === folder).map((test) => basename(test));
+    for (const problem of await decideTests(programs, program, names, onProgress))
+      problems.set(join(folder, problem.test), problem);
+  }
+  const checks = tests.map((test) => checkOf(task, test, problems.get(test)));
+  const clause =
+    skeleton.service === undefined
+      ? built[0]?.program.whyRealTime?.replace(/^./, (first) => first.toLowerCase()).replace(/\.$/, '')
+      : "only real threads show a service's data races and its speed";
   return { verdict: 'examined', checks, features: [], ...(clause !== undefined && { whyRealTime: clause }) };
 }
 
-function checkOf(check: string, problems: readonly JudgedProblem[]): JobCheck {
+function replayOf(
+  { skeleton: { service }, simulation }: TestsTask,
+  check: string,
+  problem: JudgedProblem,
+): Pick<JobCheck, 'replay' | 'replayFlags'> {
+  const flags = replayFlags(problem, gradedRuns.stalls);
+  if (service === undefined || simulation === undefined) return { replayFlags: flags };
+  const course = join(simulation.folder, '..', serviceFolders[service.api], dirname(check));
+  return { replay: commandFor('verify', nodeSpec({ course, cluster: 'process' }), flags) };
+}
+
+function checkOf(task: TestsTask, check: string, problem: JudgedProblem | undefined): JobCheck {
   const about = { check, section: 'course-tests', says: `The course's ${check} passes.` };
-  const problem = problems.find(({ test }) => test === check);
   if (problem === undefined) return { ...about, outcome: 'pass', text: '' };
   const { outcome, reason, details = [], control, inRealTime, isTransient } = problem;
-  const replayed = { ...about, replayFlags: replayFlags(problem, gradedRuns.stalls) };
+  const replayed = { ...about, ...replayOf(task, check, problem) };
   if (outcome === 'inconclusive')
     return {
       ...replayed,

@@ -5,31 +5,33 @@ import { LabError, usage } from '../../../support/lab-error.ts';
 import { CompileError } from '../go-build.ts';
 import { namesDeclaredIn } from '../go-source.ts';
 import { buildTests } from './build-tests.ts';
-import { readSkeleton } from './skeleton.ts';
-import { readTestSuite, type TestSuite } from './test-suite.ts';
+import { readSkeleton, skeletonSuites } from './skeleton.ts';
+import type { TestSuite } from './test-suite.ts';
+import type { ServiceApi } from '../../../formats/recording/source-map.ts';
 
 /**
- * Compiles the skeleton's tests with its own Raft. Errors in that Raft do not count, because grading replaces it.
+ * Compiles the skeleton's tests with its own Raft and service. Errors in those do not count, because grading replaces them.
  * @throws LabError `usage` for an error in a file that every student's Raft is tested with
  */
-export async function checkSkeleton(named: string, signal?: AbortSignal): Promise<void> {
-  const suite = await readTestSuite(named);
-  const { course } = suite;
+export async function checkSkeleton(named: string, api?: ServiceApi, signal?: AbortSignal): Promise<void> {
+  const suites = await skeletonSuites(named, api);
+  const [{ course }] = suites;
   // An autograder's skeleton has no Raft. It was checked when it was packed.
   if (!course.files.some(({ text }) => namesDeclaredIn(text).includes('Raft'))) return;
-  const errors = await compileErrors(suite, signal);
-  const { files } = await readSkeleton(named);
+  let errors = '';
+  for (const suite of suites) errors ||= await compileErrors(suite, signal);
+  const { files } = await readSkeleton(named, api);
   const paths = errors.match(/^\S[^:\n]*\.go(?=:\d)/gm) ?? [];
   if (paths.some((path) => relative(course.root, resolve(path)) in files))
     throw usage(
-      `The tests of the skeleton ${named} do not compile with its own Raft. Pass a complete copy of the course, whose raft.go declares all that the tests use:\n\n${errors}\n`,
+      `The tests of the skeleton ${named} do not compile with its own ${api === undefined ? 'Raft' : 'service'}. Pass a complete copy of the course, whose ${api === undefined ? 'raft.go' : 'code'} declares all that the tests use:\n\n${errors}\n`,
     );
 }
 
 /** Grading can reuse the build for virtual time from Go's cache, but only the other has none of the lab's insertions. */
 async function compileErrors(suite: TestSuite, signal: AbortSignal | undefined): Promise<string> {
   let output = '';
-  for (const clock of ['virtual', 'real'] as const) {
+  for (const clock of suite.isLaterLab ? (['real'] as const) : (['virtual', 'real'] as const)) {
     try {
       const program = await buildTests(suite, clock, { signal, limits: buildLimits });
       await program[Symbol.asyncDispose]();

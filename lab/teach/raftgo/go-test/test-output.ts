@@ -135,11 +135,13 @@ export class TestOutput {
   /** Names the innermost line of the crashed goroutine that is in a package of the course. */
   #crashedAt(): { readonly place: string } & Pick<GoTestFailure, 'panic'> {
     const { course, folder, ownFiles } = this.#suite;
+    // These packages only encode a map that their caller shares.
+    const encoders = this.#crash[0]?.includes('concurrent map') === true ? ['labgob', 'labrpc'] : [];
     for (const frame of this.#crash) {
       const [, path = '', line] = /^\t(.*\.go):(\d+)/.exec(frame) ?? [];
       if (!path.startsWith(`${course.module}/`)) continue;
       const file = join(course.root, path.slice(course.module.length));
-      if (file.startsWith(programFolder(course))) continue;
+      if (file.startsWith(programFolder(course)) || encoders.includes(basename(dirname(file)))) continue;
       const name = dirname(file) === folder ? basename(file) : relative(course.root, file);
       const isOwn = ownFiles.some((own) => own.path === file);
       return { place: ` at ${name}:${line}`, ...(isOwn && { panic: { path: file, line: Number(line) } }) };

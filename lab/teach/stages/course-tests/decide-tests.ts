@@ -9,8 +9,11 @@ import type { TestPrograms } from './test-programs.ts';
 /** With these options, `courseTestsStage` repeats the runs that decide a grade. */
 export const gradedRuns = { firstSeed: 1, seeds: 1, stalls: false, timeMs: Infinity } as const;
 
-/** In real time the tests mostly sleep, so this many run at once. */
-const sleepersMax = 6;
+/**
+ * In real time, `width` tests run at once. Those of Raft mostly sleep, and those of a service may keep the cores busy.
+ * A service's races depend on the threads' timing, so its failure gets more `repeats` in which to recur.
+ */
+const realTimeRuns = { raft: { width: 6, repeats: 1 }, service: { width: 2, repeats: 3 } };
 
 /** Returns the problem of each test that did not pass. In virtual time, one run decides. */
 export async function decideTests(
@@ -20,7 +23,8 @@ export async function decideTests(
   onProgress: StageContext['onProgress'],
 ): Promise<JudgedProblem[]> {
   const { runOptions } = programs;
-  const width = program.clock === 'real' && programs.allowsParallelRuns ? sleepersMax : 1;
+  const policy = realTimeRuns[program.suite.isLaterLab ? 'service' : 'raft'];
+  const width = program.clock === 'real' && programs.allowsParallelRuns ? policy.width : 1;
   const problems: FailedSeeds[] = [];
   await inParallel(tests, width, async (test) => {
     onProgress?.(`${test}, ${tests.indexOf(test) + 1} of ${tests.length}`);
@@ -29,9 +33,12 @@ export async function decideTests(
   });
   if (program.clock === 'virtual') return problems;
   const open = problems.filter((problem) => !isCertain(problem, program, gradedRuns.stalls));
-  const repeated = await togetherOrAlone(open, width, (problem) => {
-    onProgress?.(`repeating ${problem.test} in real time`);
-    return confirmInRealTime(problem, { programs, signal: runOptions.signal });
+  const repeated = await togetherOrAlone(open, width, async (problem) => {
+    for (let repeat = 1; ; repeat++) {
+      onProgress?.(`repeating ${problem.test} in real time`);
+      const judged = await confirmInRealTime(problem, { programs, signal: runOptions.signal });
+      if (judged.inRealTime !== 'passed' || repeat === policy.repeats) return judged;
+    }
   });
   return problems
     .map((problem): JudgedProblem => repeated.get(problem) ?? problem)
