@@ -97,6 +97,9 @@ kv.mu.Lock() }`,
       changes: [
         before('ck.leader = (', 'stays-with-leader', 'if reply.Err == "" { continue }'),
         before('if isRetry &&', 'never-maybe', 'return reply.Err'),
+        // The clerk takes only a second request to the same server for a retry.
+        ['\tfor ; ; isRetry = true {', '\ttried := map[int]bool{}\n\tfor ; ; isRetry = true {'],
+        before('if ck.clnt.Call(', 'retries-by-server', 'isRetry, tried[ck.leader] = tried[ck.leader], true'),
       ],
     },
     {

@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';
 import { writeService } from '../../../examples/mit/services/write-service.ts';
-import { faultOfLayer } from '../../sim/counterexamples/layer.ts';
+import { describeLayer } from '../../sim/counterexamples/layer.ts';
 import { describeWith } from '../../support/testing/test-with.ts';
 import { raftLab } from '../testdata/command-line.ts';
 import { at, grade, writeWrongSolution } from '../testdata/grade-course-tests.ts';
@@ -146,7 +146,7 @@ describeWith('go')('with Go', () => {
       await readFile(at('kv-4b/submissions/service/results.json'), 'utf8'),
     ) as { score: number; output: string };
     expect(score).toBe(32);
-    expect(output).toContain(faultOfLayer.service);
+    expect(output).toContain(describeLayer({ layer: 'service' }));
     const [, headline, command = ''] = /seen: (.*)\n +replay: raft-lab (.*)/.exec(output) ?? [];
     const file = 'kv-4b/submissions/service/scenarios/kv-snapshots-retry-after-restart/failed.scenario';
     for (const args of [command.split(' '), ['replay', file]]) {

@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fencesIn } from '../../../docs/__tests__/testing/markdown.ts';
 import { writeService } from '../../../examples/mit/services/write-service.ts';
-import { faultOfLayer } from '../../sim/counterexamples/layer.ts';
+import { describeLayer } from '../../sim/counterexamples/layer.ts';
 import { labDigest, labVersion } from '../../support/lab-version.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 import { testWithWasm } from '../../teach/raftgo/testing/test-with-wasm.ts';
@@ -128,7 +128,7 @@ export function describeInstalled(selected: typeof sources, versions: typeof nod
         const verify = 'verify src/kvraft --only kv-snapshots/retry-after-restart --json';
         expect(run(`${project}/node_modules/.bin/raft-lab ${verify}`, { cwd })).toEqual({
           status: 1,
-          output: expect.stringContaining(faultOfLayer.service),
+          output: expect.stringContaining(describeLayer({ layer: 'service' }) ?? 'a layer'),
         });
       },
     );

@@ -5,20 +5,20 @@ import type { Scenario } from '../../scenario/scenario.ts';
 import type { Topic } from '../../scenario/topics.ts';
 import type { Harm, EarlyEnd } from '../clocked/harm.ts';
 import type { SimulatedRun } from '../simulator/simulator.ts';
-import type { Layer } from './layer.ts';
+import type { Attribution, Layer } from './layer.ts';
 
-export interface HarmOfTopic {
+export interface HarmOfTopic extends Attribution {
   readonly harm: Harm;
   /** The last topic that the run needs. */
   readonly needs: Topic;
-  /** Set for a key-value service. */
-  readonly layer?: Layer | undefined;
 }
 
 /** A run of only the program's own nodes that shows harm, and repeats exactly. */
 export type Counterexample = HarmOfTopic & {
   /** Set if an earlier test has shown the same harm in the same topic. Only that one is shrunk. */
   readonly isRepeat: boolean;
+  /** Set for a service's test with snapshots, if the service does the same harm without them. */
+  readonly isOfEarlierPart?: true | undefined;
 } & (
     | {
         readonly scenario: Scenario;
@@ -38,8 +38,8 @@ export interface Trial extends EarlyEnd {
   readonly work: number;
   /** Why the run did not reach the state that its test is about. */
   readonly miss?: string | undefined;
-  /** Call it only for a run with harm. */
-  shrink(harm: Harm, isKnown: (found: HarmOfTopic) => boolean): Promise<Counterexample>;
+  /** Call it only for a run with harm. For a service, `layer` is the one at fault. */
+  shrink(harm: Harm, isKnown: (found: HarmOfTopic) => boolean, layer?: Layer): Promise<Counterexample>;
 }
 
 /** No further run of one test's shrinking begins after this much work. */

@@ -11,6 +11,7 @@ import { scenarioTrial } from './scenario-trial.ts';
 import { searchTrial } from './search-trial.ts';
 import { scenarioOf, type CounterexampleTest } from './tests.ts';
 import { layerOf, isOfRaft } from './layer.ts';
+import { withBlame } from './service-blame.ts';
 
 export type CounterexampleResult =
   | CheckResult<'passed' | 'skipped'>
@@ -75,14 +76,19 @@ async function resultOf(
       ? []
       : found.filter((each) => !isAfter(each.needs, test.topic) && isSameHarm(each.harm, harm));
   if (same.some((each) => !isOfRaft(each.layer))) return undefined;
-  const layer = isServiceTopic(test.topic) ? await layerOf(simulator, scenarioOf(test), harm) : undefined;
-  if (same.some((each) => each.layer === layer)) return undefined;
-  const shrunk = await trial.shrink(harm, (other) =>
+  const scenario = isServiceTopic(test.topic) ? scenarioOf(test) : undefined;
+  const blame = scenario && (await layerOf(simulator, scenario, harm));
+  const layer = blame?.layer;
+  if (same.some((each) => each.layer === layer || layer === 'unknown')) return undefined;
+  const isKnown = (other: HarmOfTopic): boolean =>
     found.some(
       (each) => each.layer === layer && each.needs === other.needs && isSameHarm(each.harm, other.harm),
-    ),
-  );
-  const counterexample = { ...shrunk, layer };
+    );
+  const shrunk = { ...(await trial.shrink(harm, isKnown, layer)), ...blame };
+  const counterexample =
+    scenario === undefined
+      ? shrunk
+      : await withBlame(simulator, shrunk, { topic: test.topic, scenario }, found);
   found.push(counterexample);
   return resultOfHarm(test.name, counterexample);
 }

@@ -17,6 +17,8 @@ import { crashActions, deadlockActions } from '../../explain/marks/locate-failur
 import type { ClockedSimulator } from '../simulator/simulator.ts';
 import { nextTurn } from '../world/virtual-time.ts';
 import { shrinkWorkMax, type Counterexample, type Trial } from './counterexample.ts';
+import { layerOf } from './layer.ts';
+import { similarScenarios } from './similar-scenarios.ts';
 import { markHarm } from './mark-harm.ts';
 
 type HarmfulRun = ClockedRun & { readonly harm: Harm };
@@ -32,15 +34,18 @@ export async function scenarioTrial(
   const run = await simulator.runClocked(scenario);
   return {
     ...run,
-    async shrink(harm, isKnown) {
+    async shrink(harm, isKnown, layer) {
       const rerun: Rerun = async (smaller, timeoutFactor) => {
         await nextTurn();
         return signal.aborted ? undefined : simulator.runClocked(smaller, { timeoutFactor });
       };
       let smallest: HarmfulRun = { ...run, harm };
       const isRepeat = (): boolean => isKnown({ harm: smallest.harm, needs: topicOf(upToHarm(smallest)) });
-      if (!isRepeat()) smallest = await removeTopics(smallest, rerun);
-      if (!isRepeat()) smallest = await removeLines(smallest, rerun);
+      // A bug of the Raft that needs no snapshot must not move one of the service to the earlier part.
+      const hasSameCause: Cause = async (other) =>
+        layer !== 'service' || (await layerOf(simulator, other.scenario, other.harm)).layer === layer;
+      if (!isRepeat()) smallest = await removeTopics(smallest, rerun, hasSameCause);
+      if (!isRepeat()) smallest = await removeLines(smallest, rerun, hasSameCause);
       return counterexampleOf(simulator, smallest, isRepeat());
     },
   };
@@ -133,25 +138,37 @@ async function locate(
 /** Resolves with undefined after an interrupt. */
 type Rerun = (scenario: Scenario, timeoutFactor: number) => Promise<ClockedRun | undefined>;
 
+/** Says whether another run's harm may stand for the first one's. */
+type Cause = (run: HarmfulRun) => Promise<boolean>;
+
 /** A run needs a topic only if nothing as bad happens without it. The bug may show in another way then, or later. */
-async function removeTopics(first: HarmfulRun, rerun: Rerun): Promise<HarmfulRun> {
+async function removeTopics(first: HarmfulRun, rerun: Rerun, hasSameCause: Cause): Promise<HarmfulRun> {
+  const isService = first.scenario.clerks !== undefined;
   let smallest = first;
-  for (const topic of (first.scenario.clerks === undefined ? raftTopics : serviceTopics).toReversed()) {
+  const firstAsBad = async (scenarios: readonly Scenario[]): Promise<HarmfulRun | undefined> => {
+    for (const scenario of scenarios) {
+      const run = await rerun(scenario, 1);
+      if (run?.harm === undefined) continue;
+      const harmful = { ...run, harm: run.harm };
+      const isAsBad = worstFirst(impactOfHarm[run.harm.kind], impactOfHarm[smallest.harm.kind]) <= 0;
+      if (isAsBad && (await hasSameCause(harmful))) return harmful;
+    }
+    return undefined;
+  };
+  for (const topic of (isService ? serviceTopics : raftTopics).toReversed()) {
     const scenario = upToHarm(smallest);
     if (!isAfter(topicOf(scenario), topic)) continue;
-    const run = await rerun(upToTopic(scenarioFrom(scenario, [...linesOf(scenario), 'converge']), topic), 1);
-    if (
-      run?.harm === undefined ||
-      worstFirst(impactOfHarm[run.harm.kind], impactOfHarm[smallest.harm.kind]) > 0
-    )
-      break;
-    smallest = { ...run, harm: run.harm };
+    const earlier = upToTopic(scenarioFrom(scenario, [...linesOf(scenario), 'converge']), topic);
+    // A service's snapshots happen throughout a run, so without them all its timing differs.
+    const run = await firstAsBad(isService ? similarScenarios(earlier) : [earlier]);
+    if (run === undefined) break;
+    smallest = run;
   }
   return smallest;
 }
 
 /** Waiting for progress is what takes time, so only the result is confirmed with the whole limit. */
-async function removeLines(first: HarmfulRun, rerun: Rerun): Promise<HarmfulRun> {
+async function removeLines(first: HarmfulRun, rerun: Rerun, hasSameCause: Cause): Promise<HarmfulRun> {
   const scenario = upToHarm(first);
   let work = 0;
   const stillFails = async (actions: readonly string[]): Promise<boolean> => {
@@ -168,7 +185,7 @@ async function removeLines(first: HarmfulRun, rerun: Rerun): Promise<HarmfulRun>
   for (const actions of shrinker.adopted) {
     const run = await rerun(scenarioFrom(scenario, actions), 1);
     if (run?.harm !== undefined && isSameHarm(first.harm, run.harm))
-      return removeTopics({ ...run, harm: run.harm }, rerun);
+      return removeTopics({ ...run, harm: run.harm }, rerun, hasSameCause);
   }
   return first;
 }

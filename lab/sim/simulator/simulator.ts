@@ -5,6 +5,7 @@ import type { PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { FaultKind, Plan } from '../../formats/plan/plan.ts';
 import type { RunInfo } from '../../results/report/run-info.ts';
 import type { NodeRecord } from '../../results/run-store/node-record.ts';
+import type { Topic } from '../../scenario/topics.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import type { ClockedOptions } from '../clocked/clocked-cluster.ts';
 import type { ClockedRun } from '../clocked/run-clocked.ts';
@@ -96,6 +97,11 @@ export interface ClockedSimulator extends Pick<
   Simulator,
   'runClocked' | 'sources' | 'stallable' | 'toolchain' | 'requireWithinLimits'
 > {
-  /** Set for a key-value service. Returns it on the lab's Raft, or undefined if it does not build there. */
-  readonly onLabRaft?: () => Promise<ClockedSimulator | undefined>;
+  /** Set for a key-value service. Returns it on the lab's Raft, for the scenarios of a topic. */
+  readonly onLabRaft?: (topic: Topic) => Promise<ClockedSimulator | NoControl>;
+}
+
+/** Why a service cannot run on the lab's Raft, as a clause. */
+export interface NoControl {
+  readonly reason: string;
 }

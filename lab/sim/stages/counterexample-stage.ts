@@ -82,7 +82,7 @@ export async function scenarioFileStage(
       ? resultWithoutHarm(name, run)
       : resultOfHarm(name, {
           ...(await counterexampleOf(simulator, { ...run, harm: run.harm })),
-          layer: await layerOf(simulator, scenario, run.harm),
+          ...(await layerOf(simulator, scenario, run.harm)),
         });
   return conclude([await explained(testbed, context, result, replay)]);
 }

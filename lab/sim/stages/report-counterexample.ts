@@ -21,7 +21,7 @@ import type { Finding } from '../../stages/result.ts';
 import { writeFailurePage } from '../../stages/stage-reports.ts';
 import { withNode, type StageContext } from '../../stages/stage.ts';
 import type { SimTestbed } from './sim-testbed.ts';
-import { faultOfLayer } from '../counterexamples/layer.ts';
+import { describeLayer } from '../counterexamples/layer.ts';
 import { fileStore } from './file-store.ts';
 
 interface Reported {
@@ -29,7 +29,8 @@ interface Reported {
   readonly replay: string;
 }
 
-export interface CounterexampleFinding extends Finding, Pick<Counterexample, 'needs' | 'isRepeat' | 'layer'> {
+export interface CounterexampleFinding
+  extends Finding, Pick<Counterexample, 'needs' | 'isRepeat' | 'layer' | 'whyUnknown' | 'isOfEarlierPart'> {
   readonly harm: Harm['kind'];
   readonly expected: string;
   readonly events: readonly string[];
@@ -89,7 +90,8 @@ async function reportCounterexample(
   counterexample: Counterexample,
 ): Promise<CounterexampleFinding> {
   const { name, replay } = test;
-  const { harm, needs, isRepeat, layer } = counterexample;
+  const { harm, needs, isRepeat, layer, whyUnknown, isOfEarlierPart } = counterexample;
+  const atFault = describeLayer(counterexample);
   const impact = impactOfHarm[harm.kind];
   const expected = harm.kind === 'no-progress' && isServiceTopic(needs) ? served : guarantees[harm.kind];
   const { recording, ...stored } = await store(testbed, context, test, counterexample);
@@ -101,7 +103,7 @@ async function reportCounterexample(
       headline: harm.seen,
       facts: [
         ['expected', expected],
-        ...(layer === undefined ? [] : [['at fault', faultOfLayer[layer]] as const]),
+        ...(atFault === undefined ? [] : [['at fault', atFault] as const]),
         ['needs', needed[needs]],
         severityRow(impact),
       ],
@@ -119,7 +121,7 @@ async function reportCounterexample(
   const screen = { ...described, report };
   return {
     ...impact,
-    ...{ name, needs, isRepeat, layer, expected, screen },
+    ...{ name, needs, isRepeat, layer, whyUnknown, isOfEarlierPart, expected, screen },
     harm: harm.kind,
     events: eventsOn(screen),
     location: screen.location,

@@ -2,9 +2,17 @@
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { ServiceCourse } from './service-folder.ts';
-import { importPath } from './course-folder.ts';
+import { importPath, sourcesIn } from './course-folder.ts';
 import { labRoot } from '../../support/lab-root.ts';
-import { namesDeclaredIn, namesTakenFrom, withoutUnusedCode, declarationsOf } from './go-source.ts';
+import {
+  declarationsOf,
+  identifiersIn,
+  namesDeclaredIn,
+  namesTakenFrom,
+  withoutUnusedCode,
+  withoutUnusedImports,
+} from './go-source.ts';
+import { type RaftAdditions, raftAdditions } from './raft-additions.ts';
 import { textsOf } from './overlay.ts';
 
 interface Layout {
@@ -62,43 +70,80 @@ export function inLayout(
   return name === 'snapshot.go' && hasCondInstall ? older + condInstallSnapshot : older;
 }
 
+/** If this variable is set, the lab's Raft sends its snapshot on `applyCh` after a restart, as some services expect. */
+export const deliversAtStart = 'RAFT_LAB_DELIVERS_SNAPSHOT';
+
 /** Replaces the student's Raft. What else the service uses from that package, such as a function for logging, remains. */
 export async function onLabRaft(course: ServiceCourse): Promise<ServiceCourse> {
-  const { folder, files, packageName, service } = course;
+  const { folder, files, packageName, service, source } = course;
   const layout = {
-    prefix: importPath(course, course.source),
+    prefix: importPath(course, source),
     isOnePackage: service.api === 'append',
     hasCondInstall: true,
   };
-  const added = [...(await readLabRaft())].map(([name, text]) => ({
+  const lab = [...(await readLabRaft())].map(([name, text]) => ({
     path: join(folder, `raft-lab-${name}`),
     text: inLayout(layout, name, text).replace(/(?<=^package )raft/m, packageName),
   }));
+  const raft = textsOf(files);
+  const additions = raftAdditions(
+    { raft, api: textsOf(await sourcesIn(join(source, 'raftapi'))), service: textsOf(service.files) },
+    textsOf(lab).join(),
+  );
+  const methods = additions.methods.flatMap((code, at) => {
+    const text = raft[at] ?? '';
+    const head = text.slice(0, declarationsOf(text)[0]?.start);
+    const path = join(folder, `raft-lab-methods-${at}.go`);
+    return code === '' ? [] : { path, text: withoutUnusedImports(withNames(head + code, additions)) };
+  });
+  const added = [
+    ...lab.map(({ path, text }) => ({ path, text: withAdditions(text, additions) })),
+    ...methods,
+  ];
   const kept = withoutUnusedCode(
-    textsOf(files),
-    namesTakenFrom(packageName, textsOf(service.files)),
+    raft,
+    [
+      'init',
+      ...namesTakenFrom(packageName, textsOf(service.files)),
+      ...[...additions.methods, ...additions.messageFields].flatMap(identifiersIn),
+    ],
     textsOf(added).flatMap(namesDeclaredIn),
   );
-  const methods = persisterMethods(course, textsOf(added).join());
-  added.push({
-    path: join(folder, 'raft-lab-methods.go'),
-    text: [`package ${packageName}`, ...methods].join('\n'),
-  });
   return { ...course, files: [...files.map(({ path }, at) => ({ path, text: kept[at] ?? '' })), ...added] };
 }
 
-/** Returns the added methods, such as `RaftStateSize`, that the service calls and that need only the lock and the Persister. */
-function persisterMethods({ files, service }: ServiceCourse, labCode: string): string[] {
-  return textsOf(files)
-    .flatMap(declarationsOf)
-    .map(({ code }) => code.replaceAll(/(?<=\.mu\.)R(?=Lock|Unlock)/g, ''))
-    .filter((code) => {
-      const [, receiver, name] = /^func\s*\((\w+) \*Raft\)\s*(\w+)/.exec(code) ?? [];
-      return (
-        receiver !== undefined &&
-        !labCode.includes(`*Raft) ${name}(`) &&
-        textsOf(service.files).some((text) => text.includes(`.${name}(`)) &&
-        namesTakenFrom(receiver, [code]).every((field) => field === 'mu' || field === 'persister')
-      );
-    });
+function withAdditions(text: string, additions: RaftAdditions): string {
+  const { messageFields, onCommand, onSnapshot, leaderHint } = additions;
+  const { atStart, inNewTerm } = leaderHint ?? {};
+  /** The lines that are inserted after each of these ends of a line. */
+  const insertions: Record<string, readonly string[]> = {
+    '\t"math/rand"': ['"os"'],
+    '\trf.commitIndex, rf.lastApplied = rf.snapshotIndex, rf.snapshotIndex': [
+      `if os.Getenv("${deliversAtStart}") != "" { rf.lastApplied = 0 }`,
+      `rf.leaderId = ${atStart ?? 0}`,
+    ],
+    '\tSnapshotIndex int': messageFields,
+    '.Command': onCommand,
+    'true, rf.snapshot': onSnapshot,
+    '\tmatchIndex  []int': ['leaderId int'],
+    '\trf.role = follower': ['rf.leaderId = args.LeaderId'],
+    '\trf.role = leader': ['rf.leaderId = rf.me'],
+    ...(inNewTerm !== undefined && {
+      '\trf.currentTerm++': [`rf.leaderId = ${inNewTerm}`],
+      'term, nobody, follower': [`rf.leaderId = ${inNewTerm}`],
+    }),
+  };
+  const lines = text.split('\n').flatMap((line) => {
+    const [, inserted = []] = Object.entries(insertions).find(([end]) => line.endsWith(end)) ?? [];
+    return [line, ...inserted.map((each) => `\t${each}`)];
+  });
+  return withNames(lines.join('\n'), additions);
+}
+
+/** Renames the fields that the service reads, in their uses, their declarations and the literal in `Make`. */
+function withNames(text: string, { exported }: RaftAdditions): string {
+  return text.replaceAll(
+    /(?<=\brf\.)\w+|(?<=^\t)\w+(?= +[\w*[])|\w+(?=: )/gm,
+    (name) => exported.get(name) ?? name,
+  );
 }

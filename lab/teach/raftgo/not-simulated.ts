@@ -48,7 +48,7 @@ export function notPortable(output: string, culprit?: string): NotSimulated {
     cause: 'not-portable',
     reason:
       culprit === undefined
-        ? `the code compiles, but not to WebAssembly, which the simulator needs${firstError(output)}`
+        ? `the code compiles, but not to WebAssembly, which the simulator needs${firstErrors(output)}`
         : `${culprit}, which does not compile to WebAssembly for the simulator`,
     remedy: `Replace that package or call. Until then, ${inRealTime}`,
     output: output.trim(),
@@ -59,7 +59,7 @@ export function notPortable(output: string, culprit?: string): NotSimulated {
 export function notInstrumented(output: string): NotSimulated {
   return {
     cause: 'not-instrumented',
-    reason: `the code compiles, but not with the statements that the simulator inserts${firstError(output)}`,
+    reason: `the code compiles, but not with the statements that the simulator inserts${firstErrors(output)}`,
     remedy: `This is a bug in the lab; please report it. ${inRealTime}`,
     output: output.trim(),
   };
@@ -80,7 +80,9 @@ export function notCompiled(output: string): NotSimulated {
   return /not supported on wasip1|unsupported GOOS\/GOARCH pair/.test(output) ? oldGo() : notPortable(output);
 }
 
-function firstError(output: string): string {
-  const first = output.split('\n').find((line) => line.trim() !== '' && !/^(?:#|package |\t)/.test(line));
-  return first === undefined ? '' : ` (${first.trim()})`;
+/** Returns the first of Go's errors in parentheses, after a space, or nothing if there is none. */
+export function firstErrors(output: string, count = 1): string {
+  const errors = output.split('\n').filter((line) => line.trim() !== '' && !/^(?:#|package |\t)/.test(line));
+  const first = errors.slice(0, count).map((line) => line.trim());
+  return first.length === 0 ? '' : ` (${first.join('; ')})`;
 }

@@ -39,9 +39,9 @@ export async function buildServiceTestbed(
       throw error;
     }
   };
-  const loadOnLabRaft = async (): Promise<GoProgram | undefined> => {
-    const control = await build(await onLabRaft(course));
-    return 'reason' in control ? undefined : control;
+  const loadOnLabRaft = async (): Promise<GoProgram | string> => {
+    const control = await compileWasm(await onLabRaft(course), { signal });
+    return typeof control === 'string' ? control : loadGoProgram(control, spec.env);
   };
   const own = await build(course);
   return serviceTestbed(spec, 'reason' in own ? own : serviceSimulator(own, loadOnLabRaft));

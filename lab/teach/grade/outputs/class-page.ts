@@ -269,7 +269,8 @@ function partLink({ id }: ReviewedGrade, part?: string): string {
   return part === undefined ? page : `${page}#${part}`;
 }
 
-function describeUncharged({ rule, provesInstead }: ItemFinding): string {
+function describeUncharged({ rule, provesInstead, isChargedEarlier }: ItemFinding): string {
+  if (isChargedEarlier === true) return 'fails, but the same harm has already cost points without snapshots';
   if (rule === undefined) return 'fails, but that is attributed to the student’s Raft';
   if (provesInstead === undefined) return `violates ${rule}, which can lose data, but no run showed harm`;
   return `${provesInstead === null ? 'fails' : `violates ${provesInstead}`}, but no run showed harm`;

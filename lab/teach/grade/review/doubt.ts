@@ -4,6 +4,8 @@ export interface Doubt {
     | 'conformance-skipped'
     | 'bridge-failed'
     | 'not-simulated'
+    | 'layer-undecided'
+    | 'masked-by-earlier-part'
     | 'course-tests-pass'
     | 'course-tests-unsure'
     | 'edited-plumbing'

@@ -6,6 +6,7 @@ import { isCourse, type SubmissionRecord } from '../submission/submission.ts';
 import { checksOf, finalOutcome, jobKey, type JobCheck, type SubmissionProgress } from '../work/job.ts';
 import type { Doubt } from './doubt.ts';
 import { editedPlumbing } from './edited-plumbing.ts';
+import { layerDoubts, maskedParts } from './layer-doubts.ts';
 import { isVeryLow } from './low-grade.ts';
 import { simulationDoubts } from './simulation-doubts.ts';
 
@@ -37,6 +38,8 @@ export function doubtsOf(
     ...bridgeFailures(items, progress),
     ...(grade.blocker === undefined && !grade.isByHarm ? skippedConformance(items, progress) : []),
     ...(grade.blocker === undefined ? simulationDoubts(rubric, progress, grade) : []),
+    ...layerDoubts(rubric, submission, progress, grade),
+    ...maskedParts(rubric, progress, grade),
     ...(rubric.skeleton === undefined ? [] : skeletonDoubts(rubric, items, progress)),
     ...(isVeryLow(grade) ? passedCourseTests(items, progress) : []),
   ].filter((doubt) => doubt.items.length > 0);

@@ -104,6 +104,56 @@ test.each([
   expect([grade.scores, listsUncharged(grade)]).toEqual([scores, layer === 'raft']);
 });
 
+const ofService = (
+  check: string,
+  needs: Topic,
+  more: Partial<JobCheck['counterexample']> = {},
+): JobCheck => ({
+  ...harm(check, needs),
+  counterexample: { harm: 'crash', needs, isRepeat: false, layer: 'service', ...more },
+});
+const provisionalIn = ({ parts }: ReviewedGrade): string[] =>
+  parts.filter(({ items }) => items[0]?.isProvisional).map(({ name }) => name);
+
+test('an undecided layer makes provisional the points that depend on it, and both pages say why', async () => {
+  const { rubric } = await chosenRubric({ part: '4a,4b' });
+  const undecided = { layer: 'unknown', whyUnknown: 'server.go:7: undefined: Peek' } as const;
+  const grade = gradeWith(rubric, [ofService('kv-snapshots/episode-1', 'kv', undecided)]);
+  expect([grade.scores, provisionalIn(grade)]).toEqual([[48, 40], ['4a']]);
+  expect(grade.review).toMatchObject({ state: 'needed', doubts: [{ kind: 'layer-undecided' }] });
+  const info = { title: '', cluster: 'process', workers: [] } as const;
+  for (const page of [renderClassPage([grade], info), renderSubmissionPage(grade, info)])
+    expect(page).toContain(undecided.whyUnknown);
+  const cappedAnyway = gradeWith(rubric, [
+    ofService('kv/episode-1', 'kv', undecided),
+    ofService('kv/episode-2', 'kv'),
+  ]);
+  expect([cappedAnyway.scores, cappedAnyway.review]).toEqual([[48, 40], undefined]);
+  // A journal from before the reason was stored.
+  expect(gradeWith(rubric, [ofService('kv/episode-1', 'kv', { layer: 'unknown' })]).review).toBeUndefined();
+});
+
+test('harm that a service also does without snapshots costs once', async () => {
+  const { rubric } = await chosenRubric({ part: '4a,4b' });
+  const later = scenarioNames('kv-snapshots', 0);
+  const [first = ''] = later;
+  const earlier = { isOfEarlierPart: true } as const;
+  const moved = gradeWith(rubric, [ofService(first, 'kv', earlier)]);
+  expect([moved.scores, moved.review, listsUncharged(moved)]).toEqual([[48, 40], undefined, false]);
+  const same = gradeWith(rubric, [
+    ofService('kv/episode-1', 'kv'),
+    ofService(first, 'kv-snapshots', earlier),
+  ]);
+  expect([same.scores, same.review, listsUncharged(same)]).toEqual([[48, 40], undefined, true]);
+  const everywhere = gradeWith(
+    rubric,
+    later.map((name) => ofService(name, 'kv', earlier)),
+  );
+  expect([everywhere.scores, provisionalIn(everywhere)]).toEqual([[48, 0], ['4b']]);
+  const alone = (await chosenRubric({ part: '4b', rubric: 'kvraft' })).rubric;
+  expect(gradeWith(alone, [ofService(first, 'kv', earlier)]).earned).toBe(32);
+});
+
 test.each([...serviceRubrics.keys()])('verify runs the tests of the rubric %s', async (name) => {
   const { rubric } = await chosenRubric({ rubric: name });
   expect(rubric.parts.flatMap((part) => counterexampleNames(rubric, part))).toEqual(

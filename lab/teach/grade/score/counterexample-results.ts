@@ -5,7 +5,7 @@ import type { Part, Rubric } from '../rubric/rubric.ts';
 import { checksOf, finalOutcome, type JobCheck, type SubmissionProgress } from '../work/job.ts';
 import { findingOf } from './item-status.ts';
 import { withoutResult, type GradedTest } from './test-results.ts';
-import { faultOfLayer, isOfRaft } from '../../../sim/counterexamples/layer.ts';
+import { describeLayer, isOfRaft } from '../../../sim/counterexamples/layer.ts';
 import { isServiceTopic } from '../../../scenario/topics.ts';
 
 export function counterexampleResults(
@@ -16,9 +16,39 @@ export function counterexampleResults(
   const names = counterexampleNames(rubric, part);
   if (names.length > 0 && finalOutcome(progress, 'counterexamples')?.verdict === 'undecided')
     return [withoutResult('counterexamples', progress, 'counterexamples')];
+  const { isMasked, areTooMany } = earlierBugsIn(rubric, part, progress);
   return checksOf(progress, 'counterexamples')
     .filter(({ check }) => names.includes(check))
-    .map(resultOf);
+    .map((check) => (isMasked(check) ? maskedResult(check, areTooMany) : resultOf(check)));
+}
+
+/**
+ * A service's test with snapshots is masked if it fails with harm that the earlier part pays for. It says nothing about
+ * snapshots, so it does not count, unless that leaves no more than half of the part's handwritten scenarios.
+ */
+export function earlierBugsIn(rubric: Rubric, part: Part, progress: SubmissionProgress) {
+  const checks = checksOf(progress, 'counterexamples');
+  const isEarlierGraded = checks.some(({ check }) => topicIn(check) === 'kv');
+  const isMasked = ({ counterexample }: JobCheck): boolean =>
+    isEarlierGraded && counterexample?.isOfEarlierPart === true && !isOfRaft(counterexample.layer);
+  const names = counterexampleNames(rubric, part);
+  const own = checks.filter(({ check }) => names.includes(check) && isHandwritten({ name: check }));
+  const masked = own.filter(isMasked).length;
+  const shown = own.filter((check) => check.outcome !== 'not-tried' && !isMasked(check)).length;
+  return { isMasked, masked, tests: own.length, areTooMany: masked > 0 && 2 * shown <= own.length };
+}
+
+function maskedResult(check: JobCheck, isCounted: boolean): GradedTest {
+  const { name, failures = [] } = resultOf(check);
+  const why = 'the service does the same harm without snapshots';
+  const result = { name, outcome: isCounted ? 'failed' : 'skipped', why } as const;
+  if (check.counterexample?.needs === 'kv') return { ...result, failures };
+  const [finding] = check.counterexample?.isRepeat === true ? [] : (failures[0]?.evidence.findings ?? []);
+  const cost = `No cap, because ${why}, and pays for it in that part. This may still be a second bug.`;
+  return {
+    ...result,
+    ...(finding && { feedback: { ...finding, cost, isUncharged: true, isChargedEarlier: true } }),
+  };
 }
 
 /** Returns the counterexamples that the aimed search has found in the part's topics. */
@@ -34,7 +64,7 @@ export function aimedResults({ scenarios = [] }: Part, progress: SubmissionProgr
 }
 
 /** A generated test can only set a cap. */
-export function isHandwritten({ name }: GradedTest): boolean {
+export function isHandwritten({ name }: Pick<GradedTest, 'name'>): boolean {
   return testNamed(name)?.kind === 'handwritten';
 }
 
@@ -51,7 +81,7 @@ function resultOf(check: JobCheck): GradedTest {
     return { name, outcome: 'skipped', why, skipped };
   }
   const { harm, layer, isRepeat } = counterexample;
-  const finding = { ...findingOf(check), details: [], harm, atFault: layer && faultOfLayer[layer] };
+  const finding = { ...findingOf(check), details: [], harm, atFault: describeLayer(counterexample) };
   if (isOfRaft(layer)) {
     const cost = 'No points, because your Raft is graded in its own lab.';
     return {

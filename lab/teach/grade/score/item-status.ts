@@ -25,6 +25,8 @@ export interface ItemFinding extends JobFinding, Replayable {
   readonly cost?: string;
   /** Set if no score reflects this bug, so that the instructor should know of it. */
   readonly isUncharged?: true;
+  /** Set if the reason is that an earlier part has paid for the same harm. */
+  readonly isChargedEarlier?: true;
   /** Whether it sets its part's cap, or is the first functional test that failed. Set only if the rubric has `caps`. */
   readonly isDecisive?: boolean;
   /** What its bug cost. Set only if the rubric has `deductions`. */

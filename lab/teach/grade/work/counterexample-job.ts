@@ -58,6 +58,7 @@ function storedCheck(check: Explained<CounterexampleResult>, { out }: StageConte
   const about = { check: check.name, section: stageName, says: finding?.expected ?? '', text: '' };
   if (finding === undefined) return { ...about, outcome: 'pass' };
   const { severity, consequence, location, harm, needs, isRepeat, events, screen } = finding;
+  const { layer, whyUnknown, isOfEarlierPart } = finding;
   return {
     ...about,
     outcome: 'fail',
@@ -68,7 +69,7 @@ function storedCheck(check: Explained<CounterexampleResult>, { out }: StageConte
       ...storedLocation(location, finding.suggestedLine),
       events: [...events],
     },
-    counterexample: { harm, needs, isRepeat, layer: finding.layer },
+    counterexample: { harm, needs, isRepeat, layer, whyUnknown, isOfEarlierPart },
     view: screen.report && relative(out, screen.report),
     replayFlags: `--only ${check.name}`,
   };

@@ -142,6 +142,8 @@ const checkSchema = z.strictObject({
       needs: z.enum(topics),
       isRepeat: z.boolean(),
       layer: z.enum(layers).optional(),
+      whyUnknown: z.string().optional(),
+      isOfEarlierPart: z.literal(true).optional(),
     })
     .optional(),
   /** Set if a service fails this test of the course, but passed it on the lab's Raft. */

@@ -1,5 +1,5 @@
 /** Builds and tests a key-value service. Its built copy holds only two modules: one on its own Raft, and one on the lab's. */
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { BridgeLimit } from '../../raftgo/bridge-limit.ts';
 import { type CourseBuild, addModule, compileModule, loadModule } from './course-module.ts';
@@ -23,6 +23,8 @@ import { serviceTestbed } from '../../stages/service-testbed.ts';
 import { whyGoFailed } from '../../raftgo/go-environment.ts';
 
 const controlFile = 'on-lab-raft.wasm';
+/** Replaces that module if it does not build. */
+const controlErrorsFile = 'on-lab-raft.log';
 
 const noService = {
   reason: 'no folder kvraft or kvraft1 beside its Raft has StartKVServer and MakeClerk',
@@ -53,7 +55,7 @@ export async function prepareService(
         remedy: 'If it fails under "go test" too, enter the score with --overrides.',
       });
     const control = await compileModule({ ...build, select: async (raft) => onLabRaft(await select(raft)) });
-    if (typeof control !== 'string') await writeFile(join(copy, controlFile), control);
+    await writeFile(join(copy, typeof control === 'string' ? controlErrorsFile : controlFile), control);
     return { verdict: 'pass', ...noEvidence, isSimulated: true };
   } catch (error) {
     if (error instanceof BridgeLimit) return beyondBridge(error);
@@ -84,7 +86,12 @@ export async function testService(
   const spec = nodeSpec({ course: join(simulation.folder, '..', serviceFolders[program.service.api]) });
   const testbed = serviceTestbed(
     spec,
-    serviceSimulator(program, () => loadModule(copy, controlFile)),
+    serviceSimulator(
+      program,
+      async () =>
+        (await loadModule(copy, controlFile)) ??
+        readFile(join(copy, controlErrorsFile), 'utf8').catch(() => ''),
+    ),
   );
   return runCounterexampleJob(
     testbed,

@@ -1,6 +1,6 @@
 /** A student's key-value service in virtual time, as WebAssembly. */
 import type { ClockedProgram } from '../../../sim/clocked/clocked-process.ts';
-import type { ClockedSimulator } from '../../../sim/simulator/simulator.ts';
+import type { ClockedSimulator, NoControl } from '../../../sim/simulator/simulator.ts';
 import type { GoProgram } from '../go/go-program.ts';
 import { ProgramNode } from '../program/program-node.ts';
 import { raftStateBytesMax } from '../../../sim/clocked/clerks/clerks.ts';
@@ -8,11 +8,18 @@ import { runClocked } from '../../../sim/clocked/run-clocked.ts';
 import { toolchainOf } from './go-simulator.ts';
 import type { Place } from '../../../sim/incarnation/program-context.ts';
 import type { SourceLine } from '../../../formats/recording/recording.ts';
+import { type Topic, hasSnapshots } from '../../../scenario/topics.ts';
+import { deliversAtStart } from '../../raftgo/lab-raft.ts';
+import { firstErrors } from '../../raftgo/not-simulated.ts';
+import { suitableControl } from '../../../sim/counterexamples/layer.ts';
 
-/** @param loadOnLabRaft is called at most once, after the first harm */
+/** How many errors of the build on the lab's Raft a report quotes. */
+const errorsMax = 3;
+
+/** @param loadOnLabRaft is called at most once, after the first harm. A string holds the errors of the build. */
 export function serviceSimulator(
   program: GoProgram,
-  loadOnLabRaft?: () => Promise<GoProgram | undefined>,
+  loadOnLabRaft?: () => Promise<GoProgram | string>,
 ): ClockedSimulator {
   const { service, sources = [] } = program;
   if (service === undefined) throw new TypeError('this module has no service');
@@ -22,14 +29,17 @@ export function serviceSimulator(
   for (const site of program.sites)
     if (!isRaftCode(site)) places.set(site, site);
     else if (site.kind === 'send') places.set(site, { ...site, kind: 'applyCh' });
-  let control: Promise<ClockedSimulator | undefined> | undefined;
-  return {
+  let loaded: Promise<GoProgram | string> | undefined;
+  const controls = new Map<Topic, Promise<ClockedSimulator | NoControl>>();
+  const simulator: ClockedSimulator = {
     sources,
     toolchain: toolchainOf(program),
-    onLabRaft: async () =>
-      (control ??= loadOnLabRaft?.().then((other) =>
-        other?.startsAlone === true ? serviceSimulator(other) : undefined,
-      )),
+    onLabRaft(topic) {
+      loaded ??= loadOnLabRaft?.() ?? Promise.resolve('');
+      const control = controls.get(topic) ?? loaded.then((other) => controlOf(simulator, other, topic));
+      controls.set(topic, control);
+      return control;
+    },
     async runClocked(scenario, options) {
       const env = {
         ...program.env,
@@ -53,4 +63,22 @@ export function serviceSimulator(
       return harm === undefined ? run : { ...run, harm: { ...harm, isInRaft } };
     },
   };
+  return simulator;
+}
+
+async function controlOf(
+  own: ClockedSimulator,
+  built: GoProgram | string,
+  topic: Topic,
+): Promise<ClockedSimulator | NoControl> {
+  if (typeof built === 'string')
+    return { reason: `the service does not build on the lab's Raft${firstErrors(built, errorsMax)}` };
+  if (built.service === undefined)
+    return { reason: `on the lab's Raft, ${built.failedStart?.reason ?? 'the code does not start'}` };
+  const variants = [built, { ...built, env: { ...built.env, [deliversAtStart]: '1' } }];
+  return suitableControl(
+    own,
+    variants.slice(0, hasSnapshots(topic) ? 2 : 1).map((each) => serviceSimulator(each)),
+    topic,
+  );
 }

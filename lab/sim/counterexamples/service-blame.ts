@@ -1,0 +1,47 @@
+/** Decides once more, for a shrunk counterexample of a key-value service, which layer and which part it is charged to. */
+import { type Topic, hasSnapshots, upToTopic } from '../../scenario/topics.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+import { isSameHarm } from '../clocked/harm.ts';
+import type { ClockedSimulator } from '../simulator/simulator.ts';
+import type { Counterexample, HarmOfTopic } from './counterexample.ts';
+import { type Attribution, isOfRaft, layerOf } from './layer.ts';
+import { similarScenarios, withSeeds } from './similar-scenarios.ts';
+
+/**
+ * @param shrunk has the layer of the test's whole scenario
+ * @param found the harm that earlier tests have shown
+ */
+export async function withBlame(
+  simulator: ClockedSimulator,
+  shrunk: Counterexample,
+  test: { readonly topic: Topic; readonly scenario: Scenario },
+  found: readonly HarmOfTopic[],
+): Promise<Counterexample> {
+  if (!('scenario' in shrunk)) return shrunk;
+  const { harm, scenario } = shrunk;
+  let { needs } = shrunk;
+  let { layer, whyUnknown }: Attribution = shrunk;
+  if (!shrunk.isRepeat && (layer === 'probably-raft' || layer === 'unknown')) {
+    // A race in the service may need other timing on another Raft. And without snapshots, more services run on the lab's.
+    const closer = await layerOf(simulator, scenario, harm, similarScenarios(scenario));
+    if (closer.layer === 'service' || (layer === 'unknown' && needs !== test.topic))
+      ({ layer, whyUnknown } = closer);
+  }
+  if (!shrunk.isRepeat && layer === 'service' && hasSnapshots(needs)) {
+    // It may be only the student's Raft that hides the bug without snapshots.
+    const plain = upToTopic(test.scenario, 'kv');
+    if ((await layerOf(simulator, plain, harm, withSeeds(plain))).layer === 'service') needs = 'kv';
+  }
+  const same = found.filter((each) => isSameHarm(each.harm, harm));
+  const isCharged = same.some(
+    (each) => each.needs === 'kv' && (each.layer === 'service' || each.layer === layer),
+  );
+  return {
+    ...shrunk,
+    ...{ needs, layer, whyUnknown },
+    isRepeat: shrunk.isRepeat || same.some((each) => each.needs === needs && each.layer === layer),
+    ...(hasSnapshots(test.topic) &&
+      !isOfRaft(layer) &&
+      (needs === 'kv' || isCharged) && { isOfEarlierPart: true }),
+  };
+}
