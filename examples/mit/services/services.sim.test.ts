@@ -45,12 +45,50 @@ const labs = {
     bugs: [
       ['counts-ids', 'kv/overwritten-write', wrong],
       ['creates-any-version', 'kv/wrong-version', wrong],
+      ['retries-by-server', 'kv/retry-at-new-leader', wrong],
       ['never-maybe', 'kv/lost-response', wrong],
       ['ignores-installs', 'kv-snapshots/leader-after-install', wrong],
       ['stays-with-leader', 'kv/dead-leader', stuck],
       ['registers-late', 'kv/stalled-handler', stuck],
     ],
   },
+};
+
+const stalledInstall = 'kv-snapshots/stalled-install';
+const inSnapshots = { layer: 'service', needs: 'kv-snapshots', isRepeat: false };
+const unknown = (why: string) => ({ layer: 'unknown', whyUnknown: expect.stringContaining(why) });
+
+/** The layer and the part of the last test's harm. The service `kvraft` uses an added field of `ApplyMsg`. */
+const charges: Record<keyof typeof labs, [string, string, Record<string, unknown>][]> = {
+  kvraft: [
+    ['late-snapshot', stalledInstall, { layer: 'probably-raft' }],
+    ['late-snapshot asks-for-length', stalledInstall, unknown('Raft.Length')],
+    [
+      'renumbers-retries asks-for-length',
+      'kv-snapshots/retry-after-restart',
+      { layer: 'service', needs: 'kv' },
+    ],
+    ['raft-sends-snapshot starts-empty locks-twice', 'kv-snapshots/leader-after-install', inSnapshots],
+    [
+      'starts-empty raft-sends-snapshot raft-forgets-log',
+      'kv-snapshots/restart-all',
+      { needs: 'kv', layer: 'probably-raft' },
+    ],
+    ['starts-empty', 'kv-snapshots/restart-all', unknown('after a restart')],
+    ['forgets-retries', 'kv-snapshots/retry-after-restart', inSnapshots],
+    [
+      'forgets-retries matches-index',
+      'kv/overwritten-write kv-snapshots/retry-after-restart',
+      { ...inSnapshots, isOfEarlierPart: true },
+    ],
+  ],
+  kvraft1: [
+    [
+      'retries-by-server',
+      'kv-snapshots/leader-after-install',
+      { layer: 'service', needs: 'kv', isOfEarlierPart: true },
+    ],
+  ],
 };
 
 for (const lab of ['kvraft', 'kvraft1'] as const)
@@ -61,7 +99,9 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
 
     beforeAll(async () => {
       await using folder = await temporaryFolder(join(tmpdir(), 'raft-lab-service-'));
-      const course = await serviceAt(await writeService(folder.path, lab));
+      const course = await serviceAt(
+        await writeService(folder.path, lab, lab === 'kvraft' ? '-with-field' : ''),
+      );
       if (course === undefined) throw new Error('there is no service');
       own = await build(course);
       control = await build(await onLabRaft(course));
@@ -103,6 +143,11 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
       expect(await layersOf('raft-panics')).toEqual(['raft', false]);
       expect(await layersOf('raft-forgets-log')).toEqual(['probably-raft', false]);
       expect(await layersOf('raft-forgets-log matches-index counts-ids')).toContain('service');
+    });
+
+    test.each(charges[lab])('with %s, %s is charged as %j', async (samples, names, expected) => {
+      const outcomes = await outcomesOf(samples, testsNamed(names.split(' ')));
+      expect(outcomes.at(-1)?.[1]).toMatchObject({ counterexample: expected });
     });
 
     test('has snapshots only if it takes them', async () => {

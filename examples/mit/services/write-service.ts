@@ -7,17 +7,18 @@ import { packageOf } from '../../../lab/teach/raftgo/go-source.ts';
 import { before } from '../samples.ts';
 import type { Patch } from '../quirks.ts';
 
-/** Adds bugs, and a method that the lab's Raft lacks. */
+/** Adds bugs, and two methods. The lab's Raft can offer only `Size`. */
 const raftChanges: Patch = {
   file: 'raft.go',
   changes: [
     before('go rf.ticker()', 'raft-panics', 'if rf.currentTerm > 0 { go func() { panic("restarted") }() }'),
     before('go rf.ticker()', 'raft-forgets-log', 'rf.log = rf.log[:1]'),
+    before('go rf.ticker()', 'raft-sends-snapshot', 'rf.lastApplied = 0'),
     ['toApply     *sync.Cond', 'applyCh chan raftapi.ApplyMsg\ntoApply *sync.Cond'],
     ['rf.toApply = sync', 'rf.applyCh = applyCh\nrf.toApply = sync'],
     [
       'func (rf *Raft) Kill',
-      'func (rf *Raft) Size() int { return rf.persister.RaftStateSize() }\n\nfunc (rf *Raft) Kill',
+      'func (rf *Raft) Size() int { return rf.persister.RaftStateSize() }\n\nfunc (rf *Raft) Length() int { return len(rf.log) }\n\nfunc (rf *Raft) Kill',
     ],
   ],
 };

@@ -2,7 +2,7 @@
 import type { ClockedSimulator, NoControl } from '../simulator/simulator.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { type Topic, hasSnapshots, topicOf } from '../../scenario/topics.ts';
-import type { EarlyEnd, Harm } from '../clocked/harm.ts';
+import { type EarlyEnd, type Harm, isSameHarm } from '../clocked/harm.ts';
 import { builtInText } from '../../scenario/catalogue.ts';
 import { parseScenario } from '../../scenario/parse-scenario.ts';
 import { withSeeds } from './similar-scenarios.ts';
@@ -30,19 +30,24 @@ export const missingMemberPrefix = 'raft-lab lacks ';
  * @param reruns the scenario, and others like it
  */
 export async function layerOf(
-  { onLabRaft }: ClockedSimulator,
+  { onLabRaft, sources }: ClockedSimulator,
   scenario: Scenario,
-  { kind, isInRaft }: Harm,
+  harm: Harm,
   reruns = withSeeds(scenario),
 ): Promise<Attribution> {
   if (onLabRaft === undefined) return {};
-  if (isInRaft === true) return { layer: 'raft' };
+  if (harm.isInRaft === true) return { layer: 'raft' };
   const control = await onLabRaft(topicOf(scenario));
   if ('reason' in control) return { layer: 'unknown', whyUnknown: control.reason };
+  // Two crashes have one cause only if they are at the same line of the service, or neither is in it.
+  const shared = sources?.filter(({ text }) => control.sources?.some((file) => file.text === text)) ?? [];
+  const isInService = ({ at }: Harm): boolean => shared.some(({ name }) => name === at?.file);
+  const isAlike = (other: Harm | undefined): boolean =>
+    other?.kind === harm.kind && (isSameHarm(harm, other) || !(isInService(harm) || isInService(other)));
   let whyUnknown: string | undefined;
   for (const rerun of reruns) {
     const run = await control.runClocked(rerun);
-    if (run.harm?.kind === kind && missingMemberIn(run) === undefined) return { layer: 'service' };
+    if (isAlike(run.harm) && missingMemberIn(run) === undefined) return { layer: 'service' };
     whyUnknown ??= describeEnd(run, 'the scenario ends in another way');
   }
   return whyUnknown === undefined ? { layer: 'probably-raft' } : { layer: 'unknown', whyUnknown };
@@ -66,40 +71,46 @@ const ordinaryUse = {
   snapshots: ['kv-snapshots/restart-all', 'kv-snapshots/leader-after-install'],
 };
 
+const nobodyRestores =
+  'after a restart, the service works only if its Raft sends it the snapshot, and its own Raft does not, or does it wrongly';
+
 /**
- * Returns the first variant of the lab's Raft that suits the service. A service may expect more of its own Raft than the
- * course does, and its failures on a Raft without that prove nothing.
+ * Returns the variant of the lab's Raft that suits the service. A service may expect more of its own Raft than the course
+ * does, and its failures on a Raft without that prove nothing.
+ * @param delivering unlike `plain`, it sends its snapshot to the service after a restart
  */
 export async function suitableControl(
   own: ClockedSimulator,
-  variants: readonly ClockedSimulator[],
+  { plain, delivering }: Readonly<Record<'plain' | 'delivering', ClockedSimulator>>,
   topic: Topic,
 ): Promise<ClockedSimulator | NoControl> {
-  let reason: string | undefined;
-  for (const control of variants) {
-    let misfit: string | undefined;
-    for (const name of ordinaryUse[hasSnapshots(topic) ? 'snapshots' : 'plain'])
-      misfit ??= await misfitIn(name, own, control);
-    if (misfit === undefined) return control;
-    reason ??= misfit;
-  }
-  return { reason: reason ?? "the lab's Raft is missing" };
+  const first = await fitOf(own, plain, topic);
+  const second = first !== 'passes' && hasSnapshots(topic) ? await fitOf(own, delivering, topic) : first;
+  if (first === 'fails-alike' && second === 'passes') return { reason: nobodyRestores };
+  if (typeof first === 'string') return plain;
+  return typeof second === 'string' ? delivering : first;
 }
 
 /** A race differs between seeds. So a misfit is a failure with every seed on the lab's Raft, and with none on its own. */
-async function misfitIn(
-  name: string,
+async function fitOf(
   own: ClockedSimulator,
   control: ClockedSimulator,
-): Promise<string | undefined> {
-  let misfit: string | undefined;
-  for (const scenario of withSeeds(parseScenario(builtInText(name), { file: name }), 2)) {
-    const run = await control.runClocked(scenario);
-    misfit = describeEnd(run, `the service fails ${name} in a way that it does not on its own`);
-    if (misfit === undefined || missingMemberIn(run) !== undefined) return misfit;
-    if ((await own.runClocked(scenario)).harm?.kind === run.harm?.kind) return undefined;
+  topic: Topic,
+): Promise<'passes' | 'fails-alike' | NoControl> {
+  let fit: 'passes' | 'fails-alike' = 'passes';
+  for (const name of ordinaryUse[hasSnapshots(topic) ? 'snapshots' : 'plain']) {
+    let reason: string | undefined;
+    for (const scenario of withSeeds(parseScenario(builtInText(name), { file: name }), 2)) {
+      const run = await control.runClocked(scenario);
+      reason = describeEnd(run, `the service fails ${name} in a way that it does not on its own`);
+      if (reason === undefined || missingMemberIn(run) !== undefined) break;
+      if ((await own.runClocked(scenario)).harm?.kind !== run.harm?.kind) continue;
+      [fit, reason] = ['fails-alike', undefined];
+      break;
+    }
+    if (reason !== undefined) return { reason };
   }
-  return misfit;
+  return fit;
 }
 
 const faultOfLayer: Readonly<Record<Layer, string>> = {

@@ -8,7 +8,7 @@ import { runClocked } from '../../../sim/clocked/run-clocked.ts';
 import { toolchainOf } from './go-simulator.ts';
 import type { Place } from '../../../sim/incarnation/program-context.ts';
 import type { SourceLine } from '../../../formats/recording/recording.ts';
-import { type Topic, hasSnapshots } from '../../../scenario/topics.ts';
+import type { Topic } from '../../../scenario/topics.ts';
 import { deliversAtStart } from '../../raftgo/lab-raft.ts';
 import { firstErrors } from '../../raftgo/not-simulated.ts';
 import { suitableControl } from '../../../sim/counterexamples/layer.ts';
@@ -75,10 +75,6 @@ async function controlOf(
     return { reason: `the service does not build on the lab's Raft${firstErrors(built, errorsMax)}` };
   if (built.service === undefined)
     return { reason: `on the lab's Raft, ${built.failedStart?.reason ?? 'the code does not start'}` };
-  const variants = [built, { ...built, env: { ...built.env, [deliversAtStart]: '1' } }];
-  return suitableControl(
-    own,
-    variants.slice(0, hasSnapshots(topic) ? 2 : 1).map((each) => serviceSimulator(each)),
-    topic,
-  );
+  const delivering = serviceSimulator({ ...built, env: { ...built.env, [deliversAtStart]: '1' } });
+  return suitableControl(own, { plain: serviceSimulator(built), delivering }, topic);
 }
