@@ -33,6 +33,7 @@ const methodsOf = (...args: Parameters<typeof additionsOf>): string =>
 
 test.each([
   ['return r.me', 'return rf.me'],
+  ['\nr.heartbeatInterval = 20\nreturn 1', 'return 1'],
   ['return r.Persister.RaftStateSize()', 'return rf.persister.RaftStateSize()'],
   ['r.lock.RLock(); defer r.lock.RUnlock(); return 1', 'rf.mu.Lock(); defer rf.mu.Unlock(); return 1'],
   ['return r.state != StateLeader', 'return rf.role != leader'],

@@ -57,6 +57,8 @@ const idioms: readonly (readonly [RegExp, string])[] = [
 const skeletonMethods = /^(?:GetState|Start|Snapshot|CondInstallSnapshot|PersistBytes|Kill|killed)$/;
 const skeletonFields = /^(?:Command(?:Valid|Index)?|Snapshot(?:Valid|Term|Index)?)$/;
 const printLine = /^[ \t]*(?:\w+\.)*\w*(?:print|debug)\w*\(.*\)[ \t]*$/gim;
+/** A service may tune its Raft's speed, on which no guarantee depends. */
+const timingLine = /^[ \t]*rf\.\w*(?:heartbeat|election)(?:timeout|interval)\s*=[^=\n].*$/gim;
 const changesState = /\brf\.\w+\s*(?:[-+]?=[^=]|\+\+|--)|&rf\.|\.Save\w*\(/;
 /** Keeps a student's private method apart from the lab's of the same name. */
 const helperPrefix = 'student_';
@@ -178,7 +180,10 @@ class StudentRaft {
    * @param callers the methods that are being rewritten, which ends a recursion
    */
   translate(code: string, callers: readonly string[] = []): string | undefined {
-    const quiet = code.replaceAll(printLine, '').replaceAll(/(?<=\brf\.\w+\.)R(?=Lock\(|Unlock\()/g, '');
+    const quiet = code
+      .replaceAll(printLine, '')
+      .replaceAll(timingLine, '')
+      .replaceAll(/(?<=\brf\.\w+\.)R(?=Lock\(|Unlock\()/g, '');
     if (changesState.test(quiet) || /(?<![\w.])rf\b(?!\.)/.test(quiet)) return undefined;
     const plain = idioms.reduce((text, [from, to]) => text.replaceAll(from, to), quiet);
     const members = new Map(namesTakenFrom('rf', [plain]).map((name) => [name, this.#member(name, callers)]));
