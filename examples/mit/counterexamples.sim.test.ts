@@ -198,6 +198,11 @@ describeWithWasm()('a solution', () => {
     expect(codeAt(mark.at)).toContain('applyCh <-');
   });
 
+  test('is marked where it builds a request that shares its log', async () => {
+    const { mark, codeAt } = await markedEvent('shares-log', 'replication/episode-1');
+    expect(codeAt(mark.at)).toContain('shares-log');
+  });
+
   test('is marked at a rejection that its leader ignores', async () => {
     const { input, mark } = await markedEvent('never-repairs', 'replication/lagging-follower');
     expect(mark.at).toBeDefined();

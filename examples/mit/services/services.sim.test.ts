@@ -19,6 +19,9 @@ import { serviceSimulator } from '../../../lab/teach/sim/simulator/service-simul
 import { serviceTopics } from '../../../lab/scenario/topics.ts';
 import { temporaryFolder } from '../../../lab/support/temporary-folder.ts';
 import { testsNamed } from '../../../lab/sim/stages/select-tests.ts';
+import { counterexampleOf } from '../../../lab/sim/counterexamples/scenario-trial.ts';
+import { markedLine } from '../../../lab/sim/counterexamples/mark-harm.ts';
+import { fieldsAfter, writesUntil } from '../../../lab/formats/recording/fields.ts';
 
 const wrong = 'not-linearizable';
 const stuck = 'no-progress';
@@ -91,6 +94,29 @@ const charges: Record<keyof typeof labs, [string, string, Record<string, unknown
   ],
 };
 
+/** For each bug, a test that shows it, and the function and a part of the line at which its page opens. */
+const marks = {
+  kvraft: [
+    ['matches-index', 'kv/overwritten-write', 'Perform', 'found.op == *op'],
+    ['renumbers-retries', 'kv/lost-response', 'perform', 'renumbers-retries'],
+    ['remembers-one-request', 'kv/late-duplicate', 'apply', 'remembers-one-request'],
+    ['reads-locally', 'kv/deposed-leader', 'Perform', 'reads-locally'],
+    ['forgets-retries', 'kv-snapshots/retry-after-restart', 'StartKVServer', 'forgets-retries'],
+    ['stays-with-leader', 'kv/isolated-leader', 'perform', 'stays-with-leader'],
+    ['compares-wrong-term', 'kv/one-clerk', 'Perform', 'found.op == *op'],
+    ['waits-without-timeout', 'kv/reused-index', 'Perform', 'waits-without-timeout'],
+    ['locks-twice', 'kv-snapshots/leader-after-install', 'apply', 'locks-twice'],
+  ],
+  kvraft1: [
+    ['counts-ids', 'kv/overwritten-write', 'Submit', '<-applied'],
+    ['creates-any-version', 'kv/wrong-version', 'DoOp', 'kv.values[request.Key] ='],
+    ['never-maybe', 'kv/lost-response', 'Put', 'never-maybe'],
+    ['ignores-installs', 'kv-snapshots/leader-after-install', 'apply', 'SnapshotValid'],
+    ['stays-with-leader', 'kv/dead-leader', 'perform', 'stays-with-leader'],
+    ['registers-late', 'kv/stalled-handler', 'Submit', 'select'],
+  ],
+};
+
 for (const lab of ['kvraft', 'kvraft1'] as const)
   describeWithWasm()(`the service ${lab}`, () => {
     const { quirks, bugs } = labs[lab];
@@ -132,6 +158,23 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
       const runs = testsNamed([name]).map((each) => simulatorWith(sample).runClocked(scenarioOf(each)));
       expect(await Promise.all(runs)).toMatchObject([{ harm: { kind } }]);
     });
+
+    test.each(marks[lab])(
+      'with the bug %s, the page of %s opens in %s',
+      async (sample, name, owner, code) => {
+        const simulator = simulatorWith(sample);
+        const [run] = await Promise.all(
+          testsNamed([name]).map((each) => simulator.runClocked(scenarioOf(each))),
+        );
+        const found = run?.harm && (await counterexampleOf(simulator, { ...run, harm: run.harm }));
+        const recording = found && 'events' in found ? found.recording : undefined;
+        const marked = markedLine(recording);
+        expect(marked?.function).toBe(owner);
+        expect(marked?.excerpt.find(({ line }) => line === marked.line)?.text).toContain(code);
+        const clerks = recording?.mark && fieldsAfter(writesUntil(recording, 'clerks', recording.mark));
+        expect(Object.values(clerks ?? {})[0]).toHaveProperty('leader');
+      },
+    );
 
     test('is distinguished from its Raft, and a bug of one hides none of the other', async () => {
       const tests = testsNamed(['kv/restart-all', 'kv/overwritten-write']);

@@ -1,6 +1,7 @@
 /** Looks up lines in a student's source files. */
 import type { SourceLocation, SourceFile } from '../../formats/source-location.ts';
 import type { SourceLine } from '../../formats/recording/program-run.ts';
+import type { Recording } from '../../formats/recording/recording.ts';
 
 /** The lines of each file, by the file's name. */
 export type Sources = ReadonlyMap<string, readonly string[]>;
@@ -16,6 +17,10 @@ export function sourcesOf(files: readonly SourceFile[]): Sources {
       text.trimEnd().split(/\r?\n/),
     ]),
   );
+}
+
+export function recordedSources(sources: Recording['sources']): Sources {
+  return sourcesOf(sources.map(({ file, text }) => ({ path: file, name: file, text })));
 }
 
 export const nameOf = ({ file, line }: SourceLine): string => `${file}:${line}`;

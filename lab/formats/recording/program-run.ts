@@ -127,6 +127,11 @@ export interface Deadlock extends NodeEvent {
   readonly waiters: readonly SourceStack[];
 }
 
+/** Where a goroutine was waiting when a run without progress ended. */
+export interface WaitingGoroutine extends SourceStack {
+  readonly node: NodeId;
+}
+
 /** A limit that ended the run, which is then inconclusive unless it had already violated a safety property. */
 export interface ExceededLimit extends NodeEvent {
   /** Only `stuck` and `slow`, a guest's limits of measured time, depend on the machine. */
@@ -174,4 +179,7 @@ export interface ProgramRun {
 export type SourceTrace = Pick<
   ProgramRun,
   'events' | 'steps' | 'reached' | 'applied' | 'crashes' | 'deadlocks'
->;
+> & {
+  /** Empty unless the run records the stacks of a key-value service. */
+  readonly waiting?: readonly WaitingGoroutine[];
+};

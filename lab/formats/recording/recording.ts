@@ -100,6 +100,8 @@ export interface Mark extends Caused {
   readonly event: number;
   /** The fields that the line read, or that its event had changed, the likeliest cause first. */
   readonly values: readonly FieldPath[];
+  /** What the recording shows there, as a sentence without its full stop. */
+  readonly reason?: string | undefined;
   /** What to read next, the likeliest cause first. */
   readonly leads?: readonly Lead[] | undefined;
 }

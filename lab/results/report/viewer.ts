@@ -41,6 +41,11 @@ interface Additions {
 
 const texts = {
   showsAt: { en: 'It shows at', zh: '问题显现于' },
+  startAt: { en: 'Start at', zh: '从这里读起：' },
+  suggestion: {
+    en: 'This line is a suggestion, and may be correct.',
+    zh: '这一行只是建议，它本身可能没有错。',
+  },
   earlier: { en: 'The cause may be in code that ran earlier.', zh: '原因可能在更早执行的代码中。' },
   read: { en: 'Read:', zh: '阅读：' },
   result: { en: 'The result of the check', zh: '检查的结果' },
@@ -70,7 +75,7 @@ export function renderViewer(
   const shown = headlineOf(view);
   const tiles = [
     ...(shown === headline ? [] : [sideTile({ style: 'fail', heading: texts.result, sentence: headline })]),
-    ...(location === undefined ? [] : [locationTile(location, shown.en)]),
+    ...(location === undefined ? markTiles(recording) : [locationTile(location, shown.en)]),
     ...sides.map(sideTile),
   ];
   const hasEvents = captions.length > 0 || (recording?.events.length ?? 0) > 0;
@@ -98,6 +103,18 @@ function locationTile(location: SourceLocation, headline: string): Markup {
     markup`<p>${actionUnlessQuoted(location, headline).map((action) => `${action}. `)}${bilingual('span', texts.earlier, markup`class="soft"`)}</p>`,
     markup`</section>`,
   ]);
+}
+
+/** Says why the view opens at its line, if the recording has a reason. */
+function markTiles(recording: Recording | undefined): Markup[] {
+  const { at, reason } = recording?.mark ?? {};
+  if (at === undefined || reason === undefined) return [];
+  return [
+    joined([
+      markup`<section class="fail"><h2>${bilingual('span', texts.startAt)} ${at.file}:${at.line}</h2>`,
+      markup`<p>${reason}. ${bilingual('span', texts.suggestion, markup`class="soft"`)}</p></section>`,
+    ]),
+  ];
 }
 
 export function folded(summary: string, text: string): Markup {

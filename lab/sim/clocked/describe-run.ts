@@ -15,7 +15,8 @@ export function describeRun(run: ClockedRun): string[] {
   return [
     `${nodes} nodes start. Messages are lost unless a sentence mentions them.${compaction}`,
     ...describedActions(run).map(
-      (each) => `${clauseOf(each)}${acknowledgements(each)}${stalls(each)}${results(each)}.`,
+      (each) =>
+        `${clauseOf(each, delayedBefore(run, each))}${acknowledgements(each)}${stalls(each)}${results(each)}.`,
     ),
   ];
 }
@@ -30,6 +31,30 @@ export function describedActions({ scenario, performed }: ClockedRun): Performed
       : action.kind !== 'stall' ||
         (hasSucceeded && action.point === 'applyCh' && scenario.clerks === undefined),
   );
+}
+
+const releases = ({ action }: PerformedAction): boolean =>
+  ['release', 'converge', 'perform', 'read-back'].includes(action.kind);
+
+/** Names the messages that are still delayed when an action begins. */
+function delayedBefore({ performed }: ClockedRun, current: PerformedAction): string[] {
+  const earlier = performed.slice(0, performed.indexOf(current));
+  const names = earlier
+    .slice(earlier.findLastIndex(releases) + 1)
+    .flatMap(({ action, hasSucceeded, called, nodes }) => {
+      if (!('interference' in action) || action.interference?.how !== 'hold') return [];
+      if (action.kind !== 'call') return 'the delayed messages';
+      if (called === undefined || !hasSucceeded) return [];
+      return action.interference.what === 'requests'
+        ? `the delayed request of ${describeCall(called)} to ${listed(nodes)}`
+        : `the delayed response to ${describeCall(called)}`;
+    });
+  return [...new Set(names)];
+}
+
+function arrival(delayed: readonly string[]): string {
+  const isPlural = delayed.length > 1 || delayed.includes('the delayed messages');
+  return `${listed(delayed)} ${isPlural ? 'arrive' : 'arrives'}`.replace(/^t/, 'T');
 }
 
 function stalls({ stalled }: PerformedAction): string {
@@ -57,7 +82,11 @@ function keyList(keys: readonly string[]): string {
   return keys.length > 3 ? `${keys[0]} to ${keys.at(-1)}` : listed(keys);
 }
 
-function clauseOf({ action, hasSucceeded, term, keys, called, ...targets }: PerformedAction): string {
+function clauseOf(
+  { action, hasSucceeded, term, keys, called, ...targets }: PerformedAction,
+  delayed: readonly string[],
+): string {
+  const heals = delayed.length === 0 ? 'The network heals' : `${arrival(delayed)}. The network heals`;
   const node =
     targets.nodes.length > 1 ? `Each of ${listed(targets.nodes)}` : (targets.nodes[0] ?? 'No node');
   const peers = targets.peers.length > 0 ? listed(targets.peers) : 'no other node';
@@ -82,7 +111,7 @@ function clauseOf({ action, hasSucceeded, term, keys, called, ...targets }: Perf
     case 'restart':
       return `${node} restarts`;
     case 'release':
-      return 'The delayed messages arrive';
+      return arrival(delayed.length === 0 ? ['the delayed messages'] : delayed);
     case 'stall':
       return `${node} stops reading applyCh`;
     case 'resume':
@@ -96,11 +125,11 @@ function clauseOf({ action, hasSucceeded, term, keys, called, ...targets }: Perf
     case 'let':
       return `The scenario chooses ${action.name}`;
     case 'perform':
-      return `The network heals, and a client ${action.f}s ${action.key}`;
+      return `${heals}, and a client ${action.f}s ${action.key}`;
     case 'read-back':
-      return 'The network heals, and a client reads all keys';
+      return `${heals}, and a client reads all keys`;
     case 'converge':
-      return `The network heals${keys.length === 0 ? '' : `, and the leader gets ${keyList(keys)}`}`;
+      return `${heals}${keys.length === 0 ? '' : `, and the leader gets ${keyList(keys)}`}`;
     default:
       return 'The network heals';
   }

@@ -37,6 +37,8 @@ export interface ClockedRun extends EarlyEnd {
   readonly scenario: Scenario;
   /** The actions up to the end of the run. */
   readonly performed: readonly PerformedAction[];
+  /** The operations of the clerks, in the order in which they began. */
+  readonly calls: readonly ClerkCall[];
   /** Set if the run did not reach the scenario's state: why not. */
   readonly miss: string | undefined;
   /** What the nodes list in their status. */
@@ -93,6 +95,7 @@ export async function runClocked(
     ...cluster.ending(),
     scenario,
     performed,
+    calls: clerks?.history.calls ?? [],
     miss: missOf(performed, hasSnapshots(topicOf(scenario)) && !cluster.hasCompacted),
     features: cluster.features,
     hasCompacted: cluster.hasCompacted,

@@ -3,16 +3,18 @@ import type { Caused, Mark, RecordedEvent, Recording } from '../../formats/recor
 import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Harm } from '../clocked/harm.ts';
 import type { Deadlock } from '../../formats/recording/program-run.ts';
-import { sourcesOf } from '../../explain/marks/source-lines.ts';
+import { aliasedRequest } from '../../explain/marks/aliased-request.ts';
+import { recordedSources } from '../../explain/marks/source-lines.ts';
 import { locationOf } from '../../explain/marks/action.ts';
 
 type Found = { readonly event: RecordedEvent | undefined } & Pick<Mark, 'at' | 'position'>;
 
-export function markHarm(
-  events: readonly RecordedEvent[],
-  harm: Harm,
-  deadlock: Deadlock | undefined,
-): Mark | undefined {
+export function markHarm(recording: Recording, harm: Harm, deadlock: Deadlock | undefined): Mark | undefined {
+  const { events } = recording;
+  const aliased =
+    harm.kind === 'two-leaders' || harm.kind === 'no-progress' ? undefined : aliasedRequest(recording);
+  // A panic is easy to fix from its own line.
+  if (aliased !== undefined && harm.at === undefined) return aliased;
   const { node, atNs = Infinity } = deadlock ?? harm.witness ?? {};
   const own = events.filter((each) => (node ?? each.node) === each.node && each.atNs <= atNs);
   const started = own.findLastIndex(({ input }) => input.kind === 'start');
@@ -46,8 +48,9 @@ export function markedLine(recording: Recording | undefined): SourceLocation | u
   const { mark, events = [], sources = [] } = recording ?? {};
   const event = mark && events[mark.event];
   if (mark?.at === undefined || event === undefined) return undefined;
-  const files = sourcesOf(sources.map(({ file, text }) => ({ path: file, text })));
-  return locationOf({ at: mark.at, atNs: event.atNs, did: 'ran this line' }, event.node, files);
+  const files = recordedSources(sources);
+  const location = locationOf({ at: mark.at, atNs: event.atNs, did: 'ran this line' }, event.node, files);
+  return { ...location, action: mark.reason ?? location.action };
 }
 
 type Finder = (life: readonly RecordedEvent[], witness: NonNullable<Harm['witness']>) => Found;

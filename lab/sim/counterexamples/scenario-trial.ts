@@ -20,6 +20,7 @@ import { shrinkWorkMax, type Counterexample, type Trial } from './counterexample
 import { layerOf } from './layer.ts';
 import { similarScenarios } from './similar-scenarios.ts';
 import { markHarm } from './mark-harm.ts';
+import { markService } from './service-marks/mark-service.ts';
 
 type HarmfulRun = ClockedRun & { readonly harm: Harm };
 
@@ -104,7 +105,11 @@ function recordingOf(
 ): { readonly recording: Recording; readonly positions: number[] } {
   const { trace, harm } = run;
   const whole = buildRecording(simulator.sources ?? [], trace.events);
-  const mark = markHarm(whole.events, harm, trace.deadlocks[0]);
+  const { isRaftCode } = simulator;
+  const mark =
+    isRaftCode === undefined || harm.isInRaft === true
+      ? markHarm(whole, harm, trace.deadlocks[0])
+      : markService(whole, run, isRaftCode);
   const at = mark?.at ?? (location && { file: location.file, line: location.line });
   const recording = withMark(whole, mark && { ...mark, at });
   const kept = new Set(recording.events.map(({ input }) => input));
@@ -121,7 +126,9 @@ async function locate(
   replay: ClockedRun | undefined,
 ): Promise<SourceLocation | undefined> {
   const { scenario, harm } = run;
-  if (harm.kind !== 'crash' && run.trace.deadlocks.length === 0) return undefined;
+  // A service's lock may be held only because of another goroutine, which its mark finds.
+  const isDeadlock = run.trace.deadlocks.length > 0 && scenario.clerks === undefined;
+  if (harm.kind !== 'crash' && !isDeadlock) return undefined;
   const { trace } =
     harm.at === undefined ? (replay ?? (await simulator.runClocked(scenario, { recordsStacks: true }))) : run;
   const sources = sourcesOf(simulator.sources ?? []);

@@ -16,6 +16,7 @@ import type {
   ReachedLine,
   SentRequest,
   Stall,
+  WaitingGoroutine,
 } from '../../formats/recording/program-run.ts';
 import type { Usage, WorkBudget } from './limits.ts';
 import type { ActionOf } from '../../scenario/actions/action.ts';
@@ -81,6 +82,7 @@ export interface Observations {
   readonly reached: ReachedLine[];
   readonly crashes: Crash[];
   readonly deadlocks: Deadlock[];
+  readonly waiting: WaitingGoroutine[];
   readonly blockCounts: Uint32Array;
 }
 
@@ -99,6 +101,7 @@ export function noObservations(blocks: number): Observations {
     reached: [],
     crashes: [],
     deadlocks: [],
+    waiting: [],
   };
 }
 

@@ -181,9 +181,12 @@ export class GoObserver {
     this.#heldLocks = [];
     instance.call('reportLocks');
     const locks = this.#heldLocks.filter(({ sinceNs }) => sinceNs <= heldSinceNs);
-    if (locks.length === 0) return;
+    const keepsStacks = this.#context.recordsStacks === true && this.#program.service !== undefined;
+    if (locks.length === 0 && !keepsStacks) return;
     const { text, isComplete } = this.dump(instance);
     const stacks = this.#stacksIn(text);
+    if (keepsStacks)
+      for (const stack of stacks) this.#context.observed.waiting.push({ ...stack, node: this.#node });
     const waiting = stacks.filter(({ state, frames }) => state.includes('Mutex') && frames.length > 0);
     // Goroutines pile up behind a lock, so only the first one with each stack is kept.
     const waiters = [...Map.groupBy(waiting, ({ frames }) => JSON.stringify(frames)).values()].flatMap(

@@ -16,11 +16,14 @@ const writesSchema = z.array(
 );
 
 /** What the bridge adds to a message for its own use. */
-const bridgeFields = new Set(['gob', 'gobFrom', 'method', 'describeLog', 'ledTerm', 'clerk']);
+const bridgeFields = new Set(['gob', 'gobFrom', 'method', 'describeLog', 'ledTerm']);
 
 function messageIn(line: Uint8Array): Fields {
   const all = Object.entries((parseJson(Buffer.from(line).toString()) ?? {}) as Fields);
-  return Object.fromEntries(all.filter(([name]) => !bridgeFields.has(name)));
+  // Only a clerk's request has a number above 0.
+  return Object.fromEntries(
+    all.filter(([name, value]) => !bridgeFields.has(name) && (name !== 'clerk' || value !== 0)),
+  );
 }
 
 export class GoRecorder {

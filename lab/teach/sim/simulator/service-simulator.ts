@@ -23,7 +23,7 @@ export function serviceSimulator(
 ): ClockedSimulator {
   const { service, sources = [] } = program;
   if (service === undefined) throw new TypeError('this module has no service');
-  const isRaftCode = ({ file }: SourceLine): boolean => file.startsWith(`${service.raft}/`);
+  const isRaftCode = ({ file }: Pick<SourceLine, 'file'>): boolean => file.startsWith(`${service.raft}/`);
   // Of the Raft's places, only its sends stall, and they stand for applyCh. So a line means the same on another Raft.
   const places = new Map<Place, Place>();
   for (const site of program.sites)
@@ -33,6 +33,7 @@ export function serviceSimulator(
   const controls = new Map<Topic, Promise<ClockedSimulator | NoControl>>();
   const simulator: ClockedSimulator = {
     sources,
+    isRaftCode,
     toolchain: toolchainOf(program),
     onLabRaft(topic) {
       loaded ??= loadOnLabRaft?.() ?? Promise.resolve('');

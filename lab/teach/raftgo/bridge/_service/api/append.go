@@ -13,8 +13,10 @@ func RaftLabStart(ends []*labrpc.ClientEnd, me, maxRaftState int) (*raft.Persist
 	return persister, []interface{}{server, server.rf}
 }
 
-func RaftLabClerk(ends []*labrpc.ClientEnd) func(f, key, value string, version uint64) map[string]interface{} {
+// RaftLabClerk passes a new Clerk to watch, and returns a function that calls its methods.
+func RaftLabClerk(ends []*labrpc.ClientEnd, watch func(interface{})) func(f, key, value string, version uint64) map[string]interface{} {
 	clerk := MakeClerk(ends)
+	watch(clerk)
 	return func(f, key, value string, _ uint64) map[string]interface{} {
 		results := map[string]interface{}{}
 		switch f {

@@ -16,8 +16,10 @@ func RaftLabStart(ends []*labrpc.ClientEnd, me, maxRaftState int) (persister *te
 	return persister, receivers
 }
 
-func RaftLabClerk(ends []*labrpc.ClientEnd) func(f, key, value string, version uint64) map[string]interface{} {
+// RaftLabClerk passes a new Clerk to watch, and returns a function that calls its methods.
+func RaftLabClerk(ends []*labrpc.ClientEnd, watch func(interface{})) func(f, key, value string, version uint64) map[string]interface{} {
 	clerk := MakeClerk(tester.RaftLabClnt(ends))
+	watch(clerk)
 	return func(f, key, value string, version uint64) map[string]interface{} {
 		results := map[string]interface{}{}
 		if f == "get" {

@@ -2,8 +2,11 @@ package main
 
 import (
 	"encoding/json"
+	"reflect"
+	"strconv"
 	"time"
 
+	"bridge/host"
 	kv "bridge/service"
 )
 
@@ -21,8 +24,21 @@ func perform(text string) string {
 	}
 	if clerks[call.Clerk] == nil {
 		time.Sleep(time.Duration(call.Clerk) * time.Millisecond) // some clerks take the time for their ID
-		clerks[call.Clerk] = kv.RaftLabClerk(dialAll(call.Clerk))
+		clerks[call.Clerk] = kv.RaftLabClerk(dialAll(call.Clerk), func(clerk interface{}) { watchClerk(call.Clerk, clerk) })
 	}
 	results, _ := json.Marshal(clerks[call.Clerk](call.F, call.Key, call.Value, call.Version))
 	return string(results)
+}
+
+// watched has the fields that a recording shows for this process: each Clerk by its name.
+var watched = map[string]interface{}{}
+
+func watchClerk(number int, clerk interface{}) {
+	if !host.RecordsStacks {
+		return
+	}
+	recording.isBusy = true
+	watched["c"+strconv.Itoa(number)] = clerk
+	recording.isBusy = false
+	recordFields(reflect.ValueOf(watched))
 }

@@ -1,0 +1,140 @@
+/** Finds what keeps a clerk from its result: a blocked applier, the clerk's choice of servers, or a handler. */
+import type { SourceTrace, WaitingGoroutine } from '../../../formats/recording/program-run.ts';
+import { clerksId, describeCall } from '../../clocked/clerks/clerk-call.ts';
+import { isResult, retryLine } from './in-clerk.ts';
+import { matchingLine } from './in-handler.ts';
+import { readsApplyMsg, type CodeLine } from './service-code.ts';
+import { textOf, type ServiceRun, type Suspect, type TracedCall } from './service-run.ts';
+
+/** A clerk that tries the servers in turn reaches each of five within this many requests. */
+const recentAttempts = 6;
+
+/** @param server the leader, or the server that was found to be stuck */
+export function causeOfStall(
+  run: ServiceRun,
+  { waiting = [], deadlocks }: SourceTrace,
+  call: TracedCall | undefined,
+  server: string | undefined,
+): Suspect | undefined {
+  const nodes = [
+    ...new Set([server ?? [], call?.attempts.at(-1)?.server ?? [], waiting.map(({ node }) => node)].flat()),
+  ];
+  const stuck = nodes.flatMap((node) => {
+    const own = waiting.filter((each) => each.node === node);
+    return (
+      deadlockOn(
+        run,
+        deadlocks.filter((each) => each.node === node),
+      ) ??
+      stuckApplier(run, node, own) ??
+      []
+    );
+  });
+  return stuck[0] ?? (call && unserved(run, call, waiting, server));
+}
+
+/** Returns the last event in which a node ran a line, or else anything in its function. */
+function lastRun(run: ServiceRun, node: string, at: CodeLine, did: string): Suspect {
+  const last = (matches: (line: CodeLine) => boolean): number =>
+    run.events.findLastIndex((event) => event.node === node && run.code.own(event.lines).some(matches));
+  const events = [last((line) => line === at), last(({ owner }) => owner === at.owner)];
+  return {
+    event: events.find((event) => event >= 0) ?? run.events.findLastIndex((each) => each.node === node),
+    at,
+    did,
+  };
+}
+
+function deadlockOn(run: ServiceRun, deadlocks: SourceTrace['deadlocks']): Suspect | undefined {
+  const [found] = deadlocks.flatMap(({ node, holder, lockedAt }) => {
+    const [locked] = run.code.own([lockedAt]);
+    const [blocked] = typeof holder === 'object' ? run.code.own(holder.frames) : [];
+    // A goroutine that has gone back to its loop has forgotten to unlock.
+    const isIdle =
+      blocked === undefined ||
+      (/\brange\b|^select\b|apply/i.test(blocked.text) &&
+        typeof holder === 'object' &&
+        /receive|select/.test(holder.state) &&
+        blocked.owner.lines.some(({ text }) => readsApplyMsg.test(text)));
+    if (isIdle && locked !== undefined)
+      return lastRun(run, node, locked, 'took a lock, and never released it');
+    return blocked === undefined ? [] : lastRun(run, node, blocked, 'has been blocked here with a lock held');
+  });
+  return found;
+}
+
+function stuckApplier(
+  run: ServiceRun,
+  node: string,
+  waiting: readonly WaitingGoroutine[],
+): Suspect | undefined {
+  const { code } = run;
+  const isApplier = ({ owner }: CodeLine): boolean =>
+    owner.lines.some(({ text }) => readsApplyMsg.test(text));
+  const appliers = waiting.filter(({ frames }) => code.own(frames).some(isApplier));
+  const [sending] = code.own(appliers.find(({ state }) => state.startsWith('chan send'))?.frames ?? []);
+  if (sending !== undefined)
+    return lastRun(
+      run,
+      node,
+      sending,
+      'stopped applying entries, because nobody receives what it sends here',
+    );
+  const isRaftBlocked = waiting.some(
+    ({ state, frames }) =>
+      state.startsWith('chan send') && frames.length > 0 && code.own(frames).length === 0,
+  );
+  if (!isRaftBlocked) return undefined;
+  const [blocked] = code.own(appliers[0]?.frames ?? []);
+  if (blocked !== undefined) return lastRun(run, node, blocked, 'stopped applying entries here');
+  const event = run.events.findLastIndex(
+    (each) => each.node === node && code.own(each.lines).some(isApplier),
+  );
+  const ran = run.ran(node, event).filter(isApplier);
+  const at = ran.findLast(({ text }) => /^(?:return|break)\b/.test(text)) ?? ran.at(-1);
+  return at && { event, at, did: 'stopped reading applyCh' };
+}
+
+function unserved(
+  run: ServiceRun,
+  call: TracedCall,
+  waiting: readonly WaitingGoroutine[],
+  leader: string | undefined,
+): Suspect {
+  const { attempts } = call;
+  const last = attempts.at(-1);
+  const operation = describeCall(call);
+  const recent = attempts.slice(-recentAttempts);
+  // The clerks' time has passed as well, so a clerk that has not sent anything in its second half is waiting.
+  const nowNs = run.events.findLast(({ node }) => node === clerksId)?.atNs ?? 0;
+  const [beganNs = 0, sentNs = 0] = [call.began, last?.sent ?? call.began].map(
+    (event) => run.events[event]?.atNs,
+  );
+  const isQuiet = nowNs - sentNs > (nowNs - beganNs) / 2;
+  if (
+    last?.arrived !== undefined &&
+    last.answered === undefined &&
+    (isQuiet ||
+      (recent.every(({ server, answered }) => server !== leader || answered === undefined) &&
+        recent.some(({ server }) => server === leader)))
+  ) {
+    const handler = run.code.handlerOf(textOf(last.request.type));
+    const stacks = waiting
+      .filter(({ node }) => node === last.server)
+      .map(({ frames }) => run.code.own(frames));
+    const at =
+      stacks.find((frames) => frames.some(({ owner }) => owner === handler))?.[0] ?? matchingLine(run, last);
+    return { event: last.arrived, at, did: `got ${operation}, and has been waiting here ever since` };
+  }
+  const atLeader = recent.findLast(({ server, answered }) => server === leader && answered !== undefined);
+  if (isQuiet) return retryLine(run, call, 'has stopped sending requests');
+  if (atLeader?.answered === undefined)
+    return retryLine(run, call, `keeps retrying, but not at ${leader ?? 'the leader'}`);
+  if (isResult(atLeader))
+    return retryLine(run, call, `keeps retrying, although ${leader} has responded with a result`);
+  return {
+    event: atLeader.answered,
+    at: matchingLine(run, atLeader),
+    did: `leads, but refused ${operation} again`,
+  };
+}
