@@ -1,6 +1,6 @@
 import { knownCases } from '../conformance/cases/all-cases.ts';
 import { caseToJson, renderCaseList } from '../conformance/report/render-results.ts';
-import { expectedIn, handwrittenScenarios } from '../sim/counterexamples/handwritten.ts';
+import { expectedIn, handwrittenScenarios, limitScenarios } from '../sim/counterexamples/handwritten.ts';
 import { printLine } from './log-line.ts';
 import { checksNamed } from '../conformance/api/catalogue.ts';
 import { casesSelectedBy } from '../conformance/stages/case-suite.ts';
@@ -29,7 +29,11 @@ function casesOf(only: string): TestCase[] {
 }
 
 function listScenarios(json: boolean): number {
-  const listed = handwrittenScenarios.map(({ name, rules }) => ({ name, expected: expectedIn(name), rules }));
+  const listed = [...handwrittenScenarios, ...limitScenarios].map(({ name, rules }) => ({
+    name,
+    expected: expectedIn(name),
+    rules,
+  }));
   const width = Math.max(...listed.map(({ name }) => name.length));
   const lines = listed.map(({ name, expected }) => `${name.padEnd(width)}  ${expected}`);
   printLine(json ? JSON.stringify(listed, undefined, 2) : lines.join('\n'));

@@ -18,6 +18,8 @@ export function whyUnavailable(action: Action, { clocks, clerks }: Settings): st
 }
 
 function whyWrongClients(action: Action, clerks = 0): string | undefined {
+  if (action.kind === 'serve' && clerks === 0)
+    return 'this line needs a clerk; set "clerks 1" before the first action';
   if (action.kind === 'call')
     return action.clerk <= clerks
       ? undefined
@@ -50,6 +52,7 @@ function clocksFor(action: Action): Settings['clocks'] | 'either' {
     case 'release':
     case 'stall':
     case 'call':
+    case 'serve':
       return 'separate';
     case 'elect':
       return action.peers === undefined || action.peers === 'all' ? 'either' : 'separate';

@@ -36,6 +36,10 @@ export const stuckFollower = progress(
   'A follower can stay behind, and writes stop once a majority needs it.',
 );
 export const stuckClients = progress('Clients can wait indefinitely, although a majority is up.');
+export const growingState = progress('A server saves more than it may, so its disk can fill up.');
+export const unsureClients = progress(
+  'Clients cannot tell whether their writes took effect, although nothing failed.',
+);
 export const stuckChange = progress('A membership change or leadership transfer may never complete.');
 export const crashed = progress('The node exits, and the cluster stops if that happens to a majority.');
 export const stuck = progress(

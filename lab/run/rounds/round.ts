@@ -106,6 +106,7 @@ export class Round {
       case 'run-round-trips':
       case 'stall':
       case 'call':
+      case 'serve':
       case 'release':
         throw new RangeError(`${action.kind} needs separate clocks`);
       default:

@@ -99,4 +99,13 @@ function call(line: Line): CallAction {
   return { kind: 'call', clerk, ...begins, node: line.nodes(['hold', 'drop']), ...interferenceOf(line) };
 }
 
-export const clockVerbs = { elect, run, release: () => ({ kind: 'release' }) as const, stall, call };
+/** Only bounds the work of one line. The course's test of sizes has 800. */
+const operationsMax = 1_000;
+
+function serve(line: Line): { kind: 'serve'; count: number } {
+  const count = line.count(operationsMax);
+  line.oneOf(['operations', 'operation'], 'operations');
+  return { kind: 'serve', count };
+}
+
+export const clockVerbs = { elect, run, release: () => ({ kind: 'release' }) as const, stall, call, serve };

@@ -42,6 +42,7 @@ export class ClockedNetwork {
   readonly #held: ClockedMessage[] = [];
   /** The requests whose handlers have not returned. */
   readonly #handled = new Set<ClockedMessage>();
+  readonly #requestsAt = new Map<ClockedNode | undefined, number>();
 
   readonly #rules: Rules;
 
@@ -52,6 +53,11 @@ export class ClockedNetwork {
   /** The messages whose delivery is open. */
   get sent(): readonly ClockedMessage[] {
     return this.#sent;
+  }
+
+  /** The number of requests that have arrived at the node. */
+  requestsAt(callee: ClockedNode | undefined): number {
+    return this.#requestsAt.get(callee) ?? 0;
   }
 
   isHandling(callee: ClockedNode, caller: ClockedNode): boolean {
@@ -130,6 +136,7 @@ export class ClockedNetwork {
   #handle(request: ClockedMessage): void {
     const { caller, callee, line } = request;
     this.#handled.add(request);
+    this.#requestsAt.set(callee, this.requestsAt(callee) + 1);
     const startTimer = (): ScheduledEvent =>
       caller.clock.after(responseTimeoutMs * nsPerMs, () => {
         if (this.#rules.timesOut(request)) this.disconnect((each) => each === request);

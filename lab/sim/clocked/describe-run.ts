@@ -122,6 +122,8 @@ function clauseOf(
       return called !== undefined && hasSucceeded
         ? `${describeCall(called)} is sent to ${node}${describeLoss(action.interference)}`
         : `c${action.clerk} sends nothing to ${node}`;
+    case 'serve':
+      return `The network heals, and c1 puts and gets one key, in up to ${action.count} operations`;
     case 'let':
       return `The scenario chooses ${action.name}`;
     case 'perform':

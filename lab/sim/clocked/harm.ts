@@ -2,10 +2,12 @@
 import {
   crashed,
   divergence,
+  growingState,
   lostWrite,
   stuck,
   twoLeaders,
   type Impact,
+  unsureClients,
   wrongResult,
 } from '../../check/rules/impacts.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -19,6 +21,8 @@ export const impactOfHarm = {
   'not-linearizable': wrongResult,
   crash: crashed,
   'no-progress': stuck,
+  'too-large': growingState,
+  'needless-maybe': unsureClients,
 } satisfies Record<string, Impact>;
 
 export interface Harm {

@@ -11,6 +11,7 @@ import { Turn } from './turn.ts';
 import { waitFor, waitForLeader } from './waits.ts';
 import { callNode } from './clerks/call-node.ts';
 import { restartsNodes } from '../../scenario/fault-traits.ts';
+import { serveOperations } from './clerks/serve-operations.ts';
 import { serveClerks } from './clerks/serve-clerks.ts';
 
 /**
@@ -85,6 +86,8 @@ export class LineRunner {
           { nodes, peers },
           (node) => clerks !== undefined && callNode(cluster, clerks, node, action),
         );
+      case 'serve':
+        return clerks !== undefined && serveOperations(cluster, clerks, action.count);
       case 'send':
         return this.#onEach({ nodes, peers }, (node) => node.process.isUp && this.#send(node, action));
       case 'inject':

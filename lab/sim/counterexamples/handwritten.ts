@@ -163,6 +163,11 @@ function scenariosIn(table: Partial<typeof rulesByName>): HandwrittenScenario[] 
 
 export const handwrittenScenarios: readonly HandwrittenScenario[] = scenariosIn(rulesByName);
 export const raceScenarios: readonly HandwrittenScenario[] = scenariosIn(rulesOfRaces);
+/** The limits of the course's tester hold for one workload without faults, so nothing varies these. */
+export const limitScenarios: readonly HandwrittenScenario[] = scenariosIn({
+  kv: { 'without-faults': [] },
+  'kv-snapshots': { 'state-size': [] },
+});
 /** What episodes vary. */
 export const openings: readonly HandwrittenScenario[] = [
   ...handwrittenScenarios,

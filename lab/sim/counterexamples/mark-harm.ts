@@ -98,5 +98,7 @@ const finders: Readonly<Record<Harm['kind'], Finder>> = {
   },
   'lost-write': replyToRead,
   'not-linearizable': (life) => lastOutput(life, ({ kind }) => kind === 'reply'),
+  'needless-maybe': (life) => lastOutput(life, ({ kind }) => kind === 'reply'),
+  'too-large': (life) => ({ event: life.findLast(({ input }) => 'peer' in input) }),
   'no-progress': (life) => ({ event: life.findLast(({ input }) => 'peer' in input) }),
 };

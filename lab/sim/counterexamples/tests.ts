@@ -1,5 +1,11 @@
 /** The tests that look for counterexamples. The name of a test determines its run. */
-import { type HandwrittenScenario, handwrittenScenarios, openings, raceScenarios } from './handwritten.ts';
+import {
+  type HandwrittenScenario,
+  handwrittenScenarios,
+  limitScenarios,
+  openings,
+  raceScenarios,
+} from './handwritten.ts';
 import { type Topic, isServiceTopic, topics } from '../../scenario/topics.ts';
 import { builtInText } from '../../scenario/catalogue.ts';
 import { drawClockedEpisode } from '../../scenario/generate/separate-clocks/draw-clocked-episode.ts';
@@ -39,9 +45,11 @@ export function generatedNames(topic: Topic, kind: 'episode' | 'random' | 'searc
   return Array.from({ length: count }, (_, at) => `${topic}/${kind}-${at + 1}`);
 }
 
-export function scenarioNames(topic: Topic, episodes: number | undefined): string[] {
+export function scenarioNames(topic: Topic, episodes: number | undefined, hasLimits = true): string[] {
   return [
-    ...handwrittenScenarios.filter((each) => each.topic === topic).map(({ name }) => name),
+    ...[...handwrittenScenarios, ...(hasLimits ? limitScenarios : [])]
+      .filter((each) => each.topic === topic)
+      .map(({ name }) => name),
     ...(episodes === undefined
       ? generatedNames(topic, 'random', releasedScenarios[topic])
       : generatedNames(topic, 'episode', episodes)),
@@ -57,7 +65,7 @@ export function variationOf({ name, topic }: HandwrittenScenario, seed: number):
 }
 
 export function testNamed(name: string): CounterexampleTest | undefined {
-  const handwritten = handwrittenScenarios.find((each) => each.name === name);
+  const handwritten = [...handwrittenScenarios, ...limitScenarios].find((each) => each.name === name);
   if (handwritten !== undefined) return { kind: 'handwritten', ...handwritten };
   const [, stem, digits] = /^(.+[-/])([1-9]\d{0,8})$/.exec(name) ?? [];
   const [topic, seed] = [topicIn(name), Number(digits)];

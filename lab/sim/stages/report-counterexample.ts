@@ -43,6 +43,9 @@ const guarantees: Readonly<Record<Harm['kind'], string>> = {
   'different-commands': 'All nodes apply the same commands in the same order.',
   'lost-write': 'An acknowledged write is never lost.',
   'not-linearizable': 'Each operation takes effect once, at one moment between its call and its return.',
+  'too-large':
+    "As in the course, a Raft's state is at most 8 times maxraftstate, and a snapshot of one key at most 500 bytes. With maxraftstate -1, there is no snapshot.",
+  'needless-maybe': 'A Put returns ErrMaybe only if an earlier attempt may have taken effect.',
   crash: 'A node keeps running.',
   'no-progress': 'Once the faults end, a majority elects a leader, and all its nodes apply new commands.',
 };

@@ -17,7 +17,8 @@ import {
   ownFilesOf,
   textsOf,
 } from './overlay.ts';
-import { packageOf, testerCode, namesDeclaredIn, withoutComments } from './go-source.ts';
+import { packageOf, testerCode } from './go-source.ts';
+import { registrationsIn } from './gob-types.ts';
 import type { SourceFile } from '../../formats/source-location.ts';
 
 export async function serviceOverlayFor(
@@ -56,18 +57,12 @@ export async function serviceOverlayFor(
   return { overlay, program: importPath(course, program) };
 }
 
-/**
- * In the course's one process, a type stays registered with gob for restarted servers and for the clerks. Here each has
- * a new process, so it registers them all when it starts.
- */
 function registerTypesAtStart(overlay: Overlay, files: readonly SourceFile[]): void {
   const current = files.map(({ path, text }) => ({ path, text: overlay.get(path) ?? text }));
   for (const ofPackage of Map.groupBy(current, ({ path }) => dirname(path)).values()) {
-    const declared = textsOf(ofPackage).flatMap(namesDeclaredIn);
-    for (const { path, text } of ofPackage) {
-      const calls = [...withoutComments(text).matchAll(/\b(?:lab)?gob\.Register\(&?([\w.]+)\{\}\)/g)].flatMap(
-        ([call, type = '']) => (type.includes('.') || declared.includes(type) ? call : []),
-      );
+    const registrations = registrationsIn(textsOf(ofPackage));
+    for (const [at, { path, text }] of ofPackage.entries()) {
+      const calls = registrations[at] ?? [];
       if (calls.length > 0) overlay.set(path, `${text}\nfunc init() { ${calls.join('; ')} }\n`);
     }
   }

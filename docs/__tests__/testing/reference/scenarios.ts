@@ -8,7 +8,11 @@ import { allAbilities, type ScenarioSource } from '../../../../lab/formats/plan/
 import { stateScenarios } from '../../../../lab/formats/plan/generate/scenarios/states.ts';
 import { titleOf } from '../../../../lab/formats/plan/scenario/planned-scenario.ts';
 import { markdownTable, type MarkdownBlock } from '../../../../lab/legacy/measure/markdown-table.ts';
-import { expectedIn, handwrittenScenarios } from '../../../../lab/sim/counterexamples/handwritten.ts';
+import {
+  expectedIn,
+  handwrittenScenarios,
+  limitScenarios,
+} from '../../../../lab/sim/counterexamples/handwritten.ts';
 import { capitalized, code, linksTo, prose } from './text.ts';
 
 const nodes = 5;
@@ -38,7 +42,7 @@ export function scenariosPage(): MarkdownBlock[] {
     'The stage `scenarios` of [`verify`](verify.md) runs these in virtual time, where the lab controls every clock and message. They fail only on real harm, such as two leaders or a lost write. The last column names the rules whose violation can cause that harm. To run one, give its name to `verify --only`.',
     markdownTable(
       ['scenario', 'what every correct Raft does', 'rules'],
-      handwrittenScenarios.map(({ name, rules }) => [
+      [...handwrittenScenarios, ...limitScenarios].map(({ name, rules }) => [
         fileLink(name),
         prose(expectedIn(name)),
         linksTo('rules.md', rules),

@@ -30,6 +30,9 @@ export const clerksId = 'clerks';
 /** The key of the writes that only keep the log growing. No line can spell it. */
 export const backgroundKey = '(other)';
 
+/** The key of the line `serve`. Like that of the course's test of sizes, it has one byte. No line can spell it either. */
+export const servedKey = '*';
+
 const methods = { get: 'Get', put: 'Put', append: 'Append' };
 const valueLengthMax = 60;
 

@@ -80,8 +80,8 @@ export class ClerkHistory {
       const calls = this.#calls.filter(
         ({ input, call }) => input.key === last.input.key && call < last.return,
       );
-      if (this.#api === 'versioned' && last.input.f === 'put' && !putResults.has(last.result?.err))
-        return { harm: harmOf(last, 'which is no result of a Put') };
+      const why = this.#api === 'versioned' ? whyWrongError(last) : undefined;
+      if (why !== undefined) return { harm: harmOf(last, why) };
       const { verdict, reason = '' } = this.#check(calls, last.return);
       if (verdict === 'illegal') return { harm: harmOf(last, 'which no order of the operations explains') };
       if (verdict === 'undecided') return { unsupported: { reason, remedy: 'Use fewer clerks at a time.' } };
@@ -100,7 +100,9 @@ export class ClerkHistory {
             output: { value, version, result: putResults.get(err) ?? 'ok' },
             return: times.return,
           };
-      return { id, process: clerk, input, call: times.call, ...end };
+      // A Put that returns ErrNoKey has seen what a Get of a missing key sees.
+      const f = err === 'ErrNoKey' && times.return <= now ? 'get' : input.f;
+      return { id, process: clerk, input: { ...input, f }, call: times.call, ...end };
     });
     if (this.#api === 'append') return checkOperations(kv({ absent: '' }), operations);
     return checkOperations(
@@ -111,6 +113,19 @@ export class ClerkHistory {
       })),
     );
   }
+}
+
+/** The course's tester checks no error of a missing key, so any is accepted there. */
+function whyWrongError({
+  input,
+  result: { value = '', version = 0, err } = {},
+}: ClerkCall): string | undefined {
+  if (input.f === 'get')
+    return err === 'OK' || (value === '' && version === 0)
+      ? undefined
+      : 'but a Get that finds its key must return OK';
+  if (err === 'ErrNoKey' && input.version === 0) return 'but with version 0, a Put creates a missing key';
+  return putResults.has(err) ? undefined : 'which is no result of a Put';
 }
 
 function harmOf(call: ClerkCall, why: string): Harm {

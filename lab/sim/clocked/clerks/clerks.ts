@@ -1,5 +1,5 @@
 /** The student's clerks. They share one process that never restarts, and have a network of their own. */
-import { type ClerkCall, clerkResultSchema, describeCall } from './clerk-call.ts';
+import { type ClerkCall, clerkResultSchema, describeCall, servedKey } from './clerk-call.ts';
 import { ClerkHistory } from './clerk-history.ts';
 import type { ClerkOperation } from '../../../scenario/actions/clocks.ts';
 import type { Settings } from '../../../scenario/scenario.ts';
@@ -17,6 +17,8 @@ export class Clerks {
   readonly host: ClockedNode;
   /** How many the scenario can name. */
   readonly count: number;
+  /** False if `maxraftstate` is -1. */
+  readonly mayCompact: boolean;
   readonly history: ClerkHistory;
   readonly network: ClockedNetwork;
   /** What happens to each clerk's responses, if they are not delivered. */
@@ -34,6 +36,7 @@ export class Clerks {
   ) {
     this.host = host;
     this.count = clerks;
+    this.mayCompact = compactEvery < Infinity;
     this.history = new ClerkHistory(api);
     // As in the course, a call waits for its handler. But the course lets an isolated leader's handler block for ever.
     this.network = new ClockedNetwork({ isCut: () => false, timesOut: ({ callee }) => isolated.has(callee) });
@@ -56,7 +59,8 @@ export class Clerks {
   /** The clerk must have no pending call. */
   begin(clerk: number, operation: ClerkOperation): ClerkCall {
     const call = this.history.begin(clerk, operation);
-    const body = JSON.stringify({ clerk, ...call.input, key: operation.key + this.#padding });
+    const key = operation.key === servedKey ? servedKey : operation.key + this.#padding;
+    const body = JSON.stringify({ clerk, ...call.input, key });
     this.host.process.serve(
       { method: 'POST', path: describeCall(call), body, timeoutMs: Infinity },
       (reply) => {

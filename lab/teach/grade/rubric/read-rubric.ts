@@ -48,7 +48,9 @@ export async function readRubric(file: string): Promise<Rubric> {
     for (const item of part.items) items.push(await readItem(item, part, parsed.data, rest, dirname(file)));
     const { name, description = '', says = description, needs, judgedBy, points, search } = part;
     const scenarios = topics.flatMap((topic) =>
-      part.scenarios?.includes(topic) === true ? scenarioNames(topic, part.episodes) : [],
+      part.scenarios?.includes(topic) === true
+        ? scenarioNames(topic, part.episodes, part.limits === true)
+        : [],
     );
     read.push({
       name,

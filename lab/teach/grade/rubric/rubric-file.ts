@@ -152,6 +152,8 @@ const filePartSchema = z
     scenarios: z.array(z.enum(topics)).min(1).optional(),
     /** How many episodes each of those topics gets. With any, a proven violation also aims a further search. */
     episodes: z.int().min(0).max(500).optional(),
+    /** Adds the scenarios that check a key-value service against the limits of the course's tester. */
+    limits: z.boolean().optional(),
     ...descriptionFields,
     /** Features that a node must list in its status to be graded on this part of the rubric. */
     needs,
@@ -187,7 +189,7 @@ const filePartSchema = z
 
 /** A key-value service has only its own scenarios, and a Raft has all other tests. */
 function* misfitsOf(
-  { items, search, scenarios, episodes }: z.infer<typeof filePartSchema>,
+  { items, search, scenarios, episodes, limits }: z.infer<typeof filePartSchema>,
   isService: boolean,
 ): Generator<[field: string, problem: string]> {
   if (scenarios === undefined && (isService || episodes !== undefined)) yield ['scenarios', 'is missing'];
@@ -196,6 +198,7 @@ function* misfitsOf(
       'scenarios',
       `takes ${serviceTopics.join(' and ')} in a rubric with the field service, and the other topics without it`,
     ];
+  if (!isService && limits !== undefined) yield ['limits', 'needs a rubric with the field service'];
   if (!isService && items.length === 0) yield ['items', 'is missing'];
   if (isService && (items.length > 0 || search !== undefined))
     yield [search === undefined ? 'items' : 'search', 'cannot test a key-value service; remove it'];

@@ -12,10 +12,12 @@ parts:
     description: Every clerk is served, and its results are linearizable, despite retries, new leaders and restarts.
     scenarios: [kv]
     episodes: 60
+    limits: true
 
   - name: 4c
     points: 40
     description: The service compacts its log, and a snapshot contains all its state.
     scenarios: [kv-snapshots]
     episodes: 48
+    limits: true
     needs: [snapshot]

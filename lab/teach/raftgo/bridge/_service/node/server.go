@@ -17,12 +17,17 @@ import (
 
 type raftState interface{ GetState() (int, bool) }
 
+type persister interface {
+	ReadRaftState() []byte
+	ReadSnapshot() []byte
+}
+
 var (
 	me       = os.Getenv("RAFT_ID")
 	servers  = strings.Split(os.Getenv("RAFT_VOTERS"), ",")
 	services = labrpc.Services{}
 	raft     raftState
-	disk     interface{ ReadSnapshot() []byte }
+	disk     persister
 )
 
 func serve(string) {
@@ -52,8 +57,8 @@ func startServer(number int) {
 	if err != nil {
 		maxRaftState = -1
 	}
-	persister, receivers := kv.RaftLabStart(ends, number, maxRaftState)
-	disk, raft = persister, receivers[1].(raftState)
+	saved, receivers := kv.RaftLabStart(ends, number, maxRaftState)
+	disk, raft = saved, receivers[1].(raftState)
 	for _, receiver := range receivers {
 		value := reflect.ValueOf(receiver)
 		services[reflect.Indirect(value).Type().Name()] = value
@@ -74,13 +79,16 @@ func dialAll(clerk int) []*labrpc.ClientEnd {
 
 func servePeer(id int, text []byte) { services.Handle(id, text) }
 
-// serveClient reports a server's status, or has a clerk perform the operation in the body.
+// serveClient reports a server's status or the sizes of its saved data, or has a clerk perform the operation in the body.
 func serveClient(id int, text string) {
 	var response string
-	if raft != nil {
-		response = status()
-	} else {
+	switch {
+	case raft == nil:
 		response = perform(text[strings.Index(text, "\n\n"):])
+	case strings.Contains(text, "/sizes"):
+		response = fmt.Sprintf(`{"state":%d,"snapshot":%d}`, len(disk.ReadRaftState()), len(disk.ReadSnapshot()))
+	default:
+		response = status()
 	}
 	host.Emit(host.ClientResponse, id, []byte("200\napplication/json\n"+response))
 }
