@@ -3,7 +3,7 @@ import { runTest, type TestProgram } from '../../raftgo/go-test/run-test.ts';
 import { searchSeeds, type FailedSeeds, type Tally } from '../../raftgo/go-test/search-seeds.ts';
 import type { TestEnd } from '../../raftgo/go-test/test-output.ts';
 import { seedMax } from '../../../support/seed-max.ts';
-import { wasOverloaded } from '../../../support/overload.ts';
+import { isSpinning, wasOverloaded } from '../../../support/overload.ts';
 import { startLoadMeter } from '../../../stages/overload.ts';
 import { isObstacle, type TestPrograms } from './test-programs.ts';
 
@@ -74,14 +74,18 @@ export async function confirmInRealTime(
   });
   if (real === undefined) return unconfirmed(problem, 'it cannot be repeated in real time');
   using meter = startLoadMeter();
-  const end = await runTest(real, problem.test, 1, { ...programs.runOptions, signal });
+  let cpuMs = 0;
+  const onCpuMs = (used: number): void => void (cpuMs = used);
+  const end = await runTest(real, problem.test, 1, { ...programs.runOptions, signal, onCpuMs });
   if (end === undefined) return unconfirmed(problem, notRepeated);
   const repeated = 'when it was repeated in real time';
   const rerun = { ...problem, inRealTime: end.outcome };
   if (end.outcome !== 'failed')
     return unconfirmed(rerun, `it ${end.outcome === 'passed' ? 'passed' : 'had no result'} ${repeated}`);
   const load = meter.lap();
-  if (end.kind !== 'safety' && load.ms >= shortestWaitMs && wasOverloaded(load))
+  // Clerks that retry without a pause overload the machine themselves.
+  const isOwnLoad = end.kind === 'hang' && isSpinning(cpuMs, load.ms);
+  if (end.kind !== 'safety' && !isOwnLoad && load.ms >= shortestWaitMs && wasOverloaded(load))
     return unconfirmed({ ...problem, inRealTime: 'overloaded' }, `the machine was overloaded ${repeated}`);
   return { ...rerun, ...(problem.outcome !== 'failed' && end), control: `it also failed ${repeated}` };
 }
