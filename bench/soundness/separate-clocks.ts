@@ -28,7 +28,7 @@ async function checkMutants(): Promise<void> {
   let caught = 0;
   for (const mutant of mutantImplementations.keys()) {
     const simulator = referenceSimulator({ kind: 'reference', mutant });
-    for (const test of usualTests()) {
+    for (const test of usualTests().filter(({ kind }) => kind !== 'neighbours')) {
       const { harm } = await simulator.runClocked(scenarioOf(test));
       if (harm === undefined) continue;
       console.log(`${mutant}, ${test.name}, ${harm.kind}: ${harm.seen}`);

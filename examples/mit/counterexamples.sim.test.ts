@@ -16,6 +16,8 @@ import { testsNamed, usualTests } from '../../lab/sim/stages/select-tests.ts';
 import { harmfulSamples } from './harmful-samples.ts';
 import { writeSolution } from './write-solution.ts';
 import { aimedSearch } from '../../lab/sim/counterexamples/aimed-search.ts';
+import { chooseNeighbours } from '../../lab/sim/counterexamples/choose-neighbours.ts';
+import { allScenarios } from '../../lab/sim/counterexamples/handwritten.ts';
 import { raftTopics } from '../../lab/scenario/topics.ts';
 
 describeWithWasm()('a solution', () => {
@@ -103,6 +105,9 @@ describeWithWasm()('a solution', () => {
     ['snapshot-drops-suffix', 'snapshots/entries-after-snapshot', 'different-commands'],
     ['install-drops-suffix', 'snapshots/late-snapshot', 'different-commands'],
     ['rejects-below-snapshot', 'snapshots/follower-compacts-first', 'no-progress'],
+    ['term-goes-back', 'election/late-refusal/decides-6-n1-links', 'two-leaders'],
+    ['append-at-snapshot-end', 'snapshots/overwrite-after-snapshot/without-8', 'different-commands'],
+    ['second-send', 'snapshots/stalled-install/place-8-n3-send-2', 'crash'],
     ['skips-below-snapshot', 'snapshots/append-below-snapshot', 'different-commands'],
   ])('with the bug %s shows harm in %s: %s', async (sample, name, kind) => {
     const scenarios = testsNamed([name]).map(scenarioOf);
@@ -147,6 +152,34 @@ describeWithWasm()('a solution', () => {
     expect(outcomes).toMatchObject([
       { rule, outcome: 'failed', counterexample: { harm: { kind: 'different-commands' } } },
       { rule, outcome: 'skipped', isHarmShown: true },
+    ]);
+  });
+
+  const neighboursOf = (samples: string, name: string, hasStalls = true) =>
+    chooseNeighbours(
+      simulatorWith(samples),
+      allScenarios.filter((each) => each.name === name),
+      { count: 12, hasStalls },
+      new AbortController().signal,
+    ).then((tests) => tests.map((each) => each.name.slice(name.length + 1)));
+
+  test('gets the same neighbours each time, and a stall only at the places that it reaches', async () => {
+    const name = 'snapshots/stalled-install';
+    const [own, again] = [await neighboursOf('second-send', name), await neighboursOf('second-send', name)];
+    const places = (moves: string[]) => moves.filter((move) => move.startsWith('place')).toSorted();
+    expect(again).toEqual(own);
+    expect(places(own)).toEqual(['place-8-n3-send-1', 'place-8-n3-send-2']);
+    expect(places(await neighboursOf('', name))).toEqual(['place-8-n3-send-1']);
+    expect((await neighboursOf('', 'snapshots/late-snapshot', false)).join()).not.toContain('stall');
+  });
+
+  test.each([
+    ['term-goes-back', 'election/neighbours-12', 'election'],
+    ['second-send', 'snapshots/neighbours-6', 'snapshots'],
+  ])('with the bug %s fails %s, and needs the topic %s', async (sample, name, needs) => {
+    const outcomes = await outcomesOf(sample, testsNamed([name]));
+    expect(outcomes.filter((each) => each?.outcome === 'failed')).toMatchObject([
+      { counterexample: { needs } },
     ]);
   });
 

@@ -57,6 +57,11 @@ const changes: readonly Patch[] = [
       ),
       before('if args.Term < rf.currentTerm', 'compares-lengths', 'isCurrent = args.LastLogIndex >= last'),
       before('votes := 1', 'claims-current-term', 'args.LastLogTerm = rf.currentTerm'),
+      before(
+        'rf.followNewerTerm(reply.Term)',
+        'term-goes-back',
+        'if reply.Term > rf.currentTerm { rf.role, rf.currentTerm = follower, args.Term; rf.persist(); return }',
+      ),
       before('*votes++', 'small-election', '*votes += 1'),
     ],
   },
@@ -71,6 +76,11 @@ const changes: readonly Patch[] = [
         'reply.Success = true',
         'always-truncates',
         'if args.PrevLogIndex >= rf.commitIndex { rf.log = rf.log[:args.PrevLogIndex+1-rf.snapshotIndex] }',
+      ),
+      before(
+        'for i, entry :=',
+        'append-at-snapshot-end',
+        'if end := args.PrevLogIndex + len(args.Entries); end < rf.lastIndex() && rf.snapshotIndex >= max(1, args.PrevLogIndex) { return }',
       ),
       before('for i, entry :=', 'skips-below-snapshot', 'if args.PrevLogIndex < rf.snapshotIndex { return }'),
       before(

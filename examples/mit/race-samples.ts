@@ -6,7 +6,11 @@ export const raceSamples: readonly Patch[] = [
   {
     file: 'raft.go',
     changes: [
-      ['type role int', 'type role int\n\nvar isSending [9]bool'],
+      [
+        'type role int',
+        'type role int\n\nvar isSending [9]bool\nvar toService chan raftapi.ApplyMsg\n\ntype applyMsg = raftapi.ApplyMsg',
+      ],
+      before('go rf.applier(applyCh)', 'second-send', 'toService = applyCh'),
       before(
         'go rf.applier(applyCh)',
         'restores-vote-late',
@@ -50,6 +54,19 @@ export const raceSamples: readonly Patch[] = [
   },
   {
     file: 'snapshot.go',
-    changes: [before('rf.commitUpTo(args', 'install-clears-log', 'rf.log = rf.log[:1]')],
+    changes: [
+      before('rf.commitUpTo(args', 'install-clears-log', 'rf.log = rf.log[:1]'),
+      // Entries can overtake the snapshot, but the handler's first send is a harmless one.
+      before(
+        'rf.commitUpTo(args',
+        'second-send',
+        `signal := make(chan bool, 1)
+signal <- true
+rf.lastApplied, rf.commitIndex = rf.snapshotIndex, rf.snapshotIndex
+rf.mu.Unlock()
+toService <- applyMsg{SnapshotValid: true, Snapshot: args.Data, SnapshotIndex: args.LastIncludedIndex, SnapshotTerm: args.LastIncludedTerm}
+rf.mu.Lock()`,
+      ),
+    ],
   },
 ];

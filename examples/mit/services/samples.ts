@@ -24,6 +24,11 @@ export const serviceSamples = {
       file: 'server.go',
       changes: [
         before('reply.Value = found', 'matches-index', 'reply.IsDone = true'),
+        before(
+          'reply.Value = found',
+          'trusts-if-leading',
+          '_, leads = kv.rf.GetState(); reply.IsDone = leads',
+        ),
         before('reply.Value = found', 'matches-sequence', 'reply.IsDone = found.op.Sequence == op.Sequence'),
         before(
           'reply.Value = found',
@@ -55,6 +60,11 @@ export const serviceSamples = {
           'if op.Sequence >',
           'remembers-one-request',
           'if op.Sequence != kv.state.Latest[op.Clerk] { kv.state.Latest[op.Clerk] = 0 }',
+        ),
+        before(
+          'if op.Sequence >',
+          'repeats-empty-get',
+          'if waiter := kv.waiters[index]; waiter != nil && op.Sequence <= kv.state.Latest[op.Clerk] { waiter <- result{op, ""}; delete(kv.waiters, index) }',
         ),
         before('kv.restore(message', 'locks-twice', 'kv.mu.Lock()'),
         [
@@ -111,16 +121,33 @@ kv.mu.Lock() }`,
           'put-finds-no-key',
           'if reply.Err == rpc.ErrVersion && !isRetry { return rpc.ErrNoKey }',
         ),
+        // Two more ways to take a retry for a first attempt.
+        ['tried := map', 'attempts, losses := 0, 0\ntried := map'],
+        ['time.Sleep(20', 'attempts++; if reply.Err == "" { losses++ }\ntime.Sleep(20'],
+        before('if ck.clnt.Call(', 'sure-after-refusal', 'isRetry = losses > 0'),
+        before('if ck.clnt.Call(', 'counts-to-three', 'isRetry = attempts%3 != 0'),
       ],
     },
     {
       file: 'server.go',
-      changes: [before('switch {', 'creates-any-version', 'if !exists { request.Version = 0 }')],
+      changes: [
+        before('switch {', 'creates-any-version', 'if !exists { request.Version = 0 }'),
+        [
+          'func StartKVServer',
+          'func (r Request) ID() (id int64) { for _, c := range r.Value { id = 131*id + int64(c) }; return }\n\nfunc StartKVServer',
+        ],
+      ],
     },
     {
       file: 'rsm/rsm.go',
       changes: [
         before('rsm.addWaiter(op.ID', 'counts-ids', 'counter++; op.ID = counter'),
+        // All attempts of a Put have one ID, so a retry can get the result of the first.
+        before(
+          'rsm.addWaiter(op.ID',
+          'shares-id',
+          'if id := request.(interface{ ID() int64 }).ID(); id != 0 { op.ID = id }',
+        ),
         before('rsm.addWaiter(op.ID', 'time-as-id', 'op.ID = time.Now().UnixNano()'),
         ['rsm.addWaiter(op.ID, applied)', 'if !has("registers-late") { rsm.addWaiter(op.ID, applied) }'],
         before('for current :=', 'registers-late', 'rsm.addWaiter(op.ID, applied)'),

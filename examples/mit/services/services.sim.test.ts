@@ -3,11 +3,7 @@ import { beforeAll, expect, test } from '@jest/globals';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { featuresOf } from '../../../lab/sim/counterexamples/features.ts';
-import {
-  scenarioOf,
-  type CounterexampleTest,
-  scenarioNames,
-} from '../../../lab/sim/counterexamples/tests.ts';
+import { scenarioOf, type NamedTest, scenarioNames } from '../../../lab/sim/counterexamples/tests.ts';
 import { writeService } from './write-service.ts';
 import { type GoProgram, loadGoProgram } from '../../../lab/teach/sim/go/go-program.ts';
 import { type ServiceCourse, serviceAt } from '../../../lab/teach/raftgo/service-folder.ts';
@@ -35,6 +31,10 @@ const labs = {
       ['renumbers-retries', 'kv/lost-response', wrong],
       ['appends-in-two-entries', 'kv/concurrent-clerks', wrong],
       ['remembers-one-request', 'kv/late-duplicate', wrong],
+      ['get-rolls-back', 'kv/late-duplicate/without-10', wrong],
+      ['repeats-empty-get', 'kv/lost-read', wrong],
+      ['trusts-if-leading', 'kv/reelected-waiter', wrong],
+      ['snapshot-in-goroutine', 'kv-snapshots/restart-while-saving', wrong],
       ['reads-locally', 'kv/deposed-leader', wrong],
       ['forgets-retries', 'kv-snapshots/retry-after-restart', wrong],
       ['stays-with-leader', 'kv/isolated-leader', stuck],
@@ -52,6 +52,9 @@ const labs = {
       ['creates-any-version', 'kv/wrong-version', wrong],
       ['retries-by-server', 'kv/retry-at-new-leader', wrong],
       ['never-maybe', 'kv/lost-response', wrong],
+      ['sure-after-refusal', 'kv/inherited-write', wrong],
+      ['counts-to-three', 'kv/repeated-loss', wrong],
+      ['retries-by-server shares-id', 'kv/retry-at-new-leader/bystander-5', wrong],
       ['ignores-installs', 'kv-snapshots/leader-after-install', wrong],
       ['stays-with-leader', 'kv/dead-leader', stuck],
       ['get-finds-no-key', 'kv/one-clerk', wrong],
@@ -142,7 +145,7 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
     const simulatorWith = (SAMPLES: string) =>
       serviceSimulator({ ...own, env: { SAMPLES } }, () => Promise.resolve({ ...control, env: { SAMPLES } }));
 
-    async function outcomesOf(samples: string, tests: CounterexampleTest[]) {
+    async function outcomesOf(samples: string, tests: NamedTest[]) {
       const outcomes = [];
       for await (const each of findCounterexamples(
         simulatorWith(samples),

@@ -21,17 +21,31 @@ export interface Variation<Of extends Varied> extends Move {
 /** Races need the stalled goroutine or the late message to be overtaken by little else. */
 const endingDistances = [0, 1, 1, 2, 3, 5, 8];
 
+/** What replaces a line. */
+export interface Rewriting {
+  readonly lines: readonly string[];
+  readonly ending?: string | undefined;
+  /** How many of the following lines precede the ending. The last line stays the last. */
+  readonly distance?: number | undefined;
+}
+
+export function rewriteAt(lines: string[], at: number, { ending, distance = 0, ...own }: Rewriting): void {
+  if (ending !== undefined) lines.splice(Math.min(at + 1 + distance, lines.length - 1), 0, ending);
+  lines.splice(at, 1, ...own.lines);
+}
+
 /** Rewrites one of the lines that match, if there is any. */
 export function vary<Of extends Varied>(draft: Of, move: Variation<Of>): void {
   const { random, lines } = draft;
   const { matches, ending, endsBefore } = move;
   const matching = [...lines.entries()].filter(([, line]) => matches.test(line));
   for (const [at, line] of random.sample(matching, 1)) {
-    if (ending !== undefined) {
-      const next = lines.findIndex((later, position) => position > at && endsBefore?.test(later) === true);
-      const soon = (): number => Math.min(at + 1 + random.pick(endingDistances), lines.length - 1);
-      lines.splice(next === -1 ? (endsBefore === undefined ? soon() : lines.length) : next, 0, ending);
+    const endsSoon = ending !== undefined && endsBefore === undefined;
+    if (ending !== undefined && endsBefore !== undefined) {
+      const next = lines.findIndex((later, position) => position > at && endsBefore.test(later));
+      lines.splice(next === -1 ? lines.length : next, 0, ending);
     }
-    lines.splice(at, 1, ...move.rewrite(line, draft));
+    const soon = endsSoon && { ending, distance: random.pick(endingDistances) };
+    rewriteAt(lines, at, { ...soon, lines: move.rewrite(line, draft) });
   }
 }

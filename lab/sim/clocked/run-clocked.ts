@@ -26,6 +26,8 @@ export interface PerformedAction {
   readonly acknowledged: readonly string[];
   /** Where goroutines were held. */
   readonly stalled: readonly (Place & { readonly node: NodeId })[];
+  /** Where the goroutines of each node could have been held. */
+  readonly reached: ReadonlyMap<NodeId, readonly Place[]>;
   /** The operation for which the line's clerk has called, and the operations that have returned. */
   readonly called: ClerkCall | undefined;
   readonly returned: readonly ClerkCall[];
@@ -64,6 +66,7 @@ export async function runClocked(
   using cluster = new ClockedCluster(program, scenario, options);
   const { nodes, processes, writes, clerks } = cluster;
   for (const node of processes) await cluster.start(node);
+  for (const { stalls } of nodes) stalls.takeReached();
   const runner = new LineRunner(cluster);
   const performed: PerformedAction[] = [];
   for (const action of scenario.actions) {
@@ -80,6 +83,7 @@ export async function runClocked(
         action.kind === 'stall'
           ? []
           : nodes.flatMap(({ id, stalls }) => stalls.disarm().map((place) => ({ ...place, node: id }))),
+      reached: new Map(nodes.map(({ id, stalls }) => [id, stalls.takeReached()])),
       called: action.kind === 'call' ? clerks?.history.latestOf(action.clerk) : undefined,
       returned: clerks?.history.takeReturned() ?? [],
       nodes: targets.nodes.map(({ id }) => id),

@@ -9,6 +9,7 @@ export class Stalls {
   isHolding = false;
   #armed: { readonly line: ActionOf<'stall'>; readonly reached: Set<Place> }[] = [];
   readonly #held = new Set<Place>();
+  readonly #reached = new Set<Place>();
 
   arm(line: ActionOf<'stall'>): void {
     this.#armed.push({ line, reached: new Set() });
@@ -22,9 +23,18 @@ export class Stalls {
     return held;
   }
 
+  /** Returns the places at which it could have held a goroutine since the last call, in the order of a stall's numbers. */
+  takeReached(): Place[] {
+    const reached = [...this.#reached];
+    this.#reached.clear();
+    return reached;
+  }
+
   holds(place: Place): boolean {
+    if (this.isSuspended) return false;
+    this.#reached.add(place);
     for (const { line, reached } of this.#armed) {
-      if (this.isSuspended || line.point !== place.kind) continue;
+      if (line.point !== place.kind) continue;
       reached.add(place);
       if (line.ordinal !== undefined && [...reached][line.ordinal - 1] !== place) continue;
       this.#held.add(place);

@@ -4,11 +4,12 @@ import { countOf } from '../../support/count-of.ts';
 import type { ClockedSimulator } from '../simulator/simulator.ts';
 import type { Trial } from './counterexample.ts';
 import { type CounterexampleTest, variationOf } from './tests.ts';
-import { type HandwrittenScenario, openings } from './handwritten.ts';
+import { type HandwrittenScenario, allScenarios, openings } from './handwritten.ts';
 import { type Harm, impactOfHarm } from '../clocked/harm.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { type Topic, isAfter } from '../../scenario/topics.ts';
 import { resultOfHarm, trialOf, type CounterexampleResult } from './find-counterexamples.ts';
+import { chooseNeighbours } from './choose-neighbours.ts';
 import { searchLoop } from '../../search/search-loop.ts';
 
 /** A counterexample that an earlier stage has found. */
@@ -22,6 +23,8 @@ export interface Aim {
   /** What the node implements. */
   readonly topics: readonly Topic[];
   readonly earlier: readonly EarlierHarm[];
+  /** Whether the second steps and the other neighbours of the rule's scenarios follow its episodes. */
+  readonly hasNeighbours?: boolean;
 }
 
 /** The rule is violated, so the result is never a pass. It is skipped unless a scenario shows a new kind of harm. */
@@ -33,17 +36,17 @@ export type AimedResult = CounterexampleResult & {
 };
 
 /** For each rule. An ordinary solution reaches both limits at about the same time. */
-const [runsMax, workMax] = [40, 2.5e8];
+const limits = { episodes: { runs: 40, work: 2.5e8 }, neighbours: { runs: 160, work: 1e9 } };
 
 export async function* aimedSearch(
   simulator: ClockedSimulator,
-  { rules, topics, earlier }: Aim,
+  { rules, topics, earlier, hasNeighbours = false }: Aim,
   signal: AbortSignal,
 ): AsyncGenerator<AimedResult> {
   const found = [...earlier];
   for (const rule of rules) {
-    const scenarios = openings.filter((each) => each.rules.includes(rule) && topics.includes(each.topic));
-    const ended = await searchAmong(simulator, rule, scenarios, found, signal);
+    const scenarios = allScenarios.filter((each) => each.rules.includes(rule) && topics.includes(each.topic));
+    const ended = await resultOf(rule, trialsOf(simulator, scenarios, hasNeighbours, signal), found);
     if (signal.aborted) return;
     if (ended.outcome === 'failed')
       found.push({ harm: ended.counterexample.harm.kind, needs: ended.counterexample.needs });
@@ -51,22 +54,40 @@ export async function* aimedSearch(
   }
 }
 
-async function searchAmong(
+interface Tried {
+  readonly test: CounterexampleTest;
+  readonly trial: Trial;
+}
+
+async function* trialsOf(
   simulator: ClockedSimulator,
-  rule: RaftRuleName,
   scenarios: readonly HandwrittenScenario[],
-  found: readonly EarlierHarm[],
+  hasNeighbours: boolean,
   signal: AbortSignal,
-): Promise<AimedResult> {
-  const tests = Array.from({ length: runsMax }, (_, at) => scenarios.map((each) => variationOf(each, at + 1)))
-    .flat()
-    .slice(0, runsMax);
-  const trials = searchLoop(
-    tests,
-    async (test) => ({ test, trial: await trialOf(simulator, test, signal) }),
-    { signal, workMax, workOf: ({ trial }) => trial.work },
+): AsyncGenerator<Tried> {
+  const run = (tests: readonly CounterexampleTest[], workMax: number): AsyncGenerator<Tried> =>
+    searchLoop(tests, async (test) => ({ test, trial: await trialOf(simulator, test, signal) }), {
+      signal,
+      workMax,
+      workOf: ({ trial }) => trial.work,
+    });
+  const { episodes, neighbours } = limits;
+  const varied = scenarios.filter((each) => openings.includes(each));
+  const seeds = Array.from({ length: episodes.runs }, (_, at) =>
+    varied.map((each) => variationOf(each, at + 1)),
   );
-  let worst: { readonly test: CounterexampleTest; readonly trial: Trial; readonly harm: Harm } | undefined;
+  yield* run(seeds.flat().slice(0, episodes.runs), episodes.work);
+  if (!hasNeighbours) return;
+  const options = { count: neighbours.runs, hasStalls: true, isAimed: true };
+  yield* run(await chooseNeighbours(simulator, scenarios, options, signal), neighbours.work);
+}
+
+async function resultOf(
+  rule: RaftRuleName,
+  trials: AsyncIterable<Tried>,
+  found: readonly EarlierHarm[],
+): Promise<AimedResult> {
+  let worst: (Tried & { readonly harm: Harm }) | undefined;
   let runs = 0;
   for await (const { test, trial } of trials) {
     const { harm, limit, unsupported } = trial;

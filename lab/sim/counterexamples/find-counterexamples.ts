@@ -9,7 +9,9 @@ import { nextTurn } from '../world/virtual-time.ts';
 import type { Counterexample, HarmOfTopic, Trial } from './counterexample.ts';
 import { scenarioTrial } from './scenario-trial.ts';
 import { searchTrial } from './search-trial.ts';
-import { scenarioOf, type CounterexampleTest } from './tests.ts';
+import { scenarioOf, type CounterexampleTest, type NamedTest } from './tests.ts';
+import { chooseNeighbours } from './choose-neighbours.ts';
+import { allScenarios } from './handwritten.ts';
 import { layerOf, isOfRaft } from './layer.ts';
 import { withBlame } from './service-blame.ts';
 
@@ -21,7 +23,7 @@ export type CounterexampleResult =
  * The tests of one kind in one topic share a budget, to which each adds this much work. An ordinary solution needs
  * 5 million for a handwritten scenario.
  */
-const workPerTest = { handwritten: 1.5e8, episode: 1.5e7, random: 5e7, search: 1.5e8 };
+const workPerTest = { handwritten: 1.5e8, episode: 1.5e7, neighbour: 1.5e7, random: 5e7, search: 1.5e8 };
 
 const lessWork = 'Look for a loop that polls or retries without a pause.';
 const overBudget: Skip = { reason: 'earlier tests have used up the budget of work', remedy: lessWork };
@@ -33,11 +35,13 @@ const overBudget: Skip = { reason: 'earlier tests have used up the budget of wor
  */
 export async function* findCounterexamples(
   simulator: ClockedSimulator,
-  tests: readonly CounterexampleTest[],
+  tests: readonly NamedTest[],
   signal: AbortSignal,
 ): AsyncGenerator<readonly [CounterexampleTest, CounterexampleResult | undefined]> {
   const found: HarmOfTopic[] = [];
-  for (const group of Map.groupBy(tests, ({ topic, kind }) => `${topic} ${kind}`).values()) {
+  const harmful = new Set<string>();
+  for (const named of Map.groupBy(tests, ({ topic, kind }) => `${topic} ${kind}`).values()) {
+    const group = await runsOf(simulator, named, harmful, signal);
     const trials = searchLoop(
       group,
       async (test) => ({ test, trial: await trialOf(simulator, test, signal) }),
@@ -51,12 +55,32 @@ export async function* findCounterexamples(
       if (signal.aborted) return;
       simulator.requireWithinLimits?.(trial.limit, test.name);
       tried += 1;
+      if (trial.harm !== undefined) harmful.add(test.name);
       yield [test, await resultOf(simulator, test, trial, found)];
     }
-    // The budget is what ends a search, so the episodes after it are no gap.
+    // The budget is what ends a search, so the variations after it are no gap.
     for (const test of group.slice(tried))
-      if (test.kind !== 'episode') yield [test, skippedCheck(test.name, 'no-evidence', overBudget)];
+      if (!isVariation(test)) yield [test, skippedCheck(test.name, 'no-evidence', overBudget)];
   }
+}
+
+const isVariation = ({ kind }: CounterexampleTest): boolean => kind === 'episode' || kind === 'neighbour';
+
+/** @param harmful the names of the tests that have shown harm. Most of their neighbours would only repeat it. */
+async function runsOf(
+  simulator: ClockedSimulator,
+  tests: readonly NamedTest[],
+  harmful: ReadonlySet<string>,
+  signal: AbortSignal,
+): Promise<CounterexampleTest[]> {
+  const runs: CounterexampleTest[] = [];
+  for (const test of tests) {
+    const openings = allScenarios.filter(({ name, topic }) => topic === test.topic && !harmful.has(name));
+    runs.push(
+      ...(test.kind === 'neighbours' ? await chooseNeighbours(simulator, openings, test, signal) : [test]),
+    );
+  }
+  return runs;
 }
 
 /** @param found the harm that earlier tests have shown. A new counterexample is added. */
@@ -67,9 +91,9 @@ async function resultOf(
   found: HarmOfTopic[],
 ): Promise<CounterexampleResult | undefined> {
   const { harm } = trial;
-  // An episode has no state that it must reach.
+  // A variation has no state that it must reach.
   if (harm === undefined)
-    return resultWithoutHarm(test.name, test.kind === 'episode' ? { ...trial, miss: undefined } : trial);
+    return resultWithoutHarm(test.name, isVariation(test) ? { ...trial, miss: undefined } : trial);
   // A generated run can need a restart or a snapshot by chance, so a known bug could otherwise cap every later part.
   const same =
     test.kind === 'handwritten'

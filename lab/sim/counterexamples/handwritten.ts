@@ -155,6 +155,22 @@ const rulesOfFollowUps: Partial<typeof rulesByName> = {
   },
 };
 
+/** Only the search among neighbours runs these, so a rubric without it keeps its tests. */
+const rulesOfSituations: Partial<typeof rulesByName> = {
+  election: { 'late-refusal': ['terms-grow', 'one-vote-a-term', 'steps-down'] },
+  replication: { 'late-refusal': ['terms-grow', 'steps-down'] },
+  kv: {
+    'inherited-write': [],
+    'repeated-loss': [],
+    'lost-read': [],
+    'slow-commit': [],
+    'late-read': [],
+    'reelected-waiter': [],
+    'used-clerks': [],
+  },
+  'kv-snapshots': { 'restart-while-saving': [], 'read-after-install': [], 'second-snapshot': [] },
+};
+
 function scenariosIn(table: Partial<typeof rulesByName>): HandwrittenScenario[] {
   return topics.flatMap((topic) =>
     Object.entries(table[topic] ?? {}).map(([name, rules]) => ({ name: `${topic}/${name}`, topic, rules })),
@@ -174,6 +190,10 @@ export const openings: readonly HandwrittenScenario[] = [
   ...raceScenarios,
   ...scenariosIn(rulesOfFollowUps),
 ];
+
+export const situations: readonly HandwrittenScenario[] = scenariosIn(rulesOfSituations);
+/** What has neighbours. */
+export const allScenarios: readonly HandwrittenScenario[] = [...situations, ...openings];
 
 /** Returns what every correct Raft does in the scenario, which is the first comment of its file. */
 export function expectedIn(name: string): string {

@@ -3,14 +3,14 @@ import { expect, test } from '@jest/globals';
 import { builtInText } from '../../scenario/catalogue.ts';
 import { parseScenario } from '../../scenario/parse-scenario.ts';
 import { referenceSimulator } from '../simulator/reference-simulator.ts';
-import { openings } from './handwritten.ts';
+import { allScenarios } from './handwritten.ts';
 import { seedsPerCycle, variantRuns } from './testdata/reference-runs.ts';
 import { isServiceTopic } from '../../scenario/topics.ts';
 
 const run = (name: string, node: { mutant?: string } = {}) =>
   referenceSimulator({ kind: 'reference', ...node }).runClocked(parseScenario(builtInText(name)));
 
-test.each(openings.filter(({ topic }) => !isServiceTopic(topic)))(
+test.each(allScenarios.filter(({ topic }) => !isServiceTopic(topic)))(
   'the reference node reaches the state of $name without harm',
   async ({ name }) => {
     const { harm, limit, miss } = await run(name);

@@ -1,7 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { raftRules } from '../../check/rules/rules.ts';
 import { isAfter, topicOf, topics, isServiceTopic } from '../../scenario/topics.ts';
-import { handwrittenScenarios } from './handwritten.ts';
+import { allScenarios, handwrittenScenarios } from './handwritten.ts';
+import { builtInText } from '../../scenario/catalogue.ts';
+import { listNeighbours } from '../../scenario/generate/separate-clocks/list-neighbours.ts';
 import { scenarioOf, testNamed, generatedNames } from './tests.ts';
 import { stallPoints } from '../../scenario/actions/clocks.ts';
 
@@ -38,6 +40,47 @@ test.each(topics)(
   },
 );
 
+test.each(topics)('the neighbours of %s have names of their own, and need no later topic', (topic) => {
+  for (const { name } of allScenarios.filter((each) => each.topic === topic)) {
+    const all = listNeighbours(topic, { name, text: builtInText(name) });
+    expect(new Set(all.map((each) => each.name)).size).toBe(all.length);
+    const ofEachMove = [...new Map(all.map((each) => [each.move, each.scenario])).values()];
+    expect(ofEachMove.filter((scenario) => isAfter(topicOf(scenario()), topic))).toEqual([]);
+  }
+});
+
+function linesOf(name: string): string[] {
+  return [testNamed(name) ?? []]
+    .flat()
+    .flatMap((each) => scenarioOf(each).actions.map(({ text }) => text.replace('try ', '')));
+}
+
+test.each([
+  ['without-call-3', ['converge'], 'call c1 again at n1'],
+  [
+    'late-request-3',
+    ['call c1 again at n1', 'call c1 again at n1', 'release', 'converge'],
+    'call c1 append x at n1, hold requests',
+  ],
+  [
+    'stall-3-n2-lock-2',
+    ['call c1 append x at n1', 'call c1 again at n1', 'resume', 'converge'],
+    'stall n2 at lock 2',
+  ],
+])('the name kv/retry-before-commit/%s says what changes', (move, later, first) => {
+  expect(linesOf(`kv/retry-before-commit/${move}`).slice(2)).toEqual([first, ...later]);
+});
+
+test('a second step joins a node with those that have heard least', () => {
+  expect(linesOf('replication/late-refusal/decides-8-n2-links').slice(-5)).toEqual([
+    'release',
+    'elect n4 with n2 n5',
+    'send 1 write to n4',
+    'run n4 with n2 n5 until commits',
+    'converge',
+  ]);
+});
+
 test.each([
   'election/search-1',
   'reads/random-1',
@@ -45,6 +88,9 @@ test.each([
   'election/',
   'kv/search-1',
   'election/failover/0',
+  'election/failover/without-99',
+  'election/failover/bystander-1',
+  'kv/neighbours-0',
 ])('%s names no test', (name) => {
   expect(testNamed(name)).toBeUndefined();
 });

@@ -1,10 +1,13 @@
 /** The tests that look for counterexamples. The name of a test determines its run. */
+import { type Neighbour, listNeighbours } from '../../scenario/generate/separate-clocks/list-neighbours.ts';
 import {
   type HandwrittenScenario,
+  allScenarios,
   handwrittenScenarios,
   limitScenarios,
   openings,
   raceScenarios,
+  situations,
 } from './handwritten.ts';
 import { type Topic, isServiceTopic, topics } from '../../scenario/topics.ts';
 import { builtInText } from '../../scenario/catalogue.ts';
@@ -21,7 +24,27 @@ export type CounterexampleTest =
       readonly seed: number;
       /** The name of the scenario that an episode varies. */
       readonly opening?: string | undefined;
+    }
+  | {
+      readonly kind: 'neighbour';
+      readonly name: string;
+      readonly topic: Topic;
+      readonly opening: string;
+      /** Without one, the scenario runs as it is. */
+      readonly move: string | undefined;
     };
+
+/** Stands for this many tests of the kind `neighbour`. Which ones depends on the program. */
+export interface NeighbourSearch {
+  readonly kind: 'neighbours';
+  readonly name: string;
+  readonly topic: Topic;
+  readonly count: number;
+  readonly hasStalls: boolean;
+}
+
+/** What a name in a rubric, or after `--only`, can mean. */
+export type NamedTest = CounterexampleTest | NeighbourSearch;
 
 /** The episodes of `verify` on course code. The built-in rubrics for courses have the same. */
 export const usualEpisodes: Readonly<Record<Topic, number>> = {
@@ -31,6 +54,16 @@ export const usualEpisodes: Readonly<Record<Topic, number>> = {
   snapshots: 52,
   kv: 60,
   'kv-snapshots': 48,
+};
+
+/** The same for the neighbours. */
+export const usualNeighbours: Readonly<Record<Topic, number>> = {
+  election: 50,
+  replication: 110,
+  persistence: 40,
+  snapshots: 140,
+  kv: 110,
+  'kv-snapshots': 50,
 };
 
 /** The files of `catalogue/released/`, which a rubric without `episodes` has in their place. */
@@ -45,7 +78,12 @@ export function generatedNames(topic: Topic, kind: 'episode' | 'random' | 'searc
   return Array.from({ length: count }, (_, at) => `${topic}/${kind}-${at + 1}`);
 }
 
-export function scenarioNames(topic: Topic, episodes: number | undefined, hasLimits = true): string[] {
+export function scenarioNames(
+  topic: Topic,
+  episodes: number | undefined,
+  hasLimits = true,
+  neighbours = 0,
+): string[] {
   return [
     ...[...handwrittenScenarios, ...(hasLimits ? limitScenarios : [])]
       .filter((each) => each.topic === topic)
@@ -53,6 +91,7 @@ export function scenarioNames(topic: Topic, episodes: number | undefined, hasLim
     ...(episodes === undefined
       ? generatedNames(topic, 'random', releasedScenarios[topic])
       : generatedNames(topic, 'episode', episodes)),
+    ...(neighbours > 0 ? [`${topic}/neighbours-${neighbours}`] : []),
   ];
 }
 
@@ -64,14 +103,43 @@ export function variationOf({ name, topic }: HandwrittenScenario, seed: number):
   return { kind: 'episode', name: `${name}/${seed}`, topic, seed, opening: name };
 }
 
-export function testNamed(name: string): CounterexampleTest | undefined {
+export function neighbourOf(
+  { name, topic }: HandwrittenScenario,
+  move: string | undefined,
+): CounterexampleTest {
+  return {
+    kind: 'neighbour',
+    name: move === undefined ? name : `${name}/${move}`,
+    topic,
+    opening: name,
+    move,
+  };
+}
+
+function neighbourNamed(name: string): CounterexampleTest | undefined {
+  const [, stem, move] = /^([^/]+\/[^/]+)(?:\/([a-z].*))?$/.exec(name) ?? [];
+  const opening = (move === undefined ? situations : allScenarios).find((each) => each.name === stem);
+  if (opening === undefined) return undefined;
+  const exists = move === undefined || neighbourIn(opening.topic, opening.name, move) !== undefined;
+  return exists ? neighbourOf(opening, move) : undefined;
+}
+
+function neighbourIn(topic: Topic, name: string, move: string): Neighbour | undefined {
+  return listNeighbours(topic, { name, text: builtInText(name) }, move)[0];
+}
+
+export function testNamed(name: string): NamedTest | undefined {
   const handwritten = [...handwrittenScenarios, ...limitScenarios].find((each) => each.name === name);
   if (handwritten !== undefined) return { kind: 'handwritten', ...handwritten };
+  const neighbour = neighbourNamed(name);
+  if (neighbour !== undefined) return neighbour;
   const [, stem, digits] = /^(.+[-/])([1-9]\d{0,8})$/.exec(name) ?? [];
   const [topic, seed] = [topicIn(name), Number(digits)];
   if (topic === undefined) return undefined;
   const opening = openings.find((each) => stem === `${each.name}/`);
   if (opening !== undefined) return variationOf(opening, seed);
+  if (stem === `${topic}/neighbours-`)
+    return { kind: 'neighbours', name, topic, count: seed, hasStalls: true };
   // Every plan of the search has writes, and the lab's own clients.
   if (stem === `${topic}/search-` && topic !== 'election' && !isServiceTopic(topic))
     return { kind: 'search', name, topic, seed };
@@ -97,8 +165,11 @@ function episodeOf(topic: Topic, number: number): CounterexampleTest {
   );
 }
 
-/** Returns the scenario of any test but a seed of the search on one clock. */
-export function scenarioOf(test: CounterexampleTest): Scenario {
+/** Returns the scenario of any test but a search. */
+export function scenarioOf(test: NamedTest): Scenario {
+  const neighbour =
+    test.kind === 'neighbour' && test.move !== undefined && neighbourIn(test.topic, test.opening, test.move);
+  if (neighbour) return neighbour.scenario();
   if (test.kind !== 'episode')
     return parseScenario(builtInText(test.kind === 'random' ? `released/${test.name}` : test.name), {
       file: test.name,

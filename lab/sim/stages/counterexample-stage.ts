@@ -12,7 +12,7 @@ import {
   type CounterexampleResult,
 } from '../counterexamples/find-counterexamples.ts';
 import { counterexampleOf } from '../counterexamples/scenario-trial.ts';
-import type { CounterexampleTest } from '../counterexamples/tests.ts';
+import type { NamedTest } from '../counterexamples/tests.ts';
 import { countOf } from '../../support/count-of.ts';
 import { screenOfAll } from '../../stages/findings.ts';
 import { inconclusiveStage, skippedStage, type StageResult } from '../../stages/result.ts';
@@ -33,21 +33,24 @@ export interface CounterexampleEvidence {
 export async function counterexampleStage(
   testbed: SimTestbed,
   outer: StageContext,
-  selected: readonly CounterexampleTest[],
+  selected: readonly NamedTest[],
 ): Promise<StageResult<CounterexampleEvidence | undefined>> {
   const simulator = clockedSimulator(testbed);
   if ('reason' in simulator) return skippedStage(stageName, 'feature', simulator);
   const context = { ...outer, out: join(outer.out, stageName) };
   await rm(context.out, { recursive: true, force: true });
   const features = await featuresOf(simulator);
-  const lacksFeature = ({ topic }: CounterexampleTest): boolean =>
+  const lacksFeature = ({ topic }: NamedTest): boolean =>
     hasSnapshots(topic) && !features.includes('snapshot');
   const tests = selected.filter(
     (test) => !lacksFeature(test) && (test.kind !== 'search' || simulator.stallable !== undefined),
   );
   const results: Explained<CounterexampleResult>[] = [];
+  const count = tests.reduce((sum, test) => sum + (test.kind === 'neighbours' ? test.count : 1), 0);
+  let done = 0;
   for await (const [test, result] of findCounterexamples(simulator, tests, context.signal)) {
-    context.onProgress?.(`${tests.indexOf(test) + 1} of ${countOf(tests.length, 'test')}`);
+    done += 1;
+    context.onProgress?.(`${done} of ${countOf(count, 'test')}`);
     const replay = verifyCommand(testbed, `--only ${test.name}`);
     if (result !== undefined) results.push(await explained(testbed, context, result, replay));
   }

@@ -3,9 +3,10 @@ import { topics, type Topic, raftTopics } from '../../scenario/topics.ts';
 import {
   scenarioNames,
   testNamed,
-  type CounterexampleTest,
+  type NamedTest,
   scenarioOf,
   usualEpisodes,
+  usualNeighbours,
 } from '../counterexamples/tests.ts';
 import { usage } from '../../support/lab-error.ts';
 import { intendedName } from '../../support/similar-names.ts';
@@ -27,15 +28,27 @@ export function usualTests({
   isThorough = false,
   hasRaces = true,
   of = raftTopics,
-}: { isThorough?: boolean; hasRaces?: boolean; of?: readonly Topic[] } = {}): CounterexampleTest[] {
+}: { isThorough?: boolean; hasRaces?: boolean; of?: readonly Topic[] } = {}): NamedTest[] {
   const effort = (isThorough ? thoroughEffort : 1) * (hasRaces ? 1 : withoutRacesEffort);
-  return testsNamed(of.flatMap((topic) => scenarioNames(topic, effort * usualEpisodes[topic])));
+  return testsNamed(
+    of.flatMap((topic) =>
+      scenarioNames(
+        topic,
+        effort * usualEpisodes[topic],
+        true,
+        hasRaces ? effort * usualNeighbours[topic] : 0,
+      ),
+    ),
+  );
 }
 
-export function withoutStalls(tests: readonly CounterexampleTest[]): CounterexampleTest[] {
-  return tests.filter(
-    (test) => test.kind !== 'search' && scenarioOf(test).actions.every(({ kind }) => kind !== 'stall'),
-  );
+export function withoutStalls(tests: readonly NamedTest[]): NamedTest[] {
+  return tests.flatMap((test): NamedTest[] => {
+    if (test.kind === 'neighbours') return [{ ...test, hasStalls: false }];
+    return test.kind === 'search' || scenarioOf(test).actions.some(({ kind }) => kind === 'stall')
+      ? []
+      : [test];
+  });
 }
 
 /** Returns the rules that can lose data and whose violation the findings prove, and the harm that they have shown. */
@@ -45,6 +58,7 @@ export function aimOf({ findings = [] }: StageContext): Aim {
   return {
     rules: raftRuleNames.filter((rule) => proven.some(({ symptom }) => symptom === rule)),
     topics: raftTopics,
+    hasNeighbours: true,
     earlier: all.filter((finding): finding is CounterexampleFinding => finding.isCounterexample === true),
   };
 }
@@ -53,7 +67,7 @@ export function aimOf({ findings = [] }: StageContext): Aim {
  * Returns the tests in the order of their topics.
  * @throws LabError `usage` for an unknown name
  */
-export function testsNamed(names: readonly string[]): CounterexampleTest[] {
+export function testsNamed(names: readonly string[]): NamedTest[] {
   const tests = [...new Set(names)].map((name) => {
     const test = testNamed(name);
     if (test !== undefined) return test;

@@ -1,12 +1,11 @@
 /** Episodes with separate clocks (docs/reference/scenario-files.md#counterexamples). */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
-import { type EpisodeDraft, draftClerks, nodesIn } from './draft.ts';
+import { type EpisodeDraft, openingDraft, scenarioOfDraft } from './draft.ts';
 import type { Opening } from '../draw-episode.ts';
 import type { Scenario } from '../../scenario.ts';
-import { type Topic, isServiceTopic, upToTopic } from '../../topics.ts';
+import { type Topic, isServiceTopic } from '../../topics.ts';
 import { adjustments, variations, ordinalMax } from './variations.ts';
 import { numberedNodes } from '../../node-ids.ts';
-import { parseScenario, scenarioFrom } from '../../parse-scenario.ts';
 import { resize } from './resize.ts';
 import { someMoves } from '../move.ts';
 import { termRounds } from './term-rounds.ts';
@@ -43,29 +42,17 @@ export function drawClockedEpisode(topic: Topic, seed: number, opening?: Opening
   for (let made = 0; made < moves && alphabet.length > 0; made += 1) vary(draft, random.pick(alphabet));
 
   if (isServiceTopic(topic)) readAtEachNode(draft);
-
-  const { nodes, compactEvery, lines } = draft;
-  const clerks = isServiceTopic(topic) ? draftClerks.length : undefined;
-  const optional = lines.map((line) => (line === 'converge' ? line : `try ${line}`));
-  return upToTopic(
-    scenarioFrom({ clocks: 'separate', nodes: nodes.length, clerks, seed, compactEvery }, optional),
-    topic,
-  );
+  return scenarioOfDraft(draft, seed);
 }
 
-function beginWith(draft: EpisodeDraft, { name, text }: Opening, seed: number): void {
-  const { nodes, compactEvery, actions } = parseScenario(text, { file: name });
-  const ids = numberedNodes(nodes);
-  const lines = actions.map((action) => {
-    // The places of a stall take turns.
-    const line = action.text
-      .replace(/^try /, '')
-      .replace(/(?<=^stall.* )\d$/, (first) => String(1 + ((Number(first) + seed - 2) % ordinalMax)));
-    return line.replace('with all', `with ${ids.filter((id) => id !== nodesIn(line)[0]).join(' ')}`);
-  });
-  Object.assign(draft, { nodes: ids, compactEvery, lines });
+function beginWith(draft: EpisodeDraft, opening: Opening, seed: number): void {
+  Object.assign(draft, openingDraft(opening, draft.topic, draft.random));
+  // The places of a stall take turns.
+  draft.lines = draft.lines.map((line) =>
+    line.replace(/(?<=^stall.* )\d$/, (first) => String(1 + ((Number(first) + seed - 2) % ordinalMax))),
+  );
   // The sizes take turns, so that a few seeds cover them. Every other seed keeps the size.
-  const size = seed % 2 === 0 ? [nodes === 5 ? 3 : 5, 4, 2][(seed / 2) % 3] : undefined;
+  const size = seed % 2 === 0 ? [draft.nodes.length === 5 ? 3 : 5, 4, 2][(seed / 2) % 3] : undefined;
   if (size !== undefined && fits(draft.topic, size)) resize(draft, size);
   for (const move of adjustments)
     draft.lines = draft.lines.flatMap((line) =>

@@ -1,6 +1,6 @@
 /** The alphabet of episodes with separate clocks. */
 import type { Random } from '@raft-lab/workloads';
-import { type EpisodeDraft, draftClerks, nodesIn, someOperation } from './draft.ts';
+import { type EpisodeDraft, draftClerks, nodesIn, ownNode, someOperation } from './draft.ts';
 import { type Interference, stallPoints } from '../../actions/clocks.ts';
 import type { Variation } from '../variation.ts';
 import { type Topic, serviceTopics } from '../../topics.ts';
@@ -11,9 +11,8 @@ export interface ClockedVariation extends Variation<EpisodeDraft> {
 }
 
 const withLateDelivery: readonly Topic[] = ['replication', 'persistence', 'snapshots', 'kv-snapshots'];
-const withRestarts: readonly Topic[] = ['persistence', 'snapshots', ...serviceTopics];
+export const withRestarts: readonly Topic[] = ['persistence', 'snapshots', ...serviceTopics];
 
-const ownNode = (line: string): string => nodesIn(line)[0] ?? 'n1';
 const someNode = (line: string, random: Random): string =>
   random.chance(0.3) ? ownNode(line) : random.pick(nodesIn(line));
 /** Long enough for a lost call to fail, for a heartbeat, or for a timeout. */

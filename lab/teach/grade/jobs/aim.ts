@@ -2,7 +2,7 @@
 import { type JobCheck, type SubmissionProgress, checksOf } from '../work/job.ts';
 import type { Aim } from '../../../sim/counterexamples/aimed-search.ts';
 import type { Part } from '../rubric/rubric.ts';
-import { hasEpisodes } from '../rubric/counterexample-names.ts';
+import { hasEpisodes, topicsWithNeighbours } from '../rubric/counterexample-names.ts';
 import { raftRuleNames } from '../../../check/rules/rules.ts';
 import { raftTopics } from '../../../scenario/topics.ts';
 import { topicIn } from '../../../sim/counterexamples/tests.ts';
@@ -21,6 +21,7 @@ export function aimFor(parts: readonly Part[], progress: SubmissionProgress): Ai
     topics: raftTopics.filter((topic) =>
       parts.some(({ scenarios = [] }) => scenarios.map(topicIn).includes(topic)),
     ),
+    ...(parts.flatMap(topicsWithNeighbours).length > 0 && { hasNeighbours: true }),
     earlier: checksOf(progress, 'counterexamples').flatMap(({ counterexample }) => counterexample ?? []),
   };
 }

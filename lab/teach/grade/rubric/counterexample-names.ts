@@ -16,6 +16,11 @@ export function hasEpisodes({ scenarios = [] }: Part): boolean {
   return scenarios.some((name) => name.includes('/episode-'));
 }
 
+/** Returns the topics in which the part has neighbours. */
+export function topicsWithNeighbours({ scenarios = [] }: Part): Topic[] {
+  return scenarios.flatMap((name) => (name.includes('/neighbours-') ? (topicIn(name) ?? []) : []));
+}
+
 /** Returns the tests of the stage `scenarios` for a part. In other rubrics, the search is a job of its own. */
 export function counterexampleNames(rubric: Pick<Rubric, 'parts'>, part: Part): string[] {
   const [topic = 'election', { scenarios = [], search }] = [lastTopicOf(part), part];

@@ -49,7 +49,7 @@ export async function readRubric(file: string): Promise<Rubric> {
     const { name, description = '', says = description, needs, judgedBy, points, search } = part;
     const scenarios = topics.flatMap((topic) =>
       part.scenarios?.includes(topic) === true
-        ? scenarioNames(topic, part.episodes, part.limits === true)
+        ? scenarioNames(topic, part.episodes, part.limits === true, part.neighbours)
         : [],
     );
     read.push({

@@ -154,6 +154,8 @@ const filePartSchema = z
     episodes: z.int().min(0).max(500).optional(),
     /** Adds the scenarios that check a key-value service against the limits of the course's tester. */
     limits: z.boolean().optional(),
+    /** How many neighbours of its scenarios each topic gets. With any, the aimed search tries neighbours too. */
+    neighbours: z.int().min(0).max(2_000).optional(),
     ...descriptionFields,
     /** Features that a node must list in its status to be graded on this part of the rubric. */
     needs,
@@ -189,10 +191,11 @@ const filePartSchema = z
 
 /** A key-value service has only its own scenarios, and a Raft has all other tests. */
 function* misfitsOf(
-  { items, search, scenarios, episodes, limits }: z.infer<typeof filePartSchema>,
+  { items, search, scenarios, episodes, limits, neighbours }: z.infer<typeof filePartSchema>,
   isService: boolean,
 ): Generator<[field: string, problem: string]> {
-  if (scenarios === undefined && (isService || episodes !== undefined)) yield ['scenarios', 'is missing'];
+  if (scenarios === undefined && (isService || (episodes ?? neighbours) !== undefined))
+    yield ['scenarios', 'is missing'];
   if (scenarios?.some((topic) => isServiceTopic(topic) !== isService) === true)
     yield [
       'scenarios',

@@ -43,15 +43,23 @@ const harm = (check: string, needs: Topic, severity: 'data' | 'progress' = 'data
 });
 const open = (check: string): JobCheck => ({ ...passed(check), outcome: 'not-tried' });
 
-function gradeWith(rubric: Rubric, changes: readonly JobCheck[], aimed: JobCheck[] = []) {
-  const examined = (all: readonly string[]): JobOutcome => ({
+function gradeWith(
+  rubric: Rubric,
+  changes: readonly JobCheck[],
+  aimed: JobCheck[] = [],
+  neighbours: JobCheck[] = [],
+) {
+  const examined = (all: readonly string[], more: JobCheck[] = []): JobOutcome => ({
     verdict: 'examined',
     features: ['rpc', 'snapshot'],
-    checks: all.map((name) => changes.find(({ check }) => check === name) ?? passed(name)),
+    checks: all.map((name) => changes.find(({ check }) => check === name) ?? passed(name)).concat(more),
   });
   const done = progress({
     prepare: { ...pass, isSimulated: true },
-    counterexamples: examined(rubric.parts.flatMap((part) => counterexampleNames(rubric, part))),
+    counterexamples: examined(
+      rubric.parts.flatMap((part) => counterexampleNames(rubric, part)),
+      neighbours,
+    ),
     aimed: { verdict: 'examined', features: [], checks: aimed },
     rules: examined(caseNamesOf(rubric)),
     'skeleton-tests': examined(rubric.parts.flatMap(({ courseTests = [] }) => courseTests)),
@@ -170,6 +178,24 @@ test('a class that was graded without episodes keeps its tests, and gets no aime
   expect(pinned.parts.flatMap((part) => counterexampleNames(pinned, part))).toHaveLength(79);
   const proven = progress({ rules: { verdict: 'examined', features: [], checks: [failed('one-vote')] } });
   expect([pinned, plain].map((each) => aimFor(each.parts, proven).rules)).toEqual([[], ['one-vote-a-term']]);
+});
+
+test('a class that was graded without neighbours keeps its tests, also in the aimed search', () => {
+  const parts = plain.parts.map((part) => ({
+    ...part,
+    scenarios: (part.scenarios ?? []).filter((name) => !name.includes('/neighbours-')),
+  }));
+  const pinned = pinRubric(plain, [withDigest({ ...plain, parts })]);
+  expect(pinned.parts).toEqual(parts);
+  expect([pinned, plain].map((each) => aimFor(each.parts, progress({})).hasNeighbours)).toEqual([
+    undefined,
+    true,
+  ]);
+});
+
+test('a neighbour caps the part that its harm needs', () => {
+  const found = harm('snapshots/conflicting-log/without-5', 'persistence');
+  expect(gradeWith(plain, [], [], [found]).scores).toEqual([25, 30, 16, 25]);
 });
 
 test('test cases are feedback, whether they fail or cannot run', () => {

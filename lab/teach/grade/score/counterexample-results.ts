@@ -1,6 +1,6 @@
 /** Reads a part's results from the job `counterexamples`. */
 import { testNamed, topicIn } from '../../../sim/counterexamples/tests.ts';
-import { counterexampleNames } from '../rubric/counterexample-names.ts';
+import { counterexampleNames, topicsWithNeighbours } from '../rubric/counterexample-names.ts';
 import type { Part, Rubric } from '../rubric/rubric.ts';
 import { checksOf, finalOutcome, type JobCheck, type SubmissionProgress } from '../work/job.ts';
 import { findingOf } from './item-status.ts';
@@ -17,8 +17,11 @@ export function counterexampleResults(
   if (names.length > 0 && finalOutcome(progress, 'counterexamples')?.verdict === 'undecided')
     return [withoutResult('counterexamples', progress, 'counterexamples')];
   const { isMasked, areTooMany } = earlierBugsIn(rubric, part, progress);
+  const topics = topicsWithNeighbours(part);
+  const isNeighbour = (name: string): boolean =>
+    topics.some((topic) => topic === topicIn(name)) && testNamed(name)?.kind === 'neighbour';
   return checksOf(progress, 'counterexamples')
-    .filter(({ check }) => names.includes(check))
+    .filter(({ check }) => names.includes(check) || isNeighbour(check))
     .map((check) => (isMasked(check) ? maskedResult(check, areTooMany) : resultOf(check)));
 }
 

@@ -12,6 +12,7 @@ parts:
     scenarios: [kv]
     episodes: 60
     limits: true
+    neighbours: 110
 
   - name: 4b
     points: 40
@@ -19,4 +20,5 @@ parts:
     scenarios: [kv-snapshots]
     episodes: 48
     limits: true
+    neighbours: 50
     needs: [snapshot]

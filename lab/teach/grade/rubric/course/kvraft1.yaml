@@ -13,6 +13,7 @@ parts:
     scenarios: [kv]
     episodes: 60
     limits: true
+    neighbours: 110
 
   - name: 4c
     points: 40
@@ -20,4 +21,5 @@ parts:
     scenarios: [kv-snapshots]
     episodes: 48
     limits: true
+    neighbours: 50
     needs: [snapshot]

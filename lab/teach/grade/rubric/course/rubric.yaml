@@ -16,6 +16,7 @@ parts:
     description: Each term has one leader, and a failed leader is replaced.
     scenarios: [election]
     episodes: 32
+    neighbours: 50
     covers: [election]
     without: [writes]
     items:
@@ -38,6 +39,7 @@ parts:
     description: All logs converge, and entries that a majority has are committed and never lost.
     scenarios: [replication]
     episodes: 40
+    neighbours: 110
     covers: [election, replication]
     search: { seeds: 1, clusterRuns: 1, without: [restarts, snapshot] }
     items:
@@ -76,6 +78,7 @@ parts:
     description: The term, the vote and the log are persisted before the node responds.
     scenarios: [persistence]
     episodes: 20
+    neighbours: 40
     covers: [persistence]
     without: [disk-faults]
     search: { seeds: 1, clusterRuns: 1, without: [snapshot] }
@@ -95,6 +98,7 @@ parts:
     description: The log is compacted, and a snapshot contains all the state of the entries that it replaces.
     scenarios: [snapshots]
     episodes: 52
+    neighbours: 140
     covers: [snapshots]
     without: [disk-faults]
     needs: [snapshot]
