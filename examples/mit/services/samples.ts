@@ -66,6 +66,24 @@ export const serviceSamples = {
           'repeats-empty-get',
           'if waiter := kv.waiters[index]; waiter != nil && op.Sequence <= kv.state.Latest[op.Clerk] { waiter <- result{op, ""}; delete(kv.waiters, index) }',
         ),
+        before(
+          'if op.Sequence >',
+          'repeats-puts',
+          'if op.Kind == "put" { kv.state.Latest[op.Clerk] = op.Sequence - 1 }',
+        ),
+        // The goroutine that takes the snapshots reads the index after it has released the lock.
+        [
+          'for message := range applyCh {',
+          `last := 0
+if has("reads-index-late") && maxraftstate >= 0 { kv.bytesMax = -1; go func() { for { time.Sleep(50 * time.Millisecond); if kv.rf.Size() < maxraftstate { continue }
+data := new(bytes.Buffer)
+kv.mu.Lock()
+labgob.NewEncoder(data).Encode(kv.state)
+kv.mu.Unlock()
+kv.rf.Snapshot(last, data.Bytes()) } }() }
+for message := range applyCh {`,
+        ],
+        ['kv.apply(message)', 'kv.apply(message)\nlast = message.CommandIndex'],
         before('kv.restore(message', 'locks-twice', 'kv.mu.Lock()'),
         [
           'applied := make',

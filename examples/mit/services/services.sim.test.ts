@@ -35,6 +35,8 @@ const labs = {
       ['repeats-empty-get', 'kv/lost-read', wrong],
       ['trusts-if-leading', 'kv/reelected-waiter', wrong],
       ['snapshot-in-goroutine', 'kv-snapshots/restart-while-saving', wrong],
+      ['repeats-puts', 'kv/repeated-put', wrong],
+      ['reads-index-late', 'kv-snapshots/stalled-compaction/place-8-n1-unlock-2', wrong],
       ['reads-locally', 'kv/deposed-leader', wrong],
       ['forgets-retries', 'kv-snapshots/retry-after-restart', wrong],
       ['stays-with-leader', 'kv/isolated-leader', stuck],

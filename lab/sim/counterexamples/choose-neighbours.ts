@@ -43,14 +43,15 @@ export async function chooseNeighbours(
   const candidates: Candidate[] = [];
   for await (const each of probes) candidates.push(...each.candidates);
   const isFirst = ({ move, opening }: Candidate): boolean =>
-    move === neighbourMoves.decides && (isAimed || situations.includes(opening));
+    move === neighbourMoves.decides
+      ? isAimed || situations.includes(opening)
+      : move === neighbourMoves.point && situations.includes(opening) && stallsIn(opening) === 1;
   const { first = [], rest = [] } = Object.groupBy(byWeight(candidates), (each) =>
     isFirst(each) ? 'first' : 'rest',
   );
   const tests = new Map<string, CounterexampleTest>();
   for (const opening of openings.filter((each) => situations.includes(each)))
-    if (hasStalls || !/^try stall/m.test(builtInText(opening.name)))
-      tests.set(opening.name, neighbourOf(opening, undefined));
+    if (hasStalls || stallsIn(opening) === 0) tests.set(opening.name, neighbourOf(opening, undefined));
   for (const candidate of [...first, ...rest]) {
     if (tests.size >= count) break;
     // Different moves can give the same lines, as when either of two equal ones is left out.
@@ -59,6 +60,10 @@ export async function chooseNeighbours(
       tests.set(text, neighbourOf(candidate.opening, candidate.name));
   }
   return [...tests.values()].slice(0, count);
+}
+
+function stallsIn({ name }: HandwrittenScenario): number {
+  return builtInText(name).match(/^try stall/gm)?.length ?? 0;
 }
 
 /** Runs the scenario without its stalls and its last line, to see which lines succeed, and which places they reach. */

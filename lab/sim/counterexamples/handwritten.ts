@@ -167,8 +167,17 @@ const rulesOfSituations: Partial<typeof rulesByName> = {
     'late-read': [],
     'reelected-waiter': [],
     'used-clerks': [],
+    'lost-refusal': [],
+    'repeated-put': [],
+    'shared-index': [],
+    'stalled-across-terms': [],
   },
-  'kv-snapshots': { 'restart-while-saving': [], 'read-after-install': [], 'second-snapshot': [] },
+  'kv-snapshots': {
+    'restart-while-saving': [],
+    'read-after-install': [],
+    'second-snapshot': [],
+    'stalled-compaction': [],
+  },
 };
 
 function scenariosIn(table: Partial<typeof rulesByName>): HandwrittenScenario[] {

@@ -87,7 +87,7 @@ function followedBy(verb: string, topics: readonly Topic[]): NeighbourMove {
 export const neighbourMoves = {
   // A goroutine stalls at each place in turn.
   place: movedStall(Infinity, true),
-  point: movedStall(2, false),
+  point: movedStall(4, false),
   stall: addedStall(1),
   'long-stall': addedStall(Infinity),
 
