@@ -12,6 +12,7 @@ import {
   expectedIn,
   handwrittenScenarios,
   limitScenarios,
+  situations,
 } from '../../../../lab/sim/counterexamples/handwritten.ts';
 import { capitalized, code, linksTo, prose } from './text.ts';
 
@@ -47,6 +48,11 @@ export function scenariosPage(): MarkdownBlock[] {
         prose(expectedIn(name)),
         linksTo('rules.md', rules),
       ]),
+    ),
+    'The search among [neighbours](scenario-files.md#neighbours) begins with these further ones. They can only set a cap.',
+    markdownTable(
+      ['scenario', 'what happens'],
+      situations.map(({ name }) => [fileLink(name), prose(expectedIn(name))]),
     ),
   ];
 }

@@ -16,7 +16,7 @@ export interface Choice extends Rewriting {
 }
 
 export interface NeighbourMove {
-  /** Its share of a search that cannot try everything. With `Infinity`, all its choices come first. */
+  /** The move's share of a search that cannot try everything. With `Infinity`, all its choices come first. */
   readonly weight: number;
   readonly matches: RegExp;
   /** By default, it fits every topic. */
