@@ -21,7 +21,7 @@ interface Candidate extends Neighbour {
 export interface NeighbourOptions {
   readonly count: number;
   readonly hasStalls: boolean;
-  /** Whether all second steps come first, because a node is known to go wrong in these scenarios. */
+  /** Whether the second steps come first, because a node is known to go wrong in these scenarios. */
   readonly isAimed?: boolean;
 }
 
@@ -46,13 +46,12 @@ export async function chooseNeighbours(
     move === neighbourMoves.decides
       ? isAimed || situations.includes(opening)
       : move === neighbourMoves.point && situations.includes(opening) && stallsIn(opening) === 1;
-  const { first = [], rest = [] } = Object.groupBy(byWeight(candidates), (each) =>
-    isFirst(each) ? 'first' : 'rest',
-  );
+  const ordered = byWeight(candidates);
+  const first = ordered.filter(isFirst).slice(0, count / 2);
   const tests = new Map<string, CounterexampleTest>();
   for (const opening of openings.filter((each) => situations.includes(each)))
     if (hasStalls || stallsIn(opening) === 0) tests.set(opening.name, neighbourOf(opening, undefined));
-  for (const candidate of [...first, ...rest]) {
+  for (const candidate of [...first, ...ordered]) {
     if (tests.size >= count) break;
     // Different moves can give the same lines, as when either of two equal ones is left out.
     const { text, actions } = candidate.scenario();
