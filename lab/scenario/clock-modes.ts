@@ -52,6 +52,8 @@ function clocksFor(action: Action): Settings['clocks'] | 'either' {
     case 'release':
     case 'stall':
     case 'call':
+    case 'resend':
+    case 'converge-at':
     case 'serve':
       return 'separate';
     case 'elect':

@@ -12,6 +12,7 @@ export const serviceSamples = {
       changes: [
         before('ck.leader = (', 'stays-with-leader', 'if reply.IsAccepted { continue }'),
         before('ck.leader = (', 'random-server', 'ck.leader = rand.Intn(len(ck.servers))'),
+        before('ck.leader = (', 'sleeps-between-rounds', 'if ck.leader == 0 { time.Sleep(time.Second) }'),
         before('ck.leader = (', 'renumbers-retries', 'ck.sequence++'),
         before(
           'ck.sequence++\n\tfor',
@@ -87,9 +88,15 @@ for message := range applyCh {`,
         before('kv.restore(message', 'locks-twice', 'kv.mu.Lock()'),
         [
           'applied := make',
-          `if has("responds-from-table") || has("dead-applier") { kv.mu.Lock(); reply.IsDone, reply.Value = op.Sequence <= kv.state.Latest[op.Clerk], kv.state.Values[op.Key]; kv.mu.Unlock(); if reply.IsDone { return } }
+          `if has("responds-from-table") || has("dead-applier") { kv.mu.Lock(); reply.IsDone, reply.Value = op.Clerk != 0 && op.Sequence <= kv.state.Latest[op.Clerk], kv.state.Values[op.Key]; kv.mu.Unlock(); if reply.IsDone { return } }
 applied := make`,
         ],
+        before(
+          'applied := make',
+          'reads-after-no-op',
+          'if op.Kind == "get" { kv.Perform(&Op{Sequence: -rand.Int()}, reply); kv.mu.Lock(); reply.Value = kv.state.Values[op.Key]; kv.mu.Unlock(); return }',
+        ),
+        ['"bytes"', '"bytes"\n"math/rand"'],
         // The leader's applier waits for a handler that may have given up. Followers still respond from their tables.
         before('kv.mu.Lock() // or', 'dead-applier', 'applied = make(chan result)'),
         [

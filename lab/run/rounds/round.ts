@@ -106,6 +106,8 @@ export class Round {
       case 'run-round-trips':
       case 'stall':
       case 'call':
+      case 'resend':
+      case 'converge-at':
       case 'serve':
       case 'release':
         throw new RangeError(`${action.kind} needs separate clocks`);

@@ -99,6 +99,12 @@ function call(line: Line): CallAction {
   return { kind: 'call', clerk, ...begins, node: line.nodes(['hold', 'drop']), ...interferenceOf(line) };
 }
 
+/** The node gets late copies of the clerks' earlier requests. */
+function resend(line: Line): { kind: 'resend'; node: Nodes } {
+  line.oneOf(['to']);
+  return { kind: 'resend', node: line.nodes() };
+}
+
 /** Only bounds the work of one line. The course's test of sizes has 800. */
 const operationsMax = 1_000;
 
@@ -108,4 +114,4 @@ function serve(line: Line): { kind: 'serve'; count: number } {
   return { kind: 'serve', count };
 }
 
-export const clockVerbs = { elect, run, release: () => ({ kind: 'release' }) as const, stall, call, serve };
+export const clockVerbs = { elect, run, release: () => ({ kind: 'release' }) as const, stall, call, resend, serve };

@@ -70,9 +70,14 @@ function quiet(line: Line): { kind: 'quiet'; target: 'majority' | 'all'; stableM
   return { kind: 'quiet', target, stableMs: line.has('for') ? line.durationMs() : 1 };
 }
 
+/** With `at`, the clerks of a key-value service reach only that node, as long as it leads. */
+function converge(line: Line): { kind: 'converge' } | { kind: 'converge-at'; node: Nodes } {
+  return line.has('at') ? { kind: 'converge-at', node: line.nodes() } : { kind: 'converge' };
+}
+
 export const waitVerbs = {
   wait,
   sleep: (line: Line) => ({ kind: 'sleep', ms: line.durationMs() }) as const,
-  converge: () => ({ kind: 'converge' }) as const,
+  converge,
   quiet,
 };

@@ -34,7 +34,7 @@ export function describedActions({ scenario, performed }: ClockedRun): Performed
 }
 
 const releases = ({ action }: PerformedAction): boolean =>
-  ['release', 'converge', 'perform', 'read-back'].includes(action.kind);
+  ['release', 'converge', 'converge-at', 'perform', 'read-back'].includes(action.kind);
 
 /** Names the messages that are still delayed when an action begins. */
 function delayedBefore({ performed }: ClockedRun, current: PerformedAction): string[] {
@@ -83,7 +83,7 @@ function keyList(keys: readonly string[]): string {
 }
 
 function clauseOf(
-  { action, hasSucceeded, term, keys, called, ...targets }: PerformedAction,
+  { action, hasSucceeded, term, keys, called, resent, ...targets }: PerformedAction,
   delayed: readonly string[],
 ): string {
   const heals = delayed.length === 0 ? 'The network heals' : `${arrival(delayed)}. The network heals`;
@@ -124,6 +124,12 @@ function clauseOf(
         : `c${action.clerk} sends nothing to ${node}`;
     case 'serve':
       return `The network heals, and c1 puts and gets one key, in up to ${action.count} operations`;
+    case 'resend':
+      return resent.length === 0
+        ? `No late request reaches ${node}`
+        : `${node} gets a late attempt of ${listed(resent.map(describeCall))}, as after a call that had failed`;
+    case 'converge-at':
+      return `${heals}, but while ${node} leads, the clerks reach no other server`;
     case 'let':
       return `The scenario chooses ${action.name}`;
     case 'perform':

@@ -2,6 +2,7 @@
 import { StallTimer } from '../../check/progress/stall-timer.ts';
 import { nsPerMs } from '../world/virtual-time.ts';
 import { tickMs, type ClockedCluster } from './clocked-cluster.ts';
+import type { ClockedNode } from './clocked-node.ts';
 import { tickClerks } from './clerks/call-node.ts';
 
 /** A poll is work for each node, so not every tick has one. The limits below are far longer. */
@@ -58,7 +59,10 @@ export async function demand(cluster: ClockedCluster, goal: HealedGoal): Promise
 /** The nodes take turns, so that equal timeouts do not split the vote for ever, as they would not in real time. */
 export async function tick(cluster: ClockedCluster): Promise<void> {
   const { running, network, clerks } = cluster;
-  if (clerks !== undefined) await tickClerks(cluster, clerks, () => 'deliver');
+  if (clerks !== undefined)
+    await tickClerks(cluster, clerks, ({ callee }) =>
+      (clerks.onlyServer ?? callee) === callee ? 'deliver' : 'drop',
+    );
   for (const node of running) {
     await node.clock.advance(tickMs);
     await network.roundTrip(({ caller }) => (caller === node || !caller.process.isUp ? 'deliver' : 'wait'));
@@ -66,10 +70,12 @@ export async function tick(cluster: ClockedCluster): Promise<void> {
   await clerks?.receive();
 }
 
-export function reportStall(cluster: ClockedCluster, seen: string): void {
+/** @param stuck the node at fault, if it is known. Otherwise the witness is the one that has applied least. */
+export function reportStall(cluster: ClockedCluster, seen: string, stuck?: ClockedNode): void {
   const { running, connected } = cluster;
   const [slowest] = connected.toSorted((a, b) => a.applied - b.applied || Number(b.leads) - Number(a.leads));
-  cluster.end({ harm: { kind: 'no-progress', seen, ...(slowest && { witness: { node: slowest.id } }) } });
+  const witness = stuck ?? slowest;
+  cluster.end({ harm: { kind: 'no-progress', seen, ...(witness && { witness: { node: witness.id } }) } });
   for (const { process, clock } of running) process.findDeadlocks?.(clock.nowNs() - deadlockMs * nsPerMs);
 }
 

@@ -12,7 +12,7 @@ import { waitFor, waitForLeader } from './waits.ts';
 import { callNode } from './clerks/call-node.ts';
 import { restartsNodes } from '../../scenario/fault-traits.ts';
 import { serveOperations } from './clerks/serve-operations.ts';
-import { serveClerks } from './clerks/serve-clerks.ts';
+import { serveAt, serveClerks } from './clerks/serve-clerks.ts';
 
 /**
  * The time that a node gets to act on a late message, or on a request for a snapshot. It is one heartbeat
@@ -88,6 +88,10 @@ export class LineRunner {
         );
       case 'serve':
         return clerks !== undefined && serveOperations(cluster, clerks, action.count);
+      case 'resend':
+        return this.#onEach({ nodes, peers }, (node) => node.process.isUp && clerks !== undefined && clerks.resend(node));
+      case 'converge-at':
+        return this.#onEach({ nodes, peers }, (node) => clerks !== undefined && serveAt(cluster, clerks, node));
       case 'send':
         return this.#onEach({ nodes, peers }, (node) => node.process.isUp && this.#send(node, action));
       case 'inject':

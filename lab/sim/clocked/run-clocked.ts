@@ -31,6 +31,8 @@ export interface PerformedAction {
   /** The operation for which the line's clerk has called, and the operations that have returned. */
   readonly called: ClerkCall | undefined;
   readonly returned: readonly ClerkCall[];
+  /** The operations whose requests a line `resend` has copied. */
+  readonly resent: readonly ClerkCall[];
   /** How many events had been recorded before it. */
   readonly eventsBefore: number;
 }
@@ -86,6 +88,7 @@ export async function runClocked(
       reached: new Map(nodes.map(({ id, stalls }) => [id, stalls.takeReached()])),
       called: action.kind === 'call' ? clerks?.history.latestOf(action.clerk) : undefined,
       returned: clerks?.history.takeReturned() ?? [],
+      resent: clerks?.takeResent() ?? [],
       nodes: targets.nodes.map(({ id }) => id),
       peers: targets.peers.map(({ id }) => id),
       term: targets.nodes[0]?.term ?? 0,

@@ -6,6 +6,7 @@ import type { Settings } from '../../../scenario/scenario.ts';
 import { ClockedNetwork, type ClockedDelivery, type ClockedMessage } from '../clocked-network.ts';
 import { ClockedNode } from '../clocked-node.ts';
 import type { ServiceApi } from '../../../formats/recording/source-map.ts';
+import { SentRequests } from './sent-requests.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 
 /** The `maxraftstate` of the course's tests. A correct service may never get below a smaller one. */
@@ -25,6 +26,10 @@ export class Clerks {
   readonly interference = new Map<number, ClockedDelivery>();
   /** The terms whose leaders have outlasted any lease. */
   readonly expiredTerms = new Set<number>();
+  /** If set, the clerks' calls of all other nodes fail while all clocks run. */
+  onlyServer: ClockedNode | undefined;
+  readonly #sent = new SentRequests();
+  readonly #resent: ClerkCall[] = [];
   /** Long keys fill the log, so that a few writes cause a snapshot. */
   readonly #padding: string;
 
@@ -72,9 +77,30 @@ export class Clerks {
 
   /** Decides the delivery of the open requests, and passes on the responses. */
   exchange(deliveryOf: (request: ClockedMessage) => ClockedDelivery): Promise<void> {
+    for (const message of this.network.sent) {
+      const call = message.what === 'requests' ? this.pendingOf(message.clerk) : undefined;
+      if (call !== undefined) this.#sent.add(call, message.line);
+    }
     return this.network.roundTrip((message) =>
       message.what === 'requests' ? deliveryOf(message) : (this.interference.get(message.clerk) ?? 'deliver'),
     );
+  }
+
+  /** Executes a line `resend`. No clerk waits for the responses. Returns whether any request could be copied. */
+  async resend({ process, clock }: ClockedNode): Promise<boolean> {
+    const late = this.#sent.late();
+    for (const { call, line } of late) {
+      if (!process.isUp) break;
+      this.#resent.push(call);
+      process.handle(line, () => undefined);
+      await clock.drain();
+    }
+    return late.length > 0;
+  }
+
+  /** Returns the calls whose requests have been copied since the last time. */
+  takeResent(): ClerkCall[] {
+    return this.#resent.splice(0);
   }
 
   receive(): Promise<void> {

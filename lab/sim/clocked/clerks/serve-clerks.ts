@@ -1,7 +1,8 @@
-/** The line `converge` for a key-value service: every clerk must be served, and then the keys are read. */
+/** The lines `converge` and `converge at` for a key-value service: every clerk must be served, and then the keys are read. */
 import { type ClerkCall, backgroundKey, describeCall } from './clerk-call.ts';
 import { Clerks } from './clerks.ts';
 import { ClockedCluster } from '../clocked-cluster.ts';
+import type { ClockedNode } from '../clocked-node.ts';
 import { reportStall, runUntil } from '../healed.ts';
 
 /** A service's log is hidden, and its own timeouts may be seconds. So it gets twice the time that Raft has in one term. */
@@ -23,6 +24,27 @@ export async function serveClerks(cluster: ClockedCluster, clerks: Clerks): Prom
   return true;
 }
 
+/**
+ * Followers may respond to retries from their own state, which hides a leader that serves nobody. So the clerks reach only
+ * this node. Returns whether it has led throughout. If it does not, any server may serve them.
+ */
+export async function serveAt(cluster: ClockedCluster, clerks: Clerks, node: ClockedNode): Promise<boolean> {
+  await node.refresh();
+  clerks.onlyServer = cluster.leader === node ? node : undefined;
+  const hasLed = (await serveClerks(cluster, clerks)) && clerks.onlyServer === node;
+  clerks.onlyServer = undefined;
+  return hasLed;
+}
+
+function reportUnserved(cluster: ClockedCluster, { onlyServer }: Clerks, call: ClerkCall, ms: number): void {
+  const leader = onlyServer === undefined ? '' : `${onlyServer.id}, which leads `;
+  reportStall(
+    cluster,
+    `${describeCall(call)} does not return within ${Math.round(ms / 1_000)} s, although the clerk can reach ${leader}a connected majority.`,
+    onlyServer,
+  );
+}
+
 function demandResults(
   cluster: ClockedCluster,
   clerks: Clerks,
@@ -31,6 +53,7 @@ function demandResults(
   const others = Array.from({ length: background.clerks }, (_, at) => clerks.count + at + 1);
   let since = { term: -1, ms: 0, responses: 0 };
   const isDone = (ms: number): boolean => {
+    if (cluster.leader !== clerks.onlyServer) clerks.onlyServer = undefined;
     const unserved = calls.find(({ result }) => result === undefined);
     if (unserved === undefined) return true;
     const idle = others.find((clerk) => clerks.pendingOf(clerk) === undefined);
@@ -44,10 +67,7 @@ function demandResults(
       Math.max((ms - since.ms) / limitsMs[isBusy ? 'busy' : 'inOneTerm'], ms / limitsMs.inAll) >=
       cluster.timeoutFactor
     )
-      reportStall(
-        cluster,
-        `${describeCall(unserved)} does not return within ${Math.round(ms / 1_000)} s, although the clerk can reach a connected majority.`,
-      );
+      reportUnserved(cluster, clerks, unserved, ms);
     return false;
   };
   return runUntil(cluster, isDone, Infinity);
