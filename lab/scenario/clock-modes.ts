@@ -18,7 +18,7 @@ export function whyUnavailable(action: Action, { clocks, clerks }: Settings): st
 }
 
 function whyWrongClients(action: Action, clerks = 0): string | undefined {
-  if (action.kind === 'serve' && clerks === 0)
+  if (['serve', 'resend', 'converge-at'].includes(action.kind) && clerks === 0)
     return 'this line needs a clerk; set "clerks 1" before the first action';
   if (action.kind === 'call')
     return action.clerk <= clerks

@@ -35,7 +35,8 @@ export type ActionOf<Kind extends Action['kind']> = Extract<Action, { kind: Kind
 export function nodesOf(action: Action): Nodes[] {
   if (action.kind === 'inject') return targetsOf(action.fault).map(([, target]) => target);
   if (action.kind === 'wait') return [action.nodes ?? [], action.to ?? []].flat();
-  if (action.kind === 'call' || action.kind === 'resend' || action.kind === 'converge-at') return [action.node];
+  if (action.kind === 'call' || action.kind === 'resend' || action.kind === 'converge-at')
+    return [action.node];
   if ('at' in action) return [action.at];
   if ('node' in action) return [action.node, action.peers ?? []].flat();
   return 'nodes' in action ? [action.nodes] : [];

@@ -114,4 +114,12 @@ function serve(line: Line): { kind: 'serve'; count: number } {
   return { kind: 'serve', count };
 }
 
-export const clockVerbs = { elect, run, release: () => ({ kind: 'release' }) as const, stall, call, resend, serve };
+export const clockVerbs = {
+  elect,
+  run,
+  release: () => ({ kind: 'release' }) as const,
+  stall,
+  call,
+  resend,
+  serve,
+};

@@ -89,9 +89,15 @@ export class LineRunner {
       case 'serve':
         return clerks !== undefined && serveOperations(cluster, clerks, action.count);
       case 'resend':
-        return this.#onEach({ nodes, peers }, (node) => node.process.isUp && clerks !== undefined && clerks.resend(node));
+        return this.#onEach(
+          { nodes, peers },
+          (node) => node.process.isUp && clerks !== undefined && clerks.resend(node),
+        );
       case 'converge-at':
-        return this.#onEach({ nodes, peers }, (node) => clerks !== undefined && serveAt(cluster, clerks, node));
+        return this.#onEach(
+          { nodes, peers },
+          (node) => clerks !== undefined && serveAt(cluster, clerks, node),
+        );
       case 'send':
         return this.#onEach({ nodes, peers }, (node) => node.process.isUp && this.#send(node, action));
       case 'inject':
