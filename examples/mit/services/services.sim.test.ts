@@ -12,6 +12,7 @@ import { describeWithWasm } from '../../../lab/teach/raftgo/testing/test-with-wa
 import { findCounterexamples } from '../../../lab/sim/counterexamples/find-counterexamples.ts';
 import { onLabRaft } from '../../../lab/teach/raftgo/lab-raft.ts';
 import { serviceSimulator } from '../../../lab/teach/sim/simulator/service-simulator.ts';
+import { parseScenario, scenarioFrom } from '../../../lab/scenario/parse-scenario.ts';
 import { serviceTopics } from '../../../lab/scenario/topics.ts';
 import { temporaryFolder } from '../../../lab/support/temporary-folder.ts';
 import { testsNamed } from '../../../lab/sim/stages/select-tests.ts';
@@ -25,6 +26,7 @@ const stuck = 'no-progress';
 const labs = {
   kvraft: {
     quirks: 'holds-lease random-server registers-on-use',
+    otherQuirks: 'responds-from-table reads-after-no-op sleeps-between-rounds snapshot-ahead',
     bugs: [
       ['matches-index', 'kv/overwritten-write', wrong],
       ['matches-sequence', 'kv/overwritten-write', wrong],
@@ -49,6 +51,7 @@ const labs = {
   },
   kvraft1: {
     quirks: 'time-as-id slow-applier',
+    otherQuirks: '',
     bugs: [
       ['counts-ids', 'kv/overwritten-write', wrong],
       ['creates-any-version', 'kv/wrong-version', wrong],
@@ -117,6 +120,7 @@ const marks = {
     ['compares-wrong-term', 'kv/one-clerk', 'Perform', 'found.op == *op'],
     ['waits-without-timeout', 'kv/reused-index', 'Perform', 'waits-without-timeout'],
     ['locks-twice', 'kv-snapshots/leader-after-install', 'apply', 'locks-twice'],
+    ['dead-applier', 'kv/slow-commit', 'apply', 'waiter <- found'],
   ],
   kvraft1: [
     ['counts-ids', 'kv/overwritten-write', 'Submit', '<-applied'],
@@ -130,7 +134,7 @@ const marks = {
 
 for (const lab of ['kvraft', 'kvraft1'] as const)
   describeWithWasm()(`the service ${lab}`, () => {
-    const { quirks, bugs } = labs[lab];
+    const { quirks, otherQuirks, bugs } = labs[lab];
     let own: GoProgram;
     let control: GoProgram;
 
@@ -165,6 +169,24 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
       );
     });
 
+    test('passes the final check, in which each server leads and gets late requests', async () => {
+      const names = ['kv/dead-leader', 'kv/leader-in-minority', 'kv-snapshots/restart-after-install'];
+      for (const each of testsNamed(names.map((name) => `${name}/final`))) {
+        const { harm, limit, performed, scenario } = await simulatorWith(otherQuirks).runClocked(
+          scenarioOf(each),
+        );
+        const reached = (kind: string) =>
+          new Set(
+            performed.flatMap((line) => (line.action.kind === kind && line.hasSucceeded ? line.nodes : [])),
+          ).size;
+        expect([harm ?? limit, reached('converge-at'), reached('resend')]).toEqual([
+          undefined,
+          scenario.nodes,
+          scenario.nodes,
+        ]);
+      }
+    });
+
     test.each(bugs)('with the bug %s fails %s: %s', async (sample, name, kind) => {
       const runs = testsNamed([name]).map((each) => simulatorWith(sample).runClocked(scenarioOf(each)));
       expect(await Promise.all(runs)).toMatchObject([{ harm: { kind } }]);
@@ -186,6 +208,35 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
         expect(Object.values(clerks ?? {})[0]).toHaveProperty('leader');
       },
     );
+
+    if (lab === 'kvraft') {
+      test.each([
+        ['dead-applier', 'kv/stalled-applier', stuck, 'kv', 'converge at'],
+        ['get-rolls-back', 'kv-snapshots/many-writes', wrong, 'kv', 'resend to'],
+        ['forgets-retries', 'kv-snapshots/restart-all', wrong, 'kv-snapshots', 'resend to'],
+      ])('only the final check shows %s in %s', async (sample, name, kind, needs, line) => {
+        const outcomes = await outcomesOf(sample, testsNamed([name, `${name}/final`]));
+        const [plain, final] = outcomes.map(([, result]) => result);
+        expect([plain, final]).toMatchObject([
+          { outcome: 'passed' },
+          { counterexample: { harm: { kind }, needs, layer: 'service' } },
+        ]);
+        const text =
+          final?.outcome === 'failed' && 'scenario' in final.counterexample
+            ? final.counterexample.scenario.text
+            : '';
+        expect(text).toContain(line);
+        expect((await simulatorWith(sample).runClocked(parseScenario(text))).harm?.kind).toBe(kind);
+      });
+
+      test('skips a server that does not lead', async () => {
+        const lines = ['elect n1 with all', 'call c1 append x at n1', 'converge at n2'];
+        const run = await simulatorWith('').runClocked(
+          scenarioFrom({ clocks: 'separate', clerks: 1 }, lines),
+        );
+        expect([run.harm, run.miss]).toEqual([undefined, expect.stringContaining('converge at n2')]);
+      });
+    }
 
     test('is distinguished from its Raft, and a bug of one hides none of the other', async () => {
       const tests = testsNamed(['kv/restart-all', 'kv/overwritten-write']);

@@ -4,7 +4,7 @@ import { isAfter, topicOf, topics, isServiceTopic } from '../../scenario/topics.
 import { allScenarios, handwrittenScenarios } from './handwritten.ts';
 import { builtInText } from '../../scenario/catalogue.ts';
 import { listNeighbours } from '../../scenario/generate/separate-clocks/list-neighbours.ts';
-import { scenarioOf, testNamed, generatedNames } from './tests.ts';
+import { scenarioOf, testNamed, generatedNames, scenarioNames } from './tests.ts';
 import { stallPoints } from '../../scenario/actions/clocks.ts';
 
 test('each rule of the four topics that can lose data has a scenario', () => {
@@ -81,6 +81,17 @@ test('a second step joins a node with those that have heard least', () => {
   ]);
 });
 
+test('with neighbours, each scenario and episode of a service also gets the final check, and no released test does', () => {
+  const checked = (neighbours: number): string[] =>
+    scenarioNames('kv', 2, false, neighbours).filter((name) => {
+      const named = testNamed(name);
+      if (named === undefined || named.kind === 'neighbours') return false;
+      return scenarioOf(named).actions.some(({ kind }) => kind === 'converge-at');
+    });
+  expect(checked(0)).toEqual([]);
+  expect(checked(1)).toEqual(scenarioNames('kv', 2, false).map((name) => `${name}/final`));
+});
+
 test.each([
   'election/search-1',
   'reads/random-1',
@@ -88,6 +99,8 @@ test.each([
   'election/',
   'kv/search-1',
   'election/failover/0',
+  'election/failover/final',
+  'kv/one-clerk/final/final',
   'election/failover/without-99',
   'election/failover/bystander-1',
   'kv/neighbours-0',

@@ -12,6 +12,7 @@ import {
 import { type Topic, isServiceTopic, topics } from '../../scenario/topics.ts';
 import { builtInText } from '../../scenario/catalogue.ts';
 import { drawClockedEpisode } from '../../scenario/generate/separate-clocks/draw-clocked-episode.ts';
+import { withFinalCheck } from '../../scenario/generate/separate-clocks/final-check.ts';
 import { parseScenario } from '../../scenario/parse-scenario.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 
@@ -24,6 +25,7 @@ export type CounterexampleTest =
       readonly seed: number;
       /** The name of the scenario that an episode varies. */
       readonly opening?: string | undefined;
+      readonly hasFinalCheck?: true;
     }
   | {
       readonly kind: 'neighbour';
@@ -74,6 +76,9 @@ const releasedScenarios: Readonly<Partial<Record<Topic, number>>> = {
   snapshots: 8,
 };
 
+/** Adds the final check to a handwritten scenario or an episode of a service. Its neighbours always have it. */
+const finalSuffix = '/final';
+
 export function generatedNames(topic: Topic, kind: 'episode' | 'random' | 'search', count = 0): string[] {
   return Array.from({ length: count }, (_, at) => `${topic}/${kind}-${at + 1}`);
 }
@@ -84,13 +89,18 @@ export function scenarioNames(
   hasLimits = true,
   neighbours = 0,
 ): string[] {
-  return [
-    ...[...handwrittenScenarios, ...(hasLimits ? limitScenarios : [])]
-      .filter((each) => each.topic === topic)
-      .map(({ name }) => name),
-    ...(episodes === undefined
+  const namesIn = (all: readonly HandwrittenScenario[]): string[] =>
+    all.filter((each) => each.topic === topic).map(({ name }) => name);
+  const generated =
+    episodes === undefined
       ? generatedNames(topic, 'random', releasedScenarios[topic])
-      : generatedNames(topic, 'episode', episodes)),
+      : generatedNames(topic, 'episode', episodes);
+  return [
+    ...namesIn([...handwrittenScenarios, ...(hasLimits ? limitScenarios : [])]),
+    // A bug may show in every final check. So that check is no part of a handwritten test, and can only set a cap.
+    ...(neighbours > 0 && isServiceTopic(topic)
+      ? [...namesIn(handwrittenScenarios), ...generated].map((name) => name + finalSuffix)
+      : generated),
     ...(neighbours > 0 ? [`${topic}/neighbours-${neighbours}`] : []),
   ];
 }
@@ -128,7 +138,15 @@ function neighbourIn(topic: Topic, name: string, move: string): Neighbour | unde
   return listNeighbours(topic, { name, text: builtInText(name) }, move)[0];
 }
 
+function finalTestNamed(name: string): CounterexampleTest | undefined {
+  const test = testNamed(name.slice(0, -finalSuffix.length));
+  if (test === undefined || !isServiceTopic(test.topic) || test.name.endsWith(finalSuffix)) return undefined;
+  if (test.kind === 'handwritten') return { ...neighbourOf(test, undefined), name };
+  return test.kind === 'episode' ? { ...test, name, hasFinalCheck: true } : undefined;
+}
+
 export function testNamed(name: string): NamedTest | undefined {
+  if (name.endsWith(finalSuffix)) return finalTestNamed(name);
   const handwritten = [...handwrittenScenarios, ...limitScenarios].find((each) => each.name === name);
   if (handwritten !== undefined) return { kind: 'handwritten', ...handwritten };
   const neighbour = neighbourNamed(name);
@@ -167,13 +185,17 @@ function episodeOf(topic: Topic, number: number): CounterexampleTest {
 
 /** Returns the scenario of any test but a search. */
 export function scenarioOf(test: NamedTest): Scenario {
-  const neighbour =
-    test.kind === 'neighbour' && test.move !== undefined && neighbourIn(test.topic, test.opening, test.move);
-  if (neighbour) return neighbour.scenario();
+  if (test.kind === 'neighbour') {
+    const { topic, opening, move } = test;
+    const neighbour = move === undefined ? undefined : neighbourIn(topic, opening, move);
+    const scenario = neighbour?.scenario() ?? parseScenario(builtInText(opening), { file: opening });
+    return isServiceTopic(topic) ? withFinalCheck(scenario) : scenario;
+  }
   if (test.kind !== 'episode')
     return parseScenario(builtInText(test.kind === 'random' ? `released/${test.name}` : test.name), {
       file: test.name,
     });
-  const { topic, seed, opening: name } = test;
-  return drawClockedEpisode(topic, seed, name === undefined ? undefined : { name, text: builtInText(name) });
+  const { topic, seed, opening: name, hasFinalCheck } = test;
+  const opening = name === undefined ? undefined : { name, text: builtInText(name) };
+  return drawClockedEpisode(topic, seed, opening, hasFinalCheck);
 }

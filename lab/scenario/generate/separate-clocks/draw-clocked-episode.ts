@@ -9,6 +9,7 @@ import { numberedNodes } from '../../node-ids.ts';
 import { resize } from './resize.ts';
 import { someMoves } from '../move.ts';
 import { termRounds } from './term-rounds.ts';
+import { withFinalCheck } from './final-check.ts';
 import { vary } from '../variation.ts';
 
 /** Mostly three, the cheapest size that survives a fault. Even sizes show a miscounted quorum. */
@@ -17,7 +18,12 @@ const sizes = [2, 3, 3, 3, 3, 4, 4, 5];
 const fits = (topic: Topic, size: number): boolean => size % 2 === 1 || !isServiceTopic(topic);
 
 /** Varies a handwritten scenario, or random terms if there is none. The same arguments give the same episode. */
-export function drawClockedEpisode(topic: Topic, seed: number, opening?: Opening): Scenario {
+export function drawClockedEpisode(
+  topic: Topic,
+  seed: number,
+  opening?: Opening,
+  hasFinalCheck = false,
+): Scenario {
   const random = seededRandom(forkSeed(seed, opening?.name ?? topic));
   const draft: EpisodeDraft = {
     random,
@@ -41,6 +47,7 @@ export function drawClockedEpisode(topic: Topic, seed: number, opening?: Opening
   const moves = opening === undefined ? random.int(5, 12) : Math.min(movesMax, random.pick([0, 1, 1, 2, 3]));
   for (let made = 0; made < moves && alphabet.length > 0; made += 1) vary(draft, random.pick(alphabet));
 
+  if (hasFinalCheck) return withFinalCheck(scenarioOfDraft(draft, seed));
   if (isServiceTopic(topic)) readAtEachNode(draft);
   return scenarioOfDraft(draft, seed);
 }
@@ -60,7 +67,7 @@ function beginWith(draft: EpisodeDraft, opening: Opening, seed: number): void {
     );
 }
 
-/** A server's state is hidden until it leads. */
+/** Released rubrics have this in place of the final check. */
 function readAtEachNode({ random, nodes, lines }: EpisodeDraft): void {
   for (const node of random.sample(nodes, 3))
     lines.push(`elect ${node} with all`, `call c1 get x at ${node}`, 'converge');
