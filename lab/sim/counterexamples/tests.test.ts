@@ -68,7 +68,9 @@ test.each([
     'stall n2 at lock 2',
   ],
 ])('the name kv/retry-before-commit/%s says what changes', (move, later, first) => {
-  expect(linesOf(`kv/retry-before-commit/${move}`).slice(2)).toEqual([first, ...later]);
+  const lines = linesOf(`kv/retry-before-commit/${move}`);
+  // The final check follows.
+  expect(lines.slice(2, lines.lastIndexOf('converge') + 1)).toEqual([first, ...later]);
 });
 
 test('a second step joins a node with those that have heard least', () => {

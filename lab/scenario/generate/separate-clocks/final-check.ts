@@ -24,6 +24,8 @@ export function withFinalCheck(scenario: Scenario): Scenario {
 /** The late requests enter the log between a write and its retry, where they can do the most harm. */
 function turnOf(node: string): string[] {
   return [
+    // A node that lacks the last entry would lose the election.
+    'run leader with all for 1 round-trip',
     `elect ${node} with all`,
     `call c1 append ${ownKey} at ${node}, drop responses`,
     `resend to ${node}`,

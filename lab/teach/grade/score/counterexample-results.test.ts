@@ -126,19 +126,21 @@ const provisionalIn = ({ parts }: ReviewedGrade): string[] =>
 test('an undecided layer makes provisional the points that depend on it, and both pages say why', async () => {
   const { rubric } = await chosenRubric({ part: '4a,4b' });
   const undecided = { layer: 'unknown', whyUnknown: 'server.go:7: undefined: Peek' } as const;
-  const grade = gradeWith(rubric, [ofService('kv-snapshots/episode-1', 'kv', undecided)]);
+  const grade = gradeWith(rubric, [ofService('kv-snapshots/episode-1/final', 'kv', undecided)]);
   expect([grade.scores, provisionalIn(grade)]).toEqual([[48, 40], ['4a']]);
   expect(grade.review).toMatchObject({ state: 'needed', doubts: [{ kind: 'layer-undecided' }] });
   const info = { title: '', cluster: 'process', workers: [] } as const;
   for (const page of [renderClassPage([grade], info), renderSubmissionPage(grade, info)])
     expect(page).toContain(undecided.whyUnknown);
   const cappedAnyway = gradeWith(rubric, [
-    ofService('kv/episode-1', 'kv', undecided),
-    ofService('kv/episode-2', 'kv'),
+    ofService('kv/episode-1/final', 'kv', undecided),
+    ofService('kv/episode-2/final', 'kv'),
   ]);
   expect([cappedAnyway.scores, cappedAnyway.review]).toEqual([[48, 40], undefined]);
   // A journal from before the reason was stored.
-  expect(gradeWith(rubric, [ofService('kv/episode-1', 'kv', { layer: 'unknown' })]).review).toBeUndefined();
+  expect(
+    gradeWith(rubric, [ofService('kv/episode-1/final', 'kv', { layer: 'unknown' })]).review,
+  ).toBeUndefined();
 });
 
 test('harm that a service also does without snapshots costs once', async () => {
@@ -149,7 +151,7 @@ test('harm that a service also does without snapshots costs once', async () => {
   const moved = gradeWith(rubric, [ofService(first, 'kv', earlier)]);
   expect([moved.scores, moved.review, listsUncharged(moved)]).toEqual([[48, 40], undefined, false]);
   const same = gradeWith(rubric, [
-    ofService('kv/episode-1', 'kv'),
+    ofService('kv/episode-1/final', 'kv'),
     ofService(first, 'kv-snapshots', earlier),
   ]);
   expect([same.scores, same.review, listsUncharged(same)]).toEqual([[48, 40], undefined, true]);
