@@ -170,7 +170,7 @@ export const neighbourMoves = {
   size: {
     weight: 0.5,
     matches: lastLine,
-    choices: (line, { nodes }, at) => (at > 0 ? [{ lines: [line], size: nodes.length === 5 ? 3 : 5 }] : []),
+    choices: (line, { nodes }) => [{ lines: [line], size: nodes.length === 5 ? 3 : 5 }],
   },
 
   // A service gets its second step from the check at the end of every run.
