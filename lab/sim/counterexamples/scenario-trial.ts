@@ -18,7 +18,7 @@ import type { ClockedSimulator } from '../simulator/simulator.ts';
 import { nextTurn } from '../world/virtual-time.ts';
 import { shrinkWorkMax, type Counterexample, type Trial } from './counterexample.ts';
 import { layerOf } from './layer.ts';
-import { similarScenarios } from './similar-scenarios.ts';
+import { similarScenarios, withSeeds } from './similar-scenarios.ts';
 import { markHarm } from './mark-harm.ts';
 import { markService } from './service-marks/mark-service.ts';
 
@@ -167,7 +167,9 @@ async function removeTopics(first: HarmfulRun, rerun: Rerun, hasSameCause: Cause
     if (!isAfter(topicOf(scenario), topic)) continue;
     const earlier = upToTopic(scenarioFrom(scenario, [...linesOf(scenario), 'converge']), topic);
     // A service's snapshots happen throughout a run, so without them all its timing differs.
-    const run = await firstAsBad(isService ? similarScenarios(earlier) : [earlier]);
+    const run = await firstAsBad(
+      isService ? [...withSeeds(earlier), ...similarScenarios(earlier)] : [earlier],
+    );
     if (run === undefined) break;
     smallest = run;
   }

@@ -5,7 +5,9 @@ import { isSameHarm } from '../clocked/harm.ts';
 import type { ClockedSimulator } from '../simulator/simulator.ts';
 import type { Counterexample, HarmOfTopic } from './counterexample.ts';
 import { type Attribution, isOfRaft, layerOf } from './layer.ts';
-import { similarScenarios, withSeeds } from './similar-scenarios.ts';
+import { similarScenarios } from './similar-scenarios.ts';
+
+const onlyNearby = "on the lab's Raft, the scenario passes, but a variant of it has the same kind of harm";
 
 /**
  * @param shrunk has the layer of the test's whole scenario
@@ -22,15 +24,20 @@ export async function withBlame(
   let { needs } = shrunk;
   let { layer, whyUnknown }: Attribution = shrunk;
   if (!shrunk.isRepeat && (layer === 'probably-raft' || layer === 'unknown')) {
-    // A race in the service may need other timing on another Raft. And without snapshots, more services run on the lab's.
-    const closer = await layerOf(simulator, scenario, harm, similarScenarios(scenario));
-    if (closer.layer === 'service' || (layer === 'unknown' && needs !== test.topic))
-      ({ layer, whyUnknown } = closer);
+    // Without snapshots, more services run on the lab's Raft.
+    const again = await layerOf(simulator, scenario, harm);
+    if (again.layer === 'service' || (layer === 'unknown' && needs !== test.topic))
+      ({ layer, whyUnknown } = again);
+  }
+  if (!shrunk.isRepeat && layer === 'probably-raft') {
+    // A race in the service may need other steps on another Raft. But those may also reach another bug.
+    const nearby = await layerOf(simulator, scenario, harm, similarScenarios(scenario));
+    if (nearby.layer === 'service') [layer, whyUnknown] = ['unknown', onlyNearby];
   }
   if (!shrunk.isRepeat && layer === 'service' && hasSnapshots(needs)) {
     // It may be only the student's Raft that hides the bug without snapshots.
     const plain = upToTopic(test.scenario, 'kv');
-    if ((await layerOf(simulator, plain, harm, withSeeds(plain))).layer === 'service') needs = 'kv';
+    if ((await layerOf(simulator, plain, harm)).layer === 'service') needs = 'kv';
   }
   const same = found.filter((each) => isSameHarm(each.harm, harm));
   const isCharged = same.some(

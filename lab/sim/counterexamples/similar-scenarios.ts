@@ -16,15 +16,27 @@ export function withSeeds(scenario: Scenario, count = seeds): Scenario[] {
   );
 }
 
-/** Adds to those some neighbours that lack one of the lines that run nodes, each with a further seed. */
+/**
+ * Returns some neighbours, each with a further seed. In the first, each node takes over before the last line, because
+ * another Raft may lose its leader where this one does not. Each of the others lacks a line that runs a node, if one is left.
+ */
 export function similarScenarios(scenario: Scenario): Scenario[] {
   const lines = linesOf(scenario);
-  const runs = [...lines.keys()].filter((at) => /^(?:try )?run /.test(lines[at] ?? '')).toReversed();
-  const neighbours = Array.from({ length: neighboursMax }, (_, at) =>
-    scenarioFrom(
-      { ...scenario, seed: (scenario.seed ?? 1) + seeds + at },
-      lines.filter((_line, position) => position !== runs[at]),
-    ),
+  const takeovers = ['n1', 'n2', 'n3']
+    .slice(0, scenario.nodes)
+    .map((node) =>
+      lines.toSpliced(
+        -1,
+        0,
+        'try run leader with all for 2 round-trips, drop responses',
+        `try elect ${node} with all`,
+      ),
+    );
+  const shorter = [...lines.keys()]
+    .filter((at) => /^(?:try )?run /.test(lines[at] ?? ''))
+    .map((at) => lines.toSpliced(at, 1));
+  const edited = [...takeovers, ...shorter.toReversed()];
+  return Array.from({ length: neighboursMax }, (_, at) =>
+    scenarioFrom({ ...scenario, seed: (scenario.seed ?? 1) + seeds + at }, edited[at] ?? lines),
   );
-  return [...withSeeds(scenario), ...neighbours];
 }
