@@ -79,12 +79,8 @@ const unknown = (why: string) => ({ layer: 'unknown', whyUnknown: expect.stringC
 const charges: Record<keyof typeof labs, [string, string, Record<string, unknown>][]> = {
   kvraft: [
     ['late-snapshot', stalledInstall, { layer: 'probably-raft' }],
-    ['late-snapshot asks-for-length', stalledInstall, unknown('Raft.Length')],
-    [
-      'renumbers-retries asks-for-length',
-      'kv-snapshots/retry-after-restart',
-      { layer: 'service', needs: 'kv' },
-    ],
+    ['late-snapshot reads-length', stalledInstall, unknown('Raft.Length')],
+    ['renumbers-retries reads-length', 'kv-snapshots/retry-after-restart', { layer: 'service', needs: 'kv' }],
     ['raft-sends-snapshot starts-empty locks-twice', 'kv-snapshots/leader-after-install', inSnapshots],
     [
       'starts-empty raft-sends-snapshot raft-forgets-log',

@@ -12,7 +12,7 @@ import { searchTrial } from './search-trial.ts';
 import { scenarioOf, type CounterexampleTest, type NamedTest } from './tests.ts';
 import { chooseNeighbours } from './choose-neighbours.ts';
 import { allScenarios } from './handwritten.ts';
-import { layerOf, isOfRaft } from './layer.ts';
+import { layerOf } from './layer.ts';
 import { withBlame } from './service-blame.ts';
 
 export type CounterexampleResult =
@@ -99,11 +99,11 @@ async function resultOf(
     test.kind === 'handwritten'
       ? []
       : found.filter((each) => !isAfter(each.needs, test.topic) && isSameHarm(each.harm, harm));
-  if (same.some((each) => !isOfRaft(each.layer))) return undefined;
+  if (same.some((each) => each.layer === undefined || each.layer === 'service')) return undefined;
   const scenario = isServiceTopic(test.topic) ? scenarioOf(test) : undefined;
   const blame = scenario && (await layerOf(simulator, scenario, harm));
   const layer = blame?.layer;
-  if (same.some((each) => each.layer === layer || layer === 'unknown')) return undefined;
+  if (same.length > 0 && layer !== 'service') return undefined;
   const isKnown = (other: HarmOfTopic): boolean =>
     found.some(
       (each) => each.layer === layer && each.needs === other.needs && isSameHarm(each.harm, other.harm),

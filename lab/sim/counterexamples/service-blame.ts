@@ -35,7 +35,7 @@ export async function withBlame(
     if (nearby.layer === 'service') [layer, whyUnknown] = ['unknown', onlyNearby];
   }
   if (!shrunk.isRepeat && layer === 'service' && hasSnapshots(needs)) {
-    // It may be only the student's Raft that hides the bug without snapshots.
+    // The student's Raft may be all that hides the bug without snapshots.
     const plain = upToTopic(test.scenario, 'kv');
     if ((await layerOf(simulator, plain, harm)).layer === 'service') needs = 'kv';
   }

@@ -40,8 +40,8 @@ test.each([
   ['return r.log[len(r.log)-1].Term == r.curTerm', 'return rf.termAt(rf.lastIndex()) == rf.currentTerm'],
   ['\nDPrintf("%v", r.log)\nterm, _ := r.GetState(); return term', 'term, _ := rf.GetState(); return term'],
 ])('a method with "%s" keeps its meaning', (body, expected) => {
-  expect(methodsOf(`func (r *Raft) Ask() any { ${body} }`, 'kv.rf.Ask()')).toBe(
-    `func (rf *Raft) Ask() any { ${expected} }`,
+  expect(methodsOf(`func (r *Raft) Peek() any { ${body} }`, 'kv.rf.Peek()')).toBe(
+    `func (rf *Raft) Peek() any { ${expected} }`,
   );
 });
 
@@ -51,22 +51,22 @@ test.each([
   'rf.curTerm++; return 1',
   'rf.Persister.SaveRaftState(nil); return 1',
   'return sizeOf(rf)',
-  'return rf.Ask()',
+  'return rf.Peek()',
 ])('a method with "%s" ends the run that calls it', (body) => {
-  expect(methodsOf(`func (rf *Raft) Ask() any { ${body} }`, 'kv.rf.Ask()')).toMatch(
-    /^func \(rf \*Raft\) Ask\(\) any \{ panic\(".*Raft\.Ask"\) \}$/,
+  expect(methodsOf(`func (rf *Raft) Peek() any { ${body} }`, 'kv.rf.Peek()')).toMatch(
+    /^func \(rf \*Raft\) Peek\(\) any \{ panic\(".*Raft\.Peek"\) \}$/,
   );
 });
 
 test("a method brings its helpers, apart from the lab's, and only what the service or the interface names is added", () => {
-  const code = ['Ask() int { return rf.lastIndex() }', 'lastIndex() int { return rf.me }', 'Kill() {}']
+  const code = ['Peek() int { return rf.lastIndex() }', 'lastIndex() int { return rf.me }', 'Kill() {}']
     .map((method) => `func (rf *Raft) ${method}`)
     .join('\n');
   const expected =
-    'func (rf *Raft) Ask() int { return rf.student_lastIndex() } func (rf *Raft) student_lastIndex() int { return rf.me }';
-  expect(methodsOf(code, 'kv.rf.Ask(); kv.rf.Kill()')).toBe(expected);
-  expect(methodsOf(code, '', ['type Raft interface {\n\tAsk() int\n}'])).toBe(expected);
-  expect(methodsOf(code, '// kv.rf.Ask()')).toBe('');
+    'func (rf *Raft) Peek() int { return rf.student_lastIndex() } func (rf *Raft) student_lastIndex() int { return rf.me }';
+  expect(methodsOf(code, 'kv.rf.Peek(); kv.rf.Kill()')).toBe(expected);
+  expect(methodsOf(code, '', ['type Raft interface {\n\tPeek() int\n}'])).toBe(expected);
+  expect(methodsOf(code, '// kv.rf.Peek()')).toBe('');
 });
 
 const entryTerm = ['message.Extra = rf.termAt(rf.lastApplied)'];

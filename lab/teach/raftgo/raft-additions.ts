@@ -16,7 +16,7 @@ export interface RaftAdditions {
   readonly onSnapshot: readonly string[];
   /** The student's names for the lab's fields that the service reads directly. */
   readonly exported: ReadonlyMap<string, string>;
-  /** Set if the service asks who leads. */
+  /** Set if the service reads who leads. */
   readonly leaderHint: LeaderHint | undefined;
 }
 
@@ -26,7 +26,7 @@ interface LeaderHint {
   readonly inNewTerm: number | undefined;
 }
 
-export interface StudentCode {
+export interface StudentPackages {
   /** The files of the Raft's package, and those of `raftapi` if there is one. */
   readonly raft: readonly string[];
   readonly api: readonly string[];
@@ -72,7 +72,7 @@ interface Method {
 }
 
 /** @param labCode the lab's Raft, whose own methods remain */
-export function raftAdditions(student: StudentCode, labCode: string): RaftAdditions {
+export function raftAdditions(student: StudentPackages, labCode: string): RaftAdditions {
   const raft = new StudentRaft(student.raft);
   const service = withoutComments(student.service.join('\n'));
   const required = structBody(student.api, 'Raft', 'interface');
@@ -96,14 +96,14 @@ export function raftAdditions(student: StudentCode, labCode: string): RaftAdditi
       return own === undefined ? [] : [[own, name] as const];
     }),
   );
-  const asksForLeader = exported.has('leaderId') || [...methods, ...onCommand].join().includes('rf.leaderId');
+  const readsLeader = exported.has('leaderId') || [...methods, ...onCommand].join().includes('rf.leaderId');
   return {
     methods,
     messageFields: added.map(({ name, type }) => `${name} ${type}`),
     onCommand,
     onSnapshot: statements.flatMap((each) => each.onSnapshot ?? []),
     exported,
-    leaderHint: asksForLeader ? raft.leaderHint : undefined,
+    leaderHint: readsLeader ? raft.leaderHint : undefined,
   };
 }
 
@@ -201,7 +201,7 @@ class StudentRaft {
       const method = this.methods.get(name.replace(helperPrefix, ''));
       if (method === undefined) continue;
       const body = this.translate(method.body) ?? ` ${missing(`Raft.${name}`)} }`;
-      texts[method.file] += `\nfunc (rf *Raft) ${name}${method.signature}${body}\n`;
+      texts[method.file] = `${texts[method.file] ?? ''}\nfunc (rf *Raft) ${name}${method.signature}${body}\n`;
       for (const helper of helpersIn(body)) needed.add(helper);
     }
     return texts;

@@ -8,7 +8,7 @@ import type { Doubt } from './doubt.ts';
 
 const job = 'counterexamples';
 
-/** A review is needed only for the parts whose points depend on the answer. */
+/** A review is needed only for the parts whose points depend on the layer. */
 export function layerDoubts(
   rubric: Rubric,
   submission: SubmissionRecord,
