@@ -107,8 +107,8 @@ function limitOf(request: WorkerRequest): number {
   if (task.kind === 'prepare') return withRepeat * 3_000 * task.buildSeconds + backstopMs;
   if (task.kind === 'contract' || task.kind === 'course-tests')
     return withRepeat * widening.factor * backstopMs;
-  if (task.kind === 'skeleton-tests' || task.kind === 'counterexamples')
-    return (1 + task.tests.length) * backstopMs;
+  if (task.kind === 'skeleton-tests') return withRepeat * (1 + task.tests.length) * backstopMs;
+  if (task.kind === 'counterexamples') return (1 + task.tests.length) * backstopMs;
   if (task.kind === 'aimed') return (1 + task.aim.rules.length) * backstopMs;
   if (task.kind === 'search') return (1 + task.search.seeds) * backstopMs;
   if (task.kind === 'rules') return widening.factor * (backstopMs + task.questions.length * caseBackstopMs);

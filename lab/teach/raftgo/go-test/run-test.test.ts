@@ -28,18 +28,6 @@ test('a sandboxed test that dumps many goroutines is still recognized as a hang'
   expect(await runTest(program, 'Test', 1, { sandbox })).toMatchObject({ outcome: 'failed', kind: 'hang' });
 });
 
-test("a sandboxed test's CPU time is that of the shell's children", async () => {
-  const output = 'panic: test timed out\nexit 2\n0m0.01s 0m0.02s\n1m2.50s 0m0.500000s\n';
-  const suite = { course: { root: '/course' } } as TestSuite;
-  const program = { suite, folder: tmpdir(), clock: 'real', isPrintSafe: false } as const;
-  const times: number[] = [];
-  await runTest(program, 'Test', 1, {
-    sandbox: () => Promise.resolve({ problem: undefined, output }),
-    onCpuMs: (cpuMs) => times.push(cpuMs),
-  });
-  expect(times).toEqual([63_000]);
-});
-
 testWith('ps').each([
   ['exceeds the memory limit', 'true', /out of memory.* 20 MiB/],
   ['cannot be measured', 'false', /memory.*\bps\b/],

@@ -41,8 +41,6 @@ export interface GoTestRunOptions {
   readonly sandbox?:
     | ((line: string, directory: string, signal?: AbortSignal) => Promise<BuildEnd>)
     | undefined;
-  /** Receives the CPU time of a test that has run in a sandbox. */
-  readonly onCpuMs?: (cpuMs: number) => void;
 }
 
 /** Resolves with undefined if `signal` aborted the test. */
@@ -122,10 +120,9 @@ async function runProgram(
     if (sandbox === undefined) return await runChild(line, folder, options, onOutput);
     // A sandbox reports no exit code, and keeps only the end of the output. The stacks of a crash would fill that.
     const untilCrash = `/${crash.source}/ && !at { at = NR } at && NR >= at + ${stackLinesMax} { exit } { print }`;
-    const script = `(${line}) >${run}.out; code=$?; command -p awk '${untilCrash}' ${run}.out; printf '\\nexit %s\\n' $code; times`;
+    const script = `(${line}) >${run}.out; code=$?; command -p awk '${untilCrash}' ${run}.out; printf '\\nexit %s\\n' $code`;
     const { problem, output } = await sandbox(script, folder, signal);
-    const last = /\nexit (\d+)\n.*\n(.*)\n$/.exec(output);
-    options.onCpuMs?.(cpuMsIn(last?.[2] ?? ''));
+    const last = /\nexit (\d+)\n$/.exec(output);
     onOutput(output.slice(0, last?.index));
     const code = Number(last?.[1]);
     return problem === undefined && code < shellErrorsFrom ? code : { stopped: problem ?? 'it was killed' };
@@ -133,13 +130,6 @@ async function runProgram(
     for (const name of [run, `${run}.out`])
       await rm(join(folder, name), { recursive: true, force: true, maxRetries: 3 });
   }
-}
-
-/** Adds the user and system time in a line of the shell's `times`, such as `1m2.50s 0m0.10s`. */
-function cpuMsIn(line: string): number {
-  return line
-    .matchAll(/(\d+)m(\d+(?:\.\d+)?)/g)
-    .reduce((sum, [, minutes, seconds]) => sum + 1_000 * (60 * Number(minutes) + Number(seconds)), 0);
 }
 
 /** From this exit code on, a shell reports a program that it could not start or that a signal ended. */

@@ -1,10 +1,11 @@
 /** Decides whether a failed test is the code's failure, or could be due to the lab's delays or a busy machine. */
 import { runTest, type TestProgram } from '../../raftgo/go-test/run-test.ts';
 import { searchSeeds, type FailedSeeds, type Tally } from '../../raftgo/go-test/search-seeds.ts';
+import { testLimits } from '../../raftgo/go-test/test-limits.ts';
 import type { TestEnd } from '../../raftgo/go-test/test-output.ts';
 import { seedMax } from '../../../support/seed-max.ts';
-import { isSpinning, wasOverloaded } from '../../../support/overload.ts';
-import { startLoadMeter } from '../../../stages/overload.ts';
+import { limitFactorMax, wasOverloaded } from '../../../support/overload.ts';
+import { startLoadMeter, type LoadMeter } from '../../../stages/overload.ts';
 import { isObstacle, type TestPrograms } from './test-programs.ts';
 
 /** A failure that was not confirmed has the outcome `inconclusive`. */
@@ -65,30 +66,35 @@ export async function confirmFailure(problem: FailedSeeds, control: Control): Pr
 
 export async function confirmInRealTime(
   problem: FailedSeeds,
-  { programs, signal }: Pick<Control, 'programs' | 'signal'>,
+  control: Pick<Control, 'programs' | 'signal'> & { readonly startMeter?: () => LoadMeter },
+  hasLongestLimit = false,
 ): Promise<JudgedProblem> {
+  const { programs, signal, startMeter = startLoadMeter } = control;
   if (signal.aborted) return unconfirmed(problem, notRepeated);
   const real = await programs.real().catch((error: unknown) => {
     if (isObstacle(error)) return undefined;
     throw error;
   });
   if (real === undefined) return unconfirmed(problem, 'it cannot be repeated in real time');
-  using meter = startLoadMeter();
-  let cpuMs = 0;
-  const onCpuMs = (used: number): void => void (cpuMs = used);
-  const end = await runTest(real, problem.test, 1, { ...programs.runOptions, signal, onCpuMs });
+  using meter = startMeter();
+  const longer = hasLongestLimit && { limits: longestLimits };
+  const end = await runTest(real, problem.test, 1, { ...programs.runOptions, signal, ...longer });
   if (end === undefined) return unconfirmed(problem, notRepeated);
   const repeated = 'when it was repeated in real time';
   const rerun = { ...problem, inRealTime: end.outcome };
   if (end.outcome !== 'failed')
     return unconfirmed(rerun, `it ${end.outcome === 'passed' ? 'passed' : 'had no result'} ${repeated}`);
   const load = meter.lap();
-  // Clerks that retry without a pause overload the machine themselves.
-  const isOwnLoad = end.kind === 'hang' && isSpinning(cpuMs, load.ms);
-  if (end.kind !== 'safety' && !isOwnLoad && load.ms >= shortestWaitMs && wasOverloaded(load))
-    return unconfirmed({ ...problem, inRealTime: 'overloaded' }, `the machine was overloaded ${repeated}`);
+  // The longest limit allows for CPU waits. Otherwise code that spins would avoid a failure by keeping the cores busy.
+  const cpuWaitMs = hasLongestLimit && end.kind === 'hang' ? 0 : load.cpuWaitMs;
+  if (end.kind !== 'safety' && load.ms >= shortestWaitMs && wasOverloaded({ ...load, cpuWaitMs }))
+    return end.kind === 'hang' && !hasLongestLimit
+      ? confirmInRealTime(problem, control, true)
+      : unconfirmed({ ...problem, inRealTime: 'overloaded' }, `the machine was overloaded ${repeated}`);
   return { ...rerun, ...(problem.outcome !== 'failed' && end), control: `it also failed ${repeated}` };
 }
+
+const longestLimits = { ...testLimits, testMinutes: limitFactorMax * testLimits.testMinutes };
 
 /** A test that fails sooner has not waited for anything, so load cannot explain it. */
 const shortestWaitMs = 1_000;
