@@ -157,6 +157,13 @@ kv.mu.Lock() }`,
       file: 'server.go',
       changes: [
         before('switch {', 'creates-any-version', 'if !exists { request.Version = 0 }'),
+        // Each Put has a value of its own, which here stands for its ID.
+        before(
+          'switch {',
+          'confirms-duplicates',
+          'if request.IsPut { if seen[request.Value] { return rpc.GetReply{Err: rpc.OK} }; seen[request.Value] = true }',
+        ),
+        ['type Request struct', 'var seen = map[string]bool{}\n\ntype Request struct'],
         [
           'func StartKVServer',
           'func (r Request) ID() (id int64) { for _, c := range r.Value { id = 131*id + int64(c) }; return }\n\nfunc StartKVServer',

@@ -58,6 +58,7 @@ const labs = {
       ['retries-by-server', 'kv/retry-at-new-leader', wrong],
       ['never-maybe', 'kv/lost-response', wrong],
       ['sure-after-refusal', 'kv/inherited-write', wrong],
+      ['confirms-duplicates', 'kv/lost-refusal', wrong],
       ['counts-to-three', 'kv/repeated-loss', wrong],
       ['retries-by-server shares-id', 'kv/retry-at-new-leader/bystander-5', wrong],
       ['ignores-installs', 'kv-snapshots/leader-after-install', wrong],

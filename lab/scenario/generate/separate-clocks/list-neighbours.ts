@@ -16,7 +16,7 @@ export interface Neighbour {
   /** The position of the line among the scenario's actions. */
   readonly at: number;
   readonly stall: Choice['stall'];
-  scenario(): Scenario;
+  readonly scenario: () => Scenario;
 }
 
 /** Most scenarios begin with a leader that all nodes follow. To vary that again and again would show nothing new. */
