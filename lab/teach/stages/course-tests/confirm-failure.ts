@@ -89,7 +89,7 @@ export async function confirmInRealTime(
   const cpuWaitMs = hasLongestLimit && end.kind === 'hang' ? 0 : load.cpuWaitMs;
   if (end.kind !== 'safety' && load.ms >= shortestWaitMs && wasOverloaded({ ...load, cpuWaitMs }))
     return end.kind === 'hang' && !hasLongestLimit
-      ? confirmInRealTime(problem, control, true)
+      ? await confirmInRealTime(problem, control, true)
       : unconfirmed({ ...problem, inRealTime: 'overloaded' }, `the machine was overloaded ${repeated}`);
   return { ...rerun, ...(problem.outcome !== 'failed' && end), control: `it also failed ${repeated}` };
 }
