@@ -196,7 +196,7 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
         const [run] = await Promise.all(
           testsNamed([name]).map((each) => simulator.runClocked(scenarioOf(each))),
         );
-        const found = run?.harm && (await counterexampleOf(simulator, { ...run, harm: run.harm }));
+        const found = run?.harm && (await counterexampleOf(simulator, { ...run, harm: run.harm }, 'service'));
         const recording = found && 'events' in found ? found.recording : undefined;
         const marked = markedLine(recording);
         expect(marked?.function).toBe(owner);

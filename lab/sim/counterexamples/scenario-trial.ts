@@ -17,8 +17,8 @@ import { crashActions, deadlockActions } from '../../explain/marks/locate-failur
 import type { ClockedSimulator } from '../simulator/simulator.ts';
 import { nextTurn } from '../world/virtual-time.ts';
 import { shrinkWorkMax, type Counterexample, type Trial } from './counterexample.ts';
-import { layerOf } from './layer.ts';
 import { similarScenarios, withSeeds } from './similar-scenarios.ts';
+import { layerOf, type Layer } from './layer.ts';
 import { markHarm } from './mark-harm.ts';
 import { markService } from './service-marks/mark-service.ts';
 
@@ -26,6 +26,8 @@ type HarmfulRun = ClockedRun & { readonly harm: Harm };
 
 /** Scales the limits of a stall in reruns of a known harm, which would otherwise spend most of their work waiting. */
 const shortTimeouts = 0.12;
+/** The same for the recording of a service, in which a slow clerk must have the time to try each server. */
+const clerkTimeouts = 0.4;
 
 export async function scenarioTrial(
   simulator: ClockedSimulator,
@@ -47,7 +49,7 @@ export async function scenarioTrial(
         layer !== 'service' || (await layerOf(simulator, other.scenario, other.harm)).layer === layer;
       if (!isRepeat()) smallest = await removeTopics(smallest, rerun, hasSameCause);
       if (!isRepeat()) smallest = await removeLines(smallest, rerun, hasSameCause);
-      return counterexampleOf(simulator, smallest, isRepeat());
+      return counterexampleOf(simulator, smallest, layer, isRepeat());
     },
   };
 }
@@ -55,6 +57,7 @@ export async function scenarioTrial(
 export async function counterexampleOf(
   simulator: ClockedSimulator,
   run: HarmfulRun,
+  layer: Layer | undefined,
   isRepeat = false,
 ): Promise<Counterexample> {
   const scenario = upToHarm(run);
@@ -68,7 +71,7 @@ export async function counterexampleOf(
     needs: topicOf(scenario),
     events: describeRun(run),
     location,
-    ...(replay && recordingOf(simulator, replay, location)),
+    ...(replay && recordingOf(simulator, replay, location, layer)),
     logs: run.logs(),
   };
 }
@@ -90,7 +93,9 @@ const linesOf = ({ actions }: Scenario): string[] => actions.map(({ text }) => t
 async function recordedReplay(simulator: ClockedSimulator, run: HarmfulRun): Promise<HarmfulRun | undefined> {
   // A cluster without progress repeats itself, so the start of the wait shows as much as all of it.
   const isWaiting = run.harm.kind === 'no-progress' && run.trace.deadlocks.length === 0;
-  for (const timeoutFactor of isWaiting ? [shortTimeouts, 1] : [1]) {
+  for (const timeoutFactor of isWaiting
+    ? [run.scenario.clerks === undefined ? shortTimeouts : clerkTimeouts, 1]
+    : [1]) {
     const replay = await simulator.runClocked(run.scenario, { recordsStacks: true, timeoutFactor });
     if (replay.harm?.kind === run.harm.kind && replay.performed.length === run.performed.length)
       return { ...replay, harm: run.harm };
@@ -102,14 +107,15 @@ function recordingOf(
   simulator: ClockedSimulator,
   run: HarmfulRun,
   location: SourceLocation | undefined,
+  layer: Layer | undefined,
 ): { readonly recording: Recording; readonly positions: number[] } {
   const { trace, harm } = run;
   const whole = buildRecording(simulator.sources ?? [], trace.events);
   const { isRaftCode } = simulator;
   const mark =
-    isRaftCode === undefined || harm.isInRaft === true
+    isRaftCode === undefined
       ? markHarm(whole, harm, trace.deadlocks[0])
-      : markService(whole, run, isRaftCode);
+      : markService(whole, run, isRaftCode, layer);
   const at = mark?.at ?? (location && { file: location.file, line: location.line });
   const recording = withMark(whole, mark && { ...mark, at });
   const kept = new Set(recording.events.map(({ input }) => input));

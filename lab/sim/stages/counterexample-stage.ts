@@ -80,12 +80,13 @@ export async function scenarioFileStage(
   const run = await simulator.runClocked(scenario, { signal: context.signal });
   if (context.signal.aborted) throw interrupted(`while running ${file}`);
   const name = `replay-${basename(file, '.scenario')}`;
+  const blame = run.harm && (await layerOf(simulator, scenario, run.harm));
   const result =
     run.harm === undefined
       ? resultWithoutHarm(name, run)
       : resultOfHarm(name, {
-          ...(await counterexampleOf(simulator, { ...run, harm: run.harm })),
-          ...(await layerOf(simulator, scenario, run.harm)),
+          ...(await counterexampleOf(simulator, { ...run, harm: run.harm }, blame?.layer)),
+          ...blame,
         });
   return conclude([await explained(testbed, context, result, replay)]);
 }

@@ -1,5 +1,5 @@
 /** Finds the line that decided a server's response to a clerk. */
-import { sends, waits, type CodeLine } from './service-code.ts';
+import { mentions, sends, waits, type CodeLine } from './service-code.ts';
 import { textOf, type Attempt, type ServiceRun } from './service-run.ts';
 
 /** Matches a comparison of two values of which neither is a constant, such as the terms of an entry and a request. */
@@ -16,14 +16,17 @@ function handlerLines(
   );
 }
 
-/** For a response that did not wait for the log: the line that read a field of the server, or else the last one. */
+/** For a response that did not wait for the log: the line that read one of these maps, or else the last one. */
 export function shortcutLine(
   run: ServiceRun,
   attempt: Attempt,
-  isRead: (line: CodeLine) => boolean,
+  maps: readonly string[],
 ): CodeLine | undefined {
   const lines = handlerLines(run, attempt);
-  return lines.find(isRead) ?? lines.findLast(({ owner }) => owner === lines[0]?.owner);
+  return (
+    lines.find((line) => maps.some((map) => mentions(line, map))) ??
+    lines.findLast(({ owner }) => owner === lines[0]?.owner)
+  );
 }
 
 /**
@@ -33,7 +36,8 @@ export function shortcutLine(
 export function matchingLine(run: ServiceRun, attempt: Attempt): CodeLine | undefined {
   const lines = handlerLines(run, attempt);
   const owners = [...new Set(lines.map(({ owner }) => owner))];
-  const wait = owners.flatMap((owner) => owner.lines).find(({ text }) => waits.test(text));
+  const pauses = owners.flatMap((owner) => owner.lines).filter(({ text }) => waits.test(text));
+  const wait = pauses.find(({ text }) => !/\btime\.|\.C\b/.test(text)) ?? pauses[0];
   if (wait === undefined) return lines.at(-1);
   const isAfterWait = (line: CodeLine): boolean => {
     const pause = line.owner.lines.find(
@@ -47,8 +51,9 @@ export function matchingLine(run: ServiceRun, attempt: Attempt): CodeLine | unde
   const send = applied.findLast(({ text }) => sends.test(text));
   const isBeforeSend = (line: CodeLine): boolean =>
     line.owner === send?.owner && line.line < send.line && send.line - line.line <= guardLinesMax;
+  const checks = run.code.calledBy(lines.filter((line) => line.text.startsWith('if ') && isAfterWait(line)));
   return (
-    lines.find((line) => comparison.test(line.text) && isAfterWait(line)) ??
+    lines.find((line) => comparison.test(line.text) && (isAfterWait(line) || checks.has(line.owner))) ??
     applied.findLast((line) => comparison.test(line.text) && isBeforeSend(line)) ??
     wait
   );

@@ -1,9 +1,16 @@
 /** Finds the line at which a server lost a part of its state in a snapshot or a restart. */
-import { calls, mentions, readsApplyMsg, type CodeLine, type ServiceFunction } from './service-code.ts';
+import {
+  calls,
+  decodes,
+  encodes,
+  mentions,
+  readsApplyMsg,
+  type CodeLine,
+  type ServiceFunction,
+} from './service-code.ts';
 import type { ServiceRun, Suspect } from './service-run.ts';
 
-const encodes = /\.(?:Encode|Marshal)\w*\(/;
-const decodes = /\.(?:Decode|Unmarshal)\(/;
+const emptyMap = /[=:]\s*(?:make\(|map\[)/;
 
 /** Returns the events up to `end` in which a server restarted, or in which its applier got a snapshot. */
 export function loadsOf(run: ServiceRun, server: string, end: number): number[] {
@@ -52,7 +59,7 @@ export function lostState(
   const restoring = ran.filter((line) => code.calledBy([line]).has(decode.owner));
   const isReset = (line: CodeLine): boolean =>
     mentions(line, field) &&
-    /= ?(?:make\(|map\[)/.test(line.text) &&
+    emptyMap.test(line.text) &&
     restoring.some((before) => before.owner === line.owner && before.line < line.line);
   const reset = isStart ? ran.find(isReset) : undefined;
   if (reset !== undefined) return found(reset, `replaced ${what} after it had loaded its snapshot`);
@@ -60,7 +67,12 @@ export function lostState(
   const encoding = code.matching(encodes);
   const encode = encoding.find(({ owner }) => names(owner)) ?? encoding[0];
   if (encode === undefined) return found(decode, `loaded a snapshot, and then lacked a part of ${what}`);
-  const isRestored = [decode, ...restoring].some(({ owner }) => names(owner));
+  // A local variable of the same name restores nothing, and neither does an empty map.
+  const restores = (line: CodeLine): boolean =>
+    mentions(line, field) &&
+    !emptyMap.test(line.text) &&
+    new RegExp(`\\.${field}\\b|\\b${field}:`).test(line.text);
+  const isRestored = [decode, ...restoring].some(({ owner }) => owner.lines.some(restores));
   if (names(encode.owner) && !isRestored) return found(decode, `loaded a snapshot without restoring ${what}`);
   // A snapshot that is taken in a new goroutine may have another state than its index says.
   const late = code
@@ -75,7 +87,7 @@ export function lostState(
   };
 }
 
-/** A snapshot reaches the applier some events after its request has reached the Raft. */
+/** Whether the applier has not seen a snapshot since the server started, or has decoded one. */
 function isInstalled(run: ServiceRun, server: string, decoded: number, request: number): boolean {
   return (
     run.events[decoded]?.input.kind !== 'start' ||

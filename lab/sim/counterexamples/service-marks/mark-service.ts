@@ -1,22 +1,43 @@
 /** Chooses the line of a key-value service at which to start reading. The line never decides a verdict. */
 import { recordedSources } from '../../../explain/marks/source-lines.ts';
-import type { Mark, Recording, SourceLine } from '../../../formats/recording/recording.ts';
+import type { Mark, Recording } from '../../../formats/recording/recording.ts';
 import { backgroundKey, clerksId, describeResult } from '../../clocked/clerks/clerk-call.ts';
 import type { Harm } from '../../clocked/harm.ts';
 import type { ClockedRun } from '../../clocked/run-clocked.ts';
+import { isOfRaft, type Layer } from '../layer.ts';
+import { markHarm } from '../mark-harm.ts';
+import { markRaft, type IsRaftCode } from './in-raft.ts';
 import { causeOfStall } from './no-result.ts';
 import { ServiceCode } from './service-code.ts';
 import { ServiceRun, type Suspect } from './service-run.ts';
 import { causeOfResult } from './wrong-result.ts';
 
-type Replay = Pick<ClockedRun, 'trace' | 'calls'> & { readonly harm: Harm };
+type Replay = Pick<ClockedRun, 'trace' | 'calls' | 'performed'> & { readonly harm: Harm };
 
-/** The mark has no line if the evidence leads to none in the service. */
+/** @param layer the one at fault, as far as it is known */
 export function markService(
   recording: Recording,
   replay: Replay,
-  isRaftCode: (line: Pick<SourceLine, 'file'>) => boolean,
+  isRaftCode: IsRaftCode,
+  layer: Layer | undefined,
 ): Mark | undefined {
+  const { harm, trace } = replay;
+  if (harm.isInRaft === true || isOfRaft(layer)) {
+    const hasOwnLine = harm.isInRaft === true || trace.deadlocks.length > 0;
+    const mark = hasOwnLine
+      ? undefined
+      : markRaft(recording, replay, isRaftCode, harm.kind !== 'no-progress');
+    return mark ?? markHarm(recording, harm, trace.deadlocks[0]);
+  }
+  const isOpen = layer !== 'service' && harm.kind !== 'crash';
+  return (
+    (isOpen ? markRaft(recording, replay, isRaftCode, false) : undefined) ??
+    markInService(recording, replay, isRaftCode)
+  );
+}
+
+/** The mark has no line if the evidence leads to none in the service. */
+function markInService(recording: Recording, replay: Replay, isRaftCode: IsRaftCode): Mark | undefined {
   const own = recording.sources.filter((source) => !isRaftCode(source));
   const code = new ServiceCode(recordedSources(own));
   const run = new ServiceRun(recording, replay.calls, code);

@@ -3,8 +3,8 @@ import type { SourceTrace, WaitingGoroutine } from '../../../formats/recording/p
 import { clerksId, describeCall } from '../../clocked/clerks/clerk-call.ts';
 import { isResult, retryLine } from './in-clerk.ts';
 import { matchingLine } from './in-handler.ts';
-import { readsApplyMsg, type CodeLine } from './service-code.ts';
-import { textOf, type ServiceRun, type Suspect, type TracedCall } from './service-run.ts';
+import { isApplier, type CodeLine } from './service-code.ts';
+import { requestsOf, textOf, type ServiceRun, type Suspect, type TracedCall } from './service-run.ts';
 
 /** A clerk that tries the servers in turn reaches each of five within this many requests. */
 const recentAttempts = 6;
@@ -48,14 +48,10 @@ function lastRun(run: ServiceRun, node: string, at: CodeLine, did: string): Susp
 function deadlockOn(run: ServiceRun, deadlocks: SourceTrace['deadlocks']): Suspect | undefined {
   const [found] = deadlocks.flatMap(({ node, holder, lockedAt }) => {
     const [locked] = run.code.own([lockedAt]);
-    const [blocked] = typeof holder === 'object' ? run.code.own(holder.frames) : [];
-    // A goroutine that has gone back to its loop has forgotten to unlock.
-    const isIdle =
-      blocked === undefined ||
-      (/\brange\b|^select\b|apply/i.test(blocked.text) &&
-        typeof holder === 'object' &&
-        /receive|select/.test(holder.state) &&
-        blocked.owner.lines.some(({ text }) => readsApplyMsg.test(text)));
+    const { frames = [], state = '' } = typeof holder === 'object' ? holder : {};
+    const [blocked] = run.code.own(frames);
+    // An applier that waits for its next message has forgotten to unlock.
+    const isIdle = blocked === undefined || (isApplier(blocked.owner) && /receive|select/.test(state));
     if (isIdle && locked !== undefined)
       return lastRun(run, node, locked, 'took a lock, and never released it');
     return blocked === undefined ? [] : lastRun(run, node, blocked, 'has been blocked here with a lock held');
@@ -69,9 +65,8 @@ function stuckApplier(
   waiting: readonly WaitingGoroutine[],
 ): Suspect | undefined {
   const { code } = run;
-  const isApplier = ({ owner }: CodeLine): boolean =>
-    owner.lines.some(({ text }) => readsApplyMsg.test(text));
-  const appliers = waiting.filter(({ frames }) => code.own(frames).some(isApplier));
+  const isInApplier = ({ owner }: CodeLine): boolean => isApplier(owner);
+  const appliers = waiting.filter(({ frames }) => code.own(frames).some(isInApplier));
   const [sending] = code.own(appliers.find(({ state }) => state.startsWith('chan send'))?.frames ?? []);
   if (sending !== undefined)
     return lastRun(
@@ -88,9 +83,9 @@ function stuckApplier(
   const [blocked] = code.own(appliers[0]?.frames ?? []);
   if (blocked !== undefined) return lastRun(run, node, blocked, 'stopped applying entries here');
   const event = run.events.findLastIndex(
-    (each) => each.node === node && code.own(each.lines).some(isApplier),
+    (each) => each.node === node && code.own(each.lines).some(isInApplier),
   );
-  const ran = run.ran(node, event).filter(isApplier);
+  const ran = run.ran(node, event).filter(isInApplier);
   const at = ran.findLast(({ text }) => /^(?:return|break)\b/.test(text)) ?? ran.at(-1);
   return at && { event, at, did: 'stopped reading applyCh' };
 }
@@ -111,13 +106,9 @@ function unserved(
     (event) => run.events[event]?.atNs,
   );
   const isQuiet = nowNs - sentNs > (nowNs - beganNs) / 2;
-  if (
-    last?.arrived !== undefined &&
-    last.answered === undefined &&
-    (isQuiet ||
-      (recent.every(({ server, answered }) => server !== leader || answered === undefined) &&
-        recent.some(({ server }) => server === leader)))
-  ) {
+  const atLeader = requestsOf(call).filter((each) => each.server === leader && recent.includes(each));
+  const isUnanswered = atLeader.length > 0 && atLeader.every(({ answered }) => answered === undefined);
+  if (last?.arrived !== undefined && last.answered === undefined && (isQuiet || isUnanswered)) {
     const handler = run.code.handlerOf(textOf(last.request.type));
     const stacks = waiting
       .filter(({ node }) => node === last.server)
@@ -126,15 +117,15 @@ function unserved(
       stacks.find((frames) => frames.some(({ owner }) => owner === handler))?.[0] ?? matchingLine(run, last);
     return { event: last.arrived, at, did: `got ${operation}, and has been waiting here ever since` };
   }
-  const atLeader = recent.findLast(({ server, answered }) => server === leader && answered !== undefined);
   if (isQuiet) return retryLine(run, call, 'has stopped sending requests');
-  if (atLeader?.answered === undefined)
+  const refused = atLeader.findLast(({ answered }) => answered !== undefined);
+  if (refused?.answered === undefined)
     return retryLine(run, call, `keeps retrying, but not at ${leader ?? 'the leader'}`);
-  if (isResult(atLeader))
+  if (isResult(refused))
     return retryLine(run, call, `keeps retrying, although ${leader} has responded with a result`);
   return {
-    event: atLeader.answered,
-    at: matchingLine(run, atLeader),
+    event: refused.answered,
+    at: matchingLine(run, refused),
     did: `leads, but refused ${operation} again`,
   };
 }

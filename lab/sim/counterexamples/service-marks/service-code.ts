@@ -105,3 +105,9 @@ function isHelper({ declaration, lines }: ServiceFunction, body: readonly CodeLi
 export const readsApplyMsg = /\.(?:Command(?:Valid|Index)\b|Command\.\(|SnapshotValid\b)/;
 export const waits = /(?:^|[=(]|case|return) ?<-|\.Wait\(\)|\bSleep\(/;
 export const sends = /^(?:case )?[^=<]*[\w)\]] ?<-(?<!case ?<-)/;
+export const encodes = /\.(?:Encode|Marshal)\w*\(/;
+export const decodes = /\.(?:Decode|Unmarshal)\(/;
+
+export function isApplier({ lines }: ServiceFunction): boolean {
+  return lines.some(({ text }) => readsApplyMsg.test(text));
+}

@@ -10,7 +10,7 @@ import type {
 } from '../../../formats/recording/recording.ts';
 import { entriesOf } from '../../../formats/recording/values.ts';
 import { clerksId, describeCall, type ClerkCall } from '../../clocked/clerks/clerk-call.ts';
-import type { CodeLine, ServiceCode } from './service-code.ts';
+import { decodes, isApplier, type CodeLine, type ServiceCode } from './service-code.ts';
 
 /** One request of a clerk. `sent`, `arrived`, `answered` and `received` are positions in the recording's events. */
 export interface Attempt {
@@ -35,6 +35,13 @@ export interface TracedCall extends ClerkCall {
 export interface Change extends Write {
   readonly event: number;
   readonly node: string;
+  /** The event in which the server last started. */
+  readonly life: number;
+}
+
+export interface KeyedChange extends Change {
+  /** The name of the map that has the key. */
+  readonly map: string;
 }
 
 /** A line at which to start reading. */
@@ -57,9 +64,14 @@ export class ServiceRun {
     this.#recording = recording;
     this.events = recording.events;
     this.code = code;
-    this.#changes = this.events.flatMap(({ node, writes }, event) =>
-      node === clerksId ? [] : writes.flatMap(leavesOf).map((write) => ({ ...write, node, event })),
-    );
+    const lives = new Map<string, number>();
+    this.#changes = this.events.flatMap(({ node, input, writes }, event) => {
+      if (input.kind === 'start') lives.set(node, event);
+      const life = lives.get(node) ?? 0;
+      return node === clerksId
+        ? []
+        : writes.flatMap(leavesOf).map((write) => ({ ...write, node, event, life }));
+    });
     this.#trace(calls);
   }
 
@@ -108,29 +120,43 @@ export class ServiceRun {
   }
 
   /** Returns the changes below a key of any map. The lab pads the clerks' keys with spaces. */
-  changesAt(key: string): Change[] {
-    return this.#changes.filter(({ path }) => path.some((part) => part.trimEnd() === key));
+  changesAt(key: string): KeyedChange[] {
+    return this.#changes.flatMap((change) => {
+      const map = change.path[change.path.findIndex((part) => part.trimEnd() === key) - 1];
+      return map === undefined ? [] : { ...change, map };
+    });
+  }
+
+  /** Whether a change came from a snapshot, and not from an entry. */
+  isLoaded({ node, event, life, at }: Change): boolean {
+    if (event === life) return true;
+    const [line] = this.code.own([at]);
+    const ran = this.ran(node, event);
+    if (!ran.some(({ text }) => decodes.test(text))) return false;
+    // An event may also apply entries. The assignment of a whole map has no key.
+    return (
+      line === undefined ||
+      !line.text.includes('[') ||
+      (!isApplier(line.owner) && line.owner.lines.some(({ text }) => decodes.test(text)))
+    );
   }
 
   /** Returns each change that added an operation's value to a store. Each write has a value of its own. */
-  storesOf({ input: { f, key, value } }: ClerkCall): Change[] {
+  storesOf({ input: { f, key, value } }: ClerkCall): KeyedChange[] {
     const counts = new Map<string, number>();
-    return (f === 'get' ? [] : this.changesAt(key)).filter(({ node, path, value: stored, event }) => {
-      const place = JSON.stringify([node, this.startOf(node, event), path]);
-      const [before = 0, count] = [
-        counts.get(place),
-        typeof stored === 'string' ? stored.split(value).length - 1 : 0,
-      ];
+    return (f === 'get' ? [] : this.changesAt(key)).filter(({ life, path, value: stored }) => {
+      const place = JSON.stringify([life, path]);
+      const [before = 0, count] = [counts.get(place), textOf(stored).split(value).length - 1];
       counts.set(place, count);
       return count > before;
     });
   }
 
   /** Returns the changes of the duplicate table: those below a number or string that only this clerk's requests have. */
-  recordsOf({ clerk }: ClerkCall): Change[] {
+  recordsOf({ clerk }: ClerkCall): KeyedChange[] {
     const ofClerk = this.calls
       .filter((call) => call.clerk === clerk)
-      .flatMap(({ attempts }) => attempts.slice(0, 1));
+      .flatMap((call) => requestsOf(call).slice(0, 1));
     const [first = [], ...rest] = ofClerk.map(({ request }) => valuesIn(request));
     const keys = new Set(this.calls.map(({ input }) => input.key));
     const ids = first.filter(
@@ -179,7 +205,9 @@ export function valuesIn(message: Fields | undefined): string[] {
     .flatMap(([, value]) => leavesOf({ path: [], value }).map((leaf) => textOf(leaf.value)));
 }
 
-/** Returns the name of the map that holds a changed value. */
-export function mapOf(change: Change | undefined, isKey: (part: string) => boolean): string | undefined {
-  return change?.path[change.path.findIndex(isKey) - 1];
+/** Leaves out the requests with which a clerk only looks for the leader. */
+export function requestsOf({ attempts, input }: TracedCall): Attempt[] {
+  return attempts.filter(({ request }) =>
+    valuesIn(request).some((text) => text.replace(/ +…?$/, '') === input.key),
+  );
 }

@@ -1,16 +1,16 @@
 /** Traces a wrong result back to the first operation on its key with which a clerk or a server went wrong. */
 import { valueAt } from '../../../formats/recording/fields.ts';
-import { describeCall, type ClerkCall } from '../../clocked/clerks/clerk-call.ts';
+import { describeCall } from '../../clocked/clerks/clerk-call.ts';
+import { appliedTwice, lookupLine } from './in-applier.ts';
 import { decisiveAttempt, numberingLine, unfoundedResult } from './in-clerk.ts';
 import { isEntryLost, matchingLine, shortcutLine } from './in-handler.ts';
 import { loadsOf, lostState } from './in-snapshot.ts';
-import { mentions, readsApplyMsg, type CodeLine } from './service-code.ts';
 import {
-  mapOf,
+  requestsOf,
   textOf,
   valuesIn,
   type Attempt,
-  type Change,
+  type KeyedChange,
   type ServiceRun,
   type Suspect,
   type TracedCall,
@@ -32,110 +32,15 @@ export function causeOfResult(run: ServiceRun, wrong: TracedCall): Suspect | und
   );
 }
 
-/** The values of a clerk's requests can be the key of its record. */
-function tableOf(call: TracedCall, records: readonly Change[]): string | undefined {
-  const values = valuesIn(call.attempts[0]?.request);
-  return mapOf(records[0], (part) => values.includes(part));
-}
+/** A response in the event of its request cannot have waited for a majority. */
+const hasWaited = ({ arrived, answered }: Attempt): boolean => arrived !== answered;
 
-function storeOf(run: ServiceRun, { input: { key } }: ClerkCall): string | undefined {
-  return mapOf(run.changesAt(key)[0], (part) => part.trimEnd() === key);
-}
+const mapsOf = (changes: readonly KeyedChange[]): string[] => [...new Set(changes.map(({ map }) => map))];
 
-/** Returns a line of the applier that looked at a map in this event. */
-function lookupLine(
-  run: ServiceRun,
-  node: string,
-  event: number,
-  map: string | undefined,
-): CodeLine | undefined {
-  const ran = run.ran(node, event);
-  const appliers = ran
-    .filter(({ text }) => readsApplyMsg.test(text))
-    .flatMap(({ owner }) => [...run.code.within(owner)]);
-  const lookups = ran.filter(
-    (line) => mentions(line, map) && (appliers.length === 0 || appliers.includes(line.owner)),
-  );
-  return lookups.find(({ text }) => /^(?:\} else )?(?:if|return)\b|:=/.test(text)) ?? lookups[0];
-}
-
-const isInstall = (run: ServiceRun, { event, at }: Change): boolean =>
-  run.events[event]?.input.kind === 'start' ||
-  run.code
-    .own([at])
-    .every(
-      ({ owner }) =>
-        owner.lines.some(({ text }) => /\.(?:Decode|Unmarshal)\(|\.Snapshot\b[^(]/.test(text)) &&
-        !owner.lines.some(({ text }) => text.includes('.Command')),
-    );
-
-function appliedTwice(run: ServiceRun, call: TracedCall): Suspect | undefined {
-  const stores = run.storesOf(call);
-  const pairs = stores.flatMap((again) => {
-    const { node, event, value } = again;
-    const start = run.startOf(node, event);
-    const once = stores.find(
-      (each) =>
-        each !== again &&
-        each.node === node &&
-        each.event >= start &&
-        each.event <= event &&
-        stores.indexOf(each) < stores.indexOf(again),
-    );
-    const isRepeat = once !== undefined || textOf(value).split(call.input.value).length > 2;
-    return isRepeat && !isInstall(run, again) ? [{ once: once?.event ?? start, again }] : [];
-  });
-  if (pairs[0] === undefined) return undefined;
-  const { once, again } = pairs[0];
-  const { node, event } = again;
-  const all = run.recordsOf(call);
-  const records = all.filter((each) => each.node === node && each.event >= once && each.event <= event);
-  const table = tableOf(call, all);
-  const operation = describeCall(call);
-
-  const original = valuesIn(call.attempts.find(({ arrived }) => arrived !== undefined)?.request);
-  const renumbered = call.attempts.find(({ request }) =>
-    valuesIn(request).some(
-      (text) => !original.includes(text) && records.some(({ value }) => textOf(value) === text),
-    ),
-  );
-  if (renumbered !== undefined)
-    return numberingLine(
-      run,
-      call,
-      renumbered,
-      `${operation} was sent again with another number, so ${node} applied it twice`,
-    );
-
-  const loads = loadsOf(run, node, event).filter((each) => each >= once);
-  const hasRecord = JSON.stringify(run.fieldsAt(node, event - 1)).includes(
-    `"${all[0]?.path.find((part) => original.includes(part))}":`,
-  );
-  if (loads.length > 0 && table !== undefined && !hasRecord) return lostState(run, node, loads, table);
-
-  const undone = records.find((record, at) => {
-    const before = records.slice(0, at).findLast(({ path }) => path.join() === record.path.join());
-    return (
-      before !== undefined &&
-      record.event < event &&
-      (record.value === undefined || Number(record.value) < Number(before.value))
-    );
-  });
-  const values = [again.path, ...records.slice(-1).map(({ path }) => path)];
-  if (undone !== undefined)
-    return {
-      ...undone,
-      at: undone.at ?? lookupLine(run, node, undone.event, table),
-      values: [undone.path],
-      did: `set its record of c${call.clerk} back, and later applied ${operation} a second time`,
-    };
-  return {
-    event,
-    at: lookupLine(run, node, event, table) ?? again.at,
-    values,
-    did: `applied ${operation} a second time`,
-  };
-}
+const numbersOf = (call: TracedCall): string =>
+  valuesIn(requestsOf(call)[0]?.request)
+    .filter((text) => /^-?\d+$/.test(text))
+    .join();
 
 /** Finds a write that has returned as a success, although no server had stored its value. */
 function neverApplied(run: ServiceRun, call: TracedCall): Suspect | undefined {
@@ -143,92 +48,104 @@ function neverApplied(run: ServiceRun, call: TracedCall): Suspect | undefined {
   const attempt = decisiveAttempt(call);
   if (input.f === 'get' || result === undefined || (result.err ?? 'OK') !== 'OK' || attempt === undefined)
     return undefined;
+  if (run.storesOf(call).some(({ event }) => event < returned)) return undefined;
   // The recording cannot look into every kind of store.
-  const isVisible =
-    run.calls.some((each) => run.storesOf(each).length > 0) ||
-    run.calls.every((each) => each === call || each.input.f === 'get');
-  if (!isVisible || run.storesOf(call).some(({ event }) => event < returned)) return undefined;
-  const { server, arrived = 0, answered = arrived } = attempt;
+  const others = run.calls.filter(
+    (each) => each !== call && each.input.f !== 'get' && each.result !== undefined,
+  );
+  if (others.length > 0 && [call, ...others].every((each) => run.storesOf(each).length === 0))
+    return undefined;
+
+  const { server, answered: event = 0 } = attempt;
   const did = `acknowledged ${describeCall(call)}, which no server had applied`;
-  const table = tableOf(call, run.recordsOf(call));
-  if (isWaiting(attempt) && isEntryLost(run, attempt, input.key))
-    return { event: answered, at: matchingLine(run, attempt), did };
-  const numbers = (each: TracedCall): string =>
-    valuesIn(each.attempts[0]?.request)
-      .filter((text) => /^-?\d+$/.test(text))
-      .join();
-  const twin = run.calls.find((each) => each.call < call.call && numbers(each) === numbers(call));
-  if (twin !== undefined && table !== undefined)
+  if (hasWaited(attempt) && isEntryLost(run, attempt, input.key))
+    return { event, at: matchingLine(run, attempt), did };
+  const table = mapsOf(run.recordsOf(call));
+  const twin = run.calls.find((each) => each.call < call.call && numbersOf(each) === numbersOf(call));
+  if (twin !== undefined && table.length > 0)
     return numberingLine(
       run,
       call,
       attempt,
       `${describeCall(call)} was sent with the same numbers as ${describeCall(twin)}`,
     );
-  const at = isWaiting(attempt)
-    ? (lookupLine(run, server, answered, table) ?? matchingLine(run, attempt))
-    : shortcutLine(run, attempt, (line) => mentions(line, table));
-  return { event: answered, at, did };
+  if (!hasWaited(attempt)) return { event, at: shortcutLine(run, attempt, table), did };
+  return { ...applierOf(run, attempt, table), did };
 }
 
-/** A response in the event of its request cannot have waited for a majority. */
-const isWaiting = ({ arrived, answered }: Attempt): boolean => arrived !== answered;
+/** Returns the applier's last look into these maps while a handler waited, or else the line that ended the wait. */
+function applierOf(
+  run: ServiceRun,
+  attempt: Attempt,
+  maps: readonly string[],
+): Pick<Suspect, 'event' | 'at'> {
+  const { server, arrived = 0, answered = arrived } = attempt;
+  for (let event = answered; event > arrived; event -= 1) {
+    const at = lookupLine(run, server, event, maps);
+    if (at !== undefined) return { event, at };
+  }
+  return { event: answered, at: matchingLine(run, attempt) };
+}
 
+/** The earlier operations have taken effect once each, so the server that responded has lost or misread its state. */
 function wrongResponse(run: ServiceRun, call: TracedCall): Suspect | undefined {
   const attempt = decisiveAttempt(call);
   if (attempt === undefined) return undefined;
   const { server, arrived = 0, answered: event = arrived } = attempt;
-  const { key } = call.input;
-  const [store, operation] = [storeOf(run, call), describeCall(call)];
-  if (!isWaiting(attempt))
+  const { input, result } = call;
+  const operation = describeCall(call);
+  const stores = mapsOf(run.changesAt(input.key));
+  if (!hasWaited(attempt))
     return {
       event,
-      at: shortcutLine(run, attempt, (line) => mentions(line, store)),
+      at: shortcutLine(run, attempt, stores),
       did: `responded to ${operation} without waiting for the log`,
     };
 
-  const start = run.startOf(server, event);
-  const changes = run.changesAt(key).filter((each) => each.event <= event && !isInstall(run, each));
-  const latest = [
-    ...Map.groupBy(
-      changes.filter((each) => each.event < arrived),
-      ({ path }) => path.join(),
-    ).values(),
-  ].flatMap((same) => same.slice(-1));
-  const missing = latest.find((change) => !isHeld(run, server, event, change));
+  const changes = run.changesAt(input.key).filter((each) => each.event <= event && !run.isLoaded(each));
+  const missing = missingChange(
+    run,
+    server,
+    event,
+    changes.filter((each) => each.event < arrived),
+  );
   const loads = loadsOf(run, server, event);
-  if (missing !== undefined && loads.length > 0)
-    return lostState(
-      run,
-      server,
-      loads,
-      mapOf(missing, (part) => part.trimEnd() === key),
-    );
-  if (isEntryLost(run, attempt, key) && run.storesOf(call).length === 0)
+  if (missing !== undefined && loads.length > 0) return lostState(run, server, loads, missing.map);
+  if (isEntryLost(run, attempt, input.key) && run.storesOf(call).length === 0)
     return {
       event,
       at: matchingLine(run, attempt),
       did: `responded to ${operation} with the result of another entry`,
     };
-  const changed = changes.findLast((each) => each.node === server && each.event >= start);
+
+  const changed = changes.findLast(({ life }) => life === run.startOf(server, event));
+  const values = changed && [changed.path];
   const isStoreWrong =
-    changed !== undefined &&
-    (run.storesOf(call).includes(changed) ||
-      (changed.event >= arrived && call.input.f !== 'get') ||
-      (call.result?.value !== undefined &&
-        textOf(changed.value) === call.result.value &&
-        call.result.err === undefined));
-  if (isStoreWrong)
-    return { ...changed, values: [changed.path], did: `stored what ${operation} then returned` };
-  const at =
-    lookupLine(run, server, event, store) ??
-    lookupLine(run, server, event, tableOf(call, run.recordsOf(call))) ??
-    matchingLine(run, attempt);
-  return { event, at, values: changed && [changed.path], did: `computed the result of ${operation}` };
+    input.f === 'get'
+      ? result?.err === undefined && textOf(changed?.value) === result?.value
+      : Number(changed?.event) >= arrived;
+  if (changed?.at !== undefined && isStoreWrong)
+    return { event: changed.event, at: changed.at, values, did: `stored what ${operation} then returned` };
+  const own = applierOf(run, attempt, [...stores, ...mapsOf(run.recordsOf(call))]);
+  return {
+    ...own,
+    at: lookupLine(run, server, own.event, stores) ?? own.at,
+    values,
+    did: `computed the result of ${operation}`,
+  };
 }
 
-/** Whether a server has a value that it or another has stored, or one that continues it. */
-function isHeld(run: ServiceRun, server: string, event: number, { path, value }: Change): boolean {
-  const own = valueAt(run.fieldsAt(server, event), path);
-  return typeof value === 'number' ? Number(own) >= value : textOf(own).startsWith(textOf(value));
+/** Finds a value that a server lacks, of those that any server has stored last. A longer or higher value includes it. */
+function missingChange(
+  run: ServiceRun,
+  server: string,
+  event: number,
+  changes: readonly KeyedChange[],
+): KeyedChange | undefined {
+  const fields = run.fieldsAt(server, event);
+  const latest = new Map(changes.map((change) => [change.path.join(), change]));
+  return latest.values().find(({ path, value }) => {
+    const own = valueAt(fields, path);
+    return typeof value === 'number' ? !(Number(own) >= value) : !textOf(own).startsWith(textOf(value));
+  });
 }
