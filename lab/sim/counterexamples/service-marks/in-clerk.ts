@@ -29,7 +29,7 @@ function retryLoop(run: ServiceRun, { began, attempts }: TracedCall): ServiceFun
 }
 
 /** Returns the `return` of a call. In the API with versions, that is the one which chooses `ErrMaybe` or not. */
-function returnLine(run: ServiceRun, call: TracedCall): CodeLine | undefined {
+export function returnLine(run: ServiceRun, call: TracedCall): CodeLine | undefined {
   const { began, returned = began, input } = call;
   const decides = (each: ServiceFunction): boolean =>
     each.lines.some(({ text }) => text.includes('ErrMaybe'));

@@ -107,3 +107,18 @@ function unloaded(run: ServiceRun, server: string, event: number): Suspect {
   const at = ran.find(({ text }) => text.includes('.SnapshotValid')) ?? run.code.matching(readsApplyMsg)[0];
   return { event, at, did: 'got a snapshot from the leader, and did not load it' };
 }
+
+/** Returns the line that encodes a snapshot if that is too large, and otherwise the one that decides to take it. */
+export function oversizedState(
+  run: ServiceRun,
+  server: string,
+  isSnapshotTooLarge: boolean,
+): Suspect | undefined {
+  const ran = run.ran(server, 0, run.events.length);
+  const decides = /\b(?:RaftStateSize|PersistBytes|Size)\(|\bif .*maxraftstate/i;
+  const [at] = [isSnapshotTooLarge ? encodes : decides, /\.Snapshot\(/, readsApplyMsg].flatMap((pattern) =>
+    ran.filter(({ text }) => pattern.test(text)),
+  );
+  const did = isSnapshotTooLarge ? 'encoded its snapshot' : 'decided whether to take a snapshot';
+  return at && run.lastRun(server, at, did);
+}

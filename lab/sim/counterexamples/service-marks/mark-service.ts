@@ -7,6 +7,8 @@ import type { ClockedRun } from '../../clocked/run-clocked.ts';
 import { isOfRaft, type Layer } from '../layer.ts';
 import { markHarm } from '../mark-harm.ts';
 import { markRaft, type IsRaftCode } from './in-raft.ts';
+import { returnLine } from './in-clerk.ts';
+import { oversizedState } from './in-snapshot.ts';
 import { causeOfStall } from './no-result.ts';
 import { ServiceCode } from './service-code.ts';
 import { ServiceRun, type Suspect } from './service-run.ts';
@@ -69,9 +71,13 @@ function suspectOf(run: ServiceRun, { harm, trace }: Replay): Suspect | undefine
     );
     return causeOfStall(run, trace, pending, harm.witness?.node);
   }
+  if (harm.kind === 'too-large')
+    return oversizedState(run, harm.witness?.node ?? '', harm.seen.includes('has a snapshot of'));
   const returned = run.calls
     .filter(({ result }) => result !== undefined)
     .toSorted((a, b) => a.return - b.return);
   const wrong = returned.findLast((call) => harm.seen.includes(describeResult(call))) ?? returned.at(-1);
+  if (harm.kind === 'needless-maybe' && wrong?.returned !== undefined)
+    return { event: wrong.returned, at: returnLine(run, wrong), did: describeResult(wrong) };
   return wrong && causeOfResult(run, wrong);
 }

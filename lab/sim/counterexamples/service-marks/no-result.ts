@@ -33,18 +33,6 @@ export function causeOfStall(
   return stuck[0] ?? (call && unserved(run, call, waiting, server));
 }
 
-/** Returns the last event in which a node ran a line, or else anything in its function. */
-function lastRun(run: ServiceRun, node: string, at: CodeLine, did: string): Suspect {
-  const last = (matches: (line: CodeLine) => boolean): number =>
-    run.events.findLastIndex((event) => event.node === node && run.code.own(event.lines).some(matches));
-  const events = [last((line) => line === at), last(({ owner }) => owner === at.owner)];
-  return {
-    event: events.find((event) => event >= 0) ?? run.events.findLastIndex((each) => each.node === node),
-    at,
-    did,
-  };
-}
-
 function deadlockOn(run: ServiceRun, deadlocks: SourceTrace['deadlocks']): Suspect | undefined {
   const [found] = deadlocks.flatMap(({ node, holder, lockedAt }) => {
     const [locked] = run.code.own([lockedAt]);
@@ -53,8 +41,8 @@ function deadlockOn(run: ServiceRun, deadlocks: SourceTrace['deadlocks']): Suspe
     // An applier that waits for its next message has forgotten to unlock.
     const isIdle = blocked === undefined || (isApplier(blocked.owner) && /receive|select/.test(state));
     if (isIdle && locked !== undefined)
-      return lastRun(run, node, locked, 'took a lock, and never released it');
-    return blocked === undefined ? [] : lastRun(run, node, blocked, 'has been blocked here with a lock held');
+      return run.lastRun(node, locked, 'took a lock, and never released it');
+    return blocked === undefined ? [] : run.lastRun(node, blocked, 'has been blocked here with a lock held');
   });
   return found;
 }
@@ -69,19 +57,14 @@ function stuckApplier(
   const appliers = waiting.filter(({ frames }) => code.own(frames).some(isInApplier));
   const [sending] = code.own(appliers.find(({ state }) => state.startsWith('chan send'))?.frames ?? []);
   if (sending !== undefined)
-    return lastRun(
-      run,
-      node,
-      sending,
-      'stopped applying entries, because nobody receives what it sends here',
-    );
+    return run.lastRun(node, sending, 'stopped applying entries, because nobody receives what it sends here');
   const isRaftBlocked = waiting.some(
     ({ state, frames }) =>
       state.startsWith('chan send') && frames.length > 0 && code.own(frames).length === 0,
   );
   if (!isRaftBlocked) return undefined;
   const [blocked] = code.own(appliers[0]?.frames ?? []);
-  if (blocked !== undefined) return lastRun(run, node, blocked, 'stopped applying entries here');
+  if (blocked !== undefined) return run.lastRun(node, blocked, 'stopped applying entries here');
   const event = run.events.findLastIndex(
     (each) => each.node === node && code.own(each.lines).some(isInApplier),
   );

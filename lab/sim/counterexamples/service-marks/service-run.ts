@@ -115,6 +115,19 @@ export class ServiceRun {
     return [...new Set(this.code.significant(lines))].toSorted((a, b) => a.line - b.line);
   }
 
+  /** Suspects the last event in which a node ran a line, or else anything in its function. */
+  lastRun(node: string, at: CodeLine, did: string): Suspect {
+    const tests: ((lines: readonly CodeLine[]) => boolean)[] = [
+      (lines) => lines.includes(at),
+      (lines) => lines.some(({ owner }) => owner === at.owner),
+      () => true,
+    ];
+    const events = tests.map((test) =>
+      this.events.findLastIndex((each) => each.node === node && test(this.code.own(each.lines))),
+    );
+    return { event: events.find((event) => event >= 0) ?? 0, at, did };
+  }
+
   fieldsAt(node: string, event: number): Fields {
     return fieldsAfter(writesUntil(this.#recording, node, { event }));
   }
