@@ -19,6 +19,7 @@ import { testsNamed } from '../../../lab/sim/stages/select-tests.ts';
 import { counterexampleOf } from '../../../lab/sim/counterexamples/scenario-trial.ts';
 import { markedLine } from '../../../lab/sim/counterexamples/mark-harm.ts';
 import { fieldsAfter, writesUntil } from '../../../lab/formats/recording/fields.ts';
+import { describeRun } from '../../../lab/sim/clocked/describe-run.ts';
 
 const wrong = 'not-linearizable';
 const stuck = 'no-progress';
@@ -105,6 +106,14 @@ const charges: Record<keyof typeof labs, [string, string, Record<string, unknown
   ],
 };
 
+const delayedGet = `clocks separate
+nodes 3
+clerks 1
+elect n1 with all
+call c1 get x at n1, hold requests
+converge
+`;
+
 /** For each bug, a test that shows it, and the function and a part of the line at which its page opens. */
 const marks = {
   kvraft: [
@@ -118,6 +127,11 @@ const marks = {
     ['waits-without-timeout', 'kv/reused-index', 'Perform', 'waits-without-timeout'],
     ['locks-twice', 'kv-snapshots/leader-after-install', 'apply', 'locks-twice'],
     ['dead-applier', 'kv/slow-commit', 'apply', 'waiter <- found'],
+    ['get-rolls-back', 'kv/late-duplicate/without-10', 'apply', 'get-rolls-back'],
+    ['repeats-empty-get', 'kv/lost-read', 'apply', 'repeats-empty-get'],
+    ['snapshot-in-goroutine', 'kv-snapshots/restart-while-saving', 'apply', 'Encode('],
+    ['always-compacts', 'kv/without-faults', 'apply', 'kv.bytesMax >= 0'],
+    ['late-snapshot', stalledInstall, 'deliver', 'rf.applyCh <-'],
   ],
   kvraft1: [
     ['counts-ids', 'kv/overwritten-write', 'Submit', '<-applied'],
@@ -126,6 +140,8 @@ const marks = {
     ['ignores-installs', 'kv-snapshots/leader-after-install', 'apply', 'SnapshotValid'],
     ['stays-with-leader', 'kv/dead-leader', 'perform', 'stays-with-leader'],
     ['registers-late', 'kv/stalled-handler', 'Submit', 'select'],
+    ['get-finds-no-key', 'kv/one-clerk', 'Get', 'return reply.Value'],
+    ['maybe-after-retry', 'kv/without-faults', 'Put', 'maybe-after-retry'],
   ],
 };
 
@@ -196,7 +212,8 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
         const [run] = await Promise.all(
           testsNamed([name]).map((each) => simulator.runClocked(scenarioOf(each))),
         );
-        const found = run?.harm && (await counterexampleOf(simulator, { ...run, harm: run.harm }, 'service'));
+        const layer = sample === 'late-snapshot' ? 'probably-raft' : 'service';
+        const found = run?.harm && (await counterexampleOf(simulator, { ...run, harm: run.harm }, layer));
         const recording = found && 'events' in found ? found.recording : undefined;
         const marked = markedLine(recording);
         expect(marked?.function).toBe(owner);
@@ -234,6 +251,11 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
         expect([run.harm, run.miss]).toEqual([undefined, expect.stringContaining('converge at n2')]);
       });
     }
+
+    test('has a story that names a delayed request when it arrives', async () => {
+      const run = await simulatorWith('').runClocked(parseScenario(delayedGet));
+      expect(describeRun(run).at(-1)).toMatch(/Get\(x\).*n1.*heals/);
+    });
 
     test('is distinguished from its Raft, and a bug of one hides none of the other', async () => {
       const tests = testsNamed(['kv/restart-all', 'kv/overwritten-write']);

@@ -42,10 +42,11 @@ function delayedBefore({ performed }: ClockedRun, current: PerformedAction): str
   const names = earlier
     .slice(earlier.findLastIndex(releases) + 1)
     .flatMap(({ action, hasSucceeded, called, nodes }) => {
-      if (!('interference' in action) || action.interference?.how !== 'hold') return [];
+      const interference = 'interference' in action ? action.interference : undefined;
+      if (interference?.how !== 'hold') return [];
       if (action.kind !== 'call') return 'the delayed messages';
       if (called === undefined || !hasSucceeded) return [];
-      return action.interference.what === 'requests'
+      return interference.what === 'requests'
         ? `the delayed request of ${describeCall(called)} to ${listed(nodes)}`
         : `the delayed response to ${describeCall(called)}`;
     });

@@ -8,9 +8,9 @@ import {
   requestsOf,
   textOf,
   valuesIn,
-  type Change,
+  type ServerChange,
   type ServiceRun,
-  type Suspect,
+  type SuspectLine,
   type TracedCall,
 } from './service-run.ts';
 
@@ -35,7 +35,7 @@ export function lookupLine(
 function repeatOf(
   run: ServiceRun,
   call: TracedCall,
-): { readonly since: number; readonly again: Change } | undefined {
+): { readonly since: number; readonly again: ServerChange } | undefined {
   const stores = run.storesOf(call);
   for (const [at, again] of stores.entries()) {
     const once = stores.slice(0, at).find(({ life }) => life === again.life);
@@ -46,7 +46,7 @@ function repeatOf(
 }
 
 /** A write is applied twice if its clerk renumbers it, or if the server loses, lowers or misreads its record. */
-export function appliedTwice(run: ServiceRun, call: TracedCall): Suspect | undefined {
+export function appliedTwice(run: ServiceRun, call: TracedCall): SuspectLine | undefined {
   const repeat = repeatOf(run, call);
   if (repeat === undefined) return undefined;
   const { since, again } = repeat;
@@ -78,7 +78,7 @@ export function appliedTwice(run: ServiceRun, call: TracedCall): Suspect | undef
   const fields = run.fieldsAt(node, event - 1);
   const isMissing = all[0] !== undefined && valueAt(fields, all[0].path) === undefined;
   if (loads.length > 0 && (isMissing || (undone !== undefined && run.isLoaded(undone))))
-    return lostState(run, node, loads, table[0]);
+    return lostState(run, node, loads, all[0]);
   if (undone !== undefined)
     return {
       event: undone.event,
@@ -92,7 +92,7 @@ export function appliedTwice(run: ServiceRun, call: TracedCall): Suspect | undef
     records.some(
       ({ event: at, path, value }) => at === event && Number(value) > Number(valueAt(fields, path)),
     );
-  if (isBehind) return lostState(run, node, loads, table[0]);
+  if (isBehind) return lostState(run, node, loads, all[0]);
   return {
     event,
     at: lookupLine(run, node, event, table) ?? again.at,

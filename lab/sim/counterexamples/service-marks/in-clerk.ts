@@ -2,14 +2,20 @@
 import { entriesOf } from '../../../formats/recording/values.ts';
 import { clerksId, describeCall, describeResult } from '../../clocked/clerks/clerk-call.ts';
 import { calls, mentions, type CodeLine, type ServiceFunction } from './service-code.ts';
-import { valuesIn, type Attempt, type ServiceRun, type Suspect, type TracedCall } from './service-run.ts';
+import {
+  valuesIn,
+  type ClerkAttempt,
+  type ServiceRun,
+  type SuspectLine,
+  type TracedCall,
+} from './service-run.ts';
 
 /** The course's `ErrWrongLeader`, and the errors that solutions add to it. */
 const refusal = /^(?:Err)?\W*(?:(?:Wrong|Not?)\W?Leader|Time\W?out)/i;
 const results = ['OK', 'ErrNoKey', 'ErrVersion'];
 
 /** Returns the request whose response the clerk got last before it returned. */
-export function decisiveAttempt({ attempts, returned = Infinity }: TracedCall): Attempt | undefined {
+export function decisiveAttempt({ attempts, returned = Infinity }: TracedCall): ClerkAttempt | undefined {
   return attempts
     .filter(({ received = Infinity }) => received <= returned && received < Infinity)
     .toSorted((a, b) => Number(a.received) - Number(b.received))
@@ -28,13 +34,13 @@ function retryLoop(run: ServiceRun, { began, attempts }: TracedCall): ServiceFun
   return [...callers][0] ?? ran[0]?.owner;
 }
 
-/** Returns the `return` of a call. In the API with versions, that is the one which chooses `ErrMaybe` or not. */
+/** Returns the `return` of a call. In the API with versions, that is in the function which chooses the error. */
 export function returnLine(run: ServiceRun, call: TracedCall): CodeLine | undefined {
   const { began, returned = began, input } = call;
-  const decides = (each: ServiceFunction): boolean =>
-    each.lines.some(({ text }) => text.includes('ErrMaybe'));
   const owners = run.ran(clerksId, began, returned).map(({ owner }) => owner);
-  const owner = (input.f === 'put' ? owners.find(decides) : undefined) ?? retryLoop(run, call);
+  const error = input.f === 'put' ? 'ErrMaybe' : call.result?.err;
+  const owner =
+    owners.find(({ lines }) => lines.some((line) => mentions(line, error))) ?? retryLoop(run, call);
   const isReturn = (line: CodeLine): boolean =>
     line.owner === owner && /^(?:return|break)\b|\{ return /.test(line.text);
   return (
@@ -43,7 +49,7 @@ export function returnLine(run: ServiceRun, call: TracedCall): CodeLine | undefi
 }
 
 /** Finds a result that does not follow from the responses. */
-export function unfoundedResult(run: ServiceRun, call: TracedCall): Suspect | undefined {
+export function unfoundedResult(run: ServiceRun, call: TracedCall): SuspectLine | undefined {
   const { result, returned, attempts } = call;
   if (result === undefined || returned === undefined) return undefined;
   const attempt = decisiveAttempt(call);
@@ -78,7 +84,12 @@ export function unfoundedResult(run: ServiceRun, call: TracedCall): Suspect | un
 }
 
 /** Returns the line at which a clerk numbers its requests, or else its `Call`. */
-export function numberingLine(run: ServiceRun, call: TracedCall, attempt: Attempt, did: string): Suspect {
+export function numberingLine(
+  run: ServiceRun,
+  call: TracedCall,
+  attempt: ClerkAttempt,
+  did: string,
+): SuspectLine {
   const numbers = valuesIn(attempt.request);
   const loop = retryLoop(run, call);
   const writes = run.events
@@ -93,7 +104,7 @@ export function numberingLine(run: ServiceRun, call: TracedCall, attempt: Attemp
 }
 
 /** Returns the line with which a clerk went on after its last request that has ended. */
-export function retryLine(run: ServiceRun, call: TracedCall, why: string): Suspect {
+export function retryLine(run: ServiceRun, call: TracedCall, why: string): SuspectLine {
   const loop = retryLoop(run, call);
   const event = call.attempts.at(-2)?.received ?? call.attempts.at(-1)?.sent ?? call.began;
   const ran = run.ran(clerksId, event, call.attempts.at(-1)?.sent).filter(({ owner }) => owner === loop);
@@ -109,7 +120,7 @@ export function retryLine(run: ServiceRun, call: TracedCall, why: string): Suspe
   return { event, at, did: `${describeCall(call)} ${why}`, values };
 }
 
-export function isResult({ response }: Attempt): boolean {
+export function isResult({ response }: ClerkAttempt): boolean {
   const got = valuesIn(response);
   return (
     got.some((text) => results.includes(text)) &&

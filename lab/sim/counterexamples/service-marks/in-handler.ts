@@ -1,6 +1,6 @@
 /** Finds the line that decided a server's response to a clerk. */
 import { mentions, sends, waits, type CodeLine } from './service-code.ts';
-import { textOf, type Attempt, type ServiceRun } from './service-run.ts';
+import { textOf, type ClerkAttempt, type ServiceRun } from './service-run.ts';
 
 /** Matches a comparison of two values of which neither is a constant, such as the terms of an entry and a request. */
 const comparison = /[\w)\]] ?[!=]= ?(?!nil\b|true\b|false\b|(?:rpc\.)?[A-Z]\w*(?![\w.(]))[*a-zA-Z]/;
@@ -8,7 +8,7 @@ const comparison = /[\w)\]] ?[!=]= ?(?!nil\b|true\b|false\b|(?:rpc\.)?[A-Z]\w*(?
 /** Returns the lines that ran while a request was handled, in its handler and in the functions that this calls. */
 function handlerLines(
   run: ServiceRun,
-  { server, request, arrived = 0, answered = arrived }: Attempt,
+  { server, request, arrived = 0, answered = arrived }: ClerkAttempt,
 ): CodeLine[] {
   const ran = run.ran(server, arrived, answered);
   return [...run.code.within(run.code.handlerOf(textOf(request.type)))].flatMap((each) =>
@@ -19,7 +19,7 @@ function handlerLines(
 /** For a response that did not wait for the log: the line that read one of these maps, or else the last one. */
 export function shortcutLine(
   run: ServiceRun,
-  attempt: Attempt,
+  attempt: ClerkAttempt,
   maps: readonly string[],
 ): CodeLine | undefined {
   const lines = handlerLines(run, attempt);
@@ -33,7 +33,7 @@ export function shortcutLine(
  * Returns the comparison that matches an applied entry to the request: after the handler's wait, or else before the
  * applier's send. Without either, it returns the wait.
  */
-export function matchingLine(run: ServiceRun, attempt: Attempt): CodeLine | undefined {
+export function matchingLine(run: ServiceRun, attempt: ClerkAttempt): CodeLine | undefined {
   const lines = handlerLines(run, attempt);
   const owners = [...new Set(lines.map(({ owner }) => owner))];
   const pauses = owners.flatMap((owner) => owner.lines).filter(({ text }) => waits.test(text));
@@ -65,7 +65,7 @@ const guardLinesMax = 10;
 /** Whether another leader has replaced the entry that a request added to the log. */
 export function isEntryLost(
   run: ServiceRun,
-  { server, arrived = 0, answered = arrived }: Attempt,
+  { server, arrived = 0, answered = arrived }: ClerkAttempt,
   key: string,
 ): boolean {
   const entries = run.events

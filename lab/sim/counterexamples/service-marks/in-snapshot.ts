@@ -8,7 +8,7 @@ import {
   type CodeLine,
   type ServiceFunction,
 } from './service-code.ts';
-import type { ServiceRun, Suspect } from './service-run.ts';
+import { leavesOf, type KeyedChange, type ServiceRun, type SuspectLine } from './service-run.ts';
 
 const emptyMap = /[=:]\s*(?:make\(|map\[)/;
 
@@ -30,15 +30,16 @@ export function loadsOf(run: ServiceRun, server: string, end: number): number[] 
 
 /**
  * @param loads see `loadsOf`
- * @param field the name of the map that lacks something afterwards
+ * @param lost a change that the server lacks afterwards
  */
 export function lostState(
   run: ServiceRun,
   server: string,
   loads: readonly number[],
-  field: string | undefined,
-): Suspect | undefined {
+  lost: KeyedChange | undefined,
+): SuspectLine | undefined {
   const { code, events } = run;
+  const { map: field, path = [] } = lost ?? {};
   const last = loads.at(-1);
   if (last === undefined) return undefined;
   const names = (each: ServiceFunction): boolean => each.lines.some((line) => mentions(line, field));
@@ -47,7 +48,7 @@ export function lostState(
   const ran = run.ran(server, event);
   const isStart = events[event]?.input.kind === 'start';
   const what = field ?? 'its state';
-  const found = (at: CodeLine | undefined, did: string): Suspect => ({ event, at, did });
+  const found = (at: CodeLine | undefined, did: string): SuspectLine => ({ event, at, did });
 
   const decoding = ran.filter(({ text }) => decodes.test(text));
   const decode = decoding.find(({ owner }) => names(owner)) ?? decoding[0];
@@ -61,17 +62,22 @@ export function lostState(
     mentions(line, field) &&
     emptyMap.test(line.text) &&
     restoring.some((before) => before.owner === line.owner && before.line < line.line);
-  const reset = isStart ? ran.find(isReset) : undefined;
+  const isEmpty = run.events[event]?.writes
+    .flatMap(leavesOf)
+    .every((leaf) => !leaf.path.slice(0, -1).includes(what));
+  const reset = isStart && isEmpty === true ? ran.find(isReset) : undefined;
   if (reset !== undefined) return found(reset, `replaced ${what} after it had loaded its snapshot`);
 
   const encoding = code.matching(encodes);
   const encode = encoding.find(({ owner }) => names(owner)) ?? encoding[0];
   if (encode === undefined) return found(decode, `loaded a snapshot, and then lacked a part of ${what}`);
   // A local variable of the same name restores nothing, and neither does an empty map.
-  const restores = (line: CodeLine): boolean =>
-    mentions(line, field) &&
-    !emptyMap.test(line.text) &&
-    new RegExp(`\\.${field}\\b|\\b${field}:`).test(line.text);
+  const holders = path.slice(0, path.indexOf(what) + 1);
+  const restores = ({ text }: CodeLine): boolean =>
+    !emptyMap.test(text) &&
+    [...text.matchAll(/\.(\w+)(?![\w.(])|(\w+):(?!=)/g)].some(([, selected, key]) =>
+      holders.includes(selected ?? key ?? ''),
+    );
   const isRestored = [decode, ...restoring].some(({ owner }) => owner.lines.some(restores));
   if (names(encode.owner) && !isRestored) return found(decode, `loaded a snapshot without restoring ${what}`);
   // A snapshot that is taken in a new goroutine may have another state than its index says.
@@ -96,12 +102,12 @@ function isInstalled(run: ServiceRun, server: string, decoded: number, request: 
 }
 
 /** Returns the line that should have loaded a snapshot: the start of the Raft, or the applier's test for one. */
-function unloaded(run: ServiceRun, server: string, event: number): Suspect {
+function unloaded(run: ServiceRun, server: string, event: number): SuspectLine {
   const ran = run.ran(server, event);
   if (run.events[event]?.input.kind === 'start')
     return {
       event,
-      at: ran.find(({ text }) => /\.Make\(/.test(text)),
+      at: ran.find(({ text }) => text.includes('.Make(')),
       did: 'restarted without loading its snapshot',
     };
   const at = ran.find(({ text }) => text.includes('.SnapshotValid')) ?? run.code.matching(readsApplyMsg)[0];
@@ -113,7 +119,7 @@ export function oversizedState(
   run: ServiceRun,
   server: string,
   isSnapshotTooLarge: boolean,
-): Suspect | undefined {
+): SuspectLine | undefined {
   const ran = run.ran(server, 0, run.events.length);
   const decides = /\b(?:RaftStateSize|PersistBytes|Size)\(|\bif .*maxraftstate/i;
   const [at] = [isSnapshotTooLarge ? encodes : decides, /\.Snapshot\(/, readsApplyMsg].flatMap((pattern) =>

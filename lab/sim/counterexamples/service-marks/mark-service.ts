@@ -11,7 +11,7 @@ import { returnLine } from './in-clerk.ts';
 import { oversizedState } from './in-snapshot.ts';
 import { causeOfStall } from './no-result.ts';
 import { ServiceCode } from './service-code.ts';
-import { ServiceRun, type Suspect } from './service-run.ts';
+import { ServiceRun, type SuspectLine } from './service-run.ts';
 import { causeOfResult } from './wrong-result.ts';
 
 type Replay = Pick<ClockedRun, 'trace' | 'calls' | 'performed'> & { readonly harm: Harm };
@@ -55,7 +55,7 @@ function markInService(recording: Recording, replay: Replay, isRaftCode: IsRaftC
   };
 }
 
-function suspectOf(run: ServiceRun, { harm, trace }: Replay): Suspect | undefined {
+function suspectOf(run: ServiceRun, { harm, trace }: Replay): SuspectLine | undefined {
   if (harm.kind === 'crash') {
     const event = run.events.findIndex(({ exception }) => exception !== undefined);
     // An exit has no stack.

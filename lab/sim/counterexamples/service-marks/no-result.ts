@@ -4,7 +4,7 @@ import { clerksId, describeCall } from '../../clocked/clerks/clerk-call.ts';
 import { isResult, retryLine } from './in-clerk.ts';
 import { matchingLine } from './in-handler.ts';
 import { isApplier, type CodeLine } from './service-code.ts';
-import { requestsOf, textOf, type ServiceRun, type Suspect, type TracedCall } from './service-run.ts';
+import { requestsOf, textOf, type ServiceRun, type SuspectLine, type TracedCall } from './service-run.ts';
 
 /** A clerk that tries the servers in turn reaches each of five within this many requests. */
 const recentAttempts = 6;
@@ -15,7 +15,7 @@ export function causeOfStall(
   { waiting = [], deadlocks }: SourceTrace,
   call: TracedCall | undefined,
   server: string | undefined,
-): Suspect | undefined {
+): SuspectLine | undefined {
   const nodes = [
     ...new Set([server ?? [], call?.attempts.at(-1)?.server ?? [], waiting.map(({ node }) => node)].flat()),
   ];
@@ -33,7 +33,7 @@ export function causeOfStall(
   return stuck[0] ?? (call && unserved(run, call, waiting, server));
 }
 
-function deadlockOn(run: ServiceRun, deadlocks: SourceTrace['deadlocks']): Suspect | undefined {
+function deadlockOn(run: ServiceRun, deadlocks: SourceTrace['deadlocks']): SuspectLine | undefined {
   const [found] = deadlocks.flatMap(({ node, holder, lockedAt }) => {
     const [locked] = run.code.own([lockedAt]);
     const { frames = [], state = '' } = typeof holder === 'object' ? holder : {};
@@ -51,7 +51,7 @@ function stuckApplier(
   run: ServiceRun,
   node: string,
   waiting: readonly WaitingGoroutine[],
-): Suspect | undefined {
+): SuspectLine | undefined {
   const { code } = run;
   const isInApplier = ({ owner }: CodeLine): boolean => isApplier(owner);
   const appliers = waiting.filter(({ frames }) => code.own(frames).some(isInApplier));
@@ -78,7 +78,7 @@ function unserved(
   call: TracedCall,
   waiting: readonly WaitingGoroutine[],
   leader: string | undefined,
-): Suspect {
+): SuspectLine {
   const { attempts } = call;
   const last = attempts.at(-1);
   const operation = describeCall(call);

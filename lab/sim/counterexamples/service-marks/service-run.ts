@@ -13,7 +13,7 @@ import { clerksId, describeCall, type ClerkCall } from '../../clocked/clerks/cle
 import { decodes, isApplier, type CodeLine, type ServiceCode } from './service-code.ts';
 
 /** One request of a clerk. `sent`, `arrived`, `answered` and `received` are positions in the recording's events. */
-export interface Attempt {
+export interface ClerkAttempt {
   readonly server: string;
   readonly request: Fields;
   readonly at: SourceLine | undefined;
@@ -25,27 +25,27 @@ export interface Attempt {
 }
 
 export interface TracedCall extends ClerkCall {
-  readonly attempts: Attempt[];
+  readonly attempts: ClerkAttempt[];
   /** The event in which the clerk's method was called, and the one in which it returned. */
   readonly began: number;
   returned?: number;
 }
 
 /** A change of one number or string in a server's fields. */
-export interface Change extends Write {
+export interface ServerChange extends Write {
   readonly event: number;
   readonly node: string;
   /** The event in which the server last started. */
   readonly life: number;
 }
 
-export interface KeyedChange extends Change {
+export interface KeyedChange extends ServerChange {
   /** The name of the map that has the key. */
   readonly map: string;
 }
 
 /** A line at which to start reading. */
-export interface Suspect {
+export interface SuspectLine {
   readonly event: number;
   readonly at?: SourceLine | undefined;
   /** What the event's node did, as a predicate. */
@@ -58,7 +58,7 @@ export class ServiceRun {
   readonly events: Recording['events'];
   readonly calls: TracedCall[] = [];
   readonly #recording: Recording;
-  readonly #changes: readonly Change[];
+  readonly #changes: readonly ServerChange[];
 
   constructor(recording: Recording, calls: readonly ClerkCall[], code: ServiceCode) {
     this.#recording = recording;
@@ -77,7 +77,7 @@ export class ServiceRun {
 
   #trace(calls: readonly ClerkCall[]): void {
     const byClient = new Map<number, TracedCall>();
-    const byId = new Map<Value | undefined, Attempt>();
+    const byId = new Map<Value | undefined, ClerkAttempt>();
     for (const [event, { node, input, outputs }] of this.events.entries()) {
       const isClerk = node === clerksId;
       const next = calls[this.calls.length];
@@ -116,7 +116,7 @@ export class ServiceRun {
   }
 
   /** Suspects the last event in which a node ran a line, or else anything in its function. */
-  lastRun(node: string, at: CodeLine, did: string): Suspect {
+  lastRun(node: string, at: CodeLine, did: string): SuspectLine {
     const tests: ((lines: readonly CodeLine[]) => boolean)[] = [
       (lines) => lines.includes(at),
       (lines) => lines.some(({ owner }) => owner === at.owner),
@@ -141,7 +141,7 @@ export class ServiceRun {
   }
 
   /** Whether a change came from a snapshot, and not from an entry. */
-  isLoaded({ node, event, life, at }: Change): boolean {
+  isLoaded({ node, event, life, at }: ServerChange): boolean {
     if (event === life) return true;
     const [line] = this.code.own([at]);
     const ran = this.ran(node, event);
@@ -192,11 +192,11 @@ export class ServiceRun {
 }
 
 /** A request may arrive again as a late copy, whose response no clerk gets. So only the first time counts. */
-function note(attempt: Attempt | undefined, facts: Partial<Attempt>): void {
+function note(attempt: ClerkAttempt | undefined, facts: Partial<ClerkAttempt>): void {
   if (attempt !== undefined) Object.assign(attempt, { ...facts, ...attempt });
 }
 
-function leavesOf(write: Write): Write[] {
+export function leavesOf(write: Write): Write[] {
   if (!isContainer(write.value)) return [write];
   return entriesOf(write.value).flatMap(([key, value]) =>
     leavesOf({ ...write, path: [...write.path, key], value }),
@@ -219,7 +219,7 @@ export function valuesIn(message: Fields | undefined): string[] {
 }
 
 /** Leaves out the requests with which a clerk only looks for the leader. */
-export function requestsOf({ attempts, input }: TracedCall): Attempt[] {
+export function requestsOf({ attempts, input }: TracedCall): ClerkAttempt[] {
   return attempts.filter(({ request }) =>
     valuesIn(request).some((text) => text.replace(/ +…?$/, '') === input.key),
   );

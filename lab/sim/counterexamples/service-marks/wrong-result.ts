@@ -9,16 +9,18 @@ import {
   requestsOf,
   textOf,
   valuesIn,
-  type Attempt,
+  type ClerkAttempt,
   type KeyedChange,
   type ServiceRun,
-  type Suspect,
+  type SuspectLine,
   type TracedCall,
 } from './service-run.ts';
 
-export function causeOfResult(run: ServiceRun, wrong: TracedCall): Suspect | undefined {
+export function causeOfResult(run: ServiceRun, wrong: TracedCall): SuspectLine | undefined {
   const related = run.calls.filter(({ input }) => input.key === wrong.input.key);
-  const first = (find: (run: ServiceRun, call: TracedCall) => Suspect | undefined): Suspect | undefined =>
+  const first = (
+    find: (run: ServiceRun, call: TracedCall) => SuspectLine | undefined,
+  ): SuspectLine | undefined =>
     related
       .values()
       .map((call) => find(run, call))
@@ -33,7 +35,7 @@ export function causeOfResult(run: ServiceRun, wrong: TracedCall): Suspect | und
 }
 
 /** A response in the event of its request cannot have waited for a majority. */
-const hasWaited = ({ arrived, answered }: Attempt): boolean => arrived !== answered;
+const hasWaited = ({ arrived, answered }: ClerkAttempt): boolean => arrived !== answered;
 
 const mapsOf = (changes: readonly KeyedChange[]): string[] => [...new Set(changes.map(({ map }) => map))];
 
@@ -43,7 +45,7 @@ const numbersOf = (call: TracedCall): string =>
     .join();
 
 /** Finds a write that has returned as a success, although no server had stored its value. */
-function neverApplied(run: ServiceRun, call: TracedCall): Suspect | undefined {
+function neverApplied(run: ServiceRun, call: TracedCall): SuspectLine | undefined {
   const { input, result, returned = Infinity } = call;
   const attempt = decisiveAttempt(call);
   if (input.f === 'get' || result === undefined || (result.err ?? 'OK') !== 'OK' || attempt === undefined)
@@ -56,7 +58,7 @@ function neverApplied(run: ServiceRun, call: TracedCall): Suspect | undefined {
   if (others.length > 0 && [call, ...others].every((each) => run.storesOf(each).length === 0))
     return undefined;
 
-  const { server, answered: event = 0 } = attempt;
+  const { answered: event = 0 } = attempt;
   const did = `acknowledged ${describeCall(call)}, which no server had applied`;
   if (hasWaited(attempt) && isEntryLost(run, attempt, input.key))
     return { event, at: matchingLine(run, attempt), did };
@@ -76,9 +78,9 @@ function neverApplied(run: ServiceRun, call: TracedCall): Suspect | undefined {
 /** Returns the applier's last look into these maps while a handler waited, or else the line that ended the wait. */
 function applierOf(
   run: ServiceRun,
-  attempt: Attempt,
+  attempt: ClerkAttempt,
   maps: readonly string[],
-): Pick<Suspect, 'event' | 'at'> {
+): Pick<SuspectLine, 'event' | 'at'> {
   const { server, arrived = 0, answered = arrived } = attempt;
   for (let event = answered; event > arrived; event -= 1) {
     const at = lookupLine(run, server, event, maps);
@@ -88,7 +90,7 @@ function applierOf(
 }
 
 /** The earlier operations have taken effect once each, so the server that responded has lost or misread its state. */
-function wrongResponse(run: ServiceRun, call: TracedCall): Suspect | undefined {
+function wrongResponse(run: ServiceRun, call: TracedCall): SuspectLine | undefined {
   const attempt = decisiveAttempt(call);
   if (attempt === undefined) return undefined;
   const { server, arrived = 0, answered: event = arrived } = attempt;
@@ -110,7 +112,7 @@ function wrongResponse(run: ServiceRun, call: TracedCall): Suspect | undefined {
     changes.filter((each) => each.event < arrived),
   );
   const loads = loadsOf(run, server, event);
-  if (missing !== undefined && loads.length > 0) return lostState(run, server, loads, missing.map);
+  if (missing !== undefined && loads.length > 0) return lostState(run, server, loads, missing);
   if (isEntryLost(run, attempt, input.key) && run.storesOf(call).length === 0)
     return {
       event,

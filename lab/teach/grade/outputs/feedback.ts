@@ -136,7 +136,7 @@ export function factsOf(finding: ItemFinding, { says }: ReviewedItem): Fact[] {
     'at fault': finding.atFault,
     cost: finding.cost,
     ...(finding.isSourceSuggested === true
-      ? { 'start at': `${source} (a suggestion: this line ran as the harm showed, and may be correct)` }
+      ? { 'start at': `${source} (a suggestion: this line may be correct)` }
       : { 'shows at': source }),
     code: finding.excerpt?.join('\n'),
     view: finding.view,
