@@ -68,7 +68,9 @@ export function lostState(
   const reset = isStart && isEmpty === true ? ran.find(isReset) : undefined;
   if (reset !== undefined) return found(reset, `replaced ${what} after it had loaded its snapshot`);
 
-  const encoding = code.matching(encodes);
+  // No snapshot is taken while a server starts.
+  const running = events.slice(0, event).flatMap(({ input, lines }) => (input.kind === 'start' ? [] : lines));
+  const encoding = [...new Set(code.own(running))].filter(({ text }) => encodes.test(text));
   const encode = encoding.find(({ owner }) => names(owner)) ?? encoding[0];
   if (encode === undefined) return found(decode, `loaded a snapshot, and then lacked a part of ${what}`);
   // A local variable of the same name restores nothing, and neither does an empty map.
