@@ -90,8 +90,8 @@ function unserved(
   );
   const isQuiet = nowNs - sentNs > (nowNs - beganNs) / 2;
   const atLeader = requestsOf(call).filter((each) => each.server === leader && recent.includes(each));
-  const isUnanswered = atLeader.length > 0 && atLeader.every(({ answered }) => answered === undefined);
-  if (last?.arrived !== undefined && last.answered === undefined && (isQuiet || isUnanswered)) {
+  const lacksResponse = atLeader.length > 0 && atLeader.every(({ answered }) => answered === undefined);
+  if (last?.arrived !== undefined && last.answered === undefined && (isQuiet || lacksResponse)) {
     const handler = run.code.handlerOf(textOf(last.request.type));
     const stacks = waiting
       .filter(({ node }) => node === last.server)
