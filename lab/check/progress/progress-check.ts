@@ -44,7 +44,8 @@ interface Standing extends Pick<CheckedState, 'voters' | 'hasTerms' | 'lagging' 
  *
  * 1. `nodes` never changes, and `voters` and `lagging` are among `majority.members`, which are among `nodes`.
  * 2. `start.time <= sinceNs`, and `sinceNs` never decreases.
- * 3. `writtenNs` and `targetIndex` belong to `term`: a new term discards both. No node lags without a `targetIndex`.
+ * 3. `writtenNs` and `targetIndex` belong to `term`: a new term discards both, except under a partial partition.
+ *    No node lags without a `targetIndex`.
  * 4. `outcome` is `open` until `end` is set. After that, the check takes no event.
  * 5. `met` implies that `goal` is `done`, and `stalled` that it is not, and that the limit has passed since `sinceNs`.
  */
@@ -105,6 +106,8 @@ export class ProgressCheck implements CheckedState {
   /** The next leader must commit a write of its own, and gives a new target. */
   #enterTerm(wasPrompt: boolean): void {
     this.timer.seeNewTerm(wasPrompt);
+    // Under a partial partition, a voter that cannot reach the leader may campaign without deposing it.
+    if (this.majority.cuts.length > 0) return;
     this.#requests.servedNs.delete('write');
     this.targetIndex = undefined;
   }

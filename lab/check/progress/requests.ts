@@ -3,7 +3,7 @@ import type { Goal } from './progress-state.ts';
 
 /** What has become of the requests of one progress check. */
 export class Requests {
-  /** When each kind of request first succeeded. A write counts only in the term in which it succeeded. */
+  /** When each kind of request first succeeded. A new term can discard the write. */
   readonly servedNs = new Map<Goal, number>();
   /** The nodes that have failed the awaited request since the majority last advanced. */
   readonly failing = new Set<NodeId>();

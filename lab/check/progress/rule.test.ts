@@ -212,6 +212,14 @@ describe('under a partial partition', () => {
     expect(resultOf(declared(run), 'available')).toBe('open at 70 s');
   });
 
+  test('a leader serves, whatever the term of a voter that cannot reach it', () => {
+    const campaigns = (node: NodeId, ms: number): Partial<Status> =>
+      node === 'n3' ? { role: 'candidate', term: Math.floor(ms / 400) } : {};
+    const run = written(checked(campaigns, 125, { ...demand, requests: ['write', 'read'] }));
+    run.read('a', { process: 0, from: 2_010, to: 2_020 });
+    expect(resultOf(declared(bridged(run)), 'available')).toBe('met at 2 s');
+  });
+
   test('no member has to catch up', () => {
     expect(resultOf(declared(bridged(lagging())))).toBe('not demanded');
   });
