@@ -19,6 +19,8 @@ const hashicorpStall = {
   expected: 'hashicorp-expected.yaml',
 };
 const survivesPartial = { survivesPartialPartitions: true };
+/** Before 1.3.7, a failed transfer stalls hashicorp/raft too. */
+const withoutTransfers = { ...survivesPartial, transfer: undefined };
 /** Before 0.3.17, a restart of PySyncObj loses writes. */
 const withoutKills = { durability: 'none' };
 
@@ -32,8 +34,8 @@ export const cases: readonly Case[] = [
   },
   {
     name: 'raft-lease-counts-learners',
-    buggy: hashicorp('v1.1.0', survivesPartial),
-    fixed: hashicorp('v1.1.1', survivesPartial),
+    buggy: hashicorp('v1.1.0', withoutTransfers),
+    fixed: hashicorp('v1.1.1', withoutTransfers),
     ...hashicorpStall,
     logs: /AddNonvoter/,
   },
