@@ -9,7 +9,7 @@ import { nextTurn } from '../world/virtual-time.ts';
 import type { Counterexample, HarmOfTopic, Trial } from './counterexample.ts';
 import { scenarioTrial } from './scenario-trial.ts';
 import { searchTrial } from './search-trial.ts';
-import { scenarioOf, type CounterexampleTest, type NamedTest } from './tests.ts';
+import { hasFinalCheck, scenarioOf, type CounterexampleTest, type NamedTest } from './tests.ts';
 import { chooseNeighbours } from './choose-neighbours.ts';
 import { allScenarios } from './handwritten.ts';
 import { layerOf } from './layer.ts';
@@ -24,6 +24,8 @@ export type CounterexampleResult =
  * 5 million for a handwritten scenario.
  */
 const workPerTest = { handwritten: 1.5e8, episode: 1.5e7, neighbour: 1.5e7, random: 5e7, search: 1.5e8 };
+/** The final check of a service about doubles a run, and must not displace other runs. */
+const workPerCheck = 1e7;
 
 const lessWork = 'Look for a loop that polls or retries without a pause.';
 const overBudget: Skip = { reason: 'earlier tests have used up the budget of work', remedy: lessWork };
@@ -46,7 +48,10 @@ export async function* findCounterexamples(
       group,
       async (test) => ({ test, trial: await trialOf(simulator, test, signal) }),
       {
-        workMax: group.reduce((sum, { kind }) => sum + workPerTest[kind], 0),
+        workMax: group.reduce(
+          (sum, test) => sum + workPerTest[test.kind] + (hasFinalCheck(test) ? workPerCheck : 0),
+          0,
+        ),
         workOf: ({ trial }) => trial.work,
       },
     );

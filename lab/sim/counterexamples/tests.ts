@@ -25,7 +25,6 @@ export type CounterexampleTest =
       readonly seed: number;
       /** The name of the scenario that an episode varies. */
       readonly opening?: string | undefined;
-      readonly hasFinalCheck?: true;
     }
   | {
       readonly kind: 'neighbour';
@@ -142,7 +141,7 @@ function finalTestNamed(name: string): CounterexampleTest | undefined {
   const test = testNamed(name.slice(0, -finalSuffix.length));
   if (test === undefined || !isServiceTopic(test.topic) || test.name.endsWith(finalSuffix)) return undefined;
   if (test.kind === 'handwritten') return { ...neighbourOf(test, undefined), name };
-  return test.kind === 'episode' ? { ...test, name, hasFinalCheck: true } : undefined;
+  return test.kind === 'episode' ? { ...test, name } : undefined;
 }
 
 export function testNamed(name: string): NamedTest | undefined {
@@ -183,19 +182,23 @@ function episodeOf(topic: Topic, number: number): CounterexampleTest {
   );
 }
 
+export function hasFinalCheck(test: NamedTest): boolean {
+  return test.kind === 'neighbour' ? isServiceTopic(test.topic) : test.name.endsWith(finalSuffix);
+}
+
 /** Returns the scenario of any test but a search. */
 export function scenarioOf(test: NamedTest): Scenario {
   if (test.kind === 'neighbour') {
     const { topic, opening, move } = test;
     const neighbour = move === undefined ? undefined : neighbourIn(topic, opening, move);
     const scenario = neighbour?.scenario() ?? parseScenario(builtInText(opening), { file: opening });
-    return isServiceTopic(topic) ? withFinalCheck(scenario) : scenario;
+    return hasFinalCheck(test) ? withFinalCheck(scenario) : scenario;
   }
   if (test.kind !== 'episode')
     return parseScenario(builtInText(test.kind === 'random' ? `released/${test.name}` : test.name), {
       file: test.name,
     });
-  const { topic, seed, opening: name, hasFinalCheck } = test;
+  const { topic, seed, opening: name } = test;
   const opening = name === undefined ? undefined : { name, text: builtInText(name) };
-  return drawClockedEpisode(topic, seed, opening, hasFinalCheck);
+  return drawClockedEpisode(topic, seed, opening, hasFinalCheck(test));
 }
