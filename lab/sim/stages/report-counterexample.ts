@@ -1,5 +1,6 @@
 /** Stores a counterexample, and describes it as a finding. */
 import { join } from 'node:path';
+import { describeLocation } from '../../explain/story/source-story.ts';
 import { writeLogs } from '../../results/run-store/node-logs.ts';
 import {
   severityRow,
@@ -121,14 +122,20 @@ async function reportCounterexample(
           join(context.out, folderOf(name)),
           screenViewerPage(described, counterexample),
         );
-  const screen = { ...described, report };
+  const suggestedLine = markedLine(recording);
+  // A service's mark says, for example, where its applier is blocked. The page shows it by itself.
+  const hints =
+    suggestedLine === undefined || described.location !== undefined || !isServiceTopic(needs)
+      ? []
+      : [['start at', `${describeLocation(suggestedLine)}: ${suggestedLine.action}`] as const];
+  const screen = { ...described, facts: [...(described.facts ?? []), ...hints], report };
   return {
     ...impact,
     ...{ name, needs, isRepeat, layer, whyUnknown, isOfEarlierPart, expected, screen },
     harm: harm.kind,
     events: eventsOn(screen),
     location: screen.location,
-    suggestedLine: markedLine(recording),
+    suggestedLine,
     symptom: harm.kind === 'crash' ? 'crash' : undefined,
     isCounterexample: true,
   };
