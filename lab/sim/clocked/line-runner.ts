@@ -89,10 +89,7 @@ export class LineRunner {
       case 'serve':
         return clerks !== undefined && serveOperations(cluster, clerks, action.count);
       case 'resend':
-        return this.#onEach(
-          { nodes, peers },
-          (node) => node.process.isUp && clerks !== undefined && clerks.resend(node),
-        );
+        return this.#onEach({ nodes, peers }, (node) => node.process.isUp && (clerks?.resend(node) ?? false));
       case 'converge-at':
         return this.#onEach(
           { nodes, peers },
