@@ -39,6 +39,8 @@ test.each(['args.Batch = rf.items[rf.next[peer]-rf.first:]', 'args.Batch = rf.fr
 test.each([
   ['args.Batch = append([]Entry{}, rf.items[next:]...)'],
   ['args.Batch = slices.Clone(rf.from(next))'],
+  ['part := make([]Entry, len(rf.items[next:]))', 'copy(part, rf.items[next:])'],
+  ['for _, each := range rf.items[next:] { args.add(each) }'],
   ['part := rf.items[next:]', 'copy(args.Batch, part)'],
 ])('does not mark %s, which is copied', (...body) => {
   expect(markedLine(body)).toBeUndefined();

@@ -54,11 +54,14 @@ function overwrites({ writes }: RecordedEvent, field: string): boolean {
 /** Matches `rf.log[next:]`, but not the start of a list, which no request has. */
 const takesSlice = /\.(\w+)\[(?:[^[\]:]|\[[^\]]*\])+:(?:[^[\]]|\[[^\]]*\])*\](?!\.\.\.)/;
 
+/** Matches a slice that is only measured, or gone through. */
+const onlyReads = /\b(?:len\(|cap\(|range )[\w.]+\[/g;
+
 /** If a function returns the slice, its line is the one that calls that function. */
 function slicesIn({ lines }: RecordedEvent, sources: Sources): Pick<Slice, 'at' | 'field'>[] {
   return lines.flatMap(({ file, line }) => {
     const code = codeAt(sources, { file, line });
-    const field = takesSlice.exec(code)?.[1];
+    const field = takesSlice.exec(code.replaceAll(onlyReads, ''))?.[1];
     if (field === undefined || isCopied({ file, line }, sources) || code.includes(`.${field} = `)) return [];
     if (!code.startsWith('return ') || code.includes('{')) return { at: { file, line }, field };
     const call = `.${functionAt(sources, { file, line })?.name}(`;

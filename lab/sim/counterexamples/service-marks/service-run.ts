@@ -179,7 +179,7 @@ export class ServiceRun {
     return (
       ids
         .toSorted((a, b) => b.length - a.length)
-        .map((id) => this.changesAt(id))
+        .map((id) => withNumbers(this.changesAt(id)))
         .find((changes) => this.code.own(changes.map(({ at }) => at)).length > 0) ?? []
     );
   }
@@ -189,6 +189,14 @@ export class ServiceRun {
       (each, at) => at <= event && each.node === node && each.input.kind === 'start',
     );
   }
+}
+
+/** Leaves out the maps without numbers, such as one with a channel for each clerk. */
+function withNumbers(changes: readonly KeyedChange[]): KeyedChange[] {
+  const maps = new Set(
+    changes.filter(({ value }) => /^(?:-?\d+|true)$/.test(textOf(value))).map(({ map }) => map),
+  );
+  return changes.filter(({ map }) => maps.has(map));
 }
 
 /** A request may arrive again as a late copy, whose response no clerk gets. So only the first time counts. */
