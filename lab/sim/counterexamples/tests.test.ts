@@ -73,7 +73,7 @@ test.each([
   expect(lines.slice(2, lines.lastIndexOf('converge') + 1)).toEqual([first, ...later]);
 });
 
-test('a second step joins a node with those that have heard least', () => {
+test('a second step joins a node with those that have received least', () => {
   expect(linesOf('replication/late-refusal/decides-8-n2-links').slice(-5)).toEqual([
     'release',
     'elect n4 with n2 n5',

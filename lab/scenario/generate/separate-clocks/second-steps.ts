@@ -7,8 +7,8 @@ import { withRestarts } from './variations.ts';
 
 /** Returns the lines of each way in which the node can decide, by name. They belong before the scenario's last line. */
 export function secondSteps({ topic, nodes, lines }: EpisodeDraft, node: string): Record<string, string[]> {
-  const lastHeard = (each: string): number => lines.findLastIndex((line) => nodesIn(line).includes(each));
-  const others = nodes.filter((each) => each !== node).toSorted((a, b) => lastHeard(a) - lastHeard(b));
+  const lastNamed = (each: string): number => lines.findLastIndex((line) => nodesIn(line).includes(each));
+  const others = nodes.filter((each) => each !== node).toSorted((a, b) => lastNamed(a) - lastNamed(b));
   const informed = others.splice(Math.floor(nodes.length / 2));
   const [rival = node, ...voters] = others;
   const links = leads(rival, [node, ...voters]);
