@@ -246,7 +246,7 @@ export async function combine(skeleton: Skeleton, student: CourseFolder): Promis
     service === undefined ? await sourcesIn(student.folder, { withTests: true }) : ofLabs
   )
     .filter((file) => isTester(file) && codeOf(file.text) !== codeOf(given[placeOf(file.path)] ?? file.text))
-    .map(({ path }) => basename(path));
+    .map(({ path }) => relative((service ?? student).folder, path));
   return {
     changedTester,
     data: data && { ...data, sources },
