@@ -53,16 +53,18 @@ export async function layerOf(
   return whyUnknown === undefined ? { layer: 'probably-raft' } : { layer: 'unknown', whyUnknown };
 }
 
-function missingMemberIn({ harm }: EarlyEnd): string | undefined {
-  return harm?.seen.match(new RegExp(String.raw`(?<=${missingMemberPrefix})\w+\.\w+`))?.[0];
+/** Returns a clause if a failure on the lab's Raft is such a panic. */
+export function describeMissingMember(failure: string | undefined): string | undefined {
+  const member = failure?.match(new RegExp(String.raw`(?<=${missingMemberPrefix})\w+\.\w+`))?.[0];
+  return member && `the service uses ${member}, for which the lab's Raft has no equivalent`;
 }
+
+const missingMemberIn = ({ harm }: EarlyEnd): string | undefined => describeMissingMember(harm?.seen);
 
 /** Returns undefined if a run on the lab's Raft has passed. */
 function describeEnd(run: EarlyEnd, summary: string): string | undefined {
-  const member = missingMemberIn(run);
-  if (member !== undefined) return `the service uses ${member}, for which the lab's Raft has no equivalent`;
   const end = run.harm?.seen ?? run.limit?.message ?? run.unsupported?.reason;
-  return end && `on the lab's Raft, ${summary} (${end.replace(/\.$/, '')})`;
+  return missingMemberIn(run) ?? (end && `on the lab's Raft, ${summary} (${end.replace(/\.$/, '')})`);
 }
 
 /** Each has an event that a student's Raft may report to its service in a way of its own. */

@@ -143,7 +143,12 @@ function skeletonDoubts(
   const open = checks.filter(({ cause }) => cause === 'unexplained');
   const failed = checks.filter(({ diagnosis }) => diagnosis !== undefined && replacedFiles.length > 0);
   const ofRaft = checks.filter(({ passesOnLabRaft }) => passesOnLabRaft);
+  const ofEither = checks.filter(({ whyNotOnLabRaft }) => whyNotOnLabRaft !== undefined);
   return [
+    about(
+      ofEither,
+      `The service fails ${ofEither.map(({ check }) => check).join(', ')}, which costs points as in the course. The lab cannot tell whether the bug is in its Raft: ${ofEither[0]?.whyNotOnLabRaft}.`,
+    ),
     about(
       ofRaft,
       `The service fails ${ofRaft.map(({ check }) => check).join(', ')} on the student's Raft, but not on the lab's. That costs points as in the course, although the bug may be in the Raft.`,

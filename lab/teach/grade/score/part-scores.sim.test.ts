@@ -102,6 +102,10 @@ test('a Raft without snapshots loses that part, unless its skeleton had none', (
 test.each<[string, Results]>([
   ['do not build', { runs: { 'skeleton-tests': skipped } }],
   ['have no result', { cases: [untried('3b-1', 'unexplained')] }],
+  [
+    'fail in an unknown layer',
+    { cases: [{ ...passed('3b-1'), outcome: 'fail', whyNotOnLabRaft: 'it does not build' }] },
+  ],
 ])('tests of the skeleton that %s mark the grade for review', (_, results) => {
   expect(gradeWith(withTests, results).review).toMatchObject({
     state: 'needed',

@@ -148,6 +148,8 @@ const checkSchema = z.strictObject({
     .optional(),
   /** Set if a service fails this test of the course, but passed it on the lab's Raft. */
   passesOnLabRaft: z.literal(true).optional(),
+  /** Why such a test had no result on the lab's Raft, as a clause. */
+  whyNotOnLabRaft: z.string().optional(),
   /** The human-readable report. */
   text: z.string(),
   /** Why the check does not apply to the node, if it lacks a feature. */

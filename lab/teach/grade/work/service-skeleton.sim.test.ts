@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { folder } from '../../../cli/testdata/command-line.ts';
 import { describeWith } from '../../../support/testing/test-with.ts';
-import { publishedSkeleton, readSkeleton } from '../../raftgo/go-test/skeleton.ts';
+import { publishedSkeleton, readSkeleton, type Skeleton } from '../../raftgo/go-test/skeleton.ts';
 import { writeSolutionWithTester } from '../../raftgo/go-test/testdata/with-tester.ts';
 import { chosenRubric } from '../rubric/chosen-rubric.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
@@ -81,6 +81,24 @@ test('with versions, the tests of rsm count for 4b, except that of snapshots', a
   ]);
 });
 
+async function runOn(source: string, skeleton: Skeleton, tests: string[]) {
+  const outputs = await folder();
+  return runSkeletonTests(
+    {
+      kind: 'skeleton-tests',
+      cluster: 'process',
+      clock: 'virtual',
+      buildSeconds: 300,
+      submission: { manifest: { course: 'raft' } } as SubmissionRecord,
+      simulation: { folder: 'ada/raft' },
+      skeleton,
+      tests,
+    },
+    { source, copy: join(outputs, 'copy'), outputs },
+    { signal: new AbortController().signal },
+  );
+}
+
 describeWith('go')('with Go', () => {
   test("a crash counts at once and another failure if it recurs, and the Raft's share is noted", async () => {
     const skeleton = await readSkeleton(await writeCourse(given), 'append');
@@ -88,21 +106,8 @@ describeWith('go')('with Go', () => {
     const raft = join(source, 'raft/raft.go');
     await writeFile(raft, (await readFile(raft, 'utf8')).replace('return rf.currentTerm,', 'return 101,'));
     await appendFile(join(source, 'kvraft/kvraft_test.go'), 'does not compile');
-    const outputs = await folder();
-    const outcome = await runSkeletonTests(
-      {
-        kind: 'skeleton-tests',
-        cluster: 'process',
-        clock: 'virtual',
-        buildSeconds: 300,
-        submission: { manifest: { course: 'raft' } } as SubmissionRecord,
-        simulation: { folder: 'ada/raft' },
-        skeleton,
-        tests: ['TestRaft3A', 'TestOnce3A', 'TestTwice3A', 'TestSharedMap3B', 'rsm/TestCounts3A'],
-      },
-      { source, copy: join(outputs, 'copy'), outputs },
-      { signal: new AbortController().signal },
-    );
+    const tests = ['TestRaft3A', 'TestOnce3A', 'TestTwice3A', 'TestSharedMap3B', 'rsm/TestCounts3A'];
+    const outcome = await runOn(source, skeleton, tests);
     expect(outcome).toMatchObject({
       checks: [
         { outcome: 'fail', passesOnLabRaft: true },
@@ -116,4 +121,29 @@ describeWith('go')('with Go', () => {
       ],
     });
   });
+
+  test.each([
+    ['a method', 'rf.Peek()', "the service uses Raft.Peek, for which the lab's Raft has no equivalent"],
+    ['a field', 'rf.Peeked++', "the service does not build on the lab's Raft"],
+  ])(
+    "a failure has no known layer if the service needs %s that the lab's Raft lacks",
+    async (_, use, why) => {
+      const tests = `package kvraft
+import ("testing"; "../labrpc"; "../raft")
+func TestPeek3A(t *testing.T) {
+  peek(raft.Make([]*labrpc.ClientEnd{{}}, 0, &raft.Persister{}, nil))
+  t.Fatal("wrong value")
+}`;
+      const skeleton = await readSkeleton(await writeCourse({ 'kvraft/more_test.go': tests }), 'append');
+      const source = await writeCourse({
+        'kvraft/peek.go': `package kvraft\nimport "../raft"\nfunc peek(rf *raft.Raft) { ${use} }`,
+      });
+      const raft = join(source, 'raft/raft.go');
+      const text = (await readFile(raft, 'utf8')).replace('type Raft struct {', '$&\n\tPeeked int');
+      await writeFile(raft, `${text}\nfunc (rf *Raft) Peek() { rf.Peeked++ }\n`);
+      expect(await runOn(source, skeleton, ['TestPeek3A'])).toMatchObject({
+        checks: [{ outcome: 'fail', whyNotOnLabRaft: why }],
+      });
+    },
+  );
 });

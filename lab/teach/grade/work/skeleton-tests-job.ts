@@ -14,6 +14,7 @@ import { impactOfProblem, replayFlags } from '../../stages/course-tests/conclude
 import type { JudgedProblem } from '../../stages/course-tests/confirm-failure.ts';
 import { decideTests, gradedRuns } from '../../stages/course-tests/decide-tests.ts';
 import { isObstacle, TestPrograms } from '../../stages/course-tests/test-programs.ts';
+import { describeMissingMember } from '../../../sim/counterexamples/layer.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import { makeFoldersWritable } from '../../../support/make-folder.ts';
 import { copySubmission, removeLinks, replaceCopy } from '../submission/copy-submission.ts';
@@ -116,18 +117,31 @@ async function withLabRaftResults(
   combined: Combination,
   control: Control,
 ): Promise<Examined> {
+  const failed = testsWith('fail', own);
   const passed: string[] = [];
-  for (const test of testsWith('fail', own)) {
+  let whyNotOnLabRaft: string | undefined;
+  for (const test of failed) {
     const again = await runTests({ ...task, tests: [test] }, top, combined, control).catch(ignoreObstacle);
-    if (testsWith('pass', again).length === 0) break;
+    const [check] = again?.checks ?? [];
+    if (check?.outcome !== 'pass') {
+      whyNotOnLabRaft = whyNoResult(check);
+      break;
+    }
     passed.push(test);
   }
   const note = "It passes on the lab's Raft, so the bug may be in your Raft.";
-  const { checks } = withNote(own, passed, note);
-  return {
-    ...own,
-    checks: checks.map((each) => (passed.includes(each.check) ? { ...each, passesOnLabRaft: true } : each)),
-  };
+  const checks = withNote(own, passed, note).checks.map((each): JobCheck => {
+    if (passed.includes(each.check)) return { ...each, passesOnLabRaft: true };
+    return whyNotOnLabRaft !== undefined && failed.includes(each.check) ? { ...each, whyNotOnLabRaft } : each;
+  });
+  return { ...own, checks };
+}
+
+/** Returns undefined if the service has failed the test on the lab's Raft by its own fault. */
+function whyNoResult(check: JobCheck | undefined): string | undefined {
+  if (check === undefined) return "the service does not build on the lab's Raft";
+  if (check.outcome === 'fail') return describeMissingMember(check.text);
+  return `${check.check} had no result on the lab's Raft`;
 }
 
 function testsWith(wanted: JobCheck['outcome'], examined: Examined | undefined): string[] {
