@@ -12,7 +12,7 @@ const safety = [
   /apply error|apply out of order|committed values.* do not match|commit index=\d+ server=/,
   /\(>1\) leaders|committed but no majority|snapshot decode error|snapshot doesn't match/,
   /not linearizable|(?:missing|duplicate|wrong order for) element|get wrong value|Get\(.*\): expected/,
-  /in minority completed|Unreliable: Wrong number of puts|puts on server|wrong expecting/,
+  /(?:Get|Put|Submit \d+) in minority completed|Unreliable: Wrong number of puts|puts on server|wrong expecting/,
 ];
 const speed = /too slow|took (?:longer|too long)|too many.* RPC|t[ow]o few/i;
 
