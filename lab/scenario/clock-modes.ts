@@ -18,7 +18,7 @@ export function whyUnavailable(action: Action, { clocks, clerks }: Settings): st
 }
 
 function whyWrongClients(action: Action, clerks = 0): string | undefined {
-  if (['serve', 'resend', 'converge-at'].includes(action.kind) && clerks === 0)
+  if (['serve', 'fill', 'resend', 'converge-at'].includes(action.kind) && clerks === 0)
     return 'this line needs a clerk; set "clerks 1" before the first action';
   if (action.kind === 'call')
     return action.clerk <= clerks
@@ -55,6 +55,7 @@ function clocksFor(action: Action): Settings['clocks'] | 'either' {
     case 'resend':
     case 'converge-at':
     case 'serve':
+    case 'fill':
       return 'separate';
     case 'elect':
       return action.peers === undefined || action.peers === 'all' ? 'either' : 'separate';

@@ -55,6 +55,7 @@ export const serviceSamples = {
         before('applied := make', 'registers-on-use', 'labgob.Register(Op{})'),
         ['kv.persister.RaftStateSize()', 'kv.rf.Size()'],
         before('if kv.bytesMax >= 0', 'never-compacts', 'return'),
+        before('if kv.bytesMax >= 0', 'compacts-by-count', 'if index%30 != 0 { return }'),
         before('if kv.bytesMax >= 0', 'always-compacts', 'kv.bytesMax = 0'),
         before('if kv.bytesMax >= 0', 'remembers-all', 'kv.state.Latest[int64(index)] = op.Sequence'),
         before(
@@ -163,6 +164,12 @@ kv.mu.Lock() }`,
           'confirms-duplicates',
           'if request.IsPut { if seen[request.Value] { return rpc.GetReply{Err: rpc.OK} }; seen[request.Value] = true }',
         ),
+        // The table of results is not in the snapshot.
+        before(
+          'switch {',
+          'forgets-refusals',
+          'if request.IsPut { if seen[request.Value] { return rpc.GetReply{Err: rpc.ErrVersion} }; seen[request.Value] = true }',
+        ),
         ['type Request struct', 'var seen = map[string]bool{}\n\ntype Request struct'],
         [
           'func StartKVServer',
@@ -186,6 +193,11 @@ kv.mu.Lock() }`,
         before('op := message', 'slow-applier', 'time.Sleep(15 * time.Millisecond)'),
         before('if bytesMax >= 0', 'never-compacts', 'continue'),
         before('rsm.rf.Snapshot(', 'compacts-once', 'bytesMax = -1'),
+        before(
+          'rsm.rf.Snapshot(',
+          'snapshot-in-goroutine',
+          'go func(index int) { rsm.rf.Snapshot(index, machine.Snapshot()) }(message.CommandIndex); continue',
+        ),
         before('machine.Restore(message', 'ignores-installs', 'continue'),
       ],
     },

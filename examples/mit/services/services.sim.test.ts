@@ -17,6 +17,9 @@ import { serviceTopics } from '../../../lab/scenario/topics.ts';
 import { temporaryFolder } from '../../../lab/support/temporary-folder.ts';
 import { testsNamed } from '../../../lab/sim/stages/select-tests.ts';
 import { counterexampleOf } from '../../../lab/sim/counterexamples/scenario-trial.ts';
+import { withBlame } from '../../../lab/sim/counterexamples/service-blame.ts';
+import { chooseNeighbours } from '../../../lab/sim/counterexamples/choose-neighbours.ts';
+import { allScenarios } from '../../../lab/sim/counterexamples/handwritten.ts';
 import { markedLine } from '../../../lab/sim/counterexamples/mark-harm.ts';
 import { fieldsAfter, writesUntil } from '../../../lab/formats/recording/fields.ts';
 import { describeRun } from '../../../lab/sim/clocked/describe-run.ts';
@@ -38,6 +41,7 @@ const labs = {
       ['repeats-empty-get', 'kv/lost-read', wrong],
       ['trusts-if-leading', 'kv/reelected-waiter', wrong],
       ['snapshot-in-goroutine', 'kv-snapshots/restart-while-saving', wrong],
+      ['matches-index', 'kv/older-entry', wrong],
       ['repeats-puts', 'kv/repeated-put', wrong],
       ['reads-index-late', 'kv-snapshots/stalled-compaction/place-8-n1-unlock-2', wrong],
       ['reads-locally', 'kv/deposed-leader', wrong],
@@ -69,6 +73,9 @@ const labs = {
       ['maybe-after-retry', 'kv/without-faults', 'needless-maybe'],
       ['compacts-once', 'kv-snapshots/state-size', 'too-large'],
       ['registers-late', 'kv/stalled-handler', stuck],
+      ['forgets-refusals', 'kv-snapshots/leader-after-install/early-puts-14', wrong],
+      ['snapshot-in-goroutine', 'kv-snapshots/restart-while-saving/early-puts-22', wrong],
+      ['counts-ids', 'kv/older-entry-after-restart', wrong],
     ],
   },
 };
@@ -99,12 +106,30 @@ const charges: Record<keyof typeof labs, [string, string, Record<string, unknown
   ],
   kvraft1: [
     [
+      'forgets-refusals put-finds-no-key',
+      'kv/wrong-version kv-snapshots/leader-after-install/early-puts-14',
+      { ...inSnapshots, isOfEarlierPart: true },
+    ],
+    [
       'retries-by-server',
       'kv-snapshots/leader-after-install',
       { layer: 'service', needs: 'kv', isOfEarlierPart: true },
     ],
   ],
 };
+
+const lateEarlyPut = `clocks separate
+nodes 3
+clerks 2
+elect n1 with all
+run n1 with all for 2 round-trips
+call c1 early-put x at n1, hold requests
+call c1 again at n1
+run n1 with all until commits
+call c2 put x at n1
+run n1 with all until commits
+release
+converge`;
 
 const delayedGet = `clocks separate
 nodes 3
@@ -243,12 +268,69 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
         expect((await simulatorWith(sample).runClocked(parseScenario(text))).harm?.kind).toBe(kind);
       });
 
+      test('gets a longer log if it counts the entries between its snapshots', async () => {
+        const tests = testsNamed(['kv-snapshots/restart-all', 'kv-snapshots/retry-after-restart']);
+        const resultsOf = async (samples: string) =>
+          (await outcomesOf(samples, tests)).map(([, each]) => each);
+        expect(await resultsOf('compacts-by-count')).toMatchObject([
+          { outcome: 'passed' },
+          { outcome: 'passed' },
+        ]);
+        expect((await resultsOf('compacts-by-count forgets-retries')).at(-1)).toMatchObject({
+          counterexample: { ...inSnapshots, scenario: { text: expect.stringContaining('fill 28 entries') } },
+        });
+      });
+
+      test('opens in the service if only the shrunk scenario shows that it is at fault', async () => {
+        const simulator = simulatorWith('matches-index');
+        const [whole] = testsNamed(['kv/overwritten-write']).map(scenarioOf);
+        const run = await simulator.runClocked(whole!);
+        const shrunk = await counterexampleOf(simulator, { ...run, harm: run.harm! }, 'probably-raft');
+        const test = { topic: 'kv', scenario: run.scenario } as const;
+        const blamed = await withBlame(simulator, { ...shrunk, layer: 'probably-raft' }, test, []);
+        const files = [shrunk, blamed].map((each) => 'events' in each && markedLine(each.recording)?.file);
+        expect([blamed.layer, ...files]).toEqual(['service', 'raft/raft.go', 'kvraft/server.go']);
+      });
+
+      test('has a story that says how long a sleep is', async () => {
+        const run = await simulatorWith('').runClocked(
+          scenarioFrom({ clocks: 'separate', clerks: 1 }, ['sleep 2s']),
+        );
+        expect(describeRun(run).at(-1)).toBe('The network heals, and 2 s pass.');
+      });
+
       test('skips a server that does not lead', async () => {
         const lines = ['elect n1 with all', 'call c1 append x at n1', 'converge at n2'];
         const run = await simulatorWith('').runClocked(
           scenarioFrom({ clocks: 'separate', clerks: 1 }, lines),
         );
         expect([run.harm, run.miss]).toEqual([undefined, expect.stringContaining('converge at n2')]);
+      });
+    }
+
+    if (lab === 'kvraft1') {
+      test('passes although a late attempt of a refused early Put takes effect', async () => {
+        const run = await simulatorWith('').runClocked(parseScenario(lateEarlyPut));
+        expect([run.harm, run.calls[0]?.result?.err, run.calls.at(-1)?.result?.version]).toEqual([
+          undefined,
+          'ErrNoKey',
+          2,
+        ]);
+      });
+
+      test('passes with early Puts in each scenario with snapshots', async () => {
+        const openings = allScenarios.filter(({ topic }) => topic === 'kv-snapshots');
+        const options = { count: 65, hasStalls: true };
+        const chosen = await chooseNeighbours(
+          simulatorWith(quirks),
+          openings,
+          options,
+          new AbortController().signal,
+        );
+        const early = chosen.filter(({ name }) => name.includes('early-puts'));
+        expect(await outcomesOf(quirks, early)).toMatchObject(
+          openings.map(() => [{}, { outcome: 'passed' }]),
+        );
       });
     }
 

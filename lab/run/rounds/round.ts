@@ -109,6 +109,7 @@ export class Round {
       case 'resend':
       case 'converge-at':
       case 'serve':
+      case 'fill':
       case 'release':
         throw new RangeError(`${action.kind} needs separate clocks`);
       default:

@@ -8,8 +8,8 @@ const goals = ['campaigns', 'commits', 'catches-up'] as const;
 /** Where a goroutine can stall: before `Lock`, after `Unlock`, before `Call`, before a send, and at its start. */
 export const stallPoints = ['lock', 'unlock', 'call', 'send', 'go'] as const;
 
-/** A `bad-put` names a version that its key never has. */
-const clerkMethods = ['get', 'put', 'append', 'bad-put'] as const;
+/** A `bad-put` names a version that its key never has, and an `early-put` the one that it has after one more write. */
+const clerkMethods = ['get', 'put', 'append', 'bad-put', 'early-put'] as const;
 export interface ClerkOperation {
   readonly f: (typeof clerkMethods)[number];
   readonly key: string;
@@ -114,6 +114,12 @@ function serve(line: Line): { kind: 'serve'; count: number } {
   return { kind: 'serve', count };
 }
 
+function fill(line: Line): { kind: 'fill'; count: number } {
+  const count = line.count(operationsMax);
+  line.oneOf(['entries', 'entry'], 'entries');
+  return { kind: 'fill', count };
+}
+
 export const clockVerbs = {
   elect,
   run,
@@ -122,4 +128,5 @@ export const clockVerbs = {
   call,
   resend,
   serve,
+  fill,
 };

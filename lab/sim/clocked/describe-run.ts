@@ -1,5 +1,5 @@
 /** Tells a run with separate clocks in plain sentences. */
-import { listed } from '../../check/format.ts';
+import { listed, nsPerMs, seconds } from '../../check/format.ts';
 import type { ActionOf } from '../../scenario/actions/action.ts';
 import type { Interference } from '../../scenario/actions/clocks.ts';
 import type { ClockedRun, PerformedAction } from './run-clocked.ts';
@@ -34,7 +34,7 @@ export function describedActions({ scenario, performed }: ClockedRun): Performed
 }
 
 const releases = ({ action }: PerformedAction): boolean =>
-  ['release', 'converge', 'converge-at', 'perform', 'read-back'].includes(action.kind);
+  ['release', 'sleep', 'converge', 'converge-at', 'perform', 'read-back'].includes(action.kind);
 
 /** Names the messages that are still delayed when an action begins. */
 function delayedBefore({ performed }: ClockedRun, current: PerformedAction): string[] {
@@ -125,6 +125,10 @@ function clauseOf(
         : `c${action.clerk} sends nothing to ${node}`;
     case 'serve':
       return `The network heals, and c1 puts and gets one key, in up to ${action.count} operations`;
+    case 'fill':
+      return `The network heals, and another clerk adds up to ${action.count} entries to the log`;
+    case 'sleep':
+      return `${heals}, and ${seconds(action.ms * nsPerMs)} ${action.ms === 1_000 ? 'passes' : 'pass'}`;
     case 'resend':
       return resent.length === 0
         ? `No late request reaches ${node}`

@@ -11,6 +11,7 @@ import { Turn } from './turn.ts';
 import { waitFor, waitForLeader } from './waits.ts';
 import { callNode } from './clerks/call-node.ts';
 import { restartsNodes } from '../../scenario/fault-traits.ts';
+import { fillLog } from './clerks/fill-log.ts';
 import { serveOperations } from './clerks/serve-operations.ts';
 import { serveAt, serveClerks } from './clerks/serve-clerks.ts';
 
@@ -88,6 +89,8 @@ export class LineRunner {
         );
       case 'serve':
         return clerks !== undefined && serveOperations(cluster, clerks, action.count);
+      case 'fill':
+        return clerks !== undefined && fillLog(cluster, clerks, action.count);
       case 'resend':
         return this.#onEach({ nodes, peers }, (node) => node.process.isUp && (clerks?.resend(node) ?? false));
       case 'converge-at':

@@ -76,12 +76,16 @@ async function probe(
   const scenario = parseScenario(text, { file: name });
   const kept = [...scenario.actions.entries()].slice(0, -1).filter(([, { kind }]) => kind !== 'stall');
   const lines = kept.map(([, action]) => (action.isOptional ? action.text : `try ${action.text}`));
-  const { performed = [], work = 0 } =
-    lines.length === 0 ? {} : await simulator.runClocked(scenarioFrom(scenario, lines));
+  const {
+    performed = [],
+    calls = [],
+    work = 0,
+  } = lines.length === 0 ? {} : await simulator.runClocked(scenarioFrom(scenario, lines));
   // A stall concerns the line after it.
   const lineAt = (at: number): PerformedAction | undefined => performed[kept.findIndex(([own]) => own >= at)];
   const candidates = listNeighbours(topic, { name, text }).flatMap((neighbour): Candidate[] => {
     const { move, at, stall } = neighbour;
+    if (move.needsVersions === true && calls[0]?.input.version === undefined) return [];
     const line = lineAt(at);
     const places = line?.reached.get(stall?.nodes ?? '')?.filter(({ kind }) => kind === stall?.point);
     const place = places?.[(stall?.ordinal ?? 1) - 1];

@@ -36,6 +36,8 @@ export type Counterexample = HarmOfTopic & {
 /** The first run of a test. */
 export interface Trial extends EarlyEnd {
   readonly work: number;
+  /** The lines that ran, unless the test is a search. */
+  readonly scenario?: Scenario;
   /** Why the run did not reach the state that its test is about. */
   readonly miss?: string | undefined;
   /** Call it only for a run with harm. For a service, `layer` is the one at fault. */

@@ -1,6 +1,7 @@
 /** Runs tests on a program, and shrinks the first run with each kind of harm in each topic. Nothing here is timed. */
 import { concludeCheck, skippedCheck, type CheckResult } from '../../check/check-result.ts';
-import { isAfter, isServiceTopic } from '../../scenario/topics.ts';
+import type { Scenario } from '../../scenario/scenario.ts';
+import { hasSnapshots, isAfter, isServiceTopic, upToTopic } from '../../scenario/topics.ts';
 import { searchLoop } from '../../search/search-loop.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import { isSameHarm } from '../clocked/harm.ts';
@@ -104,8 +105,9 @@ async function resultOf(
     test.kind === 'handwritten'
       ? []
       : found.filter((each) => !isAfter(each.needs, test.topic) && isSameHarm(each.harm, harm));
-  if (same.some((each) => each.layer === undefined || each.layer === 'service')) return undefined;
-  const scenario = isServiceTopic(test.topic) ? scenarioOf(test) : undefined;
+  const scenario = isServiceTopic(test.topic) ? trial.scenario : undefined;
+  const own = same.filter((each) => each.layer === undefined || each.layer === 'service');
+  if (own.length > 0 && !(await mayBeSecondBug(simulator, scenario, own))) return undefined;
   const blame = scenario && (await layerOf(simulator, scenario, harm));
   const layer = blame?.layer;
   if (same.length > 0 && layer !== 'service') return undefined;
@@ -120,6 +122,20 @@ async function resultOf(
       : await withBlame(simulator, shrunk, { topic: test.topic, scenario }, found);
   found.push(counterexample);
   return resultOfHarm(test.name, counterexample);
+}
+
+/**
+ * A service's run that passes without snapshots may show another bug than the runs that needed none. It is then
+ * reported, although it costs no further points.
+ * @param alike the service's known harm of the same kind
+ */
+async function mayBeSecondBug(
+  simulator: ClockedSimulator,
+  scenario: Scenario | undefined,
+  alike: readonly HarmOfTopic[],
+): Promise<boolean> {
+  if (scenario?.compactEvery === undefined || alike.some(({ needs }) => hasSnapshots(needs))) return false;
+  return (await simulator.runClocked(upToTopic(scenario, 'kv'))).harm === undefined;
 }
 
 export async function trialOf(

@@ -171,6 +171,8 @@ const rulesOfSituations: Partial<typeof rulesByName> = {
     'repeated-put': [],
     'shared-index': [],
     'stalled-across-terms': [],
+    'older-entry': [],
+    'older-entry-after-restart': [],
   },
   'kv-snapshots': {
     'restart-while-saving': [],

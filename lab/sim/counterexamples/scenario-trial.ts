@@ -17,6 +17,7 @@ import { crashActions, deadlockActions } from '../../explain/marks/locate-failur
 import type { ClockedSimulator } from '../simulator/simulator.ts';
 import { nextTurn } from '../world/virtual-time.ts';
 import { shrinkWorkMax, type Counterexample, type Trial } from './counterexample.ts';
+import { runWithSnapshot } from './features.ts';
 import { similarScenarios, withSeeds } from './similar-scenarios.ts';
 import { layerOf, type Layer } from './layer.ts';
 import { markHarm } from './mark-harm.ts';
@@ -34,7 +35,7 @@ export async function scenarioTrial(
   scenario: Scenario,
   signal: AbortSignal,
 ): Promise<Trial> {
-  const run = await simulator.runClocked(scenario);
+  const run = await runWithSnapshot(simulator, scenario);
   return {
     ...run,
     async shrink(harm, isKnown, layer) {

@@ -64,7 +64,7 @@ export const usualNeighbours: Readonly<Record<Topic, number>> = {
   persistence: 40,
   snapshots: 140,
   kv: 110,
-  'kv-snapshots': 50,
+  'kv-snapshots': 65,
 };
 
 /** The files of `catalogue/released/`, which a rubric without `episodes` has in their place. */

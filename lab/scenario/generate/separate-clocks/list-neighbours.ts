@@ -47,6 +47,7 @@ export function listNeighbours(topic: Topic, opening: Opening, only?: string): N
 function varied(draft: EpisodeDraft, at: number, choice: Choice): Scenario {
   const [line = '', ...later] = draft.lines.slice(at);
   rewriteAt(draft.lines, at, choice);
+  if (choice.others !== undefined) draft.lines = draft.lines.flatMap(choice.others);
   if (choice.size !== undefined) resize(draft, choice.size);
   // The move may have left a node wrong, so one of those that it concerns decides afterwards. They take turns.
   const concerned = nodesIn(choice.stall?.nodes ?? line);

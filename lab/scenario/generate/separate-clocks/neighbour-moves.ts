@@ -11,6 +11,8 @@ export interface Choice extends Rewriting {
   /** Tells the choices of a move for one line apart. */
   readonly label?: string;
   readonly size?: number;
+  /** Rewrites each of the other lines too. */
+  readonly others?: (line: string) => string[];
   /** The stall that it adds. */
   readonly stall?: Pick<StallAction, 'nodes' | 'point' | 'ordinal'>;
 }
@@ -23,6 +25,8 @@ export interface NeighbourMove {
   readonly topics?: readonly Topic[];
   /** Whether it changes nothing that matters in a line that has not succeeded. */
   readonly needsSuccess?: true;
+  /** Whether it is only for a service whose Puts have versions. */
+  readonly needsVersions?: true;
   choices(line: string, draft: EpisodeDraft, at: number): Choice[];
 }
 
@@ -84,6 +88,12 @@ function followedBy(verb: string, topics: readonly Topic[]): NeighbourMove {
   };
 }
 
+/** Each of the four clerks has a twin, whose request fares as its own. */
+function afterEarlyPut(line: string): string[] {
+  const [, clerk, rest] = /^call c([1-4]) (?:append|put) (.*)/.exec(line) ?? [];
+  return clerk === undefined ? [line] : [`call c${Number(clerk) + 4} early-put ${rest}`, line];
+}
+
 export const neighbourMoves = {
   // A goroutine stalls at each place in turn.
   place: movedStall(Infinity, true),
@@ -140,6 +150,14 @@ export const neighbourMoves = {
     weight: 2,
     matches: /^call c\d (?:append|get)/,
     choices: (line) => [{ lines: [line.replace(/append|get/, (f) => (f === 'get' ? 'append' : 'get'))] }],
+  },
+  // A Put with a version can be applied twice without harm, unless it was refused, and its version has come since.
+  'early-puts': {
+    weight: Infinity,
+    topics: ['kv-snapshots'],
+    matches: lastLine,
+    needsVersions: true,
+    choices: (line) => [{ lines: [line], others: afterEarlyPut }],
   },
   // A new leader has served another clerk before the scenario goes on.
   bystander: {

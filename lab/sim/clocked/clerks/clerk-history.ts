@@ -20,7 +20,7 @@ const putResults = new Map<string | undefined, NonNullable<VersionedKvOutput['re
   ['ErrMaybe', 'maybe'],
 ]);
 
-/** A late copy of a Put with a version that the key reaches later could take effect after the Put has returned. */
+/** No key reaches this version, so no late attempt of a `bad-put` takes effect. */
 const unreachedVersion = 1_000_000;
 
 export class ClerkHistory {
@@ -28,6 +28,7 @@ export class ClerkHistory {
   readonly #calls: ClerkCall[] = [];
   /** For each key, the highest version that a result has shown. A put that names it is likely to succeed. */
   readonly #versions = new Map<string, number>();
+  readonly #early = new Set<ClerkCall>();
   readonly #unjudged: ClerkCall[] = [];
   readonly #unreported: ClerkCall[] = [];
   #now = 0;
@@ -47,7 +48,8 @@ export class ClerkHistory {
   /** Each write has a value of its own. The API with versions has no Append, and gets a Put instead. */
   begin(clerk: number, { f, key }: ClerkOperation): ClerkCall {
     const value = `[${this.#calls.filter(({ input }) => input.f !== 'get').length + 1}]`;
-    const named = f === 'bad-put' ? unreachedVersion : (this.#versions.get(key) ?? 0);
+    const known = this.#versions.get(key) ?? 0;
+    const named = f === 'bad-put' ? unreachedVersion : known + Number(f === 'early-put');
     const version = this.#api === 'versioned' ? named : undefined;
     const input = {
       f: f === 'get' || (f === 'append' && version === undefined) ? f : 'put',
@@ -57,13 +59,14 @@ export class ClerkHistory {
     } as const;
     const call = { clerk, input, call: ++this.#now, return: Infinity };
     this.#calls.push(call);
+    if (f === 'early-put' && version !== undefined) this.#early.add(call);
     return call;
   }
 
   end(call: ClerkCall, result: ClerkResult): void {
     Object.assign(call, { result, return: ++this.#now });
     const { key, version = 0 } = call.input;
-    if (version !== unreachedVersion)
+    if (version !== unreachedVersion && !this.#mayApplyLater(call))
       this.#versions.set(key, Math.max(this.#versions.get(key) ?? 0, result.version ?? version + 1));
     this.#unjudged.push(call);
     this.#unreported.push(call);
@@ -89,20 +92,26 @@ export class ClerkHistory {
     return undefined;
   }
 
+  /** Even on a correct service, a late attempt of a refused `early-put` succeeds once the key has its version. */
+  #mayApplyLater(call: ClerkCall): boolean {
+    return this.#early.has(call) && call.result?.err !== 'OK';
+  }
+
   #check(calls: readonly ClerkCall[], now: number): CheckResult {
-    const operations = calls.map(({ clerk, input, result, ...times }, id) => {
+    const operations = calls.map((call, id) => {
+      const { clerk, input, result } = call;
+      const isOpen = call.return > now || this.#mayApplyLater(call);
       const { value = '', version = 0, err } = result ?? {};
-      const end: Pick<Operation<never, VersionedKvOutput>, 'outcome' | 'output' | 'return'> = times.return >
-      now
+      const end: Pick<Operation<never, VersionedKvOutput>, 'outcome' | 'output' | 'return'> = isOpen
         ? { outcome: 'info', output: undefined, return: Infinity }
         : {
             outcome: 'ok',
             output: { value, version, result: putResults.get(err) ?? 'ok' },
-            return: times.return,
+            return: call.return,
           };
       // A Put that returns ErrNoKey has seen what a Get of a missing key sees.
-      const f = err === 'ErrNoKey' && times.return <= now ? 'get' : input.f;
-      return { id, process: clerk, input: { ...input, f }, call: times.call, ...end };
+      const f = err === 'ErrNoKey' && !isOpen ? 'get' : input.f;
+      return { id, process: clerk, input: { ...input, f }, call: call.call, ...end };
     });
     if (this.#api === 'append') return checkOperations(kv({ absent: '' }), operations);
     return checkOperations(

@@ -20,5 +20,5 @@ parts:
     scenarios: [kv-snapshots]
     episodes: 48
     limits: true
-    neighbours: 50
+    neighbours: 65
     needs: [snapshot]
