@@ -99,14 +99,13 @@ const nothingApplies = {
 
 function calculate(tests: PartTests, failures: readonly ScoredFailure[], caps: Caps): Scored {
   const { part, all, functional, source, gap, feedback } = tests;
-  if (gap !== undefined)
-    return {
-      status: gap.skipped
-        ? skippedStatus(gap.skipped)
-        : { state: 'not-graded', why: `${gap.name} was inconclusive: ${gap.why}` },
-    };
-  if (functional.length === 0) return { status: skippedStatus(nothingApplies) };
   const failed = functional.filter(({ outcome }) => outcome === 'failed');
+  if (gap?.skipped) return { status: skippedStatus(gap.skipped) };
+  if (gap !== undefined) {
+    const why = [`${gap.name} was inconclusive: ${gap.why}`, ...listed('Not passed so far:', failed)];
+    return { status: { state: 'not-graded', why: why.join('\n') } };
+  }
+  if (functional.length === 0) return { status: skippedStatus(nothingApplies) };
   const capping = failures.toSorted(
     (a, b) => worstFirst(a, b) || Number(!a.counterexample) - Number(!b.counterexample),
   );
