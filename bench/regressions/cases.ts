@@ -78,5 +78,6 @@ export const cases: readonly Case[] = [
     buggy: server('nats', natsServer('v2.9.10')),
     fixed: server('nats', natsServer('v2.10.29')),
     breaks: ['linearizable'],
+    expected: 'nats-expected.yaml',
   },
 ];
