@@ -21,6 +21,8 @@ const hashicorpStall = {
 const survivesPartial = { survivesPartialPartitions: true };
 /** Before 1.3.7, a failed transfer stalls hashicorp/raft too. */
 const withoutTransfers = { ...survivesPartial, transfer: undefined };
+/** Both versions with pre-votes stall if a voter has missed the addition of others. */
+const withoutChanges = { ...survivesPartial, members: undefined };
 /** Before 0.3.17, a restart of PySyncObj loses writes. */
 const withoutKills = { durability: 'none' };
 
@@ -41,8 +43,8 @@ export const cases: readonly Case[] = [
   },
   {
     name: 'raft-pre-vote',
-    buggy: hashicorp('v1.7.0', survivesPartial),
-    fixed: hashicorp('v1.7.1', survivesPartial),
+    buggy: hashicorp('v1.7.0', withoutChanges),
+    fixed: hashicorp('v1.7.1', withoutChanges),
     ...hashicorpStall,
   },
   {
