@@ -10,9 +10,12 @@ import { layerDoubts, maskedParts } from './layer-doubts.ts';
 import { isVeryLow } from './low-grade.ts';
 import { simulationDoubts } from './simulation-doubts.ts';
 
-interface ScoredItem extends ItemGrade {
+interface Scored extends ItemGrade {
   readonly key: string;
   readonly part: string;
+}
+
+interface ScoredItem extends Scored {
   readonly item: Item;
 }
 
@@ -34,13 +37,19 @@ export function doubtsOf(
       return { ...scored, key: `${part}/${scored.name}`, part, item };
     }),
   );
+  // The parts of a key-value service have a score, but no items in the rubric.
+  const scores = grade.parts.flatMap(({ name: part, items: own }) =>
+    own
+      .filter(({ status }) => status.state !== 'not-attempted')
+      .map((scored) => ({ ...scored, key: `${part}/${scored.name}`, part })),
+  );
   return [
     ...bridgeFailures(items, progress),
     ...(grade.blocker === undefined && !grade.isByHarm ? skippedConformance(items, progress) : []),
     ...(grade.blocker === undefined ? simulationDoubts(rubric, progress, grade) : []),
     ...layerDoubts(rubric, submission, progress, grade),
     ...maskedParts(rubric, progress, grade),
-    ...(rubric.skeleton === undefined ? [] : skeletonDoubts(rubric, items, progress)),
+    ...(rubric.skeleton === undefined ? [] : skeletonDoubts(rubric, scores, progress)),
     ...(isVeryLow(grade) ? passedCourseTests(items, progress) : []),
   ].filter((doubt) => doubt.items.length > 0);
 }
@@ -107,11 +116,7 @@ function isSettledByCourse({ calculation }: ItemGrade): boolean {
   return calculation?.source === 'course tests' && calculation.worst?.severity === 'data';
 }
 
-function skeletonDoubts(
-  { parts }: Rubric,
-  items: readonly ScoredItem[],
-  progress: SubmissionProgress,
-): Doubt[] {
+function skeletonDoubts({ parts }: Rubric, items: readonly Scored[], progress: SubmissionProgress): Doubt[] {
   const outcome = finalOutcome(progress, 'skeleton-tests');
   const kind = 'course-tests-unsure';
   const tried = items.filter(({ status }) => status.state !== 'unsupported');

@@ -123,6 +123,17 @@ const ofService = (
 const provisionalIn = ({ parts }: ReviewedGrade): string[] =>
   parts.filter(({ items }) => items[0]?.isProvisional).map(({ name }) => name);
 
+test.each<Partial<JobCheck>>([{ passesOnLabRaft: true }, { whyNotOnLabRaft: 'it does not build' }])(
+  "a service's failed test of the course awaits a review with %j",
+  async (doubt) => {
+    const { rubric } = await chosenRubric({ part: '4a,4b' });
+    const parts = rubric.parts.map((part) => ({ ...part, courseTests: [`Test${part.name}`] }));
+    const failure = { ...passed('Test4b'), outcome: 'fail', ...doubt } as const;
+    const grade = gradeWith({ ...rubric, skeleton: 'digest', parts }, [failure]);
+    expect([grade.scores, provisionalIn(grade)]).toEqual([[60, 0], ['4b']]);
+  },
+);
+
 test('an undecided layer makes provisional the points that depend on it, and both pages say why', async () => {
   const { rubric } = await chosenRubric({ part: '4a,4b' });
   const undecided = { layer: 'unknown', whyUnknown: 'server.go:7: undefined: Peek' } as const;
