@@ -13,6 +13,11 @@ export const serviceSamples = {
         before('ck.leader = (', 'stays-with-leader', 'if reply.IsAccepted { continue }'),
         before('ck.leader = (', 'random-server', 'ck.leader = rand.Intn(len(ck.servers))'),
         before('ck.leader = (', 'sleeps-between-rounds', 'if ck.leader == 0 { time.Sleep(time.Second) }'),
+        before(
+          'ck.leader = (',
+          'gives-up',
+          'if leaseEnd.IsZero() { leaseEnd = time.Now().Add(50 * time.Second) } else if time.Now().After(leaseEnd) { return "" }',
+        ),
         before('ck.leader = (', 'renumbers-retries', 'ck.sequence++'),
         before(
           'ck.sequence++\n\tfor',
@@ -67,6 +72,11 @@ export const serviceSamples = {
           'if op.Sequence >',
           'repeats-empty-get',
           'if waiter := kv.waiters[index]; waiter != nil && op.Sequence <= kv.state.Latest[op.Clerk] { waiter <- result{op, ""}; delete(kv.waiters, index) }',
+        ),
+        before(
+          'if op.Sequence >',
+          'expires-requests',
+          'if time.Now().After(leaseEnd) { kv.state.Latest = map[int64]int{} }; leaseEnd = time.Now().Add(50 * time.Second)',
         ),
         before(
           'if op.Sequence >',

@@ -42,6 +42,8 @@ const labs = {
       ['trusts-if-leading', 'kv/reelected-waiter', wrong],
       ['snapshot-in-goroutine', 'kv-snapshots/restart-while-saving', wrong],
       ['matches-index', 'kv/older-entry', wrong],
+      ['expires-requests', 'kv/late-retry', wrong],
+      ['gives-up', 'kv/longer-outage', wrong],
       ['repeats-puts', 'kv/repeated-put', wrong],
       ['reads-index-late', 'kv-snapshots/stalled-compaction/place-8-n1-unlock-2', wrong],
       ['reads-locally', 'kv/deposed-leader', wrong],

@@ -9,7 +9,7 @@ import type { PerformedAction } from '../clocked/run-clocked.ts';
 import type { Place } from '../incarnation/program-context.ts';
 import type { ClockedSimulator } from '../simulator/simulator.ts';
 import { nextTurn } from '../world/virtual-time.ts';
-import { type HandwrittenScenario, situations } from './handwritten.ts';
+import { type HandwrittenScenario, situations, slowSituations } from './handwritten.ts';
 import { type CounterexampleTest, neighbourOf } from './tests.ts';
 
 interface Candidate extends Neighbour {
@@ -35,7 +35,8 @@ export async function chooseNeighbours(
   { count, hasStalls, isAimed = false }: NeighbourOptions,
   signal: AbortSignal,
 ): Promise<CounterexampleTest[]> {
-  const probes = searchLoop(openings, (opening) => probe(simulator, opening), {
+  const varied = openings.filter(({ name }) => !slowSituations.includes(name));
+  const probes = searchLoop(varied, (opening) => probe(simulator, opening), {
     signal,
     workMax: workPerProbe * openings.length,
     workOf: ({ work }) => work,

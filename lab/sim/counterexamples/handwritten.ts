@@ -173,6 +173,8 @@ const rulesOfSituations: Partial<typeof rulesByName> = {
     'stalled-across-terms': [],
     'older-entry': [],
     'older-entry-after-restart': [],
+    'late-retry': [],
+    'longer-outage': [],
   },
   'kv-snapshots': {
     'restart-while-saving': [],
@@ -203,6 +205,8 @@ export const openings: readonly HandwrittenScenario[] = [
 ];
 
 export const situations: readonly HandwrittenScenario[] = scenariosIn(rulesOfSituations);
+/** These situations last a minute, so their neighbours would cost more than they show. */
+export const slowSituations: readonly string[] = ['kv/late-retry', 'kv/longer-outage'];
 /** What has neighbours. */
 export const allScenarios: readonly HandwrittenScenario[] = [...situations, ...openings];
 
