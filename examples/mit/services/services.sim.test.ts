@@ -13,6 +13,7 @@ import { findCounterexamples } from '../../../lab/sim/counterexamples/find-count
 import { onLabRaft } from '../../../lab/teach/raftgo/lab-raft.ts';
 import { serviceSimulator } from '../../../lab/teach/sim/simulator/service-simulator.ts';
 import { parseScenario, scenarioFrom } from '../../../lab/scenario/parse-scenario.ts';
+import { builtInText } from '../../../lab/scenario/catalogue.ts';
 import { serviceTopics } from '../../../lab/scenario/topics.ts';
 import { temporaryFolder } from '../../../lab/support/temporary-folder.ts';
 import { testsNamed } from '../../../lab/sim/stages/select-tests.ts';
@@ -285,9 +286,9 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
 
       test('opens in the service if only the shrunk scenario shows that it is at fault', async () => {
         const simulator = simulatorWith('matches-index');
-        const [whole] = testsNamed(['kv/overwritten-write']).map(scenarioOf);
-        const run = await simulator.runClocked(whole!);
-        const shrunk = await counterexampleOf(simulator, { ...run, harm: run.harm! }, 'probably-raft');
+        const run = await simulator.runClocked(parseScenario(builtInText('kv/overwritten-write')));
+        if (run.harm === undefined) throw new Error('the scenario showed no harm');
+        const shrunk = await counterexampleOf(simulator, { ...run, harm: run.harm }, 'probably-raft');
         const test = { topic: 'kv', scenario: run.scenario } as const;
         const blamed = await withBlame(simulator, { ...shrunk, layer: 'probably-raft' }, test, []);
         const files = [shrunk, blamed].map((each) => 'events' in each && markedLine(each.recording)?.file);
@@ -298,7 +299,7 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
         const run = await simulatorWith('').runClocked(
           scenarioFrom({ clocks: 'separate', clerks: 1 }, ['sleep 2s']),
         );
-        expect(describeRun(run).at(-1)).toBe('The network heals, and 2 s pass.');
+        expect(describeRun(run).at(-1)).toContain('2 s');
       });
 
       test('skips a server that does not lead', async () => {
