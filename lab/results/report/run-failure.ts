@@ -7,15 +7,9 @@ import { isLinearizability } from '../../check/properties/linearizable-writes.ts
 import { isSubCheck, type Evidence } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { buildStory, failureToExplain } from '../../explain/story/build-story.ts';
-import {
-  describeLocation,
-  leadRows,
-  excerptLines,
-  logTimeOf,
-  type SourceStory,
-} from '../../explain/story/source-story.ts';
-import type { Story, StoryStep } from '../../explain/story/story.ts';
-import { timeOf, type Language } from '../../explain/story/text.ts';
+import { describeLocation, leadRows } from '../../explain/story/source-story.ts';
+import type { Story } from '../../explain/story/story.ts';
+import type { Language } from '../../explain/story/text.ts';
 import { countOf } from '../../support/count-of.ts';
 import { titleOfCheck } from './check-titles.ts';
 import { comparisonRows } from './comparison.ts';
@@ -27,6 +21,7 @@ import { runOutput, withNodeOutput } from './node-output.ts';
 import { relatedTo } from './related-exceptions.ts';
 import { checkCommand, testedOf, type RunInfo } from './run-info.ts';
 import { describeScenario } from './failed-scenario.ts';
+import { sourceSteps, storySteps } from './story-steps.ts';
 
 const labels = {
   observed: { en: 'observed', zh: '现象' },
@@ -118,46 +113,6 @@ function explanation(story: Story, steps: readonly ScreenStep[], language: Langu
     [labels[rule === undefined ? 'expected' : 'rule'][language], (rule ?? expected)?.[language] ?? ''],
   ];
   return rows.filter(([, text]) => text !== '' && !said.includes(text));
-}
-
-function storySteps({ steps }: Story, language: Language): ScreenStep[] {
-  return steps.map((step) => screenStep(step, timeOf(step.atNs), language));
-}
-
-function screenStep(
-  { sentence, isEvidence, printed, isFault, isInstall }: StoryStep,
-  label: string,
-  language: Language,
-): ScreenStep {
-  const waits = printed?.isEvidence === true ? printed.lines : [];
-  return {
-    label,
-    text: sentence[language],
-    isKey: isEvidence,
-    ...((isFault ?? isInstall) === true && { isSetup: true }),
-    quote: () => waits,
-  };
-}
-
-/** Merges the steps of the story with the steps in the student's source, in order of time. */
-function sourceSteps(story: Story, source: SourceStory, language: Language): ScreenStep[] {
-  const failures = source.steps.filter(({ kind }) => kind === 'failure');
-  // If the evidence points to a line, the source steps show the failure itself.
-  const events = story.steps
-    .filter(({ atNs }) => !failures.some((failure) => failure.atNs === atNs))
-    .map((step) => ({
-      ...screenStep(step, logTimeOf(step.atNs), language),
-      ...(failures.length > 0 && { isKey: false, quote: () => [] }),
-      atNs: step.atNs,
-    }));
-  const lines = source.steps.map((step) => ({
-    label: logTimeOf(step.atNs),
-    text: step.sentence,
-    isKey: true,
-    quote: (radius: number) => excerptLines(step, radius),
-    atNs: step.atNs,
-  }));
-  return [...events, ...lines].toSorted((a, b) => a.atNs - b.atNs);
 }
 
 /** Names the other properties by outcome. The report says why each was inconclusive or skipped. */
