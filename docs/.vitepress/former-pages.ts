@@ -6,8 +6,10 @@ export interface FormerPage {
   readonly to: string;
   /** The new place of each section that is not in `to` under the same anchor. */
   readonly moved?: Readonly<Record<string, string>>;
-  /** If set, a forwarding page with these anchors stays at the former path. */
-  readonly forwards?: readonly string[];
+  /** A released file that prints the former path, as `COMMIT:FILE`. If set, a stub stays at that path. */
+  readonly printedBy?: string;
+  /** The anchors of the stub. */
+  readonly anchors?: readonly string[];
 }
 
 export const formerPages = parse(

@@ -1,13 +1,14 @@
 # The pages that earlier releases had in docs/. The site redirects each of them, and keeps the anchor.
-#   to        the page that replaces it
-#   moved     the sections that now have another anchor or page
-#   forwards  only for a path that released starters, templates or reports contain: the anchors that they use.
-#             `make golden` writes a forwarding page there, for readers of the repository and of the package.
+#   to         the page that replaces it
+#   moved      the sections that now have another anchor or page
+#   printedBy  COMMIT:FILE of a release that puts this path into a message, a report, a starter or a handout.
+#              Only such a page keeps a stub in the repository and the package, which `make golden` writes.
+#   anchors    the anchors that such output uses, and that the stub therefore has
 adapter-check.md:
   to: reference/yaml-adapter.md
 adapter.md:
   to: reference/adapter.md
-  forwards: []
+  printedBy: 7a3bd828:lab/stages/run-cases.ts
 adr/0008-the-package-contains-its-libraries.md:
   to: adr/0008-a-conventional-npm-package.md
 browser.md:
@@ -16,17 +17,18 @@ ci.md:
   to: test/ci.md
 client-program.md:
   to: test/client-program.md
-  forwards: []
+  printedBy: 7a3bd828:lab/stages/adapter-additions.ts
 compose.md:
   to: test/compose.md
-  forwards: []
+  printedBy: 7a3bd828:lab/hosts/docker/services/stray-writes.ts
 contract.md:
   to: reference/contract.md
   moved:
     what-else-a-run-asks-for: reference/contract.md#the-cluster-as-a-whole
     what-is-held-against-it: reference/contract.md#promises
     what-the-lab-believes: reference/contract.md#outcomes
-  forwards:
+  printedBy: 7a3bd828:lab/conformance/api/run-check.ts
+  anchors:
     - asking-a-node-that-does-not-lead
     - calls-between-nodes
     - calls-that-change-the-cluster
@@ -53,14 +55,16 @@ contract.md:
     - what-the-lab-believes
 course/1-election.md:
   to: learn/1-election.md
-  forwards:
+  printedBy: 7a3bd828:lab/tutorial/steps.yaml
+  anchors:
     - step-11-elect-a-leader
     - step-12-vote-once-per-term
     - step-13-reject-old-terms
     - step-14-ignore-late-responses
 course/2-replication.md:
   to: learn/2-replication.md
-  forwards:
+  printedBy: 7a3bd828:lab/tutorial/steps.yaml
+  anchors:
     - step-21-commit-a-write
     - step-22-store-entries-on-the-followers
     - step-23-repair-a-follower
@@ -69,21 +73,24 @@ course/2-replication.md:
     - step-26-report-unknown-outcomes
 course/3-persistence.md:
   to: learn/3-persistence.md
-  forwards:
+  printedBy: 7a3bd828:lab/tutorial/steps.yaml
+  anchors:
     - step-31-survive-a-restart
     - step-32-survive-a-power-cut
     - step-33-remember-your-vote
     - step-34-recover-an-overwritten-log
 course/4-reads.md:
   to: learn/4-reads.md
-  forwards:
+  printedBy: 7a3bd828:lab/tutorial/steps.yaml
+  anchors:
     - step-41-read-only-at-the-leader
     - step-42-step-down-without-a-quorum
     - step-43-confirm-your-leadership
     - step-44-ignore-old-confirmations
 course/5-retries-and-snapshots.md:
   to: learn/5-retries-and-snapshots.md
-  forwards:
+  printedBy: 7a3bd828:lab/tutorial/steps.yaml
+  anchors:
     - step-51-apply-each-request-once
     - step-52-compact-the-log
     - step-53-send-a-snapshot
@@ -91,7 +98,8 @@ course/5-retries-and-snapshots.md:
     - step-55-handle-late-snapshots
 course/6-membership.md:
   to: learn/6-membership.md
-  forwards:
+  printedBy: 7a3bd828:lab/tutorial/steps.yaml
+  anchors:
     - step-61-read-the-configuration-from-the-log
     - step-62-change-one-server-at-a-time
     - step-63-let-a-new-server-catch-up
@@ -103,16 +111,17 @@ course/instructor.md:
   to: teach/hand-out.md
 course/mit.md:
   to: test/course-code.md
-  forwards: []
+  printedBy: 7a3bd828:lab/conformance/harness/outcome.ts
 course/simulation.md:
   to: reference/course-simulation.md
 crash-points.md:
   to: reference/crash-points.md
-  forwards:
+  printedBy: 29c089b1:lab/conformance/crash/record-run.ts
+  anchors:
     - limits
 damage.md:
   to: reference/damage.md
-  forwards: []
+  printedBy: 7a3bd828:lab/stages/random-runs.ts
 engineers.md:
   to: test/README.md
   moved:
@@ -143,7 +152,7 @@ grading.md:
     shares: teach/large-classes.md#shares
     a-queue: teach/large-classes.md#a-queue
     slurm: teach/large-classes.md#slurm
-  forwards: []
+  printedBy: 7a3bd828:lab/prepare/read-manifest.ts
 hashicorp-raft.md:
   to: ../examples/released/hashicorp-raft/README.md
 history.md:
@@ -175,7 +184,6 @@ jest.md:
     when-a-test-fails: reference/testkit.md#when-a-test-fails
     invalid-arguments: reference/testkit.md#invalid-arguments
     fake-timers: reference/testkit.md#fake-timers
-  forwards: []
 links.md:
   to: reference/systems.md
 membership.md:
@@ -186,15 +194,15 @@ mutation.md:
   to: ../bench/mutation/README.md
 plan.md:
   to: reference/plan.md
-  forwards: []
+  printedBy: 7a3bd828:lab/formats/plan/read-plan.ts
 playground.md:
   to: learn/playground.md
 power.md:
   to: ../bench/results/power.md
-  forwards: []
+  printedBy: 6ee7f8c3:lab/check/notes/power-estimate.ts
 raft.md:
   to: learn/reference-node.md
-  forwards: []
+  printedBy: 7a3bd828:lab/check/rules/membership.ts
 reports.md:
   to: reference/results.md
 reproducers.md:
@@ -205,7 +213,7 @@ results.md:
   to: reference/results.md
 rpc.md:
   to: reference/rpc.md
-  forwards: []
+  printedBy: 7a3bd828:lab/stages/run-cases.ts
 rules-power.md:
   to: ../bench/results/rules-power.md
 rules.md:
@@ -218,7 +226,7 @@ simulation-protocol.md:
   to: reference/simulation-protocol.md
   moved:
     source-lines: reference/simulation-protocol.md#tracing
-  forwards: []
+  printedBy: 7a3bd828:lab/stages/verify.ts
 small-test-examples.md:
   to: reference/reproducers.md
 small-test-file.md:
@@ -227,21 +235,23 @@ small-tests.md:
   to: reference/reproducers.md
 stores.md:
   to: reference/yaml-adapter.md
-  forwards:
+  printedBy: 7a3bd828:lab/stages/adapter-check/setup-error.ts
+  anchors:
     - the-adapter-check
 students.md:
   to: learn/README.md
   moved:
     test-your-courses-raft: test/course-code.md
     read-the-result: learn/stuck.md#read-the-result
-  forwards:
+  printedBy: 29c089b1:examples/starters/python/README.md
+  anchors:
     - write-a-raft-in-six-labs
 systems.md:
   to: reference/systems.md
-  forwards: []
+  printedBy: 7a3bd828:lab/hosts/choose-cluster.ts
 trace.md:
   to: reference/trace.md
-  forwards: []
+  printedBy: 7a3bd828:lab/check/notes/late-lines.ts
 trouble.md:
   to: reference/troubleshooting.md
 variables.md:

@@ -1,14 +1,17 @@
-/** Checks that the former paths of pages lead somewhere. `make golden` rewrites the forwarding pages. */
+/** Checks that the former paths of pages lead somewhere. `make golden` rewrites the stubs. */
+import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { dirname, relative } from 'node:path';
+import { basename, dirname, relative } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { markdownPage } from '../../lab/legacy/measure/markdown-table.ts';
 import { anchorOf } from '../../lab/support/anchor.ts';
 import { expectGolden } from '../../lab/support/testing/golden.ts';
+import { testUnless } from '../../lab/support/testing/test-with.ts';
 import { formerPages, type FormerPage } from '../.vitepress/former-pages.ts';
 import { headingsIn } from './testing/markdown.ts';
 
 const pages = Object.entries(formerPages);
+const stubs = pages.filter(([, { printedBy }]) => printedBy !== undefined);
 const fileAt = (path: string): URL => new URL(`../${path}`, import.meta.url);
 const placeOf = ({ to, moved }: FormerPage, anchor: string): string => moved?.[anchor] ?? `${to}#${anchor}`;
 
@@ -21,20 +24,33 @@ test('every former page and section leads to a heading that exists', () => {
   const links = pages.flatMap(([, page]) => [
     page.to,
     ...Object.values(page.moved ?? {}),
-    ...(page.forwards ?? []).map((anchor) => placeOf(page, anchor)),
+    ...(page.anchors ?? []).map((anchor) => placeOf(page, anchor)),
   ]);
   expect(links.filter((link) => headingAt(link) === undefined)).toEqual([]);
 });
 
-test('no redirect hides a page', () => {
-  expect(pages.filter(([path, { forwards }]) => forwards === undefined && existsSync(fileAt(path)))).toEqual(
-    [],
-  );
+test('a former page has a file only if a release prints its path', () => {
+  expect(pages.filter(([path]) => existsSync(fileAt(path)))).toEqual(stubs);
 });
 
-test.each(pages.filter(([, { forwards }]) => forwards !== undefined))('%s forwards', (path, page) => {
+const git = (...words: string[]): string =>
+  spawnSync('git', words, { cwd: import.meta.dirname, encoding: 'utf8' }).stdout.trim();
+const testWithHistory = testUnless(
+  git('rev-parse', '--is-shallow-repository') === 'false'
+    ? undefined
+    : 'this clone lacks the released commits',
+);
+
+testWithHistory('the released file that keeps a stub names its page', () => {
+  const unnamed = stubs.filter(
+    ([path, { printedBy = '' }]) => !git('show', printedBy).includes(basename(path)),
+  );
+  expect(unnamed).toEqual([]);
+});
+
+test.each(stubs)('the stub %s links to the new page', (path, page) => {
   const linkTo = (link: string): string => `[${headingAt(link)}](${relative(dirname(path), link)})`;
-  const sections = (page.forwards ?? []).map(
+  const sections = (page.anchors ?? []).map(
     (anchor) => `- <a id="${anchor}"></a>${linkTo(placeOf(page, anchor))}`,
   );
   const text = markdownPage(
