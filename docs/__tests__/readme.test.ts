@@ -18,7 +18,7 @@ const figuresIn = (page: string) =>
   );
 
 test('both READMEs quote their figures from the sections that they link to', () => {
-  const sections = read('evidence/README.md').split('\n## ');
+  const sections = read('evidence/README.md').split(/\n#+ /);
   const figures = figuresIn('../README.md');
   expect(figures).not.toEqual([]);
   for (const { anchor, figure } of figures)
