@@ -1,12 +1,12 @@
 /** What a failure means for a cluster. */
 
-/** Worst first: the bug loses or corrupts data, stops progress, or does neither in the given setting. */
+/** Worst first: the bug loses or corrupts data, disrupts service, or does neither in the given setting. */
 export const severities = ['data', 'progress', 'harmless'] as const;
 export type Severity = (typeof severities)[number];
 
 export const severityLabels: Readonly<Record<Severity, string>> = {
   data: 'loses or corrupts data',
-  progress: 'stops progress',
+  progress: 'disrupts service',
   harmless: 'harmless in this setting',
 };
 

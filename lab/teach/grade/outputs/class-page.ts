@@ -166,7 +166,7 @@ function skippedSection(grades: readonly ReviewedGrade[]): Markup[] {
   if (reasons.length === 0) return [];
   return [
     markup`<section class="begin doubt" id="skipped"><h2>Grading is incomplete</h2>${reasons}`,
-    markup`<p>These points are excluded from both the score and the maximum. To grade them, run the same command on a machine that can test them.</p></section>`,
+    markup`<p>These points are excluded from both the score and the maximum. Each reason above says how to grade them.</p></section>`,
   ];
 }
 

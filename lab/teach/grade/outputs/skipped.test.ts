@@ -31,6 +31,14 @@ test('every output gives the reason and the remedy', () => {
     expect([name, text.includes(noDisks.reason), text.includes(noDisks.remedy)]).toEqual([name, true, true]);
 });
 
+test('the terminal offers a retry only for points that were not skipped', () => {
+  const unlucky = gradeOf(smallRubric, submission(), progress({ ...prepared, 'reads/fresh/1': skipped }));
+  expect([grade, unlucky].map((each) => summaryLines([each]).join().includes('retry'))).toEqual([
+    false,
+    true,
+  ]);
+});
+
 test('the grading is incomplete', () => {
   expect(isComplete(grade)).toBe(false);
   expect(files.get('index.html')).not.toContain('all graded');

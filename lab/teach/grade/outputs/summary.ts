@@ -1,7 +1,7 @@
 /** The summary that is printed in the terminal when grading ends. */
 import { ungradedPoints } from '../score/grade.ts';
 import { needsReview, type ReviewedGrade } from '../review/reviewed-grade.ts';
-import { describeSkips } from './describe-grade.ts';
+import { describeSkips, openStatusOf } from './describe-grade.ts';
 import { describeReview } from './describe-review.ts';
 
 /** Returns whether every rubric item has been graded. */
@@ -26,9 +26,16 @@ export function summaryLines(grades: readonly ReviewedGrade[]): string[] {
       'Provisional grades have no score in the gradebook. Settle them with --overrides, as the class report shows.',
     );
   if (grades.every(isComplete)) return scores;
-  const incomplete =
-    'Grading is incomplete. Ungraded points are neither awarded nor deducted. Run the same command to retry them.';
-  return [...scores, '', incomplete, ...describeSkips(grades)];
+  const skips = describeSkips(grades);
+  const retry = ` Run the same command to retry ${skips.length === 0 ? 'them' : 'those that were not skipped'}.`;
+  const incomplete = `Grading is incomplete. Ungraded points are neither awarded nor deducted.${grades.some(canRetry) ? retry : ''}`;
+  return [...scores, '', incomplete, ...skips];
+}
+
+/** The same command would skip an item again. */
+function canRetry({ finished, parts }: ReviewedGrade): boolean {
+  const items = parts.flatMap((part) => part.items);
+  return !finished || items.some((item) => openStatusOf(item).state === 'not-graded');
 }
 
 function openPoints(grade: ReviewedGrade): string {
