@@ -29,7 +29,7 @@ async function fetchToxiproxy() {
   if ((await has(images.builtToxiproxy)) || existsSync(new URL('.cache/bin/toxiproxy-server', root))) return;
   const error = await pull(images.toxiproxy);
   if (error === undefined || error.killed || process.platform !== 'linux') return;
-  console.log('Compiling Toxiproxy, because its image cannot be pulled');
+  console.log('Compiling the network proxy Toxiproxy on this machine (first run only)');
   await errorOf(buildTimeoutMs, 'docker/offline/build-toxiproxy.sh', '.cache/bin');
 }
 

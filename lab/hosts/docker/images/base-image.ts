@@ -57,9 +57,7 @@ export async function prepareBaseImage(
         'image',
         `${pulledBase} cannot be pulled (${messageOf(error)}), and a base image can be built offline only on Linux. Connect to an image registry, or use --cluster process.`,
       );
-    progress?.(
-      `${pulledBase} cannot be pulled; building a base image from this machine's Node ${process.version}`,
-    );
+    progress?.(`building a base image from this machine's Node ${process.version} instead (first run only)`);
     await importRoot(engine, offlineBase, script, process.execPath);
     return offlineBase;
   }

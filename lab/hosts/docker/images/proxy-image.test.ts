@@ -71,6 +71,15 @@ test('falls back to the built-in proxy with both reasons, and does not retry for
   expect(attempts).toEqual(['pull', 'build']);
 });
 
+test.each([true, false])('a fallback that works prints no error (can build: %s)', async (build) => {
+  const { can, sources } = machine();
+  can.build = build;
+  const lines: string[] = [];
+  await chooseProxyImage(sources, (line) => lines.push(line));
+  expect(lines).not.toEqual([]);
+  expect(lines.join()).not.toMatch(/cannot|no pull|no build/);
+});
+
 test('a failed pull is tried again later', async () => {
   const { can, choose } = machine();
   await choose();

@@ -57,10 +57,11 @@ export function prepareProxyImage(engine: Docker, progress: ShowLine = () => und
   return chooseProxyImage(proxySources(engine, progress), progress);
 }
 
+/** A fallback is no error, so `progress` gets only what happens next. The result or the error has the cause. */
 export async function chooseProxyImage(sources: ProxySources, progress: ShowLine): Promise<ProxyImage> {
   const toxiproxy = (image: string): ProxyImage => ({ name: 'toxiproxy', version, image });
   const builtIn = async (reason: string): Promise<ProxyImage> => {
-    progress(`using the built-in proxy instead of Toxiproxy: ${reason}`);
+    progress('using the built-in network proxy instead of Toxiproxy; the report says why');
     return { name: 'built-in', image: await sources.builtIn(), reason };
   };
   for (const image of [officialImage, locallyBuiltImage])
@@ -74,7 +75,7 @@ export async function chooseProxyImage(sources: ProxySources, progress: ShowLine
   const workspace = sources.workspace(
     `${notPulled}, and a substitute image can be built only in a checkout of Raft Lab. Connect to an image registry, or use --cluster process.`,
   );
-  progress(`${notPulled}; building it from source`);
+  progress('building the image of Toxiproxy on this machine instead (first run only)');
   const buildProblem = await problemOf(sources.build(locallyBuiltImage));
   if (buildProblem === undefined) return toxiproxy(locallyBuiltImage);
   const reason = `${notPulled} or built (${buildProblem})`;
