@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+import { nothingToFix } from '../support/check-outcome.ts';
 import type { Concern } from './property.ts';
 import { resultOf } from './testdata/results.ts';
 import { cutBetween, RunBuilder } from './testdata/run-builder.ts';
@@ -156,5 +157,13 @@ describe('checking a run', () => {
   test('the same run gets the same judgement', () => {
     const run = goodRun().build();
     expect(judge(run)).toEqual(judge(structuredClone(run)));
+  });
+});
+
+test('a property that a step of the tutorial leaves out gives the student nothing to fix', () => {
+  const run = new RunBuilder({ judgedBy: ['linearizable'] }).phase(0, 'start').allUp(1);
+  expect(judge(run.build()).skipped.find(({ name }) => name === 'alive')).toMatchObject({
+    cause: 'not-applicable',
+    remedy: nothingToFix,
   });
 });

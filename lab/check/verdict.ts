@@ -1,4 +1,5 @@
 /** Checks all properties of a run, and derives the overall verdict and the exit code. */
+import { nothingToFix } from '../support/check-outcome.ts';
 import { skippedCheck, type CheckResult } from './check-result.ts';
 import { alive } from './properties/alive.ts';
 import { allData } from './properties/all-data.ts';
@@ -177,10 +178,7 @@ export function judge(run: JudgedRun): Judgement {
   };
 }
 
-const notSelected = {
-  reason: 'left out of this part or step',
-  remedy: 'A plan without the field judgedBy is judged by all properties.',
-};
+const notSelected = { reason: 'not required in this test', remedy: nothingToFix };
 
 /** The captured messages may explain a failure even if they do not count. An unfinished node violates rules anyway. */
 function selectedCause(

@@ -3,6 +3,7 @@
  * mean few operations and a weak test. Only the best fault-free interval counts, because faults and brief
  * overload of the machine also reduce throughput.
  */
+import { wasOverloadedByOthers } from '../../formats/history/delays.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
@@ -40,6 +41,8 @@ export function lowThroughput(facts: Facts): string | undefined {
     )
     .map(({ startNs, endNs }) => (endNs - startNs) / nsPerMs)
     .toSorted((a, b) => a - b);
+  if (intervals.every((interval) => wasOverloadedByOthers(facts, interval)))
+    return `Low throughput on an overloaded machine: at most ${Math.round(best)} of ${rate} planned operations per second. With less load on the machine, a run finds more bugs.${likelyCause(latenciesMs)}`;
   return `Low throughput: with no fault active, the cluster completed at most ${Math.round(best)} operations per second, against a planned rate of ${rate}. A run with so few operations finds few bugs.${likelyCause(latenciesMs)}`;
 }
 

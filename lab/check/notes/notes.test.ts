@@ -89,3 +89,9 @@ test('a run that was aborted immediately gets no note', () => {
   expect(notesOn(new RunBuilder().build())).toEqual([]);
   expect(notesOn(new RunBuilder().phase(0, 'start').allUp(100).phase(500, 'faults').build())).toEqual([]);
 });
+
+test('low throughput names the machine only if that was overloaded', () => {
+  const lags = Array.from({ length: 40 }, (_, at) => 500 * (at + 1));
+  const notes = [[], lags].map((each) => notesOn(runOf({ latencyMs: 100, lags: each })));
+  expect(notes).toEqual([[expect.not.stringContaining('machine')], [expect.stringContaining('machine')]]);
+});

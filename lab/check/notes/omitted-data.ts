@@ -1,20 +1,22 @@
-import { dataKinds } from '@raft-lab/workloads';
 import type { Facts } from '../facts/facts.ts';
 import { listed } from '../format.ts';
 
-/** Names the unusual data that a store with an adapter did not get. No such store gets `special-keys`. */
-export function omittedData({ history, phases }: Facts): string | undefined {
+const noValues = 'Unusual values, such as empty ones, were not tested. A YAML adapter cannot send them';
+
+/** Names the unusual data of the plan that a store with an adapter did not get. No such store gets `special-keys`. */
+export function omittedData({ plan, history, phases }: Facts): string | undefined {
   const tried = history.find((event) => event.f === 'workload-data')?.value;
   if (tried === undefined || !phases.has('final-reads')) return undefined;
   const { accepted, refused } = tried;
-  const untried = dataKinds.filter((kind) => !['special-keys', ...accepted, ...refused].includes(kind));
-  const parts = [
-    ...(refused.length > 0
-      ? [`${listed(refused)}, which the healthy store did not return unchanged in time`]
-      : []),
-    ...(untried.length > 0 ? [`${listed(untried)}, which the lab did not try`] : []),
+  const { data = [] } = plan.workload;
+  const untried = data.filter((kind) => !['special-keys', ...accepted, ...refused].includes(kind));
+  const causes = [
+    ...(refused.length > 0 ? [`the healthy store did not return ${listed(refused)} unchanged in time`] : []),
+    ...(untried.length > 0 ? [`the faults were due before the lab had tried ${listed(untried)}`] : []),
   ];
-  return parts.length === 0
-    ? undefined
-    : `The workload left out ${parts.join('; and ')} (docs/reference/workloads.md).`;
+  const sentences = [
+    ...(data.some((kind) => kind.endsWith('-values')) ? [] : [noValues]),
+    ...(causes.length === 0 ? [] : [`Some unusual data was not tested, because ${causes.join(', and ')}`]),
+  ];
+  return sentences.length === 0 ? undefined : `${sentences.join('. ')} (docs/reference/workloads.md).`;
 }

@@ -175,7 +175,7 @@ export function unmappedMessage(error: Error): Skipped {
  * a test case.
  */
 export function noEvidence(reason: string): Skipped {
-  const remedy = 'Fix any failed test cases first, then run this one alone (--only) on an idle machine.';
+  const remedy = 'If another test case failed, fix that first. Otherwise this shows no bug.';
   return new Skipped('no-evidence', { reason, remedy });
 }
 

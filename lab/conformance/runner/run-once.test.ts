@@ -1,8 +1,8 @@
-/** What an advisory test case excuses. The node is simulated. */
+/** What an advisory test case excuses, and what a skipped one advises. The node is simulated. */
 import { expect, test } from '@jest/globals';
 import { ViolationError } from '../../check/invariants/violation.ts';
 import { runCasesInVirtualTime } from '../../sim/conformance.ts';
-import { advice, violation } from '../harness/outcome.ts';
+import { advice, noEvidence, violation } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { suiteToJson } from '../report/render-results.ts';
 
@@ -30,4 +30,13 @@ test.each<[string, string, Error, Partial<TestCase>]>([
     exitCode: outcome === 'failed' ? 1 : 0,
     answers: [{ outcome: 'broken', isAdvice: outcome === 'advice' }],
   });
+});
+
+test('in virtual time, a test case without evidence does not blame the machine', async () => {
+  const run = () => Promise.reject(noEvidence('n1 served no read'));
+  const results = await runCasesInVirtualTime({
+    seed: 1,
+    cases: [{ name: 'reads', rule: 'steps-down', source: '', says: '', run }],
+  });
+  expect(results).toMatchObject([{ cause: 'no-evidence', remedy: expect.not.stringMatching(/machine/) }]);
 });

@@ -155,11 +155,15 @@ async function runFinalChecks(harness: Harness): Promise<void> {
   await harness.requireResponsive();
 }
 
+const retryWithLessLoad = 'The machine was overloaded. Run this test case alone (--only), with less load.';
+
 function outcomeFromEvidence({ evidence, time }: Harness): PassedOrSkipped {
   const examined = evidence.summarize();
   if (!(examined instanceof Skipped)) return { outcome: 'passed', examined };
-  const isTimeout =
-    examined.skipCause === 'no-evidence' && time.nowMs >= time.livenessTimeoutMs && !time.wasOverloaded;
+  const lacksEvidence = examined.skipCause === 'no-evidence';
+  if (lacksEvidence && time.wasOverloaded)
+    return skippedOutcome('no-evidence', { reason: examined.skip.reason, remedy: retryWithLessLoad });
+  const isTimeout = lacksEvidence && time.nowMs >= time.livenessTimeoutMs;
   return { ...skipped(examined), ...(isTimeout && { isTimeout }) };
 }
 

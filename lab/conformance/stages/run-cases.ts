@@ -6,6 +6,7 @@ import { mayYetGiveEvidence } from '../runner/run-case.ts';
 import { endsSuite } from '../runner/run-suite.ts';
 import { isUnmetCase, type TestResult } from '../runner/test-result.ts';
 import type { Feature } from '../../formats/plan/features.ts';
+import { countOf } from '../../support/count-of.ts';
 import { LabError } from '../../support/lab-error.ts';
 import type { CaseRun } from './evidence.ts';
 import type { Purpose } from '../../stages/selection/selected-plan.ts';
@@ -42,7 +43,7 @@ export async function runCases(
       if (host.clock === 'virtual') simulated.add(result.name);
       results.push(result);
       options.onResult?.(result);
-      onProgress?.(`${results.length} of ${cases.length} test cases`);
+      onProgress?.(`${results.length} of ${countOf(cases.length, 'test case')}`);
     }
   } catch (error) {
     obstacle = obstacleOf(error);
@@ -149,7 +150,8 @@ export function obstacleOf(error: unknown): CaseRun['obstacle'] {
   if (!(error instanceof NoPeerProtocol)) return undefined;
   return {
     reason: 'the node does not list the feature rpc',
-    remedy: 'Implement the peer protocol of docs/reference/rpc.md, and list rpc in /status.',
+    remedy:
+      'These tests find most bugs: implement the peer protocol of docs/reference/rpc.md, and list rpc in /status.',
     error,
   };
 }

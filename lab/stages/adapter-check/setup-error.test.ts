@@ -6,3 +6,10 @@ test('a panic in the middle of a long output is quoted with its line', () => {
   const output = 'starting\n'.repeat(10) + trace + 'main.serve()\n\t/kv/main.go:3 +0x1\n'.repeat(10);
   expect(new SetupError('exited', [], { node: 'n1', output }).message).toMatch(/nil map\n.*store\.go:12/);
 });
+
+test('a request and its response are shown once, although the result quotes them', () => {
+  const exchanges = [{ request: 'GET /kv/a', response: '200 {"val":1}' }];
+  const result = 'error: GET /kv/a returned 200 {"val":1}, which the adapter does not recognise.';
+  const { message } = new SetupError('no-read', [{ node: 'n1', operation: 'read a', exchanges, result }]);
+  expect(message.match(/GET|"val"|recognise/g)).toEqual(['GET', '"val"', 'recognise']);
+});

@@ -145,7 +145,12 @@ function describeCalls(calls: readonly ShownCall[]): string[] {
       `request   ${request}`,
       `response  ${response}`,
     ]);
-    const text = [operation, ...raw, `result    ${result}`].join('\n    ');
+    // An adapter's error quotes the exchange, which would hide its advice here.
+    const brief = exchanges.reduce(
+      (text, { request, response }) => text.replace(`${request} returned ${response}`, 'the response above'),
+      result,
+    );
+    const text = [operation, ...raw, `result    ${brief}`].join('\n    ');
     nodesByText.set(text, [...(nodesByText.get(text) ?? []), node]);
   }
   return [...nodesByText].map(([text, nodes]) => `  ${nodes.toSorted().join(', ')}: ${text}`);

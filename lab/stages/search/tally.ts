@@ -84,7 +84,7 @@ export function concludeSearch(tally: SearchEvidence, unit = 'seed'): SearchResu
       outcome: 'skipped',
       cause: 'no-evidence',
       reason: `${countOf(inconclusive.length, 'run')} proved nothing (${doubt})`,
-      remedy: 'If the machine was busy, search again.',
+      remedy: 'Such runs count neither as a pass nor as a failure.',
     });
   return {
     checks: [concludeCheck('seeds', { runs: passed }), ...others],

@@ -50,8 +50,9 @@ async function runPlan(
       progress.see(event);
       const position = describePosition(plan, progress, event.time);
       // Until the faults begin, the set-up says what it waits for.
+      const { ok } = progress.counts;
       if (progress.phase !== 'start' || event.f === 'phase')
-        context.onProgress?.(`${position} (${countOf(progress.counts.ok, 'operation')})`);
+        context.onProgress?.(ok === 0 ? position : `${position} (${countOf(ok, 'operation')})`);
     },
   });
   if (outcomeOf(checked) !== 'failed' && context.signal.aborted) {

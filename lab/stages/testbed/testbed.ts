@@ -56,7 +56,10 @@ export function hostFor<Simulator>(
   return chosen ?? [virtual, real].map(offer).find((host) => !isHost(host)) ?? undecided;
 }
 
-const undecided: Skip = { reason: 'no host could decide it', remedy: 'Try again on an idle machine.' };
+const undecided: Skip = {
+  reason: 'every attempt was inconclusive',
+  remedy: 'That shows no bug in the node.',
+};
 
 /** Like `hostFor`, for a test that the caller cannot skip. */
 export function requireHost<Simulator>(...args: Parameters<typeof hostFor<Simulator>>): Host<Simulator> {

@@ -39,8 +39,8 @@ export function requestedPlan(
     ...(hasNemesisOption && { requiredKinds: [...possibleKinds(wanted), ...storeKinds] }),
   });
   const isShort = !hasNemesisOption && wanted.durationMs < durationMsMin;
-  const lack = storeKinds.length === 0 ? '' : `, and no ${storeKinds.join(' and no ')}`;
-  const note = `A run of less than ${durationMsMin / 1_000} s has only the faults that its episodes draw${lack}. Name those that it must have with --nemesis, or raise --time.`;
+  const lack = storeKinds.length === 0 ? '' : `, and has no ${storeKinds.join(' and no ')}`;
+  const note = `A run of less than ${durationMsMin / 1_000} s may miss some kinds of faults${lack}. Run longer (--time), or name the faults that it must have (--nemesis).`;
   return {
     plan: withQuietPhase(withStorageFaults(plan, [...wanted.kinds, ...storeKinds])),
     notes: isShort ? [note] : [],
