@@ -86,3 +86,10 @@ export function describeSurvived(survived: Survived): string {
     .map(([count, noun]) => (count === undefined ? `${noun} not observed` : `${count} ${noun}`))
     .join(', ');
 }
+
+/** Leaves out what did not happen, for a screen that lists that as not tested. */
+export function describeHappened(survived: Survived): string {
+  return survivedCounts(survived)
+    .flatMap(([count = 0, noun]) => (count === 0 ? [] : `${count} ${noun}`))
+    .join(', ');
+}

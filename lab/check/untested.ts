@@ -1,10 +1,16 @@
 /** Names what a run did not test, for the headline of a pass. */
+import type { LocalReads } from '../formats/history/history.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Survived } from './survived.ts';
 
 type Bilingual = Readonly<Record<'en' | 'zh', string>>;
 
-export function untestedIn({ operations }: Facts, survived: Survived): Bilingual[] {
+const freshReads: Readonly<Record<LocalReads, Bilingual>> = {
+  all: { en: 'whether reads are up to date', zh: '读取是否最新' },
+  followers: { en: 'whether reads at followers are up to date', zh: '跟随者上的读取是否最新' },
+};
+
+export function untestedIn({ operations, localReads }: Facts, survived: Survived): Bilingual[] {
   const installs =
     survived.installsUnseen === true
       ? { en: 'snapshot installs (not observed)', zh: '快照安装（无法观测）' }
@@ -18,7 +24,10 @@ export function untestedIn({ operations }: Facts, survived: Survived): Bilingual
     [survived.snapshotInstalls, installs],
     [swaps.length, { en: 'compare-and-set', zh: '比较并交换' }],
   ] as const;
-  return counts.flatMap(([count, name]) => (count === 0 ? name : []));
+  return [
+    ...(localReads === undefined ? [] : [freshReads[localReads]]),
+    ...counts.flatMap(([count, name]) => (count === 0 ? name : [])),
+  ];
 }
 
 /** Returns the sentence that follows the headline, or undefined if the run tested everything. */

@@ -82,13 +82,12 @@ function plainLines({ plan, title, progress, stream, nowNs }: ScreenOptions): Sc
     const { counts } = progress;
     const leader = progress.leader === undefined ? 'no leader' : `${progress.leader} leads${progress.inTerm}`;
     // A scenario's title stands for its faults.
-    const faults =
-      progress.faults.size === 0 || progress.scenario !== undefined
-        ? ''
-        : `; ${[...progress.faults.values()].join(' · ')}`;
-    const done = `${counts.ok} ok, ${counts.fail} refused, ${counts.info} unknown`;
+    const faults = progress.scenario === undefined ? [...progress.faults.values()].join(' · ') : '';
+    const hasRequests = counts.ok + counts.fail + counts.info > 0;
+    const done = hasRequests ? `${counts.ok} ok, ${counts.fail} refused, ${counts.info} unknown` : '';
+    const state = [done, progress.knowsLeader ? leader : '', faults].filter((part) => part !== '').join('; ');
     stream.write(
-      `${(now / 1e9).toFixed(1).padStart(6)} s  ${phaseOf(plan, progress, now)}${overdue(plan, progress, now)} (${done}${progress.knowsLeader ? `; ${leader}` : ''}${faults})\n`,
+      `${(now / 1e9).toFixed(1).padStart(6)} s  ${phaseOf(plan, progress, now)}${overdue(plan, progress, now)}${state === '' ? '' : ` (${state})`}\n`,
     );
   }, redrawEveryMs);
   return { close: () => clearInterval(timer) };

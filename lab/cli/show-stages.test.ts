@@ -4,8 +4,13 @@ import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { concludeCheck } from '../check/check-result.ts';
 import type { Severity } from '../check/rules/impacts.ts';
+import { survivedIn } from '../check/survived.ts';
+import { untestedIn } from '../check/untested.ts';
+import { judge } from '../check/verdict.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { numberedSteps } from '../results/report/failure-screen.ts';
+import { headline } from '../results/report/headline.ts';
+import { smallRun } from '../results/report/testdata/small-run.ts';
 import { rowsOf } from '../results/report/wrapped.ts';
 import { skippedStage, type StageResult } from '../stages/result.ts';
 import { interrupted, type Stage } from '../stages/stage.ts';
@@ -115,12 +120,30 @@ test.each([0, 12])("a store's pass with %i long notes takes at most 20 lines", a
     );
 });
 
+test('a pass with local reads says what it covers and what it does not, each once', async () => {
+  const judgement = judge(smallRun({ stale: false }));
+  const facts = { ...judgement.facts, localReads: 'all' } as const;
+  const counts = survivedIn(facts);
+  const { text } = await show(
+    passing('cluster', {
+      localReads: 'all',
+      shows: headline({ ...judgement, verdict: 'pass', facts }).en,
+      survived: { counts, text: '' },
+      untested: { topics: untestedIn(facts, counts).map(({ en }) => en), additions: [] },
+    }),
+  );
+  expectGolden(
+    text.slice(text.indexOf('PASS')),
+    new URL('testdata/local-reads-pass.golden.txt', import.meta.url),
+  );
+});
+
 test('an interrupt takes at most 10 lines, and names the longest outage', async () => {
   const stopped = (seconds: number): Stage => ({
     name: 'search',
     run({ onProgress, onClusterInterrupted }) {
       onProgress?.('waiting '.repeat(50));
-      onClusterInterrupted?.(seconds === 0 ? undefined : { kind: 'write', seconds });
+      onClusterInterrupted?.(seconds === 0 ? undefined : { kind: 'write', seconds, isUnderFaults: true });
       return Promise.reject(interrupted('early'));
     },
   });

@@ -8,7 +8,8 @@ const slowLineNs = 3e9;
 export function describePosition(plan: Plan, progress: Progress, nowNs = 0): string {
   const outage = progress.phase === 'stop' ? undefined : progress.outage.at(nowNs);
   const position = positionIn(plan, progress, nowNs);
-  return outage === undefined ? position : `no ${outage.kind} served for ${outage.seconds} s; ${position}`;
+  if (outage === undefined) return position;
+  return `no ${outage.kind} served for ${outage.seconds} s${outage.isUnderFaults ? ' under faults' : ''}; ${position}`;
 }
 
 function positionIn(

@@ -86,7 +86,7 @@ export function untestedTopics(verdict: VerifyOutcome): string {
   const isSkipped = conformance !== undefined && outcomeOf(conformance) === 'skipped';
   const topics = [
     ...(untestedOf(verdict)?.topics ?? []),
-    ...(isSkipped ? ['conformance (which finds most bugs)'] : []),
+    ...(isSkipped ? ["one node against Raft's rules (conformance)"] : []),
   ];
   // The conformance tests may have covered the same topics with one node.
   const where = conformance === undefined || isSkipped ? '' : ' (in a cluster)';

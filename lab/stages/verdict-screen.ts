@@ -1,7 +1,7 @@
 /** What the terminal says after the stages, if they have passed or were interrupted. */
 import { listed } from '../check/format.ts';
 import { isSubCheck } from '../check/property.ts';
-import { addSurvived, describeSurvived } from '../check/survived.ts';
+import { addSurvived, describeHappened } from '../check/survived.ts';
 import { additionsRow } from '../results/report/additions.ts';
 import type { Row } from '../results/report/failure-screen.ts';
 import type { OutcomeScreen } from '../results/report/outcome-screen.ts';
@@ -16,13 +16,14 @@ export function passScreen(verdict: VerifyOutcome, links: readonly Row[] = []): 
   const { exitCode, stages } = verdict;
   const [first, ...others] = stages.flatMap(({ survived }) => survived?.counts ?? []);
   const unmet = stages.filter((stage) => exitCodeOf(stage) !== 0);
+  const headline = verdictHeadline(verdict);
   return {
     verdict: exitCode === 0 ? 'pass' : 'undecided',
-    headline: verdictHeadline(verdict),
+    headline,
     rows: [
       ...skipRows(unmet),
-      ...[...new Set(stages.map(shownBy))].map((sentence): Row => ['held', sentence]),
-      ['survived', first === undefined ? '' : describeSurvived(others.reduce(addSurvived, first))],
+      ...[...new Set(stages.map(shownBy))].map((text): Row => ['held', unsaid(text, headline)]),
+      ['survived', first === undefined ? '' : describeHappened(others.reduce(addSurvived, first))],
       ['not tested', untestedTopics(verdict)],
       ['skipped', countSkips(stages)],
       additionsRow(untestedOf(verdict)?.additions),
@@ -39,6 +40,14 @@ export function interruptScreen(verdict: VerifyOutcome, links: readonly Row[]): 
     `stopped after ${Math.round(ms / 1_000)} s${position === '' ? '' : `: ${position}`}`,
   ]);
   return { verdict: 'undecided', headline: verdictHeadline(verdict), rows, links };
+}
+
+/** Returns the sentences of a text that the headline lacks. */
+function unsaid(text: string, headline: string): string {
+  return text
+    .split(/(?<=\.) /)
+    .filter((sentence) => !headline.includes(sentence))
+    .join(' ');
 }
 
 function countSkips(stages: readonly EndedStage[]): string {

@@ -39,7 +39,7 @@ export function headline({
       if (outage !== undefined)
         return {
           en: `The run ended without a verdict. ${describeOutages([outage])}`,
-          zh: `运行结束，但无法判定。集群已有 ${outage.seconds} 秒没有完成任何${outage.kind === 'read' ? '读取' : '写入'}。`,
+          zh: `运行结束，但无法判定。集群已有 ${outage.seconds} 秒没有完成任何${outage.kind === 'read' ? '读取' : '写入'}，${outage.isUnderFaults ? '这可能是注入的故障造成的' : '没有故障时也是如此'}。`,
         };
       return {
         en: `No ${hasExpected ? 'new ' : ''}violation was found, but some checks were inconclusive.`,
@@ -72,8 +72,8 @@ function passHeadline(
     return { en: 'All checks that ran passed.', zh: '所有已执行的检查均已通过。' };
   if (localReads !== undefined)
     return {
-      en: 'The checks found no lost write and no other bug.',
-      zh: '各项检查没有发现丢失的写入或其他错误。',
+      en: 'The checks found no lost write, no read of a value that was never written, and no other bug.',
+      zh: '各项检查没有发现丢失的写入、读到从未写入的值或其他错误。',
     };
   return {
     en: 'The checks found no stale read, no lost write and no other bug.',

@@ -3,7 +3,7 @@ import { isFailure } from '../../check/check-result.ts';
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { describeOutages, finalOutage } from '../../check/facts/outage.ts';
 import { isSubCheck, type PropertyResult } from '../../check/property.ts';
-import { describeSurvived } from '../../check/survived.ts';
+import { describeHappened } from '../../check/survived.ts';
 import { untestedIn } from '../../check/untested.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Language } from '../../explain/story/text.ts';
@@ -71,7 +71,7 @@ function passScreen(run: SummarizedRun): OutcomeScreen {
     rows: [
       ['node', testedOf(info)],
       ...held.map(({ checks }): Row => ['held', checks[0]?.sentence ?? '']),
-      ['survived', describeSurvived(results.survived)],
+      ['survived', describeHappened(results.survived)],
       ...countRows(run),
       ['not tested', untested.join(', ')],
       additionsRow(info.additions),
