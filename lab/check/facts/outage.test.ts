@@ -4,11 +4,11 @@ import { RunBuilder } from '../testdata/run-builder.ts';
 import { describeOutages, finalOutage, type Outage } from './outage.ts';
 
 /** Writes fail from 10 s to 30 s. The lab then takes 10 s to stop. */
-function outageWith(disturb: (run: RunBuilder) => RunBuilder): Outage | undefined {
+function outageWith(addFaults: (run: RunBuilder) => RunBuilder): Outage | undefined {
   const run = new RunBuilder().phase(0, 'faults');
   for (const [process, from] of [10_000, 20_000, 29_000].entries())
     run.write(`${from}`, { process, from, to: from + 1_000, outcome: 'info' });
-  return finalOutage(disturb(run).phase(40_000, 'stop').history);
+  return finalOutage(addFaults(run).phase(40_000, 'stop').history);
 }
 
 const killed = (from: number, to: number) => (run: RunBuilder) =>
@@ -21,8 +21,8 @@ test.each([
   ['a fault that the interrupt healed', killed(9_000, 30_500), true],
   ['a fault that had just ended', killed(9_000, 27_000), true],
   ['an isolated voter', (run: RunBuilder) => run.cutOff(9_000, ['n1']), true],
-])('tells whether faults explain an outage, given %s', (_, disturb, isUnderFaults) => {
-  expect(outageWith(disturb)).toEqual({ kind: 'write', seconds: 30, isUnderFaults });
+])('tells whether faults explain an outage, given %s', (_, addFaults, isUnderFaults) => {
+  expect(outageWith(addFaults)).toEqual({ kind: 'write', seconds: 30, isUnderFaults });
 });
 
 test("a description says whether the lab's faults explain an outage, and prefers one that they do not", () => {

@@ -20,14 +20,14 @@ export class OutageTracker {
   readonly #unexplained = new Set<Outage['kind']>();
   readonly #activeFaults = new Set<string>();
   /** The time of the latest event of a fault, a membership change or a transfer. */
-  #disturbedNs = -Infinity;
+  #lastFaultNs = -Infinity;
 
   see(event: HistoryEvent): void {
     if (event.f === 'phase' && event.value === 'final-reads') this.#sinceNs.clear();
     if (event.process === 'nemesis')
       this.#seeFault(event.value.step, activeStages.includes(event.value.stage), event.time);
     if (event.f === 'cut-off') this.#seeFault(event.f, event.value.cut.length > 0, event.time);
-    if (event.process === 'operator') this.#disturbedNs = event.time;
+    if (event.process === 'operator') this.#lastFaultNs = event.time;
     if (!isClientEvent(event)) return;
     const kind = event.f === 'read' ? 'read' : 'write';
     if (event.type === 'ok') this.#sinceNs.delete(kind);
@@ -49,12 +49,12 @@ export class OutageTracker {
 
   #seeFault(id: string, isActive: boolean, timeNs: number): void {
     if (isActive) this.#activeFaults.add(id);
-    if (isActive || this.#activeFaults.delete(id)) this.#disturbedNs = timeNs;
+    if (isActive || this.#activeFaults.delete(id)) this.#lastFaultNs = timeNs;
   }
 
-  /** Whether nothing has disturbed the cluster from `secondsMin` before that time until now. */
+  /** Whether the lab has left the cluster alone from `secondsMin` before that time until now. */
   #isCalmAt(timeNs: number): boolean {
-    return this.#activeFaults.size === 0 && timeNs - this.#disturbedNs >= secondsMin * 1e9;
+    return this.#activeFaults.size === 0 && timeNs - this.#lastFaultNs >= secondsMin * 1e9;
   }
 }
 
