@@ -39,13 +39,18 @@ test('the table of caps matches both built-in rubrics', async () => {
   for (const file of [defaultRubric, courseRubric]) expect((await readRubric(file)).caps).toEqual(caps);
 });
 
-test.each(['teach/score.md', 'teach/rubrics.md'])('the calculations in %s are those of grade', (file) => {
-  const calculations = [...readPage(file).matchAll(/(\d+) × min\((\d+)\/(\d+), (\d+) %\) = \d+(?:\.\d+)?/g)];
-  expect(calculations).not.toEqual([]);
-  for (const [shown, ...numbers] of calculations) {
-    const [points = 0, passed = 0, tests = 0, cap = 0] = numbers.map(Number);
-    expect(describeCalculation({ points, passed, tests, cap, source: 'tests', worst: undefined }).score).toBe(
-      shown,
-    );
-  }
-});
+test.each(['teach/score.md', 'teach/rubrics.md', 'reference/grading.md'])(
+  'the calculations in %s are those of grade',
+  (file) => {
+    const calculations = [
+      ...readPage(file).matchAll(/(\d+) × min\((\d+)\/(\d+), (\d+) %\) = \d+(?:\.\d+)?/g),
+    ];
+    expect(calculations).not.toEqual([]);
+    for (const [shown, ...numbers] of calculations) {
+      const [points = 0, passed = 0, tests = 0, cap = 0] = numbers.map(Number);
+      expect(
+        describeCalculation({ points, passed, tests, cap, source: 'tests', worst: undefined }).score,
+      ).toBe(shown);
+    }
+  },
+);
