@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { EndpointError, type Endpoint } from '../../adapters/endpoint.ts';
+import { problemOf } from '../../adapters/refusal.ts';
 import { untilReady } from './until-ready.ts';
 import { contractGuarantees } from '../../formats/history/guarantees.ts';
 
@@ -27,6 +28,21 @@ test('a readiness timeout reports the last response, not the final poll that the
     message: expect.stringMatching(/503.*"warming up"/),
   });
   expect(polls).toBeGreaterThan(1);
+});
+
+test("with an adapter, a readiness timeout gives the adapter's error, and no status that the node never sent", async () => {
+  const problem = problemOf(new Error('GET /vars returned 200 {}. Check status.role.'));
+  const ready = untilReady({
+    node: 'n1',
+    endpoint: {
+      send: () => Promise.resolve({ status: problem.status, headers: {}, body: JSON.stringify(problem) }),
+    },
+    readyTimeoutMs: 100,
+    signal: new AbortController().signal,
+    output: () => '',
+    guarantees: { ...contractGuarantees, usesLabProtocols: false },
+  });
+  await expect(ready).rejects.toThrow(/Last seen: GET \/vars returned 200 \{\}\. Check status\.role\.$/);
 });
 
 test.each([

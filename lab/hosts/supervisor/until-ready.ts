@@ -83,7 +83,7 @@ export async function untilReady(options: ReadinessOptions): Promise<void> {
         output(),
       );
     }
-    if (response !== undefined) lastProblem = `status ${response.status}: ${quote(response.body)}`;
+    if (response !== undefined) lastProblem = describeResponse(response, options.guarantees);
     const asleepMs = performance.now();
     await sleep(Math.min(pollIntervalMs, leftMs), undefined, { signal }).catch(() => signal.throwIfAborted());
     if (performance.now() - asleepMs > pollIntervalMs + stallMsMin)
@@ -123,10 +123,18 @@ function notReady(
   const { node, readyTimeoutMs, output } = options;
   const expected = options.guarantees.usesLabProtocols
     ? 'GET /status at RAFT_LISTEN_CLIENT must return 200'
-    : 'it must respond on its client port';
+    : 'it must respond as the adapter describes';
   const why = options.whyUnreachable?.() ?? `${expected}. Last seen: ${lastProblem ?? 'nothing'}.`;
   const message = `${node} was not ready ${readyTimeoutMs} ms after its start: ${why}`;
   return Object.assign(new NodeStartError(node, 'not-ready', message, output()), { wasAsleep });
+}
+
+/** With an adapter, the lab has made this response from the adapter's error, so its status is not the node's. */
+function describeResponse({ status, body }: EndpointResponse, { usesLabProtocols }: Guarantees): string {
+  const { title } = (parseJson(body) ?? {}) as { readonly title?: unknown };
+  return usesLabProtocols || typeof title !== 'string'
+    ? `status ${status}: ${quote(body)}`
+    : title.replace(/\.$/, '');
 }
 
 function isJsonObject(text: string): boolean {

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { excerpt } from '../../support/excerpt.ts';
 import { SetupError } from './setup-error.ts';
 
 test('a panic in the middle of a long output is quoted with its line', () => {
@@ -7,9 +8,10 @@ test('a panic in the middle of a long output is quoted with its line', () => {
   expect(new SetupError('exited', [], { node: 'n1', output }).message).toMatch(/nil map\n.*store\.go:12/);
 });
 
-test('a request and its response are shown once, although the result quotes them', () => {
-  const exchanges = [{ request: 'GET /kv/a', response: '200 {"val":1}' }];
-  const result = 'error: GET /kv/a returned 200 {"val":1}, which the adapter does not recognise.';
+test.each([1, 500])('a response of %i characters is shown once, although the result quotes it', (length) => {
+  const body = 'x'.repeat(length);
+  const exchanges = [{ request: 'GET /kv/a', response: excerpt(`200 ${body}`) }];
+  const result = `error: GET /kv/a returned 200 ${excerpt(body)}, which is wrong.`;
   const { message } = new SetupError('no-read', [{ node: 'n1', operation: 'read a', exchanges, result }]);
-  expect(message.match(/GET|"val"|recognise/g)).toEqual(['GET', '"val"', 'recognise']);
+  expect(message).toContain('error: the response above, which is wrong.');
 });

@@ -145,15 +145,21 @@ function describeCalls(calls: readonly ShownCall[]): string[] {
       `request   ${request}`,
       `response  ${response}`,
     ]);
-    // An adapter's error quotes the exchange, which would hide its advice here.
-    const brief = exchanges.reduce(
-      (text, { request, response }) => text.replace(`${request} returned ${response}`, 'the response above'),
-      result,
+    const text = [operation, ...raw, `result    ${exchanges.reduce(withoutQuotation, result)}`].join(
+      '\n    ',
     );
-    const text = [operation, ...raw, `result    ${brief}`].join('\n    ');
     nodesByText.set(text, [...(nodesByText.get(text) ?? []), node]);
   }
   return [...nodesByText].map(([text, nodes]) => `  ${nodes.toSorted().join(', ')}: ${text}`);
+}
+
+/** An adapter's error quotes the exchange, which would hide its advice. Both cut a long response, but at different places. */
+function withoutQuotation(result: string, { request, response }: RawExchange): string {
+  const isCut = response.endsWith('…');
+  const [before, after] = result.split(`${request} returned ${isCut ? response.slice(0, -1) : response}`);
+  return after === undefined
+    ? result
+    : `${before}the response above${isCut ? after.replace(/^.*?…/, '') : after}`;
 }
 
 /** A program that rejects a flag names it first, and then prints its usage. So both ends are kept. */
