@@ -15,7 +15,7 @@ import { describeAsRoot } from '../../hosts/testdata/as-root.ts';
 import { eventually } from '../../support/testing/eventually.ts';
 import { limitedCommand } from '../../hosts/project/limited-command.ts';
 import { smallRubric } from '../../teach/grade/testdata/small-class.ts';
-import { noEvidence } from '../../teach/grade/work/job.ts';
+import { noEvidence } from '../../teach/grade/work/job-outcome.ts';
 import { Journal } from '../../teach/grade/work/journal.ts';
 import type { Submission } from '../../teach/grade/submission/submission.ts';
 import { prepare } from '../../teach/grade/work/prepare.ts';

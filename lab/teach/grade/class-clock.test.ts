@@ -9,7 +9,7 @@ import { merge } from './merge/merge.ts';
 import { describeClock, describeClocks } from './outputs/describe-clock.ts';
 import { gradeOf } from './score/grade.ts';
 import { examined, pass, prepared, progress, smallRubric, submission } from './testdata/small-class.ts';
-import type { JobOutcome } from './work/job.ts';
+import type { JobOutcome } from './work/job-outcome.ts';
 import { keyVariable } from './work/journal-key.ts';
 import { beginGrading } from './work/journal.ts';
 import type { GradingClock } from './work/task.ts';

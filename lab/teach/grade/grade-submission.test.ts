@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { gradeSubmission } from './grade-submission.ts';
 import { examined, fail, pass, smallRubric, submission } from './testdata/small-class.ts';
 import { circumstancesOf, Journal } from './work/journal.ts';
-import type { JobOutcome } from './work/job.ts';
+import type { JobOutcome } from './work/job-outcome.ts';
 import type { WorkerPool } from './work/worker-pool.ts';
 
 let out: string;

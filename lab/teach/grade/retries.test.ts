@@ -21,7 +21,7 @@ import {
   submission,
   undecided,
 } from './testdata/small-class.ts';
-import type { JobCheck, JobOutcome } from './work/job.ts';
+import type { JobCheck, JobOutcome } from './work/job-outcome.ts';
 import { circumstancesOf, Journal } from './work/journal.ts';
 import type { Task } from './work/task.ts';
 import type { WorkerPool } from './work/worker-pool.ts';

@@ -7,7 +7,8 @@ import { planJobs, testFor } from './jobs/item-jobs.ts';
 import { isGradedByHarm, searchJobsOf } from './jobs/required-jobs.ts';
 import type { SubmissionRecord } from './submission/submission.ts';
 import { isOpen } from './work/attempts.ts';
-import { jobKey, type Job, type JobSkip, type SubmissionProgress } from './work/job.ts';
+import { jobKey, type Job, type SubmissionProgress } from './work/job.ts';
+import type { JobSkip } from './work/job-outcome.ts';
 
 export interface RetryBudget {
   /**

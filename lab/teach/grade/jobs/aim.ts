@@ -1,5 +1,6 @@
 /** Derives the job `aimed` from the test cases. */
-import { type JobCheck, type SubmissionProgress, checksOf } from '../work/job.ts';
+import { type SubmissionProgress, checksOf } from '../work/job.ts';
+import type { JobCheck } from '../work/job-outcome.ts';
 import type { Aim } from '../../../sim/counterexamples/aimed-search.ts';
 import type { Part } from '../rubric/rubric.ts';
 import { hasEpisodes, topicsWithNeighbours } from '../rubric/counterexample-names.ts';

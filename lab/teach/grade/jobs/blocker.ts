@@ -1,5 +1,6 @@
 import { failureLines } from '../../../conformance/api/doctor.ts';
-import { finalOutcome, type JobOutcome, type SubmissionProgress } from '../work/job.ts';
+import { finalOutcome, type SubmissionProgress } from '../work/job.ts';
+import type { JobOutcome } from '../work/job-outcome.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 
 /**

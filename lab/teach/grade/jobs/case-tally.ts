@@ -1,6 +1,7 @@
 /** Sorts the results of a rubric item's test cases by what they show about the node. */
 import type { RulesItem } from '../rubric/rubric.ts';
-import { checksOf, type JobCheck, type SubmissionProgress } from '../work/job.ts';
+import { checksOf, type SubmissionProgress } from '../work/job.ts';
+import type { JobCheck } from '../work/job-outcome.ts';
 
 /** Test cases that do not apply to the node are in none of the lists. */
 export interface CaseTally {

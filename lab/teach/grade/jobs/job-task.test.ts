@@ -6,7 +6,7 @@ import { taskOf } from './job-task.ts';
 import { defaultRubric, readRubric } from '../rubric/read-rubric.ts';
 import { progressWith } from '../testdata/built-in-grade.ts';
 import { pass, skipped, submission } from '../testdata/small-class.ts';
-import { noEvidence, type JobOutcome } from '../work/job.ts';
+import { noEvidence, type JobOutcome } from '../work/job-outcome.ts';
 
 const rubric = await readRubric(defaultRubric);
 const { manifest } = await readStarter('python');

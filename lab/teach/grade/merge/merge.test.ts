@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { testOnLinux } from '../../../support/testing/test-with.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
 import { examined, pass, smallRubric, submission, undecided } from '../testdata/small-class.ts';
-import type { JobOutcome } from '../work/job.ts';
+import type { JobOutcome } from '../work/job-outcome.ts';
 import { circumstancesOf, Journal, journalName } from '../work/journal.ts';
 import { keyVariable } from '../work/journal-key.ts';
 import { merge } from './merge.ts';

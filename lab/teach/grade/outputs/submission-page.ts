@@ -3,7 +3,7 @@ import { joined, markup, nothing, stacked, type Markup } from '../../../support/
 import { excerptHtml } from '../../../results/report/finding-html.ts';
 import { htmlPage, notationHelp, type Heading } from '../../../results/report/html-page.ts';
 import { styleSheet } from '../../../results/report/page-script.ts';
-import type { JobFinding } from '../work/job.ts';
+import type { JobFinding } from '../work/job-outcome.ts';
 import type { ItemEvidence, ItemFinding } from '../score/item-status.ts';
 import { isUngraded, ungradedPoints } from '../score/grade.ts';
 import {

@@ -3,7 +3,8 @@ import type { Item, Rubric } from '../rubric/rubric.ts';
 import type { Grade, ItemGrade } from '../score/grade.ts';
 import { planJobs, testFor } from '../jobs/item-jobs.ts';
 import { isCourse, type SubmissionRecord } from '../submission/submission.ts';
-import { checksOf, finalOutcome, jobKey, type JobCheck, type SubmissionProgress } from '../work/job.ts';
+import { checksOf, finalOutcome, jobKey, type SubmissionProgress } from '../work/job.ts';
+import type { JobCheck } from '../work/job-outcome.ts';
 import type { Doubt } from './doubt.ts';
 import { editedPlumbing } from './edited-plumbing.ts';
 import { layerDoubts, maskedParts } from './layer-doubts.ts';
@@ -13,6 +14,8 @@ import { simulationDoubts } from './simulation-doubts.ts';
 interface Scored extends ItemGrade {
   readonly key: string;
   readonly part: string;
+  /** With caps, a part has one score for all its items. The parts of a key-value service have no items. */
+  readonly covers: readonly Item[];
 }
 
 interface ScoredItem extends Scored {
@@ -30,19 +33,19 @@ export function doubtsOf(
   grade: Grade,
 ): Doubt[] {
   if (!isCourse(submission)) return editedPlumbing(progress, grade);
-  const items = rubric.parts.flatMap(({ name: part, items: own }, at) =>
-    own.flatMap((item, i) => {
-      const scored = grade.parts[at]?.items[rubric.caps ? 0 : i];
-      if (scored === undefined || scored.status.state === 'not-attempted') return [];
-      return { ...scored, key: `${part}/${scored.name}`, part, item };
+  const scores = grade.parts.flatMap(({ name: part, items: own }, at) =>
+    own.flatMap((scored, i): Scored | [] => {
+      if (scored.status.state === 'not-attempted') return [];
+      const all = rubric.parts[at]?.items ?? [];
+      return {
+        ...scored,
+        key: `${part}/${scored.name}`,
+        part,
+        covers: rubric.caps ? all : all.slice(i, i + 1),
+      };
     }),
   );
-  // The parts of a key-value service have a score, but no items in the rubric.
-  const scores = grade.parts.flatMap(({ name: part, items: own }) =>
-    own
-      .filter(({ status }) => status.state !== 'not-attempted')
-      .map((scored) => ({ ...scored, key: `${part}/${scored.name}`, part })),
-  );
+  const items = scores.flatMap((scored) => scored.covers.map((item) => ({ ...scored, item })));
   return [
     ...bridgeFailures(items, progress),
     ...(grade.blocker === undefined && !grade.isByHarm ? skippedConformance(items, progress) : []),

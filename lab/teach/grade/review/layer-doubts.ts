@@ -3,7 +3,8 @@ import { wholePart, type Rubric } from '../rubric/rubric.ts';
 import { earlierBugsIn } from '../score/counterexample-results.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
-import { checksOf, type JobCheck, type SubmissionProgress } from '../work/job.ts';
+import { checksOf, type SubmissionProgress } from '../work/job.ts';
+import type { JobCheck } from '../work/job-outcome.ts';
 import type { Doubt } from './doubt.ts';
 
 const job = 'counterexamples';

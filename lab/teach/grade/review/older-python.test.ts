@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { labRoot } from '../../../support/lab-root.ts';
 import { pagePython } from '../../../support/page-python.ts';
 import { examined, planItem, progress, smallRubric, submission } from '../testdata/small-class.ts';
-import { failedOutcome, noEvidence } from '../work/job.ts';
+import { failedOutcome, noEvidence } from '../work/job-outcome.ts';
 import { reviewedGrade } from './reviewed-grade.ts';
 
 const part = { name: 'votes', says: 'Votes.', needs: [], judgedBy: [], items: [planItem('elects', 4, [1])] };

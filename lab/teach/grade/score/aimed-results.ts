@@ -1,6 +1,7 @@
 /** Says what the job `aimed` has made of a failed test case. */
 import { dataRuleOf } from '../jobs/aim.ts';
-import { checksOf, type JobCheck, type SubmissionProgress } from '../work/job.ts';
+import { checksOf, type SubmissionProgress } from '../work/job.ts';
+import type { JobCheck } from '../work/job-outcome.ts';
 import { findingOf, provenRuleOf, type ItemFinding } from './item-status.ts';
 
 /** Returns a failed test case as feedback. */

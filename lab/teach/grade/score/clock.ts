@@ -1,5 +1,6 @@
 /** Works out from a submission's jobs whether it was graded in virtual or in real time. */
-import type { JobOutcome, SubmissionProgress } from '../work/job.ts';
+import type { SubmissionProgress } from '../work/job.ts';
+import type { JobOutcome } from '../work/job-outcome.ts';
 
 export interface GradeClock {
   /** The versions of Go that compiled the simulated code. Empty if everything ran in real time. */

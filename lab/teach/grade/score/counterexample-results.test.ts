@@ -12,7 +12,7 @@ import { caseNamesOf, withDigest, type Rubric } from '../rubric/rubric.ts';
 import { passed, progressWith } from '../testdata/built-in-grade.ts';
 import { student } from '../testdata/course-class.ts';
 import { pass, progress } from '../testdata/small-class.ts';
-import type { JobCheck, JobOutcome } from '../work/job.ts';
+import type { JobCheck, JobOutcome } from '../work/job-outcome.ts';
 import { aimFor } from '../jobs/aim.ts';
 import { chosenRubric } from '../rubric/chosen-rubric.ts';
 import { renderClassPage } from '../outputs/class-page.ts';

@@ -2,7 +2,8 @@
 import { testNamed, topicIn } from '../../../sim/counterexamples/tests.ts';
 import { counterexampleNames, topicsWithNeighbours } from '../rubric/counterexample-names.ts';
 import type { Part, Rubric } from '../rubric/rubric.ts';
-import { checksOf, finalOutcome, type JobCheck, type SubmissionProgress } from '../work/job.ts';
+import { checksOf, finalOutcome, type SubmissionProgress } from '../work/job.ts';
+import type { JobCheck } from '../work/job-outcome.ts';
 import { findingOf } from './item-status.ts';
 import { withoutResult, type GradedTest } from './test-results.ts';
 import { describeLayer, isOfRaft } from '../../../sim/counterexamples/layer.ts';

@@ -4,7 +4,7 @@ import { failureLines } from '../../../conformance/api/doctor.ts';
 import { allCases } from '../../../conformance/cases/all-cases.ts';
 import type { ReproducerInfo } from '../../../results/report/run-info.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
-import type { JobCheck, JobEvidence, JobFinding, JobSkip } from '../work/job.ts';
+import type { JobCheck, JobEvidence, JobFinding, JobSkip } from '../work/job-outcome.ts';
 
 export interface Replayable {
   readonly replay?: string | undefined;

@@ -4,7 +4,8 @@ import { nextRetry } from '../retries.ts';
 import type { Rubric } from '../rubric/rubric.ts';
 import { lossesOf, passed, type Results } from '../testdata/built-in-grade.ts';
 import { pass, skipped } from '../testdata/small-class.ts';
-import { jobKey, type JobCheck, type JobOutcome } from '../work/job.ts';
+import { jobKey } from '../work/job.ts';
+import type { JobCheck, JobOutcome } from '../work/job-outcome.ts';
 import { requiredJobs } from '../testdata/due-jobs.ts';
 import {
   general,

@@ -3,16 +3,8 @@ import type { Severity } from '../../../check/rules/impacts.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
 import { selectsCheck } from '../rubric/item-selection.ts';
 import { stepOf, type Item, type Part } from '../rubric/rubric.ts';
-import {
-  asOneFailure,
-  checksOf,
-  finalOutcome,
-  jobKey,
-  type JobCheck,
-  type Job,
-  type JobSkip,
-  type SubmissionProgress,
-} from '../work/job.ts';
+import { checksOf, finalOutcome, jobKey, type Job, type SubmissionProgress } from '../work/job.ts';
+import { asOneFailure, type JobCheck, type JobSkip } from '../work/job-outcome.ts';
 import { checksOfItem } from '../jobs/case-tally.ts';
 import { featuresOf, missingFeatures, planJobs, runsPlans, testFor } from '../jobs/item-jobs.ts';
 import {

@@ -1,6 +1,7 @@
 /** Applies the instructor's waivers, which are part of the rubric. Those in a student's progress are never read. */
 import type { Rubric, RulesItem } from '../rubric/rubric.ts';
-import type { JobCheck, SubmissionProgress } from '../work/job.ts';
+import type { SubmissionProgress } from '../work/job.ts';
+import type { JobCheck } from '../work/job-outcome.ts';
 import { checksOfItem } from '../jobs/case-tally.ts';
 
 function isWaived({ waived = [] }: RulesItem, { check, isWaivable }: JobCheck): boolean {

@@ -3,7 +3,8 @@ import { catalogue } from '../../../conformance/api/catalogue.ts';
 import { features } from '../../../conformance/api/doctor.ts';
 import { caseNamesOf, type Rubric } from '../rubric/rubric.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
-import type { JobCheck, JobOutcome, SubmissionProgress } from '../work/job.ts';
+import type { SubmissionProgress } from '../work/job.ts';
+import type { JobCheck, JobOutcome } from '../work/job-outcome.ts';
 import { jobContents } from '../work/journal.ts';
 import { pass, progress, submission } from './small-class.ts';
 

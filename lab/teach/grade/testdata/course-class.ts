@@ -2,7 +2,7 @@
 import type { Decision } from '../review/decision.ts';
 import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';
 import type { Part, Rubric } from '../rubric/rubric.ts';
-import type { JobCheck, JobOutcome } from '../work/job.ts';
+import type { JobCheck, JobOutcome } from '../work/job-outcome.ts';
 import { examined, pass, planItem, progress, smallRubric, submission } from './small-class.ts';
 
 const caseNames = ['first', 'second', 'third', 'fourth'];

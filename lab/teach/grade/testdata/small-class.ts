@@ -3,13 +3,8 @@ import type { Manifest } from '../../../formats/manifest.ts';
 import { jobAttemptsMax } from '../../../support/overload.ts';
 import { withoutDiskFaults } from '../../../support/check-outcome.ts';
 import { generatePlan } from '../../../formats/plan/generate/generate-plan.ts';
-import {
-  noEvidence,
-  type JobCheck,
-  type JobOutcome,
-  type SubmissionProgress,
-  type JobProgress,
-} from '../work/job.ts';
+import type { SubmissionProgress, JobProgress } from '../work/job.ts';
+import { noEvidence, type JobCheck, type JobOutcome } from '../work/job-outcome.ts';
 import type { Rubric } from '../rubric/rubric.ts';
 import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';
 import type { Submission } from '../submission/submission.ts';

@@ -1,6 +1,7 @@
 /** Combines several attempts at one grading job into the job's final outcome, without side effects. */
 import { jobAttemptsMax } from '../../../support/overload.ts';
-import type { JobCheck, JobOutcome, JobProgress } from './job.ts';
+import type { JobProgress } from './job.ts';
+import type { JobCheck, JobOutcome } from './job-outcome.ts';
 
 type Attempt = Pick<JobProgress, 'outcome' | 'ms' | 'widening'>;
 

@@ -9,7 +9,7 @@ import type { ApiEvidence } from '../../../conformance/api/examination.ts';
 import type { StageResult } from '../../../stages/result.ts';
 import { failureFile } from '../../../stages/stage-reports.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
-import { inconclusiveOutcome, outputLines, type JobCheck, type JobOutcome } from './job.ts';
+import { inconclusiveOutcome, outputLines, type JobCheck, type JobOutcome } from './job-outcome.ts';
 
 /** The outcome also records the features that all nodes list in their status. */
 export function contractOutcome(

@@ -7,7 +7,7 @@ import { stageName, testsNamed, aimedStageName } from '../../../sim/stages/selec
 import type { StageContext } from '../../../stages/stage.ts';
 import { type SimTestbed, clockedSimulator } from '../../../sim/stages/sim-testbed.ts';
 import { notSimulable } from './graded-testbed.ts';
-import { clockFields, inconclusiveOutcome, type JobCheck, type JobOutcome } from './job.ts';
+import { clockFields, inconclusiveOutcome, type JobCheck, type JobOutcome } from './job-outcome.ts';
 import { storedLocation } from './stored-location.ts';
 import type { Aim } from '../../../sim/counterexamples/aimed-search.ts';
 import { aimedStage } from '../../../sim/stages/aimed-stage.ts';

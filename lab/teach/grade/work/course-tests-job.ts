@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { courseTestsStage } from '../../stages/course-tests-stage.ts';
 import { makeFoldersWritable } from '../../../support/make-folder.ts';
 import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
-import { failedOutcome, noEvidence, type JobOutcome } from './job.ts';
+import { failedOutcome, noEvidence, type JobOutcome } from './job-outcome.ts';
 import { goImage } from './node-under-test.ts';
 import type { Task, TaskFolders } from './task.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { gradeOf } from '../score/grade.ts';
 import { pass, progress, smallRubric, submission } from '../testdata/small-class.ts';
-import type { JobCheck } from './job.ts';
+import type { JobCheck } from './job-outcome.ts';
 import { contentOf, type JobLine } from './journal-lines.ts';
 
 const point = { check: 'starts', section: 'readiness', says: 'It starts.', outcome: 'fail' } as const;

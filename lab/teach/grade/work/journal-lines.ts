@@ -1,7 +1,7 @@
 /** The schemas of the journal's lines. A line records either what is being graded, or a finished job. */
 import * as z from 'zod';
 import type { StoredApiFailure } from '../../../conformance/api/doctor.ts';
-import { outcomeSchema } from './job.ts';
+import { outcomeSchema } from './job-outcome.ts';
 import { clocks } from './task.ts';
 import { rubricSchema } from '../rubric/rubric.ts';
 import { submissionRecordSchema } from '../submission/submission.ts';

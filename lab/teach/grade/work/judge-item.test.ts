@@ -3,7 +3,7 @@ import { skippedCheck } from '../../../check/check-result.ts';
 import { factsOf } from '../../../check/facts/facts.ts';
 import { resultOf } from '../../../check/testdata/results.ts';
 import { judge, overall, propertyNames } from '../../../check/verdict.ts';
-import type { JobOutcome } from '../work/job.ts';
+import type { JobOutcome } from '../work/job-outcome.ts';
 import { noDisks } from '../testdata/small-class.ts';
 import { smallRun } from '../testdata/small-run.ts';
 import { judgeItem, violationsOf, notCausedByReads } from './judge-item.ts';

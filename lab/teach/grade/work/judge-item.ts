@@ -9,7 +9,7 @@ import { isObserved } from '../../../explain/story/select-finding.ts';
 import { impactsOf } from '../../../stages/run-finding.ts';
 import { planResult } from '../../../stages/selection/plan-outcome.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
-import { noEvidence, type JobEvidence, type JobFinding, type JobOutcome } from '../work/job.ts';
+import { noEvidence, type JobEvidence, type JobFinding, type JobOutcome } from '../work/job-outcome.ts';
 
 export function judgeItem(judgement: Judgement, location: Pick<JobEvidence, 'run' | 'replay'>): JobOutcome {
   const result = planResult(judgement);

@@ -8,7 +8,7 @@ import { replayCommand } from '../../../support/lab-command.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 import { ensureHome } from './build-environment.ts';
 import { calibrationOf, calibrationPlan, type Calibration } from './calibration.ts';
-import type { JobOutcome } from './job.ts';
+import type { JobOutcome } from './job-outcome.ts';
 import { gradedNode, nodeUnderTest } from './node-under-test.ts';
 import { ownImage, prepare } from './prepare.ts';
 import { runSkeletonTests } from './skeleton-tests-job.ts';

@@ -10,7 +10,7 @@ import { interrupted, type StageContext } from '../../../stages/stage.ts';
 import { simulatorIn } from '../../../stages/testbed/testbed.ts';
 import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
 import { judgeItem, judgeSearchRun } from './judge-item.ts';
-import { clockFields, type JobFinding, type JobOutcome } from './job.ts';
+import { clockFields, type JobFinding, type JobOutcome } from './job-outcome.ts';
 import { storedLocation } from './stored-location.ts';
 
 export async function runPlanJob(

@@ -25,7 +25,7 @@ import { readFolder } from '../../../support/read-folder.ts';
 import { testWith } from '../../../support/testing/test-with.ts';
 import { contentDigest } from '../submission/content-digest.ts';
 import { submissionLimits } from '../submission/submission.ts';
-import { inconclusiveOutcome } from './job.ts';
+import { inconclusiveOutcome } from './job-outcome.ts';
 import { prepare } from './prepare.ts';
 import type { Task } from './task.ts';
 import { withVariables } from '../../../support/testing/with-variables.ts';

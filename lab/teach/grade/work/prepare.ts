@@ -22,7 +22,13 @@ import { programOnPath } from '../submission/work-folder.ts';
 import { whyEngineFailed, whyNoSpace, whyNotInstalled, whyToolIsMissing } from './build-environment.ts';
 import { buildModule } from './course-module.ts';
 import { whyStarterIsReal } from './graded-testbed.ts';
-import { failedOutcome, inconclusiveOutcome, noEvidence, type JobOutcome, beyondBridge } from './job.ts';
+import {
+  failedOutcome,
+  inconclusiveOutcome,
+  noEvidence,
+  type JobOutcome,
+  beyondBridge,
+} from './job-outcome.ts';
 import { clusterOf, goImage, nodeUnderTest } from './node-under-test.ts';
 import { withPythonVersion } from './python-version.ts';
 import type { Task, TaskFolders } from './task.ts';

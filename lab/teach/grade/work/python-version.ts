@@ -1,7 +1,7 @@
 import { buildLimits } from '../../../hosts/build-watch.ts';
 import { limitedCommand } from '../../../hosts/project/limited-command.ts';
 import { pythonProgram, pythonVersionIn } from '../../../hosts/project/older-python.ts';
-import type { JobOutcome } from './job.ts';
+import type { JobOutcome } from './job-outcome.ts';
 import { clusterOf } from './node-under-test.ts';
 import type { Task } from './task.ts';
 

@@ -13,7 +13,7 @@ import { simulatorIn } from '../../../stages/testbed/testbed.ts';
 import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
 import { replaceFile } from '../../../support/replace-file.ts';
 import { notSimulable } from './graded-testbed.ts';
-import { clockFields, type JobCheck, type JobOutcome } from './job.ts';
+import { clockFields, type JobCheck, type JobOutcome } from './job-outcome.ts';
 import { casesFolder, notRun, storedCheck } from './stored-check.ts';
 import type { RulesTask } from './task.ts';
 import { SimulationError } from '../../../sim/simulator/simulation-error.ts';

@@ -14,7 +14,7 @@ import { widenedPlan, type Widening } from './calibration.ts';
 import { contractOutcome } from './contract-job.ts';
 import { runCounterexampleJob, runAimedJob } from './counterexample-job.ts';
 import { gradedTestbed, type GradedTestbed } from './graded-testbed.ts';
-import type { JobOutcome } from './job.ts';
+import type { JobOutcome } from './job-outcome.ts';
 import { runPlanJob } from './plan-job.ts';
 import { runRulesJob } from './rules-job.ts';
 import { runSearchJob } from './search-job.ts';

@@ -12,7 +12,13 @@ import { simulatorIn } from '../../../stages/testbed/testbed.ts';
 import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
 import { violationsOf, worstFindings } from './judge-item.ts';
 import { notSimulable } from './graded-testbed.ts';
-import { asOneFailure, clockFields, inconclusiveOutcome, noEvidence, type JobOutcome } from './job.ts';
+import {
+  asOneFailure,
+  clockFields,
+  inconclusiveOutcome,
+  noEvidence,
+  type JobOutcome,
+} from './job-outcome.ts';
 import { explained } from './plan-job.ts';
 import type { GradingSearchTask } from './task.ts';
 import { SimulationError } from '../../../sim/simulator/simulation-error.ts';

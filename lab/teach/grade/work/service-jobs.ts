@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { BridgeLimit } from '../../raftgo/bridge-limit.ts';
 import { type CourseBuild, addModule, compileModule, loadModule } from './course-module.ts';
 import type { CourseFolder } from '../../raftgo/course-folder.ts';
-import { type JobOutcome, beyondBridge, inconclusiveOutcome, noEvidence } from './job.ts';
+import { type JobOutcome, beyondBridge, inconclusiveOutcome, noEvidence } from './job-outcome.ts';
 import type { Manifest } from '../../../formats/manifest.ts';
 import type { ServiceApi } from '../../../formats/recording/source-map.ts';
 import { type ServiceCourse, serviceFolders, serviceOn } from '../../raftgo/service-folder.ts';

@@ -18,7 +18,7 @@ import { describeMissingMember } from '../../../sim/counterexamples/layer.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import { makeFoldersWritable } from '../../../support/make-folder.ts';
 import { copySubmission, removeLinks, replaceCopy } from '../submission/copy-submission.ts';
-import { noEvidence, type JobCheck, type JobOutcome } from './job.ts';
+import { noEvidence, type JobCheck, type JobOutcome } from './job-outcome.ts';
 import { goImage } from './node-under-test.ts';
 import type { Task, TaskFolders } from './task.ts';
 

@@ -19,7 +19,7 @@ import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
 import { exceptionRows } from '../../../results/report/node-output.ts';
 import type { ConformanceEvidence } from '../../../conformance/stages/evidence.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
-import { outputLines, type JobCheck } from './job.ts';
+import { outputLines, type JobCheck } from './job-outcome.ts';
 import { storedLocation } from './stored-location.ts';
 
 type TestedNode = Pick<BuiltNode, 'labSyncsWrites'>;

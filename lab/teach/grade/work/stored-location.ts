@@ -1,6 +1,6 @@
 import type { SourceLocation } from '../../../formats/source-location.ts';
 import { describeLocation, excerptLines } from '../../../explain/story/source-story.ts';
-import type { JobFinding } from './job.ts';
+import type { JobFinding } from './job-outcome.ts';
 
 const excerptRadius = 2;
 const lineLengthMax = 200;

@@ -7,7 +7,8 @@ import type { Skeleton } from '../../raftgo/go-test/skeleton.ts';
 import type { PartSearch } from '../rubric/rubric.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import type { Calibration, Widening } from './calibration.ts';
-import type { Job, JobOutcome } from './job.ts';
+import type { Job } from './job.ts';
+import type { JobOutcome } from './job-outcome.ts';
 import type { Aim } from '../../../sim/counterexamples/aimed-search.ts';
 import type { ServiceApi } from '../../../formats/recording/source-map.ts';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { examined, fail, pass, smallRubric, submission, undecided } from '../testdata/small-class.ts';
-import type { JobOutcome } from './job.ts';
+import type { JobOutcome } from './job-outcome.ts';
 import { Journal } from './journal.ts';
 
 const ada = submission();

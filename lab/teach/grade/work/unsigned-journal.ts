@@ -10,7 +10,7 @@ import { writeError, usage } from '../../../support/lab-error.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import { replaceFile } from '../../../support/replace-file.ts';
 import { calibrationSchema, wideningFor } from './calibration.ts';
-import type { JobOutcome } from './job.ts';
+import type { JobOutcome } from './job-outcome.ts';
 import { contentOf, jobLineSchema, type JobLine } from './journal-lines.ts';
 import { linesBeforeSigned, readSignedLines, signLines } from './signed-lines.ts';
 

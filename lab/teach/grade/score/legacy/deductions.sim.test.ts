@@ -11,7 +11,7 @@ import { courseRubric, defaultRubric, predecessorOf, readRubric } from '../../ru
 import { gradeWith, lossesOf, progressWith, type Results } from '../../testdata/built-in-grade.ts';
 import { fail, noDisks, submission } from '../../testdata/small-class.ts';
 import { storedCase } from '../../testdata/stored-case.ts';
-import { failedOutcome, type JobCheck } from '../../work/job.ts';
+import { failedOutcome, type JobCheck } from '../../work/job-outcome.ts';
 import { itemsOf, pointsOfTotal } from '../grade.ts';
 import { mechanisms } from './bugs.ts';
 

@@ -5,7 +5,8 @@
 import { describe, expect, test } from '@jest/globals';
 import type { RulesItem, Rubric } from '../../rubric/rubric.ts';
 import { examined, fail, pass, progress, smallRubric, submission } from '../../testdata/small-class.ts';
-import { jobKey, type JobCheck, type JobOutcome } from '../../work/job.ts';
+import { jobKey } from '../../work/job.ts';
+import type { JobCheck, JobOutcome } from '../../work/job-outcome.ts';
 import { firstDueJob } from '../../testdata/due-jobs.ts';
 import { gradeOf } from '../grade.ts';
 

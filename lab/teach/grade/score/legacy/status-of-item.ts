@@ -1,14 +1,8 @@
 /** Decides whether an item is earned or lost as a whole. */
 import { sumCounts } from '../../../../support/sum-counts.ts';
 import type { Item, PlanItem, RulesItem } from '../../rubric/rubric.ts';
-import {
-  finalOutcome,
-  jobKey,
-  noEvidence,
-  type JobCheck,
-  type JobSkip,
-  type SubmissionProgress,
-} from '../../work/job.ts';
+import { finalOutcome, jobKey, type SubmissionProgress } from '../../work/job.ts';
+import { noEvidence, type JobCheck, type JobSkip } from '../../work/job-outcome.ts';
 import { checksOfItem, isMostlyDecided, tallyOf } from '../../jobs/case-tally.ts';
 import { planJobs, testFor } from '../../jobs/item-jobs.ts';
 import { findingOf, skippedStatus, unsupported, type ItemEvidence, type ItemStatus } from '../item-status.ts';

@@ -8,7 +8,8 @@ import { chosenRubric } from '../../rubric/chosen-rubric.ts';
 import { caseNamesOf, type Rubric } from '../../rubric/rubric.ts';
 import { passed, progressWith, type Results } from '../../testdata/built-in-grade.ts';
 import { pass, submission } from '../../testdata/small-class.ts';
-import { jobKey, type JobCheck, type JobFinding, type JobOutcome } from '../../work/job.ts';
+import { jobKey } from '../../work/job.ts';
+import type { JobCheck, JobFinding, JobOutcome } from '../../work/job-outcome.ts';
 import { requiredJobs } from '../../testdata/due-jobs.ts';
 
 export const { rubric: general } = await chosenRubric({});
