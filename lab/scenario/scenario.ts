@@ -41,3 +41,8 @@ export interface Scenario extends Settings {
   /** Whether a line may restart or resume only some of the nodes that one name stood for. */
   readonly endsFaultsPartly: boolean;
 }
+
+/** Returns the text of each action, which `scenarioFrom` turns into a scenario again. */
+export function linesOf({ actions }: Scenario): string[] {
+  return actions.map(({ text }) => text);
+}

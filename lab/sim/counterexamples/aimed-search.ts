@@ -112,8 +112,9 @@ async function resultOf(
   const reason = `A scenario for this rule, ${name}, shows harm, and such harm counts once`;
   if (found.some((each) => each.harm === harm.kind && !isAfter(each.needs, topic)))
     return withoutNewHarm(rule, reason, true);
+  const shrunk = await trial.shrink(harm, () => false);
   return {
-    ...resultOfHarm(name, await trial.shrink(harm, () => false)),
+    ...resultOfHarm(name, await shrunk.explain()),
     rule,
     isHarmShown: true,
     text: `${reason}.`,

@@ -9,7 +9,7 @@ import type { PerformedAction } from '../clocked/run-clocked.ts';
 import type { Place } from '../incarnation/program-context.ts';
 import type { ClockedSimulator } from '../simulator/simulator.ts';
 import { nextTurn } from '../world/virtual-time.ts';
-import { type HandwrittenScenario, situations, slowSituations } from './handwritten.ts';
+import { type HandwrittenScenario, situations } from './handwritten.ts';
 import { type CounterexampleTest, neighbourOf } from './tests.ts';
 
 interface Candidate extends Neighbour {
@@ -27,6 +27,8 @@ export interface NeighbourOptions {
 
 /** An ordinary solution needs a third of this for one scenario. */
 const workPerProbe = 1.5e7;
+/** The neighbours of a scenario that waits this long would cost more than they show. */
+const longWaitMs = 60_000;
 
 /** The result depends only on the program and the arguments. */
 export async function chooseNeighbours(
@@ -35,10 +37,10 @@ export async function chooseNeighbours(
   { count, hasStalls, isAimed = false }: NeighbourOptions,
   signal: AbortSignal,
 ): Promise<CounterexampleTest[]> {
-  const varied = openings.filter(({ name }) => !slowSituations.includes(name));
+  const varied = openings.filter((each) => !hasLongWait(each));
   const probes = searchLoop(varied, (opening) => probe(simulator, opening), {
     signal,
-    workMax: workPerProbe * openings.length,
+    workMax: workPerProbe * varied.length,
     workOf: ({ work }) => work,
   });
   const candidates: Candidate[] = [];
@@ -60,6 +62,13 @@ export async function chooseNeighbours(
       tests.set(text, neighbourOf(candidate.opening, candidate.name));
   }
   return [...tests.values()].slice(0, count);
+}
+
+function hasLongWait({ name }: HandwrittenScenario): boolean {
+  const { actions } = parseScenario(builtInText(name), { file: name });
+  return actions.some(
+    (action) => (action.kind === 'sleep' || action.kind === 'run-for') && action.ms >= longWaitMs,
+  );
 }
 
 function stallsIn({ name }: HandwrittenScenario): number {

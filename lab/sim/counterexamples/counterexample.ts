@@ -13,13 +13,17 @@ export interface HarmOfTopic extends Attribution {
   readonly needs: Topic;
 }
 
-/** A run of only the program's own nodes that shows harm, and repeats exactly. */
-export type Counterexample = HarmOfTopic & {
+/** What a counterexample is charged to. */
+export interface Blame extends HarmOfTopic {
   /** Set if an earlier test has shown the same harm in the same topic. Only that one is shrunk. */
   readonly isRepeat: boolean;
   /** Set for a service's test with snapshots, if the service does the same harm without them. */
   readonly isOfEarlierPart?: true | undefined;
-} & (
+}
+
+/** A run of only the program's own nodes that shows harm, and repeats exactly. */
+export type Counterexample = Blame &
+  (
     | {
         readonly scenario: Scenario;
         readonly events: readonly string[];
@@ -33,6 +37,13 @@ export type Counterexample = HarmOfTopic & {
     | { readonly run: SimulatedRun }
   );
 
+export interface Shrunk extends Blame {
+  /** Undefined if the test is a search. */
+  readonly scenario?: Scenario;
+  /** Records the run. The line at which its report opens depends on the layer at fault. */
+  explain(layer?: Layer): Promise<Counterexample>;
+}
+
 /** The first run of a test. */
 export interface Trial extends EarlyEnd {
   readonly work: number;
@@ -41,7 +52,7 @@ export interface Trial extends EarlyEnd {
   /** Why the run did not reach the state that its test is about. */
   readonly miss?: string | undefined;
   /** Call it only for a run with harm. For a service, `layer` is the one at fault. */
-  shrink(harm: Harm, isKnown: (found: HarmOfTopic) => boolean, layer?: Layer): Promise<Counterexample>;
+  shrink(harm: Harm, isKnown: (found: HarmOfTopic) => boolean, layer?: Layer): Promise<Shrunk>;
 }
 
 /** No further run of one test's shrinking begins after this much work. */

@@ -1,11 +1,7 @@
-/** Finds out which optional features a node has, and when a key-value service takes its snapshots. */
-import type { ClockedRun } from '../clocked/run-clocked.ts';
+/** Finds out which optional features a node has. */
 import type { ClockedSimulator } from '../simulator/simulator.ts';
 import { scenarioFrom } from '../../scenario/parse-scenario.ts';
-import type { Scenario } from '../../scenario/scenario.ts';
-
-/** A longer log than the course's tests allow. */
-const probeEntries = 200;
+import { entriesUntilSnapshot } from './service-snapshots.ts';
 
 export const takesNoSnapshots = {
   reason: 'the service took no snapshot, although its log grew far beyond maxraftstate',
@@ -17,46 +13,4 @@ export async function featuresOf(simulator: ClockedSimulator): Promise<readonly 
   if (simulator.onLabRaft === undefined)
     return (await simulator.runClocked(scenarioFrom({ clocks: 'separate' }, ['wait leader']))).features;
   return (await entriesUntilSnapshot(simulator, 5)) === Infinity ? [] : ['snapshot'];
-}
-
-/**
- * A service may count its entries, or check its size only now and then, so that a scenario is too short for a snapshot.
- * Such a scenario runs again on a log that is almost long enough.
- */
-export async function runWithSnapshot(simulator: ClockedSimulator, scenario: Scenario): Promise<ClockedRun> {
-  const run = await simulator.runClocked(scenario);
-  const { actions, compactEvery } = scenario;
-  const firstCall = actions.findIndex(({ kind }) => kind === 'call');
-  if (compactEvery === undefined || firstCall < 0 || run.hasCompacted || hasEndedEarly(run)) return run;
-  const needed = (await entriesUntilSnapshot(simulator, compactEvery)) ?? Infinity;
-  if (needed <= 2 * compactEvery || needed === Infinity) return run;
-  // A stall concerns the line after it.
-  const at = actions.slice(0, firstCall).findLastIndex(({ kind }) => kind !== 'stall') + 1;
-  const lines = actions.map(({ text }) => text).toSpliced(at, 0, `try fill ${needed - compactEvery} entries`);
-  const again = await simulator.runClocked(scenarioFrom(scenario, lines));
-  return { ...again, work: run.work + again.work };
-}
-
-const hasEndedEarly = ({ harm, limit, unsupported }: ClockedRun): boolean =>
-  (harm ?? limit ?? unsupported) !== undefined;
-
-const probes = new WeakMap<ClockedSimulator, Map<number, Promise<number | undefined>>>();
-
-/** Resolves with `Infinity` if a service takes no snapshot, and with undefined if it fails before one. */
-function entriesUntilSnapshot(
-  simulator: ClockedSimulator,
-  compactEvery: number,
-): Promise<number | undefined> {
-  const known = probes.get(simulator) ?? new Map<number, Promise<number | undefined>>();
-  const entries = known.get(compactEvery) ?? probe(simulator, compactEvery);
-  probes.set(simulator, known.set(compactEvery, entries));
-  return entries;
-}
-
-async function probe(simulator: ClockedSimulator, compactEvery: number): Promise<number | undefined> {
-  const run = await simulator.runClocked(
-    scenarioFrom({ clocks: 'separate', clerks: 1, compactEvery }, [`fill ${probeEntries} entries`]),
-  );
-  if (run.hasCompacted) return run.calls.length;
-  return hasEndedEarly(run) || run.performed[0]?.hasSucceeded !== true ? undefined : Infinity;
 }

@@ -118,7 +118,7 @@ async function resultOf(
   const shrunk = { ...(await trial.shrink(harm, isKnown, layer)), ...blame };
   const counterexample =
     scenario === undefined
-      ? shrunk
+      ? await shrunk.explain()
       : await withBlame(simulator, shrunk, { topic: test.topic, scenario }, found);
   found.push(counterexample);
   return resultOfHarm(test.name, counterexample);
@@ -126,7 +126,8 @@ async function resultOf(
 
 /**
  * A service's run that passes without snapshots may show another bug than the runs that needed none. It is then
- * reported, although it costs no further points.
+ * reported, although it costs no further points. Shrinking would find that out too, but with three runs instead of
+ * this one, for every test that only repeats a known bug.
  * @param alike the service's known harm of the same kind
  */
 async function mayBeSecondBug(

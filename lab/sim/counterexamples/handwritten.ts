@@ -205,8 +205,6 @@ export const openings: readonly HandwrittenScenario[] = [
 ];
 
 export const situations: readonly HandwrittenScenario[] = scenariosIn(rulesOfSituations);
-/** These situations last a minute, so their neighbours would cost more than they show. */
-export const slowSituations: readonly string[] = ['kv/late-retry', 'kv/longer-outage'];
 /** What has neighbours. */
 export const allScenarios: readonly HandwrittenScenario[] = [...situations, ...openings];
 

@@ -47,7 +47,7 @@ export async function layerOf(
   let whyUnknown: string | undefined;
   for (const rerun of reruns) {
     const run = await control.runClocked(rerun);
-    if (isAlike(run.harm) && missingMemberIn(run) === undefined) return { layer: 'service' };
+    if (isAlike(run.harm) && describeMissingMember(run.harm?.seen) === undefined) return { layer: 'service' };
     whyUnknown ??= describeEnd(run, 'the scenario ends in another way');
   }
   return whyUnknown === undefined ? { layer: 'probably-raft' } : { layer: 'unknown', whyUnknown };
@@ -59,12 +59,13 @@ export function describeMissingMember(failure: string | undefined): string | und
   return member && `the service uses ${member}, for which the lab's Raft has no equivalent`;
 }
 
-const missingMemberIn = ({ harm }: EarlyEnd): string | undefined => describeMissingMember(harm?.seen);
-
 /** Returns undefined if a run on the lab's Raft has passed. */
 function describeEnd(run: EarlyEnd, summary: string): string | undefined {
   const end = run.harm?.seen ?? run.limit?.message ?? run.unsupported?.reason;
-  return missingMemberIn(run) ?? (end && `on the lab's Raft, ${summary} (${end.replace(/\.$/, '')})`);
+  return (
+    describeMissingMember(run.harm?.seen) ??
+    (end && `on the lab's Raft, ${summary} (${end.replace(/\.$/, '')})`)
+  );
 }
 
 /** Each has an event that a student's Raft may report to its service in a way of its own. */
@@ -105,7 +106,7 @@ async function fitOf(
     for (const scenario of withSeeds(parseScenario(builtInText(name), { file: name }), 2)) {
       const run = await control.runClocked(scenario);
       reason = describeEnd(run, `the service fails ${name} in a way that it does not on its own`);
-      if (reason === undefined || missingMemberIn(run) !== undefined) break;
+      if (reason === undefined || describeMissingMember(run.harm?.seen) !== undefined) break;
       if ((await own.runClocked(scenario)).harm?.kind !== run.harm?.kind) continue;
       [fit, reason] = ['fails-alike', undefined];
       break;

@@ -4,7 +4,7 @@ import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import { scenarioFrom } from '../../scenario/parse-scenario.ts';
 import type { Action } from '../../scenario/actions/action.ts';
-import type { Scenario } from '../../scenario/scenario.ts';
+import { type Scenario, linesOf } from '../../scenario/scenario.ts';
 import { isAfter, topicOf, upToTopic, raftTopics, serviceTopics } from '../../scenario/topics.ts';
 import { listShrinker } from '../../search/shrinker.ts';
 import { describeRun, describedActions } from '../clocked/describe-run.ts';
@@ -16,8 +16,8 @@ import { locationOf } from '../../explain/marks/action.ts';
 import { crashActions, deadlockActions } from '../../explain/marks/locate-failure.ts';
 import type { ClockedSimulator } from '../simulator/simulator.ts';
 import { nextTurn } from '../world/virtual-time.ts';
-import { shrinkWorkMax, type Counterexample, type Trial } from './counterexample.ts';
-import { runWithSnapshot } from './features.ts';
+import { shrinkWorkMax, type Counterexample, type HarmOfTopic, type Trial } from './counterexample.ts';
+import { runWithSnapshot } from './service-snapshots.ts';
 import { similarScenarios, withSeeds } from './similar-scenarios.ts';
 import { layerOf, type Layer } from './layer.ts';
 import { markHarm } from './mark-harm.ts';
@@ -44,13 +44,19 @@ export async function scenarioTrial(
         return signal.aborted ? undefined : simulator.runClocked(smaller, { timeoutFactor });
       };
       let smallest: HarmfulRun = { ...run, harm };
-      const isRepeat = (): boolean => isKnown({ harm: smallest.harm, needs: topicOf(upToHarm(smallest)) });
+      const found = (): HarmOfTopic => ({ harm: smallest.harm, needs: topicOf(upToHarm(smallest)) });
       // A bug of the Raft that needs no snapshot must not move one of the service to the earlier part.
       const hasSameCause: Cause = async (other) =>
         layer !== 'service' || (await layerOf(simulator, other.scenario, other.harm)).layer === layer;
-      if (!isRepeat()) smallest = await removeTopics(smallest, rerun, hasSameCause);
-      if (!isRepeat()) smallest = await removeLines(smallest, rerun, hasSameCause);
-      return counterexampleOf(simulator, smallest, layer, isRepeat());
+      if (!isKnown(found())) smallest = await removeTopics(smallest, rerun, hasSameCause);
+      if (!isKnown(found())) smallest = await removeLines(smallest, rerun, hasSameCause);
+      const isRepeat = isKnown(found());
+      return {
+        ...found(),
+        isRepeat,
+        scenario: upToHarm(smallest),
+        explain: (atFault) => counterexampleOf(simulator, smallest, atFault, isRepeat),
+      };
     },
   };
 }
@@ -87,8 +93,6 @@ function upToHarm({ scenario, performed }: ClockedRun): Scenario {
     actions.map((action) => (canFail(action) && !action.isOptional ? `try ${action.text}` : action.text)),
   );
 }
-
-const linesOf = ({ actions }: Scenario): string[] => actions.map(({ text }) => text);
 
 /** Returns undefined if the recording changes the outcome, as when it makes a guest too slow. */
 async function recordedReplay(simulator: ClockedSimulator, run: HarmfulRun): Promise<HarmfulRun | undefined> {

@@ -63,7 +63,8 @@ export async function searchTrial(
         runsMax: Math.min(shrinkRunsMax, shrinkWorkMax / first.work),
       });
       const found = { harm: endingOf(run).harm ?? harm, needs: topicOf(run) };
-      return { ...found, run, isRepeat: isKnown(found) };
+      const shrunk = { ...found, isRepeat: isKnown(found) };
+      return { ...shrunk, explain: () => Promise.resolve({ ...shrunk, run }) };
     },
   };
 }

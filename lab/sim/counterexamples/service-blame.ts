@@ -3,9 +3,8 @@ import { type Topic, hasSnapshots, upToTopic } from '../../scenario/topics.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { isSameHarm } from '../clocked/harm.ts';
 import type { ClockedSimulator } from '../simulator/simulator.ts';
-import type { Counterexample, HarmOfTopic } from './counterexample.ts';
-import { type Attribution, type Layer, isOfRaft, layerOf } from './layer.ts';
-import { counterexampleOf } from './scenario-trial.ts';
+import type { Counterexample, HarmOfTopic, Shrunk } from './counterexample.ts';
+import { type Attribution, isOfRaft, layerOf } from './layer.ts';
 import { similarScenarios } from './similar-scenarios.ts';
 
 const onlyNearby = "on the lab's Raft, the scenario passes, but a variant of it has the same kind of harm";
@@ -16,12 +15,11 @@ const onlyNearby = "on the lab's Raft, the scenario passes, but a variant of it 
  */
 export async function withBlame(
   simulator: ClockedSimulator,
-  shrunk: Counterexample,
+  shrunk: Shrunk,
   test: { readonly topic: Topic; readonly scenario: Scenario },
   found: readonly HarmOfTopic[],
 ): Promise<Counterexample> {
-  if (!('scenario' in shrunk)) return shrunk;
-  const { harm, scenario } = shrunk;
+  const { harm, scenario = test.scenario } = shrunk;
   let { needs } = shrunk;
   let { layer, whyUnknown }: Attribution = shrunk;
   if (!shrunk.isRepeat && (layer === 'probably-raft' || layer === 'unknown')) {
@@ -45,23 +43,11 @@ export async function withBlame(
     (each) => each.needs === 'kv' && (each.layer === 'service' || each.layer === layer),
   );
   return {
-    ...(layer === shrunk.layer ? shrunk : await markedFor(simulator, shrunk, scenario, layer)),
+    ...(await shrunk.explain(layer)),
     ...{ needs, layer, whyUnknown },
     isRepeat: shrunk.isRepeat || same.some((each) => each.needs === needs && each.layer === layer),
     ...(hasSnapshots(test.topic) &&
       !isOfRaft(layer) &&
       (needs === 'kv' || isCharged) && { isOfEarlierPart: true }),
   };
-}
-
-/** The line at which the report opens depends on the layer. */
-async function markedFor(
-  simulator: ClockedSimulator,
-  shrunk: Counterexample,
-  scenario: Scenario,
-  layer: Layer | undefined,
-): Promise<Counterexample> {
-  if (!('recording' in shrunk)) return shrunk;
-  const run = await simulator.runClocked(scenario);
-  return run.harm === undefined ? shrunk : counterexampleOf(simulator, { ...run, harm: run.harm }, layer);
 }

@@ -1,12 +1,10 @@
 /** The scenarios in which a known harm is looked for again, on another Raft or without snapshots. */
 import { scenarioFrom } from '../../scenario/parse-scenario.ts';
-import type { Scenario } from '../../scenario/scenario.ts';
+import { type Scenario, linesOf } from '../../scenario/scenario.ts';
 
 /** Each change shifts the timing, so one run without harm says little. */
 const seeds = 3;
 const neighboursMax = 9;
-
-const linesOf = ({ actions }: Scenario): string[] => actions.map(({ text }) => text);
 
 /** Returns the scenario with its own seed, and with the following ones. */
 export function withSeeds(scenario: Scenario, count = seeds): Scenario[] {
