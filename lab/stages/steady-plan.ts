@@ -5,7 +5,7 @@ import type { Plan } from '../formats/plan/plan.ts';
 import { quietPhaseName, type PlannedScenario } from '../formats/plan/scenario/planned-scenario.ts';
 
 /** A third of the default run, because the episodes have tried the other faults. */
-const durationMs = 20_000;
+export const steadyLoadMs = 20_000;
 /** The load runs this long before the first fault. */
 const calmMs = 4_000;
 
@@ -35,7 +35,7 @@ export function steadyPlan(plan: Plan): Plan {
   const all = [withoutFaults(calmMs), ...ofCore(beyondEpisodes), shortOutage(), ...moving];
   return {
     ...rest,
-    durationMs,
+    durationMs: steadyLoadMs,
     scenarios: all.map((scenario) => ({ ...scenario, isCore: true })),
     coverage: coverage.filter(({ name }) => name === 'operations-ok'),
   };

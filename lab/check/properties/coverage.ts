@@ -45,6 +45,7 @@ import {
   skipOfRequirement,
   skippedDiskRequirements,
 } from './coverage-requirements.ts';
+import { sum } from '../../support/sum.ts';
 
 export interface CoverageCount {
   readonly name: string;
@@ -288,8 +289,4 @@ function snapshotInstalls({
     const installLines = traces.get(node)?.filter(({ line }) => line.raft === 'install').length ?? 0;
     return { node, count: Math.max(installLines, logged.get(node) ?? 0, sum([...lives.values()])) };
   });
-}
-
-function sum(counts: readonly number[]): number {
-  return counts.reduce((total, count) => total + count, 0);
 }

@@ -13,6 +13,8 @@ export interface SetupRecord {
   crash: NodeExit | undefined;
   /** How long the latest cluster took, from the start of its first node until it had formed. */
   formationMs: number | undefined;
+  /** Whether two clusters have run at once. */
+  isParallel: boolean;
 }
 
 const records = new WeakMap<KnownNode['spec'], SetupRecord>();
@@ -23,6 +25,7 @@ export function setupRecordOf({ spec }: KnownNode): SetupRecord {
     hasCheckedChanges: false,
     crash: undefined,
     formationMs: undefined,
+    isParallel: false,
   };
   records.set(spec, record);
   return record;

@@ -10,7 +10,7 @@ import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { thisMachine } from '../../os/limits/machine.ts';
 import { judgeStored } from '../../results/run-store/stored-run.ts';
 import type { RunOutcome } from '../../run/run.ts';
-import { formationMsOf } from '../adapter-check/setup-record.ts';
+import { formationMsOf, setupRecordOf } from '../adapter-check/setup-record.ts';
 import { openRun, type ClusterEvidence, type OpenRun, type RunOptions } from '../cluster-stage.ts';
 import type { StageResult } from '../result.ts';
 import type { StageContext } from '../stage.ts';
@@ -81,7 +81,7 @@ export class ClusterPool implements Disposable {
 
   constructor(node: BuiltNode, context: StageContext, settings: PoolSettings = {}) {
     this.#settings = settings;
-    this.#coexistence = new Coexistence(node.spec, formationMsOf(node) !== undefined);
+    this.#coexistence = new Coexistence(setupRecordOf(node), formationMsOf(node) !== undefined);
     this.#node = node;
     this.#context = context;
     mkdirSync(context.out, { recursive: true });

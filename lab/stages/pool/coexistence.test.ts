@@ -11,7 +11,7 @@ function form(tenant: Tenant) {
 }
 
 test('the first cluster starts alone, and injects faults once a second one has formed beside it', async () => {
-  const pool = new Coexistence({}, false);
+  const pool = new Coexistence({ isParallel: false }, false);
   const first = pool.enter();
   expect([first.isFirst, pool.admits]).toEqual([true, false]);
   const state = form(first);
@@ -25,7 +25,7 @@ test('the first cluster starts alone, and injects faults once a second one has f
 });
 
 test('after two clusters have failed to form beside the first, one runs at a time', async () => {
-  const pool = new Coexistence({}, false);
+  const pool = new Coexistence({ isParallel: false }, false);
   const state = form(pool.enter());
   pool.enter()[Symbol.dispose]();
   expect([pool.isSerial, pool.admits]).toEqual([false, true]);
@@ -35,14 +35,14 @@ test('after two clusters have failed to form beside the first, one runs at a tim
 });
 
 test('a cluster that gets no companion goes on, and none starts during its faults', async () => {
-  const pool = new Coexistence({}, false);
+  const pool = new Coexistence({ isParallel: false }, false);
   const state = form(pool.enter());
   await jest.advanceTimersByTimeAsync(2_000);
   expect([state.isSafe, pool.admits, pool.isSerial]).toEqual([true, false, false]);
 });
 
 test('if clusters that started together do not form, the next one starts alone', () => {
-  const pool = new Coexistence({}, true);
+  const pool = new Coexistence({ isParallel: false }, true);
   const together = [pool.enter(), pool.enter()];
   expect([pool.admits, ...together.map(({ isFirst }) => isFirst)]).toEqual([true, false, false]);
   for (const tenant of together) tenant[Symbol.dispose]();

@@ -2,6 +2,9 @@
  * Finds out whether two clusters of a node can run side by side, which a fixed port or path prevents. Until that is
  * known, a cluster injects faults only while it is alone: another one could take the port of a node that it has killed.
  */
+import type { SetupRecord } from '../adapter-check/setup-record.ts';
+
+type Known = Pick<SetupRecord, 'isParallel'>;
 
 /** One cluster of the pool, until it is disposed of. */
 export interface Tenant extends Disposable {
@@ -17,29 +20,26 @@ const conflictsMax = 2;
 const companionWithinMs = 1_500;
 const pollIntervalMs = 50;
 
-/** The nodes of which two clusters have run at once. */
-const parallelNodes = new WeakSet<object>();
-
 export class Coexistence {
   /** Whether a cluster of the pool has formed. */
   hasFormed = false;
-  readonly #node: object;
+  readonly #known: Known;
   readonly #stages = new Map<Tenant, 'starting' | 'waiting' | 'playing'>();
   #startsTogether: boolean;
   /** How many clusters have failed to form beside one that was waiting. */
   #conflicts = 0;
 
   /**
-   * @param node identifies the node in all pools of this process
+   * @param known shared by all pools of the node in this process
    * @param startsTogether whether the first clusters may start at once, because an earlier one has formed
    */
-  constructor(node: object, startsTogether: boolean) {
-    this.#node = node;
+  constructor(known: Known, startsTogether: boolean) {
+    this.#known = known;
     this.#startsTogether = startsTogether || this.isParallel;
   }
 
   get isParallel(): boolean {
-    return parallelNodes.has(this.#node);
+    return this.#known.isParallel;
   }
 
   get isSerial(): boolean {
@@ -71,7 +71,7 @@ export class Coexistence {
   async #untilSafe(tenant: Tenant, cancelled: AbortSignal): Promise<void> {
     this.hasFormed = true;
     this.#stages.set(tenant, 'waiting');
-    if (this.#waiting > 1) parallelNodes.add(this.#node);
+    if (this.#waiting > 1) this.#known.isParallel = true;
     for (let aloneMs = 0; !this.isParallel && !cancelled.aborted;) {
       if (this.#stages.size === 1 && (this.isSerial || aloneMs >= companionWithinMs)) break;
       await new Promise((resolve) => setTimeout(resolve, pollIntervalMs));

@@ -1,6 +1,7 @@
 /** Learns what one node costs, from readings of all nodes of a pool. */
 import type { Resource } from '../../os/limits/machine.ts';
 import type { ProcessUse } from '../../os/limits/process-use.ts';
+import { sum } from '../../support/sum.ts';
 
 export type Amounts = Readonly<Record<Resource, number>>;
 
@@ -22,8 +23,6 @@ const startMs = 10_000;
 const smoothingMs = 3_000;
 /** What a process of the lab has open without any cluster. */
 const idleFiles = 24;
-
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
 export class NodeCost {
   /** The most that one node has used, with its share of the helpers and of the lab's open files. */

@@ -33,7 +33,7 @@ interface Parts {
   /** The plans for a node that has every feature. */
   readonly assumed: ClusterPlans;
   /** Ends the set-up with what the first cluster has shown, and returns the plans for the node. */
-  readonly onSetUp: (facts: Facts) => Promise<ClusterPlans>;
+  readonly onSetUp: (facts: Facts, formationMs: number) => Promise<ClusterPlans>;
   /** Whether an earlier stage has checked the adapter and formed a cluster. */
   readonly isChecked: boolean;
 }
@@ -163,9 +163,8 @@ export class ClusterRunner {
   }
 
   async #setUp(facts: Facts, formationMs: number): Promise<Agenda> {
-    const { pace, goal, onSetUp } = this.#parts;
-    pace.aloneMs ??= formationMs;
-    this.plans = await onSetUp(facts);
+    const { goal, onSetUp } = this.#parts;
+    this.plans = await onSetUp(facts, formationMs);
     return (this.agenda = new Agenda(this.plans, goal));
   }
 

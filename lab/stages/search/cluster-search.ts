@@ -57,11 +57,11 @@ export async function clusterSearcher(
     assumed,
     isChecked,
     goal,
-    onSetUp(facts) {
+    onSetUp(facts, formationMs) {
       const spareMs = (outer.endMs ?? 0) - performance.now() - reserve.ms - reserve.timeouts * timeoutMs;
       time.start(searchMs('real', outer, search, spareMs));
       // The first cluster's own time may include the check of the adapter.
-      pace.aloneMs = aloneMs ?? formationMsOf(node) ?? pace.aloneMs;
+      pace.aloneMs ??= formationMsOf(node) ?? formationMs;
       return clusterPlans(node.spec, facts, shape);
     },
   });

@@ -7,6 +7,7 @@ import type { NodeSpec } from '../../cluster/node-spec.ts';
 import { defaultTimes } from '../../formats/plan/generate/generate-plan.ts';
 import { thisMachine } from '../../os/limits/machine.ts';
 import type { ClusterPool } from '../pool/cluster-pool.ts';
+import { steadyLoadMs } from '../steady-plan.ts';
 import { episodesMin, type Agenda } from './agenda.ts';
 import { Pace } from './pace.ts';
 import type { SearchTime } from './search-time.ts';
@@ -27,7 +28,7 @@ type Work = Pick<Agenda, 'owed'> | undefined;
 /** A random episode takes about as long as this many scenarios. The search ends with one. */
 const scenariosPerEpisode = 4;
 /** The stage `cluster` takes its load's time, and that of this many episodes. */
-const laterRun = { ms: 20_000, episodes: 5 };
+const laterRun = { ms: steadyLoadMs, episodes: 5 };
 /** The first estimate comes this long after the start of the command, even if the pool is still growing. */
 const estimateByMs = 100_000;
 /** A pool has about its final size after this long. */

@@ -7,6 +7,7 @@ import { pointsOf } from '../rubric/rubric.ts';
 import { itemsOf, type Grade } from '../score/grade.ts';
 import type { WorkerStatus } from '../work/worker-pool.ts';
 import { isPending } from './points.ts';
+import { sum } from '../../../support/sum.ts';
 
 /**
  * Renders the progress section, or nothing once every submission is graded. The page keeps reloading itself
@@ -78,8 +79,4 @@ export function formatEstimate(ms: number): string {
   if (minutes < 10) return `about ${Math.round(minutes)} minutes`;
   if (minutes < 90) return `about ${Math.round(minutes / 5) * 5} minutes`;
   return `about ${Math.round(minutes / 30) / 2} hours`;
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((all, value) => all + value, 0);
 }
