@@ -55,6 +55,12 @@ export async function laterLabAt(folder: string): Promise<LaterLab | undefined> 
   return undefined;
 }
 
+/** Whether `path` is in one of the labs that build on the course's Raft in the folder `raft`. Reads no file. */
+export function isInLabOn(raft: string, path: string): boolean {
+  const inSource = relative(dirname(raft), path);
+  return raftFolders.includes(basename(raft)) && labFolders.some((lab) => inSource.startsWith(`${lab}/`));
+}
+
 /** The key-value lab counts even without the course's tests. */
 export async function isLaterLab(folder: string): Promise<boolean> {
   return ((await laterLabAt(folder)) ?? (await serviceAt(folder))) !== undefined;

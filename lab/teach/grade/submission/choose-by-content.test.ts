@@ -142,3 +142,16 @@ test.each([
   const [first] = (await folder.read(Object.fromEntries(files))).submissions;
   expect([first?.selectedFile, first?.doubt !== undefined]).toEqual([`a/${chosen}/raft.go`, isMarked]);
 });
+
+test.each([
+  ['src/raft/raft.go', 'src/shardkv/raft.go', false],
+  ['src/raft1/raft.go', 'src/shardkv1/shardgrp/raft.go', false],
+  ['raft/raft.go', 'kvraft/raft/raft.go', false],
+  ['src/raft1/raft.go', 'src/raft/raft.go', true],
+  ['src/raft/raft.go', 'second/src/shardkv/raft.go', true],
+  ['src/mine/raft.go', 'src/shardkv/raft.go', true],
+])('%s is graded beside %s, and the grade is marked: %s', async (chosen, other, isMarked) => {
+  const files = { [chosen]: `${raftGo()}var a int\n`, [other]: `${raftGo()}var b int\n` };
+  const [found] = (await folder.read(files, { single: true })).submissions;
+  expect([found?.selectedFile, found?.doubt !== undefined]).toEqual([`class/${chosen}`, isMarked]);
+});

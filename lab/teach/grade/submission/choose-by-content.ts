@@ -1,5 +1,6 @@
 /** Chooses among the candidates in one folder. Content decides; names only give the order in which work is tried. */
 import { basename, dirname, relative } from 'node:path';
+import { isInLabOn } from '../../raftgo/later-labs.ts';
 import { byRank, type Candidate } from '../../sources/candidates.ts';
 import { downloadNumber, isCalledOld } from '../../../hosts/project/file-names.ts';
 import type { SubmissionFiles } from './selection.ts';
@@ -82,8 +83,9 @@ function withOrder(candidate: Candidate, versionOf: VersionOf): Ordered {
 function isSetAside(other: Ordered, chosen: Ordered): boolean {
   if (other.age > chosen.age) return true;
   const { path } = other.entry;
-  // The Makefile of MIT's course leaves such an archive after each lab.
-  if (chosen.kind === 'mit') return /^lab\w+-handin\./.test(basename(path));
+  // The Makefile of MIT's course leaves such an archive after each lab. Its tests of Raft never use a later lab's copy.
+  if (chosen.kind === 'mit')
+    return /^lab\w+-handin\./.test(basename(path)) || isInLabOn(dirname(chosen.entry.path), path);
   // A manifest says which of the code in its folder runs, unless a further download was saved there.
   const isInside = !relative(dirname(chosen.entry.path), path).startsWith('../');
   const isDownload = other.kind === 'archive' || downloadNumber(path) > downloadNumber(chosen.entry.path);
