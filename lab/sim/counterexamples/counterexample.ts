@@ -37,7 +37,7 @@ export type Counterexample = Blame &
     | { readonly run: SimulatedRun }
   );
 
-export interface Shrunk extends Blame {
+export interface ShrunkTrial extends Blame {
   /** Undefined if the test is a search. */
   readonly scenario?: Scenario;
   /** Records the run. The line at which its report opens depends on the layer at fault. */
@@ -52,7 +52,7 @@ export interface Trial extends EarlyEnd {
   /** Why the run did not reach the state that its test is about. */
   readonly miss?: string | undefined;
   /** Call it only for a run with harm. For a service, `layer` is the one at fault. */
-  shrink(harm: Harm, isKnown: (found: HarmOfTopic) => boolean, layer?: Layer): Promise<Shrunk>;
+  shrink(harm: Harm, isKnown: (found: HarmOfTopic) => boolean, layer?: Layer): Promise<ShrunkTrial>;
 }
 
 /** No further run of one test's shrinking begins after this much work. */

@@ -4,7 +4,7 @@ import type { Scenario } from '../../scenario/scenario.ts';
 import type { Harm } from '../clocked/harm.ts';
 import type { ClockedRun } from '../clocked/run-clocked.ts';
 import type { ClockedSimulator } from '../simulator/simulator.ts';
-import type { Shrunk } from './counterexample.ts';
+import type { ShrunkTrial } from './counterexample.ts';
 import { type Layer, layerOf } from './layer.ts';
 import { withBlame } from './service-blame.ts';
 
@@ -54,7 +54,7 @@ test.each<[string, Layer, (each: Scenario) => boolean, Record<string, unknown>]>
 ])("a shrunk scenario that fails %s on the lab's Raft", async (_, layer, fails, expected) => {
   const shrunk = { harm: wrong, needs: 'kv-snapshots', isRepeat: false, layer, scenario } as const;
   const markedFor: (Layer | undefined)[] = [];
-  const explain: Shrunk['explain'] = (atFault) => {
+  const explain: ShrunkTrial['explain'] = (atFault) => {
     markedFor.push(atFault);
     return Promise.resolve({ ...shrunk, events: [], location: undefined, logs: new Map() });
   };

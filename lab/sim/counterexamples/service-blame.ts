@@ -3,7 +3,7 @@ import { type Topic, hasSnapshots, upToTopic } from '../../scenario/topics.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { isSameHarm } from '../clocked/harm.ts';
 import type { ClockedSimulator } from '../simulator/simulator.ts';
-import type { Counterexample, HarmOfTopic, Shrunk } from './counterexample.ts';
+import type { Counterexample, HarmOfTopic, ShrunkTrial } from './counterexample.ts';
 import { type Attribution, isOfRaft, layerOf } from './layer.ts';
 import { similarScenarios } from './similar-scenarios.ts';
 
@@ -15,7 +15,7 @@ const onlyNearby = "on the lab's Raft, the scenario passes, but a variant of it 
  */
 export async function withBlame(
   simulator: ClockedSimulator,
-  shrunk: Shrunk,
+  shrunk: ShrunkTrial,
   test: { readonly topic: Topic; readonly scenario: Scenario },
   found: readonly HarmOfTopic[],
 ): Promise<Counterexample> {
