@@ -19,7 +19,7 @@ function escape(text: string): string {
   );
 }
 
-function encodeValue(value: string): string {
+export function encodeValue(value: string): string {
   return `vq${escape(value)}qv`;
 }
 

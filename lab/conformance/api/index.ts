@@ -6,6 +6,7 @@ import type { OpenSuite, Picked, SuiteCall, SuiteTests } from '../../stages/suit
 import { applicableChecks, selectedApiStage } from './api-stage.ts';
 import { catalogue, checksNamed } from './catalogue.ts';
 import type { ApiCheck } from './check.ts';
+import { withEncodingNote } from './encoding-note.ts';
 import type { ApiSimulator } from './examination.ts';
 
 export const apiCheckNames: readonly string[] = catalogue.map(({ name }) => name);
@@ -30,19 +31,25 @@ function open({ testbed, request, names, started }: SuiteCall<ApiSimulator>): Op
   const later = names === undefined ? (request.stages ?? stageNames) : [];
   const onStart = (): void => started.resolve(undefined);
   return {
-    run(_, context) {
+    async run(_, context) {
       context.signal.addEventListener('abort', onStart, { once: true });
       const onClusterFormed = (ms: number): void => {
         if (later.includes('search') && request.searchMs === undefined && ms >= slowFormationMs)
           void firstEstimateMs(spec, ms, later.includes('cluster')).then(context.onEstimate);
       };
-      return selectedApiStage(testbed, { ...context, onClusterFormed }, checksFor(spec, names), {
-        isCoursework: isCoursework(spec),
-        checksChanges: later.includes('search') || later.includes('cluster'),
-        onFinding({ outcome }) {
-          if (outcome === 'passed') onStart();
+      const result = await selectedApiStage(
+        testbed,
+        { ...context, onClusterFormed },
+        checksFor(spec, names),
+        {
+          isCoursework: isCoursework(spec),
+          checksChanges: later.includes('search') || later.includes('cluster'),
+          onFinding({ outcome }) {
+            if (outcome === 'passed') onStart();
+          },
         },
-      }).finally(onStart);
+      ).finally(onStart);
+      return { ...result, screen: result.screen && withEncodingNote(result.screen, spec) };
     },
   };
 }

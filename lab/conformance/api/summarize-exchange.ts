@@ -30,9 +30,9 @@ function operationOf({ request: { method, path } }: Exchange): string {
   return operations[`${method} ${resource}`] ?? 'an undefined request';
 }
 
-/** @param wanted completes "the lab expected …" */
+/** @param wanted completes "the check expected …" */
 export function summarizeExchange(exchange: Exchange, wanted: string): string {
-  return `${whatHappened(exchange)}, but the lab expected ${wanted}`;
+  return `${whatHappened(exchange)}, but the check expected ${wanted}`;
 }
 
 function whatHappened(exchange: Exchange): string {

@@ -40,7 +40,7 @@ export function scenarioLines(outcomes: readonly ScenarioOutcome[], columns = 10
   if (outcomes.length === 0) return [];
   const episodes = outcomes.filter(isEpisode).length;
   return [
-    `Scenarios: ${countScenarios(outcomes)}${episodes === 0 ? '' : ` (random episodes: ${episodes})`}`,
+    `Scenarios: ${countScenarios(outcomes)}${episodes === 0 ? '' : ` (${episodes} random)`}`,
     ...scenarioGaps(outcomes).flatMap((gap) => wrapped('  – ', gap, columns, 4)),
   ];
 }

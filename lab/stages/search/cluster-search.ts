@@ -118,7 +118,7 @@ export async function clusterSearcher(
     runsMin: 1,
     lanes: runner.admits,
     order: 'completion',
-    unit: 'episode',
+    unit: 'random scenario',
     get requiresEach() {
       return runner.isUnusable;
     },
@@ -127,7 +127,7 @@ export async function clusterSearcher(
     },
     ...(context.stopsAtFailure === false && { kindOf: findingKey }),
     onFailure: ({ seed, failed }) =>
-      context.logLine?.(`Episode ${seed} failed: ${failed[0]?.evidence[0]?.summary}`),
+      context.logLine?.(`Seed ${seed} failed: ${failed[0]?.evidence[0]?.summary}`),
     onError: (error) => context.logLine?.(`The search ends early: ${messageOf(error)}`),
     run: runCluster,
     annotate: (result) => reporter.annotate(result),

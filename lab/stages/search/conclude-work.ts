@@ -34,7 +34,7 @@ export function concludeWork(
   const { inconclusive } = result.evidence;
   const checks = [...result.checks, ...skipsOf(agenda)];
   if (agenda.isComplete) {
-    const done = `${countOf(scenarioCounts(agenda).ran, 'scenario')} and ${countOf(agenda.episodes, 'episode')} passed`;
+    const done = `${scenarioCounts(agenda).ran} handwritten and ${countOf(agenda.episodes, 'random scenario')} passed`;
     const doubts = inconclusive.length === 0 ? '' : `, ${inconclusive.length} inconclusive`;
     return { ...result, checks, summary: `${done}${doubts}, ${pool}` };
   }
@@ -68,7 +68,7 @@ function shortfallOf(agenda: Agenda): string {
     return `${someOf([...agenda.abandoned.keys()])} got no verdict, because ${abandoned[1].replace(/\.$/, '')}`;
   if (ran < planned) return `${ran} of ${countOf(planned, 'scenario')} ran to a verdict`;
   if (agenda.lacking.length > 0) return `its runs lack ${someOf(agenda.lacking.map(describeRequirement))}`;
-  return `only ${countOf(agenda.episodes, 'random episode')} ran to a verdict`;
+  return `only ${countOf(agenda.episodes, 'random scenario')} ran to a verdict`;
 }
 
 function skipsOf({ outcomes, skipped }: Agenda): CheckResult[] {

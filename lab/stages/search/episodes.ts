@@ -73,7 +73,7 @@ export class Episodes {
     const finders = { stall: () => adviceOf(facts)[0]?.summary, halves: () => adviceOnHalves(facts) };
     for (const kind of ['stall', 'halves'] as const) {
       const text = kind in this.advice ? undefined : finders[kind]();
-      if (text !== undefined) this.advice[kind] = `Advice from episode ${facts.plan.seed}: ${text}`;
+      if (text !== undefined) this.advice[kind] = `Advice from seed ${facts.plan.seed}: ${text}`;
     }
   }
 

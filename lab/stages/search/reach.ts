@@ -31,7 +31,7 @@ export class Reach {
       .map(([kind, count]) => `${kind} ${count}`);
     return {
       counts: this.#survived,
-      text: `The episodes ran ${countOf(operations, 'operation')} on clusters of size ${sizes}, and survived ${describeSurvived(this.#survived)}. Faults by kind: ${faults.join(', ') || 'none'}.`,
+      text: `The search ran ${countOf(operations, 'operation')} on clusters of size ${sizes}, and survived ${describeSurvived(this.#survived)}. Faults by kind: ${faults.join(', ') || 'none'}.`,
     };
   }
 }

@@ -46,7 +46,7 @@ export class SearchReporter {
     const done =
       scenarios < agenda.core.length
         ? `scenario ${scenarios} of ${agenda.core.length}`
-        : `${agenda.core.length === 0 ? '' : `${countOf(scenarios, 'scenario')}, `}episode ${others}`;
+        : `random scenario ${others}`;
     const rest = Object.entries(episodes.counts).map(([word, count]) =>
       count === 0 ? '' : `, ${count} ${word}`,
     );
