@@ -7,7 +7,14 @@ import { nodeRecord } from '../results/run-store/node-record.ts';
 import { LabError } from '../support/lab-error.ts';
 import { readText } from '../support/read-text.ts';
 import { runCopies } from './pool/run-copies.ts';
-import { countExpected, failedName, outcomeOf, skippedStage, type StageResult } from './result.ts';
+import {
+  countExpected,
+  failedName,
+  outcomeOf,
+  skippedChecks,
+  skippedStage,
+  type StageResult,
+} from './result.ts';
 import type { StageGroups } from './run-stages.ts';
 import {
   deleteSavedFailure,
@@ -128,6 +135,8 @@ function comparedWith(earlier: Rerun, result: StageResult): string {
   if (earlier.scenario !== undefined) return '';
   if (earlier.seed !== undefined)
     return result.seed === earlier.seed ? 'not fixed: ' : `seed ${earlier.seed} no longer fails; `;
+  if (skippedChecks(result).some(({ name }) => name === earlier.failed))
+    return `now skipped: ${earlier.failed}; `;
   if (outcomeOf(result) === 'passed') return `fixed: ${earlier.failed}; `;
   return failedName(result) === earlier.failed ? 'not fixed: ' : '';
 }

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { concludeCheck, type CheckResult } from '../check/check-result.ts';
+import { concludeCheck, skippedCheck, type CheckResult } from '../check/check-result.ts';
 import { outcomeLines, passLines } from '../results/report/outcome-screen.ts';
 import { renderFailure, screenLines } from '../results/report/render-failure.ts';
 import { LabError, usage } from '../support/lab-error.ts';
@@ -163,6 +163,20 @@ test('a run that failed is repeated first with its seed, until it passes', async
   expect(await call(inconclusive)).toEqual(['cluster', 7]);
   expect(await call(passed)).toEqual(['cluster', 7]);
   expect(await call(passed)).toEqual(['api', undefined]);
+});
+
+test.each([
+  ['passes', concludeCheck(failure.name, { runs: 1 }), true],
+  ['is skipped', skippedCheck(failure.name, 'feature', { reason: 'local reads', remedy: '' }), false],
+])('an earlier failure counts as fixed only if its check has run: it %s', async (_, check, isFixed) => {
+  const call = async (result: StageResult): Promise<VerifyOutcome> =>
+    runStages(await withReruns(commandNode('./mine'), out, [[returning(result, 'api')]]), {
+      out,
+      signal: interrupt.signal,
+    });
+  await call(stuck);
+  const { stages } = await call(having('', ...passed.checks, check));
+  expect(stages[0]?.summary.startsWith('fixed')).toBe(isFixed);
 });
 
 function finding(

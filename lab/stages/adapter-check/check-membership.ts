@@ -97,7 +97,8 @@ async function change(
       problem,
       calls,
       outputOf,
-      reason: `${call.operation}: ${call.result}`,
+      // A healthy store may refuse at first, as etcd does for five seconds.
+      reason: `waiting for the store to accept "${call.operation}"`,
       ...(isRejected && { limitMs: rejectedMs }),
     };
   });
