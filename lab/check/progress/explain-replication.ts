@@ -1,7 +1,8 @@
 /** Explains why a majority with a leader did not converge, from the leader's messages to each follower. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Call } from '../../formats/history/rpc.ts';
-import { describeResult } from '../describe-operation.ts';
+import type { Operation } from '../../formats/history/operations.ts';
+import { describeResult, nodeOf } from '../describe-operation.ts';
 import { counted, listed, seconds } from '../format.ts';
 import { rejectedAt, type RpcExchange } from '../invariants/messages/message-index.ts';
 import type { CheckView } from './check-view.ts';
@@ -28,9 +29,17 @@ export function explainStall(view: CheckView): Explanation {
   return {
     expected: check.goal === 'read' ? `serve a read of ${requests.at(-1)?.key}` : 'commit a write',
     actual: `none succeeded for ${waited}`,
-    details: counted(requests.map(describeResult)),
+    details: counted(requests.map(responseTo)),
     ...diagnosis,
   };
+}
+
+/** An adapter's error begins with its request, which differs each time, so that no two could be counted together. */
+function responseTo(operation: Operation): string {
+  return describeResult(operation).replace(
+    /^.*? (?=returned \d{3} |exited with code )/,
+    `${nodeOf(operation)} `,
+  );
 }
 
 function diagnose(view: CheckView): Diagnosis {

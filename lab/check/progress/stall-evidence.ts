@@ -18,7 +18,16 @@ export interface Explanation extends Diagnosis {
   readonly actual: string;
 }
 
-export function evidenceOf({ check, span, silent }: CheckView, explanation: Explanation): Evidence {
+/** Names the nodes that owed progress. A spare may be connected too, but is no part of the majority. */
+export function namedMajority({ check: { nodes, majority }, facts }: CheckView): string {
+  const { members = nodes, candidates = [] } = majority ?? {};
+  const counts = (node: NodeId): boolean =>
+    members.includes(node) || (facts.guarantees.runsAsNonMember && candidates.includes(node));
+  return listed(nodes.filter(counts));
+}
+
+export function evidenceOf(view: CheckView, explanation: Explanation): Evidence {
+  const { check, span, silent } = view;
   const { expected, actual, rule, node = '', details = [] } = explanation;
   const { start, end, statuses } = check;
   const states = [...new Set([...check.voters, ...check.lagging])].flatMap((voter) => {
@@ -33,7 +42,7 @@ export function evidenceOf({ check, span, silent }: CheckView, explanation: Expl
       ? 'a connected majority without faults or load'
       : `which could elect a leader despite a partial partition and had no load`;
   return {
-    summary: `Expected ${listed(check.nodes)}, ${who} from ${seconds(span.fromNs)} to ${seconds(span.toNs)}, to ${expected}, but ${actual}.`,
+    summary: `Expected ${namedMajority(view)}, ${who} from ${seconds(span.fromNs)} to ${seconds(span.toNs)}, to ${expected}, but ${actual}.`,
     events: [start, statuses.get(node), end].flatMap((event) => event?.index ?? []),
     // The diagnoses assume that all these nodes reach each other.
     details:

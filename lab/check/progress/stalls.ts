@@ -4,7 +4,7 @@ import type { Guarantees } from '../../formats/history/guarantees.ts';
 import type { Facts } from '../facts/facts.ts';
 import { inconclusive, overloaded, withSpinning, type Evidence, type PropertyFinding } from '../property.ts';
 import { viewOf, type CheckView } from './check-view.ts';
-import { evidenceOf, type Explanation } from './stall-evidence.ts';
+import { evidenceOf, namedMajority, type Explanation } from './stall-evidence.ts';
 import { explainNoLeader, explainUnstableLeader } from './explain-elections.ts';
 import { explainStall } from './explain-replication.ts';
 import { isUnmet, type ProgressCheck } from './progress-check.ts';
@@ -91,9 +91,9 @@ function explainChange({ facts, span }: CheckView): Explanation {
   };
 }
 
-function unfinished({ start, nodes, uncountedMs }: ProgressCheck, { span }: CheckView): PropertyFinding {
-  const lengthNs = span.toNs - span.fromNs;
-  const seen = `After ${seconds(lengthNs)} without faults or load, ${listed(nodes)} had neither recovered nor certainly stalled.`;
+function unfinished({ start, uncountedMs }: ProgressCheck, view: CheckView): PropertyFinding {
+  const lengthNs = view.span.toNs - view.span.fromNs;
+  const seen = `After ${seconds(lengthNs)} without faults or load, ${namedMajority(view)} had neither recovered nor certainly stalled.`;
   return wasOverloaded({ ms: lengthNs / nsPerMs, cpuWaitMs: uncountedMs, stalledMs: 0 })
     ? overloaded('liveness', `${seen} The machine was overloaded. Run again with less load on it.`, [
         start.index,

@@ -42,6 +42,13 @@ describe('a write that is acknowledged while links are cut', () => {
     );
   });
 
+  test('names the confirmed voters apart from those of a pending change', () => {
+    const three = five.slice(0, 3);
+    const run = base(three, five).change(200, 300, { from: three, to: five.slice(0, 4), outcome: 'info' });
+    cut(cutBetween(['n1'], all), run).write('v', { process: 0, from: 1_100, to: 1_110 });
+    expect(summaryOf(quorum(run.build()))).toMatch(/of n1, n2 and n3 \(.*pending.* n1, n2, n3 and n4\)/);
+  });
+
   test('includes a compare-and-set that swapped, but not a mismatch or a read, which a lease may serve', () => {
     const alone = () => cut(cutBetween(['n1'], all));
     const call = { process: 0, from: 1_100, to: 1_110 };

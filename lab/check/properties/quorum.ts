@@ -283,7 +283,7 @@ function evidenceOf(
   const timeText = operationTimes([operation]);
   return {
     summary:
-      `Expected a write to be acknowledged only after ${quorumText(facts)} of ${listed(voters)} has stored it, but ${nodeOf(operation)} acknowledged a write between ` +
+      `Expected a write to be acknowledged only after ${quorumText(facts)} of ${describeVoters(connectivity.possible)} has stored it, but ${nodeOf(operation)} acknowledged a write between ` +
       `${timeText(startNs)} and ${timeText(endNs)}, when replication could be confirmed only by ${listed([...nodes].toSorted())}.`,
     events: [invoke.index, completion?.index ?? invoke.index],
     details: [
@@ -292,6 +292,14 @@ function evidenceOf(
       describeOperation(operation, timeText),
     ],
   };
+}
+
+/** Names the confirmed voters, and separately those of each change that may have taken effect. */
+function describeVoters(possible: readonly Membership[]): string {
+  const [confirmed, ...pending] = new Set(possible.map(({ voters }) => listed(voters)));
+  return pending.length === 0
+    ? `${confirmed}`
+    : `${confirmed} (or, after a pending change, of ${pending.join(', or of ')})`;
 }
 
 const sideChannelHint =

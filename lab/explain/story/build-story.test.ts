@@ -40,11 +40,10 @@ test('a run that did not fail has no story', () => {
   expect(buildStory({ ...passed, verdict: 'pass' })).toBeUndefined();
 });
 
-test('a story has at most eight steps in chronological order, however much evidence there is', () => {
+test('a story has every operation of its evidence, in chronological order', () => {
   const events = passed.facts.operations.map(({ invoke }) => invoke.index);
   const steps = buildStory(failedWith('linearizable', { summary: 'All of them.', events }))?.steps ?? [];
-  expect(steps.length).toBeGreaterThan(4);
-  expect(steps.length).toBeLessThanOrEqual(8);
+  expect(steps.filter(({ isEvidence, isProof }) => isEvidence && isProof)).toHaveLength(events.length);
   expect(steps.map(({ atNs }) => atNs)).toEqual(steps.map(({ atNs }) => atNs).toSorted((a, b) => a - b));
 });
 

@@ -13,7 +13,7 @@ import { firstSentence } from '../../check/format.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import { lastWord } from '../../check/invariants/traces/applied-writes.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { withContext, evidenceStartNs } from './with-context.ts';
+import { withContext } from './with-context.ts';
 import { describeViolationOf, describeCorrectBehaviour } from './describe-rule.ts';
 import type { Election } from './story-events.ts';
 import { explainViolation, type LocatedViolation } from './locate-violation.ts';
@@ -65,14 +65,7 @@ function storyOf(failed: PropertyResult, judgement: Judgement): Story {
   const { evidence, core, violation, isOwn } = selectFinding(failed, judgement);
   const traces = tracesIn(facts);
   const key = core[0]?.key;
-  const isShrunk = isShrunkPlan(facts.plan);
-  const shown = evidenceEvents(failed, evidence, core, violation, facts);
-  const events = withContext(
-    shown,
-    isShrunk ? 0 : evidenceStartNs(shown, violation, facts),
-    violation,
-    facts,
-  );
+  const events = withContext(evidenceEvents(failed, evidence, core, violation, facts), violation, facts);
   const marked = entriesOf(core, violation, traces);
   const clusterAt = watchedCluster(facts, traces);
   const headline =
@@ -84,12 +77,12 @@ function storyOf(failed: PropertyResult, judgement: Judgement): Story {
     headline,
     evidence,
     rule: violation?.rule,
-    isShrunk,
+    isShrunk: isShrunkPlan(facts.plan),
     isDiagnosisObserved: violation !== undefined && violation.rule === judgement.cause?.rule,
     steps: events.map((event): StoryStep => {
-      const { atNs, describe, mark, isFault, isInstall } = event;
+      const { atNs, describe, mark, isFault, isInstall, nodes = [], span } = event;
       const moment = clusterAt(atNs);
-      const stepText = describe(moment);
+      const { label, ...stepText } = describe(moment);
       const own = mark === 'violation' ? violation?.node : undefined;
       const node = stepText.node ?? ('node' in event ? (event as Election).node : own);
       return {
@@ -98,6 +91,8 @@ function storyOf(failed: PropertyResult, judgement: Judgement): Story {
         isFault,
         isInstall,
         isEvidence: event.isEvidence === true,
+        isProof: event.isProof === true,
+        bar: { nodes, fromNs: atNs, toNs: atNs, ...span, label: label ?? stepText.sentence },
         moment,
         printed: event.printed ?? printedBy(node, atNs, facts),
         ...stepText,

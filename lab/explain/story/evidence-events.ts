@@ -1,6 +1,7 @@
 /** Turns the evidence of a failed property into the events that its story must have. */
 import * as wording from './step-text.ts';
-import { type Operation, valueToWrite } from '../../formats/history/operations.ts';
+import { nodeOf } from '../../check/describe-operation.ts';
+import type { Operation } from '../../formats/history/operations.ts';
 import type { Evidence, PropertyResult } from '../../check/property.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { HistoryEvent } from '../../formats/history/history.ts';
@@ -10,8 +11,6 @@ import { damageBefore } from '../../check/damage.ts';
 import { propertyHeadline } from './harm.ts';
 import { stallsIn } from '../../check/stalled-nodes.ts';
 
-const operationsMax = 4;
-const linesMax = 2;
 const stallsMax = 2;
 
 export function evidenceEvents(
@@ -21,13 +20,12 @@ export function evidenceEvents(
   violation: LocatedViolation | undefined,
   facts: Facts,
 ): StoryEvent[] {
-  const damage = damageBefore(evidence, facts)
-    .slice(-linesMax)
-    .map(({ node, time }): StoryEvent => ({
-      atNs: time,
-      describe: () => wording.nodeChange('damaged', node),
-      isFault: true,
-    }));
+  const damage = damageBefore(evidence, facts).map(({ node, time }): StoryEvent => ({
+    atNs: time,
+    nodes: [node],
+    describe: () => wording.nodeChange('damaged', node),
+    isFault: true,
+  }));
   return [...damage, ...requiredEvents(failed, evidence, core, violation, facts)];
 }
 
@@ -59,6 +57,7 @@ function requiredEvents(
           const sentence = wording.stall(node);
           return {
             atNs: fromNs,
+            nodes: [node],
             describe: () => sentence,
             printed: { node, lines: waits, isEvidence: true },
           };
@@ -70,19 +69,20 @@ function requiredEvents(
         isLast: true,
       },
     ];
-  const operations = selectOperations(core, violation?.operation);
+  const operations = [...new Set([...core, violation?.operation ?? []].flat())];
   const final = operations.toSorted((a, b) => momentOf(a) - momentOf(b)).at(-1);
   const responses = operations.map((operation): StoryEvent => ({
     atNs: momentOf(operation),
     describe: () => wording.response(operation, core),
     operation,
+    nodes: [nodeOf(operation)],
+    span: { fromNs: operation.startNs, toNs: momentOf(operation) },
     ...(operation === violation?.operation
       ? { mark: 'violation' }
       : operation === final && { mark: 'symptom' }),
   }));
   const lines = core.length > 0 ? [] : events.flatMap((line) => eventsOf(facts.history[line], violation));
-  const fromOutside = [...responses, ...lines.slice(-linesMax)];
-  const all = [...own, ...fromOutside];
+  const all = [...own, ...responses, ...lines];
   // If the evidence contains no client response or node status, use a single step that names the failed
   // property.
   return all.length > 0
@@ -96,54 +96,45 @@ function requiredEvents(
  */
 function violationEvents(violation: LocatedViolation | undefined): readonly StoryEvent[] {
   if (violation?.atNs === undefined || violation.operation !== undefined) return [];
-  const { details } = violation;
+  const { details, node } = violation;
   const atNs = details?.operation === undefined ? violation.atNs : momentOf(details.operation);
   const sentence = explainViolation(violation);
   const { vote } = details ?? {};
   // The simulator ends a node at the moment at which it violates an invariant.
-  const own: StoryEvent = { atNs, describe: () => ({ sentence }), mark: 'violation', exited: violation.node };
+  const own: StoryEvent = {
+    atNs,
+    nodes: node === undefined ? [] : [node],
+    describe: () => ({ sentence }),
+    mark: 'violation',
+    exited: node,
+  };
   if (vote?.line.raft !== 'vote') return [own];
   const earlier = wording.vote(vote.node, vote.line.vote, vote.line.term);
-  return [{ atNs: vote.atNs, describe: () => earlier }, own];
+  return [{ atNs: vote.atNs, nodes: [vote.node], describe: () => earlier }, own];
 }
 
 /**
- * Converts a node's status response, exit or failed start to a step of the explanation. Other history events
+ * Converts a node's status, digest, exit or failed start to a step of the explanation. Other history events
  * produce no step.
  */
 function eventsOf(event: HistoryEvent | undefined, violation: LocatedViolation | undefined): StoryEvent[] {
-  if (event?.f !== 'status' && event?.f !== 'exit' && event?.f !== 'start-failed') return [];
+  if (event?.f !== 'status' && event?.f !== 'digest' && event?.f !== 'exit' && event?.f !== 'start-failed')
+    return [];
   // The simulator terminates a node that violates an invariant. The violation already has a step, so omit the
   // exit.
   if (event.node === violation?.node && event.time === violation.atNs) return [];
   const { node, time: atNs } = event;
+  const common = { atNs, nodes: [node], mark: 'symptom' } as const;
   if (event.f === 'status')
+    return [{ ...common, describe: () => wording.status(node, event.value.status), reporter: node }];
+  if (event.f === 'digest')
     return [
-      { atNs, describe: () => wording.status(node, event.value.status), mark: 'symptom', reporter: node },
+      { ...common, describe: () => wording.digest(node, event.value.appliedIndex ?? 0), reporter: node },
     ];
-  return [{ atNs, describe: () => wording.nodeChange(event.f, node), mark: 'symptom', exited: node }];
+  return [{ ...common, describe: () => wording.nodeChange(event.f, node), exited: node }];
 }
 
 /** Returns an operation's completion time, or its invocation time if it never completed. */
 function momentOf({ startNs, endNs }: Operation): number {
   return endNs === Infinity ? startNs : endNs;
-}
-
-/**
- * Selects at most `operationsMax` operations to show, in this order of priority: the last operation, the
- * operation that violates the rule, the write whose value the last operation read, and the most recent
- * remaining operations.
- */
-function selectOperations(
-  core: readonly Operation[],
-  violating: Operation | undefined,
-): readonly Operation[] {
-  const all = violating === undefined || core.includes(violating) ? core : [...core, violating];
-  if (all.length <= operationsMax) return all;
-  const inOrder = all.toSorted((a, b) => momentOf(b) - momentOf(a));
-  const [final] = inOrder;
-  const value = final?.completion?.f === 'read' ? final.completion.value : undefined;
-  const source = all.find((operation) => valueToWrite(operation) === value);
-  const wanted = [final, violating, source, ...inOrder].filter((operation) => operation !== undefined);
-  return [...new Set(wanted)].slice(0, operationsMax);
 }

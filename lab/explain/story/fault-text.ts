@@ -33,6 +33,48 @@ const templates: Readonly<Partial<Record<FaultKind, Template>>> = {
   rest: ['stops its random requests to {}', '不向 {} 发送随机请求'],
 };
 
+/** What a node's lane in the diagram says. A fault without a label shows its sentence. */
+const labels: Readonly<Partial<Record<FaultKind | CrashKind | 'isolation', Template>>> = {
+  kill: ['killed', '被终止'],
+  stop: ['shut down', '被关闭'],
+  exit: ['exited', '已退出'],
+  'power-cut': ['power cut', '断电'],
+  'maintenance-kill': ['killed during maintenance', '在维护期间被终止'],
+  isolation: ['isolated', '被隔离'],
+  pause: ['paused', '被暂停'],
+  latency: ['messages delayed', '消息被延迟'],
+  bandwidth: ['bandwidth limited', '带宽受限'],
+  slicer: ['messages split', '消息被切碎'],
+  reset: ['connections reset', '连接被重置'],
+  'lost-requests': ['requests blocked', '请求被拦截'],
+  'lost-answers': ['responses blocked', '响应被拦截'],
+  'held-connection': ['connection held', '连接被扣留'],
+  transfer: ['transfer requested', '被请求接任领导者'],
+  snapshot: ['snapshot requested', '被要求生成快照'],
+  'stalled-disk': ['disk stalled', '磁盘停顿'],
+  'failing-disk': ['disk rejects writes', '磁盘拒绝写入'],
+};
+
+export function labelOf(kind: keyof typeof labels): Text | undefined {
+  const [en, zh] = labels[kind] ?? [];
+  return en === undefined || zh === undefined ? undefined : { en, zh };
+}
+
+/** The label of cut links, on the lanes of `nodes`. Returns undefined unless these are cut from the same peers. */
+export function cutLabel(nodes: readonly NodeId[], cuts: readonly LinkRule['flow'][]): Text | undefined {
+  const peers = [...new Set(cuts.flatMap(({ from, to }) => [from, to]))].filter(
+    (end) => !nodes.includes(end),
+  );
+  const isCut = (a: NodeId, b: NodeId): boolean => cuts.some(({ from, to }) => from === a && to === b);
+  const { en, zh } = names(peers.toSorted());
+  const everyPair = (holds: typeof isCut): boolean =>
+    peers.length > 0 && nodes.every((node) => peers.every((peer) => holds(node, peer)));
+  const [cannotSend, cannotHear] = [everyPair(isCut), everyPair((node, peer) => isCut(peer, node))];
+  if (cannotSend && cannotHear) return { en: `cut off from ${en}`, zh: `与 ${zh} 断开` };
+  if (cannotSend) return { en: `cannot send to ${en}`, zh: `无法发送给 ${zh}` };
+  return cannotHear ? { en: `cannot hear ${en}`, zh: `收不到 ${zh} 的消息` } : undefined;
+}
+
 const verbs = {
   lose: ['drops', '丢弃'],
   hold: ['holds back', '扣留'],
@@ -69,18 +111,17 @@ export function isolationText(nodes: readonly NodeId[]): Text {
   return filled(['isolates {} for the final reads', '为最终读取隔离 {}'], nodes);
 }
 
-export function changeText({ voters, learners }: Membership): Text {
+export function changeText({ voters, learners }: Membership, hasSucceeded: boolean): Text {
+  const [outcome, outcomeZh] = hasSucceeded ? ['', ''] : [', with an unknown outcome', '，结果未知'];
   const [voting, learning] = [names(voters.toSorted()), names(learners.toSorted())];
   return byLab(
-    `asks to make ${voting.en} the voters${learners.length === 0 ? '' : ` (learning: ${learning.en})`}`,
-    `请求把投票节点改为 ${voting.zh}${learners.length === 0 ? '' : `（学习者：${learning.zh}）`}`,
+    `asks to make ${voting.en} the voters${learners.length === 0 ? '' : ` (learning: ${learning.en})`}${outcome}`,
+    `请求把投票节点改为 ${voting.zh}${learners.length === 0 ? '' : `（学习者：${learning.zh}）`}${outcomeZh}`,
   );
 }
 
-export function changeOutcome(successNs: number | undefined): Text {
-  return successNs === undefined
-    ? { en: ', with an unknown outcome', zh: '，结果未知' }
-    : { en: `, which succeeds at ${timeOf(successNs)}`, zh: `，于 ${timeOf(successNs)} 成功` };
+export function changeOutcome(successNs: number): Text {
+  return { en: `, which succeeds at ${timeOf(successNs)}`, zh: `，于 ${timeOf(successNs)} 成功` };
 }
 
 /**

@@ -4,21 +4,28 @@ import {
   changeOutcome,
   changeText,
   crashText,
+  cutLabel,
   faultText,
   isolationText,
+  labelOf,
   untilText,
   upAgain,
 } from './fault-text.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { FaultKind } from '../../scenario/fault.ts';
+import { certainMembers, isSameMembership } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { type Period, type Span, mergePeriods } from '../../check/facts/periods.ts';
-import type { Text } from './text.ts';
+import { type Period, type Span, cutsBy, mergePeriods } from '../../check/facts/periods.ts';
+import { timeOf, type Text } from './text.ts';
 import { faultTraits, killsNodes } from '../../scenario/fault-traits.ts';
 
 export interface InjectedFault extends Span {
   readonly kind: FaultKind;
   readonly nodes: readonly NodeId[];
+  /** The nodes at either end of the links that it affects. */
+  readonly peers?: readonly NodeId[];
+  /** A few words for the lanes of `nodes` in the diagram. By default, the sentence. */
+  readonly label?: Text | undefined;
   /** A sentence without its full stop. */
   readonly begins: Text;
   /** The clause that says when the fault ended. Without one, it took no time. */
@@ -38,12 +45,20 @@ export function faultsIn(facts: Facts, barriers: readonly number[]): InjectedFau
       ...downtime,
       kind: 'kill',
       begins: crashText(how, downtime.nodes),
+      label: labelOf(how),
       ends: upAgain(downtime.nodes, downtime.toNs),
     })),
-    ...nemesisFaults(facts),
+    ...distinct(nemesisFaults(facts)),
     ...membershipChanges(facts),
     ...finalIsolations(facts),
   ].toSorted((a, b) => a.fromNs - b.fromNs);
+}
+
+/** Two lines of a scenario may inject the same fault at once. */
+function distinct(faults: readonly InjectedFault[]): InjectedFault[] {
+  const keyOf = ({ fromNs, begins, ends }: InjectedFault): string =>
+    `${timeOf(fromNs)} ${begins.en}${ends?.en}`;
+  return [...Map.groupBy(faults, keyOf).values()].flatMap((same) => same.slice(0, 1));
 }
 
 interface Downtime extends Span {
@@ -54,20 +69,33 @@ interface Downtime extends Span {
 /**
  * Downtimes come from the nodes' incarnations, because the simulator also crashes nodes without a nemesis.
  */
-function downtimesIn({ periods, history }: Facts): Downtime[] {
+function downtimesIn(facts: Facts): Downtime[] {
+  const { periods, history } = facts;
   return periods.flatMap((now, at) => {
     const before = periods[at - 1];
     if (before === undefined || [undefined, 'start', 'stop'].includes(now.phase)) return [];
     // The exit of a damaged node takes effect with the `life` event after it.
     const isOwnExit =
       history[before.endIndex]?.f !== 'life' || history[before.endIndex - 1]?.f === 'stays-down';
-    return [...now.down.difference(before.down)].map((node): Downtime => ({
+    const nodes = [...now.down.difference(before.down)].filter(
+      (node) => isOwnExit || hasRun(node, now.fromNs, facts),
+    );
+    return nodes.map((node): Downtime => ({
       nodes: [node],
       how: isOwnExit ? 'exit' : crashOf(node, now),
       fromNs: now.fromNs,
       toNs: periods.slice(at).find(({ down }) => !down.has(node))?.fromNs ?? Infinity,
     }));
   });
+}
+
+/** A store's spare may be started only by its addition, although the history shows it as up from the beginning. */
+function hasRun(node: NodeId, atNs: number, { periods, guarantees, polls, partialPolls }: Facts): boolean {
+  return (
+    guarantees.runsAsNonMember ||
+    periods.some(({ fromNs, possible }) => fromNs <= atNs && certainMembers(possible).includes(node)) ||
+    [...polls, ...partialPolls].some((poll) => poll.node === node && poll.answeredNs <= atNs)
+  );
 }
 
 /** The history records a power cut and a kill alike. */
@@ -113,7 +141,11 @@ function nemesisFaults(facts: Facts): InjectedFault[] {
     (byStep.get(step) ?? []).flatMap(({ time, value }, at, own): InjectedFault | [] => {
       const begins = value.stage === 'in-force' ? faultText(value, nodesAt(time, facts)) : undefined;
       if (begins === undefined) return [];
-      const common = { kind, nodes: value.nodes, begins };
+      const ends = new Set(value.rules.flatMap(({ flow }) => [flow.from, flow.to]));
+      const peers = nodesAt(time, facts).filter((node) => ends.has(node));
+      const nodes = value.nodes.filter((node) => hasRun(node, time, facts));
+      const cuts = cutsBy([value]).filter(({ from, to }) => peers.includes(from) && peers.includes(to));
+      const common = { kind, nodes, peers, begins, label: labelOf(kind) ?? cutLabel(nodes, cuts) };
       // A request is complete when it is recorded as active.
       if (faultTraits[kind].ending === 'instant') return { ...common, fromNs: beginsNs, toNs: time };
       const toNs = own[at + 1]?.time ?? Infinity;
@@ -132,7 +164,7 @@ function nodesAt(atNs: number, { periods, plan, guarantees }: Facts): readonly N
 }
 
 /** A change that was rejected did nothing, and the repeated requests for one change are one item. */
-function membershipChanges({ history }: Facts): InjectedFault[] {
+function membershipChanges({ history, periods }: Facts): InjectedFault[] {
   const events = history.filter((event) => event.f === 'change-membership');
   const requests = [...Map.groupBy(events, ({ value }) => value.request).values()];
   const accepted = requests.filter((request) => request.at(-1)?.type !== 'fail').flat();
@@ -140,13 +172,20 @@ function membershipChanges({ history }: Facts): InjectedFault[] {
   return [...changes.values()].flatMap(([first, ...rest]) => {
     if (first === undefined) return [];
     const success = rest.find(({ type }) => type === 'ok');
+    const { to } = first.value;
+    // A change of unknown outcome is pending until the configuration is certain again, or it has been overtaken.
+    const settled = periods.find(
+      ({ fromNs, possible }) =>
+        fromNs >= (rest.at(-1) ?? first).time &&
+        (possible.length === 1 || !possible.some((one) => isSameMembership(one, to))),
+    );
     return {
       kind: 'membership',
       nodes: [],
       fromNs: first.time,
-      toNs: (success ?? rest.at(-1))?.time ?? Infinity,
-      begins: changeText(first.value.to),
-      ends: changeOutcome(success?.time),
+      toNs: success?.time ?? settled?.fromNs ?? Infinity,
+      begins: changeText(to, success !== undefined),
+      ends: success && changeOutcome(success.time),
     };
   });
 }
@@ -162,6 +201,7 @@ function finalIsolations({ periods }: Facts): InjectedFault[] {
     fromNs,
     toNs: endIndex === Infinity ? Infinity : toNs,
     begins: isolationText(nodes),
+    label: labelOf('isolation'),
     ends: untilText(toNs),
   }));
 }

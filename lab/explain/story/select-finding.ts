@@ -52,12 +52,15 @@ export function selectFinding(failed: PropertyResult, judgement: Judgement): Sel
   return { evidence, core, violation, isOwn };
 }
 
-/** A write-once key shows a loss best, because the headline can then count the lost writes. */
+/** A write-once key shows a loss best, because the headline can then count the lost writes. The shortest has the fewest faults. */
 function lostWriteIn({ name, evidence }: PropertyResult, facts: Facts): Evidence | undefined {
   const lost = new Set(isLinearizability(name) ? dataLossIn(facts)?.losses.map(({ key }) => key) : []);
-  return evidence.find(({ events: [first] }) =>
-    facts.operations.some(({ invoke, key }) => invoke.index === first && lost.has(key)),
-  );
+  const lengthOf = ({ events }: Evidence): number => (events.at(-1) ?? 0) - (events[0] ?? 0);
+  return evidence
+    .filter(({ events: [first] }) =>
+      facts.operations.some(({ invoke, key }) => invoke.index === first && lost.has(key)),
+    )
+    .toSorted((a, b) => lengthOf(a) - lengthOf(b))[0];
 }
 
 /** Traces, captured messages and the simulator show a violation itself. Statuses and responses show only a few. */

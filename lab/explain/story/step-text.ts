@@ -1,6 +1,6 @@
 /** The sentence, in English and Chinese, for each kind of step in the explanation of a failure. */
 import type { NodeId, Status } from '../../formats/history/history.ts';
-import { valueToWrite, type Operation } from '../../formats/history/operations.ts';
+import { hasWritten, valueToWrite, type Operation } from '../../formats/history/operations.ts';
 import { describeResult, nodeOf } from '../../check/describe-operation.ts';
 import { legible } from '../../check/format.ts';
 import { withValueNames } from '../../check/value-names.ts';
@@ -8,6 +8,8 @@ import { names, type Text } from './text.ts';
 
 export interface StepText {
   readonly sentence: Text;
+  /** The same in a few words, for the node's lane in the diagram. By default, the sentence. */
+  readonly label?: Text | undefined;
   /** The node that responded to the client, if the step is a client operation. */
   readonly node?: NodeId;
 }
@@ -29,10 +31,13 @@ export function election(
           en: `${voters.en} ${votes.length === 1 ? 'votes' : 'vote'} for ${node}, which becomes`,
           zh: `${voters.zh} 投票给 ${node}。`,
         };
-  return bilingualStep(
-    `${ballot.en} leader of term ${term}.${still.en}`,
-    `${ballot.zh}${node} 成为任期 ${term} 的领导者。${still.zh}`,
-  );
+  return {
+    ...bilingualStep(
+      `${ballot.en} leader of term ${term}.${still.en}`,
+      `${ballot.zh}${node} 成为任期 ${term} 的领导者。${still.zh}`,
+    ),
+    label: leaderLabel(term),
+  };
 }
 
 /**
@@ -41,10 +46,17 @@ export function election(
  */
 export function leadership(node: NodeId, term: number, others: readonly NodeId[]): StepText {
   const still = stillLeading(others);
-  return bilingualStep(
-    `${node} reports that it is leader of term ${term}.${still.en}`,
-    `${node} 报告自己是任期 ${term} 的领导者。${still.zh}`,
-  );
+  return {
+    ...bilingualStep(
+      `${node} reports that it is leader of term ${term}.${still.en}`,
+      `${node} 报告自己是任期 ${term} 的领导者。${still.zh}`,
+    ),
+    label: leaderLabel(term),
+  };
+}
+
+function leaderLabel(term: number): Text {
+  return { en: `leader of term ${term}`, zh: `任期 ${term} 的领导者` };
 }
 
 function stillLeading(others: readonly NodeId[]): Text {
@@ -70,11 +82,30 @@ export function nodeChange(change: keyof typeof changes, node: NodeId): StepText
 
 /** @param evidence the operations whose long values have names */
 export function response(operation: Operation, evidence: readonly Operation[] = []): StepText {
-  const { en, zh } = responseText(operation).sentence;
+  const named = ({ en, zh }: Text): Text => ({
+    en: withValueNames(en, evidence),
+    zh: withValueNames(zh, evidence),
+  });
   return {
-    ...bilingualStep(withValueNames(en, evidence), withValueNames(zh, evidence)),
+    sentence: named(responseText(operation).sentence),
+    label: named(requestLabel(operation)),
     node: nodeOf(operation),
   };
+}
+
+const requestNames = { read: '读', write: '写', append: '追加', cas: '比较并交换' } as const;
+
+function requestLabel(operation: Operation): Text {
+  const { f, key, outcome, completion } = operation;
+  const isRead = completion?.type === 'ok' && completion.f === 'read';
+  const what = `${legible(key)} ${isRead ? `→ ${legible(completion.value)}` : `← ${legible(valueToWrite(operation))}`}`;
+  const [en, zh] =
+    isRead || hasWritten(completion)
+      ? ['', '']
+      : outcome === 'info'
+        ? [' (unknown)', '（未知）']
+        : [' (rejected)', '（被拒绝）'];
+  return { en: `${f} ${what}${en}`, zh: `${requestNames[f]} ${what}${zh}` };
 }
 
 function responseText(operation: Operation): StepText {
@@ -154,6 +185,13 @@ export function status(node: NodeId, { role, term, appliedIndex }: Status): Step
   return bilingualStep(
     `${node} reports the role ${role} in term ${term}${applied}.`,
     `${node} 报告自己处于任期 ${term}，角色是 ${role}${appliedZh}。`,
+  );
+}
+
+export function digest(node: NodeId, appliedIndex: number): StepText {
+  return bilingualStep(
+    `${node} reports the hash of its state at applied index ${appliedIndex}.`,
+    `${node} 报告它在已应用索引 ${appliedIndex} 处的状态哈希。`,
   );
 }
 

@@ -4,6 +4,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import type { Facts } from '../../check/facts/facts.ts';
+import type { Span } from '../../check/facts/periods.ts';
 import * as wording from './step-text.ts';
 import type { StepMark, Printout } from './story.ts';
 
@@ -15,7 +16,12 @@ export interface StoryEvent {
   readonly isInstall?: true;
   readonly isFault?: true;
   readonly isEvidence?: true;
-  /** Set if the step is a node's status. */
+  readonly isProof?: boolean;
+  /** The nodes that the event is about. By default, it concerns the whole cluster. */
+  readonly nodes?: readonly NodeId[];
+  /** Set if the event lasted, as a request or a fault does. */
+  readonly span?: Span;
+  /** Set if the step is the state that a node reports. */
   readonly reporter?: NodeId;
   /** Set if the step is the response to a client. */
   readonly operation?: Operation;
@@ -55,13 +61,13 @@ export function electionsIn({ polls }: Facts, traces: Traces): readonly Election
       .map((vote) => vote.node);
     const others = [...new Set(voters)].filter((voter) => voter !== node).toSorted();
     const describe = (moment: Moment) => wording.election(node, term, others, stillLeading(moment, term));
-    found.set(`${node} ${term}`, { node, term, atNs, describe });
+    found.set(`${node} ${term}`, { node, nodes: [node], term, atNs, describe });
   }
   for (const { node, status, answeredNs: atNs } of polls) {
     const { role, term } = status;
     if (role !== 'leader' || found.has(`${node} ${term}`)) continue;
     const describe = (moment: Moment) => wording.leadership(node, term, stillLeading(moment, term));
-    found.set(`${node} ${term}`, { node, term, atNs, describe });
+    found.set(`${node} ${term}`, { node, nodes: [node], term, atNs, describe });
   }
   return [...found.values()].toSorted((a, b) => a.atNs - b.atNs);
 }

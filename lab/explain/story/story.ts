@@ -5,6 +5,7 @@
 import type { Moment, NodeLifecycle } from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Fields } from '../../formats/recording/recording.ts';
+import type { Span } from '../../check/facts/periods.ts';
 import type { Evidence } from '../../check/property.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { StepText } from './step-text.ts';
@@ -33,8 +34,19 @@ export interface NodeFields {
   readonly fields: Fields;
 }
 
-export interface StoryStep extends StepText {
+/** An event, or something that lasted, on the lanes of some nodes. Without a node, it concerns the cluster. */
+export interface Bar extends Span {
+  readonly nodes: readonly NodeId[];
+  /** A few words. */
+  readonly label: Text;
+}
+
+export interface StoryStep extends Omit<StepText, 'label'> {
   readonly atNs: number;
+  /** Whether the step is evidence, or a fault or an election of the nodes concerned during it. It is never left out. */
+  readonly isProof: boolean;
+  /** How the diagram draws the step. */
+  readonly bar: Bar;
   readonly mark: StepMark | undefined;
   readonly isInstall: true | undefined;
   readonly isFault: true | undefined;

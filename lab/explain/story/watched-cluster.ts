@@ -9,7 +9,7 @@ import {
 import type { NodeId } from '../../formats/history/history.ts';
 import type { TraceEvent, Traces } from '../../formats/history/trace.ts';
 import type { Facts } from '../../check/facts/facts.ts';
-import { cutsBy, type Period } from '../../check/facts/periods.ts';
+import { cutsBy, type Period, type Span } from '../../check/facts/periods.ts';
 
 type RoleAndTerm = Pick<NodeMoment, 'role' | 'term'>;
 type RoleChange = RoleAndTerm & { readonly timeNs: number };
@@ -77,6 +77,11 @@ function stateOf(node: NodeId, period: Period | undefined): NodeLifecycle {
   if (period?.paused.has(node) === true) return 'paused';
   if (period?.down.has(node) === true) return 'down';
   return period?.up.has(node) === false ? 'starting' : 'up';
+}
+
+/** Returns the directed links that are cut at any time of the span. */
+export function cutsDuring(span: Span, { periods }: Facts): Moment['cuts'] {
+  return periods.filter(({ fromNs, toNs }) => fromNs <= span.toNs && toNs >= span.fromNs).flatMap(cutsIn);
 }
 
 /** Returns the directed links that are cut in this period. */

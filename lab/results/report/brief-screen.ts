@@ -1,7 +1,7 @@
 /** Decides what the terminal leaves to the report of a failure. JSON, JUnit and Markdown get the whole screen. */
 import type { FailureScreen, Row } from './failure-screen.ts';
 
-/** With the three lines that a command may print afterwards, a failure fits a terminal of 24. */
+/** With the three lines that a command may print afterwards, a failure fits a terminal of 24, unless its proof is longer. */
 export const failureLinesMax = 21;
 
 const withoutDetails = (rows: readonly Row[] = []): Row[] => rows.filter(([, , rank]) => rank !== 'detail');

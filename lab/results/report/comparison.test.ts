@@ -53,7 +53,7 @@ describe('a run with a stale read and a lost write', () => {
       expect.stringMatching(/lost/),
       expect.stringMatching(/no value/),
     ]);
-    expect(screens?.map(({ notes }) => String(notes).includes('localReads'))).toEqual([false, true]);
+    expect(screens?.map(({ facts }) => String(facts).includes('localReads'))).toEqual([false, true]);
   });
 
   test('says in the headline of a pass that an entry without a harm has hidden the loss', () => {

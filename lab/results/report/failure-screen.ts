@@ -20,7 +20,7 @@ export interface ScreenStep {
    * lines for which there is room above and below the step's own line.
    */
   readonly quote?: (radius: number) => readonly string[];
-  /** Marks a step that causes or shows the failure. It gets its room before any other detail of the screen. */
+  /** Marks a step that is part of the proof. It is always shown, however long the screen becomes. */
   readonly isKey?: boolean;
   /** Marks a step that sets the failure up, such as a restart. It is kept in preference to ordinary steps. */
   readonly isSetup?: boolean;

@@ -9,6 +9,8 @@ export interface StepLayout extends TerminalStyle {
 }
 
 const stepLinesMax = 3;
+/** Only a node's own text, such as a huge response, can make a key step longer than this. */
+const keyStepLinesMax = 10;
 const setupStepsMax = 8;
 const inputStepsMax = 6;
 const gapMark = '⋮';
@@ -23,36 +25,31 @@ export function quoted(
   return line.startsWith('>') ? paint('bold', shown) : shown;
 }
 
-/** Returns how many lines the key steps and the last step need. */
-export function keyStepLines(steps: readonly ScreenStep[], layout: StepLayout): number {
-  const kept = steps.filter((step) => step.isKey === true || step === steps.at(-1));
-  return kept.length === 0 ? 0 : stepLines(steps, new Set(kept), 0, layout).length;
-}
-
 /**
  * Shortens the steps until they fit. The quoted source code gets fewer lines, and steps are left out from the
- * middle: the last step, the key steps, the setup, the inputs and the first step stay longest.
+ * middle: the setup, the inputs and the first step stay longest. The key steps and the last one always stay, so the
+ * result may exceed `room`.
  */
 export function fitSteps(steps: readonly ScreenStep[], room: number, layout: StepLayout): string[] {
-  const keys = steps.filter(({ isKey }) => isKey === true);
+  const proof = steps.filter((step) => step.isKey === true || step === steps.at(-1));
   const setup = steps.filter(({ isSetup }) => isSetup === true).slice(-setupStepsMax);
   const inputs = steps.filter(({ isInput }) => isInput === true).slice(-inputStepsMax);
   const ends = [...setup.toReversed(), ...inputs.toReversed(), ...steps.slice(0, 1)];
-  const byImportance = [
-    ...new Set([...steps.slice(-1), ...keys.toReversed(), ...ends, ...steps.toReversed()]),
-  ].slice(0, room);
+  const shortest = stepLines(steps, new Set(proof), 0, layout);
+  const linesMax = Math.max(room, shortest.length);
+  const byImportance = [...new Set([...proof, ...ends, ...steps.toReversed()])].slice(0, linesMax);
   const downTo = (fewest: number, radius: number) =>
     byImportance
       .map((_, at) => ({ radius, count: at + 1 }))
       .slice(fewest - 1)
       .toReversed();
-  const attempts = [...downTo(steps.length, 2), ...downTo(keys.length + 1, 1), ...downTo(1, 0)];
-  let lines: string[] = [];
-  for (const { radius, count } of attempts) {
-    lines = stepLines(steps, new Set(byImportance.slice(0, count)), radius, layout);
-    if (lines.length <= room) break;
-  }
-  return lines.slice(0, room);
+  const attempts = [...downTo(steps.length, 2), ...downTo(proof.length, 1), ...downTo(proof.length, 0)];
+  return (
+    attempts
+      .values()
+      .map(({ radius, count }) => stepLines(steps, new Set(byImportance.slice(0, count)), radius, layout))
+      .find(({ length }) => length <= linesMax) ?? shortest
+  );
 }
 
 /** A single gap gets a line in its place. Several gaps are marked in the margin, and share one line at the end. */
@@ -62,7 +59,7 @@ function stepLines(
   radius: number,
   { columns, paint, omitted }: StepLayout,
 ): string[] {
-  const width = Math.max(...[...kept].map(({ label }) => label.length));
+  const width = Math.max(0, ...[...kept].map(({ label }) => label.length));
   const isOmitted = steps.map((step) => !kept.has(step));
   const gaps = [...steps.keys()].filter((at) => isOmitted[at] === true && isOmitted[at - 1] !== true);
   const indent = ' '.repeat(width + 4);
@@ -73,7 +70,13 @@ function stepLines(
     const margin = gaps.length > 1 && isOmitted[at - 1] === true ? paint('dim', gapMark) : ' ';
     const head = ` ${margin}${paint(step.isKey === true ? 'red' : 'dim', step.label.padStart(width))}  `;
     return [
-      ...wrapped(head, step.text, columns, indent.length, stepLinesMax),
+      ...wrapped(
+        head,
+        step.text,
+        columns,
+        indent.length,
+        step.isKey === true ? keyStepLinesMax : stepLinesMax,
+      ),
       ...(step.quote?.(radius) ?? []).map((line) => quoted(line, indent, { columns, paint })),
     ];
   });

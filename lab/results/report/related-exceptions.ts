@@ -14,7 +14,7 @@ const outputLagNs = 250e6;
 
 /**
  * An exception counts if a process printed it before the failure, and still ran then. For a safety violation, that
- * process must be part of the evidence. A disk error that the lab injected never counts.
+ * process must be part of the evidence, and print it during the evidence. A disk error that the lab injected never counts.
  */
 export function relatedTo(story: Story, { concern }: PropertyResult, facts: Facts): IsRelated {
   const events = story.evidence.events.flatMap((line) => facts.history[line] ?? []);
@@ -22,16 +22,18 @@ export function relatedTo(story: Story, { concern }: PropertyResult, facts: Fact
     story.node,
     ...events.map((event) => ('node' in event ? event.node : undefined)),
   ]);
-  const failedNs = timesOf(story.evidence, facts).at(-1) ?? facts.endNs;
+  const times = timesOf(story.evidence, facts);
+  const failedNs = times.at(-1) ?? facts.endNs;
+  const sinceNs = concern === 'safety' ? (times[0] ?? 0) - outputLagNs : -Infinity;
   const isOwn = notInjected(facts);
   return (node, exception) => {
     const { seconds, isSecondary } = exception;
     if (concern === 'safety' && (isSecondary || !involved.has(node))) return false;
     const lastEndNs = facts.lives.get(node)?.findLast(({ toNs }) => toNs < failedNs)?.toNs;
-    if (seconds === undefined) return lastEndNs === undefined;
+    if (seconds === undefined) return concern !== 'safety' && lastEndNs === undefined;
     const printedNs = seconds * 1e9;
     if (!isOwn(node, exception)) return false;
-    return printedNs > (lastEndNs ?? -Infinity) && printedNs <= failedNs + outputLagNs;
+    return printedNs > Math.max(lastEndNs ?? -Infinity, sinceNs) && printedNs <= failedNs + outputLagNs;
   };
 }
 

@@ -9,10 +9,32 @@ test('every finding gets a line before the first one gets more detail', () => {
     steps: numberedSteps(names),
     output: names,
     faults: names,
-    facts: names.map((name): Row => ['fact', name]),
+    facts: names.slice(0, 3).map((name): Row => ['fact', name]),
     bugs: names.map((name) => ({ name, headline: '', severity: '', consequence: '' })),
     links: [],
   });
   expect(names.filter((name) => !text.includes(`(${name})`))).toEqual([]);
   expect(text.split('\n').length).toBeLessThanOrEqual(screenLines);
+});
+
+test('the texts of a node cannot make a screen endless, or wider than the terminal', () => {
+  const long = 'word '.repeat(2_000);
+  const many = Array.from({ length: 50 }, () => long);
+  const rows = many.map((text): Row => ['label', text]);
+  const steps = many.map((text, at) => ({ label: `${at}.`, text, isKey: at === 7, quote: () => [long] }));
+  const screen = {
+    headline: long,
+    output: many,
+    others: many,
+    facts: rows,
+    counts: rows,
+    notes: rows,
+    steps,
+  };
+  const lines = renderFailure({ ...screen, replay: 'raft-lab replay x', links: [] }, { columns: 40 }).split(
+    '\n',
+  );
+  expect(lines.length).toBeLessThanOrEqual(50);
+  expect(lines.filter(({ length }) => length > 40)).toEqual([]);
+  expect(lines.at(-1)).toContain('raft-lab replay x');
 });

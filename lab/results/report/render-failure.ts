@@ -1,80 +1,61 @@
 /**
- * Renders a failure within a budget of lines. Each part of the screen has a function that fits it into a given
- * number of lines, and `claims` decides how the budget is shared among the parts.
+ * Renders a failure. Each part of the screen has a function that fits it into a given number of lines. The proof is
+ * always shown, and `claims` shares what it leaves of the budget among the other parts.
  */
 import { actionUnlessQuoted } from '../../explain/story/quoted-action.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import { describeLocation, excerptLines, leadRows } from '../../explain/story/source-story.ts';
-import { linkRows, type FailureScreen } from './failure-screen.ts';
-import { fitSteps, keyStepLines, quoted, type StepLayout } from './fit-steps.ts';
+import { linkRows, type FailureScreen, type Row } from './failure-screen.ts';
+import { fitSteps, quoted, type StepLayout } from './fit-steps.ts';
 import { fitRows, linkLines, rowHead, rowIndent } from './row-layout.ts';
 import { terminalStyle, type TerminalOptions } from './terminal-style.ts';
 import { rowsOf, truncated, wrapped } from './wrapped.ts';
 
-/** A screen has at most 40 lines. The user's command and the next prompt take one each. */
+/** A screen should fit a terminal of 40 lines. The user's command and the next prompt take one each. */
 export const screenLines = 38;
 
 export interface FailureOptions extends TerminalOptions {
-  /** The most terminal rows that the text may take. Only links that are longer than this can exceed it. */
+  /** The budget of terminal rows. Only the proof, the replay command and the report's path can exceed it. */
   readonly lines?: number;
 }
 
 type Part =
   | Exclude<
       keyof FailureScreen,
-      'verdict' | 'isSimulationError' | 'node' | 'outputPath' | 'replay' | 'report' | 'links'
+      'verdict' | 'isSimulationError' | 'node' | 'outputPath' | 'replay' | 'report'
     >
   | 'leads';
 
-/** The parts from top to bottom. An empty line follows each paragraph, and the links come last. */
+/** The parts from top to bottom. An empty line separates the paragraphs. */
 const paragraphs: readonly (readonly Part[])[] = [
   ['headline'],
   ['exception', 'location', 'leads'],
   ['steps', 'output'],
   ['faults', 'facts'],
   ['bugs', 'others', 'counts', 'notes'],
+  ['links'],
 ];
 
-const minimum = {
-  headline: 1,
-  bugs: 1,
-  others: 1,
-  exception: 2,
-  location: 2,
+/**
+ * The proof: what went wrong, where, through which events, and against what. Each of these parts gets up to this many
+ * lines, even beyond the budget. The steps take what their key steps need.
+ */
+const proofLines: Partial<Record<Part, number>> = {
+  headline: 6,
+  exception: 4,
+  location: 3,
   leads: 1,
-  counts: 3,
-  facts: 3,
-  steps: 3,
+  steps: 1,
+  output: 6,
+  facts: 14,
 };
 
 /** In this order, each part grows to at most this many lines, as long as lines are left. */
 const claims: readonly Partial<Record<Part, number>>[] = [
-  {
-    headline: 3,
-    location: 5,
-    bugs: 6,
-    exception: 4,
-    facts: 6,
-    steps: 10,
-    faults: 4,
-    output: 4,
-    notes: 1,
-    others: 3,
-    counts: 5,
-  },
-  {
-    headline: 5,
-    bugs: 12,
-    location: 7,
-    exception: 6,
-    facts: 9,
-    steps: 14,
-    faults: 6,
-    notes: 3,
-    output: 8,
-    counts: 7,
-  },
-  { steps: 20, faults: 10, bugs: 24, facts: 14, others: 6, notes: 8, counts: 10 },
+  { others: 1, links: 3, notes: 2, counts: 3 },
+  { links: 8, bugs: 6, location: 5, steps: 10, faults: 4, others: 3, counts: 5 },
+  { bugs: 12, location: 7, exception: 6, steps: 14, faults: 6, notes: 3, output: 8, counts: 7 },
+  { steps: 20, faults: 10, bugs: 24, others: 6, notes: 8, counts: 10 },
 ];
 
 export function renderFailure(
@@ -87,34 +68,40 @@ export function renderFailure(
     omitted: (count, noun) => `… ${count} more ${noun}${count === 1 ? '' : 's'}${where}`,
   };
   const fit = fitters(screen, layout);
-  const node = truncated(screen.node ?? '', layout.columns - rowIndent);
-  const links = linkLines([['node', node], ...linkRows(screen)], layout);
-  const used = paragraphs.filter((parts) => parts.some((part) => fit[part](1).length > 0));
-  let left = lines - used.length - links.flatMap((link) => rowsOf(link, layout.columns)).length;
-  const shown = new Map<Part, readonly string[]>();
-  // The key steps and a line for each finding come before any part gets more than its minimum.
-  const essential = {
-    headline: 3,
-    steps: keyStepLines(screen.steps ?? [], layout),
-    bugs: screen.bugs?.length ?? 1,
-  };
-  const ordered = [minimum, essential, ...claims];
-  for (const [part, most] of ordered.flatMap((claim) => Object.entries(claim) as [Part, number][])) {
-    const before = shown.get(part)?.length ?? 0;
-    if (left <= 0) break;
-    if (most <= before) continue;
-    const grown = fit[part](Math.min(most, before + left));
-    shown.set(part, grown);
-    left -= grown.length - before;
+  const grown = (shown: Shown, part: Part, room: number): Shown => ({ ...shown, [part]: fit[part](room) });
+  const heightOf = (shown: Shown): number =>
+    linesOf(shown).flatMap((line) => rowsOf(line, layout.columns)).length;
+  let shown: Shown = { links: fit.links(0) };
+  for (const [part, room] of entriesOf(proofLines)) shown = grown(shown, part, room);
+  // Each further finding gets a line before any part gets more detail.
+  for (const [part, most] of [{ bugs: screen.bugs?.length ?? 0 }, ...claims].flatMap(entriesOf)) {
+    const before = shown[part]?.length ?? 0;
+    const room = Math.min(most, before + lines - heightOf(shown));
+    // A part may need more than its room: an empty line before it, or a second row for a long path.
+    const attempts = Array.from({ length: Math.max(0, room - before) }, (_, less) => room - less);
+    shown =
+      attempts
+        .values()
+        .map((attempt) => grown(shown, part, attempt))
+        .find((next) => heightOf(next) <= lines) ?? shown;
   }
-  const body = used.map((parts) => parts.flatMap((part) => shown.get(part) ?? []));
-  return [...body, links]
-    .filter(({ length }) => length > 0)
-    .map((paragraph) => paragraph.join('\n'))
-    .join('\n\n');
+  return linesOf(shown).join('\n');
 }
 
-/** Returns, for each part, a function that renders it in at most `room` lines. `room` is at least 1. */
+type Shown = Readonly<Partial<Record<Part, readonly string[]>>>;
+
+function entriesOf(rooms: Partial<Record<Part, number>>): [Part, number][] {
+  return Object.entries(rooms) as [Part, number][];
+}
+
+function linesOf(shown: Shown): string[] {
+  return paragraphs
+    .map((parts) => parts.flatMap((part) => shown[part] ?? []))
+    .filter(({ length }) => length > 0)
+    .flatMap((paragraph, at) => (at === 0 ? paragraph : ['', ...paragraph]));
+}
+
+/** Returns, for each part, a function that renders it in `room` lines. */
 function fitters(screen: FailureScreen, layout: StepLayout): Record<Part, (room: number) => string[]> {
   const { verdict = 'fail', headline, steps = [], output = [], others = [] } = screen;
   const { text, width } = layout.badge(verdict);
@@ -135,7 +122,21 @@ function fitters(screen: FailureScreen, layout: StepLayout): Record<Part, (room:
     faults: (room) => fitList(['plan', 'fault'], screen.faults ?? [], room, layout),
     counts: (room) => fitRows(screen.counts ?? [], room, layout),
     notes: (room) => fitRows(screen.notes ?? [], room, layout),
+    links: (room) => fitLinks(screen, room, layout),
   };
+}
+
+/** Keeps the replay command and the report, which has the other links. Without a report, it keeps them all. */
+function fitLinks(screen: FailureScreen, room: number, layout: StepLayout): string[] {
+  const { node = '', replay, report } = screen;
+  const all: Row[] = [['node', truncated(node, layout.columns - rowIndent)], ...linkRows(screen)];
+  const rows = all.filter(([, text]) => text !== '');
+  const needed = rows.filter(([, text]) => report === undefined || text === replay || text === report);
+  const kept = [...new Set([...needed, ...rows])].slice(0, Math.max(room, needed.length));
+  return linkLines(
+    rows.filter((row) => kept.includes(row)),
+    layout,
+  );
 }
 
 function fitLocation(location: SourceLocation, headline: string, room: number, layout: StepLayout): string[] {

@@ -59,6 +59,15 @@ test.each([
   expect(screenOf(lostWrite(), { [node]: panic(ms) })?.exception !== undefined).toBe(isQuoted);
 });
 
+test('an exception from long before a violation is not quoted', () => {
+  const run = () =>
+    started()
+      .write('one', { process: 0, from: 50_000, to: 50_010 })
+      .read(null, { process: 1, from: 51_000, to: 51_010 });
+  expect(screenOf(run(), { n1: panic(1_000) })?.exception).toBeUndefined();
+  expect(screenOf(run(), { n1: panic(50_500) })?.exception).toBeDefined();
+});
+
 const lostTerm = (): RunBuilder =>
   started()
     .status(1_000, 'n2', { term: 5 })
@@ -156,6 +165,40 @@ test('shows the kill of a single node after which the cluster served nothing', (
     .phase(1_000, 'recover')
     .write('two', { process: 0, from: 1_100, to: 9_000, outcome: 'info' });
   expect(textsOf(run)).toContainEqual(killed('n1'));
+});
+
+test('different states are explained with the last crash of each node, however long ago', () => {
+  const run = started()
+    .life(100, 'n3', 'down', 1)
+    .life(200, 'n3', 'up', 2)
+    .life(300, 'n1', 'down', 1)
+    .life(400, 'n1', 'up', 2)
+    .status(50_000, 'n2', { appliedIndex: 7, appliedHash: 'aa' })
+    .status(50_100, 'n3', { appliedIndex: 7, appliedHash: 'bb' }, { life: 2 });
+  const keys = screenOf(run)?.steps?.filter(({ isKey }) => isKey === true);
+  expect(keys?.map(({ text }) => text)).toEqual([
+    killed('n3'),
+    expect.stringMatching(/^n2 reports/),
+    expect.stringMatching(/^n3 reports/),
+  ]);
+});
+
+test('a stall of a store shows the pending addition, and not the spare that it never started', () => {
+  const run = new RunBuilder({ nodes: [...nodes, 'n4'], voters: nodes })
+    .allUp(1)
+    .phase(2, 'faults')
+    .change(50, 60, { from: nodes, to: [...nodes, 'n4'], outcome: 'info' })
+    .write('one', { process: 0, from: 100, to: 110 })
+    .phase(1_000, 'recover')
+    .write('two', { process: 0, from: 1_100, to: 9_000, outcome: 'info' });
+  for (const node of ['n1', 'n4']) run.life(200, node, 'down', 1).life(300, node, 'up', 2);
+  const judgement = judge(withFormerLimits(run.phase(60_000, 'stop').build()));
+  const facts = { ...judgement.facts, guarantees: { ...judgement.facts.guarantees, runsAsNonMember: false } };
+  expect(runFailure({ ...judgement, facts }, smallRunInfo)?.steps?.map(({ text }) => text)).toEqual([
+    expect.stringMatching(/n1, n2, n3 and n4 the voters, with an unknown outcome/),
+    expect.stringMatching(/kills n1, and it/),
+    expect.stringContaining('stops waiting'),
+  ]);
 });
 
 /** n3 misses a write that its snapshot covers. That suggests an incomplete snapshot, but does not prove it. */

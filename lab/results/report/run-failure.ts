@@ -60,6 +60,7 @@ export function runFailure(
       ['shows at', source?.location === undefined ? '' : describeLocation(source.location)],
       ...leadRows(source?.location),
       ...explanation(story, steps, language),
+      ['note', localReadsHint(evidence, facts)],
       ['scenario', describeScenario(story, judgement, info)],
     ],
     others: properties
@@ -68,7 +69,6 @@ export function runFailure(
     counts: countRows(judgement),
     notes: [
       ...notes.map((note): Row => ['note', note]),
-      ['note', localReadsHint(evidence, facts)],
       ...comparisonRows(comparison),
       [
         'reproducer',

@@ -4,7 +4,8 @@ import type { Facts } from '../../check/facts/facts.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Recording } from '../../formats/recording/recording.ts';
 import { markup, nothing } from '../../support/escape.ts';
-import type { Moment, TimeWindow } from '../../explain/diagram/moment.ts';
+import type { TimeWindow } from '../../explain/diagram/moment.ts';
+import { renderProofChart } from '../../explain/diagram/proof-chart.ts';
 import { renderRing } from '../../explain/diagram/ring.ts';
 import { renderSpaceTime } from '../../explain/diagram/space-time.ts';
 import { buildStory } from '../../explain/story/build-story.ts';
@@ -12,8 +13,9 @@ import { windowsBefore } from '../../explain/story/message-arrows.ts';
 import { reportedFields } from '../../explain/story/reported-fields.ts';
 import type { SourceStep, SourceStory } from '../../explain/story/source-story.ts';
 import { sidesOf } from '../../explain/story/story-lines.ts';
-import type { Story } from '../../explain/story/story.ts';
+import type { Story, StoryStep } from '../../explain/story/story.ts';
 import { untranslated } from '../../explain/story/text.ts';
+import { cutsDuring } from '../../explain/story/watched-cluster.ts';
 import { storyHeadline } from './headline.ts';
 import { bilingual } from './html-page.ts';
 import type { Caption } from './view-data.ts';
@@ -45,6 +47,7 @@ export function runView(story: Story, facts: Facts, source: SourceStory | undefi
     captions: captions.toSorted((a, b) => (a.atNs ?? 0) - (b.atNs ?? 0)),
     recording,
     location,
+    proof: renderProofChart(story.steps, bilingual),
     ...(recording === undefined && { stateNote: texts.states, marked }),
     sides: sidesOf(story).map(([heading, sentence]) => ({
       style: sentence === story.correctBehaviour || sentence === story.expected ? 'pass' : 'fail',
@@ -67,24 +70,32 @@ function storyCaptions({ steps, marked }: Story, facts: Facts, isRecorded: boole
         steps.map(({ atNs }) => atNs),
         facts,
       );
-  return steps.map(({ atNs, sentence, mark, printed, moment }, at) => ({
-    atNs,
-    sentence,
-    mark,
-    printed: printed?.lines.map((line) => `${printed.node}: ${line}`),
-    ...(!isRecorded && {
-      nodes: reportedFields(facts, moment, marked),
-      diagram: diagramOf(moment, windows[at]),
-    }),
-  }));
+  return steps.map((step, at) => {
+    const { atNs, sentence, mark, printed, moment } = step;
+    return {
+      atNs,
+      sentence,
+      mark,
+      printed: printed?.lines.map((line) => `${printed.node}: ${line}`),
+      ...(!isRecorded && {
+        nodes: reportedFields(facts, moment, marked),
+        diagram: diagramOf(step, windows[at], facts),
+      }),
+    };
+  });
 }
 
-function diagramOf(moment: Moment, traffic: TimeWindow | undefined): string {
+/** The ring of a request shows the request, and every link that was cut while it was open. */
+function diagramOf({ moment, node, bar }: StoryStep, traffic: TimeWindow | undefined, facts: Facts): string {
+  const ring =
+    node === undefined
+      ? renderRing(moment)
+      : renderRing({ ...moment, cuts: cutsDuring(bar, facts) }, [`client → ${node}`, bar.label.en]);
   const messages =
     traffic === undefined
       ? nothing
       : markup`${bilingual('small', texts.traffic)}<figure>${renderSpaceTime(traffic, moment.atNs)}</figure>`;
-  return markup`<div class="diagrams"><div class="cluster">${renderRing(moment)}</div>${messages}</div>`.text;
+  return markup`<div class="diagrams"><div class="cluster">${ring}</div>${messages}</div>`.text;
 }
 
 function sourceCaption(step: SourceStep, recording: Recording | undefined): Caption {

@@ -41,7 +41,7 @@ describe('a failure with source lines', () => {
   });
 
   test.each([1, 4, 40])(
-    'fits on one screen with %i long steps, and ends with the command and the report',
+    'shows all of %i long steps within the width, and ends with the command and the report',
     (count) => {
       const long = `\u001b[2J${'漢 x'.repeat(60)}`;
       const steps = Array.from({ length: count }, (_, at) =>
@@ -50,7 +50,8 @@ describe('a failure with source lines', () => {
       const lines = summaryOf({ source: { ...source, steps } })
         .split('\n')
         .slice(0, -1);
-      expect(lines.length).toBeLessThanOrEqual(40);
+      expect(lines.filter((line) => line.includes('The failure of n3'))).toHaveLength(count);
+      expect(lines.length).toBeLessThanOrEqual(Math.max(40, 20 + 2 * count));
       expect(
         lines.filter((line) => line.replaceAll('漢', '..').length > 100 || /\p{Cc}/u.test(line)),
       ).toEqual([]);

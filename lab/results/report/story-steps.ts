@@ -9,7 +9,7 @@ export function storySteps({ steps }: Story, language: Language): ScreenStep[] {
 }
 
 function screenStep(
-  { sentence, isEvidence, printed, isFault, isInstall }: StoryStep,
+  { sentence, isProof, printed, isFault, isInstall }: StoryStep,
   label: string,
   language: Language,
 ): ScreenStep {
@@ -17,7 +17,7 @@ function screenStep(
   return {
     label,
     text: sentence[language],
-    isKey: isEvidence,
+    isKey: isProof,
     ...((isFault ?? isInstall) === true && { isSetup: true }),
     quote: () => waits,
   };
@@ -31,7 +31,7 @@ export function sourceSteps(story: Story, source: SourceStory, language: Languag
     .filter(({ atNs }) => !failures.some((failure) => failure.atNs === atNs))
     .map((step) => ({
       ...screenStep(step, logTimeOf(step.atNs), language),
-      ...(failures.length > 0 && { isKey: false, quote: () => [] }),
+      ...(failures.length > 0 && { quote: () => [] }),
       atNs: step.atNs,
     }));
   const lines = source.steps.map((step) => ({

@@ -24,6 +24,8 @@ export interface ViewerContent extends ViewData {
   readonly headline: Text;
   readonly sides: readonly ViewerNote[];
   readonly link?: ViewerLink | undefined;
+  /** The chart of the events that prove the failure. */
+  readonly proof?: Markup | undefined;
 }
 
 /** A paragraph below the panes, about what went wrong (`fail`) or about what is right (`pass`). */
@@ -47,6 +49,7 @@ const texts = {
     zh: '这一行只是建议，它本身可能没有错。',
   },
   earlier: { en: 'The cause may be in code that ran earlier.', zh: '原因可能在更早执行的代码中。' },
+  proof: { en: 'The proof, node by node', zh: '各节点上的证据' },
   read: { en: 'Read:', zh: '阅读：' },
   result: { en: 'The result of the check', zh: '检查的结果' },
 } as const;
@@ -70,7 +73,7 @@ export function renderViewer(
   view: ViewerContent,
   { heading = nothing, below = [] }: Additions = {},
 ): Markup {
-  const { headline, sides, link, ...data } = view;
+  const { headline, sides, link, proof, ...data } = view;
   const { captions, recording, location } = data;
   const shown = headlineOf(view);
   const tiles = [
@@ -88,6 +91,7 @@ export function renderViewer(
       ? nothing
       : markup`<p class="read">${bilingual('span', texts.read)} <a href="${link.href}">${link.text}</a></p>`,
     markup`<div class="sides tiles">${tiles}</div>`,
+    proof === undefined ? nothing : markup`<div class="proof">${bilingual('h2', texts.proof)}${proof}</div>`,
     ...below,
     markup`</section>`,
   ]);

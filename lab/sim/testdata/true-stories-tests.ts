@@ -3,6 +3,10 @@ import { expect, test } from '@jest/globals';
 import type { Judgement } from '../../check/verdict.ts';
 import { buildStory } from '../../explain/story/build-story.ts';
 import { contradictions } from '../../explain/story/testdata/contradictions.ts';
+import type { Story, StoryStep } from '../../explain/story/story.ts';
+import { renderFailure } from '../../results/report/render-failure.ts';
+import { runFailure } from '../../results/report/run-failure.ts';
+import { smallRunInfo } from '../../results/report/testdata/small-run.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
 import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
 import { mutantNamed } from '../../support/mutants.ts';
@@ -30,9 +34,22 @@ function asShrunk({ facts, ...judgement }: Judgement): Judgement {
   return { ...judgement, facts: { ...facts, plan: { ...facts.plan, scenarios } } };
 }
 
+/** Returns the evidence, and the crashes and cuts between a client's operations, that the shortest screen lacks. */
+function omittedOnScreen(judgement: Judgement, story: Story): string[] {
+  const screen = runFailure(judgement, smallRunInfo);
+  const text = screen === undefined ? '' : renderFailure(screen, { lines: 0 }).replaceAll(/\s+/g, ' ');
+  const isShown = ({ sentence }: StoryStep): boolean => text.includes(sentence.en);
+  const { plan } = judgement.facts;
+  const concernsAll = story.key !== undefined && plan.nodes.length === plan.voters.length;
+  return [
+    ...story.steps.filter((step) => step.isEvidence && !isShown(step)).map(({ sentence }) => sentence.en),
+    ...(concernsAll ? contradictions({ ...story, steps: story.steps.filter(isShown) }, judgement.facts) : []),
+  ];
+}
+
 /** Consecutive seeds take the kinds of run in turn. */
 export function testStories(seeds: readonly number[]): void {
-  test('no story contradicts its history, or hides a fault of its time', async () => {
+  test('no story contradicts its history, or hides a fault of its time, and no screen cuts the proof', async () => {
     let told = 0;
     for (const seed of seeds) {
       const { mutant = '', ...options } = kindsOfRun[seed % kindsOfRun.length] ?? {};
@@ -45,6 +62,7 @@ export function testStories(seeds: readonly number[]): void {
           seed,
           contradictions: [],
         });
+        expect({ seed, omitted: omittedOnScreen(shown, story) }).toEqual({ seed, omitted: [] });
       }
     }
     expect(told).toBeGreaterThan(seeds.length);

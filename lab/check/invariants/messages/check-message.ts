@@ -57,7 +57,8 @@ function checkResponse(index: MessageIndex, exchange: RpcExchange, response: Rpc
   // response was sent before or after the wipe.
   if (before.diskWipes !== responder.snapshot.diskWipes) return [];
   const termResult = checkTerm(responder, exchange, response, before);
-  if (request.type === 'AppendEntries' && response.success === true)
+  // An acknowledgement of a later term is about that term's log. It may have been paired with an ignored request.
+  if (request.type === 'AppendEntries' && response.success === true && response.term <= request.term)
     return [termResult ?? checkAcknowledgement(index, exchange, request, response)];
   if (request.type !== 'RequestVote' || !isBindingVoteRequest(request) || response.voteGranted !== true)
     return [termResult];
