@@ -59,9 +59,8 @@ test.each([
     mutant: mutantNamed(name),
     cases: selectCases(only),
   });
-  const lines = 15;
   const screen = suiteFailure({ results, command: 'verify' });
-  const text = screen === undefined ? '' : renderFailure(screen, { lines, columns: 100 });
+  const text = screen === undefined ? '' : renderFailure(screen, { lines: failureLinesMax, columns: 100 });
   for (const cause of causes) expect(text).toMatch(cause);
   expect(text.match(/^ {2}(?:expected|rule|test) /gm)).toHaveLength(1);
 });
