@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { numberedSteps, type Row } from './failure-screen.ts';
+import type { Row } from './failure-screen.ts';
 import { renderFailure, screenLines } from './render-failure.ts';
 
 test('every finding gets a line before the first one gets more detail', () => {
   const names = Array.from({ length: 14 }, (_, at) => `case-${at}`);
   const text = renderFailure({
     headline: 'failed',
-    steps: numberedSteps(names),
+    steps: names.map((text) => ({ label: '', text })),
     output: names,
     faults: names,
     facts: names.slice(0, 3).map((name): Row => ['fact', name]),

@@ -176,6 +176,6 @@ async function store(
     `${JSON.stringify(nodeRecord({ ...node, program }), undefined, 2)}\n`,
   );
   await replaceFile(file, `# ${harm.seen}\n${scenario.text}`);
-  const steps = numberedSteps(events).map((step) => ({ ...step, isKey: true }));
+  const steps = numberedSteps(events);
   return { steps, location, recording, outputPath, links: [['scenario', file]] };
 }
