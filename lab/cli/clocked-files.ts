@@ -56,14 +56,14 @@ export async function runClockedFile(
   using interrupt = interruptSignal('stopping');
   interrupt.signal.addEventListener('abort', () => onInterrupt?.());
   const context = { out: await openResultsFolder(out), signal: interrupt.signal, logLine };
-  const replay = commandFor(`replay ${shellWord(file)}`, node.spec);
+  const rerun = commandFor(`replay ${shellWord(file)}`, node.spec);
   const stage: Stage = {
     name: 'scenario',
-    run: (inner) => scenarioFileStage(testbed, inner, { file, scenario, replay }),
+    run: (inner) => scenarioFileStage(testbed, inner, { file, scenario }),
   };
   return await showStages({ node }, [[stage]], context, {
     title: `Running ${file} on ${describeNode(node.spec)}, in virtual time`,
-    rerun: replay,
+    rerun,
     afterPass: [],
     json,
   });

@@ -57,9 +57,18 @@ export async function runAndPrint(
   const out = await openResultsFolder(options.out);
   // From here on, Ctrl-C stops the run cleanly. Before this point there is nothing to clean up.
   using interrupt = interruptSignal();
-  const context = { out, expected, logLine, onFailureFound: logFailure, signal: interrupt.signal };
+  const context = {
+    out,
+    expected,
+    logLine,
+    shrinks: options.shrink,
+    onFailureFound: logFailure,
+    signal: interrupt.signal,
+  };
   const node = await buildNode(spec, { ...context, prefersContainers: true });
   if (node.whyProcesses !== undefined) logLine(`Using processes: ${node.whyProcesses}`);
+  // A scenario that was saved from a failure is a reproducer already.
+  const isNew = savedKindOf(options.plan) === undefined;
   if (runsCopies(options)) {
     logLine(`Running ${copiesOf(options.plan)} copies of the scenario, until one fails.`);
     const copy = await runCopies(
@@ -67,8 +76,7 @@ export async function runAndPrint(
       { ...context, onProgress: (text) => logLine(text, 'progress') },
       options,
     );
-    const shrinks = options.shrink && savedKindOf(options.plan) === undefined;
-    const result = shrinks ? await withShrunkFailure(node, context, copy) : copy;
+    const result = isNew ? await withShrunkFailure(node, context, copy) : copy;
     await printRun(result, { ...options, expected });
     if (interrupt.signal.aborted) options.onInterrupt?.();
     return result;
@@ -83,7 +91,8 @@ export async function runAndPrint(
   const checked = await run.finish(outcome, options.driver?.executedPlan());
   using shrinking = interruptSignal();
   const signal = AbortSignal.any([interrupt.signal, shrinking.signal]);
-  const result = options.shrink ? await withShrunkFailure(node, { ...context, signal }, checked) : checked;
+  const result =
+    isNew || options.shrink ? await withShrunkFailure(node, { ...context, signal }, checked) : checked;
   await printRun(result, { ...options, expected });
   if (signal.aborted) options.onInterrupt?.();
   return result;

@@ -11,15 +11,21 @@ import type { Plan } from '../formats/plan/plan.ts';
 import { readPlanFile, readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
 import { failedScenarioFile } from '../results/report/failed-scenario.ts';
-import { readStoredResults } from '../results/run-store/stored-results.ts';
+import {
+  readSavedTest,
+  savedTestFile,
+  type SavedRun,
+  type SavedTests,
+} from '../results/run-store/saved-test.ts';
+import { namesProgram, type NodeSpec } from '../cluster/node-spec.ts';
+import { logLine } from './log-line.ts';
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { openResultsFolder } from '../hosts/project/own-folders.ts';
-import { readNodeRecord } from '../results/run-store/node-record.ts';
+import { readNodeRecord, type NodeRecord } from '../results/run-store/node-record.ts';
 import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import { defaultRun, planRequest } from '../stages/random-runs.ts';
-import { nodeOfRun, recordedNode, recordOfRun } from '../prepare/recorded-node.ts';
+import { nodeOfRun, recordedNode, recordedNotice, recordOfRun } from '../prepare/recorded-node.ts';
 import { planOfFailedScenario } from '../stages/shrink/failed-scenario-plan.ts';
-import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { readText } from '../support/read-text.ts';
 import { clockedTestbed, readClocked, runClockedFile } from './clocked-files.ts';
@@ -82,6 +88,12 @@ type Paths = readonly [string, ...string[]];
 async function replay(command: Command, paths: Paths, options: ReplayOptions): Promise<number> {
   if (options.writesReproducer === true) return shrinkFolder(command, paths, options);
   rejectFlags(command, ['--for'], 'applies only with --shrink');
+  const saved = await Promise.all(paths.map(readSavedTest));
+  if (
+    saved.some((test) => test !== undefined) &&
+    paths.every((path) => isReproducer(path) && !isScenarioFile(path))
+  )
+    return replaySavedTests(command, paths, saved, options);
   const run =
     paths.find((path) => isScenarioFile(path) || !isReproducer(path)) ?? (await referencedRun(paths[0]));
   if (run === undefined) {
@@ -96,6 +108,42 @@ async function replay(command: Command, paths: Paths, options: ReplayOptions): P
   return isScenarioFile(run) ? replayScenario(run, options) : replayRun(run, options);
 }
 
+/** Each file is replayed by itself, with its own verdict. The worst one decides. */
+async function replaySavedTests(
+  command: Command,
+  files: Paths,
+  saved: readonly (SavedTests | SavedRun | undefined)[],
+  { junit, ...options }: ReplayOptions,
+): Promise<number> {
+  if (files.length > 1) rejectFlags(command, runFlags, 'applies only to a single reproducer');
+  const { replayEach, replayReproducers } = await import('./replay-reproducers.ts');
+  return await replayEach(files, junit, async (file, at) => {
+    const test = saved[at];
+    if (test === undefined) return replayReproducers([file], options);
+    if ('plan' in test) return replaySavedRun(file, test, options);
+    return (await import('./replay-tests.ts')).replayTests(file, test, options);
+  });
+}
+
+/** In the folder of its run, a reproducer of real nodes also has the targets of the faults. */
+async function replaySavedRun(
+  file: string,
+  { plan, node }: SavedRun,
+  options: ReplayOptions,
+): Promise<number> {
+  if (isInRun(file, savedTestFile)) return replayRun(dirname(file), options);
+  const spec = await recordedNode(file, node, options);
+  if (node !== undefined && !namesProgram(options)) logLine(recordedNotice(file, spec));
+  return (
+    (await replayIfSimulated(spec, node, options, plan)) ??
+    executeRun(spec, { ...options, plan, diskFaultsOptional: true })
+  );
+}
+
+function isInRun(file: string, name: string): boolean {
+  return basename(file) === name && existsSync(join(dirname(file), 'plan.json'));
+}
+
 /** A scenario in the folder of a run is about that run's node. */
 async function replayScenario(file: string, options: ReplayOptions): Promise<number> {
   const scenario = await readClocked(file);
@@ -104,10 +152,7 @@ async function replayScenario(file: string, options: ReplayOptions): Promise<num
     return (await runClockedFile({ file, scenario, testbed: await clockedTestbed(node, file) }, options))
       .exitCode;
   }
-  if (
-    basename(file) === failedScenarioFile &&
-    (await readStoredResults(dirname(file)))?.shrunkScenario !== undefined
-  )
+  if (isInRun(file, failedScenarioFile))
     return replayRun(dirname(file), options, await readText(file, 'the scenario', 1));
   const spec = await recordedNode(
     file,
@@ -150,31 +195,32 @@ async function replayRun(path: string, options: ReplayOptions, scenario?: string
     scenario === undefined
       ? undefined
       : planOfFailedScenario(scenario, await readStoredPlan(join(run, 'plan.json')));
-  if (record?.simulated !== undefined && options.cluster === undefined) {
-    const spec = await nodeOfRun(run, record, options);
-    const { program } = spec;
-    const isCourse = program.kind === 'course' && record.simulated.invariants !== true;
-    if (program.kind === 'reference' || program.kind === 'project' || isCourse) {
-      // Loaded lazily, because the simulator is slow to load.
-      const { replaySimulatedRun } = await import('./simulated-run.ts');
-      return replaySimulatedRun(
-        run,
-        { ...spec, cluster: 'auto' },
-        {
-          ...options,
-          mode: record.simulated,
-          expected: await openExpectedFailures(options),
-          out: await openResultsFolder(options.out),
-        },
-        shrunk,
-      );
-    }
-  }
-  if (shrunk !== undefined)
-    return executeRun(await nodeOfRun(run, record, options), { ...options, plan: shrunk, shrink: false });
-  const { plan, pins, diskFaultsOptional } = await readRecorded(run);
   const spec = await nodeOfRun(run, record, options);
-  return executeRun(spec, { ...options, plan, diskFaultsOptional, replayed: { run, pins } });
+  const simulated = await replayIfSimulated(spec, record, options, shrunk ?? run);
+  if (simulated !== undefined) return simulated;
+  if (shrunk !== undefined) return executeRun(spec, { ...options, plan: shrunk, shrink: false });
+  const { plan, pins, diskFaultsOptional } = await readRecorded(run);
+  return executeRun(spec, { ...options, plan, diskFaultsOptional, replayed: pins && { run, pins } });
+}
+
+/**
+ * Returns undefined if the replay needs real nodes.
+ * @param run a plan, or the folder of a stored run
+ */
+async function replayIfSimulated(
+  spec: NodeSpec,
+  record: NodeRecord | undefined,
+  options: ReplayOptions,
+  run: Plan | string,
+): Promise<number | undefined> {
+  const [{ kind }, mode] = [spec.program, record?.simulated];
+  if (mode === undefined || options.cluster !== undefined) return undefined;
+  const isCourse = kind === 'course' && mode.invariants !== true;
+  if (kind !== 'reference' && kind !== 'project' && !isCourse) return undefined;
+  // Loaded lazily, because the simulator is slow to load.
+  const { replaySimulatedRun } = await import('./simulated-run.ts');
+  const [expected, out] = [await openExpectedFailures(options), await openResultsFolder(options.out)];
+  return await replaySimulatedRun(run, { ...spec, cluster: 'auto' }, { ...options, mode, expected, out });
 }
 
 /**
@@ -191,8 +237,8 @@ function directoryOf(run: string): string {
 
 interface RecordedRun {
   readonly plan: Plan;
-  /** The nodes that each fault targeted in the recorded run. */
-  readonly pins: Pins;
+  /** The nodes that each fault targeted in the recorded run. Undefined if it ended before its first fault. */
+  readonly pins: Pins | undefined;
   /** Whether the recorded run skipped its disk faults and was allowed to pass without them. */
   readonly diskFaultsOptional: boolean;
 }
@@ -207,9 +253,9 @@ async function readRecorded(run: string): Promise<RecordedRun> {
     );
   const pins = pinsOf(events);
   const diskFaultsOptional = setupOf(events).skippedDiskFaults?.required === false;
-  if (plannedFaults(plan).length === 0 || hasReplayableFaults(pins))
-    return { plan: withAcceptedData(plan, events), pins, diskFaultsOptional };
-  throw usage(
-    `${run} has no fault targets to replay, because it ended before any fault became active. To rerun its plan: ${labCommand} test --plan ${planFile}`,
-  );
+  return {
+    plan: withAcceptedData(plan, events),
+    pins: plannedFaults(plan).length === 0 || hasReplayableFaults(pins) ? pins : undefined,
+    diskFaultsOptional,
+  };
 }

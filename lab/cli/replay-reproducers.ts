@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { concludeCheck, type CheckResult } from '../check/check-result.ts';
 import type { Comparison } from '../check/expected/expected-failures.ts';
 import { describeNode, namesProgram, type NodeOptions, type NodeSpec } from '../cluster/node-spec.ts';
 import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
@@ -9,7 +10,7 @@ import { absentPeers } from '../conformance/steps/absent-peers.ts';
 import { openResultsFolder } from '../hosts/project/own-folders.ts';
 import { comparisonLines, comparisonRows } from '../results/report/comparison.ts';
 import { linkRows, untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
-import { interruptLines } from '../results/report/outcome-screen.ts';
+import { interruptLines, passLines } from '../results/report/outcome-screen.ts';
 import { recordedNode, recordedNotice } from '../prepare/recorded-node.ts';
 import { replayStage, type ReplayEvidence } from '../conformance/stages/replay-stage.ts';
 import { asRequired, countExpected, exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
@@ -33,7 +34,6 @@ interface ReproducerOptions extends NodeOptions, ExpectedFailuresOptions {
   readonly verbose: boolean;
 }
 
-/** Adds the flags that apply only to reproducer files. */
 /** Replays the files one after another, prints the results, and returns the exit code. */
 export async function replayReproducers(
   files: readonly string[],
@@ -43,9 +43,7 @@ export async function replayReproducers(
   const prepared = await Promise.all(files.map((file) => prepare(file, options)));
   const expected = await openExpectedFailures(options);
   const { junit } = options;
-  if (junit !== undefined && files.some((file) => resolve(file) === resolve(junit)))
-    throw usage(`--junit would overwrite the reproducer ${junit}. Choose another path.`);
-  if (junit !== undefined) await openOutputFile(junit, '--junit');
+  await openJunit(junit, files);
   const out = await openResultsFolder(options.out);
   using interrupt = interruptSignal();
   const context = { out, expected, logLine, signal: interrupt.signal };
@@ -77,15 +75,67 @@ export async function replayReproducers(
     const headline = `Interrupted when ${passed} of ${files.length} reproducers had passed.`;
     printOutcome({ verdict: 'undecided', headline, rows: [], links: [] }, interruptLines);
   } else for (const text of [...replays.map(describeReplay), ...comparisonLines(comparison)]) printLine(text);
-  if (junit !== undefined)
-    await replaceFile(
-      junit,
-      toJunit(verdictOf([{ ...together(replays), comparison }]), reproducersFormat),
-      'Free some disk space, or choose another path with --junit.',
-    );
+  await writeJunit(junit, { ...together(replays), comparison });
   await updateIfRequested(expected, comparison);
   const exitCode = exitCodeOf({ checks: replays.flatMap(({ stage }) => asRequired(stage).checks) });
-  return exitCode === 0 && interrupt.signal.aborted ? 3 : exitCode;
+  if (exitCode !== 0 || interrupt.signal.aborted) return exitCode === 0 ? 3 : exitCode;
+  printOutcome({ verdict: 'pass', headline: passHeadline(replays), rows: [], links: [] }, passLines);
+  return 0;
+}
+
+/** Replays files that each print their own verdict. In JUnit, each is one test. */
+export async function replayEach(
+  files: readonly string[],
+  junit: string | undefined,
+  replay: (file: string, at: number) => Promise<number>,
+): Promise<number> {
+  await openJunit(junit, files);
+  using interrupt = files.length > 1 ? interruptSignal('skipping the other reproducers') : undefined;
+  const checks: CheckResult[] = [];
+  const beganMs = performance.now();
+  for (const [at, file] of files.entries())
+    checks.push(checkOfExit(file, interrupt?.signal.aborted === true ? 3 : await replay(file, at)));
+  if (files.length > 1) for (const { name, outcome } of checks) printLine(`${name}: ${outcome}`);
+  const ms = performance.now() - beganMs;
+  await writeJunit(junit, { name: 'replay', ms, checks, summary: '', evidence: undefined });
+  return exitCodeOf({ checks });
+}
+
+function checkOfExit(name: string, exitCode: number): CheckResult {
+  if (exitCode === 0) return concludeCheck(name, { replays: 1 });
+  if (exitCode > 2)
+    return {
+      name,
+      outcome: 'inconclusive',
+      cause: exitCode === 3 ? 'node' : 'lab',
+      reason: 'the replay had no verdict',
+    };
+  return {
+    name,
+    outcome: 'failed',
+    concern: exitCode === 1 ? 'safety' : 'liveness',
+    seen: 'The replay failed.',
+  };
+}
+
+async function openJunit(junit: string | undefined, files: readonly string[]): Promise<void> {
+  if (junit === undefined) return;
+  if (files.some((file) => resolve(file) === resolve(junit)))
+    throw usage(`--junit would overwrite the reproducer ${junit}. Choose another path.`);
+  await openOutputFile(junit, '--junit');
+}
+
+async function writeJunit(junit: string | undefined, stage: EndedStage): Promise<void> {
+  const advice = 'Free some disk space, or choose another path with --junit.';
+  if (junit !== undefined) await replaceFile(junit, toJunit(verdictOf([stage]), reproducersFormat), advice);
+}
+
+function passHeadline(replays: readonly Replay[]): string {
+  const expected = replays.filter(({ stage }) => countExpected(stage) > 0).length;
+  const ran = replays.length === 1 ? `the reproducer ${replays[0]?.file}` : `${replays.length} reproducers`;
+  return expected === 0
+    ? `The node violated no rule in ${ran}.`
+    : `The node had no new failure in ${ran}; ${expected} failed as expected.`;
 }
 
 function together(replays: readonly Replay[]): EndedStage {

@@ -1,6 +1,7 @@
 /** Prints the verdict of a run, and reads the metadata of a stored one. */
+import { existsSync } from 'node:fs';
 import { realpath } from 'node:fs/promises';
-import { basename, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import type { ExpectedFailures } from '../check/expected/expected-failures.ts';
 import { phasesOf } from '../check/facts/facts.ts';
 import { nsPerMs } from '../check/format.ts';
@@ -10,12 +11,13 @@ import { interruptedNote } from '../results/report/run-info.ts';
 import { renderSummary } from '../results/report/summary.ts';
 import { readNodeRecord, testedNode } from '../results/run-store/node-record.ts';
 import { readRecording } from '../results/report/stored-recording.ts';
+import { failedScenarioFile } from '../results/report/failed-scenario.ts';
+import { savedTestFile } from '../results/run-store/saved-test.ts';
 import { readStoredResults } from '../results/run-store/stored-results.ts';
 import type { UnjudgedInfo } from '../results/run-store/stored-run.ts';
-import { hasReplayableFaults, pinsOf } from '../run/nemesis/pins.ts';
 import { terminalLanguage, type CheckedRun } from '../stages/run-result.ts';
 import { exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
-import { labCommand } from '../support/lab-command.ts';
+import { labCommand, replayCommand } from '../support/lab-command.ts';
 import { updateIfRequested } from './expected-failures.ts';
 import { printLine } from './log-line.ts';
 import { printFailure, terminalOptions } from './print-failure.ts';
@@ -78,9 +80,16 @@ export async function storedInfo(directory: string, history: readonly HistoryEve
     shrunkScenario,
     notes,
     isInterrupted: notes.includes(interruptedNote),
+    firstReproducer: await reproducerIn(directory),
     ...(replay !== null && { replay }),
     ...(reproducer !== null && { reproducer }),
   };
+}
+
+async function reproducerIn(directory: string): Promise<string | undefined> {
+  const folder = relative(process.cwd(), await realpath(directory));
+  const file = [savedTestFile, failedScenarioFile].map((name) => join(folder, name)).find(existsSync);
+  return file && replayCommand(file);
 }
 
 async function killedRunInfo(directory: string, history: readonly HistoryEvent[]): Promise<UnjudgedInfo> {
@@ -98,8 +107,6 @@ async function killedRunInfo(directory: string, history: readonly HistoryEvent[]
     command: labCommand,
     durationsMs: { start: startMs, run: Math.round(endNs / nsPerMs) - startMs },
     notes: ['The run was aborted before it was checked. The verdict covers the history up to that point.'],
-    ...(record !== undefined && hasReplayableFaults(pinsOf(history))
-      ? { replay: `${labCommand} replay ${relative(process.cwd(), folder)}` }
-      : {}),
+    ...(record !== undefined && { replay: replayCommand(relative(process.cwd(), folder)) }),
   };
 }

@@ -1,7 +1,7 @@
 /** Shows the stages of `verify` while they run, and then their verdict. */
 import { join } from 'node:path';
 import { describeNode } from '../cluster/node-spec.ts';
-import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
+import { tryAgainLabel, type FailureScreen, type Row } from '../results/report/failure-screen.ts';
 import { interruptLines, passLines } from '../results/report/outcome-screen.ts';
 import { withPythonNote } from '../stages/python-note.ts';
 import { exitCodeOf, isUnmet, outcomeOf } from '../stages/result.ts';
@@ -61,19 +61,17 @@ export async function showStages(
     for (const line of notTestedLines(stages)) print(line);
   if (json) {
     const needsFix = exitCode === 1 || exitCode === 2 || screen?.verdict === 'unfinished';
-    const links: Row[] = [
-      ...(screen?.links ?? []),
-      needsFix ? ['after a fix', rerun] : ['rerun', rerun, 'detail'],
-      ...afterFailure,
-    ];
-    printLine(verdictToJson(node, { ...verdict, screen: screen && { ...screen, links } }, estimates));
+    const again: Row = [needsFix ? 'after a fix' : 'rerun', rerun];
+    const releasedLinks = [...(screen?.releasedLinks ?? []), again, ...afterFailure];
+    printLine(verdictToJson(node, { ...verdict, screen: screen && { ...screen, releasedLinks } }, estimates));
   } else if (screen === undefined) {
     const above = isStore(built) ? stages.filter((stage) => hasLine(built, stage)).length : 0;
     printOutcome(passScreen(verdict, [report, ...afterPass]), Math.max(passLinesMin, passLines - above));
   } else if (stopped === undefined) {
-    const shown = { ...screen, replay: screen.replay ?? rerun, links: [...screen.links, ...afterFailure] };
+    const again: Row[] = screen.replay === undefined ? [[tryAgainLabel, rerun]] : [];
+    const shown = { ...screen, links: [...again, ...screen.links, ...afterFailure] };
     printFailure(withOneReport(shown, context.out), title.includes(node));
-  } else printOutcome(interruptScreen(verdict, [['rerun', rerun], report]), interruptLines);
+  } else printOutcome(interruptScreen(verdict, [[tryAgainLabel, rerun], report]), interruptLines);
   return verdict;
 }
 

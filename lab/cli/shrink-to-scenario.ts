@@ -3,7 +3,7 @@ import { withExpectedFailures } from '../check/expected/compare-run.ts';
 import type { Judgement } from '../check/verdict.ts';
 import type { NodeOptions } from '../cluster/node-spec.ts';
 import { buildNode } from '../prepare/build-node.ts';
-import { describeShrunk } from '../results/report/failed-scenario.ts';
+import { describeReproducer } from '../results/report/failed-scenario.ts';
 import type { ShrunkScenario } from '../results/report/run-info.ts';
 import { checkRun } from '../stages/check-run.ts';
 import { nodeOfRun, recordedNotice, recordOfRun } from '../prepare/recorded-node.ts';
@@ -51,7 +51,7 @@ export async function shrinkToScenario(
   }
   const shrunkScenario = withReplayCommand(shrunk, folder, spec, context);
   if ('reason' in shrunkScenario) {
-    logLine(`There is ${describeShrunk(shrunk)}.`);
+    logLine(`The run cannot be shrunk: ${shrunkScenario.reason}.`);
     return false;
   }
   const { facts } = judgement;
@@ -59,7 +59,7 @@ export async function shrinkToScenario(
   await withShrunkRun(checked, shrunkScenario, example, context);
   if (copy !== undefined) await replaceFile(copy, shrunkScenario.text);
   printLine(
-    `${shrunkScenario.text}\nThe run was ${describeShrunk(shrunk)}. To run them: ${shrunkScenario.replay}`,
+    `${shrunkScenario.text}\n${describeReproducer(shrunkScenario)} To replay it: ${shrunkScenario.replay}`,
   );
   return true;
 }

@@ -174,12 +174,12 @@ async function report(
   const found =
     runSteps === undefined
       ? 'A conformance test case reproduces the failure.'
-      : `Shrunk from ${runSteps} steps to ${reproducer.steps.length}.`;
+      : `The reproducer needs ${reproducer.steps.length} of the run's ${runSteps} actions.`;
   printFailure({
     headline: reproducer.seen,
     ...(node !== undefined && { node }),
     steps: numberedSteps(describeSteps(reproducer.steps)),
-    facts: [['reproducer', found]],
+    facts: [['note', found]],
     links: [],
     replay: replayCommand(out),
   });

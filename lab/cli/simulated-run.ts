@@ -21,15 +21,14 @@ const onProgress = (text: string): void => logLine(text, 'progress');
 
 /**
  * Repeats a stored run of the simulator with the node's present code.
- * @param shrunk runs instead of the stored plan
+ * @param run a plan, or the folder of a stored run
  */
 export async function replaySimulatedRun(
-  directory: string,
+  run: Plan | string,
   spec: NodeSpec,
   { out, expected, ...options }: ReportOptions & Pick<StageContext, 'out' | 'expected'>,
-  shrunk?: Plan,
 ): Promise<number> {
-  const plan = shrunk ?? (await readPlanAsWritten(join(directory, 'plan.json')));
+  const plan = typeof run === 'string' ? await readPlanAsWritten(join(run, 'plan.json')) : run;
   using interrupt = interruptSignal('stopping');
   const { signal } = interrupt;
   const simulation = await buildVirtualTestbed(spec, { logLine, signal });

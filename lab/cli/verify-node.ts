@@ -29,13 +29,18 @@ interface Planned {
   readonly afterFailure?: readonly Row[];
 }
 
+export function verify(options: VerifyOptions): Promise<number> {
+  const search = { isRequired: true, acceptsLaterLab: options.rubric === undefined };
+  return verifyNode(() => findNode(options, search), options);
+}
+
 /** The tutorial and the rubrics are loaded lazily, because most calls need neither. */
-export async function verify(options: VerifyOptions): Promise<number> {
+export async function verifyNode(find: () => Promise<NodeSpec>, options: VerifyOptions): Promise<number> {
   const { stage: stages, only, seed, stalls, part, rubric } = options;
   await untilChanged(async () => (await import('./verify-steps.ts')).preloadSteps());
   rejectUnusedFlags(options);
   const expected = await openExpectedFailures(options);
-  const spec = await findNode(options, { isRequired: true, acceptsLaterLab: rubric === undefined });
+  const spec = await find();
   const out = await openResultsFolder(options.out);
   using interrupt = interruptSignal('stopping');
   const { signal } = interrupt;

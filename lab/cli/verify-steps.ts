@@ -1,8 +1,10 @@
 /** `raft-lab verify` in a starter, and `verify --step`: runs checkpoints of the tutorial, and shows the progress. */
+import { join } from 'node:path';
 import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { readProgress, type SavedProgress } from '../stages/progress.ts';
 import type { VerifyOutcome } from '../stages/run-stages.ts';
+import { saveTests } from '../stages/save-reproducer.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';
 import { flag } from '../support/lab-command.ts';
@@ -48,7 +50,14 @@ export async function verifySteps(
     if (screen === undefined || name === undefined) return screen;
     return { ...screen, links: [...screen.links, ['to go on', `${rerun()} --waive ${name}`]] };
   };
-  const subject = { node: testbed.node, explain: ({ screen }: VerifyOutcome) => explain() ?? screen };
+  const withReproducer = async (verdict: VerifyOutcome): Promise<FailureScreen | undefined> => {
+    const [screen, ids] = [explain() ?? verdict.screen, stages.stepsToRepeat];
+    if (screen === undefined || ids === undefined || screen.replay !== undefined) return screen;
+    if ((screen.verdict ?? 'fail') !== 'fail') return screen;
+    const file = join(context.out, `step-${stages.next?.id}.json`);
+    return { ...screen, replay: await saveTests(file, `--step ${ids}`, testbed.node, context) };
+  };
+  const subject = { node: testbed.node, explain: withReproducer };
   const resumed = earlier.length === 0 ? '' : `\nPassed earlier: ${describeSteps(earlier, steps)}`;
   const { exitCode, screen } = await showStages(subject, groups, context, {
     title: `Verifying ${describeNode(spec)}${resumed}`,

@@ -1,5 +1,5 @@
 /** Decides which node replays a stored run or a reproducer. */
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import {
   describeNode,
@@ -53,6 +53,16 @@ export async function recordedNode(
   if (project !== undefined && existsSync(join(project, manifestName))) {
     const image = node.kind === 'command' && overrides.cluster !== 'process' ? node.image : undefined;
     return findNode({ ...overrides, folder: project, image });
+  }
+  // A committed reproducer meets its node at another path in every checkout.
+  const folder = project ?? (node.kind === 'course' ? node.folder : undefined);
+  if (
+    folder !== undefined &&
+    !existsSync(folder) &&
+    statSync(from, { throwIfNoEntry: false })?.isFile() === true
+  ) {
+    const here = await findNode(options, { acceptsLaterLab: true });
+    if (here.program.kind !== 'reference') return here;
   }
   const recorded = optionsOf(recordedSpec(record));
   const hint = given.hint ?? recorded.hint;

@@ -25,17 +25,19 @@ type CheckContext = Pick<StageContext, 'expected' | 'logLine'>;
 /**
  * Checks a run, and writes the reports into its folder.
  * @param known a verdict that the simulator has computed from the nodes' internal state
+ * @param saveReproducer is called if the run has failed, and returns the command that replays the file
  */
 export async function checkRun(
   run: Run,
   info: UnjudgedInfo,
   context: CheckContext = {},
   known?: Judgement,
+  saveReproducer?: () => Promise<string>,
 ): Promise<StageResult<CheckedRun>> {
   const { expected } = context;
   const beganMs = performance.now();
   const whole = withExpectedFailures(known ?? (await judgeStored(run, info.directory)), expected);
-  const { exitCode, facts, cause } = reportedJudgement(whole);
+  const { verdict, exitCode, facts, cause } = reportedJudgement(whole);
   const durationsMs = { ...info.durationsMs, check: Math.round(performance.now() - beganMs) };
   // The report normally warns about a weak run, such as one with low throughput. The warnings are omitted
   // after a failure, which matters more. They are also omitted for the simulator, whose network and disks are
@@ -45,7 +47,9 @@ export async function checkRun(
   const all = [otherFailureNote(whole), ...(info.notes ?? []), ...remarks, lateLines(facts)];
   const notes = [...new Set(all.filter((note) => note !== undefined))];
   const publicReports = cause && describeReports(reportsOfRule(cause.rule));
-  const details = { durationsMs, notes, expectedFailures: expected?.file };
+  const saved = verdict === 'fail' ? await saveReproducer?.().catch(warnIn(context)) : undefined;
+  const firstReproducer = saved ?? info.firstReproducer;
+  const details = { durationsMs, notes, firstReproducer, expectedFailures: expected?.file };
   return reportRun(whole, { ...info, ...details, ...(publicReports && { known: publicReports }) }, context);
 }
 
@@ -53,17 +57,23 @@ export async function checkRun(
 export async function reportRun(
   whole: Judgement,
   info: RunInfo,
-  { logLine }: CheckContext,
+  context: CheckContext,
 ): Promise<StageResult<CheckedRun>> {
   const stage = runResult(whole, info);
   try {
     await writeCiReports(info.directory, testedOf(info), ...runReport(stage));
     await writeReports(whole, info, stage.evidence.results);
   } catch (error) {
-    if (!(error instanceof LabError)) throw error;
-    logLine?.(`raft-lab: ${error.message}`);
+    warnIn(context)(error);
   }
   return stage;
+}
+
+function warnIn({ logLine }: CheckContext): (error: unknown) => undefined {
+  return (error) => {
+    if (!(error instanceof LabError)) throw error;
+    logLine?.(`raft-lab: ${error.message}`);
+  };
 }
 
 /** Returns the verdict and the format of a run's own `junit.xml` and `summary.md`. */

@@ -9,7 +9,7 @@ import { unencodedData } from '../adapters/yaml/encoding.ts';
 import { needsWholeRun } from '../check/expected/compare-run.ts';
 import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
-import { commandFor, describeNode, unrecordedArguments } from '../cluster/node-spec.ts';
+import { describeNode } from '../cluster/node-spec.ts';
 import { isScripted } from '../formats/history/operations.ts';
 import { withOnlyData } from '../formats/history/workload-data.ts';
 import type { Plan } from '../formats/plan/plan.ts';
@@ -17,18 +17,19 @@ import { interruptedNote } from '../results/report/run-info.ts';
 import { nodeRecord, testedNode, type NodeRecord } from '../results/run-store/node-record.ts';
 import { createRunDirectory, fillRunDirectory, writePlanFile } from '../results/run-store/run-directory.ts';
 import { runInto } from '../results/run-store/run-into.ts';
-import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';
+import type { Pins } from '../run/nemesis/pins.ts';
 import type { RunDriver } from '../run/phases/inputs.ts';
 import type { RunOutcome, RunnerSettings } from '../run/run.ts';
 import { loadWorkload } from '../run/workload/custom-workload.ts';
-import { flag, labCommand, replayCommand } from '../support/lab-command.ts';
+import { labCommand } from '../support/lab-command.ts';
 import { adapterAdditions } from './adapter-additions.ts';
 import { withAdapterCheck, type AdapterCheck } from './adapter-check/with-adapter-check.ts';
 import { checkRun } from './check-run.ts';
 import type { CheckedRun } from './run-result.ts';
 import { replayNotes } from './replay-notes.ts';
+import { replayOfFile, saveRunReproducer } from './save-reproducer.ts';
 import type { StageResult } from './result.ts';
-import { expectedFlag, readyTimeoutMs, warnAboutCleanup, type StageContext } from './stage.ts';
+import { readyTimeoutMs, warnAboutCleanup, type StageContext } from './stage.ts';
 
 export interface RunOptions {
   readonly plan: Plan;
@@ -129,9 +130,12 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
       if (executed !== plan) await writePlanFile(directory, executed);
       // A command that cannot be started or a wrong adapter is a usage error, and there is no run to report.
       if (failure?.code === 'usage') throw failure;
-      const replay =
-        options.fixed?.replay ??
-        rerunCommand(node, context, { ...options, plan: executed }, directory, outcome);
+      const replayOf = (path: string): string =>
+        replayOfFile(path, node.spec, context, ...(options.keepGoing === true ? ['--keep-going'] : []));
+      const canReplay = isReplayable(executed, outcome);
+      const replay = options.fixed?.replay ?? (canReplay ? replayOf(directory) : undefined);
+      const save = async (): Promise<string> =>
+        replayOf(await saveRunReproducer(directory, executed, record));
       const info = {
         runId,
         directory,
@@ -145,7 +149,13 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
         isInterrupted: outcome.interrupted && outcome.endedSince === undefined,
         ...(replay !== undefined && { replay }),
       };
-      const checked = await checkRun({ plan: executed, history, rest }, info, context);
+      const checked = await checkRun(
+        { plan: executed, history, rest },
+        info,
+        context,
+        undefined,
+        canReplay ? save : undefined,
+      );
       return { ...checked, evidence: { ...checked.evidence, outcome } };
     },
   };
@@ -174,24 +184,9 @@ async function waitForRemoval({ removed }: RunOutcome): Promise<void> {
     throw new Error(`the cluster was not removed within ${removalTimeoutMs / 1_000} s`);
 }
 
-/**
- * Returns the command that runs the same plan on the same node, with the same targets if any were recorded. There is
- * none if a test chose operations from the nodes' responses, or passed its workload as an object.
- */
-function rerunCommand(
-  node: BuiltNode,
-  context: StageContext,
-  { keepGoing, plan: { workload } }: RunOptions,
-  directory: string,
-  { history }: RunOutcome,
-): string | undefined {
-  if (history.some(isScripted) || (workload.name === 'custom' && workload.file === undefined))
-    return undefined;
-  const flags = [...(keepGoing === true ? ['--keep-going'] : []), ...expectedFlag(context)];
-  if (hasReplayableFaults(pinsOf(history)))
-    return [replayCommand(directory), ...unrecordedArguments(node.spec), ...flags].join(' ');
-  const planFlag = flag('--plan', join(directory, 'plan.json'));
-  return commandFor('test', { ...node.spec, cluster: node.kind }, ...planFlag, ...flags);
+/** A run cannot be repeated if a test chose operations from the nodes' responses, or passed its workload as an object. */
+function isReplayable({ workload }: Plan, { history }: RunOutcome): boolean {
+  return !history.some(isScripted) && (workload.name !== 'custom' || workload.file !== undefined);
 }
 
 /** Returns the notes for the report, including how a replay differed and why the run ended early. */

@@ -24,7 +24,9 @@ export interface Subject {
   /** Replaces the description of the node. */
   readonly description?: string;
   /** Replaces the verdict's screen. */
-  readonly explain?: ((verdict: VerifyOutcome) => FailureScreen | undefined) | undefined;
+  readonly explain?:
+    | ((verdict: VerifyOutcome) => Promise<FailureScreen | undefined> | FailureScreen | undefined)
+    | undefined;
 }
 
 /** Runs the stages, and writes the overall reports into the context's folder. */
@@ -48,7 +50,7 @@ export async function verifyStages(
       },
     },
   );
-  const shown = explain?.(ended) ?? ended.screen;
+  const shown = (await explain?.(ended)) ?? ended.screen;
   let screen =
     shown &&
     withReportLink({ ...withPythonNote(shown, node.spec), node: description }, out, ended.findings.length);

@@ -5,6 +5,8 @@ import type { NodeLogs } from '../../formats/history/free-form-lines.ts';
 import type { NodeOutput } from '../../results/report/node-output.ts';
 import { screenViewerPage } from '../../results/report/screen-viewer.ts';
 import { writeLogs } from '../../results/run-store/node-logs.ts';
+import { savedTestFile } from '../../results/run-store/saved-test.ts';
+import { saveTests } from '../../stages/save-reproducer.ts';
 import { exitCodeOf, type StageResult } from '../../stages/result.ts';
 import { verdictOf, type EndedStage } from '../../stages/run-stages.ts';
 import { removeStageReports, writeCiReports, writeFailurePage } from '../../stages/stage-reports.ts';
@@ -22,6 +24,11 @@ export async function saveApiLogs(context: StageContext, logs: NodeLogs): Promis
   const path = apiLogFolder(context);
   await writeLogs(path, logs);
   return { logs, path };
+}
+
+/** Resolves with the command that replays it. */
+export function saveApiReproducer(node: TestedNode, context: StageContext, tests: string): Promise<string> {
+  return saveTests(join(context.out, 'api', savedTestFile), tests, node, context);
 }
 
 /** Resolves with the path of the failure's page, if there is one. */

@@ -35,14 +35,14 @@ export async function apiStage(
     findings.every((finding) => finding.outcome !== 'failed' || isExpectedFinding(expected, finding))
   )
     throw interrupted('before all API checks had run');
-  const command = verifyCommand(
-    testbed,
-    [selectingFlag(node.spec, checks), ...expectedFlag(context)].join(' '),
-  );
+  const tests = selectingFlag(node.spec, checks);
+  const command = verifyCommand(testbed, tests, ...expectedFlag(context));
   const { screen, ...rest } = wasOverloaded
     ? overloaded(output)
     : apiResult(node, findings, output, { ...options, command, expected });
-  const result = { ...rest, screen: screen && withNode(screen, node), evidence };
+  const hasFailed = screen !== undefined && (screen.verdict ?? 'fail') === 'fail';
+  const replay = hasFailed ? await files?.saveApiReproducer(node, context, tests) : screen?.replay;
+  const result = { ...rest, screen: screen && withNode({ ...screen, replay }, node), evidence };
   const report = await files?.saveApi(node, context, {
     ...asRequired(result),
     name: 'api',

@@ -6,7 +6,8 @@ import { verdictOf, type EndedStage } from '../../stages/run-stages.ts';
 import { casesFormat } from '../../stages/stage-junit.ts';
 import { writeCiReports } from '../../stages/stage-reports.ts';
 import type { TestedNode } from '../../stages/testbed/testbed.ts';
-import { replayCommand } from '../../support/lab-command.ts';
+import { replayOfFile, saveTests } from '../../stages/save-reproducer.ts';
+import type { StageContext } from '../../stages/stage.ts';
 import { saveOutput } from '../report/case-output.ts';
 import type { PageOptions } from '../report/html.ts';
 import type { SuiteOutcome } from '../report/suite-failure.ts';
@@ -22,7 +23,7 @@ import type { ConformanceEvidence } from './evidence.ts';
 export interface CaseFiles {
   /** The folder for the reports, such as `rules.html`. */
   readonly folder: string;
-  /** Where to save the worst failure as a reproducer. Failed crash points are always saved, next to the reports. */
+  /** Where the next call looks for the worst failure. The reproducer of every failure is next to the reports. */
   readonly reproducerFile?: string | undefined;
   /** Saves further pages into the folder, and returns the links from the test cases to them. */
   readonly saveLinked?:
@@ -33,13 +34,14 @@ export interface CaseFiles {
 interface SavedCases extends ConformanceEvidence {
   /** How many test cases were selected. */
   readonly selected: number;
-  readonly screen: PageOptions['screen'];
+  readonly explain: (replays: SuiteOutcome['replays']) => PageOptions['screen'];
   readonly worst: FailedResult | undefined;
 }
 
 /** Resolves with what the screens of the test cases refer to. */
 export async function saveCases(
   node: TestedNode,
+  context: StageContext,
   files: CaseFiles,
   cases: SavedCases,
 ): Promise<Pick<SuiteOutcome, 'report' | 'replays'>> {
@@ -47,8 +49,9 @@ export async function saveCases(
   const linkOf = await saveLinked?.(folder, cases.results);
   if (cases.run.obstacle instanceof NodeNotTestable)
     await saveOutput(folder, startOutput, cases.run.obstacle);
-  const report = await writeSuiteReports(folder, { ...cases, linkOf, record: nodeRecord(node) });
-  return { report, replays: await saveReproducers(node, files, cases) };
+  const replays = await saveReproducers(node, context, files, cases);
+  const [screen, record] = [cases.explain(replays), nodeRecord(node)];
+  return { replays, report: await writeSuiteReports(folder, { ...cases, screen, linkOf, record }) };
 }
 
 export function saveCaseVerdict(
@@ -63,18 +66,23 @@ export function saveCaseVerdict(
 /** Returns the commands that replay the saved reproducers, by test case. */
 async function saveReproducers(
   node: TestedNode,
+  context: StageContext,
   { folder, reproducerFile }: CaseFiles,
   { run, results, worst }: SavedCases,
 ): Promise<Map<string, string>> {
   const commands = new Map<string, string>();
-  for (const result of failedCases(results).filter((each) => run.results.includes(each))) {
+  for (const result of failedCases(results)) {
     const { testCase, seen, crash } = result;
-    const beside = crash && join(folder, `${testCase.name}.json`);
-    const file = (result === worst ? reproducerFile : undefined) ?? beside;
-    if (file === undefined) continue;
-    await writeReproducer(file, reproducerOfCase(testCase.name, seen, nodeRecord(node), crash?.point));
-    if (!run.simulated.has(testCase.name))
-      commands.set(testCase.name, [replayCommand(file), ...clusterFlag(node.spec)].join(' '));
+    const file = join(folder, `${testCase.name}.json`);
+    // The remaining failure is that of a node which did not start.
+    if (!run.results.includes(result)) {
+      commands.set(startOutput, await saveTests(file, `--only ${testCase.name}`, node, context));
+      continue;
+    }
+    const reproducer = reproducerOfCase(testCase.name, seen, nodeRecord(node), crash?.point);
+    await writeReproducer(file, reproducer);
+    if (result === worst && reproducerFile !== undefined) await writeReproducer(reproducerFile, reproducer);
+    commands.set(testCase.name, replayOfFile(file, node.spec, context, ...clusterFlag(node.spec)));
   }
   return commands;
 }

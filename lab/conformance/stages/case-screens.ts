@@ -28,11 +28,11 @@ export function explainNotTestable(
 export function notTestableCases(
   node: TestedNode,
   error: NodeNotTestable,
-  { command, report }: SuiteOutcome,
+  { command, report, replays }: SuiteOutcome,
 ): FailureScreen {
   return {
     ...explainNotTestable(node, error, outputBeside(report, startOutput)),
-    replay: `${command} --stage conformance`,
+    replay: replays?.get(startOutput) ?? `${command} --stage conformance`,
     report,
   };
 }

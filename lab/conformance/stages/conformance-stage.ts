@@ -82,9 +82,9 @@ export async function concludeCases(
       ? notTestableCases(node, notTestable, suite)
       : (suiteFailure(suite) ?? (isCheckpoint ? unfinishedCase : inconclusiveCases)(suite));
   const files = testbed.isInMemory === true ? undefined : await import('./case-files.ts');
-  const saved = await files?.saveCases(node, options, {
+  const saved = await files?.saveCases(node, context, options, {
     ...outcome,
-    screen: explain(outcome),
+    explain: (replays) => explain({ ...outcome, replays }),
     selected: cases.length,
     worst: failure,
   });

@@ -1,7 +1,7 @@
 /** The stage that replays a reproducer. */
 import { basename, join } from 'node:path';
 import type { CheckResult } from '../../check/check-result.ts';
-import { clusterFlag, describeNode, unrecordedArguments } from '../../cluster/node-spec.ts';
+import { clusterFlag, describeNode } from '../../cluster/node-spec.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { saveOutput, withCaseOutput } from '../report/case-output.ts';
 import { caseViewerPage } from '../report/case-viewer.ts';
@@ -20,7 +20,7 @@ import {
   type TestResult,
 } from '../runner/test-result.ts';
 import { nodeRecord } from '../../results/run-store/node-record.ts';
-import { replayCommand } from '../../support/lab-command.ts';
+import { replayOfFile } from '../../stages/save-reproducer.ts';
 import { checkOfCase, failedToStart, resultNotRun } from './case-checks.ts';
 import { explainNotTestable, startOutput } from './case-screens.ts';
 import type { CaseRun } from './evidence.ts';
@@ -28,7 +28,7 @@ import { outcomeOf, type StageResult } from '../../stages/result.ts';
 import { obstacleOf, runCases, testOf } from './run-cases.ts';
 import { verdictOf } from '../../stages/run-stages.ts';
 import { writeCiReports, writeFailurePage } from '../../stages/stage-reports.ts';
-import { expectedFlag, toleratingCleanup, withNode, type StageContext } from '../../stages/stage.ts';
+import { toleratingCleanup, withNode, type StageContext } from '../../stages/stage.ts';
 import { requireHost, type LocalTestbed } from '../../stages/testbed/testbed.ts';
 import type { CaseSimulator } from './case-simulator.ts';
 
@@ -73,12 +73,7 @@ export async function replayStage(
   const copy = join(folder, 'reproducer.json');
   await writeReproducer(copy, { ...reproducer, node: nodeRecord(node) });
   const isRecorded = JSON.stringify(reproducer.node) === JSON.stringify(nodeRecord(node));
-  const command = [
-    replayCommand(isRecorded ? file : copy),
-    ...clusterFlag(node.spec),
-    ...unrecordedArguments(node.spec),
-    ...expectedFlag(context),
-  ];
+  const command = replayOfFile(isRecorded ? file : copy, node.spec, context, ...clusterFlag(node.spec));
   const found =
     result.outcome === 'failed' && !isDown
       ? {
@@ -87,7 +82,7 @@ export async function replayStage(
         }
       : undefined;
   const facts = [...(explained.facts ?? []), ...(found ? [severityRow(found)] : [])];
-  const screen = withNode({ ...explained, facts, replay: command.join(' ') }, node);
+  const screen = withNode({ ...explained, facts, replay: command }, node);
   await writeCiReports(
     folder,
     describeNode(node.spec),

@@ -2,13 +2,15 @@ import { scenarioAt } from '../../check/facts/scenarios.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { lineText } from '../../formats/plan/scenario/planned-scenario.ts';
 import { buildStory } from '../../explain/story/build-story.ts';
-import type { RunInfo, ShrunkScenario } from './run-info.ts';
+import { countOf } from '../../support/count-of.ts';
+import { reproducingScenario, type RunInfo, type SavedScenario } from './run-info.ts';
 import type { Story } from '../../explain/story/story.ts';
 import type { Text } from '../../explain/story/text.ts';
 import { isShrunkText } from '../../formats/plan/scenario/shrunk.ts';
 
 /** The name of the shrunk scenario's file in the folder of its run. */
 export const failedScenarioFile = 'failed.scenario';
+const failedScenarioName = 'failed';
 
 /** Returns the scenario during or after which the failure showed. Its cause may lie in an earlier one. */
 export function failedScenario(judgement: Judgement): ReturnType<typeof scenarioAt> {
@@ -31,38 +33,33 @@ export const unshrunkCaveat: Text = {
   zh: '上面的故障当时处于生效状态，但未必是原因。',
 };
 
-/** Says what the story's faults are: a shrunk scenario, or merely those that were active. */
-export function describeScenario(
-  story: Story,
-  judgement: Judgement,
-  { shrunkScenario: shrunk }: RunInfo,
-): string {
-  if (story.isShrunk) return shrunk === undefined ? '' : describeShrunk(shrunk);
-  const origin = [describePlace(judgement), shrunk && describeShrunk(shrunk)]
-    .filter((text) => text !== undefined)
-    .join('; ');
-  return story.steps.some(({ isFault }) => isFault)
-    ? `${origin || 'not shrunk'}. ${unshrunkCaveat.en}`
-    : origin;
+/** Says where the failure showed, whether the story's faults are its cause, and how reliable its reproducer is. */
+export function describeScenario(story: Story, judgement: Judgement, info: RunInfo): string {
+  const scenario = reproducingScenario(info);
+  const hasFaults = story.steps.some(({ isFault }) => isFault);
+  const origin = story.isShrunk ? [] : [describePlace(judgement), hasFaults ? unshrunkCaveat.en : ''];
+  return [...origin, scenario === undefined ? '' : describeReproducer(scenario)]
+    .filter((sentence) => sentence !== '')
+    .join(' ');
 }
 
-function describePlace(judgement: Judgement): string | undefined {
+function describePlace(judgement: Judgement): string {
   const failed = failedScenario(judgement);
-  if (failed === undefined) return undefined;
+  if (failed === undefined || failed.scenario.name === failedScenarioName) return '';
   const { scenario, line } = failed;
-  return line === undefined ? `after ${scenario.name}` : `${scenario.name}, at "${lineText(scenario, line)}"`;
+  return line === undefined
+    ? `This showed after the scenario ${scenario.name}.`
+    : `This showed in the scenario ${scenario.name}, at "${lineText(scenario, line)}".`;
 }
 
-export function describeShrunk(shrunk: ShrunkScenario): string {
-  if ('reason' in shrunk) return `no shrunk scenario: ${shrunk.reason}`;
-  const { text, runs, failures, isMinimal } = shrunk;
-  if (runs === 0) return `saved as ${lengthOf(text)} lines, without shrinking`;
-  const often =
-    runs === 1 && !/^copies /m.test(text)
-      ? 'again'
-      : `in ${2 * failures < runs ? 'only ' : ''}${failures} of ${runs} runs`;
-  if (!isShrunkText(text)) return `saved as ${lengthOf(text)} lines, which failed ${often}`;
-  return `shrunk to ${lengthOf(text)} lines${isMinimal === false ? ' (some may be needless)' : ''}, which failed ${often}`;
+export function describeReproducer({ text, runs, failures, isMinimal }: SavedScenario): string {
+  const lines = countOf(lengthOf(text), 'line');
+  if (runs === 0) return `The reproducer has all faults of this run, in ${lines}.`;
+  const has = `The reproducer has ${lines}${isShrunkText(text) && isMinimal === false ? ' (some may be needless)' : ''}`;
+  if (failures === 0)
+    return `${has}. It did not fail again in ${countOf(runs, 'run')}, so its pass proves little.`;
+  if (runs === 1 && !/^copies /m.test(text)) return `${has}, and failed again.`;
+  return `${has}, and failed in ${2 * failures < runs ? 'only ' : ''}${failures} of ${countOf(runs, 'run')}.`;
 }
 
 /** Counts the settings and the actions of a shrunk scenario. */

@@ -68,24 +68,37 @@ export interface FailureScreen {
   readonly notes?: readonly Row[];
   /** The file or folder with the nodes' output. */
   readonly outputPath?: string | undefined;
-  /** The command that shows the failure again, on the same node. */
+  /** The command that replays the failure's reproducer. Without a failure, the command that runs the tests again. */
   readonly replay?: string | undefined;
   /** The path of the report with the whole evidence. */
   readonly report?: string | undefined;
   /** Further commands and paths. */
   readonly links: readonly Row[];
+  /** Other ways to repeat the failure. Only `--json` has them, in `links`, where they were released. */
+  readonly releasedLinks?: readonly Row[];
+}
+
+/** The label of the command that repeats a test which has not failed, and so has no reproducer. */
+export const tryAgainLabel = 'try again';
+
+export function replayRow({ verdict = 'fail', replay = '' }: Pick<FailureScreen, 'verdict' | 'replay'>): Row {
+  return [verdict === 'fail' ? 'replay' : tryAgainLabel, replay];
 }
 
 /** Returns all commands and paths. They are never wrapped or cut, so they can be copied. */
-export function linkRows({ outputPath: output = '', replay = '', report = '', links }: FailureScreen): Row[] {
-  return [...Object.entries({ output, replay, report }), ...links].filter(([, text]) => text !== '');
+export function linkRows(screen: FailureScreen): Row[] {
+  const { outputPath = '', report = '', links } = screen;
+  const rows: Row[] = [['output', outputPath], replayRow(screen), ['report', report], ...links];
+  return rows.filter(([, text]) => text !== '');
 }
 
 /** Returns the screen for `--json`, whose `links` include the replay command and the report. */
-export function screenToJson(screen: FailureScreen | undefined): object | undefined {
-  if (screen === undefined) return undefined;
-  const [facts, counts, notes, links] = [screen.facts, screen.counts, screen.notes, linkRows(screen)].map(
-    (rows) => rows?.map(([label, text]) => [label, text]),
+export function screenToJson(whole: FailureScreen | undefined): object | undefined {
+  if (whole === undefined) return undefined;
+  const { releasedLinks = [], ...screen } = whole;
+  const all = linkRows({ ...screen, verdict: 'fail', links: [...screen.links, ...releasedLinks] });
+  const [facts, counts, notes, links] = [screen.facts, screen.counts, screen.notes, all].map((rows) =>
+    rows?.map(([label, text]) => [label, text]),
   );
   return { ...screen, outputPath: undefined, isSimulationError: undefined, facts, counts, notes, links };
 }

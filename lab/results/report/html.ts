@@ -52,7 +52,7 @@ export function renderHtml(whole: Judgement, results: Results, info: RunInfo): s
     markup`</div>`,
     faultTable(timeline),
     planDetails(facts.plan),
-    footer(info),
+    ...(story === undefined ? [footer(info)] : []),
     markup`</div>`,
     markup`</main>`,
     markup`<div id="tip" hidden></div>`,

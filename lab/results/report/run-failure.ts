@@ -19,7 +19,7 @@ import type { FailureScreen, Row, ScreenStep } from './failure-screen.ts';
 import { storyHeadline } from './headline.ts';
 import { runOutput, withNodeOutput } from './node-output.ts';
 import { relatedTo } from './related-exceptions.ts';
-import { checkCommand, testedOf, type RunInfo } from './run-info.ts';
+import { checkCommand, replayOf, scenarioCommand, testedOf, type RunInfo } from './run-info.ts';
 import { describeScenario } from './failed-scenario.ts';
 import { sourceSteps, storySteps } from './story-steps.ts';
 
@@ -61,7 +61,7 @@ export function runFailure(
       ...leadRows(source?.location),
       ...explanation(story, steps, language),
       ['note', localReadsHint(evidence, facts)],
-      ['scenario', describeScenario(story, judgement, info)],
+      ['note', describeScenario(story, judgement, info)],
     ],
     others: properties
       .filter((property) => isFailure(property) && property !== explained)
@@ -71,7 +71,7 @@ export function runFailure(
       ...notes.map((note): Row => ['note', note]),
       ...comparisonRows(comparison),
       [
-        'reproducer',
+        'note',
         reproducer === undefined ? '' : `A single node shows this bug too: ${reproducer.seen}`,
         'detail',
       ],
@@ -81,7 +81,8 @@ export function runFailure(
     node: testedOf(info),
     replay,
     report: `${info.directory}/report.html`,
-    links: otherCommands(info).filter(([, text]) => text !== '' && text !== replay),
+    links: info.playground === undefined ? [] : [['playground', info.playground]],
+    releasedLinks: releasedLinks(info).filter(([, text]) => text !== '' && text !== replay),
   };
   return withNodeOutput(screen, {
     ...runOutput(judgement, info),
@@ -136,24 +137,12 @@ function countRows({ properties, skipped, notJudged }: Judgement): Row[] {
     .map(([label, text]) => [label, text, 'detail']);
 }
 
-function scenarioCommand({ shrunkScenario: shrunk }: RunInfo): string | undefined {
-  return shrunk !== undefined && 'text' in shrunk ? shrunk.replay : undefined;
-}
-
-/** A simulated run repeats exactly. A real one does not, so its scenario is better, which runs in many copies. */
-function replayOf(info: RunInfo): string | undefined {
-  return (
-    (info.cluster === 'sim' ? undefined : scenarioCommand(info)) ?? info.reproducer?.again ?? info.replay
-  );
-}
-
-function otherCommands(info: RunInfo): Row[] {
-  const { reproducer, replay, playground } = info;
+function releasedLinks(info: RunInfo): Row[] {
+  const { reproducer, replay } = info;
   return [
-    ['shrunk', scenarioCommand(info) ?? '', 'detail'],
-    ['single node', reproducer?.again ?? '', 'detail'],
-    ['rerun', replay ?? '', 'detail'],
+    ['shrunk', scenarioCommand(info) ?? ''],
+    ['single node', reproducer?.again ?? ''],
+    ['rerun', replay ?? ''],
     ['recheck', replay === undefined ? checkCommand(info) : ''],
-    ['playground', playground ?? ''],
   ];
 }

@@ -19,6 +19,8 @@ export interface RunInfo {
   readonly command: string;
   /** The command that replays the plan, if there is one. */
   readonly replay?: string;
+  /** The command that replays the reproducer which a failed run has from the start, before any shrinking. */
+  readonly firstReproducer?: string | undefined;
   /** The file of expected failures that the run was compared with. */
   readonly expectedFailures?: string | undefined;
   /** Notes for the user, for example that the run was interrupted or the last history line is incomplete. */
@@ -61,6 +63,8 @@ export const shrunkScenario = z.union([
 ]);
 export type ShrunkScenario = Readonly<z.infer<typeof shrunkScenario>>;
 
+export type SavedScenario = Extract<ShrunkScenario, { text: string }>;
+
 export const reproducerInfo = z.object({
   /** One sentence per step. */
   steps: z.array(z.string()).readonly(),
@@ -71,13 +75,18 @@ export const reproducerInfo = z.object({
 });
 export type ReproducerInfo = Readonly<z.infer<typeof reproducerInfo>>;
 
-/**
- * Returns the command that the report suggests running after the bug is fixed. The reference node has no user
- * code to fix, so the suggested command opens its simulated run in the playground instead.
- */
-export function nextCommand(info: RunInfo): string {
-  const { replay, playground } = info;
-  return playground ?? replay ?? checkCommand(info);
+export function scenarioCommand({ shrunkScenario: shrunk }: RunInfo): string | undefined {
+  return shrunk !== undefined && 'text' in shrunk ? shrunk.replay : undefined;
+}
+
+/** Returns the scenario, if that is the reproducer. A simulated run repeats exactly, but only with its whole plan. */
+export function reproducingScenario({ cluster, shrunkScenario: shrunk }: RunInfo): SavedScenario | undefined {
+  return cluster !== 'sim' && shrunk !== undefined && 'text' in shrunk ? shrunk : undefined;
+}
+
+/** Returns the one command that repeats a failed run. A run of an earlier release may have only its folder. */
+export function replayOf(info: RunInfo): string | undefined {
+  return reproducingScenario(info)?.replay ?? info.reproducer?.again ?? info.firstReproducer ?? info.replay;
 }
 
 /** Returns the command that checks the stored run again. */

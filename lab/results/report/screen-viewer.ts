@@ -1,7 +1,7 @@
 /** Shows a failure that has neither a history nor a transcript, such as an API check, in the step-by-step view. */
 import type { Recording } from '../../formats/recording/recording.ts';
 import { untranslated, type Text } from '../../explain/story/text.ts';
-import type { FailureScreen } from './failure-screen.ts';
+import { replayRow, type FailureScreen } from './failure-screen.ts';
 import { definitions } from './finding-html.ts';
 import { viewerPage } from './viewer-page.ts';
 import { folded, headlineOf, renderViewer, type ViewerNote, type ViewerContent } from './viewer.ts';
@@ -19,7 +19,7 @@ const headings = new Map<string, Text>([
 ]);
 
 export function screenViewerPage(screen: FailureScreen, { recording, positions }: Replay = {}): string {
-  const { verdict = 'fail', steps = [], facts = [], exception = [], output = [], replay = '' } = screen;
+  const { verdict = 'fail', steps = [], facts = [], exception = [], output = [] } = screen;
   const view: ViewerContent = {
     headline: untranslated(screen.headline),
     recording,
@@ -33,7 +33,7 @@ export function screenViewerPage(screen: FailureScreen, { recording, positions }
     }),
   };
   const below = [
-    definitions([...facts.filter(([label]) => !headings.has(label)), ['replay', replay]]),
+    definitions([...facts.filter(([label]) => !headings.has(label)), replayRow(screen)]),
     folded('What the node printed', output.join('\n')),
   ];
   return viewerPage({ headline: headlineOf(view), verdict }, [

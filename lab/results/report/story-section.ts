@@ -2,23 +2,23 @@
 import { markup, type Markup } from '../../support/escape.ts';
 import { raftRules } from '../../check/rules/rules.ts';
 import type { Story } from '../../explain/story/story.ts';
-import { describeShrunk, unshrunkCaveat } from './failed-scenario.ts';
+import type { Text } from '../../explain/story/text.ts';
+import { describeReproducer, unshrunkCaveat } from './failed-scenario.ts';
 import { bilingual } from './html-page.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { describeFailureFaults } from './failure-faults.ts';
-import { nextCommand, type RunInfo } from './run-info.ts';
+import { replayOf, reproducingScenario, type RunInfo } from './run-info.ts';
 import { renderViewer, type ViewerContent } from './viewer.ts';
 
 const texts = {
   play: { en: 'To watch this run:', zh: '观看这次运行：' },
   correct: { en: 'See the correct behaviour in the playground:', zh: '在演示页中观看正确的做法：' },
-  reproducer: { en: 'Minimal reproducer (single node)', zh: '最小复现用例（单节点）' },
-  scenario: { en: 'Shrunk scenario', zh: '缩减后的场景' },
-  shrunkRun: { en: 'See this scenario fail, step by step', zh: '逐步查看这个场景如何失败' },
+  singleNode: { en: 'A single node shows this bug too', zh: '单个节点也会出现这个缺陷' },
+  scenario: { en: 'Reproducer', zh: '复现用例' },
+  shrunkRun: { en: 'See the reproducer fail, step by step', zh: '逐步查看复现用例如何失败' },
   faults: { en: 'Faults before the failure', zh: '失败之前的故障' },
-  replay: { en: 'To replay it:', zh: '重放：' },
+  replay: { en: 'Replay (passes once the bug is fixed):', zh: '重放（缺陷修复后即通过）：' },
   known: { en: 'The same bug in other projects:', zh: '其他项目中的同类缺陷：' },
-  afterFix: { en: 'After fixing the bug, run:', zh: '修复之后，运行：' },
 } as const;
 
 export function storySection(story: Story, view: ViewerContent, info: RunInfo): Markup {
@@ -31,7 +31,8 @@ export function storySection(story: Story, view: ViewerContent, info: RunInfo): 
       ...(stalls === '' ? [] : [markup`<p class="small">${stalls}</p>`]),
       ...reproducerSection(info),
       ...scenarioSection(info),
-      markup`<p>${bilingual('span', playground === undefined ? texts.afterFix : texts.play)} <code>${nextCommand(info)}</code></p>`,
+      ...commandLine(texts.replay, replayOf(info)),
+      ...commandLine(texts.play, playground),
       ...(known === undefined || !story.isDiagnosisObserved
         ? []
         : [markup`<p>${bilingual('span', texts.known)} ${known}</p>`]),
@@ -46,31 +47,32 @@ export function faultsSection(judgement: Judgement): Markup[] {
   return [markup`<section>${bilingual('h2', texts.faults)}<ul>${items}</ul></section>`];
 }
 
-/** Renders the reproducer's steps and its replay command. */
+function commandLine(text: Text, command: string | undefined): Markup[] {
+  return command === undefined ? [] : [markup`<p>${bilingual('span', text)} <code>${command}</code></p>`];
+}
+
 function reproducerSection({ reproducer: test }: RunInfo): Markup[] {
   if (test === undefined) return [];
   return [
     markup`<div class="reproducer">`,
-    bilingual('h2', texts.reproducer),
+    bilingual('h2', texts.singleNode),
     markup`<ol>${test.steps.map((step) => markup`<li>${step}</li>`)}</ol>`,
     markup`<p><b>${test.seen}</b></p>`,
-    markup`<p>${bilingual('span', texts.replay)} <code>${test.again}</code></p>`,
     markup`</div>`,
   ];
 }
 
-function scenarioSection({ shrunkScenario: shrunk }: RunInfo): Markup[] {
+function scenarioSection(info: RunInfo): Markup[] {
+  const shrunk = reproducingScenario(info);
   if (shrunk === undefined) return [];
-  if ('reason' in shrunk) return [markup`<p class="small">There is ${describeShrunk(shrunk)}.</p>`];
   return [
     markup`<div class="reproducer">`,
     bilingual('h2', texts.scenario),
     markup`<pre>${shrunk.text}</pre>`,
-    markup`<p>The run was ${describeShrunk(shrunk)}.</p>`,
+    markup`<p>${describeReproducer(shrunk)}</p>`,
     ...(shrunk.report === undefined
       ? []
       : [markup`<p><a href="${shrunk.report}">${bilingual('span', texts.shrunkRun)}</a></p>`]),
-    markup`<p>${bilingual('span', texts.replay)} <code>${shrunk.replay ?? ''}</code></p>`,
     markup`</div>`,
   ];
 }
@@ -78,6 +80,5 @@ function scenarioSection({ shrunkScenario: shrunk }: RunInfo): Markup[] {
 /** Gives the command for the playground scenario in which correct nodes face the same situation. */
 function playgroundCommand({ rule }: Story, { command }: RunInfo): Markup[] {
   const scenario = rule && raftRules[rule].tour;
-  if (scenario === undefined) return [];
-  return [markup`<p>${bilingual('span', texts.correct)} <code>${command} playground ${scenario}</code></p>`];
+  return commandLine(texts.correct, scenario && `${command} playground ${scenario}`);
 }

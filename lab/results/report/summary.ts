@@ -10,7 +10,7 @@ import type { Language } from '../../explain/story/text.ts';
 import { additionsRow } from './additions.ts';
 import { titleOfCheck } from './check-titles.ts';
 import { comparisonRows } from './comparison.ts';
-import type { Row } from './failure-screen.ts';
+import { tryAgainLabel, type Row } from './failure-screen.ts';
 import { headline, ruleViolationNote } from './headline.ts';
 import { heldGroups } from './held.ts';
 import { exceptionRows, runOutput } from './node-output.ts';
@@ -78,7 +78,7 @@ function passScreen(run: SummarizedRun): OutcomeScreen {
       ...noteRows(run),
     ],
     details: skipRows(run),
-    links: linksOf(info),
+    links: linksOf(info, 'replay'),
   };
 }
 
@@ -127,7 +127,7 @@ function openLines(run: SummarizedRun, options: TerminalOptions): string[] {
     '',
     ...open.flatMap((property) => [...propertyLines(property, style), '']),
     ...rowLines(isError ? [] : totals, style),
-    ...linkLines([['output', output?.path ?? ''], ...linksOf(info)], style),
+    ...linkLines([['output', output?.path ?? ''], ...linksOf(info, tryAgainLabel)], style),
   ];
 }
 
@@ -158,8 +158,8 @@ function skipRows({ judgement }: SummarizedRun): Row[] {
   return groupSkips(skips).map(({ names, why }) => ['skipped', `${names}: ${why}`]);
 }
 
-function linksOf(info: RunInfo): Row[] {
-  return [['replay', info.replay ?? ''], reportLink(info)];
+function linksOf(info: RunInfo, label: string): Row[] {
+  return [[label, info.replay ?? ''], reportLink(info)];
 }
 
 function reportLink({ directory }: RunInfo): Row {

@@ -12,7 +12,6 @@ import { hasSnapshots } from '../../scenario/topics.ts';
 import { screenOfAll } from '../../stages/findings.ts';
 import { worstFirst } from '../../check/rules/impacts.ts';
 import { featuresOf } from '../counterexamples/features.ts';
-import { verifyCommand } from '../../stages/testbed/testbed.ts';
 
 export async function aimedStage(
   testbed: SimTestbed,
@@ -27,9 +26,8 @@ export async function aimedStage(
   const topics = aim.topics.filter((topic) => canCompact || !hasSnapshots(topic));
   const results: Explained<AimedResult>[] = [];
   for await (const result of aimedSearch(simulator, { ...aim, topics }, context.signal)) {
-    const replay = verifyCommand(testbed, `--only ${result.name}`);
     const { rule, isHarmShown, text } = result;
-    results.push({ ...(await explained(testbed, context, result, replay)), rule, isHarmShown, text });
+    results.push({ ...(await explained(testbed, context, result)), rule, isHarmShown, text });
     context.onProgress?.(`${results.length} of ${countOf(aim.rules.length, 'rule')}`);
   }
   const findings = results.flatMap(({ finding }) => finding ?? []).toSorted(worstFirst);

@@ -23,7 +23,6 @@ import { stageName } from './select-tests.ts';
 import { featuresOf, takesNoSnapshots } from '../counterexamples/features.ts';
 import { hasSnapshots } from '../../scenario/topics.ts';
 import { layerOf } from '../counterexamples/layer.ts';
-import { verifyCommand } from '../../stages/testbed/testbed.ts';
 
 export interface CounterexampleEvidence {
   readonly features: readonly string[];
@@ -48,11 +47,10 @@ export async function counterexampleStage(
   const results: Explained<CounterexampleResult>[] = [];
   const count = tests.reduce((sum, test) => sum + (test.kind === 'neighbours' ? test.count : 1), 0);
   let done = 0;
-  for await (const [test, result] of findCounterexamples(simulator, tests, context.signal)) {
+  for await (const [, result] of findCounterexamples(simulator, tests, context.signal)) {
     done += 1;
     context.onProgress?.(`${done} of ${countOf(count, 'test')}`);
-    const replay = verifyCommand(testbed, `--only ${test.name}`);
-    if (result !== undefined) results.push(await explained(testbed, context, result, replay));
+    if (result !== undefined) results.push(await explained(testbed, context, result));
   }
   const stage = conclude(results);
   if (context.signal.aborted && stage.findings === undefined)
@@ -73,7 +71,7 @@ export async function counterexampleStage(
 export async function scenarioFileStage(
   testbed: SimTestbed,
   context: StageContext,
-  { file, scenario, replay }: { readonly file: string; readonly scenario: Scenario; readonly replay: string },
+  { file, scenario }: { readonly file: string; readonly scenario: Scenario },
 ): Promise<StageResult> {
   const simulator = clockedSimulator(testbed);
   if ('reason' in simulator) return skippedStage(file, 'feature', simulator);
@@ -88,7 +86,7 @@ export async function scenarioFileStage(
           ...(await counterexampleOf(simulator, { ...run, harm: run.harm }, blame?.layer)),
           ...blame,
         });
-  return conclude([await explained(testbed, context, result, replay)]);
+  return conclude([await explained(testbed, context, result)]);
 }
 
 function conclude(checks: readonly Explained<CounterexampleResult>[]): StageResult<undefined> {

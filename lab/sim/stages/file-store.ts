@@ -1,16 +1,17 @@
 /** Stores simulated runs in the context's folder. */
 import { join } from 'node:path';
-import { describeNode, unrecordedArguments } from '../../cluster/node-spec.ts';
+import { describeNode } from '../../cluster/node-spec.ts';
 import { nodeRecord, testedNode, type NodeRecord } from '../../results/run-store/node-record.ts';
 import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
 import type { RunMode, SimulatedRun } from '../simulator/simulator.ts';
-import { labCommand, replayCommand } from '../../support/lab-command.ts';
+import { labCommand } from '../../support/lab-command.ts';
 import { checkRun } from '../../stages/check-run.ts';
 import { createFolder } from '../../stages/cluster-stage.ts';
 import type { StageResult } from '../../stages/result.ts';
 import type { CheckedRun } from '../../stages/run-result.ts';
 import { withReplayCommand } from '../../stages/shrink/replay-command.ts';
-import { expectedFlag, type StageContext } from '../../stages/stage.ts';
+import { replayOfFile, saveRunReproducer } from '../../stages/save-reproducer.ts';
+import type { StageContext } from '../../stages/stage.ts';
 import type { SimulatedInfo, EvidenceSink } from './store.ts';
 import { type TestedNode, verifyCommand } from '../../stages/testbed/testbed.ts';
 import { writeSimulatedRun } from './write-simulated-run.ts';
@@ -47,13 +48,13 @@ async function saveRun(
     node: testedNode(record),
     tested: describeNode(spec),
     command: labCommand,
-    replay:
-      fixed?.replay ??
-      [replayCommand(directory), ...unrecordedArguments(spec), ...expectedFlag(context)].join(' '),
+    replay: fixed?.replay ?? replayOfFile(directory, spec, context),
     durationsMs: { start: 0, run: Math.round(run.virtualSeconds * 1_000) },
     ...details,
     shrunkScenario:
       details.shrunkScenario && withReplayCommand(details.shrunkScenario, directory, spec, context),
   };
-  return checkRun(run, info, context, run.judgement);
+  return checkRun(run, info, context, run.judgement, async () =>
+    replayOfFile(await saveRunReproducer(directory, run.plan, record), spec, context),
+  );
 }

@@ -19,16 +19,12 @@ import { markedLine } from '../counterexamples/mark-harm.ts';
 import { searchMode } from '../counterexamples/search-trial.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import type { Finding } from '../../stages/result.ts';
+import { replayOfFile } from '../../stages/save-reproducer.ts';
 import { writeFailurePage } from '../../stages/stage-reports.ts';
 import { withNode, type StageContext } from '../../stages/stage.ts';
 import type { SimTestbed } from './sim-testbed.ts';
 import { describeLayer } from '../counterexamples/layer.ts';
 import { fileStore } from './file-store.ts';
-
-interface Reported {
-  readonly name: string;
-  readonly replay: string;
-}
 
 export interface CounterexampleFinding
   extends Finding, Pick<Counterexample, 'needs' | 'isRepeat' | 'layer' | 'whyUnknown' | 'isOfEarlierPart'> {
@@ -75,30 +71,23 @@ export async function explained(
   testbed: SimTestbed,
   context: StageContext,
   result: CounterexampleResult,
-  replay: string,
 ): Promise<Explained<CounterexampleResult>> {
   if (result.outcome !== 'failed') return result;
-  const finding = await reportCounterexample(
-    testbed,
-    context,
-    { name: result.name, replay },
-    result.counterexample,
-  );
+  const finding = await reportCounterexample(testbed, context, result.name, result.counterexample);
   return { ...result, details: finding.events, finding };
 }
 
 async function reportCounterexample(
   testbed: SimTestbed,
   context: StageContext,
-  test: Reported,
+  name: string,
   counterexample: Counterexample,
 ): Promise<CounterexampleFinding> {
-  const { name, replay } = test;
   const { harm, needs, isRepeat, layer, whyUnknown, isOfEarlierPart } = counterexample;
   const atFault = describeLayer(counterexample);
   const impact = impactOfHarm[harm.kind];
   const expected = harm.kind === 'no-progress' && isServiceTopic(needs) ? served : guarantees[harm.kind];
-  const { recording, ...stored } = await store(testbed, context, test, counterexample);
+  const { recording, ...stored } = await store(testbed, context, name, counterexample);
   const described = withNode(
     {
       links: [],
@@ -111,7 +100,6 @@ async function reportCounterexample(
         ['needs', needed[needs]],
         severityRow(impact),
       ],
-      replay,
     },
     testbed.node,
   );
@@ -146,7 +134,7 @@ const folderOf = (name: string): string => name.replaceAll('/', '-');
 async function store(
   { node }: SimTestbed,
   context: StageContext,
-  { name, replay }: Reported,
+  name: string,
   counterexample: Counterexample,
 ): Promise<Partial<FailureScreen> & { readonly recording: Recording | undefined }> {
   const runId = folderOf(name);
@@ -155,7 +143,7 @@ async function store(
     const details = await run.explain({ shrink: false, signal: context.signal });
     const { screen, findings } = await fileStore(node).saveRun(context, run, {
       mode: searchMode,
-      fixed: { runId, replay },
+      fixed: { runId },
       details,
     });
     return {
@@ -177,5 +165,6 @@ async function store(
   );
   await replaceFile(file, `# ${harm.seen}\n${scenario.text}`);
   const steps = numberedSteps(events);
-  return { steps, location, recording, outputPath, links: [['scenario', file]] };
+  const replay = replayOfFile(file, node.spec, context);
+  return { steps, location, recording, outputPath, replay, releasedLinks: [['scenario', file]] };
 }

@@ -3,7 +3,7 @@ import type { CheckResult, Outcome } from '../../check/check-result.ts';
 import { severityLabels } from '../../check/rules/impacts.ts';
 import { additionsHtml } from '../../results/report/additions.ts';
 import { comparisonCss, comparisonHtml } from '../../results/report/comparison.ts';
-import { eventsOn, type FailureScreen, type Row } from '../../results/report/failure-screen.ts';
+import { eventsOn, replayRow, type FailureScreen, type Row } from '../../results/report/failure-screen.ts';
 import { definitions, locationHtml } from '../../results/report/finding-html.ts';
 import { badge, htmlPage } from '../../results/report/html-page.ts';
 import { styleSheets } from '../../results/report/page-script.ts';
@@ -140,10 +140,7 @@ function remarkOn(check: CheckResult): string {
 
 function findingCard(finding: Finding, number: number, url: string | undefined): Markup {
   const { stage = '', name, severity, location, screen, cases, related = [] } = finding;
-  const also = related.map((other): Row => [
-    'also',
-    `${describeRelated(other)} (${other.screen.replay ?? other.name})`,
-  ]);
+  const also = related.map((other): Row => ['also', describeRelated(other)]);
   return stacked([
     markup`<article class="card ${severity === 'harmless' ? 'undecided' : 'fail'}">`,
     markup`<span class="soft">Finding ${number} · ${severityLabels[severity]} · ${stage}, ${name}</span>`,
@@ -157,14 +154,15 @@ function findingCard(finding: Finding, number: number, url: string | undefined):
 }
 
 function explanation(screen: FailureScreen, url: string | undefined): Markup {
-  const { location, exception = [], facts = [], others = [], output = [], replay = '' } = screen;
+  const { location, exception = [], facts = [], others = [], output = [] } = screen;
+  const [label, command] = replayRow(screen);
   const rest: Row[] = [...(screen.notes ?? []), ['output', screen.outputPath ?? '']];
   const parts = [
     locationHtml(location),
     definitions([...exception, ...facts, ...others.map((other): Row => ['also', other]), ...rest]),
     folded('Events', eventsOn(screen).join('\n')),
     folded('Output', output.join('\n')),
-    replay === '' ? nothing : markup`<p>Replay: <code>${replay}</code></p>`,
+    command === '' ? nothing : markup`<p>${label}: <code>${command}</code></p>`,
     url === undefined ? nothing : markup`<p><a href="${url}">Step through the events that led to it</a></p>`,
   ].filter(({ text }) => text !== '');
   return stacked(parts.length === 0 ? paragraphs([screen.headline]) : parts);

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import { unrecordedArguments, type NodeSpec } from '../../cluster/node-spec.ts';
+import type { NodeSpec } from '../../cluster/node-spec.ts';
 import { failedScenarioFile } from '../../results/report/failed-scenario.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
-import { replayCommand } from '../../support/lab-command.ts';
-import { expectedFlag, type StageContext } from '../stage.ts';
+import { replayOfFile } from '../save-reproducer.ts';
+import type { StageContext } from '../stage.ts';
 
 /** Adds the command that runs the scenario, once it is saved in the folder of its run. */
 export function withReplayCommand(
@@ -13,6 +13,5 @@ export function withReplayCommand(
   context: Pick<StageContext, 'expected'>,
 ): ShrunkScenario {
   if ('reason' in shrunk) return shrunk;
-  const command = replayCommand(join(directory, failedScenarioFile));
-  return { ...shrunk, replay: [command, ...unrecordedArguments(spec), ...expectedFlag(context)].join(' ') };
+  return { ...shrunk, replay: replayOfFile(join(directory, failedScenarioFile), spec, context) };
 }

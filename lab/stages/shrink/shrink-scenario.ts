@@ -91,9 +91,9 @@ export async function shrinkScenario(
   if (signal.aborted) return { reason: 'shrinking was interrupted' };
   const limit = task.signal.aborted ? ` within the time limit of ${ms / 1_000} s` : '';
   const error = trials.error === undefined ? '' : `; others could not run: ${trials.error}`;
-  return {
-    reason: `the failure did not recur in ${countOf(trials.runs, 'run')} of scenarios${limit}${error}`,
-  };
+  const tried =
+    trials.runs === 0 ? 'no shorter run ended' : `none of ${countOf(trials.runs, 'shorter run')} failed`;
+  return { reason: `${tried}${limit}${error}` };
 }
 
 /** Returns undefined if no scenario has run to its end. */

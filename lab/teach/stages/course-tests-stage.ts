@@ -1,6 +1,7 @@
 /** The stage `course-tests`: the course's own Go tests, for Raft or a later lab, by seed and in virtual time. */
 import { availableParallelism } from 'node:os';
-import { nodeSpec } from '../../cluster/node-spec.ts';
+import { join } from 'node:path';
+import { nodeSpec, type NodeSpec } from '../../cluster/node-spec.ts';
 import { listTests, type GoTestRunOptions } from '../raftgo/go-test/run-test.ts';
 import { searchSeeds, type FailedSeeds, type Tally } from '../raftgo/go-test/search-seeds.ts';
 import { readTestSuite, whyOptional } from '../raftgo/go-test/test-suite.ts';
@@ -12,6 +13,7 @@ import {
   concludeTests,
   describeProblem,
   describeRuns,
+  replayFlags,
   type CourseTestsEvidence,
 } from './course-tests/conclude-tests.ts';
 import { confirmFailure, isCertain, type JudgedProblem } from './course-tests/confirm-failure.ts';
@@ -22,6 +24,7 @@ import {
   type ListedProgram,
 } from './course-tests/test-programs.ts';
 import { skippedStage, type StageResult } from '../../stages/result.ts';
+import { saveTests } from '../../stages/save-reproducer.ts';
 import type { StageContext, TestRequest } from '../../stages/stage.ts';
 
 interface Choice extends Pick<GoTestRunOptions, 'env'> {
@@ -29,10 +32,8 @@ interface Choice extends Pick<GoTestRunOptions, 'env'> {
   readonly course: string;
 }
 
-type Context = Pick<
-  StageContext,
-  'signal' | 'isThorough' | 'stopsAtFailure' | 'onProgress' | 'logLine' | 'findings'
->;
+type Context = Partial<Pick<StageContext, 'out'>> &
+  Pick<StageContext, 'signal' | 'isThorough' | 'stopsAtFailure' | 'onProgress' | 'logLine' | 'findings'>;
 
 interface CourseTestsOptions extends Pick<GoTestRunOptions, 'stalls' | 'output'> {
   /** As for `go test -run`. By default, all tests run except the optional ones. */
@@ -94,9 +95,10 @@ function notRun(cause: 'machine' | 'earlier-failure', skip: Skip): StageResult<C
 
 async function runTests(
   { course, env }: Choice,
-  { signal, isThorough = false, stopsAtFailure = false, onProgress, logLine, findings = [] }: Context,
+  context: Context,
   options: CourseTestsOptions,
 ): Promise<StageResult<CourseTestsEvidence>> {
+  const { signal, isThorough = false, stopsAtFailure = false, onProgress, logLine, findings = [] } = context;
   const { pattern, firstSeed = 1, stalls = true, timeMs, isolation, output } = options;
   const suite = await readTestSuite(course, isolation?.top);
   onProgress?.('building the tests');
@@ -156,8 +158,10 @@ async function runTests(
     );
     if (stopsAtFailure && judged.at(-1)?.outcome === 'failed') controlTime[Symbol.dispose]();
   }
+  const spec = nodeSpec({ course, env });
   return concludeTests({
-    spec: nodeSpec({ course, env }),
+    spec,
+    replays: await saveReproducers(spec, course, context, judged, stalls),
     program,
     tests,
     omitted,
@@ -166,6 +170,25 @@ async function runTests(
     tally,
     judged,
   });
+}
+
+/** Returns the commands that replay the failed tests. Without a folder for results, there are none. */
+async function saveReproducers(
+  spec: NodeSpec,
+  folder: string,
+  { out }: Context,
+  problems: readonly JudgedProblem[],
+  stalls: boolean,
+): Promise<Map<string, string>> {
+  const commands = new Map<string, string>();
+  if (out === undefined) return commands;
+  const node = { spec, program: { kind: 'course', folder }, kind: 'process' } as const;
+  for (const problem of problems.filter(({ outcome }) => outcome === 'failed')) {
+    const file = join(out, 'course-tests', `${problem.test}.json`);
+    if (!commands.has(problem.test))
+      commands.set(problem.test, await saveTests(file, replayFlags(problem, stalls), node, {}));
+  }
+  return commands;
 }
 
 /** @throws LabError `usage` if no test matches. Plain `go test` would pass in that case. */

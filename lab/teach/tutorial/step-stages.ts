@@ -34,6 +34,11 @@ export class StepStages {
     return this.#stop?.step;
   }
 
+  /** The value of `--step` that repeats the result which stopped the call. */
+  get stepsToRepeat(): string | undefined {
+    return this.#stop?.repeatedBy ?? this.next?.id;
+  }
+
   /** The substep of `next` that did not pass. */
   get nextSubstep(): Substep | undefined {
     return this.#stop?.substep;
@@ -178,7 +183,8 @@ export class StepStages {
           };
         // An exception is about the line that threw it, and not about the step whose test got there first.
         if (result.hasCrashed === true) {
-          this.#stop = { step: current, result };
+          const repeatedBy = [...earlier, current].map(({ id }) => id).join();
+          this.#stop = { step: current, result, repeatedBy };
           return { ...result, summary: 'your node stopped with an error' };
         }
         const step = stepListing(earlier, failureOf(result).name);
@@ -208,7 +214,8 @@ export class StepStages {
           checks: results.flatMap(({ checks }) => checks),
         };
         const listing = result.hasCrashed === true ? undefined : stepListing(steps, failureOf(result).name);
-        if (isUnmet(result)) this.#stop = { step: listing ?? step, result };
+        const repeatedBy = [...new Set([listing?.id ?? step.id, step.id])].join();
+        if (isUnmet(result)) this.#stop = { step: listing ?? step, result, repeatedBy };
         const seeds = `${countOf(step.search?.seeds ?? 0, 'seed')} in virtual time`;
         if (real === undefined) return { ...result, summary: seeds };
         return {

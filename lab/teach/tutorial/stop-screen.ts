@@ -9,6 +9,8 @@ export interface Stop {
   readonly step: TutorialStep;
   readonly substep?: Substep | undefined;
   readonly result: CheckpointResult;
+  /** The steps that must run to repeat the result, if `step` alone would not. */
+  readonly repeatedBy?: string;
 }
 
 /** @param reached the last step that the student has read */

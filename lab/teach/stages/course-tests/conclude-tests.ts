@@ -40,6 +40,8 @@ interface EndedSearch {
   readonly tally: Tally;
   /** Worst first. */
   readonly judged: readonly JudgedProblem[];
+  /** The commands that replay the saved reproducers, by the name of the test. */
+  readonly replays?: ReadonlyMap<string, string>;
 }
 
 const listedSeedsMax = 5;
@@ -72,7 +74,7 @@ export function concludeTests(search: EndedSearch): StageResult<CourseTestsEvide
       .filter((other) => other !== problem && other.outcome !== 'failed')
       .map((other) => describeProblem(other, clock)),
     counts: [['runs', describeRuns(runs)]],
-    replay: problem.replay,
+    replay: (problem.outcome === 'failed' ? search.replays?.get(problem.test) : undefined) ?? problem.replay,
     links: [],
   });
   const evidence = { clock, tests, ...search.range, runs, virtualSeconds: tally.virtualSeconds, problems };
