@@ -37,9 +37,9 @@ const listed: readonly CommandEntry[] = [
   {
     name: 'replay',
     usage: '[options] <paths...>',
-    summary: 'repeat a failure from a stored run or a reproducer',
+    summary: 'repeat a failure from its reproducer',
     description:
-      'rerun a stored run with the same faults, or replay reproducer files; exits with 1 while the bug remains',
+      'repeat a failure from its reproducer; fails while the bug remains, and passes once it is fixed',
     load: async () => (await import('./replay-command.ts')).defineReplay,
   },
   {

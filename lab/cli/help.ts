@@ -35,11 +35,11 @@ export const examples: Readonly<Record<string, readonly Example[]>> = {
     ['Check a history that you or Jepsen recorded:', 'history.edn --model register'],
   ],
   replay: [
-    ['Rerun the latest run on the same node:', 'store/latest'],
-    ['Inject the same faults into a fixed build:', "store/latest --cmd './my-node'"],
-    ['Shrink a failed run to a reproducer:', 'store/latest --shrink'],
-    ['Replay a reproducer against the node that had the bug:', 'my-bug.json'],
-    ['Replay reproducers as regression tests in CI:', "tests/*.json --cmd './my-node' --junit junit.xml"],
+    ['Repeat a failure on the node that had it:', 'store/latest/failed.scenario'],
+    ['Keep a copy of the reproducer as a test in CI:', 'bug.scenario --adapter store.yaml'],
+    ['', "tests/*.json --cmd './my-node' --junit junit.xml"],
+    ['Inject the faults of a stored run into another build:', "store/latest --cmd './my-node'"],
+    ['Look for a reproducer that needs only a single node:', 'store/latest --shrink'],
   ],
   serve: [
     ['Show the runs in ./store:', ''],

@@ -37,7 +37,7 @@ describe('usage', () => {
       ['test', '--nemesis', 'partition,earthquake'],
       /"earthquake".*--nemesis.*partition, latency/,
     ],
-    ['a non-numeric value', ['test', '--time', 'long'], /--time.* 1 .*86400.*"long"/],
+    ['a non-numeric value', ['test', '--time', 'long'], /--time.* 1s .*24h.*"long"/],
     ['too many nodes', ['test', '--nodes', '99'], /--nodes.* 1 .*15.*"99"/],
     ['a file as the folder for grades', ['grade', classes, '--out', main], /main\.ts.*\bfile\b.*--out/],
     [

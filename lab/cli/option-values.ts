@@ -21,18 +21,24 @@ export function numberOption(
 export const rateOption = (max: number, defaultValue: number): Option =>
   numberOption('--rate <operations>', 'operations per second, over all clients', [1, max], defaultValue);
 
-const unitsMs = { s: 1_000, m: 60_000, h: 3_600_000 } as const;
-const durationMaxMs = 24 * unitsMs.h;
+const unitsMs: Readonly<Record<string, number>> = { '': 1_000, s: 1_000, m: 60_000, h: 3_600_000 };
 
-/** An option that takes a duration such as `30s`, `5m` or `1h`. Its value is in milliseconds. */
-export function durationOption(flags: string, description: string): Option {
-  const option = new Option(flags, description);
-  return option.argParser((text) => {
-    const [, count, unit = ''] = /^(\d+)([smh])$/.exec(text) ?? [];
-    const ms = Number(count) * unitsMs[unit as keyof typeof unitsMs];
-    if (ms > 0 && ms <= durationMaxMs) return ms;
-    throw usage(`${option.long} takes a duration such as 30s, 5m or 1h, up to 24h, not "${text}".`);
+/** An option that takes a duration such as `30` (seconds), `30s`, `5m` or `1h`. Its value is in milliseconds. */
+export function durationOption(name: string, description: string, hoursMax = 24): Option {
+  return new Option(`${name} <duration>`, description).argParser((text) => {
+    const [, count, unit = ''] = /^(\d+)([smh]?)$/.exec(text) ?? [];
+    const ms = Number(count) * (unitsMs[unit] ?? NaN);
+    if (ms > 0 && ms <= hoursMax * 3_600_000) return ms;
+    throw usage(`${name} takes a duration such as 30, 30s or 5m, from 1s to ${hoursMax}h, not "${text}".`);
   });
+}
+
+/** @param defaultMs a whole number of seconds */
+export function timeOption(description: string, defaultMs: number, hoursMax?: number): Option {
+  return durationOption('--time', `${description}: 30, 30s or 5m`, hoursMax).default(
+    defaultMs,
+    `${defaultMs / 1_000}s`,
+  );
 }
 
 /** Nodes run in containers or as processes. */

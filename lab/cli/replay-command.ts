@@ -59,7 +59,7 @@ export function defineReplay(command: Command, finish: (exitCode: number) => voi
   command
     .argument(
       '<paths...>',
-      'the directory of one run, such as store/latest, one .scenario file, or reproducer files, such as my-bug.json',
+      'the reproducer that a failure names (one .scenario file, or several .json files), or the folder of a run, such as store/latest',
     )
     .addOption(
       new Option('--cluster <kind>', 'where nodes run; by default, a run uses its recorded cluster').choices(
@@ -69,18 +69,19 @@ export function defineReplay(command: Command, finish: (exitCode: number) => voi
   addReproducerOptions(addExpectedFailuresOptions(addRunOptions(command))).action(
     async (paths: Paths, options: ReplayOptions) => finish(await replay(command, paths, options)),
   );
-  for (const option of optionsNamed(command, runFlags)) option.helpGroup('Options for a run:');
-  for (const option of optionsNamed(command, reproducerFlags)) option.helpGroup('Options for reproducers:');
+  for (const option of optionsNamed(command, runFlags)) option.helpGroup('Options for a cluster:');
+  for (const option of optionsNamed(command, reproducerFlags))
+    option.helpGroup('Options for .json reproducers:');
   const shrinkOption = new Option(
     '--shrink',
-    `turn a failed run, or failed conformance tests, into a reproducer; --out names its file (default: ${shrinkDefaults.out})`,
+    `turn a failed run, or failed conformance tests, into a reproducer for a single node; --out names its file (default: ${shrinkDefaults.out})`,
   );
   // The name `shrink` belongs to --no-shrink.
   shrinkOption.attributeName = () => 'writesReproducer';
   command
     .optionsGroup('Options for shrinking:')
     .addOption(shrinkOption)
-    .addOption(durationOption('--for <duration>', 'with --shrink: how long to search (default: 2m)'));
+    .addOption(durationOption('--for', 'with --shrink: how long to search: 30, 30s or 5m (default: 2m)'));
 }
 
 type Paths = readonly [string, ...string[]];

@@ -11,7 +11,7 @@ export function addReproducerOptions(command: Command): Command {
     .addOption(
       numberOption(
         '--times <count>',
-        'how many parallel replays each reproducer gets',
+        'how many parallel replays a list of actions on a single node gets',
         [1, 100],
         defaultReplays,
       ),

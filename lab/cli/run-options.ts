@@ -74,7 +74,7 @@ export function addRunOptions(command: Command): Command {
   return addOutOption(addAdapterOption(addNodeOptions(command, 'test')))
     .addOption(numberOption('--first-port <port>', 'process cluster: the first port to use', [1_024, 65_000]))
     .option('--keep-going', 'continue after a violation, or when the cluster has stopped serving', false)
-    .option('--no-shrink', 'do not shrink a failure to a scenario (docs/reference/scenario-files.md)')
+    .option('--no-shrink', 'report a failed run at once, without shortening its reproducer')
     .option('--open', 'watch the run live in a browser', false)
     .option('--json', 'print results.json on standard output, and progress on standard error', false);
 }

@@ -32,7 +32,7 @@ import {
   type RunFlags,
 } from './run-options.ts';
 import { logLine } from './log-line.ts';
-import { clusterOption, durationOption, numberOption, rateOption } from './option-values.ts';
+import { clusterOption, durationOption, numberOption, rateOption, timeOption } from './option-values.ts';
 import { nemesisList } from './nemesis-option.ts';
 import { testManually } from './test-manually.ts';
 import { separateFolder, testPlans, type PlanFile } from './test-plans.ts';
@@ -41,6 +41,7 @@ import { printRun } from './report.ts';
 
 interface TestOptions extends RunFlags {
   readonly nodes?: number;
+  /** In milliseconds. */
   readonly time: number;
   readonly rate: number;
   readonly concurrency?: number;
@@ -66,14 +67,7 @@ export function defineTest(command: Command, finish: (exitCode: number) => void)
         [1, 15],
       ),
     )
-    .addOption(
-      numberOption(
-        '--time <seconds>',
-        'duration of the workload and faults',
-        [1, 86_400],
-        defaultRun.durationMs / 1_000,
-      ),
-    )
+    .addOption(timeOption('duration of the workload and faults', defaultRun.durationMs))
     .addOption(rateOption(100_000, defaultRun.rate))
     .addOption(
       numberOption(
@@ -112,7 +106,7 @@ export function defineTest(command: Command, finish: (exitCode: number) => void)
       false,
     )
     .addOption(
-      durationOption('--for <duration>', 'like --thorough, but for this long, such as 30m').implies({
+      durationOption('--for', 'like --thorough, but for this long: 30, 30s or 5m').implies({
         thorough: true,
       }),
     )
@@ -266,7 +260,7 @@ function requestOf(spec: NodeSpec, options: TestOptions): ReturnType<typeof plan
   return planRequest(spec, {
     seed,
     nodes,
-    durationMs: options.time * 1_000,
+    durationMs: options.time,
     kinds: nemesis === generatedKinds ? undefined : nemesis,
     rate,
     ...(concurrency === undefined ? {} : { concurrency }),

@@ -63,9 +63,9 @@ export function addVerifyOptions(command: Command): Command {
     .optionsGroup('How to run it:')
     .option('--watch', 'run again whenever a source file changes', false)
     .option('--keep-going', 'finish a stage after its first failure', false)
-    .option('--no-shrink', 'report a failed run at once, without shrinking it')
+    .option('--no-shrink', 'report a failed run at once, without shortening its reproducer')
     .option('--thorough', 'try every crash point, and search for three minutes', false)
-    .addOption(durationOption('--for <time>', 'search for a failing seed for this long: 30s, 5m, 1h'))
+    .addOption(durationOption('--for', 'search for a failing seed for this long: 30, 30s or 5m'))
     .addOption(numberOption('--seed <number>', 'the first seed to try', [0, seedMax]))
     .option('--no-stalls', 'for a raft.go: never hold a goroutine');
   addAdapterOption(addNodeOptions(command.optionsGroup('The node:'), 'test')).addOption(clusterOption());

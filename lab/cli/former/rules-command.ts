@@ -45,9 +45,7 @@ export function defineRules(command: Command, finish: (exitCode: number) => void
     .option('--only <which>', 'run only one section of the paper (5.4), one rule or one test case')
     .option('--list', 'list the test cases, with projects that had these bugs, and run nothing', false)
     .option('--thorough', 'try every crash point, instead of the few that are most likely to fail', false)
-    .addOption(
-      durationOption('--fuzz <time>', 'after the test cases, fuzz the node for this long: 30s, 5m, 1h'),
-    )
+    .addOption(durationOption('--fuzz', 'after the test cases, fuzz the node for this long: 30, 30s or 5m'))
     .addOption(
       numberOption(
         '--seed <number>',

@@ -15,7 +15,7 @@ export function defineShrink(command: Command, finish: (exitCode: number) => voi
     .addOption(clusterOption())
     .option('--out <file>', 'where to write the reproducer', shrinkDefaults.out)
     .addOption(
-      durationOption('--time-limit <time>', 'stop searching after this time, such as 30s or 5m').default(
+      durationOption('--time-limit', 'stop searching after this time: 30, 30s or 5m').default(
         shrinkDefaults.timeLimit,
         '2m',
       ),

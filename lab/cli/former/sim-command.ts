@@ -6,10 +6,10 @@ import { seedMax } from '../../support/seed-max.ts';
 import { findNode } from '../../prepare/find-node.ts';
 import { simDefaults } from '../../sim/sim-plan.ts';
 import { usage } from '../../support/lab-error.ts';
-import { durationOption, environmentEntry, numberOption, rateOption } from '../option-values.ts';
+import { durationOption, environmentEntry, numberOption, rateOption, timeOption } from '../option-values.ts';
 import { nemesisList } from '../nemesis-option.ts';
 import { verboseOption } from '../print-failure.ts';
-import { msPerSecond, type SimCommandOptions } from './sim-options.ts';
+import type { SimCommandOptions } from './sim-options.ts';
 
 export function defineSim(command: Command, finish: (exitCode: number) => void): void {
   command
@@ -57,14 +57,7 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
     .option('--table <file>', 'write the results of --mutants, --power or --rules as a Markdown page')
     .option('--figures <file>', 'write the results of --mutants, --power or --rules as JSON')
     .addOption(numberOption('--nodes <count>', 'number of nodes', [1, 9], simDefaults.nodes))
-    .addOption(
-      numberOption(
-        '--time <seconds>',
-        'duration of the workload and faults, in virtual time',
-        [1, 3_600],
-        simDefaults.durationMs / msPerSecond,
-      ),
-    )
+    .addOption(timeOption('duration of the workload and faults, in virtual time', simDefaults.durationMs, 1))
     .addOption(rateOption(10_000, simDefaults.rate))
     .addOption(
       numberOption('--workers <count>', 'number of threads', [1, 256]).default(
@@ -77,9 +70,7 @@ export function defineSim(command: Command, finish: (exitCode: number) => void):
     .addOption(verboseOption())
     .optionsGroup(courseGroup)
     .option('--course <folder>', 'search for a seed that makes the raft.go in this folder fail')
-    .addOption(
-      durationOption('--for <duration>', 'how long to search (default: 60s, unless --seeds is given)'),
-    )
+    .addOption(durationOption('--for', 'how long to search (default: 60s, unless --seeds is given)'))
     .addOption(new Option('--nemesis <kinds>', 'the faults, as for raft-lab test').argParser(nemesisList))
     .option('--plan <file>', 'run this plan once instead of searching')
     .addOption(

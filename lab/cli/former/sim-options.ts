@@ -21,6 +21,7 @@ export interface SimCommandOptions {
   readonly mine: boolean;
   readonly figures?: string;
   readonly nodes: number;
+  /** In milliseconds. */
   readonly time: number;
   readonly rate: number;
   readonly workers: number;
@@ -40,8 +41,6 @@ export interface SimCommandOptions {
   readonly shrink: boolean;
 }
 
-export const msPerSecond = 1_000;
-
 export function runOptions({ nodes, time, rate }: SimCommandOptions): Omit<SimRunOptions, 'seed'> {
-  return { nodes, durationMs: time * msPerSecond, rate };
+  return { nodes, durationMs: time, rate };
 }

@@ -18,7 +18,7 @@ import { interruptSignal } from '../interrupt.ts';
 import { logLine } from '../log-line.ts';
 import { progressLine } from '../progress-line.ts';
 import { printRun } from '../report.ts';
-import { msPerSecond, type SimCommandOptions } from './sim-options.ts';
+import type { SimCommandOptions } from './sim-options.ts';
 import { reportSimulatedRun } from '../simulated-run.ts';
 
 /** The flags that the user typed. */
@@ -99,7 +99,7 @@ function planShape(
     );
   return {
     ...(given.has('--nodes') && { nodes }),
-    ...(given.has('--time') && { durationMs: time * msPerSecond }),
+    ...(given.has('--time') && { durationMs: time }),
     ...(given.has('--rate') && { rate }),
     kinds,
   };
