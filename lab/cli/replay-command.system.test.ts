@@ -34,7 +34,8 @@ test.each([
   [['a-run', '--for', '1m'], /--for.*--shrink/],
   [['a-run', '--times', '2'], /--times.*a-run/],
   [['a-run', '--junit', 'junit.xml'], /--junit.*a-run/],
-  [['bug.json', 'a-run'], /a-run.*reproducer/],
+  [['a-run', 'bug.json'], /a-run by itself/],
+  [['bug.json', 'a-run'], /no node in .*a-run/],
 ])('replay %j is a usage error', async (args, data) => {
   expect(await rejected(['replay', ...args], directory)).toMatchObject({
     exitCode: 64,

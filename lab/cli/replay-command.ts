@@ -17,14 +17,14 @@ import {
   type SavedRun,
   type SavedTests,
 } from '../results/run-store/saved-test.ts';
-import { namesProgram, type NodeSpec } from '../cluster/node-spec.ts';
+import type { NodeSpec } from '../cluster/node-spec.ts';
 import { logLine } from './log-line.ts';
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { openResultsFolder } from '../hosts/project/own-folders.ts';
 import { readNodeRecord, type NodeRecord } from '../results/run-store/node-record.ts';
 import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import { defaultRun, planRequest } from '../stages/random-runs.ts';
-import { nodeOfRun, recordedNode, recordedNotice, recordOfRun } from '../prepare/recorded-node.ts';
+import { namesNode, nodeOfRun, recordedNode, recordedNotice, recordOfRun } from '../prepare/recorded-node.ts';
 import { planOfFailedScenario } from '../stages/shrink/failed-scenario-plan.ts';
 import { usage } from '../support/lab-error.ts';
 import { readText } from '../support/read-text.ts';
@@ -59,7 +59,7 @@ export function defineReplay(command: Command, finish: (exitCode: number) => voi
   command
     .argument(
       '<paths...>',
-      'the reproducer that a failure names (one .scenario file, or several .json files), or the folder of a run, such as store/latest',
+      'the reproducer that a failure names (one .scenario file, or several .json files), optionally followed by the folder of the node; or the folder of a run, such as store/latest',
     )
     .addOption(
       new Option('--cluster <kind>', 'where nodes run; by default, a run uses its recorded cluster').choices(
@@ -67,7 +67,8 @@ export function defineReplay(command: Command, finish: (exitCode: number) => voi
       ),
     );
   addReproducerOptions(addExpectedFailuresOptions(addRunOptions(command))).action(
-    async (paths: Paths, options: ReplayOptions) => finish(await replay(command, paths, options)),
+    async (paths: Paths, options: ReplayOptions) =>
+      finish(await replay(command, ...withFolder(paths, options))),
   );
   for (const option of optionsNamed(command, runFlags)) option.helpGroup('Options for a cluster:');
   for (const option of optionsNamed(command, reproducerFlags))
@@ -86,9 +87,25 @@ export function defineReplay(command: Command, finish: (exitCode: number) => voi
 
 type Paths = readonly [string, ...string[]];
 
+/** As for `verify`, a folder names the node. It follows the reproducers, and is not that of a run. */
+function withFolder(paths: Paths, options: ReplayOptions): [Paths, ReplayOptions] {
+  const [first, ...rest] = paths;
+  const folder = rest.pop();
+  if (folder === undefined || !isFolder(folder) || existsSync(join(folder, 'plan.json')) || isFolder(first))
+    return [paths, options];
+  return [[first, ...rest], { ...options, folder }];
+}
+
+function isFolder(path: string): boolean {
+  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+}
+
 async function replay(command: Command, paths: Paths, options: ReplayOptions): Promise<number> {
   if (options.writesReproducer === true) return shrinkFolder(command, paths, options);
   rejectFlags(command, ['--for'], 'applies only with --shrink');
+  // The run has the same plan, and also the targets of its faults.
+  if (paths.length === 1 && options.junit === undefined && isInRun(paths[0], savedTestFile))
+    return replayRun(dirname(paths[0]), options);
   const saved = await Promise.all(paths.map(readSavedTest));
   if (
     saved.some((test) => test !== undefined) &&
@@ -98,14 +115,14 @@ async function replay(command: Command, paths: Paths, options: ReplayOptions): P
   const run =
     paths.find((path) => isScenarioFile(path) || !isReproducer(path)) ?? (await referencedRun(paths[0]));
   if (run === undefined) {
-    rejectFlags(command, runFlags, `applies only to a run, but ${paths[0]} is a reproducer file`);
+    rejectFlags(command, runFlags, `applies only to a cluster, but ${paths[0]} tests a single node`);
     return (await import('./replay-reproducers.ts')).replayReproducers(paths, options);
   }
   if (paths.length > 1)
     throw usage(
-      `${run} is not a reproducer file. Specify either one run directory, one scenario, or only reproducer files. "test --plan" takes several scenarios.`,
+      `Replay ${run} by itself. Only reproducers in JSON can be replayed together; "test --plan" takes several scenarios.`,
     );
-  rejectFlags(command, reproducerFlags, `applies only to reproducer files, but ${run} is not one`);
+  rejectFlags(command, reproducerFlags, `applies only to reproducers in JSON, but ${run} is not one`);
   return isScenarioFile(run) ? replayScenario(run, options) : replayRun(run, options);
 }
 
@@ -126,15 +143,13 @@ async function replaySavedTests(
   });
 }
 
-/** In the folder of its run, a reproducer of real nodes also has the targets of the faults. */
 async function replaySavedRun(
   file: string,
   { plan, node }: SavedRun,
   options: ReplayOptions,
 ): Promise<number> {
-  if (isInRun(file, savedTestFile)) return replayRun(dirname(file), options);
   const spec = await recordedNode(file, node, options);
-  if (node !== undefined && !namesProgram(options)) logLine(recordedNotice(file, spec));
+  if (node !== undefined && !namesNode(options)) logLine(recordedNotice(file, spec));
   return (
     (await replayIfSimulated(spec, node, options, plan)) ??
     executeRun(spec, { ...options, plan, diskFaultsOptional: true })
@@ -183,7 +198,7 @@ async function shrinkFolder(command: Command, paths: Paths, options: ReplayOptio
  * instead of a missing run.
  */
 function isReproducer(path: string): boolean {
-  return existsSync(path) ? !statSync(path).isDirectory() : path.endsWith('.json');
+  return existsSync(path) ? !isFolder(path) : path.endsWith('.json');
 }
 
 /** @param scenario the text that the run was shrunk to, which then runs in its place, on the same host */

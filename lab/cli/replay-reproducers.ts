@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { concludeCheck, type CheckResult } from '../check/check-result.ts';
 import type { Comparison } from '../check/expected/expected-failures.ts';
-import { describeNode, namesProgram, type NodeOptions, type NodeSpec } from '../cluster/node-spec.ts';
+import { describeNode, type NodeOptions, type NodeSpec } from '../cluster/node-spec.ts';
 import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
 import { readReproducer, type Reproducer } from '../conformance/reproducer/reproducer.ts';
@@ -11,7 +11,7 @@ import { openResultsFolder } from '../hosts/project/own-folders.ts';
 import { comparisonLines, comparisonRows } from '../results/report/comparison.ts';
 import { linkRows, untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
 import { interruptLines, passLines } from '../results/report/outcome-screen.ts';
-import { recordedNode, recordedNotice } from '../prepare/recorded-node.ts';
+import { namesNode, recordedNode, recordedNotice } from '../prepare/recorded-node.ts';
 import { replayStage, type ReplayEvidence } from '../conformance/stages/replay-stage.ts';
 import { asRequired, countExpected, exitCodeOf, outcomeOf, type StageResult } from '../stages/result.ts';
 import { requireFakePeers } from '../conformance/stages/run-cases.ts';
@@ -50,7 +50,7 @@ export async function replayReproducers(
   const replays: Replay[] = [];
   for (const { file, reproducer, spec } of prepared) {
     for (const { message } of absentPeers(reproducer.voters, reproducer.steps)) logLine(`Note: ${message}.`);
-    if (reproducer.node !== undefined && !namesProgram(options)) logLine(recordedNotice(file, spec));
+    if (reproducer.node !== undefined && !namesNode(options)) logLine(recordedNotice(file, spec));
     const startMs = performance.now();
     const stage = await replayStage(await buildTestbed(spec, context), context, {
       file,

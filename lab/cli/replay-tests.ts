@@ -1,8 +1,7 @@
 /** `raft-lab replay` for a reproducer that names tests of `verify`. */
 import { Command, CommanderError } from 'commander';
 import { parseArgsStringToArgv } from 'string-argv';
-import { namesProgram } from '../cluster/node-spec.ts';
-import { recordedNode, recordedNotice } from '../prepare/recorded-node.ts';
+import { namesNode, recordedNode, recordedNotice } from '../prepare/recorded-node.ts';
 import type { SavedTests } from '../results/run-store/saved-test.ts';
 import { usage } from '../support/lab-error.ts';
 import { logLine } from './log-line.ts';
@@ -10,7 +9,17 @@ import type { ExpectedFailuresOptions, RunFlags } from './run-options.ts';
 import { verifyNode } from './verify-node.ts';
 import { addVerifyOptions, type VerifyOptions } from './verify-options.ts';
 
-const selecting = ['--stage', '--only', '--step', '--part', '--seed', '--no-stalls', '--thorough'];
+const selecting = [
+  '--stage',
+  '--only',
+  '--step',
+  '--part',
+  '--seed',
+  '--no-stalls',
+  '--thorough',
+  '--keep-going',
+  '--waive',
+];
 
 export async function replayTests(
   file: string,
@@ -20,7 +29,7 @@ export async function replayTests(
   const { out, json, shrink, expectedFailures, updateExpectedFailures } = options;
   const selected = parseTests(file, tests);
   const spec = await recordedNode(file, node, { ...options, cluster: options.cluster ?? 'auto' });
-  if (node !== undefined && !namesProgram(options)) logLine(recordedNotice(file, spec));
+  if (node !== undefined && !namesNode(options)) logLine(recordedNotice(file, spec));
   const own = { json, shrink, ...(out !== undefined && { out }) };
   const expected = {
     ...(expectedFailures !== undefined && { expectedFailures }),

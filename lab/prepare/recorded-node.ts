@@ -31,6 +31,7 @@ export async function recordedNode(
   record: NodeRecord | undefined,
   given: NodeOptions,
 ): Promise<NodeSpec> {
+  if (given.folder !== undefined) return findNode(given, { acceptsLaterLab: true });
   const isOwnProgram =
     (given.cmd ?? given.image ?? given.compose) !== undefined && given.course === undefined;
   const recordedAdapter = isOwnProgram || !namesProgram(given) ? record?.speaks : undefined;
@@ -73,13 +74,18 @@ export async function recordedNode(
   return nodeSpec({ ...recorded, ...overrides, hint });
 }
 
+/** Whether the options replace the recorded node. */
+export function namesNode(given: NodeOptions): boolean {
+  return given.folder !== undefined || namesProgram(given);
+}
+
 /** Unlike a reproducer, a run is about one node, so a project in the current folder never stands in for it. */
 export async function nodeOfRun(
   run: string,
   record: NodeRecord | undefined,
   given: NodeOptions,
 ): Promise<NodeSpec> {
-  if (record !== undefined || namesProgram(given)) return recordedNode(run, record, given);
+  if (record !== undefined || namesNode(given)) return recordedNode(run, record, given);
   const adapted = (given.adapter ?? noAdapter) === noAdapter ? undefined : await nodeOfAdapter(given);
   if (adapted === undefined) throw notRecorded(run);
   return adapted;

@@ -21,8 +21,6 @@ export interface ConformanceOptions extends CaseFiles, CaseRunOptions {
   /** The name under which the whole stage is listed if it is skipped. */
   readonly name?: string;
   readonly cases: readonly TestCase[];
-  /** Returns the flags of `verify` that repeat a test case, if `--only` would not. */
-  readonly replayFlags?: ((name: string, isSimulated: boolean) => string) | undefined;
 }
 
 export async function conformanceStage(
@@ -88,7 +86,7 @@ export async function concludeCases(
     selected: cases.length,
     worst: failure,
   });
-  const evidence = withReplays({ ...outcome, ...saved }, options);
+  const evidence = { ...outcome, ...saved };
   const checks = [
     ...results.map((result) => checkOfCase(node, { expected }, result)),
     ...(obstacle && 'error' in obstacle ? skippedStage(stageName, 'feature', obstacle).checks : []),
@@ -116,18 +114,6 @@ export async function concludeCases(
     suiteHeadline(results, comparison),
   );
   return stage;
-}
-
-function withReplays(
-  evidence: ConformanceEvidence,
-  { replayFlags }: ConformanceOptions,
-): ConformanceEvidence {
-  if (replayFlags === undefined) return evidence;
-  const { results, command, run } = evidence;
-  const commands = results.map(
-    ({ name }) => [name, `${command} ${replayFlags(name, run.simulated.has(name))}`] as const,
-  );
-  return { ...evidence, replays: new Map(commands) };
 }
 
 const someCrashPoints: CheckResult = {

@@ -46,7 +46,9 @@ export async function grade(options: GradeOptions): Promise<readonly ReviewedGra
   const pool = cleanup.use(await createPool(options));
   const writeOutputs = outputsIn(out);
   const grades = (): ReviewedGrade[] =>
-    submissions.map((submission) => reviewedGrade(gradedClass, submission, journal.progressOf(submission)));
+    submissions.map((submission) =>
+      reviewedGrade({ ...gradedClass, out }, submission, journal.progressOf(submission)),
+    );
   const write = (activeWorkers = pool.workers()): Promise<void> =>
     writeOutputs(grades(), { title: rubric.title, cluster, workers: activeWorkers });
 

@@ -19,7 +19,7 @@ export interface SelectionOptions
   extends
     Omit<ApiOptions, 'checks'>,
     PlanStageOptions,
-    Pick<ConformanceOptions, 'reproducerFile' | 'saveLinked' | 'replayFlags' | 'features'> {
+    Pick<ConformanceOptions, 'reproducerFile' | 'saveLinked' | 'features'> {
   /** The name under which the selection is listed if it is skipped. */
   readonly name: string;
   /** The folder in the results folder for the reports of the test cases. By default, `conformance`. */

@@ -6,8 +6,7 @@ import { loadPlan } from '../../../legacy/graded-plans/load-plan.ts';
 import type { Plan } from '../../../formats/plan/plan.ts';
 import type { Skeleton } from '../../raftgo/go-test/skeleton.ts';
 import { clusterPlan } from '../../../legacy/graded-plans/cluster-plan.ts';
-import { labCommand, replayCommand } from '../../../support/lab-command.ts';
-import { shellWord } from '../../../support/shell-word.ts';
+import { replayCommand } from '../../../support/lab-command.ts';
 import { counterexampleNames } from '../rubric/counterexample-names.ts';
 import { apiChecksOf } from '../rubric/item-selection.ts';
 import {
@@ -173,6 +172,5 @@ function simulationOf(
     const isReal = build?.verdict === 'pass' && build.isSimulated !== true;
     return isSimulatedStarter(submission) && !isReal ? { simulation: { folder: copy } } : {};
   }
-  const folder = join(directory, manifest.course);
-  return { simulation: { folder, replayCase: `${labCommand} verify --course ${shellWord(folder)} --only` } };
+  return { simulation: { folder: join(directory, manifest.course) } };
 }

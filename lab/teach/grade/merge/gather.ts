@@ -71,7 +71,9 @@ export async function gather(
         await copyEvidence(line, folder, out);
       await journal.add(lineFor(out, line));
     }
-  const grades = submissions.map((record) => reviewedGrade(gradedClass, record, journal.progressOf(record)));
+  const grades = submissions.map((record) =>
+    reviewedGrade({ ...gradedClass, out }, record, journal.progressOf(record)),
+  );
   await outputsIn(out)(grades, { title: rubric.title, cluster, workers: [] });
   return grades;
 }

@@ -1,4 +1,5 @@
 /** The start of a student's feedback: for each loss, what was expected, what was seen, and how to replay it. */
+import { tryAgainLabel } from '../../../results/report/failure-screen.ts';
 import { describeProperty } from '../../../check/verdict.ts';
 import { severityLabels, worstFirst, type Severity } from '../../../check/rules/impacts.ts';
 import { describeRule, isRaftRule, raftRules } from '../../../check/rules/rules.ts';
@@ -48,13 +49,14 @@ export function titleOf(part: string, { name, isWholePart }: ReviewedItem): stri
 }
 
 function blockedLoss(grade: ReviewedGrade): Loss[] {
-  const { blocker, replay } = grade;
+  const { blocker, replay, tryAgain } = grade;
   const points = pointsLost(itemsOf(grade).filter(({ status }) => status.state === 'out-of-reach'));
   if (blocker === undefined || points === 0) return [];
   const facts = known({
     expected: 'The submission builds, and its nodes start and elect a leader.',
     seen: blocker.why,
     replay,
+    [tryAgainLabel]: tryAgain,
     severity: severityLabels.progress,
     consequence: 'No further test can run.',
   });

@@ -1,6 +1,7 @@
 /** Writes the grading output files whenever a grade changes. Each file is replaced atomically. */
 import { mkdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { savedTestText } from '../../../results/run-store/saved-test.ts';
 import { usage, writeError } from '../../../support/lab-error.ts';
 import { replaceFile } from '../../../support/replace-file.ts';
 import type { ReviewedGrade } from '../review/reviewed-grade.ts';
@@ -69,6 +70,7 @@ export function renderAll(grades: readonly ReviewedGrade[], info: ClassInfo): Ma
     files.set(`${folder}/autolab.txt`, renderAutolab(grade));
     files.set(`${folder}/junit.xml`, renderJunit(grade));
     files.set(`${folder}/index.html`, renderSubmissionPage(grade, info));
+    for (const [file, tests] of grade.reproducers ?? []) files.set(file, savedTestText({ tests }));
   }
   files.set('grades.csv', renderGradebook(grades));
   files.set('junit.xml', renderClassJunit(grades, info));

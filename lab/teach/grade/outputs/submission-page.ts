@@ -1,4 +1,5 @@
 /** Renders the HTML page of one submission: its score, the rubric items that it failed, and the evidence. */
+import { tryAgainLabel } from '../../../results/report/failure-screen.ts';
 import { joined, markup, nothing, stacked, type Markup } from '../../../support/escape.ts';
 import { excerptHtml } from '../../../results/report/finding-html.ts';
 import { htmlPage, notationHelp, type Heading } from '../../../results/report/html-page.ts';
@@ -114,7 +115,7 @@ function factList(facts: readonly Fact[]): Markup {
 function factHtml(label: string, text: string): Markup {
   if (label === 'code') return markup`<pre>${excerptHtml(text.split('\n'))}</pre>`;
   if (label === 'view') return markup`<a href="./${urlOf(text)}">Step through this failure</a>`;
-  return label === 'replay' ? markup`<code>${text}</code>` : lines(text);
+  return label === 'replay' || label === tryAgainLabel ? markup`<code>${text}</code>` : lines(text);
 }
 
 function urlOf(path: string): string {

@@ -1,6 +1,7 @@
-/** Gives a replay command to the failures that have no stored run: builds, contract checks and test cases. */
+/** Gives every failure the command that replays its reproducer. Those without a stored run get a file that names the test. */
 import { join } from 'node:path';
-import { labCommand } from '../../../support/lab-command.ts';
+import { savedTestFile } from '../../../results/run-store/saved-test.ts';
+import { labCommand, replayCommand } from '../../../support/lab-command.ts';
 import { shellWord } from '../../../support/shell-word.ts';
 import type { Item } from '../rubric/rubric.ts';
 import type { ItemGrade } from '../score/grade.ts';
@@ -11,61 +12,83 @@ import type { ServiceApi } from '../../../formats/recording/source-map.ts';
 import { serviceFolders } from '../../raftgo/service-folder.ts';
 
 interface ReplayCommands {
-  /** Reads, builds and starts the submission, and checks the contract. */
-  readonly start: string;
-  readonly verify: string;
+  /** Builds and starts the submission, and checks the contract. Undefined if the submission has no node. */
+  start(): string | undefined;
+  /** @param flags those of `verify` that select the test */
+  of(flags: string): string;
+  /** The tests of the reproducers that the commands name, by their paths in the folder of the grades. */
+  readonly reproducers: ReadonlyMap<string, string>;
 }
 
+/** The flags that belong to the node, and so to the command instead of the file. */
+const nodeFlag = / --(cluster|course) (?:'[^']*'|\\'|[^\s'])+/g;
+
 export function replayCommands(
-  { manifest, directory = '.' }: SubmissionRecord,
-  cluster: GradingCluster,
+  { id, manifest, directory = '.' }: SubmissionRecord,
+  { cluster, out = '.' }: { readonly cluster: GradingCluster; readonly out?: string | undefined },
   service?: ServiceApi,
 ): ReplayCommands {
   const course = 'problem' in manifest ? undefined : manifest.course;
-  if (service !== undefined && course !== undefined) {
-    const verify = `${labCommand} verify ${shellWord(join(directory, course, '..', serviceFolders[service]))}`;
-    return { start: verify, verify };
-  }
-  const folder = shellWord(course === undefined ? directory : join(directory, course));
+  const own = service === undefined || course === undefined ? undefined : join('..', serviceFolders[service]);
+  const folder = shellWord(join(directory, course ?? '', own ?? ''));
   // A build changes its folder, and the submission would then count as a new version.
   const [copy, place] =
     'build' in manifest ? [`copy=$(mktemp -d) && cp -R ${folder}/. "$copy" && `, '"$copy"'] : ['', folder];
-  const command = (name: string): string =>
-    `${copy}${labCommand} ${name} ${place}${cluster === 'docker' ? ' --cluster docker' : ''}`;
-  const start =
-    'problem' in manifest
-      ? `${command('grade')} --single --list`
-      : `${command('verify')} --stage api --keep-going`;
-  return { start, verify: command('verify') };
+  const reproducers = new Map<string, string>();
+  const of = (flags: string): string => {
+    const tests = flags.replaceAll(nodeFlag, '');
+    const given = (flags.match(nodeFlag) ?? []).join('');
+    const file = join('submissions', id, 'reproducers', `${tests.match(/\w+(?:\.\d)?/g)?.join('-')}.json`);
+    reproducers.set(file, tests);
+    const usual = cluster === 'docker' && own === undefined && !given.includes(' --cluster ');
+    const node = `${given.includes(' --course ') ? '' : ` ${place}`}${given}${usual ? ' --cluster docker' : ''}`;
+    return `${copy}${replayCommand(join(out, file))}${node}`;
+  };
+  const first = own === undefined ? '--stage api --keep-going' : '--keep-going';
+  return { of, start: () => ('problem' in manifest ? undefined : of(first)), reproducers };
+}
+
+/** Returns the command that looks for the node of a submission in which none was found. */
+export function listCommand({ manifest, directory = '.' }: SubmissionRecord): string | undefined {
+  return 'problem' in manifest ? `${labCommand} grade ${shellWord(directory)} --single --list` : undefined;
+}
+
+/** The journal has the command for a run's folder, because it is chosen before the run has a verdict. */
+function ofFailedRun(command: string | undefined): string | undefined {
+  return command !== undefined && / replay /.test(command) && !/\.json'?$/.test(command)
+    ? `${command}/${savedTestFile}`
+    : command;
 }
 
 export function withReplays(
   item: ItemGrade,
   kind: Item['kind'] | undefined,
-  { start, verify }: ReplayCommands,
-): ItemGrade & { readonly replay?: string } {
+  commands: ReplayCommands,
+): ItemGrade & { readonly replay?: string | undefined } {
   const { status } = item;
   const { replay: own, replayFlags: flags } = ('first' in status ? status.first : undefined) ?? {};
-  const ofFirst = own ?? (flags && `${verify} ${flags}`);
+  const ofFirst = ofFailedRun(own) ?? (flags && commands.of(flags));
   if (status.state !== 'lost') return ofFirst === undefined ? item : { ...item, replay: ofFirst };
   const commandFor = (
     { seed, replay }: ItemEvidence,
     { property: check, replayFlags }: ItemFinding,
   ): string | undefined => {
-    if (replayFlags !== undefined) return `${verify} ${replayFlags}`;
-    if (seed !== undefined) return replay;
-    return kind === 'rules' ? `${verify} --only ${check}` : start;
+    if (replayFlags !== undefined) return commands.of(replayFlags);
+    if (seed !== undefined) return ofFailedRun(replay);
+    return kind === 'rules' ? commands.of(`--only ${check}`) : commands.start();
   };
   const shown = status.shown.map((evidence) => ({
     ...evidence,
+    replay: ofFailedRun(evidence.replay),
     findings: evidence.findings.map((finding) => ({
       ...finding,
-      replay: finding.replay ?? commandFor(evidence, finding),
+      replay: ofFailedRun(finding.replay) ?? commandFor(evidence, finding),
     })),
   }));
   return {
     ...item,
     status: { ...status, shown },
-    replay: ofFirst ?? (kind === 'rules' ? `${verify} --stage conformance,crash-points` : start),
+    replay:
+      ofFirst ?? (kind === 'rules' ? commands.of('--stage conformance,crash-points') : commands.start()),
   };
 }

@@ -8,7 +8,7 @@ import type { Doubt } from './doubt.ts';
 import { doubtfulChoice } from './doubtful-choice.ts';
 import { doubtsOf } from './doubts.ts';
 import { olderPython } from './older-python.ts';
-import { replayCommands, withReplays } from './replay-commands.ts';
+import { listCommand, replayCommands, withReplays } from './replay-commands.ts';
 
 export interface ReviewedItem extends ItemGrade {
   /** Set if the instructor chose the points. `lab` is the lab's own result. */
@@ -36,6 +36,10 @@ export interface ReviewedGrade extends Grade {
   readonly labEarned?: number | undefined;
   /** The command that builds and starts the submission again. */
   readonly replay?: string | undefined;
+  /** Takes the place of `replay` if the submission has no node. */
+  readonly tryAgain?: string | undefined;
+  /** The tests of the reproducers that the commands name, by their paths in the folder of the grades. */
+  readonly reproducers?: ReadonlyMap<string, string>;
 }
 
 export function needsReview(graded: ReviewedGrade | ReviewedPart): boolean {
@@ -45,12 +49,12 @@ export function needsReview(graded: ReviewedGrade | ReviewedPart): boolean {
 }
 
 export function reviewedGrade(
-  { rubric, cluster, decisions = [] }: Omit<GradedClass, 'submissions'>,
+  { rubric, cluster, decisions = [], out }: Omit<GradedClass, 'submissions'> & { readonly out?: string },
   submission: SubmissionRecord,
   progress: SubmissionProgress,
 ): ReviewedGrade {
   const grade = gradeOf(rubric, submission, progress);
-  const commands = replayCommands(submission, cluster, rubric.service);
+  const commands = replayCommands(submission, { cluster, out }, rubric.service);
   const recorded = decisions.find((record) => record.submission === submission.id)?.decision;
   const outdated = recorded === undefined ? [] : outdatedOverrides(recorded, grade);
   const decision = recorded?.digest === grade.digest && outdated.length === 0 ? recorded : undefined;
@@ -80,7 +84,9 @@ export function reviewedGrade(
     earned: sumOf(parts, 'earned'),
     maximum: sumOf(parts, 'maximum'),
     review: doubts.length > 0 || comment !== undefined ? review : undefined,
-    replay: commands.start,
+    replay: grade.earned < grade.maximum ? commands.start() : undefined,
+    tryAgain: listCommand(submission),
+    reproducers: commands.reproducers,
     labEarned: hasOverride ? grade.earned : undefined,
   };
 }

@@ -85,7 +85,7 @@ testWithGo('a compile error is reported with the line number in the student’s 
 testWithGo('code that compiles only natively passes, and is graded in real time', async () => {
   const text = 'package raft\nimport "syscall"\nvar _ = syscall.Mlockall\n';
   await writeFile(join(folder, 'ada/src/raft1/util.go'), text);
-  const outcome = await prepared({ simulation: { folder, replayCase: '' } });
+  const outcome = await prepared({ simulation: { folder } });
   expect(outcome).toMatchObject({ verdict: 'pass', whyRealTime: expect.any(String) });
 });
 
@@ -93,7 +93,7 @@ testWithGo('code that does not start in the simulator passes, and is graded in r
   const text =
     'package raft\nimport "os"\nfunc init() { if _, _, err := os.Pipe(); err != nil { panic(err) } }\n';
   await writeFile(join(folder, 'ada/src/raft1/util.go'), text);
-  const outcome = await prepared({ simulation: { folder, replayCase: '' } });
+  const outcome = await prepared({ simulation: { folder } });
   expect(outcome).toMatchObject({ verdict: 'pass', whyRealTime: expect.stringContaining('pipe') });
 });
 

@@ -6,14 +6,14 @@ import type { ConformanceEvidence } from '../../../conformance/stages/evidence.t
 import { harmlessRules } from '../../../stages/findings.ts';
 import type { StageResult } from '../../../stages/result.ts';
 import { requireFakePeers } from '../../../conformance/stages/run-cases.ts';
-import { selectionStage, type SelectionOptions } from '../../stages/selection-stage.ts';
+import { selectionStage } from '../../stages/selection-stage.ts';
 import { casesNamed, selectionOf } from '../../stages/selection.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import { simulatorIn } from '../../../stages/testbed/testbed.ts';
 import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
 import { replaceFile } from '../../../support/replace-file.ts';
 import { notSimulable } from './graded-testbed.ts';
-import { clockFields, type JobCheck, type JobOutcome } from './job-outcome.ts';
+import { clockFields, type JobOutcome } from './job-outcome.ts';
 import { casesFolder, notRun, storedCheck } from './stored-check.ts';
 import type { RulesTask } from './task.ts';
 import { SimulationError } from '../../../sim/simulator/simulation-error.ts';
@@ -23,8 +23,10 @@ interface RulesJob {
   readonly stage: StageResult<ConformanceEvidence>;
 }
 
-type RulesRequest = Pick<RulesTask, 'questions' | 'steps' | 'features' | 'simulation'> &
-  Pick<SelectionOptions, 'replayFlags'>;
+type RulesRequest = Pick<RulesTask, 'questions' | 'steps' | 'features'> & {
+  /** Returns the flags of `verify` that repeat a test case. */
+  readonly replayFlags?: (name: string, isSimulated: boolean) => string;
+};
 
 /** A starter that stops the simulator, for example with an endless loop, is judged by what it does in real time. */
 export async function runRulesJob(
@@ -46,7 +48,7 @@ async function runOn(testbed: SimTestbed, context: StageContext, request: RulesR
   const { questions, steps, features, replayFlags } = request;
   const cases = casesNamed(questions);
   const selection = selectionOf({ cases, isCheckpoint: steps !== undefined });
-  const options = { name: 'conformance', folder: casesFolder, features, replayFlags };
+  const options = { name: 'conformance', folder: casesFolder, features };
   const { cases: stage } = (await selectionStage(testbed)(context, selection, options)).evidence;
   if (stage === undefined) throw new TypeError(`there is no test case ${questions.join(', ')}`);
   const { results, simulated, obstacle } = stage.evidence.run;
@@ -69,7 +71,7 @@ async function runOn(testbed: SimTestbed, context: StageContext, request: RulesR
       ? {
           ...stored,
           view: views.get(testCase.name),
-          ...replayOf(request, testCase.name, simulated.has(testCase.name)),
+          ...(replayFlags && { replayFlags: replayFlags(testCase.name, simulated.has(testCase.name)) }),
         }
       : stored;
   });
@@ -111,16 +113,4 @@ async function saveViews(
     for (const { testCase } of [first, ...others]) paths.set(testCase.name, path);
   }
   return paths;
-}
-
-function replayOf(
-  { simulation, steps, replayFlags }: RulesRequest,
-  name: string,
-  isSimulated: boolean,
-): Pick<JobCheck, 'replay' | 'replayFlags'> {
-  const command = isSimulated && steps === undefined ? simulation?.replayCase : undefined;
-  return {
-    ...(replayFlags && { replayFlags: replayFlags(name, isSimulated) }),
-    ...(command !== undefined && { replay: `${command} ${name}` }),
-  };
 }

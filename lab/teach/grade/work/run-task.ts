@@ -75,7 +75,8 @@ function replayFlagsOf(
 ): (name: string, isSimulated?: boolean) => string {
   return (name, isSimulated = false) => {
     const selecting = steps?.[name] === undefined ? `--only ${name}` : `--step ${steps[name]}`;
-    // The command for a class in containers names its cluster already.
+    // The command for a class in containers names its cluster, unless these flags do.
+    if (isSimulated && cluster === 'docker') return `${selecting} --cluster auto`;
     return isVirtualInReplay && !isSimulated && cluster === 'process'
       ? `${selecting} --cluster process`
       : selecting;

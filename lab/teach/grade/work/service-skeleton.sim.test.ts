@@ -116,7 +116,9 @@ describeWith('go')('with Go', () => {
         { outcome: 'fail', seen: expect.stringMatching(/concurrent map .* at client\.go:7$/) },
         {
           outcome: 'fail',
-          replay: expect.stringMatching(/--cluster process .*ada\/kvraft\/rsm .*\^TestCounts3A/),
+          replayFlags: expect.stringMatching(
+            /\^TestCounts3A.* --cluster process --course .*ada\/kvraft\/rsm/,
+          ),
         },
       ],
     });

@@ -9,7 +9,7 @@ import { testLimits } from '../../raftgo/go-test/test-limits.ts';
 import { readTestSuite } from '../../raftgo/go-test/test-suite.ts';
 import { onLabRaft } from '../../raftgo/lab-raft.ts';
 import { serviceFolders, serviceOn, type ServiceCourse } from '../../raftgo/service-folder.ts';
-import { nodeSpec, commandFor } from '../../../cluster/node-spec.ts';
+import { shellWord } from '../../../support/shell-word.ts';
 import { impactOfProblem, replayFlags } from '../../stages/course-tests/conclude-tests.ts';
 import type { JudgedProblem } from '../../stages/course-tests/confirm-failure.ts';
 import { decideTests, gradedRuns } from '../../stages/course-tests/decide-tests.ts';
@@ -206,11 +206,11 @@ function replayOf(
   { skeleton: { service }, simulation }: TestsTask,
   check: string,
   problem: JudgedProblem,
-): Pick<JobCheck, 'replay' | 'replayFlags'> {
+): Pick<JobCheck, 'replayFlags'> {
   const flags = replayFlags(problem, gradedRuns.stalls);
   if (service === undefined || simulation === undefined) return { replayFlags: flags };
   const course = join(simulation.folder, '..', serviceFolders[service.api], dirname(check));
-  return { replay: commandFor('verify', nodeSpec({ course, cluster: 'process' }), flags) };
+  return { replayFlags: `${flags} --cluster process --course ${shellWord(course)}` };
 }
 
 function checkOf(task: TestsTask, check: string, problem: JudgedProblem | undefined): JobCheck {

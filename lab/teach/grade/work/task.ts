@@ -32,8 +32,6 @@ interface TaskBase {
   readonly simulation?: {
     /** Where a replay finds the node on the grader's machine: the submitted `raft.go`, or else the built copy. */
     readonly folder: string;
-    /** For a raft.go: the command that replays a test case, without the name of the test case. */
-    readonly replayCase?: string;
   };
 }
 
