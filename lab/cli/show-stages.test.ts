@@ -27,6 +27,7 @@ function failing(name: string, severity: Severity, evidence = `<evidence of ${na
     headline: name,
     output: [evidence],
     steps: numberedSteps(Array<string>(40).fill('An event.')),
+    replay: `raft-lab replay ${name}.json`,
     links: [],
   };
   const checks = [{ name, outcome: 'failed', concern: 'safety', seen: '' } as const];
@@ -79,7 +80,10 @@ test.each([
   expect(screen).toContain(worst === 'a' ? 'b: b' : 'a: a');
   expect(before).toMatch(/<b runs>[^]*Done/);
   expect([screen.match(/(?<=evidence of )./g), more]).toEqual([[worst], []]);
-  expect(screen.match(/raft-lab .*|\S+\.html/g)).toEqual(['raft-lab verify', 'store/verify.html']);
+  expect(screen.match(/raft-lab .*|\S+\.html/g)).toEqual([
+    `raft-lab replay ${worst}.json`,
+    'store/verify.html',
+  ]);
 });
 
 function passing(name: string, more: Partial<StageResult> = {}): Stage[] {

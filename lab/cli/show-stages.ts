@@ -1,7 +1,12 @@
 /** Shows the stages of `verify` while they run, and then their verdict. */
 import { join } from 'node:path';
 import { describeNode } from '../cluster/node-spec.ts';
-import { tryAgainLabel, type FailureScreen, type Row } from '../results/report/failure-screen.ts';
+import {
+  showsFailure,
+  tryAgainLabel,
+  type FailureScreen,
+  type Row,
+} from '../results/report/failure-screen.ts';
 import { interruptLines, passLines } from '../results/report/outcome-screen.ts';
 import { withPythonNote } from '../stages/python-note.ts';
 import { exitCodeOf, isUnmet, outcomeOf } from '../stages/result.ts';
@@ -68,8 +73,8 @@ export async function showStages(
     const above = isStore(built) ? stages.filter((stage) => hasLine(built, stage)).length : 0;
     printOutcome(passScreen(verdict, [report, ...afterPass]), Math.max(passLinesMin, passLines - above));
   } else if (stopped === undefined) {
-    const again: Row[] = screen.replay === undefined ? [[tryAgainLabel, rerun]] : [];
-    const shown = { ...screen, links: [...again, ...screen.links, ...afterFailure] };
+    const replay = screen.replay ?? (showsFailure(screen) ? undefined : rerun);
+    const shown = { ...screen, replay, links: [...screen.links, ...afterFailure] };
     printFailure(withOneReport(shown, context.out), title.includes(node));
   } else printOutcome(interruptScreen(verdict, [[tryAgainLabel, rerun], report]), interruptLines);
   return verdict;

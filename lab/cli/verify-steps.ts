@@ -1,7 +1,7 @@
 /** `raft-lab verify` in a starter, and `verify --step`: runs checkpoints of the tutorial, and shows the progress. */
 import { join } from 'node:path';
 import { commandFor, describeNode, type NodeSpec } from '../cluster/node-spec.ts';
-import type { FailureScreen } from '../results/report/failure-screen.ts';
+import { showsFailure, type FailureScreen } from '../results/report/failure-screen.ts';
 import { readProgress, type SavedProgress } from '../stages/progress.ts';
 import type { VerifyOutcome } from '../stages/run-stages.ts';
 import { saveTests } from '../stages/save-reproducer.ts';
@@ -53,7 +53,7 @@ export async function verifySteps(
   const withReproducer = async (verdict: VerifyOutcome): Promise<FailureScreen | undefined> => {
     const [screen, ids] = [explain() ?? verdict.screen, stages.stepsToRepeat];
     if (screen === undefined || ids === undefined || screen.replay !== undefined) return screen;
-    if ((screen.verdict ?? 'fail') !== 'fail') return screen;
+    if (!showsFailure(screen)) return screen;
     const file = join(context.out, `step-${stages.next?.id}.json`);
     return { ...screen, replay: await saveTests(file, `--step ${ids}`, testbed.node, context) };
   };

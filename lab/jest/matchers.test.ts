@@ -89,7 +89,7 @@ describe('toBeLinearizable', () => {
       '2.700 s',
       './my-node --fast',
       'store/20260102T030405-node/report.html',
-      'raft-lab test --seed 1903',
+      'raft-lab replay store/20260102T030405-node/reproducer.json',
     ])
       expect(message).toContain(part);
     expectGolden(message.concat('\n'), new URL('testdata/failure.golden.txt', import.meta.url));

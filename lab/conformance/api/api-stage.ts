@@ -3,6 +3,7 @@ import { guaranteesOfSpec, type NodeSpec } from '../../cluster/node-spec.ts';
 import { catalogue, checksOfSystems } from './catalogue.ts';
 import type { ApiCheck } from './check.ts';
 import { isExpectedFinding } from './expected-findings.ts';
+import { showsFailure } from '../../results/report/failure-screen.ts';
 import { withNodeOutput, type NodeOutput } from '../../results/report/node-output.ts';
 import { apiResult } from './api-result.ts';
 import type { ApiEvidence, ApiOptions, ApiSimulator } from './examination.ts';
@@ -40,7 +41,7 @@ export async function apiStage(
   const { screen, ...rest } = wasOverloaded
     ? overloaded(output)
     : apiResult(node, findings, output, { ...options, command, expected });
-  const hasFailed = screen !== undefined && (screen.verdict ?? 'fail') === 'fail';
+  const hasFailed = screen !== undefined && showsFailure(screen);
   const replay = hasFailed ? await files?.saveApiReproducer(node, context, tests) : screen?.replay;
   const result = { ...rest, screen: screen && withNode({ ...screen, replay }, node), evidence };
   const report = await files?.saveApi(node, context, {

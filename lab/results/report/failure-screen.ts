@@ -81,8 +81,12 @@ export interface FailureScreen {
 /** The label of the command that repeats a test which has not failed, and so has no reproducer. */
 export const tryAgainLabel = 'try again';
 
-export function replayRow({ verdict = 'fail', replay = '' }: Pick<FailureScreen, 'verdict' | 'replay'>): Row {
-  return [verdict === 'fail' ? 'replay' : tryAgainLabel, replay];
+export function showsFailure({ verdict = 'fail' }: Pick<FailureScreen, 'verdict'>): boolean {
+  return verdict === 'fail';
+}
+
+export function replayRow(screen: Pick<FailureScreen, 'verdict' | 'replay'>): Row {
+  return [showsFailure(screen) ? 'replay' : tryAgainLabel, screen.replay ?? ''];
 }
 
 /** Returns all commands and paths. They are never wrapped or cut, so they can be copied. */

@@ -160,7 +160,7 @@ describe('the terminal summary', () => {
     const text = summaryOf(judgement);
     expect(text).toMatch(/^\nFAIL .*\bx\b/);
     expect(text).toMatch(/\n {2}0\.812 s {2}.*n2.*v200/);
-    expect(text).toMatch(/replay +raft-lab test --seed 1903\n/);
+    expect(text).toMatch(/replay +raft-lab replay \S+\/reproducer\.json\n/);
     expect(text).toContain(`${info.directory}/report.html\n`);
     expect(text).not.toContain('\u001b');
   });
@@ -169,7 +169,8 @@ describe('the terminal summary', () => {
     const { steps, again } = reproduced.reproducer;
     expect(runFailure(judgement, reproduced)).toMatchObject({
       replay: again,
-      links: [['rerun', info.replay, 'detail']],
+      links: [],
+      releasedLinks: [['rerun', info.replay]],
     });
     const html = renderHtml(judgement, renderResults(judgement, reproduced), reproduced);
     expect(html).toContain(`<li>${steps[1]}</li>`);

@@ -80,5 +80,6 @@ export const smallRunInfo: RunInfo = {
   directory: 'store/20260102T030405-node',
   command: 'raft-lab',
   durationsMs: { start: 100, run: 1_900, check: 12 },
-  replay: 'raft-lab test --seed 1903',
+  replay: 'raft-lab replay store/20260102T030405-node',
+  firstReproducer: 'raft-lab replay store/20260102T030405-node/reproducer.json',
 };

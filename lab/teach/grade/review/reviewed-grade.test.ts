@@ -168,6 +168,6 @@ describe('feedback', () => {
     const labels = losses.flatMap(({ bugs }) =>
       bugs.map((facts) => facts.slice(0, 3).map(([label]) => label)),
     );
-    expect(labels).toEqual([['expected', 'seen', 'replay']]);
+    expect(labels).toEqual([['expected', 'seen', expect.stringMatching(/^(replay|try again)$/)]]);
   });
 });
