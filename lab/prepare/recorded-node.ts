@@ -85,7 +85,7 @@ export async function nodeOfRun(
   record: NodeRecord | undefined,
   given: NodeOptions,
 ): Promise<NodeSpec> {
-  if (record !== undefined || namesNode(given)) return recordedNode(run, record, given);
+  if (record !== undefined || namesProgram(given)) return recordedNode(run, record, given);
   const adapted = (given.adapter ?? noAdapter) === noAdapter ? undefined : await nodeOfAdapter(given);
   if (adapted === undefined) throw notRecorded(run);
   return adapted;

@@ -70,7 +70,8 @@ export function renderAll(grades: readonly ReviewedGrade[], info: ClassInfo): Ma
     files.set(`${folder}/autolab.txt`, renderAutolab(grade));
     files.set(`${folder}/junit.xml`, renderJunit(grade));
     files.set(`${folder}/index.html`, renderSubmissionPage(grade, info));
-    for (const [file, tests] of grade.reproducers ?? []) files.set(file, savedTestText({ tests }));
+    for (const [file, tests] of Object.entries(grade.reproducers ?? {}))
+      files.set(file, savedTestText({ tests }));
   }
   files.set('grades.csv', renderGradebook(grades));
   files.set('junit.xml', renderClassJunit(grades, info));

@@ -17,7 +17,7 @@ interface ReplayCommands {
   /** @param flags those of `verify` that select the test */
   of(flags: string): string;
   /** The tests of the reproducers that the commands name, by their paths in the folder of the grades. */
-  readonly reproducers: ReadonlyMap<string, string>;
+  readonly reproducers: Readonly<Record<string, string>>;
 }
 
 /** The flags that belong to the node, and so to the command instead of the file. */
@@ -34,12 +34,12 @@ export function replayCommands(
   // A build changes its folder, and the submission would then count as a new version.
   const [copy, place] =
     'build' in manifest ? [`copy=$(mktemp -d) && cp -R ${folder}/. "$copy" && `, '"$copy"'] : ['', folder];
-  const reproducers = new Map<string, string>();
+  const reproducers: Record<string, string> = {};
   const of = (flags: string): string => {
     const tests = flags.replaceAll(nodeFlag, '');
     const given = (flags.match(nodeFlag) ?? []).join('');
     const file = join('submissions', id, 'reproducers', `${tests.match(/\w+(?:\.\d)?/g)?.join('-')}.json`);
-    reproducers.set(file, tests);
+    reproducers[file] = tests;
     const usual = cluster === 'docker' && own === undefined && !given.includes(' --cluster ');
     const node = `${given.includes(' --course ') ? '' : ` ${place}`}${given}${usual ? ' --cluster docker' : ''}`;
     return `${copy}${replayCommand(join(out, file))}${node}`;

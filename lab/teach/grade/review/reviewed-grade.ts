@@ -39,7 +39,7 @@ export interface ReviewedGrade extends Grade {
   /** Takes the place of `replay` if the submission has no node. */
   readonly tryAgain?: string | undefined;
   /** The tests of the reproducers that the commands name, by their paths in the folder of the grades. */
-  readonly reproducers?: ReadonlyMap<string, string>;
+  readonly reproducers?: Readonly<Record<string, string>>;
 }
 
 export function needsReview(graded: ReviewedGrade | ReviewedPart): boolean {
