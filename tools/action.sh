@@ -118,6 +118,9 @@ run() {
         usage_error 'Remove --out from the input "run". The output "reports" names the folder with the reports.'
     done
     arguments+=(--out "$reports")
+  # Released workflows may give `replay` their own --out, and with --shrink that flag names a file.
+  elif [[ ${arguments[0]} == replay && ! " ${arguments[*]} " =~ \ --(out[\ =]|shrink\ ) ]]; then
+    arguments+=(--out "$reports")
   fi
   set_output reports "$reports"
 

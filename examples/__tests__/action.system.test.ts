@@ -98,6 +98,16 @@ test('a failing run fails the job, and its summary has the steps', async () => {
   expect(readdirSync(join(outputs.reports ?? '', folder))).toContain('report.html');
 });
 
+test('replay stores its run with the reports, and its summary has the verdict', async () => {
+  const file = join(user.home, 'write.scenario');
+  writeFileSync(file, '# a write is read back\nnodes 1\nwrite x\nread x\n');
+  const node = `--cmd 'node ${user.checkout}/lab/cli/testdata/single-node.mjs' --cluster process`;
+  const { exitCode, outputs, summary } = await runAction({ run: `replay ${file} ${node}` });
+  expect({ exitCode, summary }).toEqual({ exitCode: 0, summary: expect.stringMatching(/^#.*PASS/) });
+  const [folder = ''] = readdirSync(outputs.reports ?? '').toSorted();
+  expect(readdirSync(join(outputs.reports ?? '', folder))).toContain('report.html');
+});
+
 test('verify stores its files with the reports, and its summary has the failure', async () => {
   const { exitCode, outputs, summary } = await runAction({ run: 'verify --stage api --cmd false' });
   expect(exitCode).toBe(1);
