@@ -23,9 +23,14 @@ const recoverWithinMs = 5_000;
 export function scenariosPage(): MarkdownBlock[] {
   return [
     '# Built-in scenarios',
-    'A scenario brings a cluster into a certain state, injects a fault, and reads the data back. Look up here what a name in a report stands for. [Scenario files](scenario-files.md) describes the language, in which you can also write your own, and how a run chooses its scenarios.',
+    'A [scenario](scenario-files.md) is a script of faults and requests. This page lists those that come with the lab, so that you can look up a name from a report. You can copy any of them, or run it on your own node:',
+    [
+      '```console',
+      '$ ./raft-lab test --adapter store.yaml --plan lab/scenario/catalogue/crashes/restart-all.scenario',
+      '```',
+    ],
     '## States',
-    'Each of these files brings one node into a rare state. An episode can begin with one, and then aims its first fault at that node. Some of the scenarios below begin with a state too, and are named after it.',
+    'Each of these files brings one node into a situation that random faults seldom reach. Some random scenarios begin with one. So do the scenarios below that are named after it.',
     markdownTable(
       ['state', 'the node'],
       stateScenarios(nodes, allAbilities).map((state) => [
@@ -34,7 +39,7 @@ export function scenariosPage(): MarkdownBlock[] {
       ]),
     ),
     '## Other scenarios of a cluster run',
-    'Each of these aims at one kind of bug. Copy its file, or run it as it is with `test --plan FILE`.',
+    '`make jepsen`, `test` and `verify` run these on real nodes. Each aims at one kind of bug.',
     ...fixedScenarios().flatMap((scenario) => [
       `### ${scenario.name}`,
       `${capitalized(titleOf(scenario))}: ${fileLink(scenario.name, `${scenario.name}.scenario`)}.`,
@@ -49,7 +54,7 @@ export function scenariosPage(): MarkdownBlock[] {
         linksTo('rules.md', rules),
       ]),
     ),
-    'The search among [neighbours](scenario-files.md#neighbours) begins with these further ones. They can only set a cap.',
+    'The stage also runs these further scenarios, among its [neighbours](scenario-files.md#neighbours). In a grade, they earn no points, but a failure [caps the score](../teach/score.md).',
     markdownTable(
       ['scenario', 'what happens'],
       situations.map(({ name }) => [fileLink(name), prose(expectedIn(name))]),
