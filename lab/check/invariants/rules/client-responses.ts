@@ -20,8 +20,8 @@ function describeWrite({ value, key }: Write): string {
 }
 
 interface AcknowledgedWrite extends Write {
-  /** The log entry that contains the write. Undefined if the write is in no node's log. */
-  readonly entry: Position | undefined;
+  /** The log entry that contains the write. */
+  readonly entry: Position;
   /**
    * Whether the entry may have been committed at the time of the response. True unless the evidence rules
    * that out.
@@ -34,14 +34,10 @@ export function checkAcknowledgedWriteCommitted(
   write: AcknowledgedWrite,
 ): Violation | undefined {
   if (write.mayBeCommitted) return undefined;
-  const reason =
-    write.entry === undefined
-      ? 'it is in no log'
-      : `${describeEntry(write.entry)}, which contains it, was not committed`;
   return violated(
     'answered-when-committed',
     node,
-    `acknowledged ${describeWrite(write)}, although ${reason}`,
+    `acknowledged ${describeWrite(write)}, although ${describeEntry(write.entry)}, which contains it, was not committed`,
   );
 }
 

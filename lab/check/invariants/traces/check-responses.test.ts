@@ -92,3 +92,16 @@ test.each([
   const { operations } = writes().read(null, { process: 3, from: 8_200, to: 8_300, node: 'n1' }).build();
   expect(checkTraces(traces, first, operations).map(({ rule }) => rule)).toEqual(rules);
 });
+
+test('concludes nothing about a key if the trace has shortened one of its writes', () => {
+  const values = Array.from({ length: 20 }, (_, at) => `c1-${at + 1}`);
+  const lines = values.map((value, at) => {
+    const command = `put x ${value === 'c1-20' ? 'c1-2' : value}`;
+    return `append ${at + 1} 1 ${command}, commit 1 ${at + 1} 1, apply ${at + 1} ${command}`;
+  });
+  const traces = timed(tracesOf({ n1: `start 0 - 0 0 0, vote 1 n1, leader 1, ${lines.join(', ')}` }));
+  const run = new RunBuilder();
+  for (const [at, value] of values.entries())
+    run.write(value, { process: 1, from: 100 * at, to: 100 * at + 50, node: 'n1' });
+  expect(checkTraces(traces, { voters: ['n1'], outgoing: [] }, run.build().operations)).toEqual([]);
+});

@@ -15,32 +15,29 @@ import { checkStaleResponses } from './check-stale-responses.ts';
 import type { ReportTraceViolation } from './report.ts';
 import type { AppendedCommand, TracedCluster } from './traced-cluster.ts';
 
-/**
- * The minimum fraction of the written values that must appear in the traced commands. If fewer appear, the
- * node evidently prints its commands in another format, and the responses are not checked.
- */
-const tracedShareMin = 0.9;
-
 export function checkResponses(
-  operations: readonly Operation[],
+  history: readonly Operation[],
   traces: Traces,
   cluster: TracedCluster,
   report: ReportTraceViolation,
 ): void {
   const applied = appliedWritesIn(cluster);
-  const writes = operations.filter(
-    (operation) => hasWritten(operation.completion) && isPlain(valueToWrite(operation)),
-  );
   const appended = new Map<string, AppendedCommand>();
   for (const entry of cluster.entries.all()) appended.set(lastWord(entry.command), entry);
-  const tracedWrites = writes.filter((write) => appended.has(valueOf(write)));
-  if (tracedWrites.length < writes.length * tracedShareMin) return;
+  // A trace that lacks an acknowledged write may have shortened or omitted its command, and a shortened value can look
+  // like another one. So that trace proves nothing about the key.
+  const unmatched = new Set(
+    history.filter((write) => isTraceable(write) && !appended.has(valueOf(write))).map(({ key }) => key),
+  );
+  const operations = history.filter(({ key }) => !unmatched.has(key));
   // Skip values at log indexes where the nodes applied different commands. The check for the rule
   // `committed-never-changes` already reports those.
   const divergent = new Set(cluster.divergentApplies.map(([, { command }]) => lastWord(command)));
-  for (const write of writes)
-    if (appliedWriteOf(write, applied) === undefined && !divergent.has(valueOf(write)))
-      checkUnappliedWrite(write, appended.get(valueOf(write)), cluster, report);
+  for (const write of operations.filter(isTraceable)) {
+    const line = appended.get(valueOf(write));
+    if (line !== undefined && appliedWriteOf(write, applied) === undefined && !divergent.has(valueOf(write)))
+      checkUnappliedWrite(write, line, cluster, report);
+  }
   for (const operation of operations) {
     const entry = operation.outcome === 'fail' ? appliedWriteOf(operation, applied) : undefined;
     if (entry === undefined) continue;
@@ -56,26 +53,29 @@ export function checkResponses(
 
 const valueOf = (operation: Operation): string => valueToWrite(operation) ?? '';
 
+const isTraceable = (operation: Operation): boolean =>
+  hasWritten(operation.completion) && isPlain(valueToWrite(operation));
+
 /** Checks an acknowledged write that no node applied. */
 function checkUnappliedWrite(
   operation: Operation,
-  appended: AppendedCommand | undefined,
+  appended: AppendedCommand,
   cluster: TracedCluster,
   report: ReportTraceViolation,
 ): void {
-  const entry = appended?.entry;
-  const mayBeCommitted = entry !== undefined && mayHaveBeenCommitted(entry, cluster);
+  const { entry } = appended;
+  const mayBeCommitted = mayHaveBeenCommitted(entry, cluster);
   const violation = checkAcknowledgedWriteCommitted(nodeOf(operation), {
     value: valueOf(operation),
     key: operation.key,
     entry,
     mayBeCommitted,
   });
-  const term = entry?.term ?? Math.max(0, ...cluster.votes.map((vote) => vote.term));
-  const appliedInstead = entry && cluster.applied.get(entry.index);
+
+  const appliedInstead = cluster.applied.get(entry.index);
   report(
     violation,
-    { term, operation },
+    { term: entry.term, operation },
     [appended, appliedInstead].filter((line) => line !== undefined),
   );
 }
