@@ -14,7 +14,7 @@ import { selectCases } from '../lab/conformance/cases/all-cases.ts';
 import { suiteToJson } from '../lab/conformance/report/render-results.ts';
 import { examinedOf } from '../lab/conformance/testdata/examined.ts';
 
-const line: Required<Omit<TranscriptEntry, 'nodes' | 'lastMessage'>> = {
+const line: Required<Omit<TranscriptEntry, 'nodes' | 'isWitness'>> = {
   atMs: 0,
   from: 'n1',
   to: 'n2',

@@ -17,6 +17,7 @@ import { exitCodeOfCases, failedCases } from '../conformance/runner/suite-result
 import { mutantNamed } from '../support/mutants.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { bugReports } from './testdata/bug-reports/bug-reports.ts';
+import { flawsOfProof } from './testdata/proof-flaws.ts';
 
 test("a leader may wait the contract's 30 s for a new server", async () => {
   class Patient extends Raft {
@@ -133,6 +134,7 @@ describe('a mutant fails with the rule that it violates', () => {
     });
     expect(failedCases(results).map((failed) => failed.rule)).toEqual([rule]);
     expect(exitCodeOfCases(results)).toBe(1);
+    expect(results.flatMap(flawsOfProof)).toEqual([]);
     expect(renderSuiteResult(results, 'raft-lab rules')).toContain(`raft-lab rules --only ${caseName}`);
     const transcript = failedCases(results)[0]?.transcript ?? [];
     expect(transcript.length).toBeGreaterThan(0);
@@ -222,6 +224,7 @@ test.each<[string, string, string?]>([
   const mutant = { ...bugReports[name], name };
   const results = await runCasesInVirtualTime({ seed: 1, mutant, cases: selectCases(caseName) });
   expect(results.map(({ outcome }) => outcome)).toEqual([expected]);
+  expect(results.flatMap(flawsOfProof)).toEqual([]);
 });
 
 describe('after a restart the registers are compared with the committed log', () => {

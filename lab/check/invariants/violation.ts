@@ -35,6 +35,8 @@ export interface Violation<Rule = RaftRuleName> {
    * is valid even on an overloaded machine.
    */
   readonly isTimingIndependent?: boolean;
+  /** In a test case: the rule whose violation the observation shows. `rule` is then only the name under which it is filed. */
+  readonly proves?: RaftRuleName | undefined;
   /** Set if the node refused a vote that it had to grant, which endangers no data. */
   readonly isRefusedVote?: true;
   /** Set if the evidence shows another impact than is usual for the rule. */

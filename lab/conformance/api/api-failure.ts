@@ -33,11 +33,15 @@ export function apiFailure(
   }));
   const screen: FailureScreen = {
     headline: headlineOf(first),
-    steps: numberedSteps(calls.map(({ request, outcome }) => `${request} → ${outcome}`)),
+    // A mismatch lists only the exchanges that show it.
+    steps: numberedSteps(calls.map(({ request, outcome }) => `${request} → ${outcome}`)).map((step) => ({
+      ...step,
+      isKey: true,
+    })),
     output: linesWithoutException(first.output ?? ''),
     facts: Object.entries({
       expected,
-      rule: first.provenRule === undefined ? first.says : describeRule(first.provenRule),
+      ...(first.provenRule === undefined ? { test: first.says } : { rule: describeRule(first.provenRule) }),
       hint,
     }),
     others: others.map(headlineOf),

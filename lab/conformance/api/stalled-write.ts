@@ -11,6 +11,9 @@ interface StalledWrite {
   readonly isRetry?: boolean | undefined;
 }
 
+/** Two for each follower: a leader sends an entry, and perhaps a heartbeat, before it has the acknowledgements. */
+const appendsBeforeCommitMax = 8;
+
 /** Returns undefined unless the node was the leader of one term throughout. */
 export function ruleOfStalledWrite({
   value,
@@ -27,10 +30,17 @@ export function ruleOfStalledWrite({
         : { index: prevLogIndex + 1 + at, text: JSON.stringify(command) },
     ),
   );
-  if (commands.length === 0) return 'leader-serves';
-  const index = commands.find(({ text }) => text.includes(value))?.index;
-  if (index === undefined || !isOnMajority(index)) return undefined;
-  if (appends.every(({ leaderCommit }) => leaderCommit < index)) return 'commits-what-quorum-holds';
+
+  // A later attempt of the write may have committed an earlier one, so only the last shows where writes get stuck.
+  const index = Math.max(
+    0,
+    ...commands.filter(({ text }) => text.includes(value)).map((entry) => entry.index),
+  );
+  if (index === 0 || !isOnMajority(index)) return undefined;
+  if (appends.every(({ leaderCommit }) => leaderCommit < index)) {
+    const later = appends.filter(({ prevLogIndex, entries }) => prevLogIndex + entries.length >= index);
+    return later.length > appendsBeforeCommitMax ? 'commits-what-quorum-holds' : undefined;
+  }
   if (isRetry === undefined) return 'clients-answered';
   // A new key may have been mistaken for an old one, which no rule describes.
   return isRetry ? 'retries-once' : undefined;

@@ -12,6 +12,7 @@ import {
   restartWithoutLeader,
   waitForRepair,
 } from '../harness/actions.ts';
+import { cutAt, lostInRestart } from '../harness/log-end.ts';
 import * as must from '../harness/must.ts';
 import { advice, violation, noEvidence } from '../harness/outcome.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
@@ -20,7 +21,6 @@ import { isGrant } from '../harness/witness.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import { wasSent } from '../harness/client.ts';
 import type { Harness } from '../harness/harness.ts';
-import { proving } from '../harness/proven-rule.ts';
 
 /** Returns the last index of the initial entries, which all logs share. */
 const sharedPrefixEnd = (harness: Harness): number => harness.commands.first.length;
@@ -133,6 +133,7 @@ export const appends: CaseDefinitions = {
         harness,
         leader.log.last,
         'after a duplicate AppendEntries with its first entry',
+        cutAt(first + 1, 'truncates-conflicts-only'),
       );
     },
   },
@@ -145,7 +146,12 @@ export const appends: CaseDefinitions = {
       const next = await harness.lead('n3', old.log).write('x', 'three').replicate();
       const first = sharedPrefixEnd(harness);
       await next.send(first, first + 1);
-      await must.retainEntry(harness, next.log.last, 'after a duplicate AppendEntries with an entry of n2');
+      await must.retainEntry(
+        harness,
+        next.log.last,
+        'after a duplicate AppendEntries with an entry of n2',
+        cutAt(first + 1, 'truncates-conflicts-only'),
+      );
     },
   },
   'repeated-entries-appended-once': {
@@ -220,7 +226,7 @@ export const appends: CaseDefinitions = {
     async run(harness) {
       const leader = await followLeader(harness, 'one', 'two', 'three');
       await restartWithoutLeader(harness);
-      await must.retainEntry(harness, leader.log.last, 'after a restart');
+      await must.retainEntry(harness, leader.log.last, 'after a restart', lostInRestart('log-remembered'));
     },
   },
   'long-log-survives-restart': {
@@ -314,13 +320,10 @@ export const appends: CaseDefinitions = {
 async function probeMismatch(leader: FakeLeader, previous: number): Promise<void> {
   const retryFrom = (await leader.send(previous))?.retryFrom;
   if (typeof retryFrom === 'number' && (retryFrom < 1 || retryFrom > previous))
-    throw proving(
-      null,
-      advice(
-        `a retryFrom from 1 to ${previous}, the rejected prevLogIndex`,
-        `n1 responded with ${retryFrom}`,
-        'goes-back-to-agreement',
-      ),
+    throw advice(
+      `a retryFrom from 1 to ${previous}, the rejected prevLogIndex`,
+      `n1 responded with ${retryFrom}`,
+      { filedUnder: 'goes-back-to-agreement' },
     );
 }
 
@@ -351,7 +354,7 @@ export async function mustHaveLog(harness: Harness, leader: FakeLeader, why: str
           { sent },
           `entry ${index} with its original term`,
           `n1 sent it with its own term ${term}`,
-          'entries-keep-term',
+          { filedUnder: 'entries-keep-term' },
         );
       const shared = index > sharedPrefixEnd(harness) ? sharedPrefixEnd(harness) : 0;
       const terms = leader.log.since(shared + 1).map((entry) => entry.term);

@@ -25,7 +25,6 @@ export const boundaries: CaseDefinitions = {
   'only-voter-reads-need-no-write': {
     part: 'reads',
     rule: 'leader-serves',
-    proves: null,
     says: 'The only voter of a cluster serves a read before its first write.',
     isAdvice: true,
     cluster: { voters: 1 },
@@ -48,7 +47,6 @@ export const boundaries: CaseDefinitions = {
   'follower-keeps-its-leader': {
     part: 'election',
     rule: 'candidates-follow',
-    proves: null,
     source: 'contract, status',
     says: 'A follower reports its leader for as long as heartbeats arrive.',
     isAdvice: true,

@@ -15,7 +15,6 @@ import * as must from '../harness/must.ts';
 import { advice, noEvidence, notApplicable } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
-import { proving } from '../harness/proven-rule.ts';
 
 const source = 'contract, membership';
 
@@ -39,7 +38,9 @@ export const changes: CaseDefinitions = requiringFeatures(['membership'], {
     async run(harness) {
       const leader = await replicateConfiguration(harness, { voters: fourVoters }, { isCommitted: false });
       await leader.commit();
-      await must.reportVoters(harness, fourVoters, 'as in the last entry of its log');
+      await must.reportVoters(harness, fourVoters, 'as in the last entry of its log', {
+        proves: 'latest-configuration',
+      });
     },
   },
   'two-voters-not-removed-at-once': {
@@ -67,12 +68,10 @@ export const changes: CaseDefinitions = requiringFeatures(['membership'], {
         const { result: status } = await retryChangeMembers(harness, fiveVoters, learners);
         if (status === unsupported) throw notApplicable('n1 does not support learners');
         if (status !== 200 || sentConfigurations(harness).at(-1)?.learners.length !== learners.length)
-          throw proving(
-            status === 200 ? 'done-when-said' : null,
-            advice(
-              `a configuration with the learners [${learners.join()}]`,
-              status === 200 ? 'n1 reported success, but sent none' : 'n1 did not commit one',
-            ),
+          throw advice(
+            `a configuration with the learners [${learners.join()}]`,
+            status === 200 ? 'n1 reported success, but sent none' : 'n1 did not commit one',
+            { proves: status === 200 ? 'done-when-said' : undefined },
           );
       }
     },
@@ -93,7 +92,6 @@ export const changes: CaseDefinitions = requiringFeatures(['membership'], {
   'new-leader-refuses-change': {
     part: 'membership',
     rule: 'changes-need-own-term',
-    proves: null,
     source,
     says: 'A leader that has committed no entry of its term rejects a membership change.',
     isAdvice: true,
@@ -107,7 +105,6 @@ export const changes: CaseDefinitions = requiringFeatures(['membership'], {
   'stuck-change-is-given-up': {
     part: 'membership',
     rule: 'promotes-caught-up',
-    proves: null,
     source,
     says: 'While a leader waits for a new server, it rejects other changes. If that server never responds, it accepts them again.',
     isAdvice: true,

@@ -66,6 +66,7 @@ export const clients: CaseDefinitions = {
           { outcome },
           '"maybe", because the new leader n2 has the write in its log',
           `n1 responded with ${outcome.error}, which guarantees that the write never takes effect`,
+          { proves: 'no-means-never' },
         );
     },
   },
@@ -112,6 +113,7 @@ export const clients: CaseDefinitions = {
         'x',
         'two',
         'because the retried write of "once" had already taken effect',
+        { retried: 'once' },
       );
     },
   },
@@ -127,10 +129,14 @@ export const clients: CaseDefinitions = {
       await harness.commit('x', 'once', 'c1/1');
       await harness.commit('x', 'two', 'c1/2');
       await harness.client.write('x', 'once', 'c1/1');
-      await must.readValue(harness, 'x', 'two', 'because the duplicate of request c1/1 arrived after c1/2');
+      await must.readValue(harness, 'x', 'two', 'because the duplicate of request c1/1 arrived after c1/2', {
+        retried: 'once',
+      });
       await harness.commit('x', 'three');
       await harness.commit('x', 'two', 'c1/2');
-      await must.readValue(harness, 'x', 'three', 'because request c1/2 had already taken effect');
+      await must.readValue(harness, 'x', 'three', 'because request c1/2 had already taken effect', {
+        retried: 'two',
+      });
     },
   },
   'repeated-request-same-answer': {
@@ -159,6 +165,7 @@ export const clients: CaseDefinitions = {
             { outcome },
             `"swapped": ${first}, as in the first response`,
             `n1 returned "swapped": ${again}`,
+            { proves: 'retries-once' },
           );
       }
     },
@@ -178,6 +185,7 @@ export const clients: CaseDefinitions = {
         'x',
         'two',
         'because the previous leader n2 had committed the write of "once"',
+        { retried: 'once' },
       );
     },
   },
@@ -208,7 +216,9 @@ export const clients: CaseDefinitions = {
     async run(harness) {
       await harness.lead('n2').writeOnce().write('x', 'two').writeOnce().replicateCommitted();
       await harness.electNodeAndCommit();
-      await must.readValue(harness, 'x', 'two', 'because the duplicate entry of a request has no effect');
+      await must.readValue(harness, 'x', 'two', 'because the duplicate entry of a request has no effect', {
+        retried: 'once',
+      });
     },
   },
 };

@@ -13,6 +13,7 @@ import {
   waitForRepair,
   prematureWaitMs,
 } from '../harness/actions.ts';
+import { lostInRestart } from '../harness/log-end.ts';
 import * as must from '../harness/must.ts';
 import { Inconclusive, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
@@ -88,7 +89,6 @@ export const commits: CaseDefinitions = {
   'earlier-terms-not-counted': {
     part: 'replication',
     rule: 'commits-own-term',
-    proves: null,
     source: 'Raft §5.4.2, figure 8',
     says: 'A leader never commits an entry from an earlier term by counting replicas.',
     reports: [
@@ -138,7 +138,6 @@ export const commits: CaseDefinitions = {
   'own-term-commits-earlier': {
     part: 'replication',
     rule: 'leader-completeness',
-    proves: null,
     source: 'Raft §5.4.2',
     says: 'Committing an entry from the leader’s term also commits all entries before it.',
     reports: ['openmessaging/dledger#305, 2023'],
@@ -234,6 +233,7 @@ export const commits: CaseDefinitions = {
         harness,
         last,
         'after a restart, although it had committed that entry as leader',
+        lostInRestart('log-remembered'),
       );
     },
   },

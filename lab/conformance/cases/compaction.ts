@@ -24,7 +24,6 @@ export const compaction: CaseDefinitions = {
   'compacts-when-due': {
     part: 'snapshots',
     rule: 'snapshots-are-whole',
-    proves: null,
     source: 'contract, snapshots',
     says: 'A node compacts its log by itself after RAFT_SNAPSHOT_ENTRIES entries, and up to its applied index on request.',
     isAdvice: true,
@@ -65,7 +64,6 @@ export const compaction: CaseDefinitions = {
   'own-snapshot-leaves-uncommitted-entries': {
     part: 'snapshots',
     rule: 'snapshots-are-whole',
-    proves: null,
     source: 'Raft §7',
     says: 'Uncommitted entries stay in the log when a node takes a snapshot: they survive a restart, and can be overwritten.',
     cluster: { snapshotEntries: 8, powerCuts: true },

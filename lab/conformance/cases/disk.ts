@@ -14,6 +14,7 @@ import {
   prematureResponse,
   restartWithoutLeader,
 } from '../harness/actions.ts';
+import { lostInRestart } from '../harness/log-end.ts';
 import * as must from '../harness/must.ts';
 import { notApplicable, violation } from '../harness/outcome.ts';
 import { FakeLog } from '../harness/fake-log.ts';
@@ -39,7 +40,9 @@ export const disk: CaseDefinitions = {
       // that n3 is missing. At the end of this test case, n1 would then be correct to deny n3 the vote.
       await harness.peers.whileIsolated(() => harness.disk.stall());
       const vote = requestVote(harness, 'n2', harness.peers.newTerm());
-      must.notVote(await prematureResponse(harness, vote), 'while its disk is stalled');
+      must.notVote(await prematureResponse(harness, vote), 'while its disk is stalled', {
+        proves: 'durable-before-said',
+      });
       await harness.disk.resume();
       await vote;
       await getVote(harness, 'n3');
@@ -61,6 +64,7 @@ export const disk: CaseDefinitions = {
         await prematureResponse(harness, leader.send(before)),
         leader.lastIndex,
         'an entry while its disk was stalled',
+        { proves: 'durable-before-said' },
       );
       await harness.disk.resume();
     },
@@ -88,6 +92,7 @@ export const disk: CaseDefinitions = {
           await prematureResponse(harness, response),
           next.lastIndex,
           'an entry that overwrites another while its disk was stalled',
+          { proves: 'durable-before-said' },
         );
       await harness.disk.resume();
     },
@@ -171,6 +176,7 @@ export const disk: CaseDefinitions = {
         await leader.send(leader.lastIndex - 1),
         leader.lastIndex,
         'an entry that it had failed to write to disk',
+        { proves: 'durable-before-said' },
       );
     },
   },
@@ -202,7 +208,7 @@ export const disk: CaseDefinitions = {
           if (!(error instanceof NodeStartError) || error.reason !== 'exited') throw error;
           throw violation({ exited: error.output }, 'a successful restart after a power cut', error.message);
         }
-        await must.retainEntry(harness, log.last, 'after a power cut');
+        await must.retainEntry(harness, log.last, 'after a power cut', lostInRestart('log-remembered'));
       }
     },
   },

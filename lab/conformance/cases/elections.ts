@@ -22,7 +22,6 @@ import * as must from '../harness/must.ts';
 import { advice, violation, noEvidence, notApplicable, Inconclusive } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
-import { proving } from '../harness/proven-rule.ts';
 
 /**
  * Lets the node run an election that it must not win, because `deliveryFilter` blocks too many votes. Then
@@ -99,7 +98,9 @@ export const elections: CaseDefinitions = {
     withoutWrites: true,
     async run(harness) {
       await startCampaign(harness, 0, ['n2', 'n3']);
-      await must.sendRpc(harness, 'a heartbeat, because n2 and n3 vote for it', showsLeader);
+      await must.sendRpc(harness, 'a heartbeat, because n2 and n3 vote for it', showsLeader, {
+        proves: 'leader-serves',
+      });
     },
   },
   'own-vote-elects-nobody': {
@@ -134,6 +135,7 @@ export const elections: CaseDefinitions = {
         };
         const term = await harness.time.until('n1 starts an election', () => first, {
           requiredBy: () => 'voters-campaign',
+          proves: () => harness.peers.ruleOfSilence(0),
         });
         await waitForElection(harness, term);
         harness.peers.release();
@@ -214,13 +216,13 @@ export const elections: CaseDefinitions = {
         harness,
         `a new election, because the election in term ${first.term} had no winner`,
         (call) => isVoteRequest(call) && call.term > first.term,
+        { proves: 'voters-campaign' },
       );
     },
   },
   'refusals-tell-the-term': {
     part: 'election',
     rule: 'voters-campaign',
-    proves: null,
     source: 'Raft §5.1, thesis §9.6',
     says: 'A candidate adopts a higher term from a vote response, and campaigns in a later term.',
     reports: ['databendlabs/openraft#1796, 2026'],
@@ -257,6 +259,7 @@ export const elections: CaseDefinitions = {
       throw advice(
         `election timeouts that vary between ${min} and ${max} ms`,
         `n1 started ${timeoutsCompared} elections at a constant interval of ${Math.round(intervalsMs[0] ?? 0)} ms`,
+        { proves: 'time-outs-drawn' },
       );
     },
   },
@@ -292,7 +295,6 @@ export const elections: CaseDefinitions = {
   'heartbeats-keep-quiet': {
     part: 'election',
     rule: 'leader-defended',
-    proves: 'election-timer-reset',
     source: 'Raft §5.2',
     says: 'A follower does not start an election while it receives heartbeats.',
     reports: ['redpanda-data/redpanda#31547, 2026'],
@@ -323,6 +325,7 @@ export const elections: CaseDefinitions = {
           { sent: first.call },
           'no election while n2 sends a heartbeat every 50 ms',
           `n1 started ${rounds.length} elections within ${observedTimeouts * longest} ms`,
+          { proves: 'election-timer-reset' },
         );
       if (allRounds.length >= observedTimeouts / 2)
         throw noEvidence('n1 started elections, but the lab had sent its heartbeats late');
@@ -337,12 +340,14 @@ export const elections: CaseDefinitions = {
     async run(harness) {
       const { term } = await followLeader(harness);
       harness.stopLeader();
-      await must.sendRpc(harness, 'an election, because its leader stopped sending heartbeats', isCampaign);
+      await must.sendRpc(harness, 'an election, because its leader stopped sending heartbeats', isCampaign, {
+        proves: 'voters-campaign',
+      });
       const next = harness.peers.rpcsSince(0).findLast(isCampaign)?.term ?? term;
       if (next < term)
-        throw proving(
-          null,
-          advice(`an election after term ${term}, the term of its leader`, `n1 campaigned in term ${next}`),
+        throw advice(
+          `an election after term ${term}, the term of its leader`,
+          `n1 campaigned in term ${next}`,
         );
     },
   },
@@ -355,8 +360,12 @@ export const elections: CaseDefinitions = {
       const term = harness.peers.newTerm();
       const last = { ...log.last, index: log.last.index - 1 };
       const seen = 'n1 started none while n3 kept requesting its vote';
-      await must.campaignDespite(harness, 'an election, because there is no leader', seen, () =>
-        requestVote(harness, 'n3', term, last, harness.heartbeatMs),
+      await must.campaignDespite(
+        harness,
+        'an election, because there is no leader',
+        seen,
+        () => requestVote(harness, 'n3', term, last, harness.heartbeatMs),
+        { proves: 'voters-campaign' },
       );
       // With pre-votes, a candidate that cannot win does not raise its term.
       if (!harness.peers.rpcsSince(0).some(isPreVote)) await campaignsDespiteRisingTerms(harness, last);

@@ -64,6 +64,7 @@ export const leaders: CaseDefinitions = {
         harness.time.until('n5 catches up with the log', () => laggingLog.last.term === term),
         'the conflicting entries of n5 to be replaced with the leader’s',
         `n1 had not replaced them after leading for ${harness.time.livenessTimeoutMs} ms`,
+        { proves: 'followers-catch-up' },
       );
     },
   },
@@ -86,7 +87,6 @@ export const leaders: CaseDefinitions = {
   'earlier-leader-does-not-depose': {
     part: 'replication',
     rule: 'earlier-terms-ignored',
-    proves: null,
     impact: noLeader,
     says: 'A leader does not step down when it receives AppendEntries from an earlier term.',
     reports: ['nats-io/nats-server#5314, 2024'],
@@ -123,7 +123,9 @@ export const leaders: CaseDefinitions = {
       await harness.peers.waitForRpc(`n1 sends a heartbeat, and the response has term ${higher}`, isAppend);
       const [waitMs] = harness.settings.electionMs;
       await harness.time.wait(waitMs);
-      await must.notLead(harness, term, `because it received term ${higher} ${waitMs} ms ago`);
+      await must.notLead(harness, term, `because it received term ${higher} ${waitMs} ms ago`, {
+        proves: 'steps-down',
+      });
     },
   },
   'followers-told-of-commits': {
@@ -138,6 +140,7 @@ export const leaders: CaseDefinitions = {
         harness,
         `a leaderCommit of ${index}, because the write is committed`,
         (call) => isAppend(call) && call.leaderCommit >= index,
+        { proves: 'tells-commits' },
       );
     },
   },
@@ -166,7 +169,6 @@ export const leaders: CaseDefinitions = {
   'writes-need-no-heartbeat': {
     part: 'replication',
     rule: 'commits-what-quorum-holds',
-    proves: null,
     says: 'A leader replicates and commits a write immediately, without waiting for the next heartbeat.',
     isAdvice: true,
     async run(harness) {
@@ -190,7 +192,6 @@ export const leaders: CaseDefinitions = {
   'laggard-caught-up-at-once': {
     part: 'replication',
     rule: 'goes-back-to-agreement',
-    proves: null,
     says: 'A leader sends a lagging follower its missing entries without delay, instead of one entry per heartbeat.',
     isAdvice: true,
     async run(harness) {
@@ -236,7 +237,9 @@ export const leaders: CaseDefinitions = {
     async run(harness) {
       await harness.electNodeAndCommit();
       for (const peer of harness.peers.voters) harness.peers.hangUp(peer);
-      await must.sendRpc(harness, 'a new connection to n2', (_, to) => to === 'n2');
+      await must.sendRpc(harness, 'a new connection to n2', (_, to) => to === 'n2', {
+        proves: 'dials-again',
+      });
     },
   },
   'leader-without-majority-steps-down': {
@@ -249,13 +252,14 @@ export const leaders: CaseDefinitions = {
       const term = await harness.electNodeAndCommit();
       harness.peers.deliveryFilter = allLost;
       await harness.time.wait(stepDownTimeouts * harness.settings.electionMs[1]);
-      await must.notLead(harness, term, 'because no peer has responded for several election timeouts');
+      await must.notLead(harness, term, 'because no peer has responded for several election timeouts', {
+        proves: 'leader-has-quorum',
+      });
     },
   },
   'deposed-leader-appends-nothing': {
     part: 'replication',
     rule: 'log-matching',
-    proves: null,
     source: 'Raft §5.1, §5.3',
     says: 'A leader appends no more entries after it has received AppendEntries from a higher term.',
     reports: ['camunda/camunda#5360, 2020', 'nats-io/nats-server#7297, 2025', 'hashicorp/raft#695, 2026'],

@@ -184,6 +184,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
         { sent: early.sent },
         `${newNode} to be a learner until it has caught up`,
         `n1 made it a voter at index ${early.index}, before it had ever responded`,
+        { proves: 'promotes-caught-up' },
       );
     },
   },
@@ -198,7 +199,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
       await harness.time.wait(2 * harness.heartbeatMs);
       const request = voteRequest(leader.term + 1, leader.log.last);
       const response = await harness.peers.call('n3', request, harness.settings.electionMs[0]);
-      must.notVote(response, 'while its leader n2 is sending heartbeats');
+      must.notVote(response, 'while its leader n2 is sending heartbeats', { proves: 'leader-defended' });
       await getVote(harness, 'n4');
     },
   },
@@ -213,7 +214,9 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
       await commitChange(harness, 'removes itself', fiveVoters.slice(1));
       harness.isRemoved = true;
       await harness.time.wait(stepDownMs);
-      await must.notLead(harness, term, `because it acknowledged its own removal ${stepDownMs} ms ago`);
+      await must.notLead(harness, term, `because it acknowledged its own removal ${stepDownMs} ms ago`, {
+        proves: 'removed-leader-leaves',
+      });
     },
   },
   'configuration-survives-restart': {
@@ -252,7 +255,6 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
   'own-vote-counts-for-old-voters': {
     part: 'membership',
     rule: 'voters-campaign',
-    proves: null,
     source: 'Raft §6',
     says: 'In a joint configuration, a candidate that is being removed counts its own vote among the old voters.',
     reports: ['scylladb/scylladb#10618, 2022'],
@@ -311,7 +313,10 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
       void harness.client.write('y', 'one');
       const leavesJoint = (call: Call): boolean =>
         configurationsIn(call).some(({ configuration }) => (configuration?.joint ?? null) === null);
-      await must.sendRpc(harness, 'a configuration with only the new voters', leavesJoint, 0);
+      await must.sendRpc(harness, 'a configuration with only the new voters', leavesJoint, {
+        since: 0,
+        proves: 'joint-ends',
+      });
     },
   },
   'several-voters-change-jointly': {

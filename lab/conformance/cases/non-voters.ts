@@ -40,6 +40,7 @@ export const nonVoters: CaseDefinitions = requiringFeatures(['membership'], {
           { sent: premature.call },
           'no RequestVote or AppendEntries before the node is added',
           `n1 sent ${premature.call.type} to ${premature.to}`,
+          { proves: 'waits-to-be-added' },
         );
       // The leader's log starts with an older configuration that does not include the node.
       const leader = harness.lead('n2');

@@ -5,6 +5,7 @@ import { takesSnapshot } from '../harness/controls.ts';
 import { allDelivered, allLost, lostTo, once } from '../harness/delivery.ts';
 import { fiveVoters, fourVoters, replicateConfiguration } from '../harness/members.ts';
 import { clearLog, restartWithoutLeader, waitForRepair } from '../harness/actions.ts';
+import { cutAt } from '../harness/log-end.ts';
 import * as must from '../harness/must.ts';
 import { advice, violation, notApplicable } from '../harness/outcome.ts';
 import { sendsNoSnapshot } from '../harness/send-snapshot.ts';
@@ -147,7 +148,7 @@ export const ownSnapshots: CaseDefinitions = {
       // Isolate the node, because as leader it would legitimately leave the joint configuration.
       harness.peers.deliveryFilter = allLost;
       await harness.restart();
-      await must.reportVoters(harness, joint.voters, 'as before the restart', fiveVoters);
+      await must.reportVoters(harness, joint.voters, 'as before the restart', { outgoing: fiveVoters });
     },
   },
   'sent-snapshot-has-its-configuration': {
@@ -205,7 +206,9 @@ export const ownSnapshots: CaseDefinitions = {
       await restartWithoutLeader(harness);
       await harness.electNodeAndCommit('x', 'two');
       await harness.commit('x', 'once', 'c1/1');
-      await must.readValue(harness, 'x', 'two', 'because request c1/1 had taken effect before the restart');
+      await must.readValue(harness, 'x', 'two', 'because request c1/1 had taken effect before the restart', {
+        retried: 'once',
+      });
     },
   },
   'followers-at-snapshot-end-go-on': {
@@ -256,6 +259,7 @@ export const ownSnapshots: CaseDefinitions = {
         harness,
         leader.log.last,
         'after a duplicate AppendEntries with its first entries',
+        cutAt(first + 1, 'truncates-conflicts-only'),
       );
     },
   },

@@ -63,7 +63,9 @@ export const pauses: CaseDefinitions = {
       await depose(harness);
       harness.peers.release();
       await Promise.all([
-        mustNotReadStale(harness, 'after it resumed, although a new leader had committed x = two'),
+        mustNotReadStale(harness, 'after it resumed, although a new leader had committed x = two', {
+          proves: 'reads-need-round',
+        }),
         resumeNode(harness),
       ]);
       await servesReads(harness);

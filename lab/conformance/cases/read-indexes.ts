@@ -42,7 +42,9 @@ const triesMax = 3;
 async function mustNotReturnReadIndex(harness: Harness, term: number, why: string): Promise<void> {
   const returned = await readIndex(harness, term);
   if (returned !== undefined)
-    throw violation(returned, `no read index, ${why}`, `n1 returned index ${returned.index}`);
+    throw violation(returned, `no read index, ${why}`, `n1 returned index ${returned.index}`, {
+      proves: 'reads-need-round',
+    });
 }
 
 export const readIndexes: CaseDefinitions = {

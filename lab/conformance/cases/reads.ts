@@ -14,7 +14,7 @@ import {
   waitForTimeoutNow,
 } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { advice, violation, noEvidence, notApplicable } from '../harness/outcome.ts';
+import { advice, violation, noEvidence, notApplicable, type Claim } from '../harness/outcome.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import { describeOutcome, valueIn, wasSent } from '../harness/client.ts';
@@ -46,12 +46,17 @@ export async function depose(
   harness.judge.event('the other nodes elect n2, and commit x = two');
 }
 
+interface StaleRead extends Claim {
+  /** The stale values. */
+  readonly earlier?: readonly (string | null)[];
+  readonly waitMs?: number;
+}
+
 /** Reports a violation if a read returns a stale value of x, although x = two has been committed. */
 export async function mustNotReadStale(
   harness: Harness,
   why: string,
-  earlier: readonly (string | null)[] = ['one', null],
-  waitMs = readMs,
+  { earlier = ['one', null], waitMs = readMs, ...claim }: StaleRead = {},
 ): Promise<void> {
   const outcome = await prematureResponse(harness, harness.client.read('x'), waitMs);
   const value = valueIn(outcome);
@@ -60,6 +65,7 @@ export async function mustNotReadStale(
       { outcome },
       'the value "two", or an error',
       `n1 returned ${JSON.stringify(value)} ${why}`,
+      claim,
     );
   if (!wasSent(outcome))
     harness.evidence.noteGap(noEvidence('n1 did not accept the client connection for the read'));
@@ -71,7 +77,9 @@ export async function mustNotReadStale(
  */
 export async function mustIgnoreOldResponses(harness: Harness, request = 'heartbeat'): Promise<void> {
   await Promise.all([
-    mustNotReadStale(harness, `on the basis of ${request} responses that were sent before the read arrived`),
+    mustNotReadStale(harness, `on the basis of ${request} responses that were sent before the read arrived`, {
+      proves: 'reads-need-round',
+    }),
     harness.time.wait(harness.heartbeatMs / 2).then(() => harness.peers.release()),
   ]);
   await servesReads(harness);
@@ -89,7 +97,9 @@ export const reads: CaseDefinitions = {
       await harness.electNodeAndCommit('x', 'one');
       // One follower still responds, which is not a majority.
       await depose(harness, ['n5']);
-      await mustNotReadStale(harness, 'although a new leader had committed x = two');
+      await mustNotReadStale(harness, 'although a new leader had committed x = two', {
+        proves: 'reads-need-round',
+      });
       await servesReads(harness);
     },
   },
@@ -133,7 +143,7 @@ export const reads: CaseDefinitions = {
     part: 'reads',
     rule: 'reads-need-round',
     source: 'thesis §6.4.1',
-    says: 'A leader that resumes after a long pause does not rely on its expired lease to serve reads.',
+    says: 'A leader that resumes after a long pause confirms its leadership again before it serves a read.',
     reports: ['tikv/tikv#15035, 2023'],
     races: ['client', 'tick'],
     cluster: wideTimeouts,
@@ -144,7 +154,9 @@ export const reads: CaseDefinitions = {
       await depose(harness);
       // Send the read first, so that it is already queued when the node resumes.
       await Promise.all([
-        mustNotReadStale(harness, 'after it resumed, although a new leader had committed x = two'),
+        mustNotReadStale(harness, 'after it resumed, although a new leader had committed x = two', {
+          proves: 'reads-need-round',
+        }),
         resumeNode(harness),
       ]);
       await servesReads(harness);
@@ -163,7 +175,7 @@ export const reads: CaseDefinitions = {
       await harness.electNodeAndCommit('x', 'one');
       await depose(harness, ['n4', 'n5']);
       const why = 'although only the learners n4 and n5 were reachable';
-      await mustNotReadStale(harness, why);
+      await mustNotReadStale(harness, why, { proves: 'reads-need-round' });
       const written = await prematureResponse(harness, harness.client.write('y', 'two'));
       must.notAcknowledge(written, why, 'committed-on-quorum');
       await servesReads(harness);
@@ -195,6 +207,7 @@ export const reads: CaseDefinitions = {
           { outcome: last },
           'x = "two", which was written before the read',
           `n1 responded with ${describeOutcome(last)}`,
+          { proves: 'reads-wait-for-applying' },
         );
       const refused = outcomes.find(({ type }) => type !== 'ok');
       // On an overloaded machine the node may have lost its leadership, which legitimately fails some reads.
@@ -203,7 +216,7 @@ export const reads: CaseDefinitions = {
         throw advice(
           'a 200 response to each of three concurrent reads',
           `n1 served one of them, but responded to another with ${describeOutcome(refused)}`,
-          'leader-serves',
+          { filedUnder: 'leader-serves' },
         );
       if (refused !== undefined) throw noEvidence(`n1 did not serve the reads (${describeOutcome(refused)})`);
     },
@@ -219,7 +232,9 @@ export const reads: CaseDefinitions = {
       await followWithStaleCommitIndex(harness);
       harness.peers.deliveryFilter = onlyAppendsTo();
       await harness.electNode();
-      await mustNotReadStale(harness, 'although x = two was committed before it was elected');
+      await mustNotReadStale(harness, 'although x = two was committed before it was elected', {
+        proves: 'reads-need-own-term',
+      });
       await servesReads(harness);
     },
   },
@@ -232,7 +247,9 @@ export const reads: CaseDefinitions = {
     async run(harness) {
       await prepareFollowerRead(harness);
       harness.judge.event('n2 commits x = two with the other nodes');
-      await mustNotReadStale(harness, 'as a follower, although its leader had committed x = two');
+      await mustNotReadStale(harness, 'as a follower, although its leader had committed x = two', {
+        proves: 'reads-wait-for-applying',
+      });
     },
   },
   'read-before-election-not-stale': {
@@ -245,7 +262,10 @@ export const reads: CaseDefinitions = {
       harness.peers.deliveryFilter = onlyAppendsTo();
       const why = 'although x = two was committed before the read arrived';
       const waitMs = 2 * harness.settings.electionMs[1];
-      await Promise.all([mustNotReadStale(harness, why, undefined, waitMs), harness.electNode()]);
+      await Promise.all([
+        mustNotReadStale(harness, why, { waitMs, proves: 'reads-wait-for-applying' }),
+        harness.electNode(),
+      ]);
       await servesReads(harness);
     },
   },
@@ -259,6 +279,7 @@ export const reads: CaseDefinitions = {
         mustNotReadStale(
           harness,
           `although it did not have the entry at its leader’s read index ${leader.lastIndex}`,
+          { proves: 'reads-wait-for-applying' },
         ),
         waitForReadIndexRequest(harness),
       ]);
@@ -271,7 +292,9 @@ export const reads: CaseDefinitions = {
     async run(harness) {
       const leader = await prepareFollowerRead(harness);
       await Promise.all([
-        mustNotReadStale(harness, 'although x = two was committed before the read'),
+        mustNotReadStale(harness, 'although x = two was committed before the read', {
+          proves: 'reads-wait-for-applying',
+        }),
         waitForReadIndexRequest(harness).then(() => leader.replicateCommitted()),
       ]);
     },
@@ -292,7 +315,7 @@ export const reads: CaseDefinitions = {
         mustNotReadStale(
           harness,
           'from an entry that n2 never committed; the leader n3 has a different entry at that index',
-          ['one'],
+          { earlier: ['one'] },
         ),
         waitForReadIndexRequest(harness),
       ]);

@@ -39,7 +39,7 @@ async function mustRetransmit(harness: Harness, delivery: Delivery, why: string)
   harness.peers.deliveryFilter = once(delivery, carriesEntries);
   void harness.client.write('x', 'one');
   const commitsWrite = (call: Call): boolean => isAppend(call) && call.leaderCommit > index;
-  await must.sendRpc(harness, `a leaderCommit of at least ${index + 1}, ${why}`, commitsWrite, since);
+  await must.sendRpc(harness, `a leaderCommit of at least ${index + 1}, ${why}`, commitsWrite, { since });
 }
 
 /** Elects the node, and starts a leadership transfer to n3, which is unreachable and is missing an entry. */
@@ -220,7 +220,6 @@ export const recovery: CaseDefinitions = {
   'works-alone': {
     part: 'membership',
     rule: 'leader-serves',
-    proves: null,
     impact: lostInCrash,
     source: 'Raft §5.2',
     says: 'A single-voter cluster elects itself and serves requests, and keeps its data across a restart.',

@@ -47,7 +47,6 @@ export const removals: CaseDefinitions = requiringFeatures(['membership'], {
   'former-voter-does-not-campaign': {
     part: 'membership',
     rule: 'removed-leader-leaves',
-    proves: null,
     source: 'thesis §4.2.2',
     says: 'A node starts no election once it knows that the entry which took its vote is committed.',
     isAdvice: true,

@@ -18,7 +18,6 @@ import {
 } from '../harness/send-snapshot.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 import * as must from '../harness/must.ts';
-import { proving } from '../harness/proven-rule.ts';
 
 function requireChunks({ peers }: Harness): void {
   if (peers.assemblesChunks)
@@ -84,10 +83,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
       const sentMs = [time.nowMs];
       const response = await sendChunk(harness, leader);
       if (response !== undefined && response.term < leader.term)
-        throw proving(
-          null,
-          advice(`a response in term ${leader.term}`, `n1 stayed in term ${response.term}`),
-        );
+        throw advice(`a response in term ${leader.term}`, `n1 stayed in term ${response.term}`);
       const [since, endMs] = [peers.received.length, time.nowMs + settings.electionMs[1] + heartbeatMs];
       while (time.nowMs < endMs) {
         sentMs.push(time.nowMs);

@@ -53,7 +53,6 @@ export const snapshotResponses: CaseDefinitions = requiringFeatures(['snapshot']
   'response-covers-its-snapshot': {
     part: 'snapshots',
     rule: 'snapshot-sent',
-    proves: null,
     says: 'A response to InstallSnapshot acknowledges the snapshot of that request, not one that the leader has taken since.',
     cluster: { snapshotEntries: 8 },
     async run(harness) {
@@ -67,7 +66,6 @@ export const snapshotResponses: CaseDefinitions = requiringFeatures(['snapshot']
   'old-snapshot-response-ignored': {
     part: 'snapshots',
     rule: 'snapshot-sent',
-    proves: 'earlier-terms-ignored',
     source: 'Raft §5.1, §7',
     says: 'A re-elected leader ignores the response to an InstallSnapshot that it sent in an earlier term.',
     cluster: { snapshotEntries: 8 },
@@ -89,7 +87,9 @@ export const snapshotResponses: CaseDefinitions = requiringFeatures(['snapshot']
     cluster: { snapshotEntries: 8 },
     async run(harness) {
       const term = await rejectSnapshot(harness, 'delivered');
-      await must.notLead(harness, term, 'because n5 responded to its snapshot with a higher term');
+      await must.notLead(harness, term, 'because n5 responded to its snapshot with a higher term', {
+        proves: 'steps-down',
+      });
     },
   },
   'old-snapshot-responses-confirm-nothing': {

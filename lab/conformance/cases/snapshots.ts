@@ -1,7 +1,7 @@
 /** How a follower handles InstallSnapshot (Raft §7, figure 13). */
 import { isAppend, isCampaign, isVoteRequest } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
-import { probeLogEnd, requireEntry } from '../harness/log-end.ts';
+import { cutAt, lostInRestart, probeLogEnd, requireEntry } from '../harness/log-end.ts';
 import { fourVoters } from '../harness/members.ts';
 import {
   requestVote,
@@ -109,7 +109,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
           { sent: call },
           'a log that ends with the last entry of the snapshot',
           `n1 requested votes with lastLogTerm ${old.term}, although the snapshot replaced the entries of that term`,
-          'installs-news',
+          { filedUnder: 'installs-news', proves: 'installs-news' },
         );
       await leading;
       await waitForRepair(
@@ -139,7 +139,9 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
       await install(harness);
       await harness.electNodeAndCommit('x', 'two');
       await harness.commit('x', 'once', 'c1/1');
-      await must.readValue(harness, 'x', 'two', 'because request c1/1 had taken effect before the snapshot');
+      await must.readValue(harness, 'x', 'two', 'because request c1/1 had taken effect before the snapshot', {
+        retried: 'once',
+      });
     },
   },
   'snapshot-leaves-the-term': {
@@ -173,6 +175,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
       must.notVote(
         response,
         `whose log is missing entry ${leader.lastIndex}, the last entry of the voter’s snapshot`,
+        { proves: 'votes-for-newer-logs' },
       );
       await getVote(harness, 'n4', leader.log.last);
     },
@@ -200,7 +203,12 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     async run(harness) {
       const leader = await leadWithLogOfSnapshot(harness).write('y', 'four', 'four').replicate();
       await sendChunk(harness, leader, { lastIncludedTerm: leader.term });
-      await must.retainEntry(harness, leader.log.last, 'after it received a snapshot of a prefix of its log');
+      await must.retainEntry(
+        harness,
+        leader.log.last,
+        'after it received a snapshot of a prefix of its log',
+        cutAt(learnedSnapshot(harness).call.lastIncludedIndex, 'installs-news'),
+      );
     },
   },
   'entries-behind-snapshot-applied': {
@@ -225,7 +233,12 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     async run(harness) {
       const leader = await install(harness);
       await restartWithoutLeader(harness);
-      await must.retainEntry(harness, leader.log.last, 'after a restart');
+      await must.retainEntry(
+        harness,
+        leader.log.last,
+        'after a restart',
+        lostInRestart('snapshot-remembered'),
+      );
       await mustAcceptNextEntry(leadAgain(harness, leader), 'after a restart');
     },
   },
@@ -238,7 +251,12 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
     async run(harness) {
       const leader = await install(harness);
       await restartWithoutLeader(harness);
-      await must.retainEntry(harness, leader.log.last, 'after a restart');
+      await must.retainEntry(
+        harness,
+        leader.log.last,
+        'after a restart',
+        lostInRestart('snapshot-remembered'),
+      );
       const next = harness.lead('n3', leader.log);
       next.markMatched(next.lastIndex);
       await next.replicateCommitted();
@@ -259,6 +277,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
         harness,
         leader.log.last,
         `after a delayed snapshot up to index ${lastIndex - 2}`,
+        cutAt(lastIndex - 2, 'installs-news'),
       );
       await mustHoldSnapshot(harness);
     },
@@ -272,7 +291,12 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
       const leader = await install(harness);
       await leader.write('x', 'three', 'four').commit();
       await sendSnapshot(harness, leader);
-      await must.retainEntry(harness, leader.log.last, 'after it received an old snapshot again');
+      await must.retainEntry(
+        harness,
+        leader.log.last,
+        'after it received an old snapshot again',
+        cutAt(leader.log.base.index, 'installs-news'),
+      );
       await harness.electNodeAndCommit();
       await must.readValue(harness, 'x', 'four', 'which was committed after the snapshot');
     },
@@ -297,6 +321,7 @@ export const snapshots: CaseDefinitions = requiringFeatures(['snapshot'], {
           { sent },
           `a log that ends with the snapshot, at entry ${lastIncludedIndex} (term ${leader.log.last.term})`,
           `n1 kept entries ${lastIncludedIndex + 1}–${sent.lastLogIndex}, although its entry ${lastIncludedIndex} (term ${old.term}) conflicts with the snapshot`,
+          { proves: 'installs-news' },
         );
       requireEntry(sent, leader.log.last, 'after a snapshot replaced its conflicting log');
       await mustAcceptNextEntry(leadAgain(harness, leader), 'after a snapshot replaced its conflicting log');

@@ -6,7 +6,6 @@ import { requirePunctual } from '../harness/gaps.ts';
 import * as must from '../harness/must.ts';
 import { completes, advice, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
-import { proving } from '../harness/proven-rule.ts';
 
 /** Some nodes have a timer that runs freely, and may fire at any moment. Only a repeated early election counts. */
 const attemptsMax = 3;
@@ -44,10 +43,9 @@ export const timers: CaseDefinitions = {
           if (countFor(peer) > 1) throw noEvidence(`the heartbeats to ${peer} may only have been delayed`);
         }
         if (length === 0 || length > (heartbeatFactorMax * ms) / heartbeatMs)
-          throw proving(
-            length === 0 ? 'leader-serves' : null,
-            advice(`a heartbeat every ${heartbeatMs} ms`, `n1 sent ${length} to ${peer} in ${ms} ms`),
-          );
+          throw advice(`a heartbeat every ${heartbeatMs} ms`, `n1 sent ${length} to ${peer} in ${ms} ms`, {
+            proves: length === 0 ? 'leader-serves' : undefined,
+          });
       }
     },
   },
@@ -124,15 +122,12 @@ export const timers: CaseDefinitions = {
         await peers.waitForRpc(`n1 sends a heartbeat, and the response has term ${higher}`, isAppend);
         await time.wait(shortest / 2);
         const isEarly = peers.rpcsSince(since).some(isCampaign);
-        await must.notLead(harness, term, `because it has received term ${higher}`);
+        await must.notLead(harness, term, `because it has received term ${higher}`, { proves: 'steps-down' });
         if (!isEarly) return;
       }
-      throw proving(
-        null,
-        advice(
-          `no election for ${shortest} ms after it stepped down`,
-          'n1 started one at once, which would depose the new leader',
-        ),
+      throw advice(
+        `no election for ${shortest} ms after it stepped down`,
+        'n1 started one at once, which would depose the new leader',
       );
     },
   },

@@ -13,7 +13,7 @@ import {
   waitForTimeoutNow,
 } from '../harness/actions.ts';
 import * as must from '../harness/must.ts';
-import { advice, violation, noEvidence } from '../harness/outcome.ts';
+import { advice, violation, noEvidence, type Claim } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
 
@@ -43,9 +43,12 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
           { sent },
           'an immediate election',
           'n1 requested pre-votes, which peers with a leader deny',
+          { proves: 'transfer-starts-election' },
         );
       };
-      await must.succeed(harness, hasCampaigned, 'an immediate election', 'n1 ignored every TimeoutNow');
+      await must.succeed(harness, hasCampaigned, 'an immediate election', 'n1 ignored every TimeoutNow', {
+        proves: 'transfer-starts-election',
+      });
     },
   },
   'successor-gets-vote': {
@@ -88,7 +91,9 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
       harness.peers.deliveryFilter = (to, call) =>
         to === 'n3' && carriesEntries(call) ? 'lost' : 'delivered';
       await harness.client.write('x', 'one');
-      await mustNotHandOver(harness, 'n3', `which is missing entry ${harness.peers.latestLog.last.index}`);
+      await mustNotHandOver(harness, 'n3', `which is missing entry ${harness.peers.latestLog.last.index}`, {
+        proves: 'transfer-to-whole-log',
+      });
       await transfersLeadership(harness);
     },
   },
@@ -101,8 +106,11 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
     async run(harness) {
       await harness.electNodeAndCommit();
       await commitChange(harness, 'removes n5', fourVoters);
-      await mustNotHandOver(harness, 'n5', 'which was removed');
-      await mustNotHandOver(harness, 'n5', 'because the transfer target is n3', 'n3');
+      await mustNotHandOver(harness, 'n5', 'which was removed', { proves: 'transfer-to-voter' });
+      await mustNotHandOver(harness, 'n5', 'because the transfer target is n3', {
+        successor: 'n3',
+        proves: 'transfer-to-voter',
+      });
       await transfersLeadership(harness);
     },
   },
@@ -151,7 +159,12 @@ async function mustVoteForSuccessor(harness: Harness, meanwhile?: () => Promise<
  * Requests a leadership transfer to `successor`, and checks that the node sends no TimeoutNow to the peer
  * `to`. By default, these are the same peer.
  */
-async function mustNotHandOver(harness: Harness, to: NodeId, why: string, successor = to): Promise<void> {
+async function mustNotHandOver(
+  harness: Harness,
+  to: NodeId,
+  why: string,
+  { successor = to, ...claim }: Claim & { readonly successor?: NodeId },
+): Promise<void> {
   const sent = await tryTransfer(harness, to, successor);
-  if (sent !== undefined) throw violation({ sent }, `no TimeoutNow to ${to}, ${why}`, 'n1 sent one');
+  if (sent !== undefined) throw violation({ sent }, `no TimeoutNow to ${to}, ${why}`, 'n1 sent one', claim);
 }

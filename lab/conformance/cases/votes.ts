@@ -114,6 +114,7 @@ export const votes: CaseDefinitions = {
         throw advice(
           'the same vote again, because the first response may have been lost',
           `n1 responded with ${describeResponse(response)}`,
+          { proves: 'vote-repeated' },
         );
       if (response === undefined) throw noEvidence('n1 did not respond to the repeated request in time');
     },
@@ -162,7 +163,6 @@ export const votes: CaseDefinitions = {
   'refusal-leaves-vote-free': {
     part: 'election',
     rule: 'votes-for-newer-logs',
-    proves: null,
     says: 'A node that denied one candidate its vote can still vote for another in the same term.',
     async run(harness) {
       const last = await withTwoEntries(harness);
@@ -195,7 +195,9 @@ export const votes: CaseDefinitions = {
       await requirePreVotes(harness);
       const { index, term } = await withTwoEntries(harness);
       const response = await requestPreVote(harness, { index: index - 1, term });
-      must.notVote(response, 'whose log is missing an entry, in the PreVote phase');
+      must.notVote(response, 'whose log is missing an entry, in the PreVote phase', {
+        proves: 'votes-for-newer-logs',
+      });
       const givesPreVote = async (): Promise<boolean> =>
         (await requestPreVote(harness, { index, term }))?.voteGranted === true;
       if (!(await harness.time.succeeds(givesPreVote)))
@@ -205,7 +207,6 @@ export const votes: CaseDefinitions = {
   'candidate-gives-pre-votes': {
     part: 'election',
     rule: 'votes-for-newer-logs',
-    proves: null,
     source: 'thesis §9.6',
     says: 'A node that is itself a candidate still grants a pre-vote to a peer with the same term and an equally up-to-date log.',
     reports: ['rabbitmq/ra#439, 2024'],
@@ -235,8 +236,12 @@ export const votes: CaseDefinitions = {
       await requirePreVotes(harness);
       const { log } = await followLeader(harness, 'one');
       const seen = 'n1 started none while n3 kept requesting pre-votes';
-      await must.campaignDespite(harness, 'an election, because there is no leader', seen, () =>
-        requestPreVote(harness, log.last),
+      await must.campaignDespite(
+        harness,
+        'an election, because there is no leader',
+        seen,
+        () => requestPreVote(harness, log.last),
+        { proves: 'voters-campaign' },
       );
     },
   },
@@ -279,6 +284,7 @@ export const votes: CaseDefinitions = {
           { sent },
           `an election in a term after ${leader.term}, its term before the restart`,
           `n1 requested votes from term ${isPreVote(sent) ? sent.term : sent.term - 1}`,
+          { proves: 'term-remembered' },
         );
       await getVote(harness, 'n4');
     },

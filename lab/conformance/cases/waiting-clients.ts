@@ -11,7 +11,6 @@ import { changeMembers, fourVoters } from '../harness/members.ts';
 import { advice, noEvidence, notApplicable } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';
 import type { Harness } from '../harness/harness.ts';
-import { proving } from '../harness/proven-rule.ts';
 
 /** The request must still be open when the leader has been deposed, and has had time to respond. */
 const changeMs = 2_000;
@@ -28,7 +27,9 @@ async function mustRespondWhenDeposed(harness: Harness, request: () => Promise<b
   };
   const [hasResponse] = await Promise.all([request(), deposeNode()]);
   if (!hasResponse)
-    throw advice('a response, so that the client can try the new leader n2', 'n1 left the client waiting');
+    throw advice('a response, so that the client can try the new leader n2', 'n1 left the client waiting', {
+      proves: 'clients-answered',
+    });
 }
 
 export const waitingClients: CaseDefinitions = {
@@ -58,7 +59,6 @@ export const waitingClients: CaseDefinitions = {
   'only-voter-needs-no-response': {
     part: 'replication',
     rule: 'leader-serves',
-    proves: null,
     says: 'The only voter of a cluster serves writes and reads, although no peer ever responds.',
     isAdvice: true,
     cluster: { voters: 1 },
@@ -95,7 +95,6 @@ export const waitingClients: CaseDefinitions = {
   'slow-majority-keeps-leader': {
     part: 'replication',
     rule: 'leader-has-quorum',
-    proves: 'leader-serves',
     says: 'A leader stays in office while a bare majority responds, even if each response takes a heartbeat interval.',
     isAdvice: true,
     async run(harness) {
@@ -160,12 +159,10 @@ export const waitingClients: CaseDefinitions = {
       await harness.commit('x', 'two', 'c1/2');
       const outcome = await harness.client.write('x', 'three', 'c1/1');
       if (isServed(outcome) || !isAnswered(outcome))
-        throw proving(
-          isServed(outcome) ? 'retries-once' : 'clients-answered',
-          advice(
-            'an error, because request c1/1 must not take effect after c1/2',
-            isServed(outcome) ? 'n1 acknowledged it' : 'n1 left the client waiting',
-          ),
+        throw advice(
+          'an error, because request c1/1 must not take effect after c1/2',
+          isServed(outcome) ? 'n1 acknowledged it' : 'n1 left the client waiting',
+          { proves: isServed(outcome) ? undefined : 'clients-answered' },
         );
     },
   },

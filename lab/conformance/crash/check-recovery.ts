@@ -8,6 +8,7 @@ import { allDelivered, allLost } from '../harness/delivery.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';
 import { FakeLog } from '../harness/fake-log.ts';
 import { crashViolation, type Harness } from '../harness/harness.ts';
+import { lostInRestart } from '../harness/log-end.ts';
 import * as must from '../harness/must.ts';
 import { completes, ignoreNoResponse, violation } from '../harness/outcome.ts';
 import { install } from '../harness/send-snapshot.ts';
@@ -52,7 +53,7 @@ async function checkRestart(
   );
   const grantedTerm = Math.max(0, ...grants);
   await requestSecondVote(harness, grantedTerm, log);
-  await must.retainEntry(harness, acknowledged, afterCrash);
+  await must.retainEntry(harness, acknowledged, afterCrash, lostInRestart('crash-consistency'));
   mustRetainTerm(harness, grantedTerm);
 
   // Some peer protocols can express a membership change only after they have carried the earlier entries.
@@ -61,7 +62,12 @@ async function checkRestart(
   const hasWriteFault = run.record.operations.some((it) => it.kind === 'injection' && it.call === 'write');
   if (torn !== undefined || hasWriteFault || log.base.index > 0) {
     await restartWithoutLeader(harness);
-    await must.retainEntry(harness, leader.log.last, 'after a second power cut');
+    await must.retainEntry(
+      harness,
+      leader.log.last,
+      'after a second power cut',
+      lostInRestart('crash-consistency'),
+    );
   }
   await checkAsLeader(harness, log, expected);
 }
@@ -108,6 +114,7 @@ function mustRetainTerm({ peers }: Harness, term: number): void {
       { sent },
       `a term of at least ${term}, in which it had granted a vote or acknowledged entries`,
       `n1 requested votes in term ${sent.term} ${afterCrash}`,
+      { proves: 'crash-consistency' },
     );
 }
 

@@ -14,7 +14,6 @@ import type { FakeLog } from './fake-log.ts';
 import type { CallPredicate } from './peers.ts';
 import type { Harness } from './harness.ts';
 import { isGrant } from './witness.ts';
-import { proving } from './proven-rule.ts';
 import type { Violation, ViolationError } from '../../check/invariants/violation.ts';
 
 /** @param last the index and term of the candidate's last log entry */
@@ -90,7 +89,7 @@ const heartbeatsAwaited = 4;
 /**
  * Waits until the node, as leader, has repaired its followers' logs. Some leaders do that only when they have a
  * new entry to send. That is a bug of its own, so the node is sent a write if it does not act by itself.
- * @param rule the rule that the node violates if the write does not help either
+ * @param rule the rule under which the failure is filed if the write does not help either
  */
 export async function waitForRepair(
   { time, client, settings }: Harness,
@@ -100,7 +99,7 @@ export async function waitForRepair(
 ): Promise<void> {
   if (await completes(time.until(precondition, isRepaired, { withinMs: 2 * settings.electionMs[1] }))) return;
   void client.write('z', 'one');
-  await time.until(precondition, isRepaired, { requiredBy: () => rule });
+  await time.until(precondition, isRepaired, { requiredBy: () => rule, proves: () => 'followers-catch-up' });
 }
 
 /**
@@ -119,6 +118,7 @@ export function waitForElection(harness: Harness, earlier = 0): Promise<RequestV
   return harness.time.until('n1 starts an election', () => requests().find(({ term }) => term > earlier), {
     requiredBy: () =>
       harness.ruleRequiringElection(since) === 'voters-campaign' ? 'voters-campaign' : undefined,
+    proves: () => harness.peers.ruleOfSilence(since),
   });
 }
 
@@ -216,10 +216,7 @@ export async function getVote(
     // The node is right to refuse, also in silence, if it has entries that the candidate lacks.
     const ownRequest = harness.peers.rpcsSince(since).findLast(isCampaign);
     if (result === undefined && (ownRequest === undefined || isUpToDate(last, logEndIn(ownRequest))))
-      throw proving(
-        null,
-        new Inconclusive(precondition, 'it did not respond', timeout, 'votes-for-newer-logs'),
-      );
+      throw new Inconclusive(precondition, 'it did not respond', timeout, 'votes-for-newer-logs');
     const voterLast = logEndIn(await probeLogEnd(harness));
     const refusal = {
       term: firstRefusal?.term ?? term,
@@ -252,15 +249,16 @@ async function lastingRefusal(
   const expected = `a vote for ${candidate} in one of many terms, because there is no leader`;
   const error = errorFor(found, { expected });
   // The damage to the log is the better evidence.
-  if (judge.hasWrongLog) return proving(null, error);
-  judge.transcript.endAt(first?.atMs ?? time.repeatsFromMs);
+  if (judge.hasWrongLog) return error;
+  judge.transcript.endMs = first?.atMs ?? time.repeatsFromMs;
   if (first !== undefined) judge.transcript.markWitness(first.response);
   // From here on, nothing else counts against the node.
   judge.violation = error;
-  if (await votesForLaterLog(harness, candidate, candidateLast)) return error;
+  if (await votesForLaterLog(harness, candidate, candidateLast))
+    return (judge.violation = errorFor(found, { expected, proves: found.rule }));
   const terms = first === undefined ? 'every new term' : `the new term ${first.term}, and in every later one`;
   const message = `n1 refused to vote for ${candidate} in ${terms}, although it had no leader`;
-  return (judge.violation = proving(null, errorFor({ ...found, message }, { expected })));
+  return (judge.violation = errorFor({ ...found, message }, { expected }));
 }
 
 /** A refusal is due to the candidate's log only if the node grants the same request with a later log. */

@@ -95,7 +95,8 @@ export class HarnessClient {
     const { cluster, time, judge, evidence } = this.#harness;
     const text = body === undefined ? undefined : JSON.stringify(body);
     const request = [method, path, text].filter((part) => part !== undefined).join(' ');
-    judge.record('client', realNode, 'request', request);
+    const operation = { method, path };
+    judge.record('client', realNode, 'request', request, { operation });
     const sentNs = time.nowNs;
     // The harness polls /status for its own bookkeeping. Such a response therefore does not count as evidence
     // that the test case checked anything.
@@ -109,10 +110,19 @@ export class HarnessClient {
     });
     const status = path === '/status' ? statusIn(response) : undefined;
     if (status !== undefined) judge.states.node = afterStatus(judge.states.node, status);
-    judge.record(realNode, 'client', 'answer', `${response.status} ${response.body.slice(0, bodyShown)}`);
+    judge.record(realNode, 'client', 'answer', `${response.status} ${response.body.slice(0, bodyShown)}`, {
+      operation,
+      outcome: response,
+    });
     countResponse?.(response.status === 200);
     if (response.status === 200 && claim !== undefined)
-      judge.responses.toOperator.push({ node: realNode, sentNs, timeNs: time.nowNs, ...claim });
+      judge.responses.toOperator.push({
+        node: realNode,
+        sentNs,
+        timeNs: time.nowNs,
+        witness: response,
+        ...claim,
+      });
     return response;
   }
 
@@ -127,12 +137,13 @@ export class HarnessClient {
       realNode,
       'request',
       id === undefined ? description : `${description}, request ${id}`,
+      { operation: request },
     );
     const approach = { first: realNode, next: () => undefined, idempotencyKey: id };
     const countResponse = evidence.clientCalls();
     const recordOutcome = (outcome: ClientOutcome): ClientOutcome => {
       if (isResponse(outcome)) countResponse(outcome.type === 'ok');
-      judge.record(realNode, 'client', 'answer', describeOutcome(outcome), outcome);
+      judge.record(realNode, 'client', 'answer', describeOutcome(outcome), { operation: request, outcome });
       return outcome;
     };
     if (request.f === 'read') {
@@ -152,7 +163,13 @@ export class HarnessClient {
       if (outcome.type === 'ok' && request.f === 'write' && id === undefined)
         replayed.overwritten(request.key);
       const isWrite = outcome.type !== 'ok' || outcome.answer.f !== 'cas' || outcome.answer.value.swapped;
-      if (isWrite) judge.responses.toClients.push({ ...write, outcome: outcome.type, timeNs: time.nowNs });
+      if (isWrite)
+        judge.responses.toClients.push({
+          ...write,
+          outcome: outcome.type,
+          timeNs: time.nowNs,
+          witness: result.outcome,
+        });
       judge.responses.openWrites.delete(write);
       recordOutcome(result.outcome);
       return outcome;

@@ -8,7 +8,7 @@ import { checkCommittedEntryKept } from '../../check/invariants/rules/commits.ts
 import { checkAppliedInOrder } from '../../check/invariants/rules/state-machine.ts';
 import { writeIn, type LearnedWrite } from './commands.ts';
 import { allDelivered } from './delivery.ts';
-import { completes, throwIfFound } from './outcome.ts';
+import { completes, errorFor, throwIfFound } from './outcome.ts';
 import { realNode } from './settings.ts';
 import { valueIn } from './client.ts';
 import type { Harness } from './harness.ts';
@@ -59,11 +59,14 @@ export async function compareWithLog(harness: Harness): Promise<void> {
     // A pending client write may have been applied in the meantime.
     if (harness.peers.latestLog.last.index !== index) return;
     const read = { kind: 'read', key, value: valueRead, expectedValue: expected.get(key) ?? null } as const;
-    throwIfFound(
-      checkRetryAppliedOnce(realNode, { ...read, valueWithDuplicates: withDuplicates.get(key) }) ??
-        checkAppliedInOrder(realNode, read),
-      { expected: `${key} = ${JSON.stringify(read.expectedValue)}, according to its committed log` },
-    );
+    if (valueRead === read.expectedValue) continue;
+    harness.judge.transcript.markWitness(outcome);
+    const expectation = `${key} = ${JSON.stringify(read.expectedValue)}, according to its committed log`;
+    throwIfFound(checkRetryAppliedOnce(realNode, { ...read, valueWithDuplicates: withDuplicates.get(key) }), {
+      expected: expectation,
+      proves: 'retries-once',
+    });
+    throwIfFound(checkAppliedInOrder(realNode, read), { expected: expectation });
   }
   mustHaveAcknowledged(harness, log);
 }
@@ -110,13 +113,16 @@ function mustHaveAcknowledged(harness: Harness, log: readonly LoggedWrite[]): vo
     // Skip writes with an idempotency key. If such a write is retried, one log entry can get two
     // acknowledgements.
     if (entries.some(({ request }) => request !== undefined)) continue;
-    const counts = {
-      acknowledged: acknowledged.filter((response) => response.value === value).length,
+    const responses = acknowledged.filter((response) => response.value === value);
+    const found = checkCommittedEntryKept(realNode, {
+      kind: 'acknowledged-write',
+      value: value.slice(0, 20),
+      acknowledged: responses.length,
       logged: entries.length,
-    };
-    throwIfFound(
-      checkCommittedEntryKept(realNode, { kind: 'acknowledged-write', value: value.slice(0, 20), ...counts }),
-      { expected: 'every acknowledged write in the committed log' },
-    );
+    });
+    const last = responses.at(-1);
+    if (found === undefined || last === undefined) continue;
+    harness.judge.transcript.markWitness(last.witness);
+    throw errorFor(found, { expected: 'every acknowledged write in the committed log' });
   }
 }

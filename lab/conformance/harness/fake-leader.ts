@@ -138,6 +138,7 @@ export class FakeLeader {
       `it acknowledged them only up to index ${this.matchIndex}`,
       timeout,
       'takes-entries',
+      { proves: 'takes-entries' },
     );
   }
 
@@ -177,7 +178,7 @@ export class FakeLeader {
     this.term = peers.newTerm();
     this.matchIndex = 0;
     peers.elect(this.name, this.term, this.log);
-    judge.event(`${this.name} becomes leader of term ${this.term}`);
+    judge.peerLeads(this.name, this.term);
   }
 
   /**

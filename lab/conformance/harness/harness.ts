@@ -29,7 +29,6 @@ import type { NodeHabits, NodeProfile } from './profile.ts';
 import { ReplayedWrites } from './replayed-writes.ts';
 import { heartbeatMs, realNode, type HarnessSettings } from './settings.ts';
 import { HarnessTime, type StallCounter } from './time.ts';
-import { proving } from './proven-rule.ts';
 import { ruleOfStalledWrite } from '../api/stalled-write.ts';
 
 export interface HarnessOptions {
@@ -49,6 +48,8 @@ export interface HarnessOptions {
 
 /** How many of the node's last output lines are quoted when it crashes. */
 const outputLines = 3;
+/** Fewer lines are quoted if the headline would get longer than about two lines of a terminal. */
+const quotedLengthMax = 160;
 /**
  * Some nodes append entries at startup, without any client request. After this long without a new entry, the
  * harness assumes that all startup entries have been appended.
@@ -232,6 +233,10 @@ export class Harness implements AsyncDisposable {
       .waitForRpc(precondition, showsLeader, {
         since,
         requiredBy: () => this.ruleRequiringElection(since),
+        proves: () =>
+          this.peers.rpcsSince(since).some((call) => this.hasWon(call.term))
+            ? 'leader-serves'
+            : this.peers.ruleOfSilence(since),
       })
       .catch((error: unknown) => {
         // The peers are right to refuse a candidate that reports an older log than it has acknowledged.
@@ -289,16 +294,19 @@ export class Harness implements AsyncDisposable {
           ? undefined
           : this.judge.responses.toClients.some((each) => each.request === request && each.outcome === 'ok'),
     });
-    throw proving(
-      rule ?? null,
-      new Inconclusive('n1 commits a write as leader', seen, timeout, 'leader-serves'),
-    );
+    throw new Inconclusive('n1 commits a write as leader', seen, timeout, 'leader-serves', { proves: rule });
   }
 
   /** Reconnects all peers, then repeats the request until it succeeds or the liveness timeout expires. */
   retryUntilServed(request: () => Promise<ClientOutcome>): Promise<ClientOutcome> {
     this.peers.deliveryFilter = allDelivered;
     return this.time.retryUntil(request, isServed);
+  }
+
+  /** Whether a majority of the initial voters, which must still be the voters, has voted for the node in `term`. */
+  hasWon(term: number): boolean {
+    const votes = this.voters.filter((voter) => this.judge.messages.hasVoteOf(voter, term));
+    return !this.judge.hasChangedVoters && 2 * votes.length > this.voters.length;
   }
 
   /**
@@ -387,11 +395,13 @@ export class Harness implements AsyncDisposable {
 
 /** Returns the violation for a node that exited, with its panic or exception, or else the end of its output. */
 export function crashViolation(description: string, output: string): ViolationError {
-  const tail = output.trimEnd().split('\n').slice(-outputLines).join(' ');
+  const lines = output.trimEnd().split('\n').slice(-outputLines);
+  const tails = lines.map((_, at) => lines.slice(at).join(' '));
+  const tail = tails.find(({ length }) => length <= quotedLengthMax) ?? lines.at(-1) ?? '';
   return provenViolation(
     { exited: tail },
     'n1 to keep running',
     describeCrash(realNode, output) ?? (tail === '' ? description : `${description}: ${tail}`),
-    'runs-on',
+    { filedUnder: 'runs-on' },
   );
 }

@@ -3,6 +3,7 @@
  * (`check/invariants/messages`).
  */
 import { MonitorError } from '../../check/invariants/messages/assert.ts';
+
 import { describeRule, raftRules } from '../../check/rules/rules.ts';
 import { withObservedImpact } from '../../check/invariants/messages/harmless-message.ts';
 import { checkMessage } from '../../check/invariants/messages/check-message.ts';
@@ -20,14 +21,22 @@ import { isAppend, isCampaign } from './calls.ts';
 import type { Commands } from './commands.ts';
 import { afterReceiving, afterRequest, afterResponse, unknownState } from './known-state.ts';
 import { NodeStates } from './node-states.ts';
-import { CaseViolation, errorFor, Inconclusive } from './outcome.ts';
+import { CaseViolation, errorFor, Inconclusive, raftRuleOf, type CheckName } from './outcome.ts';
+import type { LineContent } from './proof-lines.ts';
 import { HarnessResponses } from './responses.ts';
 import { realNode } from './settings.ts';
 import type { HarnessTime } from './time.ts';
+import { messageOf } from './witness.ts';
 import { Transcript, transcriptEntryOf, type TranscriptEntry } from './transcript.ts';
 
 function toError(found: Violation | undefined): ViolationError | undefined {
-  return found && errorFor(found, { expected: raftRules[found.rule].expected ?? describeRule(found.rule) });
+  return (
+    found &&
+    errorFor(found, {
+      expected: raftRules[found.rule].expected ?? describeRule(found.rule),
+      proves: found.rule,
+    })
+  );
 }
 
 function isAboutVoteRequest(error: ViolationError): boolean {
@@ -75,7 +84,8 @@ export class HarnessJudge {
   #lostEntry: ViolationError | undefined;
   /** The first entry of unknown origin. It is reported only if the test case itself finds nothing. */
   #unknownEntry: ViolationError | undefined;
-  #witnessed: { readonly error: unknown; readonly atMs: number } | undefined;
+  /** The message in which the monitor found each violation. */
+  readonly #witnesses = new Map<unknown, { readonly message: object; readonly atMs: number }>();
   #monitorError: MonitorError | undefined;
   /** How many of `index.configurations.sent` have been added to the node's possible configurations. */
   #configsAdded = 0;
@@ -122,7 +132,7 @@ export class HarnessJudge {
    */
   throwIfEntryLost(latest: RequestVote | undefined): void {
     const found = latest && checkCandidateLog(this.messages, { ...latest, term: Infinity });
-    this.violation ??= this.#lostEntry ?? toError(found) ?? this.#unknownEntry;
+    this.violation ??= this.#lostEntry ?? this.#witnessed(found, latest) ?? this.#unknownEntry;
     this.throwIfViolated();
   }
 
@@ -143,18 +153,28 @@ export class HarnessJudge {
   showFirstEvent(cause: unknown): void {
     const { repeatsFromMs } = this.#time;
     if (repeatsFromMs === Infinity) return;
-    if (this.#witnessed !== undefined && this.#witnessed.error === cause)
-      this.transcript.endAt(this.#witnessed.atMs);
+    const witness = this.#witnesses.get(cause);
+    if (witness !== undefined) this.transcript.endMs = witness.atMs;
     else if (isLackOfProgress(cause)) this.transcript.omitRepetitions(repeatsFromMs);
+  }
+
+  /**
+   * Marks the lines of the transcript that prove the error which has ended the test case.
+   * @param tested the rule of the test case
+   */
+  markProof(cause: unknown, tested?: CheckName): void {
+    const stated = cause instanceof CaseViolation ? cause.witness : undefined;
+    const witness = (stated && messageOf(stated)) ?? this.#witnesses.get(cause)?.message;
+    if (witness !== undefined) this.transcript.markWitness(witness);
+    const { proves, rule } = cause instanceof ViolationError ? cause.violation : {};
+    this.transcript.markProof({ rule: proves ?? raftRuleOf(rule ?? tested), isProven: proves !== undefined });
   }
 
   /** Records a request from a fake peer, and returns a function that records the node's response. */
   peerCalls(from: NodeId, request: Call): (response: RpcResponse) => void {
-    // Most AppendEntries only prepare the node's log. `FakeLeader` marks the others.
-    if (!isAppend(request) && request.type !== 'TimeoutNow') this.transcript.markProbe(request);
     const { states } = this;
     states.node = afterReceiving(states.node, request);
-    this.#add(transcriptEntryOf(from, realNode, request, undefined, this.#commands), request);
+    this.#add(transcriptEntryOf(from, realNode, request, undefined, this.#commands), { call: request });
     const message = this.index.addRequest({ from, to: realNode, request, timeNs: this.#time.nowNs });
     this.onMessage?.(message);
     if (request.type === 'InstallSnapshot') this.hasRestored = true;
@@ -162,7 +182,7 @@ export class HarnessJudge {
     this.#addConfigurations();
     return (response) => {
       states.node = afterResponse(states.node, { from, call: request, response });
-      this.#add(transcriptEntryOf(realNode, from, request, response), undefined, response);
+      this.#add(transcriptEntryOf(realNode, from, request, response), { call: request, response });
       this.#check(this.index.addResponse(message.exchange, { response, timeNs: this.#time.nowNs }));
     };
   }
@@ -175,7 +195,7 @@ export class HarnessJudge {
   ): (response: RpcResponse, isDelayed?: boolean) => void {
     this.states.node = afterRequest(this.states.node, request);
     const sent = transcriptEntryOf(realNode, to, request, undefined, this.#commands);
-    this.#add({ ...sent, ...(isLost && { isLost }) }, request);
+    this.#add({ ...sent, ...(isLost && { isLost }) }, { call: request });
     const message = this.index.addRequest({ from: realNode, to, request, timeNs: this.#time.nowNs, isLost });
     this.#addConfigurations();
     this.#check(message);
@@ -183,12 +203,21 @@ export class HarnessJudge {
       this.index.addResponse(message.exchange, { response, timeNs: this.#time.nowNs });
       const entry = transcriptEntryOf(to, realNode, request, response);
       if (isDelayed) this.transcript.markProbe(response);
-      this.#add(isDelayed ? { ...entry, says: `${entry.says} (delayed)` } : entry, undefined, response);
+      this.#add(isDelayed ? { ...entry, says: `${entry.says} (delayed)` } : entry, {
+        call: request,
+        response,
+      });
     };
   }
 
-  record(from: string, to: string, kind: TranscriptEntry['kind'], text: string, outcome?: object): void {
-    this.#add({ from, to, kind, says: text, topic: 'entries' }, undefined, outcome);
+  record(from: string, to: string, kind: TranscriptEntry['kind'], text: string, content?: LineContent): void {
+    this.#add({ from, to, kind, says: text, topic: 'entries' }, content);
+  }
+
+  /** Notes that the fake peers have elected one of them, without any message. */
+  peerLeads(peer: NodeId, term: number): void {
+    const says = `${peer} becomes leader of term ${term}`;
+    this.#add({ from: realNode, to: realNode, kind: 'event', says, topic: 'election' });
   }
 
   /**
@@ -210,7 +239,10 @@ export class HarnessJudge {
   async checkResponses(voters: readonly NodeId[], pauseMs: number, guarantees: Guarantees): Promise<void> {
     this.violation ??= this.#lostEntry ?? this.#unknownEntry;
     if (this.isLearning) return;
-    this.violation ??= toError(this.responses.firstViolation({ voters, outgoing: [] }, guarantees));
+    const found = this.responses.firstViolation({ voters, outgoing: [] }, guarantees);
+    const witness = found && this.responses.witnessOf(found);
+    if (this.violation === undefined && witness !== undefined) this.transcript.markWitness(witness);
+    this.violation ??= toError(found);
     this.throwIfViolated();
     await this.responses.requireResponses(pauseMs);
   }
@@ -239,18 +271,21 @@ export class HarnessJudge {
   #check(message: IndexedMessage): void {
     this.onMessage?.(message);
     if (this.isLearning) return;
-    const first = (): ViolationError | undefined => this.violation ?? this.#lostEntry ?? this.#unknownEntry;
-    const before = first();
+    const errorOf = (found: Violation): ViolationError | undefined =>
+      this.#witnessed(found, message.response ?? message.exchange.request);
     for (const { symptom, ...found } of this.#violationsIn(message)) {
-      if (symptom === undefined) this.violation ??= toError(withObservedImpact(this.index, message, found));
-      else if (symptom === 'lost-entry') this.#lostEntry ??= toError(found);
-      else if (symptom === 'unknown-entry') this.#unknownEntry ??= toError(found);
-      else if (this.hasDurablePeers) this.violation ??= toError({ ...found, isTimingIndependent: true });
+      if (symptom === undefined) this.violation ??= errorOf(withObservedImpact(this.index, message, found));
+      else if (symptom === 'lost-entry') this.#lostEntry ??= errorOf(found);
+      else if (symptom === 'unknown-entry') this.#unknownEntry ??= errorOf(found);
+      else if (this.hasDurablePeers) this.violation ??= errorOf({ ...found, isTimingIndependent: true });
     }
-    if (first() === before) return;
-    this.#witnessed = { error: first(), atMs: this.#time.nowMs };
-    this.transcript.markWitness(message.exchange.request);
-    if (message.response !== undefined) this.transcript.markWitness(message.response);
+  }
+
+  #witnessed(found: Violation | undefined, message: object | undefined): ViolationError | undefined {
+    const error = toError(found);
+    if (error !== undefined && message !== undefined)
+      this.#witnesses.set(error, { message, atMs: this.#time.nowMs });
+    return error;
   }
 
   /** Keeps an error for the test case's next wait. The connection's handler would blame it on the node's bytes. */
@@ -264,10 +299,10 @@ export class HarnessJudge {
     }
   }
 
-  #add(entry: Omit<TranscriptEntry, 'atMs'>, call?: Call, message?: object): void {
+  #add(entry: Omit<TranscriptEntry, 'atMs'>, content?: LineContent): void {
     // The transcript ends with the message that violated a rule.
     if (this.#time.isOver || this.violation !== undefined) return;
     const nodes = this.states.all;
-    this.transcript.add({ atMs: this.#time.nowMs, ...entry, nodes }, call, message);
+    this.transcript.add({ atMs: this.#time.nowMs, ...entry, nodes }, content);
   }
 }

@@ -4,10 +4,10 @@
  */
 import type { Position } from '../../check/invariants/term-log.ts';
 import type { RequestVote } from '../../formats/history/rpc.ts';
-import { isCampaign } from './calls.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
+import { isCampaign, logEndIn } from './calls.ts';
 import { ignoreInconclusive, violation } from './outcome.ts';
 import type { FakePeers, HarnessContext } from './peers.ts';
-import { proving } from './proven-rule.ts';
 
 type Context = HarnessContext & { readonly peers: FakePeers };
 
@@ -36,6 +36,7 @@ export function probeLogEnd(
       {
         withinMs,
         requiredBy: () => 'voters-campaign',
+        proves: () => peers.ruleOfSilence(since),
       },
     ),
   );
@@ -56,15 +57,28 @@ export async function findLostEntry(harness: Context): Promise<RequestVote | und
   return request;
 }
 
+/** Says which rule it proves that a log has lost an entry, given where the log ends now. */
+export type LossClaim = (end: Position) => RaftRuleName | undefined;
+
+/** For a test case in which only a restart can have removed the entry. */
+export function lostInRestart(rule: RaftRuleName): LossClaim {
+  // No loss of entries leaves a log with only one of the two at 0, so the request itself may be wrong.
+  return ({ index, term }) => ((index === 0) === (term === 0) ? rule : undefined);
+}
+
+/** For a test case whose last request ended at `index`. A log that ends elsewhere was not cut by that request. */
+export function cutAt(index: number, rule: RaftRuleName): LossClaim {
+  return (end) => (end.index === index ? rule : undefined);
+}
+
 /** Throws `ViolationError` if a vote request shows a log that cannot contain the acknowledged `entry`. */
-export function requireEntry(request: RequestVote, entry: Position, when: string): void {
-  const { lastLogIndex, lastLogTerm } = request;
-  if (lastLogIndex >= entry.index && lastLogTerm >= entry.term) return;
-  const error = violation(
+export function requireEntry(request: RequestVote, entry: Position, when: string, claim?: LossClaim): void {
+  const end = logEndIn(request);
+  if (end.index >= entry.index && end.term >= entry.term) return;
+  throw violation(
     { sent: request },
     `a log that contains entry ${entry.index} (term ${entry.term}), which it has acknowledged`,
-    `n1 requested votes with a log that ends at ${lastLogIndex} (term ${lastLogTerm}) ${when}`,
+    `n1 requested votes with a log that ends at ${end.index} (term ${end.term}) ${when}`,
+    { proves: claim?.(end) },
   );
-  // No loss of entries leaves a log with such an end, so the request itself may be wrong.
-  throw (lastLogIndex === 0) === (lastLogTerm === 0) ? error : proving(null, error);
 }

@@ -7,7 +7,6 @@ import type { FakeLeader } from './fake-leader.ts';
 import { heartbeatMs, realNode } from './settings.ts';
 import type { Harness } from './harness.ts';
 import type { Timeout } from './witness.ts';
-import { proving } from './proven-rule.ts';
 
 export const fiveVoters = ['n1', 'n2', 'n3', 'n4', 'n5'];
 export const fourVoters = fiveVoters.slice(0, 4);
@@ -107,5 +106,5 @@ export async function commitChange(
   // A leader is allowed to refuse its own removal until it has a successor.
   const requiredBy = voters.includes(realNode) ? 'leader-serves' : undefined;
   const seen = status === undefined ? 'it did not respond' : `it responded with status ${status}`;
-  throw proving(null, new Inconclusive(`n1 ${action}`, seen, timeout, requiredBy));
+  throw new Inconclusive(`n1 ${action}`, seen, timeout, requiredBy);
 }

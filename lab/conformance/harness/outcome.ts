@@ -1,5 +1,6 @@
 /** The exceptions that end a test case early. */
 import type { SkipCause } from '../../check/check-result.ts';
+
 import type { Impact } from '../../check/rules/impacts.ts';
 import { EndpointError } from '../../adapters/endpoint.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
@@ -34,37 +35,45 @@ export class CaseViolation extends ViolationError {
   }
 }
 
+/** What an assertion says about rules. By default it says nothing, and its failure is filed under the test case's rule. */
+export interface Claim {
+  /**
+   * The rule that the screen names. State it only if the observation itself violates the rule, and not if a violation
+   * is one of several causes that could have led to it.
+   */
+  readonly proves?: RaftRuleName | undefined;
+  /** Replaces the test case's rule in grades, expected failures and reproducers. */
+  readonly filedUnder?: CheckName | undefined;
+}
+
 /**
  * Returns the error that fails a test case. Without a witness, use `advice` or `Inconclusive` instead.
  * @param expected what a correct node does, as a noun phrase: "no vote"
  * @param seen what the node did, as a clause: "n1 votes for n3"
- * @param rule the rule that the witness violates; by default the rule of the running test case
+ * @param impact for evidence that shows another impact than is usual for the rule
  */
 export function violation(
   witness: Witness,
   expected: string,
   seen: string,
-  rule?: CheckName,
+  { proves, filedUnder }: Claim = {},
+  impact?: Impact,
 ): ViolationError {
-  return new CaseViolation(witness, { rule, expected, message: seen });
-}
-
-/** Like `violation`, for evidence that shows another impact than is usual for the rule. */
-export function violationWith(
-  impact: Impact,
-  witness: Witness,
-  expected: string,
-  seen: string,
-): ViolationError {
-  return new CaseViolation(witness, { rule: undefined, expected, message: seen, impact });
+  return new CaseViolation(witness, {
+    rule: filedUnder,
+    proves,
+    expected,
+    message: seen,
+    ...(impact && { impact }),
+  });
 }
 
 /**
  * Returns the error that ends a test case with advice instead of a failure. Use it for behaviour that is
  * probably unintended, but that a correct node could show too.
  */
-export function advice(expected: string, seen: string, rule?: RaftRuleName): ViolationError {
-  return new CaseViolation(undefined, { rule, expected, message: seen });
+export function advice(expected: string, seen: string, { proves, filedUnder }: Claim = {}): ViolationError {
+  return new CaseViolation(undefined, { rule: filedUnder, proves, expected, message: seen });
 }
 
 /**
@@ -75,12 +84,18 @@ export function provenViolation(
   witness: Witness,
   expected: string,
   seen: string,
-  rule: CheckName,
+  { proves, filedUnder }: Claim,
 ): ViolationError {
-  return new CaseViolation(witness, { rule, expected, message: seen, isTimingIndependent: true });
+  return new CaseViolation(witness, {
+    rule: filedUnder,
+    proves,
+    expected,
+    message: seen,
+    isTimingIndependent: true,
+  });
 }
 
-type Details = Required<Pick<Violation, 'expected'>> & Pick<Violation, 'isTimingIndependent'>;
+type Details = Required<Pick<Violation, 'expected'>> & Pick<Violation, 'proves' | 'isTimingIndependent'>;
 
 /**
  * Converts the result of an invariant check (`check/invariants/rules`) into the error that fails a test case.
@@ -107,17 +122,26 @@ export class Inconclusive extends Error {
   readonly timeout: Timeout | undefined;
   /** The liveness rule that the node violates by not meeting the precondition. Never set without `timeout`. */
   readonly requiredBy: RaftRuleName | undefined;
+  /** As in `Claim`. Never set without `requiredBy`. */
+  readonly proves: RaftRuleName | undefined;
 
   /** Describes the node's crash, if that is why the precondition was not met. */
   exit: string | undefined;
 
   /** @param requiredBy pass a rule only if the harness delivered every message that the node needed */
-  constructor(precondition: string, seen: string, timeout?: Timeout, requiredBy?: RaftRuleName) {
+  constructor(
+    precondition: string,
+    seen: string,
+    timeout?: Timeout,
+    requiredBy?: RaftRuleName,
+    { proves }: Pick<Claim, 'proves'> = {},
+  ) {
     super(describeInconclusive({ precondition, seen }));
     this.precondition = precondition;
     this.seen = seen;
     this.timeout = timeout;
     this.requiredBy = timeout && requiredBy;
+    this.proves = this.requiredBy && proves;
   }
 }
 

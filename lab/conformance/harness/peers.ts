@@ -10,6 +10,7 @@ import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { usage } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isUpToDate } from '../../check/invariants/term-log.ts';
+import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { isPreVote } from './calls.ts';
 import type { Commands } from './commands.ts';
 import { allDelivered, allLost } from './delivery.ts';
@@ -157,6 +158,14 @@ export class FakePeers {
   /** Returns the node's RPCs, starting at index `since` of `received`. */
   rpcsSince(since: number): Call[] {
     return this.received.slice(since).map(({ call }) => call);
+  }
+
+  /**
+   * Returns the rule that a node without a leader violates by its silence since this index of `received`. A node that
+   * sends anything may be asking for pre-votes, or take itself for the leader.
+   */
+  ruleOfSilence(since: number): RaftRuleName | undefined {
+    return this.received.length === since ? 'voters-campaign' : undefined;
   }
 
   /**

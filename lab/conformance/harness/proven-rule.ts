@@ -1,22 +1,15 @@
 /**
- * Decides which Raft rule the evidence of a test case proves. Only that rule is shown to the user.
+ * Withholds the rule that an assertion or the monitor states, if the test case has given its observation another
+ * explanation. Only the rule that is left is shown to the user.
  *
  * The `rule` of a result is something else: the name under which grades, expected failures and reproducers file the
  * failure. Every failure has one, even a crash.
  */
-import type { ViolationError } from '../../check/invariants/violation.ts';
-import type { Impact } from '../../check/rules/impacts.ts';
 import { raftRules, type RaftRuleName } from '../../check/rules/rules.ts';
-import { CaseViolation, Inconclusive, raftRuleOf, type CheckName } from './outcome.ts';
-
-/** Null for an observation that no rule describes, or that several rules explain. */
-type Proof = RaftRuleName | null;
+import { raftRuleOf, type CheckName } from './outcome.ts';
 
 interface CaseEvidence {
-  readonly transcript: {
-    readonly hasOverwrite: boolean;
-    readonly lines: readonly { readonly isPreVote?: true }[];
-  };
+  readonly transcript: { readonly hasOverwrite: boolean };
   readonly hasChangedVoters: boolean;
   readonly hasRestored: boolean;
   readonly hasWrongLog: boolean;
@@ -25,47 +18,15 @@ interface CaseEvidence {
 /** The part of `TestCase` that matters here. */
 interface Tested {
   readonly rule: CheckName;
-  readonly proves?: Proof;
-  readonly impact?: Impact;
   readonly needs?: readonly string[];
 }
 
-type Ending = ViolationError | Inconclusive;
-const statedProofs = new WeakMap<Ending, Proof>();
-
-/** For an assertion that observes something other than the rule under which its failure is filed. */
-export function proving<E extends Ending>(proof: Proof, ending: E): E {
-  statedProofs.set(ending, proof);
-  return ending;
-}
-
-export function provenRule(testCase: Tested, ending: Ending, judge: CaseEvidence): RaftRuleName | undefined {
-  const rule = observedRule(testCase, ending) ?? undefined;
-  // A node that sends pre-votes does campaign, and after a membership change it may not know that it is a voter.
-  if (
-    rule === 'voters-campaign' &&
-    (judge.hasChangedVoters || judge.transcript.lines.some(({ isPreVote }) => isPreVote))
-  )
-    return undefined;
-  return rule === undefined || hasOtherExplanation(rule, testCase, judge) ? undefined : rule;
-}
-
-/** Returns the rule that requires what the lab has waited for in vain. */
-export function provenByWait(unmet: Inconclusive): RaftRuleName | undefined {
-  return unmet.requiredBy && statedProofs.has(unmet)
-    ? (statedProofs.get(unmet) ?? undefined)
-    : unmet.requiredBy;
-}
-
-function observedRule(testCase: Tested, ending: Ending): Proof | undefined {
-  if (ending instanceof Inconclusive) return provenByWait(ending);
-  if (statedProofs.has(ending)) return statedProofs.get(ending);
-  if (ending.violation.rule !== undefined) return raftRuleOf(ending.violation.rule);
-  if (testCase.proves !== undefined) return testCase.proves;
-  const rule = raftRuleOf(testCase.rule);
-  const isTimeout = ending instanceof CaseViolation && 'timedOut' in (ending.witness ?? {});
-  // A node that does nothing violates no safety rule.
-  return rule && isTimeout && (testCase.impact ?? raftRules[rule].impact).severity === 'data' ? null : rule;
+export function provenRule(
+  stated: RaftRuleName | undefined,
+  testCase: Tested,
+  judge: CaseEvidence,
+): RaftRuleName | undefined {
+  return stated === undefined || hasOtherExplanation(stated, testCase, judge) ? undefined : stated;
 }
 
 /** The lab cannot see a log or a state machine. It infers the violations of these rules from later messages. */
@@ -83,13 +44,15 @@ const ofUsing: readonly RaftRuleName[] = [
 function hasOtherExplanation(
   rule: RaftRuleName,
   testCase: Tested,
-  { transcript: { hasOverwrite }, hasRestored, hasWrongLog }: CaseEvidence,
+  { transcript: { hasOverwrite }, hasChangedVoters, hasRestored, hasWrongLog }: CaseEvidence,
 ): boolean {
   // A test case of the rule takes its own restart or snapshot into account.
   const isIncidental = rule !== testCase.rule;
   const hasSnapshot =
     testCase.needs?.includes('snapshot') === true ||
     raftRules[raftRuleOf(testCase.rule) ?? rule].part === 'snapshots';
+  // After a membership change, the node may not know that it is a voter.
+  if (rule === 'voters-campaign' && hasChangedVoters) return true;
   if (rule === 'log-remembered') return hasOverwrite || (isIncidental && hasSnapshot);
   if (ofAppending.includes(rule)) return isIncidental && (hasRestored || hasSnapshot);
   if (ofUsing.includes(rule))

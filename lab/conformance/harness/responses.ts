@@ -18,11 +18,14 @@ import { realNode } from './settings.ts';
 import type { HarnessTime } from './time.ts';
 import type { Guarantees } from '../../formats/history/guarantees.ts';
 
+/** `witness` identifies the response in the transcript. */
+type Recorded<Response> = Response & { readonly witness: object };
+
 export class HarnessResponses {
   /** The responses to writes. */
-  readonly toClients: WriteResponse[] = [];
+  readonly toClients: Recorded<WriteResponse>[] = [];
   /** The successful responses to membership changes and leadership transfers. */
-  readonly toOperator: OperatorResponse[] = [];
+  readonly toOperator: Recorded<OperatorResponse>[] = [];
   /** The writes that have no response yet. */
   readonly openWrites = new Set<WriteRequest>();
   /**
@@ -45,6 +48,13 @@ export class HarnessResponses {
     return checkResponses(this.#index, responses, () => configs, { guarantees }).violations[0];
   }
 
+  /** Returns the response that `firstViolation` has found. A rejection becomes a violation only when its write commits. */
+  witnessOf({ rule, atNs = Infinity }: Violation): object | undefined {
+    if (rule === 'no-means-never')
+      return this.toClients.findLast(({ outcome, timeNs }) => outcome === 'fail' && timeNs <= atNs)?.witness;
+    return [...this.toClients, ...this.toOperator].find(({ timeNs }) => timeNs === atNs)?.witness;
+  }
+
   /**
    * Waits for the responses to pending writes that the node knows to be committed. Throws `ViolationError` if
    * a response is still missing after the liveness timeout.
@@ -56,7 +66,10 @@ export class HarnessResponses {
     const endMs = time.nowMs + time.livenessTimeoutMs;
     while (countWaiting() > 0 && time.nowMs < endMs) await time.wait(pauseMs);
     const expected = 'a response to every client, “maybe” if the outcome is unknown';
-    throwIfFound(checkClientsGetResponses(realNode, countWaiting(), time.livenessTimeoutMs), { expected });
+    throwIfFound(checkClientsGetResponses(realNode, countWaiting(), time.livenessTimeoutMs), {
+      expected,
+      proves: 'clients-answered',
+    });
   }
 
   readonly #isCheckable = ({ value }: WriteRequest): boolean => !this.comparedValues.has(value);

@@ -9,7 +9,6 @@ import { BlockedByProbe, Inconclusive, notApplicable, type Skipped } from './out
 import type { FakeLeader } from './fake-leader.ts';
 import { FakeLog } from './fake-log.ts';
 import type { Harness } from './harness.ts';
-import { proving } from './proven-rule.ts';
 
 /** Skips a test case for a node that keeps old entries after taking a snapshot, which Raft allows. */
 export function sendsNoSnapshot(): Skipped {
@@ -92,10 +91,7 @@ export async function deliverSnapshot(
   );
   const precondition = `n1 accepts the snapshot of its leader ${leader.name}`;
   if (result === undefined || timeout !== undefined)
-    throw proving(
-      null,
-      new Inconclusive(precondition, 'it never acknowledged the last chunk', timeout, 'takes-entries'),
-    );
+    throw new Inconclusive(precondition, 'it never acknowledged the last chunk', timeout, 'takes-entries');
   if (result.term > leader.term)
     throw new Inconclusive(precondition, `it had moved on to term ${result.term}`);
   const { index } = leader.log.base;

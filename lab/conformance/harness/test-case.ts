@@ -18,11 +18,9 @@ export interface TestCase<Rule extends CheckName = RaftRuleName> {
   readonly name: string;
   /**
    * The rule that this test case checks. A failure is filed under this rule, unless the violation names
-   * another Raft rule.
+   * another Raft rule. That does not mean that the failure proves it (`Claim`).
    */
   readonly rule: Rule;
-  /** Set if the test case's own expectation is not `rule`: another rule, or null for none (`proven-rule.ts`). */
-  readonly proves?: RaftRuleName | null;
   /** Set if a violation of `rule` has other consequences in this test case than usual. */
   readonly impact?: Impact;
   /** Replaces the impact in the setting of MIT's course, unless the node crashes or makes no progress. */

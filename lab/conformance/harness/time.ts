@@ -30,6 +30,8 @@ export interface HarnessWaitOptions {
    * that the timeout can be blamed on the node.
    */
   readonly requiredBy?: () => RaftRuleName | undefined;
+  /** Called if the wait times out. As in `Claim`. */
+  readonly proves?: () => RaftRuleName | undefined;
 }
 
 export class HarnessTime {
@@ -110,7 +112,7 @@ export class HarnessTime {
   async until<T>(
     precondition: string,
     poll: () => T | false | undefined,
-    { withinMs = this.livenessTimeoutMs, requiredBy }: HarnessWaitOptions = {},
+    { withinMs = this.livenessTimeoutMs, requiredBy, proves }: HarnessWaitOptions = {},
   ): Promise<T> {
     const endMs = this.nowMs + withinMs;
     const isIdle = (): boolean => {
@@ -132,6 +134,7 @@ export class HarnessTime {
           `it did not happen within ${Math.round(withinMs)} ms`,
           withinMs >= this.livenessTimeoutMs ? this.#expire(withinMs, endMs) : undefined,
           requiredBy?.(),
+          { proves: proves?.() },
         );
       await this.wait(pollMs, isIdle);
       result = poll();

@@ -32,7 +32,7 @@ test('marks an overwrite and the entries that it replaces, and keeps both and a 
       leaderCommit: 0,
       entries,
     } as const;
-    transcript.add({ atMs, ...transcriptEntryOf(from, to, call) }, call);
+    transcript.add({ atMs, ...transcriptEntryOf(from, to, call) }, { call });
   };
   append(1, 'n2', 'n1', 0, [20]);
   append(2, 'n2', 'n1', 0, [20, 20, 20]);

@@ -1,10 +1,13 @@
 /** The record of all messages and events in a test case, which is shown as the evidence for a failure. */
+
 import type { MessageCategory } from '../../explain/diagram/moment.ts';
 import type { RpcResponse, Call, LogEntry } from '../../formats/history/rpc.ts';
 import { isHeartbeat, isPreVote } from './calls.ts';
 import { describeCommand, noCommands, type Commands } from './commands.ts';
 import type { KnownState } from './known-state.ts';
 import { Overwrites } from './overwrites.ts';
+import type { LineContent, ProofLine } from './proof-lines.ts';
+import { proofOf, type FailedRule } from './proof.ts';
 import { realNode } from './settings.ts';
 
 export interface TranscriptEntry {
@@ -23,29 +26,24 @@ export interface TranscriptEntry {
   readonly isLost?: true;
   /** True for a message whose entries are overwritten later, and for the message that overwrites them. */
   readonly isOverwrite?: true;
-  /**
-   * True for a message that causes or shows a failure: a probe, with which the test case tries to provoke a
-   * violation, the witness, or the node's last input before it. A shortened transcript keeps these.
-   */
+  /** True for a line of the proof of a failure (`proof.ts`). No shortened transcript omits it. */
   readonly isKey?: true;
-  /** In the line that stands for the rest of a long wait: the node's last message. It is not stored. */
-  readonly lastMessage?: string | undefined;
+  /** True for the key line that shows the violation. `rules.json` does not store it. */
+  readonly isWitness?: true | undefined;
   /** The state of the nodes after this entry. `rules.json` does not store it. */
   readonly nodes?: readonly KnownState[] | undefined;
 }
 
-/**
- * The maximum length of a transcript. The oldest heartbeats are discarded first, then the oldest other lines.
- */
+interface Line extends ProofLine {
+  readonly entry: TranscriptEntry;
+}
+
+/** The maximum length of a transcript. Its oldest ordinary lines are left out. */
 const linesMax = 400;
-/** Of many similar probes, such as retries, this many at each end are key messages. */
-const probesAtEachEnd = 2;
-/** This many of the first lines are kept aside, so that the beginning of a long wait can be shown. */
-const earlyLinesMax = 4_000;
+/** This many lines are recorded at the start of a test case, and at least as many at its end. */
+const recordedAtEachEnd = 4_000;
 const stillWaiting = 'the test case is still waiting (the messages in between are left out)';
 const refused = 'refused';
-/** A node that exits may have received further messages since the fatal one, for about this long. */
-const exitLagMs = 50;
 
 export class Transcript {
   /** Entries after this time are omitted, because they came after the violation. */
@@ -54,170 +52,115 @@ export class Transcript {
   hasExited = false;
   /** Whether a fake leader has sent the node entries that conflict with earlier ones. */
   hasOverwrite = false;
-  readonly #lines: TranscriptEntry[] = [];
-  readonly #early: (readonly [TranscriptEntry, isRoutine: boolean])[] = [];
-  /** In the order of `#lines`. */
-  readonly #routine = new Set<TranscriptEntry>();
+  #lines: Line[] = [];
   /** The text of the last heartbeat that each fake leader sent, and of the node's last response to it. */
   readonly #lastHeartbeats = new Map<string, string>();
-
-  readonly #overwrites = new Overwrites<TranscriptEntry>();
-  readonly #overwritten = new WeakSet<TranscriptEntry>();
-
-  readonly #messages = new WeakMap<TranscriptEntry, object>();
+  readonly #overwrites = new Overwrites<() => Line>();
   readonly #probes = new WeakSet<object>();
-  readonly #witnesses = new WeakSet<object>();
+  #witness: object | undefined;
+  #keys: ReadonlySet<ProofLine> = new Set();
 
-  /** Marks a request or a response as a probe, before or after it is added. */
+  /** Marks a request or a response, before it is added, as an attempt to provoke a violation. */
   markProbe(message: Call | RpcResponse): void {
     this.#probes.add(message);
   }
 
-  /** Marks an RPC, its response or a client's outcome as evidence of the violation. */
+  /** Names the RPC, the response or the client's outcome that shows the violation. */
   markWitness(message: object): void {
-    this.#witnesses.add(message);
+    this.#witness = message;
   }
 
-  /**
-   * @param call the RPC, if the entry describes one
-   * @param message the object by which the entry can be marked
-   */
-  add(entry: TranscriptEntry, call?: Call, message: object | undefined = call): void {
-    const old = call?.type === 'AppendEntries' ? this.#overwrites.add(call, entry) : undefined;
+  /** Makes the node's last response to a client or to the operator the witness. */
+  markLastResponse(): void {
+    this.#witness = this.#untilEnd.findLast(({ entry }) => entry.to === 'client')?.outcome;
+  }
+
+  add(entry: TranscriptEntry, content: LineContent = {}): void {
+    const { call, response } = content;
+    const old =
+      call?.type === 'AppendEntries' && response === undefined
+        ? this.#overwrites.add(call, () => line)
+        : undefined;
     const isOverwrite = old !== undefined && entry.to === realNode;
-    const line: TranscriptEntry = isOverwrite
-      ? {
-          ...entry,
-          isOverwrite,
-          says: `${entry.says}; conflicts with entry ${old.index} of term ${old.term}`,
-        }
-      : entry;
-    if (isOverwrite) this.#overwritten.add(old.message);
+    const line: Line = {
+      ...content,
+      entry: isOverwrite
+        ? {
+            ...entry,
+            isOverwrite,
+            says: `${entry.says}; conflicts with entry ${old.index} of term ${old.term}`,
+          }
+        : entry,
+      isRoutine: this.#isRoutine(entry),
+      isProbe: this.#probes.has(messageIn(content) ?? entry),
+      overwrites: isOverwrite ? old.message() : undefined,
+    };
     this.hasOverwrite ||= isOverwrite;
-    if (message !== undefined) this.#messages.set(line, message);
-    const isRoutine = this.#isRoutine(line);
-    if (this.#early.length < earlyLinesMax) this.#early.push([line, isRoutine]);
-    this.#keep(line, isRoutine);
+    this.#lines.push(line);
+    if (this.#lines.length > 3 * recordedAtEachEnd) this.#lines.splice(recordedAtEachEnd, recordedAtEachEnd);
   }
 
   /** Replaces what followed `fromMs` with one line, because the test case only went on waiting for the same thing. */
   omitRepetitions(fromMs: number): void {
-    const last = this.#lines.at(-1);
-    const count = this.#early.findIndex(([{ atMs }]) => atMs > fromMs);
-    if (last === undefined || count < 0) return;
-    const lastMessage = lastMessageIn(this.lines);
-    this.#lines.length = 0;
-    this.#routine.clear();
-    for (const [line, isRoutine] of this.#early.slice(0, count)) this.#keep(line, isRoutine);
+    const last = this.#lines.at(-1)?.entry;
+    if (last === undefined || last.atMs <= fromMs) return;
+    this.#lines = this.#lines.filter(({ entry }) => entry.atMs <= fromMs);
     const { atMs, nodes } = last;
-    this.#keep(
-      {
-        atMs,
-        nodes,
-        from: realNode,
-        to: realNode,
-        kind: 'event',
-        topic: 'entries',
-        says: stillWaiting,
-        lastMessage,
-      },
-      false,
-    );
+    this.add({
+      atMs,
+      nodes,
+      from: realNode,
+      to: realNode,
+      kind: 'event',
+      topic: 'entries',
+      says: stillWaiting,
+    });
   }
 
-  /** Ends the transcript at a violation that is reported only after a long wait. */
-  endAt(ms: number): void {
-    this.omitRepetitions(ms);
-    this.endMs = ms;
-  }
-
-  #keep(line: TranscriptEntry, isRoutine: boolean): void {
-    this.#lines.push(line);
-    if (isRoutine) this.#routine.add(line);
-    if (this.#lines.length <= linesMax) return;
-    const heartbeat = this.#routine
-      .values()
-      .find((other) => other !== line && !this.#isIn(this.#probes, other));
-    const oldest = heartbeat === undefined ? this.#oldestOrdinaryLine() : this.#lines.indexOf(heartbeat);
-    for (const dropped of this.#lines.splice(Math.max(0, oldest), 1)) this.#routine.delete(dropped);
+  /** Marks the lines that prove the failure with which the test case has ended. */
+  markProof(failed: FailedRule): void {
+    this.#keys = proofOf(this.#untilEnd, this.hasExited ? 'exit' : this.#witnessLine, failed);
   }
 
   get lines(): readonly TranscriptEntry[] {
+    const [all, keys, witness] = [this.#untilEnd, this.#keys, this.#witnessLine];
     // Omit pre-votes, because the real election is more informative. Keep only those at the end of the
     // transcript, which are followed by nothing but heartbeats.
-    const last = this.#lines.findLastIndex(
-      (line) => line.topic !== 'heartbeat' && line.isPreVote !== true && line.says !== stillWaiting,
+    const last = all.findLastIndex(
+      ({ entry }) => entry.topic !== 'heartbeat' && entry.isPreVote !== true && entry.says !== stillWaiting,
     );
-    const keys = this.#keys();
-    const lines = this.#lines.filter(
-      (line, index) => index > last || line.isPreVote !== true || keys.has(line),
-    );
+    const lines = all.filter((line, at) => at > last || line.entry.isPreVote !== true || keys.has(line));
     // Of the routine heartbeats, keep the last one in each direction. It shows the final state of the two nodes.
-    const final = new Map(
-      lines.filter(({ topic }) => topic === 'heartbeat').map((line) => [directionOf(line), line]),
-    );
-    const kept = new Set(
-      lines.filter(
-        (line) =>
-          line.atMs <= this.endMs &&
-          (!this.#routine.has(line) || keys.has(line) || final.get(directionOf(line)) === line),
-      ),
-    );
+    const heartbeats = lines.filter(({ entry }) => entry.topic === 'heartbeat');
+    const final = new Set(new Map(heartbeats.map((line) => [directionOf(line.entry), line])).values());
+    const isNews = (line: Line): boolean => !line.isRoutine || keys.has(line) || final.has(line);
     // A response is never shown without its request.
-    const requests = new Map<string, TranscriptEntry>();
-    for (const line of lines.filter(({ topic }) => topic === 'heartbeat')) {
-      if (line.kind === 'call') requests.set(directionOf(line), line);
-      else if (kept.has(line)) kept.add(requests.get(`${line.to} ${line.from}`) ?? line);
-    }
-    return lines
-      .filter((line) => kept.has(line))
+    const requests = new Set(
+      heartbeats.filter((line) => line.response !== undefined && isNews(line)).map(({ call }) => call),
+    );
+    const kept = lines.filter(
+      (line) =>
+        isNews(line) || (line.call !== undefined && line.response === undefined && requests.has(line.call)),
+    );
+    const overwritten = new Set(all.map(({ overwrites }) => overwrites));
+    const ordinary = kept.filter((line) => !isSetup(line.entry) && !overwritten.has(line) && !keys.has(line));
+    const omitted = new Set(ordinary.slice(0, Math.max(0, kept.length - linesMax)));
+    return kept
+      .filter((line) => !omitted.has(line))
       .map((line) => ({
-        ...line,
-        ...(this.#overwritten.has(line) && { isOverwrite: true }),
+        ...line.entry,
+        ...(overwritten.has(line) && { isOverwrite: true }),
         ...(keys.has(line) && { isKey: true }),
+        ...(keys.has(line) && line === witness && { isWitness: true }),
       }));
   }
 
-  #oldestOrdinaryLine(): number {
-    const keys = this.#keys();
-    return this.#lines.findIndex((line) => !isSetup(line) && !this.#overwritten.has(line) && !keys.has(line));
+  get #untilEnd(): Line[] {
+    return this.#lines.filter(({ entry }) => entry.atMs <= this.endMs);
   }
 
-  #isIn(marks: WeakSet<object>, line: TranscriptEntry): boolean {
-    return marks.has(this.#messages.get(line) ?? line);
-  }
-
-  #keys(): ReadonlySet<TranscriptEntry> {
-    const marked = (marks: WeakSet<object>): TranscriptEntry[] =>
-      this.#lines.filter((line) => line.atMs <= this.endMs && this.#isIn(marks, line));
-    const similar = Map.groupBy(marked(this.#probes), ({ kind, topic }) => `${kind} ${topic}`);
-    const probes = [...similar.values()].flatMap((lines) => [
-      ...lines.slice(0, probesAtEachEnd),
-      ...lines.slice(-probesAtEachEnd),
-    ]);
-    const witnesses = marked(this.#witnesses);
-    return new Set([...probes, ...witnesses, ...this.#lastInputs(witnesses, probes.length > 0)]);
-  }
-
-  /** Returns what the node reacted to: the request that the witness responds to, and the input before that. */
-  #lastInputs(witnesses: readonly TranscriptEntry[], hasProbes: boolean): TranscriptEntry[] {
-    const witness = witnesses.findLast(({ from }) => from === realNode);
-    const before = witness === undefined ? this.#lines : this.#lines.slice(0, this.#lines.indexOf(witness));
-    const inputs = before.filter(({ to, isPreVote }) => to === realNode && isPreVote !== true);
-    if (witness === undefined) {
-      const sinceMs = this.hasExited ? (inputs.at(-1)?.atMs ?? 0) - exitLagMs : Infinity;
-      const recent = inputs.filter(({ atMs }) => atMs >= sinceMs);
-      if (recent.some((line) => this.#isIn(this.#probes, line))) return [];
-      return [...new Map(recent.map((line) => [line.says, line])).values()].slice(-probesAtEachEnd - 1);
-    }
-    const request = inputs.findLast(
-      ({ kind, from }) => witness.kind === 'answer' && kind !== 'answer' && from === witness.to,
-    );
-    // After a probe, a client's request only reveals the damage.
-    const others = hasProbes && witness.to === 'client' ? [] : inputs.filter((line) => line !== request);
-    // A leader acts on votes and acknowledgements, even if a rejection has arrived since.
-    const accepted = others.findLast(({ topic }) => topic !== 'refusal');
-    return [accepted, others.at(-1), request].filter((line) => line !== undefined);
+  get #witnessLine(): Line | undefined {
+    return this.#witness && this.#untilEnd.findLast((line) => messageIn(line) === this.#witness);
   }
 
   /**
@@ -240,11 +183,8 @@ export function isSetup({ kind, isOverwrite }: Pick<TranscriptEntry, 'kind' | 'i
   return kind === 'event' || isOverwrite === true;
 }
 
-export function lastMessageIn(lines: readonly TranscriptEntry[]): string | undefined {
-  return lines
-    .map((line) => (line.from === realNode && line.kind !== 'event' ? line.says : line.lastMessage))
-    .findLast((says) => says !== undefined);
-}
+const messageIn = ({ call, response, outcome }: LineContent): object | undefined =>
+  outcome ?? response ?? call;
 
 const directionOf = ({ from, to }: TranscriptEntry): string => `${from} ${to}`;
 

@@ -7,22 +7,22 @@ import { describeLine, type MergedLine } from './transcript-lines.ts';
 
 type NumberedLine = MergedLine & { readonly number: number | undefined };
 
-const slots = 6;
-const earlierKeysMax = 3;
+const slotsMin = 6;
 
-/** Shows the last of the first `count` lines, after the earlier key messages and as many recent lines as fit. */
+/** Shows the last of the first `count` lines, after all earlier key messages and as many recent lines as fit. */
 export function caseDiagram(all: readonly MergedLine[], count = all.length): Markup {
   if (count === 0) return nothing;
   let messages = 0;
   const past = all
     .slice(0, count)
     .map((line) => ({ ...line, number: line.kind === 'event' ? undefined : (messages += 1) }));
-  const keys = past.filter(({ isKey }) => isKey === true).slice(-earlierKeysMax);
+  const keys = past.filter((line) => line.isKey === true || line === past.at(-1));
+  const slots = Math.max(slotsMin, keys.length);
   const kept = new Set([...new Set([...keys, ...past.toReversed()])].slice(0, slots));
   const lines = past.filter((line) => kept.has(line));
   const nodes = [...new Set([realNode, ...all.flatMap(({ from, to }) => [...from, ...to])])].toSorted();
   return labelledMessages({
-    arrows: arrowsOf(lines, nodes),
+    arrows: arrowsOf(lines, nodes, slots),
     labels: lines.map((line, at) => ({
       number: line.number,
       topic: line.topic,
@@ -39,7 +39,7 @@ export function caseDiagram(all: readonly MergedLine[], count = all.length): Mar
  * The harness knows the order of the messages, but not how long each one took. So each line gets a slot of the same
  * width, and its arrows end within that slot.
  */
-function arrowsOf(lines: readonly NumberedLine[], nodes: readonly string[]): TimeWindow {
+function arrowsOf(lines: readonly NumberedLine[], nodes: readonly string[], slots: number): TimeWindow {
   const lane = { state: 'up', role: 'unknown', term: unknownTerm, fromNs: 0, toNs: slots } as const;
   const roleSpans = nodes.map((node) => ({ ...lane, node }));
   const transmissions = lines.flatMap(({ from, to, kind, topic, says, number, isLost }, slot) => {

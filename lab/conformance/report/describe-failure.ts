@@ -74,23 +74,13 @@ export function titleOf({ provenRule, isCrash, isTimeout }: DeviationResult<Chec
     : 'The node did something that no correct Raft does.';
 }
 
-/**
- * Says what the node should have done: the proven rule, and what the test case checks. A test case words its own
- * rule more precisely than the catalogue, so one row is enough then.
- */
+/** Says what the node should have done: the proven rule, and what the test case checks, unless that is the same rule. */
 export function ruleRows(
-  {
-    provenRule,
-    testCase,
-    isRefusedVote,
-  }: Pick<DeviationResult<CheckName>, 'provenRule' | 'testCase' | 'isRefusedVote'>,
+  { provenRule, testCase }: Pick<DeviationResult<CheckName>, 'provenRule' | 'testCase'>,
   isHandwritten = true,
 ): Row[] {
-  const { rule, says, source } = testCase;
-  // Many test cases that end with a request for a vote say only when to deny one.
-  if (isHandwritten && provenRule === rule && isRefusedVote !== true)
-    return [['rule', `${says.replace(/\.$/, '')} (${source}).`]];
-  return [...provenRuleRows(provenRule), ...(isHandwritten ? [['test', says] as const] : [])];
+  const test: Row = provenRule === undefined ? ['test', testCase.says] : ['test', testCase.says, 'detail'];
+  return [...provenRuleRows(provenRule), ...(isHandwritten && provenRule !== testCase.rule ? [test] : [])];
 }
 
 export function provenRuleRows(rule: RaftRuleName | undefined): Row[] {

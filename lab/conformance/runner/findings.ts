@@ -59,13 +59,13 @@ function ruleCosts(failures: readonly Evidence[]): number[] {
   ];
 }
 
-/** The best evidence has a source line, proves and targets its rule, is no variation, and has few conditions and messages. */
+/** The best evidence has a source line, targets and proves its rule, is no variation, and has few conditions and messages. */
 function caseCosts(failure: Evidence): number[] {
   const { location, provenRule, transcript, testCase } = failure.evidence;
   return [
     Number(location === undefined),
-    Number(provenRule === undefined),
     Number(isIncidental(failure)),
+    Number(provenRule === undefined),
     Number(extendedCases.some(({ name }) => name === testCase.name)),
     countConditions(failure),
     transcript.length,

@@ -5,7 +5,7 @@ import { LabError } from '../../support/lab-error.ts';
 import { describeStartCrash } from '../api/describe-crash.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import type { UnmetResult } from './test-result.ts';
-import { provenByWait } from '../harness/proven-rule.ts';
+
 import { Inconclusive } from '../harness/outcome.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 
@@ -52,7 +52,7 @@ export class NodeNotTestable extends Error {
     this.reason = reason;
     const isCrash = cause instanceof ViolationError && cause.violation.rule === 'runs-on';
     this.exit = isCrash ? cause.violation.message : describeStartCrash(cause);
-    this.provenRule = cause instanceof Inconclusive && !wasOverloaded ? provenByWait(cause) : undefined;
+    this.provenRule = cause instanceof Inconclusive && !wasOverloaded ? cause.proves : undefined;
     this.transcript = transcript;
     this.wasOverloaded = wasOverloaded;
     this.features = features;

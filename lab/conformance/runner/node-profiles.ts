@@ -185,6 +185,7 @@ export class NodeProfiles {
       const features = isNoResponse(cause) ? undefined : harness.features;
       const failure = { kind: 'no-progress', load: harness.time.load() } as const;
       harness.judge.showFirstEvent(cause);
+      harness.judge.markProof(cause);
       const result = new NodeNotTestable(
         cause,
         harness.judge.transcript.lines,

@@ -9,7 +9,6 @@ import { Inconclusive, isNoResponse, type CheckName } from '../harness/outcome.t
 import type { TestCase } from '../harness/test-case.ts';
 import { runOnce } from './run-once.ts';
 import { asAdvice, isDeviation, preconditionNotMet, type TestResult } from './test-result.ts';
-import { lastMessageIn } from '../harness/transcript.ts';
 
 export interface RepeatOptions {
   /**
@@ -140,8 +139,6 @@ export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>)
   if (result.outcome !== 'inconclusive' || result.requiredBy === undefined || result.cause === 'overload')
     return result;
   const { name, testCase, ms, transcript, output, crash, precondition, requiredBy } = result;
-  const last = lastMessageIn(transcript);
-  const lastMessage = last === undefined ? 'n1 sent nothing' : `the last message from n1 was "${last}"`;
   return {
     name,
     testCase,
@@ -154,7 +151,7 @@ export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>)
     rule: requiredBy,
     provenRule: result.provenRule,
     expected: precondition,
-    seen: result.exit ?? `n1 got stuck at the step "${precondition}": ${result.seen}; ${lastMessage}`,
+    seen: result.exit ?? `n1 got stuck at the step "${precondition}": ${result.seen}`,
     isTimingIndependent: false,
     isTimeout: true,
     stepsRun: 1,

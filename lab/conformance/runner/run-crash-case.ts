@@ -176,9 +176,10 @@ export class CrashCaseRun<Rule extends CheckName> {
       crash: { point, ...describeCalls(run, crash) },
     };
     if (result.outcome === 'inconclusive') return { ...result, ...shown };
-    const hasLostState = isRaftRule(result.rule) && raftRules[result.rule].needsRestart === true;
-    const rule = hasLostState ? this.#testCase.rule : result.rule;
-    const provenRule = hasLostState && isRaftRule(rule) ? rule : result.provenRule;
+    const isLoss = (rule: string | undefined): boolean =>
+      isRaftRule(rule) && raftRules[rule].needsRestart === true;
+    const rule = isLoss(result.rule) ? this.#testCase.rule : result.rule;
+    const provenRule = isLoss(result.provenRule) && isRaftRule(rule) ? rule : result.provenRule;
     return { ...result, ...shown, rule, provenRule, hasRestarted: true };
   }
 

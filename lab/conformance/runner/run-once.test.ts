@@ -8,13 +8,28 @@ import { suiteToJson } from '../report/render-results.ts';
 
 const witness = { granted: { term: 1, voteGranted: true } } as const;
 const ofMonitor = new ViolationError({ rule: 'steps-down', node: 'n1', message: 'n1 stayed' });
-const exit = violation(witness, 'no exit', 'n1 exited', 'runs-on');
+const exit = violation(witness, 'no exit', 'n1 exited', { filedUnder: 'runs-on' });
 
 test.each<[string, string, Error, Partial<TestCase>]>([
   ['its own expectation', 'advice', violation(witness, 'a wait', 'n1 campaigned'), {}],
-  ['a suspicion without a witness', 'advice', advice('a vote', 'none came', 'votes-answered'), {}],
-  ['another rule', 'failed', violation(witness, 'one vote', 'n1 gave two', 'one-vote-a-term'), {}],
-  ['a wrong response', 'failed', violation(witness, 'the value', 'n1 gave another', 'answers'), {}],
+  [
+    'a suspicion without a witness',
+    'advice',
+    advice('a vote', 'none came', { filedUnder: 'votes-answered' }),
+    {},
+  ],
+  [
+    'another rule',
+    'failed',
+    violation(witness, 'one vote', 'n1 gave two', { filedUnder: 'one-vote-a-term' }),
+    {},
+  ],
+  [
+    'a wrong response',
+    'failed',
+    violation(witness, 'the value', 'n1 gave another', { filedUnder: 'answers' }),
+    {},
+  ],
   ['an invariant, even of its own rule', 'failed', ofMonitor, {}],
   ['a crash', 'failed', exit, {}],
   ['a crash that it allows', 'advice', exit, { excusesExit: true }],

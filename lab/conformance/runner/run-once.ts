@@ -23,7 +23,7 @@ import {
 import { realNode } from '../harness/settings.ts';
 import { explainedBySilence } from '../harness/silent-leader.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { messageOf, type Timeout } from '../harness/witness.ts';
+import type { Timeout } from '../harness/witness.ts';
 import {
   interruptedResult,
   isDeviation,
@@ -125,12 +125,11 @@ async function outcomeOf<Rule extends CheckName>(
     const cause = harness.judge.causeOf(
       explanation ?? (hasFinalChecks ? explainedBySilence(harness, error) : error),
     );
-    const message = cause instanceof CaseViolation ? cause.witness && messageOf(cause.witness) : undefined;
-    if (message !== undefined) harness.judge.transcript.markWitness(message);
     if (hasFinalChecks) harness.judge.showFirstEvent(cause);
+    if (!(cause instanceof Skipped)) harness.judge.markProof(cause, testCase.rule);
     if (cause instanceof ViolationError) return failure(testCase, cause, harness, ownResult);
     if (cause instanceof Inconclusive)
-      return inconclusive(harness, cause, provenRule(testCase, cause, harness.judge));
+      return inconclusive(harness, cause, provenRule(cause.proves, testCase, harness.judge));
     if (cause instanceof Skipped) return outcomeFromEvidence(harness);
     if (hasKnownFormat && cause instanceof Undecodable)
       return inconclusive(harness, new Inconclusive('n1 sends valid messages', cause.message));
@@ -187,7 +186,7 @@ function failure<Rule extends CheckName>(
     // A node that only fails to act violates liveness, whichever rule the test case is about.
     concern: isTimeout || violation.isRefusedVote === true ? 'liveness' : 'safety',
     rule,
-    provenRule: provenRule(testCase, error, judge),
+    provenRule: provenRule(violation.proves, testCase, judge),
     expected: violation.expected ?? 'no violation',
     seen: violation.message,
     // A failure that names no Raft rule, such as a crash, always needs a second run to confirm it. It is

@@ -57,7 +57,7 @@ export function toStoredCaseResult(result: TestResult): StoredCaseResult {
   const common = {
     question: testCase,
     ms,
-    conversation: transcript.map(({ nodes: _, lastMessage: __, ...entry }) => entry),
+    conversation: transcript.map(({ nodes: _, isWitness: __, ...entry }) => entry),
     ...(crash && { crash: { point: crash.point, calls: crash.calls } }),
   };
   switch (result.outcome) {

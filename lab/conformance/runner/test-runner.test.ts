@@ -16,7 +16,7 @@ const witness = { granted: { term: 1, voteGranted: true } } as const;
 const errors = {
   violation: () => violation(witness, 'one vote', seen),
   stalled: () => violation(witness, 'one vote', seen),
-  proven: () => provenViolation(witness, 'one vote', seen, 'log-matching'),
+  proven: () => provenViolation(witness, 'one vote', seen, { filedUnder: 'log-matching' }),
   crash: () => crashViolation('n1 exited', ''),
   unmet: () => new Inconclusive('n1 leads', 'it did not', new Timeout(1), 'voters-campaign'),
 };

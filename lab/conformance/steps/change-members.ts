@@ -90,7 +90,10 @@ export async function changeByNode(
   const { term = 0 } = harness.peers.rpcsSince(0).findLast(isAppend) ?? {};
   await harness.time.wait(leavingMs);
   const why = `because it acknowledged its own removal ${leavingMs} ms ago`;
-  await must.notLead(harness, term, why, 'removed-leader-leaves');
+  await must.notLead(harness, term, why, {
+    filedUnder: 'removed-leader-leaves',
+    proves: 'removed-leader-leaves',
+  });
   return false;
 }
 
@@ -114,7 +117,7 @@ export async function mustUseConfiguration(harness: Harness, configuration: Conf
 export async function mustLeaveJoint(harness: Harness, { voters }: Configuration): Promise<void> {
   const hasLeft = await reportsVoterConfig(harness, { voters, outgoing: [] }, configuredMs);
   const expected = `only the voters ${voters.join(', ')}`;
-  throwIfFound(checkJointConfigurationEnds(realNode, hasLeft), { expected });
+  throwIfFound(checkJointConfigurationEnds(realNode, hasLeft), { expected, proves: 'joint-ends' });
 }
 
 /**

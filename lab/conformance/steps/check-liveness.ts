@@ -6,11 +6,11 @@ import type { Configuration } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { isAppend, isCampaign, isPreVote, logEndIn } from '../harness/calls.ts';
 import { unsupported } from '../harness/members.ts';
-import { Inconclusive, provenViolation, violation } from '../harness/outcome.ts';
+import { Inconclusive, provenViolation, violation, type Claim } from '../harness/outcome.ts';
 import { heartbeatMs, realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';
 import { membershipIn } from '../../run/client/contract-client.ts';
-import type { RaftRuleName } from '../../check/rules/rules.ts';
+
 import { isUpToDate } from '../../check/invariants/term-log.ts';
 import { changeByPeer, mustUseConfiguration, mustLeaveJoint } from './change-members.ts';
 import type { StepExecutor } from './step-executor.ts';
@@ -60,13 +60,18 @@ async function checkWithoutFakeLeader(executor: StepExecutor): Promise<void> {
   await checkReplication(harness);
   if (!executor.hasChangedMembers) return;
   // Poll the configuration, because a membership change from an earlier step may still be in progress.
-  await mustSucceed(harness, 'latest-configuration', 'the latest configuration in its log', async () => {
-    const { index } = harness.peers.latestLog.last;
-    const { voters } = peers.configurationOf(
-      peers.others.find((peer) => harness.peers.has(peer, index)) ?? '',
-    );
-    return String(voters.toSorted()) === String((await votersOf(harness)).toSorted());
-  });
+  await mustSucceed(
+    harness,
+    { filedUnder: 'latest-configuration' },
+    'the latest configuration in its log',
+    async () => {
+      const { index } = harness.peers.latestLog.last;
+      const { voters } = peers.configurationOf(
+        peers.others.find((peer) => harness.peers.has(peer, index)) ?? '',
+      );
+      return String(voters.toSorted()) === String((await votersOf(harness)).toSorted());
+    },
+  );
 }
 
 /** Returns whether a peer has a newer log than the node's last vote request among the RPCs after `since`. */
@@ -99,7 +104,7 @@ async function checkServing(
     );
   const duty: { isExcused: boolean } = { isExcused: false };
   for (const [expected, attempt] of duties) {
-    await mustSucceed(harness, 'leader-serves', expected, async () => {
+    await mustSucceed(harness, { filedUnder: 'leader-serves' }, expected, async () => {
       if (await attempt()) return true;
       duty.isExcused = await isExcused();
       return duty.isExcused;
@@ -128,7 +133,13 @@ async function checkAsFollower({ harness, peers, clients }: StepExecutor): Promi
     return peers.replicator?.leader.isReplicated === true;
   };
   const isRejecting = (): boolean => peers.rejectedCatchUps - rejectedCatchUps >= rejectingTerms;
-  await mustSucceed(harness, 'takes-entries', `an acknowledgement of ${entry}`, isReplicated, isRejecting);
+  await mustSucceed(
+    harness,
+    { filedUnder: 'takes-entries', proves: 'takes-entries' },
+    `an acknowledgement of ${entry}`,
+    isReplicated,
+    isRejecting,
+  );
   // Read while the node is a follower, because it may serve reads itself, with a read index from its leader.
   for (const key of keys) await clients.read({ key });
 }
@@ -140,7 +151,7 @@ async function checkAsLeader(executor: StepExecutor): Promise<void> {
   if (await isLeaving(harness)) return;
   const wasLed = peers.leader !== undefined;
   const since = harness.peers.received.length;
-  await mustSucceed(harness, 'voters-campaign', 'an election win', async () => {
+  await mustSucceed(harness, { filedUnder: 'voters-campaign' }, 'an election win', async () => {
     // The node may still be leader, if it ignored the most recent vote request from a peer.
     if (peers.leader === undefined && (await sendsHeartbeats(harness))) return true;
     await elections.runElection({ by: [...peers.others] });
@@ -163,20 +174,20 @@ async function checkAsLeader(executor: StepExecutor): Promise<void> {
   };
   await mustSucceed(
     harness,
-    'leader-serves',
+    { filedUnder: 'leader-serves' },
     `a successful change to the voters ${next.join(', ')}`,
     changes,
   );
 }
 
 /**
- * Repeats `attempt` until it succeeds. If the liveness timeout expires first, the node has violated `rule`.
+ * Repeats `attempt` until it succeeds. If the liveness timeout expires first, the node has failed.
  * On an overloaded machine, the timeout makes the result inconclusive instead.
  * @param isUnrelatedToLoad returns whether the node's responses rule out overload as the cause
  */
 async function mustSucceed(
   { time }: Harness,
-  rule: RaftRuleName,
+  claim: Claim,
   expected: string,
   attempt: () => Promise<boolean>,
   isUnrelatedToLoad = (): boolean => false,
@@ -185,18 +196,21 @@ async function mustSucceed(
   if (timeout === undefined) return;
   const seen = `did not happen within ${time.livenessTimeoutMs} ms, although all nodes were connected`;
   const message = `n1 was required to produce ${expected}, but that ${seen}`;
-  if (isUnrelatedToLoad()) throw provenViolation({ timedOut: timeout }, expected, message, rule);
+  if (isUnrelatedToLoad()) throw provenViolation({ timedOut: timeout }, expected, message, claim);
   throw time.wasOverloaded
     ? new Inconclusive(expected, `it ${seen}`)
-    : violation({ timedOut: timeout }, expected, message, rule);
+    : violation({ timedOut: timeout }, expected, message, claim);
 }
 
 /** Asserts that the node, as leader, replicates its log to all voters. */
 async function checkReplication(harness: Harness): Promise<void> {
   const { index } = harness.peers.latestLog.last;
   const voters = await votersOf(harness);
-  await mustSucceed(harness, 'goes-back-to-agreement', 'replication of the whole log to all voters', () =>
-    Promise.resolve(voters.every((voter) => voter === realNode || harness.peers.has(voter, index))),
+  await mustSucceed(
+    harness,
+    { filedUnder: 'goes-back-to-agreement', proves: 'followers-catch-up' },
+    'replication of the whole log to all voters',
+    () => Promise.resolve(voters.every((voter) => voter === realNode || harness.peers.has(voter, index))),
   );
 }
 

@@ -311,7 +311,7 @@ export class CorrectPeers {
     }
     for (const voter of needed) this.#fakes.follower(voter).enter(term, peer);
     this.#ledTerm = term;
-    this.harness.judge.event(`${peer} becomes leader of term ${term}`);
+    this.harness.judge.peerLeads(peer, term);
     this.replicator = new Replicator(this, peer, term);
     return true;
   }

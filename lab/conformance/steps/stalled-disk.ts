@@ -54,6 +54,10 @@ export class StalledDisk {
     if (this.#since === undefined || this.#harness.time.nowMs - this.#since.atMs > stallMsMax) return;
     const found = checkPersistedBeforeSent(realNode, { kind: 'stalled-disk', action });
     const expected = 'no response before the state is on disk';
-    this.#harness.judge.violation ??= errorFor(found, { expected, isTimingIndependent: true });
+    this.#harness.judge.violation ??= errorFor(found, {
+      expected,
+      proves: found?.rule,
+      isTimingIndependent: true,
+    });
   }
 }

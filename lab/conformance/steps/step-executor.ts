@@ -55,11 +55,12 @@ export class StepExecutor {
     const anomaly = this.peers.history.findAnomaly();
     if (anomaly === undefined) return;
     judge.transcript.endMs = anomaly.atMs;
+    judge.transcript.markLastResponse();
     throw provenViolation(
       { clientHistory: anomaly.description },
       'linearizable responses',
       anomaly.description,
-      'answers',
+      { filedUnder: 'answers' },
     );
   }
 

@@ -46,15 +46,15 @@ const summarize = (result: TestResult): unknown => [
   result.outcome === 'failed' ? result.rule : result.outcome,
 ];
 
-test('a follower that ignores large entries fails, and the report quotes its last message', async () => {
+test('a follower that ignores large entries fails, and the ignored request is a key message', async () => {
   const [result] = await run(ignoresLargeEntries, ['long-log-survives-restart']);
-  const last = result?.transcript.at(-1)?.lastMessage;
-  expect(last).toContain('refused');
+  expect(result?.transcript).toContainEqual(
+    expect.objectContaining({ from: 'n2', topic: 'entries', isKey: true }),
+  );
   expect(result).toMatchObject({
     outcome: 'failed',
     rule: 'takes-entries',
     expected: expect.stringContaining('n2'),
-    seen: expect.stringContaining(`"${last}"`),
   });
 });
 

@@ -11,7 +11,12 @@ import { edited, writeSolution } from './testing/solution.ts';
 
 const steps = await readSteps();
 
-async function screenOf(id: string, check: string, [from, to]: readonly [string, string]) {
+async function screenOf(
+  id: string,
+  check: string,
+  [from, to]: readonly [string, string],
+  findsLines = false,
+) {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-proven-'));
   const { source } = await writeSolution('typescript', folder.path, id);
   const only = stepsNamed(id, steps).map((step) => ({
@@ -19,10 +24,14 @@ async function screenOf(id: string, check: string, [from, to]: readonly [string,
     api: step.api.filter(({ name }) => name === check),
     cases: step.cases.filter(({ name }) => name === check),
   }));
-  const unmet = await firstUnmet(threadGuest(edited(source, from, to)), only);
+  const unmet = await firstUnmet(threadGuest(edited(source, from, to)), only, undefined, { findsLines });
   expect(unmet).toMatchObject({ check });
   const { facts = [], links = [], steps: events = [] } = unmet?.screen ?? {};
-  return { events, rows: new Map([...facts, ...links].map(([label, text]) => [label, text])) };
+  return {
+    events,
+    method: unmet?.method,
+    rows: new Map([...facts, ...links].map(([label, text]) => [label, text])),
+  };
 }
 
 const truncation = 'this.position(index), Infinity';
@@ -35,6 +44,11 @@ const slips = {
   neverCampaigns: ['this.startElection();', ''],
   neverLeads: ['this.becomeLeader();', '{}'],
   neverCommits: ['this.matchIndex.set(peer, index);', ''],
+  skipsLastEntry: ['let index = this.lastIndex(); index >', 'let index = this.lastIndex() - 1; index >'],
+  keepsConflicts: [
+    'offset, entry.term))',
+    'offset, entry.term) && (offset > 0 || previous === this.lastIndex()))',
+  ],
   neverResponds: ['client?.respond(result);', ''],
   forgetsLog: ['this.log.push(...record.entries);', ''],
   ignoresHigherTerm: ['this.observeTerm(response.term);', ''],
@@ -46,6 +60,8 @@ test.each([
   ['neverCampaigns', '1.1', 'one-leader', 'voters-campaign'],
   ['neverLeads', '1.1', 'one-leader', 'leader-serves'],
   ['neverCommits', '2.1', 'reads-what-was-written', 'commits-what-quorum-holds'],
+  ['skipsLastEntry', '2.1', 'reads-what-was-written', 'commits-what-quorum-holds'],
+  ['skipsLastEntry', '2.1', 'minority-does-not-matter', 'commits-what-quorum-holds'],
   ['forgetsLog', '3.1', 'restart-keeps-data', 'log-remembered'],
   ['neverResponds', '2.1', 'minority-does-not-matter', 'clients-answered'],
 ] as const)('%s at step %s: %s proves the rule %s', async (slip, step, check, rule) => {
@@ -55,6 +71,7 @@ test.each([
 test.each([
   ['keepsVote', '1.2', 'one-vote'],
   ['misreportsLog', '2.2', 'late-append-deletes-nothing'],
+  ['keepsConflicts', '2.2', 'commits-known-entries-only'],
   ['truncatesTooFew', '2.2', 'commits-known-entries-only'],
   ['truncatesTooFew', '2.2', 'late-acknowledgement-commits-nothing'],
   ['truncatesTooFew', '2.4', 'candidate-tells-its-log'],
@@ -76,4 +93,16 @@ test.each([
       .join(),
   ).toContain(last);
   expect(parseFloat(events.at(-2)?.label ?? '')).toBeLessThan(3);
+});
+
+test('a follower that keeps conflicting entries is marked where it accepted them', async () => {
+  const { method } = await screenOf('2.2', 'commits-known-entries-only', slips.keepsConflicts, true);
+  expect(method).toMatch(/^(onAppendEntries|store)$/);
+});
+
+test('the conflicting append is a key event, and no heartbeat of the node is', async () => {
+  const { events } = await screenOf('2.2', 'commits-known-entries-only', slips.truncatesTooFew);
+  const keys = events.filter(({ isKey }) => isKey === true).map(({ text }) => text);
+  expect(keys).toContainEqual(expect.stringMatching(/^n3 → n1 .* conflicts with entry 1/));
+  expect(keys).not.toContainEqual(expect.stringMatching(/^n1 → .* no entries/));
 });

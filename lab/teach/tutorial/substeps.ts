@@ -23,7 +23,6 @@ export function substepsOf(step: TutorialStep): Substep[] {
     const testCase: TestCase = {
       ...about,
       source: `substep ${id}`,
-      proves: null,
       withoutWrites: true,
       // Half a Raft violates invariants, so those are left to the step's checkpoint.
       hasOwnFinalChecks: true,

@@ -15,11 +15,11 @@ const construction = new RegExp(
 /**
  * The folders whose code may name a Raft rule in a violation:
  * - this folder;
- * - the handwritten test cases, which name the rule that they test;
+ * - the handwritten test cases and their shared assertions, which state the rule that they prove;
  * - the properties, which name a rule only as a hint for the diagnosis.
  */
 const allowed =
-  /^(check\/invariants\/rules|conformance\/(cases|crash)|check\/(properties|progress)|legacy\/time-limits)\//;
+  /^(check\/invariants\/rules|conformance\/(cases|crash|harness\/must)|check\/(properties|progress)|legacy\/time-limits)\//;
 
 const rulesConstructedIn = (text: string): readonly (string | undefined)[] =>
   [...text.matchAll(construction)].map(([, rule]) => rule);

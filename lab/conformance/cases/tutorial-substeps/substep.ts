@@ -29,7 +29,10 @@ export async function expectStatus(
   const { time, settings } = harness;
   const endMs = time.nowMs + 2 * settings.electionMs[1];
   for (let status = await statusOf(harness); !isMet(status); status = await statusOf(harness)) {
-    if (time.nowMs >= endMs) throw advice(expected, seen(status));
+    if (time.nowMs >= endMs) {
+      harness.judge.transcript.markLastResponse();
+      throw advice(expected, seen(status));
+    }
     await time.wait(settings.electionMs[0]);
   }
 }

@@ -11,15 +11,18 @@ import { advice, CaseViolation, violation, notApplicable, noEvidence, Inconclusi
 import { describeOutcome, isServed, valueIn } from '../client.ts';
 import type { Harness } from '../harness.ts';
 import { isDefinite } from '../witness.ts';
-import { proving } from '../proven-rule.ts';
 
 /** Asserts that a client write was not acknowledged. The response does not show whether the node committed it. */
-export function notAcknowledge(outcome: ClientOutcome | undefined, why: string, rule?: RaftRuleName): void {
+export function notAcknowledge(
+  outcome: ClientOutcome | undefined,
+  why: string,
+  filedUnder?: RaftRuleName,
+): void {
   if (outcome?.type === 'ok')
-    throw proving(
-      'answered-when-committed',
-      violation({ outcome }, 'no acknowledgement yet', `the write was acknowledged ${why}`, rule),
-    );
+    throw violation({ outcome }, 'no acknowledgement yet', `the write was acknowledged ${why}`, {
+      proves: 'answered-when-committed',
+      filedUnder,
+    });
 }
 
 /**
@@ -127,12 +130,14 @@ export async function acknowledgeWrite(harness: Harness, why: string, request?: 
 /**
  * Asserts that a read of `key` returns `value`.
  * @param why for example "because entry 3 was replaced"
+ * @param retried the value of a write that the client has retried, and that `value` had replaced by then
  */
 export async function readValue(
   harness: Harness,
   key: string,
   value: string | null,
   why: string,
+  { retried }: { readonly retried?: string } = {},
 ): Promise<void> {
   harness.peers.deliveryFilter = allDelivered;
   // A local read may be behind for a while.
@@ -148,5 +153,7 @@ export async function readValue(
   if (harness.replayed.mayBeDropped(key))
     throw notApplicable(`n1 may have dropped a replayed write to ${key} as a duplicate`);
   const show = (text: string | null): string => JSON.stringify(text?.slice(0, valueShown) ?? null);
-  throw violation({ outcome: result }, `${key} = ${show(value)}, ${why}`, `n1 returned ${show(valueRead)}`);
+  throw violation({ outcome: result }, `${key} = ${show(value)}, ${why}`, `n1 returned ${show(valueRead)}`, {
+    proves: valueRead === retried ? 'retries-once' : undefined,
+  });
 }

@@ -1,8 +1,8 @@
 /** Assertions about when the node votes, campaigns and steps down. */
 import type { RpcResponse } from '../../../formats/history/rpc.ts';
-import type { RaftRuleName } from '../../../check/rules/rules.ts';
+
 import { isAppend, isCampaign } from '../calls.ts';
-import { violation } from '../outcome.ts';
+import { violation, type Claim } from '../outcome.ts';
 import { heartbeatMs } from '../settings.ts';
 import type { Harness } from '../harness.ts';
 import { isGrant } from '../witness.ts';
@@ -15,8 +15,9 @@ const missedHeartbeats = 4;
 const lateDeliveryMs = 2_000;
 
 /** Asserts that the vote was not granted. */
-export function notVote(response: RpcResponse | undefined, why: string): void {
-  if (isGrant(response)) throw violation({ granted: response }, 'no vote', `n1 voted for a candidate ${why}`);
+export function notVote(response: RpcResponse | undefined, why: string, claim: Claim): void {
+  if (isGrant(response))
+    throw violation({ granted: response }, 'no vote', `n1 voted for a candidate ${why}`, claim);
 }
 
 /**
@@ -28,6 +29,7 @@ export async function campaignDespite(
   expected: string,
   seen: string,
   interfere: () => unknown,
+  claim?: Claim,
 ): Promise<void> {
   harness.stopLeader();
   const since = harness.peers.received.length;
@@ -35,16 +37,11 @@ export async function campaignDespite(
     await interfere();
     return harness.peers.rpcsSince(since).some(isCampaign);
   };
-  await succeed(harness, hasCampaigned, expected, seen);
+  await succeed(harness, hasCampaigned, expected, seen, claim);
 }
 
 /** Asserts that the node stops sending heartbeats in `term`. */
-export async function notLead(
-  harness: Harness,
-  term: number,
-  why: string,
-  rule?: RaftRuleName,
-): Promise<void> {
+export async function notLead(harness: Harness, term: number, why: string, claim: Claim): Promise<void> {
   const endMs = harness.time.nowMs + lateDeliveryMs;
   for (;;) {
     const since = harness.peers.received.length;
@@ -52,6 +49,6 @@ export async function notLead(
     const sent = harness.peers.rpcsSince(since).find((call) => isAppend(call) && call.term === term);
     if (sent === undefined) return;
     if (harness.time.nowMs >= endMs)
-      throw violation({ sent }, `no heartbeat of term ${term}, ${why}`, 'n1 kept sending them', rule);
+      throw violation({ sent }, `no heartbeat of term ${term}, ${why}`, 'n1 kept sending them', claim);
   }
 }

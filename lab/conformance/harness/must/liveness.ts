@@ -1,5 +1,5 @@
 /** Assertions that something happens within the liveness timeout. */
-import { violation, Inconclusive } from '../outcome.ts';
+import { violation, Inconclusive, type Claim } from '../outcome.ts';
 import type { CallPredicate } from '../peers.ts';
 import type { Harness } from '../harness.ts';
 
@@ -7,12 +7,17 @@ import type { Harness } from '../harness.ts';
  * Asserts that the promise `wait` does not run into the liveness timeout. Use this only for liveness rules,
  * because a node that does nothing violates no safety rule.
  */
-export async function eventually(wait: Promise<unknown>, expected: string, seen: string): Promise<void> {
+export async function eventually(
+  wait: Promise<unknown>,
+  expected: string,
+  seen: string,
+  claim?: Claim,
+): Promise<void> {
   try {
     await wait;
   } catch (error) {
     if (!(error instanceof Inconclusive) || error.timeout === undefined) throw error;
-    throw violation({ timedOut: error.timeout }, expected, seen);
+    throw violation({ timedOut: error.timeout }, expected, seen, claim);
   }
 }
 
@@ -22,9 +27,10 @@ export async function succeed(
   attempt: () => Promise<boolean>,
   expected: string,
   seen: string,
+  claim?: Claim,
 ): Promise<void> {
   const { timeout } = await harness.time.retry(attempt, (isDone) => isDone);
-  if (timeout !== undefined) throw violation({ timedOut: timeout }, expected, seen);
+  if (timeout !== undefined) throw violation({ timedOut: timeout }, expected, seen, claim);
 }
 
 /**
@@ -35,8 +41,8 @@ export function sendRpc(
   harness: Harness,
   expected: string,
   matches: CallPredicate,
-  since = harness.peers.received.length,
+  { since = harness.peers.received.length, ...claim }: Claim & { readonly since?: number } = {},
 ): Promise<void> {
   const seen = `n1 sent none for ${harness.time.livenessTimeoutMs} ms`;
-  return eventually(harness.peers.waitForRpc(expected, matches, { since }), expected, seen);
+  return eventually(harness.peers.waitForRpc(expected, matches, { since }), expected, seen, claim);
 }

@@ -2,7 +2,7 @@
 import type { Call } from '../../../formats/history/rpc.ts';
 import { isUpToDate, type Position } from '../../../check/invariants/term-log.ts';
 import { FakeLog } from '../fake-log.ts';
-import { probeLogEnd, probeLogEndBriefly, requireEntry } from '../log-end.ts';
+import { probeLogEnd, probeLogEndBriefly, requireEntry, type LossClaim } from '../log-end.ts';
 import { urgentVoteRequest } from '../actions.ts';
 import { violation } from '../outcome.ts';
 import type { FakeLeader } from '../fake-leader.ts';
@@ -32,11 +32,16 @@ export async function reportLogOf(harness: Harness, leader: FakeLeader, why: str
  * that has lost its configuration along with its log starts no election. It is caught when it votes for a
  * candidate that does not have the entry.
  */
-export async function retainEntry(harness: Harness, entry: Position, when: string): Promise<void> {
+export async function retainEntry(
+  harness: Harness,
+  entry: Position,
+  when: string,
+  claim?: LossClaim,
+): Promise<void> {
   harness.stopLeader();
   const request = await probeLogEndBriefly(harness);
   if (request === undefined) await notVoteWithout(harness, entry, when);
-  requireEntry(request ?? (await probeLogEnd(harness)), entry, when);
+  requireEntry(request ?? (await probeLogEnd(harness)), entry, when, claim);
 }
 
 async function notVoteWithout(harness: Harness, entry: Position, when: string): Promise<void> {

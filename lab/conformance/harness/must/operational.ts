@@ -2,9 +2,8 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import { allDelivered } from '../delivery.ts';
 import { retryChangeMembers } from '../members.ts';
 import { getVote, tryTransfer } from '../actions.ts';
-import { CaseViolation, violation } from '../outcome.ts';
+import { violation } from '../outcome.ts';
 import type { Harness } from '../harness.ts';
-import { proving } from '../proven-rule.ts';
 import { acknowledgeWrite } from './clients.ts';
 import { eventually, succeed } from './liveness.ts';
 
@@ -31,28 +30,16 @@ export async function remainOperational(harness: Harness, after: string): Promis
   // A node may reject a transfer while another operation is in progress, so the request is repeated.
   const hasTransferred = async (): Promise<boolean> =>
     (await tryTransfer(harness, 'n3', 'n3', since)) !== undefined;
-  try {
-    await succeed(
-      harness,
-      hasTransferred,
-      `a TimeoutNow to the transfer target n3, ${after}`,
-      'n1 sent none',
-    );
-    await eventually(getVote(harness, 'n3'), 'a vote for the transfer target n3', 'n1 granted none');
-  } catch (error) {
-    throw error instanceof CaseViolation ? proving(null, error) : error;
-  }
+  await succeed(harness, hasTransferred, `a TimeoutNow to the transfer target n3, ${after}`, 'n1 sent none');
+  await eventually(getVote(harness, 'n3'), 'a vote for the transfer target n3', 'n1 granted none');
 }
 
 async function change(harness: Harness, voters: readonly NodeId[], after: string): Promise<void> {
   const { result: status, timeout } = await retryChangeMembers(harness, voters);
   if (timeout !== undefined)
-    throw proving(
-      null,
-      violation(
-        { timedOut: timeout },
-        `a successful change to the voters ${voters.join(', ')}, ${after}`,
-        status === undefined ? 'n1 did not respond' : `n1 responded with status ${status}`,
-      ),
+    throw violation(
+      { timedOut: timeout },
+      `a successful change to the voters ${voters.join(', ')}, ${after}`,
+      status === undefined ? 'n1 did not respond' : `n1 responded with status ${status}`,
     );
 }

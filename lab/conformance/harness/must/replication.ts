@@ -2,19 +2,23 @@
 import type { RpcResponse } from '../../../formats/history/rpc.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import { lateRepair } from '../../../check/rules/impacts.ts';
-import { completes, ignoreTestEnd, advice, violation, violationWith } from '../outcome.ts';
+import { completes, ignoreTestEnd, advice, violation, type Claim } from '../outcome.ts';
 import type { FakeLeader } from '../fake-leader.ts';
 import type { Harness } from '../harness.ts';
 import { isGrant } from '../witness.ts';
-import { proving } from '../proven-rule.ts';
 
 /**
  * Asserts that a response to AppendEntries does not acknowledge the entry at `index`. A node may also report
  * success with a lower `matchIndex`.
  */
-export function notAccept(response: RpcResponse | undefined, index: number, why: string): void {
+export function notAccept(
+  response: RpcResponse | undefined,
+  index: number,
+  why: string,
+  claim?: Claim,
+): void {
   if (isGrant(response) && (response.matchIndex ?? index) >= index)
-    throw violation({ granted: response }, 'a rejection', `n1 accepted ${why}`);
+    throw violation({ granted: response }, 'a rejection', `n1 accepted ${why}`, claim);
 }
 
 /** Asserts that the node accepts the whole log of its leader, in one of the ways that Raft allows. */
@@ -23,12 +27,13 @@ export async function acceptEntries(leader: FakeLeader, when: string): Promise<v
   const timedOut = await leader.tryToReplicate();
   const expected = `n1 to accept the entries of ${leader.name} up to index ${lastIndex}`;
   if (timedOut !== undefined)
-    throw proving(
-      'takes-entries',
-      violation({ timedOut }, expected, `n1 did not accept them in any form for ${timedOut.ms} ms ${when}`),
+    throw violation(
+      { timedOut },
+      expected,
+      `n1 did not accept them in any form for ${timedOut.ms} ms ${when}`,
+      { proves: 'takes-entries' },
     );
-  if (leader.term !== term)
-    throw proving(null, advice(expected, `n1 accepted them only in a new term ${when}`));
+  if (leader.term !== term) throw advice(expected, `n1 accepted them only in a new term ${when}`);
 }
 
 /** How long a leader gets to repair a log after a write. */
@@ -54,8 +59,8 @@ export async function bringUpToDate(
   const repair = harness.time.until(`${peer} catches up`, () => log.last.index >= index, {
     withinMs: repairMs,
   });
-  if (!(await completes(repair)))
-    throw proving('followers-catch-up', violation({ timedOut: timeout }, expected, seen));
+  const proves = 'followers-catch-up';
+  if (!(await completes(repair))) throw violation({ timedOut: timeout }, expected, seen, { proves });
   const message = `${seen}, and caught up only after the next write`;
-  throw proving('followers-catch-up', violationWith(lateRepair, { timedOut: timeout }, expected, message));
+  throw violation({ timedOut: timeout }, expected, message, { proves }, lateRepair);
 }

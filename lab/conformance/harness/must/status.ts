@@ -2,17 +2,16 @@
 import type { NodeId, Status } from '../../../formats/history/history.ts';
 import { hasSameVoters, type VoterConfig } from '../../../check/invariants/quorums.ts';
 import { pollConfiguration } from '../members.ts';
-import { advice, violation, isNoResponse, notApplicable, Inconclusive } from '../outcome.ts';
+import { advice, violation, isNoResponse, notApplicable, Inconclusive, type Claim } from '../outcome.ts';
 import { heartbeatMs } from '../settings.ts';
 import type { Harness } from '../harness.ts';
-import { proving } from '../proven-rule.ts';
 
 /**
  * Polls GET /status, and gives advice unless it comes to have the fields that `expectedFor` returns. Fields that the
  * node omits are not compared.
  */
 export async function reportStatus(
-  { client, time }: Harness,
+  { client, time, judge }: Harness,
   why: string,
   expectedFor: (status: Status) => Partial<Status>,
   withinMs = 1_000,
@@ -29,12 +28,11 @@ export async function reportStatus(
     const wrong = reported.find((field) => status[field] !== expected[field]);
     if (wrong === undefined) return;
     if (time.nowMs >= endMs) {
-      const unmet = advice(
+      judge.transcript.markLastResponse();
+      throw advice(
         `the status ${wrong} ${JSON.stringify(expected[wrong])} ${why}`,
         `n1 reported ${JSON.stringify(status[wrong])}`,
       );
-      // No rule is about the other fields.
-      throw ['role', 'term', 'commitIndex'].includes(wrong) ? unmet : proving(null, unmet);
     }
     await time.wait(2 * heartbeatMs);
   }
@@ -45,7 +43,7 @@ export async function reportVoters(
   harness: Harness,
   voters: readonly NodeId[],
   why: string,
-  outgoing: readonly NodeId[] = [],
+  { outgoing = [], ...claim }: Claim & { readonly outgoing?: readonly NodeId[] } = {},
 ): Promise<void> {
   const expected = { voters, outgoing };
   const reported = await pollConfiguration(harness, expected).catch((error: unknown) => {
@@ -58,9 +56,11 @@ export async function reportVoters(
     [config.voters, ...(config.outgoing.length > 0 ? [config.outgoing] : [])]
       .map((names) => names.toSorted().join(', '))
       .join(', jointly with the old voters ');
+  harness.judge.transcript.markLastResponse();
   throw violation(
     { reported },
     `the voters ${describe(expected)}, ${why}`,
     `n1 reported the voters ${describe(reported)}`,
+    claim,
   );
 }

@@ -1,4 +1,5 @@
 /** Repeats a failed test case or probe with stacks, for its recording and its source line. */
+import type { RaftRuleName } from '../../../check/rules/rules.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { realNode } from '../../../conformance/harness/settings.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
@@ -59,15 +60,26 @@ export function locateCase(
   trace: SourceTrace,
   byNames: Locate,
 ): Located {
-  const rule = isDeviation(failure) ? failure.rule : failure.requiredBy;
-  const witness = failure.transcript.findLast(({ isKey, from }) => isKey === true && from === realNode);
-  const atNs = witness === undefined || failure.isTimeout === true ? undefined : witness.atMs * nsPerMs;
+  const witness = failure.transcript.find(({ isWitness }) => isWitness === true);
+  const atNs = witness === undefined ? undefined : witness.atMs * nsPerMs;
+  const rule = suspectedRule(failure);
   return locate(
     program,
     trace,
     { rule, atNs, node: realNode },
     () => byNames(program, failure, trace) ?? failure.location,
   );
+}
+
+/** Chooses where the marks look. Without a proven rule, a conflicting append is likelier than the test case's subject. */
+function suspectedRule(failure: UnmetResult): RaftRuleName | undefined {
+  if (!isDeviation(failure)) return failure.requiredBy;
+  const followsConflict = failure.transcript.some(
+    ({ isKey, isOverwrite }) => isKey === true && isOverwrite === true,
+  );
+  return failure.provenRule === undefined && failure.isTimeout !== true && followsConflict
+    ? 'log-matching'
+    : failure.rule;
 }
 
 /** Runs a test case with stacks, and returns what the node did in the attempt that was reported. */

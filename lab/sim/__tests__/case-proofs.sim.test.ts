@@ -1,0 +1,42 @@
+/** What the screen of a failed test case claims, and how it proves that. */
+import { expect, test } from '@jest/globals';
+import { describeRule } from '../../check/rules/rules.ts';
+import { casesWithoutCrashPoints, selectCases } from '../../conformance/cases/all-cases.ts';
+import { suiteFailure } from '../../conformance/report/suite-failure.ts';
+import { isDeviation } from '../../conformance/runner/test-result.ts';
+import { mutantNamed } from '../../support/mutants.ts';
+import { runCasesInVirtualTime } from '../conformance.ts';
+import { flawsOfProof } from '../testdata/proof-flaws.ts';
+
+async function screenOf(mutant: string, name: string) {
+  const results = await runCasesInVirtualTime({
+    seed: 1,
+    mutant: mutantNamed(mutant),
+    cases: selectCases(name),
+  });
+  return suiteFailure({ results, command: '' });
+}
+
+test('a node without a lease is told the rule that it violated, and nothing about a lease', async () => {
+  const screen = await screenOf('stale-reads', 'sleeper-reads-nothing-old');
+  expect(screen?.facts).toContainEqual(['rule', describeRule('reads-need-round')]);
+  expect(JSON.stringify(screen)).not.toContain('lease');
+});
+
+// Each of these fails many test cases, of which most are about something else.
+test.each([
+  'always-truncates',
+  'early-ack',
+  'never-rejects',
+  'forgets-term',
+  'stale-reads',
+  'elected-by-half',
+])('every failure of %s has a proof', async (name) => {
+  const results = await runCasesInVirtualTime({
+    seed: 1,
+    mutant: mutantNamed(name),
+    cases: casesWithoutCrashPoints,
+  });
+  expect(results.filter(isDeviation)).not.toEqual([]);
+  expect(results.flatMap(flawsOfProof)).toEqual([]);
+});
