@@ -1,6 +1,6 @@
 /** Reads from a failure's screen what it tells the user. Only the text counts, and not the fields of a result. */
 import { describeRule, raftRuleNames, raftRules, type RaftRuleName } from '../../lab/check/rules/rules.ts';
-import { knownCases } from '../../lab/conformance/cases/all-cases.ts';
+
 import type { FailureScreen } from '../../lab/results/report/failure-screen.ts';
 import { renderFailure } from '../../lab/results/report/render-failure.ts';
 import { rowsOf } from '../../lab/results/report/wrapped.ts';
@@ -11,6 +11,8 @@ export interface Explanation {
   readonly rule: RaftRuleName | undefined;
   /** The rows of the terminal. */
   readonly screen: readonly string[];
+  /** The events that prove the failure. */
+  readonly keySteps: number;
   /** The CPU time of the step or stage that failed. */
   readonly seconds: number;
   /** Only a student's node has these. */
@@ -22,17 +24,15 @@ export interface Explanation {
 
 const columns = 100;
 
-const wordings: readonly (readonly [string, RaftRuleName])[] = [
-  ...raftRuleNames.flatMap((rule) =>
-    [describeRule(rule), raftRules[rule].correct.en].map((text) => [text, rule] as const),
-  ),
-  ...knownCases.map(({ says, rule }) => [says, rule] as const),
-];
+const wordings = raftRuleNames.flatMap((rule) =>
+  [describeRule(rule), raftRules[rule].correct.en].map((text) => [text, rule] as const),
+);
 
-export function readScreen(screen: FailureScreen): Pick<Explanation, 'rule' | 'screen'> {
+export function readScreen(screen: FailureScreen): Pick<Explanation, 'rule' | 'screen' | 'keySteps'> {
   const [, stated = ''] = screen.facts?.find(([label]) => label === 'rule') ?? [];
   return {
     rule: wordings.find(([text]) => stated.includes(text.replace(/\.$/, '')))?.[1],
+    keySteps: screen.steps?.filter(({ isKey }) => isKey === true).length ?? 0,
     screen: renderFailure(briefScreen(screen), { columns, lines: failureLinesMax })
       .split('\n')
       .flatMap((line) => (line === '' ? line : rowsOf(line, columns))),

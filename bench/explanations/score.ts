@@ -1,5 +1,6 @@
 /** Compares explanations with their labels. README.md defines the totals. */
 import { isRaftRule } from '../../lab/check/rules/rules.ts';
+import { median } from '../support/session.ts';
 import type { Outcome } from './subjects.ts';
 
 export interface Trial {
@@ -49,6 +50,9 @@ export function totalsOf(trials: readonly Trial[]): Record<string, number> {
       methodsMarkedMean: rounded(marks / failures.length),
     }),
     secondsMax: rounded(Math.max(0, ...failures.map(({ seconds }) => seconds))),
+    withoutKeySteps: count(({ keySteps }) => keySteps === 0),
+    keyStepsMedian: median(failures.map(({ keySteps }) => keySteps)),
+    linesMedian: median(failures.map(({ screen }) => screen.length)),
     linesMax: Math.max(0, ...failures.map(({ screen }) => screen.length)),
   };
 }
