@@ -26,12 +26,7 @@ const lookForResends = 'If that much traffic is unexpected, look for a request t
 export const budget = property('budget', 'safety', (facts) => {
   const sent = peerBytesSent(facts);
   if (sent === undefined)
-    return [
-      inconclusive(
-        'safety',
-        'The lab recorded no traffic counts, so the bytes sent are unknown. Let the run finish to check them.',
-      ),
-    ];
+    return [inconclusive('safety', 'The lab recorded no traffic counts, so the bytes sent are unknown.')];
   if (sent.bytes.size === 0)
     return notApplicable({
       reason: 'this cluster does not count the bytes between nodes',

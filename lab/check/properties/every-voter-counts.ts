@@ -73,7 +73,7 @@ export function checkFinalReads(facts: Facts, explain: ExplainUnread): PropertyO
     ...uncut.map((voter) =>
       inconclusive(
         'liveness',
-        `${voter} was never isolated during the reads at the end of the run. Let the run finish, to check that the other voters can serve every key without it.`,
+        `${voter} was never isolated during the reads at the end of the run, so it is unknown whether the other voters can serve every key without it.`,
       ),
     ),
   ];

@@ -23,6 +23,7 @@ import {
   type Evidence,
   type PropertyOutcome,
 } from '../property.ts';
+import { runToTheEnd } from './skips.ts';
 
 export const linearizable = requiredProperty('linearizable', 'safety', (facts) =>
   checkLinearizable('linearizable', facts, toKeyOperations(facts.history.filter(isClientEvent))),
@@ -150,7 +151,7 @@ function missingEvidence(
     ? undefined
     : {
         reason: 'no node had caught up for the final reads, and a local read cannot show a lost write',
-        remedy: 'Let the run finish.',
+        remedy: runToTheEnd,
       };
 }
 

@@ -24,7 +24,7 @@ export const recovers = requiredProperty('recovers', 'liveness', (facts) => {
 
 export const unhealed = inconclusive(
   'liveness',
-  'The run ended before all faults were healed, so recovery could not be checked. Let the run finish to check it.',
+  'The run ended before all faults were healed, so recovery could not be checked.',
 );
 
 /**
