@@ -89,7 +89,7 @@ export interface ClusterOptions {
   readonly prefersLoopDisks?: boolean;
   /**
    * Whether this is one of many short-lived clusters that the lab runs at once. Such a cluster is cheap rather than
-   * fast (`docs/adr/0022-pooled-clusters-are-cheap-rather-than-fast.md`).
+   * fast (`docs/adr/0019-pooled-clusters-are-cheap-rather-than-fast.md`).
    */
   readonly isPooled?: boolean;
   /** Whether the cluster is part of a control experiment, and so must not run one itself. */

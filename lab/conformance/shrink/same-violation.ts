@@ -1,7 +1,4 @@
-/**
- * Decides whether a reproducer shows the same bug as a failed run. docs/reference/reproducers.md explains the criteria
- * for users.
- */
+/** Decides whether a reproducer shows the same bug as a failed run. */
 import { isFailure } from '../../check/check-result.ts';
 import { isLinearizability, linearizableWrites } from '../../check/properties/linearizable-writes.ts';
 import { configurations, stateMachineSafety } from '../../check/rules/causes.ts';
