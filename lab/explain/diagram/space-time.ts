@@ -16,16 +16,21 @@ const width = 760;
 const top = 22;
 const layouts = {
   toScale: { left: 34, firstLane: top, laneHeight: 52, nameX: 14 },
+  compact: { left: 34, firstLane: top, laneHeight: 28, nameX: 14 },
   orderOnly: { left: 46, firstLane: 0, laneHeight: 29, nameX: 20 },
 };
 /** The approximate number of labelled grid lines. */
 const gridLines = 6;
 const stepsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
 
-/** @param nowNs the current time, which is marked by a vertical line */
-export function renderSpaceTime(timeWindow: TimeWindow, nowNs?: number): Markup {
+/**
+ * @param nowNs the current time, which is marked by a vertical line
+ * @param isCompact whether the lanes are close together, which leaves no room for captions
+ */
+export function renderSpaceTime(timeWindow: TimeWindow, nowNs?: number, isCompact = false): Markup {
   const { fromNs, toNs, nodes, roleSpans, transmissions, marks, isOrderOnly = false } = timeWindow;
-  const { left, firstLane, laneHeight, nameX } = isOrderOnly ? layouts.orderOnly : layouts.toScale;
+  const { left, firstLane, laneHeight, nameX } =
+    layouts[isOrderOnly ? 'orderOnly' : isCompact ? 'compact' : 'toScale'];
   const period = isOrderOnly ? '' : ` from ${inMs(fromNs)} to ${inMs(toNs)}`;
   const height = firstLane + nodes.length * laneHeight;
   const x = (atNs: number): number =>

@@ -164,6 +164,29 @@ describeInBrowser('the playground', () => {
     expect(await page.locator('header select').first().inputValue()).toBe(scenarios[0]?.name);
   });
 
+  // A browser's own bars leave about 650 of a laptop's 768 rows.
+  test.each([
+    [1_366, 650, 'no node'],
+    [1_366, 768, 'a node'],
+    [1_920, 950, 'a node'],
+  ])('at %i × %i with %s selected, every row of the timeline is in view', async (width, height, selected) => {
+    await page.setViewportSize({ width, height });
+    await open('#scenario=stale-read&at=1380');
+    await pause();
+    if (selected === 'a node') await page.locator('.nodes button').first().click();
+    await page
+      .locator(selected === 'a node' ? '.acts' : '.alert.fail')
+      .first()
+      .waitFor();
+    const box = await page.locator('.space-time svg').boundingBox();
+    if (box === null) throw new Error('the timeline is hidden');
+    expect(box.y + box.height).toBeLessThanOrEqual(height);
+    expect(await page.evaluate('scrollY')).toBe(0);
+    const labels = await page.locator('.space-time text:not(.end-label)', { hasText: /^n\d$/ }).all();
+    const heights = await Promise.all(labels.map(async (label) => (await label.boundingBox())?.height ?? 0));
+    expect(heights.map((each) => each >= 12)).toEqual([true, true, true, true, true]);
+  });
+
   test.each([
     ['light', 1_280, 'en'],
     ['dark', 390, 'zh'],

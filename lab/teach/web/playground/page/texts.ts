@@ -61,6 +61,10 @@ const words = {
     '无法判定：未满足测试用例的前置条件。',
   ],
   skipped: ['Skipped: the node does not implement this feature.', '已跳过：节点没有实现这项功能。'],
+  timeline: [
+    'Timeline: a row for each node, and a line for each message',
+    '时间线：每个节点一行，每条消息一条线',
+  ],
   requests: ['Client requests', '客户端请求'],
   term: ['term', '任期'],
   votedFor: ['voted for', '投票给'],

@@ -68,9 +68,8 @@ function toolbar({ player: { isOwn, scenario }, language, translate, handlers }:
 
 function main(context: ViewContext): Rendered {
   const { player, language, notice, translate, handlers } = context;
-  const { experiment, own, atNs, isOwn } = player;
+  const { experiment, own, isOwn } = player;
   const { nodes } = player.moment;
-  const timeWindow = experiment.moments.between(Math.max(0, atNs - windowNs), Math.max(atNs, windowNs));
   return html`
     <main data-digest=${experiment.digest}>
       ${notice === undefined ? nothing : html`<p class="notice" role="status">${translate(notice)}</p>`}
@@ -78,27 +77,35 @@ function main(context: ViewContext): Rendered {
       <div class="stage">
         <div>
           <div class="ring" @pointerdown=${handlers.press}>${unsafeHTML(renderRing(player.moment).text)}</div>
-          ${controls(context)} ${own ? [prints(own, context), restart(own.setup, context)] : nothing}
-        </div>
-        <div class="side">
-          ${nodeCards(nodes, context)} ${own ? problems(own, context) : nothing} ${nodePanel(nodes, context)}
-          ${alerts(context)} ${own ? chosenFields(context) : nothing}
-          <section class=${isOwn ? 'last' : ''} aria-label=${translate('key')}>
-            ${unsafeHTML(renderKey(language).text)}
-          </section>
-          <section class="panel">
+          ${controls(context)} ${own ? prints(own, context) : nothing}
+          <section class="panel requests">
             <h2>${translate('requests')}</h2>
             <table>
               ${unsafeHTML(requestsAt(player).rows(language).text)}
             </table>
           </section>
+          ${own ? restart(own.setup, context) : nothing}
+        </div>
+        <div class="side">
+          ${nodeCards(nodes, context)} ${own ? problems(own, context) : nothing} ${nodePanel(nodes, context)}
+          ${timeline(context)} ${alerts(context)} ${own ? chosenFields(context) : nothing}
+          <section class=${isOwn ? 'last' : ''} aria-label=${translate('key')}>
+            ${unsafeHTML(renderKey(language).text)}
+          </section>
         </div>
       </div>
-      <div class="space-time" tabindex="0">${unsafeHTML(renderSpaceTime(timeWindow, atNs).text)}</div>
       ${experiment instanceof Experiment ? [rules(experiment, context), restart(experiment.setup, context)] : nothing}
       ${isOwn ? nothing : rulePanel(context)}
     </main>
   `;
+}
+
+function timeline({ player: { experiment, atNs }, translate }: ViewContext): Rendered {
+  const timeWindow = experiment.moments.between(Math.max(0, atNs - windowNs), Math.max(atNs, windowNs));
+  return html`<section class="timeline">
+    <p class="soft hint">${translate('timeline')}</p>
+    <div class="space-time" tabindex="0">${unsafeHTML(renderSpaceTime(timeWindow, atNs, true).text)}</div>
+  </section>`;
 }
 
 function requestsAt({ experiment, atNs }: Player): LatestRequests {
