@@ -43,7 +43,8 @@ export async function readChapters(
   const sections: Section[] = [];
   for (const [at, path] of pages.entries()) {
     const render = (text: string): string => renderMarkdown(text, { path, locale, urlOf, playground });
-    for (const { text, ...section } of split(await readFile(join(labRoot, path), 'utf8'), at + 1))
+    const page = forBrowser(await readFile(join(labRoot, path), 'utf8'));
+    for (const { text, ...section } of split(page, at + 1))
       sections.push({ ...section, html: render(text), outcome: render(outcomeIn(text)) });
   }
   const missing = [...steps, ...steps.flatMap(substepsOf)].find(
@@ -51,6 +52,11 @@ export async function readChapters(
   );
   if (missing !== undefined) throw new Error(`${folder} has no heading for ${missing.id}`);
   return { sections, pictures };
+}
+
+/** Replaces each `<!-- terminal -->A<!-- browser B -->` by B. Every other reader of the Markdown sees only A. */
+function forBrowser(page: string): string {
+  return page.replaceAll(/<!-- terminal -->[^]*?<!-- browser\s+([^]*?)\s*-->/g, '$1');
 }
 
 export function docsUrl(docs: string, path: string, anchor = ''): string | undefined {

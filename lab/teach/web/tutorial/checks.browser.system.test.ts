@@ -42,9 +42,10 @@ describeInBrowser("a check in the tutorial's page", () => {
     }
     // A student who goes back to read is left there, until the next substep passes.
     await page.goBack();
-    await page.waitForSelector('#welcome');
+    const introduction = page.locator('#chapter-text h2', { hasText: 'Lab 1' });
+    await introduction.waitFor();
     await tab.check(await solutionOf('typescript', '1.1a'));
-    expect(await page.locator('#welcome:not(:has(pre))').count()).toBe(1);
+    expect([await introduction.count(), await page.locator('#welcome').count()]).toEqual([1, 0]);
     await tab.check(await solutionOf('typescript', '1.1c'));
     expect(await page.innerText('#chapter-text h2')).toContain('1.1d');
   });

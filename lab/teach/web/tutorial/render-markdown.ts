@@ -1,6 +1,6 @@
 /** Renders the chapters and the starters' READMEs for a reader who has no terminal. */
 import { posix } from 'node:path';
-import { Marked, type Token, type Tokens } from 'marked';
+import { Marked, type Tokens } from 'marked';
 import { markup, trusted, type Markup } from '../../../support/escape.ts';
 import { isLanguage, languages } from '../runtime/languages.ts';
 import { listing, snippet } from './listing.ts';
@@ -16,20 +16,13 @@ export interface MarkdownOptions {
 }
 
 const texts = {
-  check: { en: 'What the check then reports (here for Python)', zh: '此时检查会报告（以 Python 为例）' },
+  check: { en: 'The result, in short (here for Python)', zh: '结果摘要（以 Python 为例）' },
   pseudocode: { en: 'Pseudocode: write it in your language', zh: '伪代码：请用你的语言写出来' },
-  terminal: { en: 'In a terminal', zh: '在终端里' },
-  byHand: {
-    en: 'Here you need no terminal for this. In the playground, click the leader and write a value. Then kill it, and read the value from the next leader.',
-    zh: '在这里，这一节不需要终端。在演示页中点击领导者，写入一个值。然后杀死它，再从下一任领导者读出这个值。',
-  },
-  run: { en: 'Run my node', zh: '运行我的节点' },
   enlarge: { en: 'Click the picture to enlarge it.', zh: '点击图片可放大。' },
   scenario: { en: 'Playground: ', zh: '演示页：' },
 } as const;
 
 const verifyLine = /^\$ \S*raft-lab verify\b.*\n?/;
-const shellLanguages = ['bash', 'console', 'sh'];
 
 export function renderMarkdown(text: string, { path, locale, urlOf, playground }: MarkdownOptions): string {
   const resolved = (href: string): string | undefined => {
@@ -43,8 +36,7 @@ export function renderMarkdown(text: string, { path, locale, urlOf, playground }
       html: ({ text: tags }) => tags.replace(/^<details(?=><summary>(?:Hint|提示))/, '$& class="step-hint"'),
       codespan({ text: code }) {
         const [, scenario] = /^\S*raft-lab playground ([\w-]+)$/.exec(code) ?? [];
-        if (scenario === undefined)
-          return markup`<code>${code.replace(/^(?:\.\.\/)+(?=raft-lab)/, '')}</code>`.text;
+        if (scenario === undefined) return markup`<code>${code}</code>`.text;
         return link(`${playground}#scenario=${scenario}`, markup`${texts.scenario[locale]}${scenario}`).text;
       },
       link({ href, tokens }) {
@@ -62,24 +54,7 @@ export function renderMarkdown(text: string, { path, locale, urlOf, playground }
       },
     },
   });
-  const render = (part: string): Markup => trusted(marked.parse(part, { async: false }));
-  const parts = text.split(/^(?=### )/m).map((part) => {
-    const [, heading, rest = ''] = /^(### .*)\n([^]*)$/.exec(part) ?? [];
-    if (heading === undefined || !marked.lexer(rest).some(needsTerminal)) return render(part);
-    return [
-      render(heading),
-      markup`<p>${texts.byHand[locale]}</p><p><button class="run">▶ ${texts.run[locale]}</button></p>`,
-      markup`<details><summary>${texts.terminal[locale]}</summary>${render(rest)}</details>`,
-    ];
-  });
-  return markup`${parts}`.text;
-}
-
-/** Whether a block has commands other than `verify`, which the page runs by itself. */
-function needsTerminal(token: Token): boolean {
-  if (token.type !== 'code') return false;
-  const { lang = '', text } = token as Tokens.Code;
-  return shellLanguages.includes(lang.split(' ')[0] ?? '') && !verifyLine.test(text);
+  return marked.parse(text, { async: false });
 }
 
 /** Another page opens in a new tab, so that the editor stays. */
@@ -95,17 +70,16 @@ function codeBlock({ text, lang = '' }: Pick<Tokens.Code, 'text' | 'lang'>, loca
   // The page shows only the block in the student's language.
   if (isLanguage(language))
     return markup`<div class="in-${language}">${snippet(languages[language].name, listing(text), locale)}</div>`;
-  if (!shellLanguages.includes(kind)) {
+  if (!verifyLine.test(text)) {
     const code = listing(text, (line) => ({ '+': 'added', '-': 'removed' })[line.charAt(0)] ?? '');
     return markup`<figure class="code"><figcaption>${texts.pseudocode[locale]}</figcaption>${code}</figure>`;
   }
-  const isCheck = verifyLine.test(text);
-  // The durations, and the line breaks of a wide terminal, mean nothing here.
-  const shown = isCheck
-    ? text
-        .replace(verifyLine, '')
-        .replaceAll(/^(\S (?:step|substep|lab) [\w.]+|\S earlier steps) +\d+ s +/gm, '$1  ')
-        .replaceAll(/\n {5,}(?=[^\s\d>])/g, ' ')
-    : text;
-  return markup`<figure><figcaption>${texts[isCheck ? 'check' : 'terminal'][locale]}</figcaption>${listing(shown)}</figure>`;
+  // Durations, the file's name, real clusters and the line breaks of a wide terminal mean nothing here.
+  const shown = text
+    .replace(verifyLine, '')
+    .replaceAll(/^(\S (?:step|substep|lab) [\w.]+|\S earlier steps) +\d+ s +/gm, '$1  ')
+    .replaceAll('raft.py:', 'line ')
+    .replaceAll(', and a real cluster', '')
+    .replaceAll(/\n {5,}(?=[^\s\d>])/g, ' ');
+  return markup`<figure><figcaption>${texts.check[locale]}</figcaption>${listing(shown)}</figure>`;
 }

@@ -28,6 +28,7 @@ export function chapterView(app: App): TemplateResult {
     >
       ${text}
     </button>`;
+  const isNew = app.progress.task === app.content.steps[0]?.substeps[0];
   const runNode = ({ target }: MouseEvent): void => {
     if ((target as Element).matches('button.run')) app.openPlayground();
   };
@@ -46,7 +47,7 @@ export function chapterView(app: App): TemplateResult {
       html`<article id="chapter-text" class="text" tabindex="0" ?hidden=${showsGuide} @click=${runNode}>
         ${arrivalNote(app)}
         <h2>${section.title}</h2>
-        ${section === app.sections[0] ? welcome(app) : nothing}
+        ${isNew && section === app.sections[0] ? welcome(app) : nothing}
         ${section.kind === 'ending' ? downloadOffer(app, section.lab) : nothing} ${unsafeHTML(section.html)}
         ${solutionView(app)} ${startButtons(app)} ${neighbours(app)}
       </article>`,
@@ -98,16 +99,11 @@ export function passedCard(app: App, id: string, link: TemplateResult): Template
   </div>`;
 }
 
-function welcome(app: App): TemplateResult {
-  const { texts, work, locale, content } = app;
+function welcome({ texts, work, locale }: App): TemplateResult {
   const code = snippet(languages[work.language].name, listing(firstLines[work.language]), locale);
-  const firstTask = html`<b>${texts.firstTask}</b> ${unsafeHTML(code.text)}
-    <p>${texts.afterFirstTask}</p>`;
   return html`<div class="hint" id="welcome">
-    ${app.progress.task === content.steps[0]?.substeps[0] ? firstTask : nothing}
-    <ul>
-      ${texts.welcome.map((item) => html`<li>${item}</li>`)}
-    </ul>
+    <b>${texts.firstTask}</b> ${unsafeHTML(code.text)}
+    <p>${texts.afterFirstTask}</p>
   </div>`;
 }
 
