@@ -222,6 +222,21 @@ test('a step that needs a missing feature is skipped by the runner, and is a usa
   });
 });
 
+test.each([1_200, 5_000])('a node that needs %i ms for an append still shows its lost log', async (ms) => {
+  const testCase = stepsCase(scenarioOf([write('all'), { do: 'restart' }]));
+  const open = simulatedSingleNode({ seed: 1, mutant: mutantNamed('forgets-log') });
+  await using runner = new TestRunner({ open });
+  const result = await runner.run({
+    ...testCase,
+    async run(harness) {
+      await harness.cluster.pause('n1');
+      const resumed = harness.time.wait(ms).then(() => harness.cluster.resume('n1'));
+      await Promise.all([resumed, testCase.run(harness)]);
+    },
+  });
+  expect(result).toMatchObject({ outcome: 'failed' });
+});
+
 function withoutIdempotency(cluster: Cluster): Cluster {
   const endpoint = cluster.endpoint.bind(cluster);
   cluster.endpoint = (node, via) => ({

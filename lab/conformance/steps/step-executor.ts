@@ -1,7 +1,7 @@
 /** Executes steps in a `Harness`. The fake peers follow the Raft protocol whatever the steps are. */
 import { NodeStartError } from '../../cluster/cluster.ts';
 import { crashViolation, type Harness } from '../harness/harness.ts';
-import { completes, ignoreTestEnd, provenViolation } from '../harness/outcome.ts';
+import { completes, ignoreTestEnd, Inconclusive, provenViolation } from '../harness/outcome.ts';
 import { learnedSnapshot } from '../harness/send-snapshot.ts';
 import { heartbeatMs, realNode } from '../harness/settings.ts';
 import { changeByNode, changeByPeer, refreshVoterConfigs } from './change-members.ts';
@@ -93,7 +93,7 @@ export class StepExecutor {
         // the node has installed it.
         const keyAt = (_: unknown, index: number): string =>
           this.#startedBehind || index % 2 === 0 ? 'x' : 'y';
-        return this.peers.append(Array.from({ length: step.writes }, keyAt), step.peers);
+        return this.#append(Array.from({ length: step.writes }, keyAt), step);
       }
       case 'repeat':
         return this.#repeat(step);
@@ -223,6 +223,23 @@ export class StepExecutor {
       await peers.electPeer(peer);
     }
     if (open !== true) await transfer;
+  }
+
+  /**
+   * Waits for a slow node, because the later steps assume that it has the entries. Otherwise a restart would have
+   * nothing to lose, and a node with the bug would pass.
+   */
+  async #append(keys: readonly string[], { peers: receivers }: StepOf<'append'>): Promise<void> {
+    const { peers, harness } = this;
+    const isSilent = (): boolean => peers.connectedLeader?.isReplicated === false && !peers.disk.isStalled;
+    await peers.append(keys, receivers);
+    if (!isSilent()) return;
+    const hasResponded = await harness.time.succeeds(async () => {
+      await peers.append([], receivers);
+      return !isSilent();
+    });
+    if (!hasResponded && harness.time.wasOverloaded)
+      throw new Inconclusive('n1 acknowledges the new entries', 'it did not respond in time');
   }
 
   async #restart({ power }: StepOf<'restart'>): Promise<void> {
