@@ -149,7 +149,7 @@ test('the tests fail with a mutant, and print the operations that prove the viol
   expect(output).toMatch(/isolate n\d.*[\d.]+ s/);
   expect(output).toMatch(/store\/\S+\/report\.html/);
   // If the mutant fails before the first fault, there are no faults to replay, and the command runs the plan again.
-  expect(output).toMatch(/npx raft-lab (replay store\/\S+|test .* --plan store\/\S+\/plan\.json)/);
+  expect(output).toMatch(/npx raft-lab replay store\/\S+/);
 });
 
 test('killing Jest leaves no processes or folders behind', async () => {

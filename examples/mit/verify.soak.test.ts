@@ -90,6 +90,6 @@ testWithGo('--part runs in virtual time, as grading does, and its failure replay
   await writeSolution(repository, { bug: 'late-append-cuts' });
   const { failure } = (await verify(repository, '--part', '3b')) as { failure: { links: string[][] } };
   const [, replay = ''] = failure.links.find(([label]) => label === 'replay') ?? [];
-  expect(replay).toMatch(/raft-lab verify --course \S+ --only /);
+  expect(replay).toMatch(/raft-lab replay \S+\.(?:json|scenario)$/);
   expect(await raftLab(replay.split(' ').slice(1), repository)).toMatchObject({ exitCode: 1 });
 });

@@ -124,14 +124,18 @@ test('doctor names the node, explains its first failure, and gives a command tha
   // A pipe gets a line for each check, and the totals. Most checks are skipped, because no node started.
   const skipped = stdout.match(/^skip [\w-]+$/gm)?.length;
   expect(stdout).toMatch(new RegExp(`\\b${skipped}\\sskipped\n\nFAIL\\sstarts:`));
-  expect(stdout).toContain(`verify --cmd '${command}' --stage api\n`);
+  expect(stdout).toContain(' replay store/api/reproducer.json\n');
   expect(exitCode).toBe(1);
 });
 
-test('a failed test case prints the command that reruns it on the same node', async () => {
+test('a failed test case prints the command that replays it on the same node', async () => {
+  const cwd = await folder();
   const node = ['--mutant', 'votes-twice', '--env', 'GOGC=50'];
-  const { exitCode, stdout } = await raftLab(['rules', '--only', 'one-vote', ...node], await folder());
-  expect(stdout).toContain('verify --mutant votes-twice --env GOGC=50 --only one-vote\n');
+  const { exitCode, stdout } = await raftLab(['rules', '--only', 'one-vote', ...node], cwd);
+  expect(stdout).toContain(' replay store/rules/one-vote.json\n');
+  expect(JSON.parse(await readFile(join(cwd, 'store/rules/one-vote.json'), 'utf8'))).toMatchObject({
+    node: { node: { mutant: 'votes-twice' }, env: { GOGC: '50' } },
+  });
   expect(exitCode).toBe(1);
 });
 

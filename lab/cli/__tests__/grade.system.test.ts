@@ -148,7 +148,7 @@ describe('grading a class', () => {
     ['unlike', /gremlin/],
   ])('gives %s a command that shows the failure again', async (id, failure) => {
     const feedback = await readFile(join(directory, 'out/submissions', id, 'autolab.txt'), 'utf8');
-    const command = /replay: (.*)/.exec(feedback)?.[1];
+    const command = /(?:replay|try again): (.*)/.exec(feedback)?.[1];
     const script = `raft-lab() { "$NODE" --conditions=raft-lab:source "$MAIN" "$@" 2>&1; }; ${command}`;
     const env = { ...process.env, NODE: node, MAIN: main, TMPDIR: directory };
     expect(spawnSync('bash', ['-c', script], { cwd: directory, env, encoding: 'utf8' }).stdout).toMatch(

@@ -186,7 +186,10 @@ describeWith('go')('with Go', () => {
     });
     const withoutDuration = (text: string): string => text.replaceAll(/ +\d+ s {2}/g, ' ');
     expect(withoutDuration((await raftLab(replay, source)).stdout)).toBe(withoutDuration(first.stdout));
-    expect(await raftLab([...replay, '--no-stalls'], source)).toMatchObject({ exitCode: 0 });
+    const file = join(source, replay[1] ?? '');
+    const saved = JSON.parse(await readFile(file, 'utf8')) as { tests: string };
+    await writeFile(file, JSON.stringify({ ...saved, tests: `${saved.tests} --no-stalls` }));
+    expect(await raftLab(replay, source)).toMatchObject({ exitCode: 0 });
   });
 
   test('a tester that starts processes runs in real time, also in isolation, and leaves nothing behind', async () => {

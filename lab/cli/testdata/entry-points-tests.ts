@@ -151,7 +151,7 @@ export function testEntryPoints(isSelected: (name: string, sampled: readonly str
         // A script chooses its operations while it runs, so only the test itself can repeat it.
         if (entryPoint === entryPoints.runScenario && replay === 'false') return;
         const again = await shell(
-          /lab (?:test|replay \S*-(?:cmd|forgets-log)$)/.test(replay) ? `${replay} --no-shrink` : replay,
+          /lab replay \S*-(?:cmd|forgets-log)\/\S+$/.test(replay) ? `${replay} --no-shrink` : replay,
           cwd,
         );
         expect(again).toMatchObject({ verdict, output: expect.stringContaining(`the ${id} node`) });

@@ -33,7 +33,9 @@ export function replayCommands(
   const folder = shellWord(join(directory, course ?? '', own ?? ''));
   // A build changes its folder, and the submission would then count as a new version.
   const [copy, place] =
-    'build' in manifest ? [`copy=$(mktemp -d) && cp -R ${folder}/. "$copy" && `, '"$copy"'] : ['', folder];
+    'build' in manifest
+      ? [`copy=$(mktemp -d) && cp -R ${folder}/. "$copy" && `, '"$copy"']
+      : ['', course === undefined || own !== undefined ? folder : `--course ${folder}`];
   const reproducers: Record<string, string> = {};
   const of = (flags: string): string => {
     const tests = flags.replaceAll(nodeFlag, '');

@@ -154,7 +154,9 @@ describe('feedback', () => {
     expect(losses[0]?.bugs[0]?.map(([, text]) => text)).toEqual([
       'a',
       'b',
-      expect.stringContaining('replay submissions/007/reproducers/only-first.json /class/007/src/raft'),
+      expect.stringContaining(
+        'replay submissions/007/reproducers/only-first.json --course /class/007/src/raft',
+      ),
       expect.any(String),
       'c',
       'raft.go:1',
