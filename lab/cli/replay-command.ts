@@ -9,6 +9,7 @@ import { withAcceptedData } from '../formats/history/workload-data.ts';
 import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readPlanFile, readStoredPlan } from '../formats/plan/read-plan-file.ts';
+import { copiesOf } from '../formats/plan/scenario/copies.ts';
 import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
 import { failedScenarioFile } from '../results/report/failed-scenario.ts';
 import {
@@ -103,10 +104,12 @@ function isFolder(path: string): boolean {
 async function replay(command: Command, paths: Paths, options: ReplayOptions): Promise<number> {
   if (options.writesReproducer === true) return shrinkFolder(command, paths, options);
   rejectFlags(command, ['--for'], 'applies only with --shrink');
-  // The run has the same plan, and also the targets of its faults.
-  if (paths.length === 1 && options.junit === undefined && isInRun(paths[0], savedTestFile))
-    return replayRun(dirname(paths[0]), options);
   const saved = await Promise.all(paths.map(readSavedTest));
+  const [first] = saved;
+  const needsCopies = first !== undefined && 'plan' in first && copiesOf(first.plan) > 1;
+  // The run has the same plan, and also the targets of its faults. A run of an earlier release lacks the file.
+  if (paths.length === 1 && options.junit === undefined && !needsCopies && isInRun(paths[0], savedTestFile))
+    return replayRun(dirname(paths[0]), options);
   if (
     saved.some((test) => test !== undefined) &&
     paths.every((path) => isReproducer(path) && !isScenarioFile(path))

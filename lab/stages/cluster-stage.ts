@@ -147,6 +147,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
         additions: await adapterAdditions(node.spec, history),
         notes: notesOf(options, outcome),
         isInterrupted: outcome.interrupted && outcome.endedSince === undefined,
+        hasOwnWorkload: executed.workload.name === 'custom',
         ...(replay !== undefined && { replay }),
       };
       const checked = await checkRun(

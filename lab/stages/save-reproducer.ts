@@ -33,7 +33,8 @@ export async function saveTests(
 
 /** Returns the path of the file. A saved scenario that has failed again on real nodes stays the reproducer. */
 export async function saveRunReproducer(directory: string, plan: Plan, node: NodeRecord): Promise<string> {
-  const isSaved = node.simulated === undefined && savedKindOf(plan) !== undefined;
+  const isSaved =
+    node.simulated === undefined && plan.workload.name !== 'custom' && savedKindOf(plan) !== undefined;
   const scenario = isSaved ? plan.scenarios?.[0]?.text : undefined;
   const file = join(directory, scenario === undefined ? savedTestFile : failedScenarioFile);
   await replaceFile(file, scenario ?? savedTestText({ node, plan }));

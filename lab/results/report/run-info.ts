@@ -21,6 +21,8 @@ export interface RunInfo {
   readonly replay?: string;
   /** The command that replays the reproducer which a failed run has from the start, before any shrinking. */
   readonly firstReproducer?: string | undefined;
+  /** Set if the run has the user's own workload, which no scenario can name. */
+  readonly hasOwnWorkload?: boolean;
   /** The file of expected failures that the run was compared with. */
   readonly expectedFailures?: string | undefined;
   /** Notes for the user, for example that the run was interrupted or the last history line is incomplete. */
@@ -79,9 +81,14 @@ export function scenarioCommand({ shrunkScenario: shrunk }: RunInfo): string | u
   return shrunk !== undefined && 'text' in shrunk ? shrunk.replay : undefined;
 }
 
-/** Returns the scenario, if that is the reproducer. A simulated run repeats exactly, but only with its whole plan. */
-export function reproducingScenario({ cluster, shrunkScenario: shrunk }: RunInfo): SavedScenario | undefined {
-  return cluster !== 'sim' && shrunk !== undefined && 'text' in shrunk ? shrunk : undefined;
+/** Returns the scenario, if that is the reproducer. Virtual time and a user's workload need the whole plan. */
+export function reproducingScenario({
+  cluster,
+  hasOwnWorkload,
+  shrunkScenario: shrunk,
+}: RunInfo): SavedScenario | undefined {
+  const needsPlan = cluster === 'sim' || hasOwnWorkload === true;
+  return !needsPlan && shrunk !== undefined && 'text' in shrunk ? shrunk : undefined;
 }
 
 /** Returns the one command that repeats a failed run. A run of an earlier release may have only its folder. */
