@@ -69,10 +69,10 @@ export function cutLabel(nodes: readonly NodeId[], cuts: readonly LinkRule['flow
   const { en, zh } = names(peers.toSorted());
   const everyPair = (holds: typeof isCut): boolean =>
     peers.length > 0 && nodes.every((node) => peers.every((peer) => holds(node, peer)));
-  const [cannotSend, cannotHear] = [everyPair(isCut), everyPair((node, peer) => isCut(peer, node))];
-  if (cannotSend && cannotHear) return { en: `cut off from ${en}`, zh: `与 ${zh} 断开` };
+  const [cannotSend, cannotReceive] = [everyPair(isCut), everyPair((node, peer) => isCut(peer, node))];
+  if (cannotSend && cannotReceive) return { en: `cut off from ${en}`, zh: `与 ${zh} 断开` };
   if (cannotSend) return { en: `cannot send to ${en}`, zh: `无法发送给 ${zh}` };
-  return cannotHear ? { en: `cannot hear ${en}`, zh: `收不到 ${zh} 的消息` } : undefined;
+  return cannotReceive ? { en: `cannot receive from ${en}`, zh: `收不到 ${zh} 的消息` } : undefined;
 }
 
 const verbs = {

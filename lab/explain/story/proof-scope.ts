@@ -45,7 +45,7 @@ export class ProofScope implements Span {
 
   hasFault(fault: InjectedFault): boolean {
     const { kind, nodes, peers = [], fromNs, toNs } = fault;
-    // These only change the clients' load.
+    // A rest and a burst only change the clients' load.
     if (kind === 'rest' || kind === 'burst') return false;
     return (
       this.has([...nodes, ...peers], fault) ||

@@ -115,7 +115,7 @@ export function listedFinding(
   return { name, headline, severity: severityLabels[severity], consequence, location, replay };
 }
 
-/** Such a list, like the requests of an API check or the actions of a reproducer, proves a failure only as a whole. */
+/** A numbered list, like the requests of an API check or the actions of a reproducer, proves a failure only as a whole. */
 export function numberedSteps(sentences: readonly string[]): ScreenStep[] {
   return sentences.map((text, at) => ({ label: `${at + 1}.`, text, isKey: true }));
 }
