@@ -191,6 +191,8 @@ export class MembershipCoordinator {
       return { ...this.#certain, index: this.#index, joint: null };
     } catch (error) {
       if (this.#pending?.state === 'unsent') this.#pending = undefined;
+      // Without the other of two voters, a node may be unable to lead, and so to list the members.
+      if (this.#pending?.to.voters.length === 1) this.#restartIfLeaving(this.#pending);
       // Even if nothing was sent, the caller has been told the pending configuration.
       if (hasProgressed || this.#pending !== undefined) throw new Error(messageOf(error), { cause: error });
       throw error instanceof Refusal ? error : new Refusal('change-in-progress', messageOf(error));
@@ -227,7 +229,6 @@ export class MembershipCoordinator {
     const { kind, subject, to } = step;
     const isLearner = to.learners.includes(subject);
     if (kind === 'add') await this.keepRemoved(subject, false);
-    if (kind === 'remove' && step.state !== 'unsent') await this.#restartLeaver(node, step);
     // Without a list, a lost response may never be resolved. So only a node that can commit gets the request.
     if (members.list === undefined || (kind === 'add' && addsItself(members)))
       await this.#probes.barrier(node);
@@ -235,6 +236,7 @@ export class MembershipCoordinator {
     // Some libraries expect the operator to wait for a learner, and would be blamed for an early promotion.
     if (kind === 'promote' && step.state === 'unsent') await this.#untilReached(node, subject);
     const listed = step.state === 'unsent' ? undefined : await this.#list(node);
+    if (listed !== undefined && !isShownBy(listed, step)) this.#restartIfLeaving(step);
     const isTrusted = (): boolean =>
       step.state === 'acknowledged' && (isLearner || members.list === undefined);
     if (!isTrusted() && !(listed !== undefined && isShownBy(listed, step))) await this.#request(node, step);
@@ -299,12 +301,8 @@ export class MembershipCoordinator {
   }
 
   /** A node that is asked to leave may exit although its removal was lost. */
-  async #restartLeaver(node: NodeHandle, step: ChangeStep): Promise<void> {
-    if (this.#processes.ageMs(step.subject, 'ended') === undefined) return;
-    const listed = await this.#list(node).catch(() => undefined);
-    // Without the other of two voters, a node may be unable to lead, and so to list the members.
-    const isNeeded = listed === undefined ? step.to.voters.length === 1 : !isShownBy(listed, step);
-    if (isNeeded) this.#launch(step.subject);
+  #restartIfLeaving({ kind, subject }: ChangeStep): void {
+    if (kind === 'remove' && this.#processes.ageMs(subject, 'ended') !== undefined) this.#launch(subject);
   }
 
   #launch(node: NodeId): void {
