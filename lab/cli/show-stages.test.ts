@@ -104,7 +104,8 @@ test.each([0, 12])("a store's pass with %i long notes takes at most 20 lines", a
     snapshotInstalls: 4,
   };
   const survived = { counts, text: 'It survived.' };
-  const untested = { topics: ['power cuts'], additions: ['Add this:', '', 'members:', '  remove: DELETE'] };
+  const topics = length === 0 ? ['power cuts'] : Array.from({ length }, (_, at) => `gap${at}-of-the-run`);
+  const untested = { topics, additions: ['Add this:', '', 'members:', '  remove: DELETE'] };
   const { text, html } = await show(
     passing('api'),
     passing(
@@ -116,6 +117,7 @@ test.each([0, 12])("a store's pass with %i long notes takes at most 20 lines", a
   );
   // The assumptions of the adapter take two more.
   expect(rowsIn(text)).toBeLessThanOrEqual(18);
+  for (const each of topics) expect(text).toContain(each);
   for (const each of [...notes, ...untested.additions, survived.text]) expect(html).toContain(each);
   if (length === 0)
     expectGolden(

@@ -1,7 +1,7 @@
 import type { Facts } from '../facts/facts.ts';
 import { listed } from '../format.ts';
 
-const noValues = 'Unusual values, such as empty ones, were not tested. A YAML adapter cannot send them';
+const noValues = 'Unusual values were not tested: a YAML adapter cannot send them';
 
 /** Names the unusual data of the plan that a store with an adapter did not get. No such store gets `special-keys`. */
 export function omittedData({ plan, history, phases }: Facts): string | undefined {

@@ -72,7 +72,7 @@ function passHeadline(
     return { en: 'All checks that ran passed.', zh: '所有已执行的检查均已通过。' };
   if (localReads !== undefined)
     return {
-      en: 'The checks found no lost write, no read of a value that was never written, and no other bug.',
+      en: 'The checks found no lost write, no read of an unwritten value, and no other bug.',
       zh: '各项检查没有发现丢失的写入、读到从未写入的值或其他错误。',
     };
   return {

@@ -1,6 +1,6 @@
 /** Renders a pass or an interrupt within a budget of lines. What does not fit is in the report. */
 import type { Row } from './failure-screen.ts';
-import { fitRows, linkLines } from './row-layout.ts';
+import { fitRows, linkLines, rowIndent } from './row-layout.ts';
 import { terminalStyle, type TerminalOptions, type TerminalStyle } from './terminal-style.ts';
 import { rowsOf, wrapped } from './wrapped.ts';
 
@@ -30,12 +30,22 @@ export function outcomeLines(
   const head = wrapped(`${text} `, screen.headline, style.columns, width + 1);
   const links = linkLines(screen.links, style);
   const room = linesMax - head.length - links.flatMap((link) => rowsOf(link, style.columns)).length;
-  const body = rowLines(screen.rows, style, Math.max(1, room));
+  const body = rowLines(
+    screen.rows.flatMap((row) => keptWhole(row, style)),
+    style,
+    Math.max(1, room),
+  );
   for (const detail of screen.details ?? []) {
     const lines = rowLines([detail], style);
     if (body.length + lines.length <= room) body.push(...lines);
   }
   return [...head.map((line) => style.paint('bold', line)), ...body, ...links];
+}
+
+/** What a pass does not cover must not be cut, so each of its lines counts as a row. */
+function keptWhole([label, text]: Row, { columns }: TerminalStyle): Row[] {
+  const lines = label === 'not tested' ? wrapped('', text, columns - rowIndent, 0) : [text];
+  return lines.map((line) => [label, line]);
 }
 
 export function rowLines(all: readonly Row[], style: TerminalStyle, room = Infinity): string[] {

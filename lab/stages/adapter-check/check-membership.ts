@@ -98,7 +98,7 @@ async function change(
       calls,
       outputOf,
       // A healthy store may refuse at first, as etcd does for five seconds.
-      reason: `waiting for the store to accept "${call.operation}"`,
+      reason: `waiting for the store to accept "${call.operation}": ${call.result.replace(/^error: /, '')}`,
       ...(isRejected && { limitMs: rejectedMs }),
     };
   });

@@ -9,9 +9,9 @@ test('a panic in the middle of a long output is quoted with its line', () => {
 });
 
 test.each([1, 500])('a response of %i characters is shown once, although the result quotes it', (length) => {
-  const body = 'x'.repeat(length);
+  const body = 'Q'.repeat(length);
   const exchanges = [{ request: 'GET /kv/a', response: excerpt(`200 ${body}`) }];
   const result = `error: GET /kv/a returned 200 ${excerpt(body)}, which is wrong.`;
   const { message } = new SetupError('no-read', [{ node: 'n1', operation: 'read a', exchanges, result }]);
-  expect(message).toContain('error: the response above, which is wrong.');
+  expect(message.match(/GET|Q+|wrong/g)).toEqual(['GET', body.slice(0, 296), 'wrong']);
 });
