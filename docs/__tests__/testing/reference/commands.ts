@@ -9,12 +9,19 @@ export async function commandsPage(): Promise<MarkdownBlock[]> {
   const listed = commands.filter(({ hidden }) => hidden !== true);
   const blocks: MarkdownBlock[] = [
     '# Commands',
-    'This page has the same options and examples as `--help`. In a clone of the lab, the program is `./raft-lab`. In a project that has [installed the package](../start/install.md), it is `npx raft-lab`. All commands use the same [exit codes](results.md).',
-    'If you repeat a flag that takes a list, such as `--only` or `--plan`, all of its values count. Any other flag that gets two different values is a usage error.',
+    'Most work needs two commands. `verify` looks for a bug, and `replay` repeats a failure from the file that the failure names, its [reproducer](reproducers.md):',
+    [
+      '```sh',
+      "./raft-lab verify --cmd './my-node'",
+      './raft-lab replay store/conformance/one-vote.json',
+      '```',
+    ],
+    'In a clone of the lab, the program is `./raft-lab`. In a project that has [installed the package](../start/install.md), it is `npx raft-lab`. This page has the same options as `--help`, and all commands use the same [exit codes](results.md#exit-codes).',
     markdownTable(
       ['command', 'use it to'],
       listed.map(({ name, summary }) => [`[${code(name)}](#raft-lab-${name})`, summary]),
     ),
+    'If you repeat a flag that takes a list, such as `--only`, all of its values count. Any other flag that gets two different values is a usage error.',
   ];
   for (const { name } of listed) {
     const program = await buildProgram([name], () => undefined);

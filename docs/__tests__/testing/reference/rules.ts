@@ -8,7 +8,9 @@ import { factList, linksTo, partTitles, prose } from './text.ts';
 export function rulesPage(): MarkdownBlock[] {
   return [
     '# Rules',
-    `A rule is something that every correct Raft satisfies. When a report names one of these ${raftRuleNames.length} rules, look it up here to see what a correct node does, and why that matters. To run the [test cases](test-cases.md) of one rule, give its name to \`verify --only\`.`,
+    `A rule is something that every correct Raft satisfies, such as "a node votes for at most one candidate in each term". When a failure names one of these ${raftRuleNames.length} rules, look it up here to see what a correct node does, and what goes wrong otherwise. To run only the [test cases](test-cases.md) of one rule, give its name:`,
+    ['```sh', "./raft-lab verify --cmd './my-node' --only one-vote-a-term", '```'],
+    '"Possible causes" lists other rules whose violation can lead to this one, so check those too.',
     'In the sources, "Raft" is [the extended Raft paper](https://raft.github.io/raft.pdf), "thesis" is [Diego Ongaro\'s dissertation](https://github.com/ongardie/dissertation), and "contract" is [the lab\'s HTTP API](contract.md).',
     ...Object.entries(partTitles).flatMap(([part, title]) => [
       `## ${title}`,

@@ -8,13 +8,24 @@ import { code, linksTo, partTitles, prose } from './text.ts';
 export function testCasesPage(): MarkdownBlock[] {
   return [
     '# Test cases',
-    `A test case runs one node among fake peers, which send it exactly the messages that put one [rule](rules.md) to the test. This page says what a correct node does in each of the ${allCases.length} test cases, their ${extendedCases.length} variations, and the ${catalogue.length} [API checks](#api-checks). To run one, give its name to \`verify --only\`. [Conformance tests](conformance.md) explains the outcomes.`,
-    [
-      '- A test case that _needs_ an optional feature of [the contract](contract.md) is skipped for a node without it.',
-      '- A _recommendation_ is not required by Raft. A node that does not follow it gets advice, and does not fail for that.',
-      '- A _variation_ runs by default only in virtual time, where it is cheap.',
-      '- A test case with [_crash points_](crash-points.md) cuts the power between the disk writes of the node.',
-    ],
+    'A test case runs one node, and the lab acts as its peers. In `one-vote`, for example, two candidates request its vote in the same term, and it may grant only one. To run a test case, give its name:',
+    ['```sh', "./raft-lab verify --cmd './my-node' --only one-vote", '```'],
+    `This page says what a correct node does in each of the ${allCases.length} test cases, their ${extendedCases.length} variations, and the ${catalogue.length} [API checks](#api-checks). [Conformance tests](conformance.md) explains the results. A test case may have these labels:`,
+    markdownTable(
+      ['label', 'meaning'],
+      [
+        ['needs', 'It is skipped for a node without this feature of [the contract](contract.md).'],
+        [
+          'recommendation',
+          'Raft does not require this, so a node that differs gets advice, and does not fail.',
+        ],
+        [
+          'variation',
+          'By default, it runs only [in virtual time](conformance.md#variations-in-virtual-time).',
+        ],
+        ['crash points', 'It [cuts the power between the disk writes](crash-points.md) of the node.'],
+      ],
+    ),
     ...Object.entries(partTitles).flatMap(([part, title]) => [
       `## ${title}`,
       ...knownCases.filter((each) => each.part === part).flatMap(section),
