@@ -8,7 +8,6 @@ import { survivedIn } from '../check/survived.ts';
 import { untestedIn } from '../check/untested.ts';
 import { judge } from '../check/verdict.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
-import { numberedSteps } from '../results/report/failure-screen.ts';
 import { headline } from '../results/report/headline.ts';
 import { smallRun } from '../results/report/testdata/small-run.ts';
 import { rowsOf } from '../results/report/wrapped.ts';
@@ -26,7 +25,7 @@ function failing(name: string, severity: Severity, evidence = `<evidence of ${na
   const screen = {
     headline: name,
     output: [evidence],
-    steps: numberedSteps(Array<string>(40).fill('An event.')),
+    steps: Array.from({ length: 40 }, () => ({ label: '', text: 'An event.' })),
     replay: `raft-lab replay ${name}.json`,
     links: [],
   };

@@ -51,7 +51,7 @@ test('only the proof makes a screen longer than its budget', () => {
     fc.property(screens, sizes, (screen, size) => {
       const shown = { ...screen, links: screen.links.map(([label]) => [label, 'docs/page.md'] as const) };
       const proofAlone = renderFailure(
-        { ...shown, notes: [], counts: [], others: [], links: [] },
+        { ...shown, notes: shown.notes.slice(0, 1), counts: [], others: [], links: [] },
         { ...size, lines: 0 },
       );
       expect(renderFailure(shown, size).split('\n').length).toBeLessThanOrEqual(

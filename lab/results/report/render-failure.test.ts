@@ -34,7 +34,7 @@ test('the texts of a node cannot make a screen endless, or wider than the termin
   const lines = renderFailure({ ...screen, replay: 'raft-lab replay x', links: [] }, { columns: 40 }).split(
     '\n',
   );
-  expect(lines.length).toBeLessThanOrEqual(50);
+  expect(lines.length).toBeLessThanOrEqual(55);
   expect(lines.filter(({ length }) => length > 40)).toEqual([]);
   expect(lines.at(-1)).toContain('raft-lab replay x');
 });

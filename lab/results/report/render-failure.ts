@@ -38,7 +38,8 @@ const paragraphs: readonly (readonly Part[])[] = [
 
 /**
  * The proof: what went wrong, where, through which events, and against what. Each of these parts gets up to this many
- * lines, even beyond the budget. The steps take what their key steps need.
+ * lines, even beyond the budget. The steps take what their key steps need, and so does the first note, which may
+ * qualify the proof.
  */
 const proofLines: Partial<Record<Part, number>> = {
   headline: 6,
@@ -48,11 +49,12 @@ const proofLines: Partial<Record<Part, number>> = {
   steps: 1,
   output: 6,
   facts: 14,
+  notes: 1,
 };
 
 /** In this order, each part grows to at most this many lines, as long as lines are left. */
 const claims: readonly Partial<Record<Part, number>>[] = [
-  { others: 1, links: 3, notes: 2, counts: 3 },
+  { others: 1, links: 3, counts: 3 },
   { links: 8, bugs: 6, location: 5, steps: 10, faults: 4, others: 3, counts: 5 },
   { bugs: 12, location: 7, exception: 6, steps: 14, faults: 6, notes: 3, output: 8, counts: 7 },
   { steps: 20, faults: 10, bugs: 24, others: 6, notes: 8, counts: 10 },
@@ -121,9 +123,22 @@ function fitters(screen: FailureScreen, layout: StepLayout): Record<Part, (room:
     others: (room) => fitList(['also failed', 'failure'], others, room, layout),
     faults: (room) => fitList(['plan', 'fault'], screen.faults ?? [], room, layout),
     counts: (room) => fitRows(screen.counts ?? [], room, layout),
-    notes: (room) => fitRows(screen.notes ?? [], room, layout),
+    notes: (room) => fitNotes(screen.notes ?? [], room, layout),
     links: (room) => fitLinks(screen, room, layout),
   };
+}
+
+const noteLinesMax = 4;
+
+/** Half a note says nothing, so the later ones are left out instead. */
+function fitNotes(notes: readonly Row[], room: number, layout: StepLayout): string[] {
+  const [first = [], ...others] = notes
+    .map((note) => fitRows([note], noteLinesMax, layout))
+    .filter(({ length }) => length > 0);
+  return others.reduce(
+    (lines, note) => (lines.length + note.length <= room ? [...lines, ...note] : lines),
+    first,
+  );
 }
 
 /** Keeps the replay command and the report, which has the other links. Without a report, it keeps them all. */
