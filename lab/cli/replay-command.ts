@@ -214,11 +214,19 @@ async function replayRun(path: string, options: ReplayOptions, scenario?: string
     scenario === undefined
       ? undefined
       : planOfFailedScenario(scenario, await readStoredPlan(join(run, 'plan.json')));
-  const spec = await nodeOfRun(run, record, options);
-  const simulated = await replayIfSimulated(spec, record, options, shrunk ?? run);
-  if (simulated !== undefined) return simulated;
-  if (shrunk !== undefined) return executeRun(spec, { ...options, plan: shrunk, shrink: false });
+  if (record?.simulated !== undefined) {
+    const exitCode = await replayIfSimulated(
+      await nodeOfRun(run, record, options),
+      record,
+      options,
+      shrunk ?? run,
+    );
+    if (exitCode !== undefined) return exitCode;
+  }
+  if (shrunk !== undefined)
+    return executeRun(await nodeOfRun(run, record, options), { ...options, plan: shrunk, shrink: false });
   const { plan, pins, diskFaultsOptional } = await readRecorded(run);
+  const spec = await nodeOfRun(run, record, options);
   return executeRun(spec, { ...options, plan, diskFaultsOptional, replayed: pins && { run, pins } });
 }
 

@@ -121,9 +121,9 @@ describe('a run that cannot be replayed exits with 64, or with 4 if its history 
       64,
     ],
     [
-      'a run that ended before its first fault',
+      'a run that ended before its first fault, whose node is not recorded',
       { 'plan.json': plan, 'history.jsonl': start },
-      /test --plan /,
+      nodeFlags,
       64,
     ],
   ])('%s', async (_name, files, data, expected) => {
