@@ -1,7 +1,6 @@
 /**
  * Tests how `replay` decides whether its arguments are a stored run or reproducer files.
  * `replay.system.test.ts` replays real runs.
- * @background
  */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -70,7 +70,7 @@ const calibratedFactorMax = 4;
 export const jobAttemptsMax = 3;
 
 /**
- * How many times the shrinker attempts a replay if stalls of the lab's process keep making it inconclusive. Retrying
+ * How many times a replay is attempted if stalls of the lab's process keep making it inconclusive. Retrying
  * is worthwhile, because these attempts end quickly and have probably triggered the bug.
  */
 export const stalledReplayAttemptsMax = 5;

@@ -2,10 +2,12 @@
 import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { usage } from '../../support/lab-error.ts';
+import { stalledReplayAttemptsMax } from '../../support/overload.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { failsAsExpected, runPastExpected } from '../runner/expected-results.ts';
 import { NodeLauncher } from '../runner/node-launcher.ts';
+import { wasSpoiledByStall } from '../runner/run-case.ts';
 import { isDeviation, type TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
 import { stepsCase } from '../steps/steps-case.ts';
@@ -63,15 +65,14 @@ export async function replayOn(
   const stop = AbortSignal.any([failed.signal, ...(signal === undefined ? [] : [signal])]);
   const isNew = (result: TestResult<CheckName>): boolean =>
     result.outcome === 'failed' && !failsAsExpected(expected, result);
+  const options = { signal: stop, confirms: isHandwritten(scenario), crashPoint: crashPointOf(scenario) };
+  const run = (): Promise<TestResult<CheckName>> =>
+    runPastExpected(expected, () => runner.run(testCase, options));
   const results = await Promise.all(
     Array.from({ length: isHandwritten(scenario) ? 1 : times }, async () => {
-      const result = await runPastExpected(expected, () =>
-        runner.run(testCase, {
-          signal: stop,
-          confirms: isHandwritten(scenario),
-          crashPoint: crashPointOf(scenario),
-        }),
-      );
+      let result = await run();
+      for (let attempts = 1; attempts < stalledReplayAttemptsMax && wasSpoiledByStall(result); attempts += 1)
+        result = await run();
       if (isNew(result)) failed.abort();
       return result;
     }),

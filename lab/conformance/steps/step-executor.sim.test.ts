@@ -237,6 +237,25 @@ test.each([1_200, 5_000])('a node that needs %i ms for an append still shows its
   expect(result).toMatchObject({ outcome: 'failed' });
 });
 
+test.each([
+  [12, 'failed'],
+  [Infinity, 'inconclusive'],
+])('a replay in which the first %d kills meet a stall of the lab ends as %s', async (spoiled, outcome) => {
+  const stalls = { stalledMs: 0 };
+  let kills = 0;
+  const wrapCluster = (cluster: Cluster): Cluster => {
+    const kill = cluster.kill.bind(cluster);
+    cluster.kill = (...args) => {
+      if ((kills += 1) <= spoiled) stalls.stalledMs += 200;
+      return kill(...args);
+    };
+    return cluster;
+  };
+  const open = simulatedSingleNode({ seed: 1, mutant: mutantNamed('forgets-log'), wrapCluster });
+  const scenario = scenarioOf([write('all'), { do: 'restart' }]);
+  expect(await replayOn({ open, stalls }, scenario, { times: 1 })).toMatchObject({ outcome });
+});
+
 function withoutIdempotency(cluster: Cluster): Cluster {
   const endpoint = cluster.endpoint.bind(cluster);
   cluster.endpoint = (node, via) => ({
