@@ -26,7 +26,7 @@ const results: readonly (readonly [RegExp, Omit<ShellCommand, 'command'>])[] = [
   [/ new .* verify /, { status: 3, output: /^\? substep 1\.1a /m }],
   [/ --expected-failures /, { status: 0, output: /^PASS .* 1 expected failure/m }],
   [/ --mutant /, fails],
-  [/raft-lab (?:verify|test) /, passes],
+  [/raft-lab (?:verify|test|replay \S+\.scenario)\b/, passes],
   [/ grade class --step 1$/, { status: 0, output: /^ada +20 of 20\s+ben +15 of 20.*\ncleo +5 of 20/m }],
   [/ grade dana /, { status: 0, output: /\b24 of 30\b/ }],
   [/ grade merge /, { status: 0, output: /\b7 of 7\b/ }],
