@@ -118,7 +118,7 @@ async function nodeInThisFolder(from: string, options: NodeOptions): Promise<Nod
 
 function notRecorded(from: string): LabError {
   return usage(
-    `${from} does not record which node it tested. Specify the node with --cmd, --course, --image or --mutant.`,
+    `${from} does not record which node it tested. Specify the node with --cmd, --adapter, --course, --image, --reference or --mutant.`,
   );
 }
 

@@ -147,7 +147,7 @@ export async function readNodeRecord(directory: string): Promise<NodeRecord | un
     return nodeRecordSchema.parse(JSON.parse(text));
   } catch {
     throw usage(
-      `${file} is not a valid node record. Specify the node with --cmd, --course, --image or --mutant.`,
+      `${file} is not a valid node record. Specify the node with --cmd, --adapter, --course, --image, --reference or --mutant.`,
     );
   }
 }
