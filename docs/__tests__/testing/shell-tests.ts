@@ -15,7 +15,7 @@ const killAfterSeconds = 60;
 const shortenedBy: readonly (readonly [command: RegExp, flag: string, value?: string])[] = [
   [/(?<!--(?:mutant|cmd) .*) --stage search\b/, '--for', '2s'],
   [/ verify (?:~\S+|--cmd \S+|--mutant votes-twice)(?: --stage conformance)?$/, '--only', 'one-vote'],
-  [/raft-lab test .*--mutant /, '--no-shrink'],
+  [/raft-lab (?:test|replay \S+\.scenario) .*--mutant /, '--no-shrink'],
   [/ grade .* --share /, '--rubric', 'my-rubric.yaml'],
 ];
 
