@@ -28,7 +28,7 @@ test('every flag for a duration takes 30, 30s and 5m', async () => {
         const option = (await durationOptions(name))[at];
         const flag = `${name} ${option?.long}`;
         found.push(flag);
-        expect([flag, option?.parseArg?.(text, undefined)]).toEqual([flag, ms]);
+        expect([flag, option?.parseArg?.<unknown>(text, undefined)]).toEqual([flag, ms]);
       }
     }
   expect(found).toEqual(expect.arrayContaining(['test --time', 'verify --for', 'sim --time', 'rules --for']));

@@ -1,16 +1,10 @@
-import { existsSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { existsSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { Option, type Command } from 'commander';
 import { referencedRun } from '../results/run-store/run-reference.ts';
-import { isScripted } from '../formats/history/operations.ts';
-import { readWholeHistory } from '../formats/history/read-history.ts';
-import { setupOf } from '../formats/history/setup.ts';
-import { withAcceptedData } from '../formats/history/workload-data.ts';
 import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan.ts';
-import type { Plan } from '../formats/plan/plan.ts';
-import { readPlanFile, readStoredPlan } from '../formats/plan/read-plan-file.ts';
+import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { copiesOf } from '../formats/plan/scenario/copies.ts';
-import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
 import { failedScenarioFile } from '../results/report/failed-scenario.ts';
 import {
   readSavedTest,
@@ -18,20 +12,14 @@ import {
   type SavedRun,
   type SavedTests,
 } from '../results/run-store/saved-test.ts';
-import type { NodeSpec } from '../cluster/node-spec.ts';
-import { logLine } from './log-line.ts';
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
-import { openResultsFolder } from '../hosts/project/own-folders.ts';
-import { readNodeRecord, type NodeRecord } from '../results/run-store/node-record.ts';
-import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';
+import { readNodeRecord } from '../results/run-store/node-record.ts';
 import { defaultRun, planRequest } from '../stages/random-runs.ts';
-import { namesNode, nodeOfRun, recordedNode, recordedNotice, recordOfRun } from '../prepare/recorded-node.ts';
-import { planOfFailedScenario } from '../stages/shrink/failed-scenario-plan.ts';
+import { recordedNode, recordOfRun } from '../prepare/recorded-node.ts';
 import { usage } from '../support/lab-error.ts';
 import { readText } from '../support/read-text.ts';
 import { clockedTestbed, readClocked, runClockedFile } from './clocked-files.ts';
 import { executeRun } from './execute-run.ts';
-import { openExpectedFailures } from './expected-failures.ts';
 import {
   addExpectedFailuresOptions,
   type ExpectedFailuresOptions,
@@ -40,6 +28,7 @@ import {
 } from './run-options.ts';
 import { clusterKinds, durationOption } from './option-values.ts';
 import { optionsNamed, rejectFlags } from './reject-flags.ts';
+import { replayRun, replaySavedRun } from './replay-run.ts';
 import { addReproducerOptions, shrinkDefaults } from './reproducer-options.ts';
 
 interface ReplayOptions extends RunFlags, ExpectedFailuresOptions {
@@ -146,19 +135,6 @@ async function replaySavedTests(
   });
 }
 
-async function replaySavedRun(
-  file: string,
-  { plan, node }: SavedRun,
-  options: ReplayOptions,
-): Promise<number> {
-  const spec = await recordedNode(file, node, options);
-  if (node !== undefined && !namesNode(options)) logLine(recordedNotice(file, spec));
-  return (
-    (await replayIfSimulated(spec, node, options, plan)) ??
-    executeRun(spec, { ...options, plan, diskFaultsOptional: true })
-  );
-}
-
 function isInRun(file: string, name: string): boolean {
   return basename(file) === name && existsSync(join(dirname(file), 'plan.json'));
 }
@@ -202,87 +178,4 @@ async function shrinkFolder(command: Command, paths: Paths, options: ReplayOptio
  */
 function isReproducer(path: string): boolean {
   return existsSync(path) ? !isFolder(path) : path.endsWith('.json');
-}
-
-/** @param scenario the text that the run was shrunk to, which then runs in its place, on the same host */
-async function replayRun(path: string, options: ReplayOptions, scenario?: string): Promise<number> {
-  const run = directoryOf(path);
-  if (!existsSync(join(run, 'plan.json')))
-    throw usage(`${run} is not a run directory: it has no plan.json. Specify one, such as store/latest.`);
-  const record = await recordOfRun(run);
-  const shrunk =
-    scenario === undefined
-      ? undefined
-      : planOfFailedScenario(scenario, await readStoredPlan(join(run, 'plan.json')));
-  if (record?.simulated !== undefined) {
-    const exitCode = await replayIfSimulated(
-      await nodeOfRun(run, record, options),
-      record,
-      options,
-      shrunk ?? run,
-    );
-    if (exitCode !== undefined) return exitCode;
-  }
-  if (shrunk !== undefined)
-    return executeRun(await nodeOfRun(run, record, options), { ...options, plan: shrunk, shrink: false });
-  const { plan, pins, diskFaultsOptional } = await readRecorded(run);
-  const spec = await nodeOfRun(run, record, options);
-  return executeRun(spec, { ...options, plan, diskFaultsOptional, replayed: pins && { run, pins } });
-}
-
-/**
- * Returns undefined if the replay needs real nodes.
- * @param run a plan, or the folder of a stored run
- */
-async function replayIfSimulated(
-  spec: NodeSpec,
-  record: NodeRecord | undefined,
-  options: ReplayOptions,
-  run: Plan | string,
-): Promise<number | undefined> {
-  const [{ kind }, mode] = [spec.program, record?.simulated];
-  if (mode === undefined || options.cluster !== undefined) return undefined;
-  const isCourse = kind === 'course' && mode.invariants !== true;
-  if (kind !== 'reference' && kind !== 'project' && !isCourse) return undefined;
-  // Loaded lazily, because the simulator is slow to load.
-  const { replaySimulatedRun } = await import('./simulated-run.ts');
-  const [expected, out] = [await openExpectedFailures(options), await openResultsFolder(options.out)];
-  return await replaySimulatedRun(run, { ...spec, cluster: 'auto' }, { ...options, mode, expected, out });
-}
-
-/**
- * Resolves symlinks in the path of a run. This matters for `store/latest`, because the replay creates a new
- * run and points that symlink at the new run.
- */
-function directoryOf(run: string): string {
-  if (!existsSync(run))
-    throw usage(
-      `There is no run at ${run}. Specify a run directory, such as store/latest, or a reproducer file.`,
-    );
-  return relative(process.cwd(), realpathSync(run)) || '.';
-}
-
-interface RecordedRun {
-  readonly plan: Plan;
-  /** The nodes that each fault targeted in the recorded run. Undefined if it ended before its first fault. */
-  readonly pins: Pins | undefined;
-  /** Whether the recorded run skipped its disk faults and was allowed to pass without them. */
-  readonly diskFaultsOptional: boolean;
-}
-
-async function readRecorded(run: string): Promise<RecordedRun> {
-  const planFile = join(run, 'plan.json');
-  const plan = await readStoredPlan(planFile);
-  const events = await readWholeHistory(join(run, 'history.jsonl'));
-  if (events.some(isScripted))
-    throw usage(
-      `${run} cannot be replayed, because a test chose its operations while it ran. Run that test again.`,
-    );
-  const pins = pinsOf(events);
-  const diskFaultsOptional = setupOf(events).skippedDiskFaults?.required === false;
-  return {
-    plan: withAcceptedData(plan, events),
-    pins: plannedFaults(plan).length === 0 || hasReplayableFaults(pins) ? pins : undefined,
-    diskFaultsOptional,
-  };
 }

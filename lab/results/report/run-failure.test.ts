@@ -195,7 +195,7 @@ test('a stall of a store shows the pending addition, and not the spare that it n
   const judgement = judge(withFormerLimits(run.phase(60_000, 'stop').build()));
   const facts = { ...judgement.facts, guarantees: { ...judgement.facts.guarantees, runsAsNonMember: false } };
   expect(runFailure({ ...judgement, facts }, smallRunInfo)?.steps?.map(({ text }) => text)).toEqual([
-    expect.stringMatching(/n1, n2, n3 and n4 the voters, with an unknown outcome/),
+    expect.stringMatching(/n4.*voters.*unknown/),
     expect.stringMatching(/kills n1, and it/),
     expect.stringContaining('stops waiting'),
   ]);

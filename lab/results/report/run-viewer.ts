@@ -5,7 +5,6 @@ import type { Judgement } from '../../check/verdict.ts';
 import type { Recording } from '../../formats/recording/recording.ts';
 import { markup, nothing } from '../../support/escape.ts';
 import type { TimeWindow } from '../../explain/diagram/moment.ts';
-import { renderProofChart } from '../../explain/diagram/proof-chart.ts';
 import { renderRing } from '../../explain/diagram/ring.ts';
 import { renderSpaceTime } from '../../explain/diagram/space-time.ts';
 import { buildStory } from '../../explain/story/build-story.ts';
@@ -18,6 +17,7 @@ import { untranslated } from '../../explain/story/text.ts';
 import { cutsDuring } from '../../explain/story/watched-cluster.ts';
 import { storyHeadline } from './headline.ts';
 import { bilingual } from './html-page.ts';
+import { renderProofChart } from './proof-chart.ts';
 import type { Caption } from './view-data.ts';
 import { viewerPage } from './viewer-page.ts';
 import { headlineOf, renderViewer, type ViewerContent } from './viewer.ts';
@@ -47,7 +47,7 @@ export function runView(story: Story, facts: Facts, source: SourceStory | undefi
     captions: captions.toSorted((a, b) => (a.atNs ?? 0) - (b.atNs ?? 0)),
     recording,
     location,
-    proof: renderProofChart(story.steps, bilingual),
+    proof: renderProofChart(story.steps),
     ...(recording === undefined && { stateNote: texts.states, marked }),
     sides: sidesOf(story).map(([heading, sentence]) => ({
       style: sentence === story.correctBehaviour || sentence === story.expected ? 'pass' : 'fail',

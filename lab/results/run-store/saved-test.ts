@@ -23,8 +23,8 @@ const ofRun = z.strictObject({ ...common, plan: planSchema });
 export type SavedTests = Pick<z.infer<typeof ofTests>, 'node' | 'tests'>;
 export type SavedRun = Pick<z.infer<typeof ofRun>, 'node' | 'plan'>;
 
-export function savedTestText(test: SavedTests | SavedRun): string {
-  return `${JSON.stringify({ format, version, ...test }, undefined, 2)}\n`;
+export function savedTestText(test: SavedTests | SavedRun, indent = 2): string {
+  return `${JSON.stringify({ format, version, ...test }, undefined, indent)}\n`;
 }
 
 /**

@@ -1,4 +1,7 @@
 /** Renders a grade in the formats of Gradescope, PrairieLearn and Autolab. */
+import { basename } from 'node:path';
+import { savedTestText } from '../../../results/run-store/saved-test.ts';
+import { shellWord } from '../../../support/shell-word.ts';
 import { hasGradedItem, isUngraded, itemsOf, pointsOfTotal, rounded } from '../score/grade.ts';
 import {
   needsReview,
@@ -8,6 +11,20 @@ import {
 } from '../review/reviewed-grade.ts';
 import { formatItem, describeGrade, labelOf, openStatusOf } from './describe-grade.ts';
 import { titleOf } from './feedback.ts';
+
+/** A platform shows the student only text, so that ends with the small reproducers that it names. */
+function describeForPlatform(grade: ReviewedGrade): string[] {
+  const lines = describeGrade(grade);
+  const commands = Object.entries(grade.reproducers ?? {})
+    .filter(([file]) => lines.some((line) => line.includes(`/reproducers/${basename(file)}`)))
+    .map(
+      ([file, tests]) =>
+        `  printf '%s\\n' ${shellWord(savedTestText({ tests }, 0).trim())} > ${basename(file)}`,
+    );
+  const advice =
+    'To replay a failure on your machine, write its reproducer, and pass that and your own folder to replay:';
+  return commands.length === 0 ? lines : [...lines, '', advice, ...commands];
+}
 
 /** Renders `results.json` for Gradescope's autograder. The schema is in `testdata/gradescope.schema.json`. */
 export function renderGradescope(grade: ReviewedGrade): string {
@@ -23,7 +40,7 @@ export function renderGradescope(grade: ReviewedGrade): string {
     // If the score is undefined, Gradescope shows the autograder as failed and allows a rerun.
     score,
     execution_time: Math.round(grade.ms / 1_000),
-    output: describeGrade(grade).join('\n'),
+    output: describeForPlatform(grade).join('\n'),
     output_format: 'text',
     visibility: 'visible',
     stdout_visibility: 'hidden',
@@ -76,7 +93,7 @@ export function renderPrairieLearn(grade: ReviewedGrade): string {
     // PrairieLearn does not count an attempt with `gradable: false`, so the student loses no points.
     gradable: points !== undefined,
     ...(points === undefined ? {} : { score: points / grade.points }),
-    message: describeGrade(grade).join('\n'),
+    message: describeForPlatform(grade).join('\n'),
     tests: grade.parts.flatMap((part) =>
       part.items
         .filter(({ status }) => status.state !== 'not-graded')
@@ -107,5 +124,5 @@ export function renderAutolab(grade: ReviewedGrade): string {
   const scores = Object.fromEntries(
     grade.parts.map((part) => [part.name, needsReview(part) ? null : (pointsOfTotal(part) ?? null)]),
   );
-  return [...describeGrade(grade), ...items, '', JSON.stringify({ scores }), ''].join('\n');
+  return [...describeForPlatform(grade), ...items, '', JSON.stringify({ scores }), ''].join('\n');
 }

@@ -122,6 +122,15 @@ describe('a submission that the lab could not grade', () => {
     );
   });
 
+  test('gives a student on a platform the command that writes a named reproducer', () => {
+    const [, content] =
+      /^ {2}printf \S+ '(.*)' > stage-api-keep-going\.json$/m.exec(text('submissions/broken/autolab.txt')) ??
+      [];
+    expect(json(content ?? '')).toEqual(
+      json(text('submissions/broken/reproducers/stage-api-keep-going.json')),
+    );
+  });
+
   test('has no score before grading starts, in case the lab fails at that point', () => {
     expect(json(text('submissions/waiting/results.json'))).not.toHaveProperty('score');
     expect(json(text('submissions/waiting/prairielearn.json'))).toMatchObject({ gradable: false });

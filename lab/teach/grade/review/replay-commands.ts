@@ -57,7 +57,7 @@ export function listCommand({ manifest, directory = '.' }: SubmissionRecord): st
 
 /** The journal has the command for a run's folder, because it is chosen before the run has a verdict. */
 function ofFailedRun(command: string | undefined): string | undefined {
-  return command !== undefined && / replay /.test(command) && !/\.json'?$/.test(command)
+  return command?.includes(' replay ') === true && !/\.json'?$/.test(command)
     ? `${command}/${savedTestFile}`
     : command;
 }

@@ -3,14 +3,13 @@
  * a moment at which one of them begins, or a request ends. So the chart shows what overlapped, and not how long it took.
  */
 import { joined, markup, type Markup } from '../../support/escape.ts';
-import { markSigns, type StoryStep } from '../story/story.ts';
-import { timeOf, type Text } from '../story/text.ts';
+import { markSigns, type StoryStep } from '../../explain/story/story.ts';
+import { timeOf, type Text } from '../../explain/story/text.ts';
+import { bilingual } from './html-page.ts';
 
 const wholeCluster: Text = { en: 'cluster', zh: '集群' };
 
-type Bilingual = (tag: string, text: Text, attributes?: Markup) => Markup;
-
-export function renderProofChart(steps: readonly StoryStep[], bilingual: Bilingual): Markup {
+export function renderProofChart(steps: readonly StoryStep[]): Markup {
   const proof = steps.filter(({ isProof }) => isProof);
   const moments = [...new Set(proof.flatMap(({ atNs, bar }) => [bar.fromNs, atNs]))].toSorted(
     (a, b) => a - b,
