@@ -19,9 +19,21 @@ test('the example raft-lab.json is valid, and every field is documented', () => 
   for (const field of Object.keys(manifestSchema.shape)) expect(page).toContain(`\`${field}\``);
 });
 
-test.each(fences('yaml'))('the rubric at $file:$line is valid', ({ text }) => {
-  expect(rubricFileSchema.safeParse(parse(text))).toHaveProperty('success', true);
-});
+const isOverrides = ({ text }: { readonly text: string }): boolean => text.startsWith('submissions:');
+
+test.each(fences('yaml').filter(isOverrides))(
+  'the overrides at $file:$line are those of the guide',
+  ({ text }) => {
+    expect(readPage('teach/disputes.md')).toContain(text);
+  },
+);
+
+test.each(fences('yaml').filter((fence) => !isOverrides(fence)))(
+  'the rubric at $file:$line is valid',
+  ({ text }) => {
+    expect(rubricFileSchema.safeParse(parse(text))).toHaveProperty('success', true);
+  },
+);
 
 test('the table of parts and points matches the default rubric', async () => {
   const { parts } = await readRubric(defaultRubric);
