@@ -45,7 +45,7 @@ export const everyVoterCounts = property('every-voter-counts', 'liveness', (fact
   const [stall, ...others] = stallsOf(facts, 'every-voter-counts');
   if (stall !== undefined) return [stall, ...others];
   return checkFinalReads(facts, (_, { seen, round }) => [
-    inconclusive('liveness', `${seen}, but no stall was confirmed. Let the run finish.`, [round.index]),
+    inconclusive('liveness', `${seen}, but the lab could not confirm a stall.`, [round.index]),
   ]);
 });
 

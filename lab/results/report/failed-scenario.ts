@@ -1,6 +1,6 @@
 import { scenarioAt } from '../../check/facts/scenarios.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { lineText } from '../../formats/plan/scenario/planned-scenario.ts';
+import { isEpisode, lineText } from '../../formats/plan/scenario/planned-scenario.ts';
 import { buildStory } from '../../explain/story/build-story.ts';
 import { countOf } from '../../support/count-of.ts';
 import { reproducingScenario, type RunInfo, type SavedScenario } from './run-info.ts';
@@ -45,7 +45,9 @@ export function describeScenario(story: Story, judgement: Judgement, info: RunIn
 
 function describePlace(judgement: Judgement): string {
   const failed = failedScenario(judgement);
-  if (failed === undefined || failed.scenario.name === failedScenarioName) return '';
+  // Only a handwritten scenario has a name and lines that its reader can look up.
+  if (failed === undefined || failed.scenario.name === failedScenarioName || isEpisode(failed.scenario))
+    return '';
   const { scenario, line } = failed;
   return line === undefined
     ? `This showed after the scenario ${scenario.name}.`

@@ -82,7 +82,7 @@ export async function simulatedRunStage(
     ...(explained.notes ?? []),
     ...(run === whole || isShrunkPlan(run.plan)
       ? []
-      : [`This run has only the lines of episode ${plan.seed} that were left after shrinking.`]),
+      : ['The lab has shortened this run, by leaving out faults that the failure does not need.']),
   ];
   options.onDigest?.(`seed ${plan.seed}, digest ${run.digest}: ${run.judgement.verdict}`);
   const saved = await store.saveRun(context, run, {

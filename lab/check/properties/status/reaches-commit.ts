@@ -21,7 +21,7 @@ export interface Lag {
 export function behindCommit(facts: Facts): Check {
   const stalls = facts.phases.has('recover') ? stallsOf(facts, 'status-promises') : [];
   const check = laggingVoters(facts, ({ description, events }) =>
-    inconclusive('liveness', `${description}, but no stall was confirmed. Let the run finish.`, events),
+    inconclusive('liveness', `${description}, but the lab could not confirm a stall.`, events),
   );
   return stalls.length > 0 ? { ...check, findings: stalls } : check;
 }
