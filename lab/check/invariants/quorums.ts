@@ -58,10 +58,10 @@ function hasSameNodes(some: readonly NodeId[], others: readonly NodeId[]): boole
   return some.length === others.length && some.every((node) => others.includes(node));
 }
 
-/** Returns "n1, n2, n3", or "(n1, n2) and (n2, n3)" for a joint configuration. */
+/** Returns "n1, n2, n3", or "joint (old: n1, n2; new: n2, n3)" for a joint configuration. */
 export function describeVoters({ voters, outgoing }: VoterConfig): string {
   const incoming = voters.join(', ');
-  return outgoing.length > 0 ? `(${incoming}) and (${outgoing.join(', ')})` : incoming;
+  return outgoing.length > 0 ? `joint (old: ${outgoing.join(', ')}; new: ${incoming})` : incoming;
 }
 
 /**

@@ -68,7 +68,7 @@ export const clientRules = {
   },
   'clients-answered': {
     source: 'docs/reference/contract.md',
-    says: 'Once a node knows the outcome of a request, it responds to the client, even if the node is no longer the leader.',
+    says: 'Once a node knows the outcome of a request, or that it cannot serve it, it responds to the client, even if the node is no longer the leader.',
     violation: {
       en: '{} never responded to a client, although it knew the outcome.',
       zh: '{} 已知结果，却一直没有响应客户端。',

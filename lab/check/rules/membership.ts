@@ -82,8 +82,11 @@ export const membershipRules = {
   },
   'quorums-intersect': {
     source: 'Raft §6',
-    says: 'A configuration change either adds or removes a single voter, or goes through a joint configuration.',
-    violation: { en: '{} changed several voters at once.', zh: '{} 一步变更了多个投票节点。' },
+    says: 'A configuration change either adds or removes a single voter, or goes through a joint configuration of the old and the new voters.',
+    violation: {
+      en: '{} changed several voters at once, without a joint configuration of the old and the new ones.',
+      zh: '{} 一步变更了多个投票节点，没有经过由新旧投票节点组成的联合配置。',
+    },
     correct: {
       en: 'The majorities of the old and new configurations must overlap: change one voter at a time, or use a joint configuration.',
       zh: '两个配置的多数派必须相交：一次只变更一个投票节点，或经过联合配置。',

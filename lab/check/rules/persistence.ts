@@ -5,7 +5,7 @@ import { lostInCrash, twoLeaders } from './impacts.ts';
 export const persistenceRules = {
   'term-remembered': {
     source: 'Raft, figure 2',
-    says: 'A node persists its current term before it acts in that term.',
+    says: 'A term in which a node has acted survives a crash.',
     violation: { en: '{} lost its current term in a restart.', zh: '{} 重启后忘记了自己的任期。' },
     correct: {
       en: 'A node writes its term to disk before it sends any message in that term, and reads it back at startup.',
@@ -23,7 +23,7 @@ export const persistenceRules = {
   },
   'votes-remembered': {
     source: 'Raft, figure 2',
-    says: 'A node persists its vote before it grants that vote.',
+    says: 'A vote that a node has granted survives a crash.',
     violation: { en: '{} lost its vote in a restart.', zh: '{} 重启后忘记了自己投的票。' },
     correct: {
       en: 'A node writes its vote to disk before it grants it, and reads it back at startup.',
@@ -42,7 +42,7 @@ export const persistenceRules = {
   },
   'log-remembered': {
     source: 'Raft, figure 2',
-    says: 'A node persists log entries before it acknowledges them.',
+    says: 'Log entries that a node has acknowledged survive a crash.',
     violation: { en: '{} lost log entries in a restart.', zh: '{} 重启后丢失了日志条目。' },
     correct: {
       en: 'A node flushes entries to disk before it acknowledges them, so it still has them after a restart.',
@@ -56,11 +56,11 @@ export const persistenceRules = {
   },
   'snapshot-remembered': {
     source: 'Raft §7',
-    says: 'A node persists a snapshot before it discards the log entries that the snapshot covers.',
+    says: 'A snapshot survives a crash once the node has acknowledged it, or has discarded the entries that it covers.',
     violation: { en: '{} lost its snapshot in a restart.', zh: '{} 重启后丢失了快照。' },
     correct: {
-      en: 'A node discards entries only after the snapshot that covers them is on disk.',
-      zh: '覆盖这些条目的快照落盘之后，节点才删除它们。',
+      en: 'A node writes a snapshot to disk before it acknowledges it or discards the entries that it covers, and reads it back at startup.',
+      zh: '节点先把快照写入磁盘，再确认它或删除它覆盖的条目；启动时读回快照。',
     },
     impact: lostInCrash,
     part: 'snapshots',

@@ -48,7 +48,7 @@ export const replicationRules = {
   },
   'agrees-before-appending': {
     source: 'Raft §5.3',
-    says: 'A follower appends entries only if its log has an entry at prevLogIndex whose term is prevLogTerm.',
+    says: 'A follower accepts AppendEntries only if its log has an entry at prevLogIndex whose term is prevLogTerm.',
     violation: {
       en: '{} appended entries that fail the consistency check.',
       zh: '{} 追加了未通过一致性检查的日志条目。',

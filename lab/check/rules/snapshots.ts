@@ -37,12 +37,12 @@ export const snapshotRules = {
     source: 'Raft §7',
     says: 'A snapshot replaces the whole log of a follower if the two conflict, and never rolls back a log or state that is ahead of it.',
     violation: {
-      en: '{} replaced its state with an older snapshot.',
-      zh: '{} 用更旧的快照替换了自己的状态。',
+      en: '{} lost newer state, or kept a conflicting log, when it received a snapshot.',
+      zh: '{} 收到快照时丢掉了更新的状态，或保留了与快照冲突的日志。',
     },
     correct: {
-      en: 'A node ignores a snapshot that ends before its last applied entry.',
-      zh: '快照的末尾早于已应用的条目，节点就忽略它。',
+      en: 'A node ignores a snapshot that ends before its last applied entry, and discards a log that conflicts with a snapshot.',
+      zh: '快照的末尾早于已应用的条目，节点就忽略它；日志与快照冲突，节点就丢弃日志。',
     },
     impact: divergence,
     part: 'snapshots',

@@ -34,14 +34,17 @@ export function apiFailure(
   const screen: FailureScreen = {
     headline: headlineOf(first),
     // A mismatch lists only the exchanges that show it.
-    steps: numberedSteps(calls.map(({ request, outcome }) => `${request} → ${outcome}`)).map((step) => ({
+    steps: numberedSteps([
+      ...calls.map(({ request, outcome }) => `${request} → ${outcome}`),
+      ...(first.peerMessages ?? []).map((line) => redact(line)),
+    ]).map((step) => ({
       ...step,
       isKey: true,
     })),
     output: linesWithoutException(first.output ?? ''),
     facts: Object.entries({
       expected,
-      ...(first.provenRule === undefined ? { test: first.says } : { rule: describeRule(first.provenRule) }),
+      ...(first.provenRule === undefined ? {} : { rule: describeRule(first.provenRule) }),
       hint,
     }),
     others: others.map(headlineOf),

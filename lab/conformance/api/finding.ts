@@ -21,6 +21,8 @@ export interface FailedCheck extends CheckInfo, CheckResult<'failed'> {
   readonly exchanges: readonly Exchange[];
   /** Set if the nodes' messages prove that a Raft rule is violated. */
   readonly provenRule?: RaftRuleName | undefined;
+  /** For a request without a definite outcome: what the node exchanged with its peers instead. */
+  readonly peerMessages?: readonly string[] | undefined;
   /** The usual fix. */
   readonly hint: string;
   /** The output of a node that exited during the check, or failed to start. */

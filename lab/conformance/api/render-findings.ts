@@ -73,7 +73,13 @@ export function storedOutcome(finding: CheckFinding): {
 
 /** Formats all findings as the JSON object `{exitCode, findings}`. */
 export function findingsToJson(findings: readonly CheckFinding[], exitCode: ExitCode): string {
-  const unreleased = { name: undefined, concern: undefined, recording: undefined, provenRule: undefined };
+  const unreleased = {
+    name: undefined,
+    concern: undefined,
+    recording: undefined,
+    provenRule: undefined,
+    peerMessages: undefined,
+  };
   const stored = findings.map((finding) => ({
     check: finding.name,
     ...finding,

@@ -10,6 +10,7 @@ import type { CheckFinding, FailedCheck, UntriedCheck } from './finding.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import type { ExaminedNodes } from './examined-nodes.ts';
 import { wordedForStores } from './store-wording.ts';
+import { describePeerMessages } from './peer-messages.ts';
 import { ruleOfExchange } from './proven-rule.ts';
 
 /**
@@ -139,7 +140,12 @@ async function attemptCheck(
     if (mayRepeat) return attemptCheck(nodes, check, tries + 1, since);
     const messages = nodes.cluster.peerTraffic?.().messages.slice(since);
     const provenRule = last && messages && ruleOfExchange(last, messages, nodes.names.length);
-    return { ...failed(check, error), ...(provenRule && { provenRule }) };
+    const peerMessages = last && messages && isUnknown(last) ? describePeerMessages(last.node, messages) : [];
+    return {
+      ...failed(check, error),
+      ...(provenRule && { provenRule }),
+      ...(peerMessages.length > 0 && { peerMessages }),
+    };
   }
 }
 

@@ -318,12 +318,13 @@ export const appends: CaseDefinitions = {
  * tutorial's field `retryFrom`, a leader that obeys it must get further back, but not before the first entry.
  */
 async function probeMismatch(leader: FakeLeader, previous: number): Promise<void> {
-  const retryFrom = (await leader.send(previous))?.retryFrom;
+  const response = await leader.send(previous);
+  const retryFrom = response?.retryFrom;
   if (typeof retryFrom === 'number' && (retryFrom < 1 || retryFrom > previous))
     throw advice(
       `a retryFrom from 1 to ${previous}, the rejected prevLogIndex`,
       `n1 responded with ${retryFrom}`,
-      { filedUnder: 'goes-back-to-agreement' },
+      { filedUnder: 'goes-back-to-agreement', shownBy: [response] },
     );
 }
 

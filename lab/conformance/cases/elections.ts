@@ -249,17 +249,17 @@ export const elections: CaseDefinitions = {
       harness.peers.deliveryFilter = votesRefused;
       const [min, max] = harness.settings.electionMs;
       const intervalsMs: number[] = [];
-      let { term } = await waitForElection(harness);
+      const elections = [await waitForElection(harness)];
       while (intervalsMs.length < timeoutsCompared) {
         const startMs = harness.time.nowMs;
-        ({ term } = await waitForElection(harness, term));
+        elections.push(await waitForElection(harness, elections.at(-1)?.term));
         intervalsMs.push(harness.time.nowMs - startMs);
         if (Math.max(...intervalsMs) - Math.min(...intervalsMs) > toleranceFraction * (max - min)) return;
       }
       throw advice(
         `election timeouts that vary between ${min} and ${max} ms`,
         `n1 started ${timeoutsCompared} elections at a constant interval of ${Math.round(intervalsMs[0] ?? 0)} ms`,
-        { proves: 'time-outs-drawn' },
+        { proves: 'time-outs-drawn', shownBy: elections.slice(-3) },
       );
     },
   },
@@ -343,11 +343,12 @@ export const elections: CaseDefinitions = {
       await must.sendRpc(harness, 'an election, because its leader stopped sending heartbeats', isCampaign, {
         proves: 'voters-campaign',
       });
-      const next = harness.peers.rpcsSince(0).findLast(isCampaign)?.term ?? term;
-      if (next < term)
+      const next = harness.peers.rpcsSince(0).findLast(isCampaign);
+      if (next !== undefined && next.term < term)
         throw advice(
           `an election after term ${term}, the term of its leader`,
-          `n1 campaigned in term ${next}`,
+          `n1 campaigned in term ${next.term}`,
+          { shownBy: [next] },
         );
     },
   },

@@ -60,6 +60,7 @@ function mustCarryVoters(call: Call, votersAt: (index: number) => readonly NodeI
     throw advice(
       `a snapshot with the voters ${expected}, as at entry ${call.lastIncludedIndex}`,
       sent === undefined ? 'n1 sent no configuration' : `n1 sent the voters ${sent}`,
+      { shownBy: [call] },
     );
 }
 

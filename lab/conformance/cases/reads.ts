@@ -216,7 +216,7 @@ export const reads: CaseDefinitions = {
         throw advice(
           'a 200 response to each of three concurrent reads',
           `n1 served one of them, but responded to another with ${describeOutcome(refused)}`,
-          { filedUnder: 'leader-serves' },
+          { filedUnder: 'leader-serves', shownBy: outcomes },
         );
       if (refused !== undefined) throw noEvidence(`n1 did not serve the reads (${describeOutcome(refused)})`);
     },

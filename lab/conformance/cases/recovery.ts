@@ -210,10 +210,12 @@ export const recovery: CaseDefinitions = {
       const since = harness.peers.received.length;
       await harness.time.wait(electionMs);
       // openraft resumes its leadership by design. That is safe if the leader has persisted all that it sent.
-      if (harness.peers.rpcsSince(since).some(isAppend))
+      const sent = harness.peers.rpcsSince(since).find(isAppend);
+      if (sent !== undefined)
         throw advice(
           'a new election before it leads again',
           `n1 continued as the leader of term ${term} after a restart`,
+          { shownBy: [sent] },
         );
     },
   },

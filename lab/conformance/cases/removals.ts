@@ -15,7 +15,8 @@ async function mustNotCampaign(harness: Harness, why: string): Promise<void> {
   harness.stopLeader();
   const since = peers.received.length;
   await time.wait(settings.electionMs[1] + 2 * heartbeatMs);
-  if (peers.rpcsSince(since).some(isCampaign)) throw advice(`no election, ${why}`, 'n1 requested votes');
+  const sent = peers.rpcsSince(since).find(isCampaign);
+  if (sent !== undefined) throw advice(`no election, ${why}`, 'n1 requested votes', { shownBy: [sent] });
 }
 
 /** Requests a vote in a term after `term`, and gives advice if the node enters that term. */

@@ -83,15 +83,20 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
       const sentMs = [time.nowMs];
       const response = await sendChunk(harness, leader);
       if (response !== undefined && response.term < leader.term)
-        throw advice(`a response in term ${leader.term}`, `n1 stayed in term ${response.term}`);
+        throw advice(`a response in term ${leader.term}`, `n1 stayed in term ${response.term}`, {
+          shownBy: [response],
+        });
       const [since, endMs] = [peers.received.length, time.nowMs + settings.electionMs[1] + heartbeatMs];
       while (time.nowMs < endMs) {
         sentMs.push(time.nowMs);
         await Promise.all([sendChunk(harness, leader), time.wait(heartbeatMs)]);
       }
-      if (!peers.rpcsSince(since).some((call) => isCampaign(call) && call.term >= leader.term)) return;
+      const sent = peers.rpcsSince(since).find((call) => isCampaign(call) && call.term >= leader.term);
+      if (sent === undefined) return;
       requirePunctual(harness, [...sentMs, time.nowMs], heartbeatMs);
-      throw advice('no election while n3 keeps sending InstallSnapshot', 'n1 requested votes');
+      throw advice('no election while n3 keeps sending InstallSnapshot', 'n1 requested votes', {
+        shownBy: [sent],
+      });
     },
   },
   'slow-snapshot-goes-on': {
@@ -164,10 +169,12 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
       const lastIncludedIndex = leader.lastIndex - 1;
       await sendSecondChunk(harness, leader, { lastIncludedIndex });
       harness.stopLeader();
-      if ((await probeLogEnd(harness)).lastLogIndex >= lastIncludedIndex)
+      const sent = await probeLogEnd(harness);
+      if (sent.lastLogIndex >= lastIncludedIndex)
         throw advice(
           'no installation, because each snapshot lacks a chunk',
           `n1 joined the chunks of the snapshots up to ${leader.lastIndex} and up to ${lastIncludedIndex}`,
+          { shownBy: [sent] },
         );
       await install(harness);
     },

@@ -32,19 +32,21 @@ export const timers: CaseDefinitions = {
       await time.wait(longest);
       if (peers.rpcsSince(since).some((call) => call.term > term)) throw noEvidence('n1 lost its leadership');
       const ms = Math.round(time.nowMs - startMs);
-      const countFor = (peer: string): number =>
+      const sentTo = (peer: string): object[] =>
         peers.received
           .slice(since)
-          .filter(({ to, call }) => to === peer && isAppend(call) && call.term === term).length;
+          .flatMap(({ to, call }) => (to === peer && isAppend(call) && call.term === term ? call : []));
       for (const peer of peers.voters) {
-        const length = countFor(peer);
+        const { length } = sentTo(peer);
         if (length === 0) {
           await time.wait(longest);
-          if (countFor(peer) > 1) throw noEvidence(`the heartbeats to ${peer} may only have been delayed`);
+          if (sentTo(peer).length > 1)
+            throw noEvidence(`the heartbeats to ${peer} may only have been delayed`);
         }
         if (length === 0 || length > (heartbeatFactorMax * ms) / heartbeatMs)
           throw advice(`a heartbeat every ${heartbeatMs} ms`, `n1 sent ${length} to ${peer} in ${ms} ms`, {
             proves: length === 0 ? 'leader-serves' : undefined,
+            shownBy: sentTo(peer).slice(-3),
           });
       }
     },
@@ -83,6 +85,7 @@ export const timers: CaseDefinitions = {
     async run(harness) {
       const { peers, time, settings, heartbeatMs } = harness;
       peers.deliveryFilter = allLost;
+      let sent: object | undefined;
       for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
         const term = await getVote(harness, 'n2');
         const votesMs = [time.nowMs];
@@ -93,12 +96,14 @@ export const timers: CaseDefinitions = {
             throw notApplicable('n1 does not vote again so soon after a vote');
           votesMs.push(time.nowMs);
         }
-        if (!peers.rpcsSince(since).some((call) => isCampaign(call) && call.term >= term)) return;
+        sent = peers.rpcsSince(since).find((call) => isCampaign(call) && call.term >= term);
+        if (sent === undefined) return;
         requirePunctual(harness, votesMs, 2 * heartbeatMs);
       }
       throw advice(
         'no election',
         `n1 started elections although it granted a vote every ${2 * heartbeatMs} ms`,
+        { shownBy: [sent] },
       );
     },
   },
@@ -113,21 +118,27 @@ export const timers: CaseDefinitions = {
       if (harness.isCourseCode) throw notApplicable('the course follows figure 2, which has no such reset');
       const { peers, time, settings } = harness;
       const [shortest, longest] = settings.electionMs;
+      let shownBy: (object | undefined)[] = [];
       for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
         const term = await harness.electNode();
         // The deadline that the node set as a candidate passes.
         await time.wait(longest);
         const [since, higher] = [peers.received.length, peers.newTerm()];
         for (const peer of peers.voters) peers.follower(peer).enter(higher, 'n2');
-        await peers.waitForRpc(`n1 sends a heartbeat, and the response has term ${higher}`, isAppend);
+        const heartbeat = await peers.waitForRpc(
+          `n1 sends a heartbeat, and the response has term ${higher}`,
+          isAppend,
+        );
         await time.wait(shortest / 2);
-        const isEarly = peers.rpcsSince(since).some(isCampaign);
+        const early = peers.rpcsSince(since).find(isCampaign);
         await must.notLead(harness, term, `because it has received term ${higher}`, { proves: 'steps-down' });
-        if (!isEarly) return;
+        if (early === undefined) return;
+        shownBy = [heartbeat, early];
       }
       throw advice(
         `no election for ${shortest} ms after it stepped down`,
         'n1 started one at once, which would depose the new leader',
+        { shownBy },
       );
     },
   },

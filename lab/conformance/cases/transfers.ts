@@ -38,7 +38,8 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
         const sent = calls.find(isCampaign);
         if (sent === undefined) return false;
         // Peers of the same design may grant a pre-vote that has the `transfer` flag.
-        if (sent.transfer === true) throw advice('an immediate election', 'n1 requested pre-votes first');
+        if (sent.transfer === true)
+          throw advice('an immediate election', 'n1 requested pre-votes first', { shownBy: [sent] });
         throw violation(
           { sent },
           'an immediate election',

@@ -114,7 +114,7 @@ export const votes: CaseDefinitions = {
         throw advice(
           'the same vote again, because the first response may have been lost',
           `n1 responded with ${describeResponse(response)}`,
-          { proves: 'vote-repeated' },
+          { proves: 'vote-repeated', shownBy: [response] },
         );
       if (response === undefined) throw noEvidence('n1 did not respond to the repeated request in time');
     },
@@ -283,7 +283,7 @@ export const votes: CaseDefinitions = {
         throw violation(
           { sent },
           `an election in a term after ${leader.term}, its term before the restart`,
-          `n1 requested votes from term ${isPreVote(sent) ? sent.term : sent.term - 1}`,
+          `n1 requested ${isPreVote(sent) ? 'pre-votes' : 'votes'} in term ${sent.term}`,
           { proves: 'term-remembered' },
         );
       await getVote(harness, 'n4');

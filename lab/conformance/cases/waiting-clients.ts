@@ -4,6 +4,7 @@
  */
 import type { ClientOutcome } from '../../run/client/outcome.ts';
 import { followLeader } from '../harness/actions.ts';
+import { isAppend } from '../harness/calls.ts';
 import { describeOutcome, isServed } from '../harness/client.ts';
 import { allDelivered, allLost, lostTo } from '../harness/delivery.ts';
 import { requirePunctual } from '../harness/gaps.ts';
@@ -53,6 +54,7 @@ export const waitingClients: CaseDefinitions = {
       throw advice(
         'a 200 response to each of three writes',
         `one of them ended with ${describeOutcome(other)}`,
+        { shownBy: [other] },
       );
     },
   },
@@ -114,7 +116,13 @@ export const waitingClients: CaseDefinitions = {
       const next = await peers.waitForRpc('n1 sends its next RPC', () => true);
       if (next.type === 'AppendEntries' && next.term === term) return;
       requirePunctual(harness, releasesMs, harness.heartbeatMs);
-      throw advice(`heartbeats of term ${term}, because n2 and n3 keep responding`, 'n1 stepped down');
+      const last = peers.received.findLast(
+        ({ to, call }) => to === 'n2' && isAppend(call) && call.term === term,
+      );
+      const successor = peers.rpcsSince(0).find((call) => call.term > term) ?? next;
+      throw advice(`heartbeats of term ${term}, because n2 and n3 keep responding`, 'n1 stepped down', {
+        shownBy: [last?.call, successor],
+      });
     },
   },
   'deposed-leader-ends-writes': {
@@ -162,7 +170,7 @@ export const waitingClients: CaseDefinitions = {
         throw advice(
           'an error, because request c1/1 must not take effect after c1/2',
           isServed(outcome) ? 'n1 acknowledged it' : 'n1 left the client waiting',
-          { proves: isServed(outcome) ? undefined : 'clients-answered' },
+          { proves: isServed(outcome) ? undefined : 'clients-answered', shownBy: [outcome] },
         );
     },
   },

@@ -29,6 +29,7 @@ import type { NodeHabits, NodeProfile } from './profile.ts';
 import { ReplayedWrites } from './replayed-writes.ts';
 import { heartbeatMs, realNode, type HarnessSettings } from './settings.ts';
 import { HarnessTime, type StallCounter } from './time.ts';
+import { exitEvent } from './transcript.ts';
 import { ruleOfStalledWrite } from '../api/stalled-write.ts';
 
 export interface HarnessOptions {
@@ -388,6 +389,7 @@ export class Harness implements AsyncDisposable {
     this.judge.unmapped ??= unsupportedDesignIn(output);
     if (this.mayExit) return;
     const cause = signal === null ? `exited with code ${code}` : `was terminated by ${signal}`;
+    this.judge.event(exitEvent);
     this.judge.transcript.hasExited ||= this.judge.violation === undefined;
     this.judge.violation ??= crashViolation(`n1 ${cause}`, output);
   }

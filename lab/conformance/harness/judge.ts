@@ -167,7 +167,8 @@ export class HarnessJudge {
     const witness = (stated && messageOf(stated)) ?? this.#witnesses.get(cause)?.message;
     if (witness !== undefined) this.transcript.markWitness(witness);
     const { proves, rule } = cause instanceof ViolationError ? cause.violation : {};
-    this.transcript.markProof({ rule: proves ?? raftRuleOf(rule ?? tested), isProven: proves !== undefined });
+    const failed = { rule: proves ?? raftRuleOf(rule ?? tested), isProven: proves !== undefined };
+    this.transcript.markProof(failed, cause instanceof CaseViolation ? cause.shownBy : undefined);
   }
 
   /** Records a request from a fake peer, and returns a function that records the node's response. */
@@ -239,8 +240,7 @@ export class HarnessJudge {
   async checkResponses(voters: readonly NodeId[], pauseMs: number, guarantees: Guarantees): Promise<void> {
     this.violation ??= this.#lostEntry ?? this.#unknownEntry;
     if (this.isLearning) return;
-    const found = this.responses.firstViolation({ voters, outgoing: [] }, guarantees);
-    const witness = found && this.responses.witnessOf(found);
+    const { found, witness } = this.responses.firstViolation({ voters, outgoing: [] }, guarantees);
     if (this.violation === undefined && witness !== undefined) this.transcript.markWitness(witness);
     this.violation ??= toError(found);
     this.throwIfViolated();

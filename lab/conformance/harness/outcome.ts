@@ -28,10 +28,16 @@ export function raftRuleOf(check: ViolatedCheck): RaftRuleName | undefined {
 export class CaseViolation extends ViolationError {
   /** Undefined for advice. */
   readonly witness: Witness | undefined;
+  readonly shownBy: Claim['shownBy'];
 
-  constructor(witness: Witness | undefined, details: Omit<Violation<ViolatedCheck>, 'node'>) {
+  constructor(
+    witness: Witness | undefined,
+    details: Omit<Violation<ViolatedCheck>, 'node'>,
+    shownBy?: Claim['shownBy'],
+  ) {
     super({ ...details, node: realNode });
     this.witness = witness;
+    this.shownBy = shownBy;
   }
 }
 
@@ -44,6 +50,11 @@ export interface Claim {
   readonly proves?: RaftRuleName | undefined;
   /** Replaces the test case's rule in grades, expected failures and reproducers. */
   readonly filedUnder?: CheckName | undefined;
+  /**
+   * For advice about something that the node did: the RPCs, responses and outcomes that its sentence speaks of. Without
+   * them, the proof shows the last thing that the node was asked to do.
+   */
+  readonly shownBy?: readonly (object | undefined)[] | undefined;
 }
 
 /**
@@ -72,8 +83,12 @@ export function violation(
  * Returns the error that ends a test case with advice instead of a failure. Use it for behaviour that is
  * probably unintended, but that a correct node could show too.
  */
-export function advice(expected: string, seen: string, { proves, filedUnder }: Claim = {}): ViolationError {
-  return new CaseViolation(undefined, { rule: filedUnder, proves, expected, message: seen });
+export function advice(
+  expected: string,
+  seen: string,
+  { proves, filedUnder, shownBy }: Claim = {},
+): ViolationError {
+  return new CaseViolation(undefined, { rule: filedUnder, proves, expected, message: seen }, shownBy);
 }
 
 /**

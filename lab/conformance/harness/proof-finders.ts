@@ -1,6 +1,6 @@
 /** Each finder returns the lines that show one fact about the node, such as its vote or what its log holds. */
 import { lastPositionIn, matchIndexIn } from '../../check/invariants/messages/rpc-facts.ts';
-import type { Call } from '../../formats/history/rpc.ts';
+import type { Call, LogEntry } from '../../formats/history/rpc.ts';
 import { carriesEntries, isAppend, isPreVote, isVoteRequest, lastIndexIn, showsLeader } from './calls.ts';
 import { realNode } from './settings.ts';
 import {
@@ -14,6 +14,7 @@ import {
   isCall,
   isSnapshot,
   isCommand,
+  isPoll,
   registerRequestOf,
   termOf,
   after,
@@ -32,12 +33,12 @@ export function events(past: Lines): FoundLines {
   );
 }
 
-/** The test case's last attempts to provoke the node: a request, and delayed responses with their requests. */
+/** The test case's last attempts to provoke the node: a request, and delayed responses. */
 export function probes(past: Lines): FoundLines {
   const delayed = past.filter((line) => line.isProbe && !isRequest(line));
   const last = lastOfEachPeer(delayed.filter(({ entry }) => entry.says === delayed.at(-1)?.entry.says));
   const probe = past.findLast((line) => line.isProbe && isRequest(line));
-  return [probe, ...last.flatMap((response) => [requestOf(past, response), response])];
+  return [probe, ...last];
 }
 
 /** The last conflicting append, and the entries that it replaces. */
@@ -62,7 +63,10 @@ export function sentSnapshot(past: Lines): FoundLines {
   return [sent, responseTo(past, sent)];
 }
 
-/** The appends that decide what the node's log holds: the last that it accepted, and the one that reached furthest. */
+/**
+ * The appends that decide what the node's log holds: the last that it accepted, the one that reached furthest, and
+ * the one that this overlaps.
+ */
 export function logInputs(past: Lines): FoundLines {
   const accepted = past.filter(
     (line) =>
@@ -75,7 +79,12 @@ export function logInputs(past: Lines): FoundLines {
   const endOf = ({ call }: ProofLine): number => (call === undefined ? 0 : lastPositionIn(call).index);
   const further =
     last && accepted.findLast((line) => termOf(line) === termOf(last) && endOf(line) > endOf(last));
-  return [...conflict(past), requestOf(past, further), requestOf(past, last)];
+  const longest = further ?? last;
+  const start = longest?.call !== undefined && isAppend(longest.call) ? longest.call.prevLogIndex : Infinity;
+  const overlapped = accepted
+    .slice(0, longest && accepted.indexOf(longest))
+    .findLast((line) => endOf(line) > start && (longest === undefined || endOf(line) !== endOf(longest)));
+  return [...conflict(past), overlapped, further, last];
 }
 
 /** The last append with another entry at an index that the witness has too. */
@@ -96,23 +105,54 @@ export const otherEntry: LineFinder = (past, { call, response }) => {
 /** A vote request or a vote also depends on the entries that the node has appended as the leader. */
 export function logEnd(past: Lines): FoundLines {
   const last = past.findLast((line) => isCall(line, carriesEntries) && line.entry.isLost !== true);
-  return [...logInputs(past), last, responseTo(past, last)];
+  return [...logInputs(past), last];
 }
 
-/** The entries that changed the configuration, and the operator's requests. */
-export function changes(past: Lines): FoundLines {
-  const hasConfiguration = (call: Call): boolean =>
-    isAppend(call) && call.entries.some(({ configuration }) => configuration !== undefined);
+interface SentEntry {
+  readonly line: ProofLine;
+  readonly entry: LogEntry;
+  readonly index: number;
+}
+
+function entriesIn(lines: Lines): SentEntry[] {
+  return lines.flatMap((line) => {
+    const { call } = line;
+    if (call === undefined || !isAppend(call) || !isRequest(line)) return [];
+    return call.entries.map((entry, at) => ({ line, entry, index: call.prevLogIndex + 1 + at }));
+  });
+}
+
+const positionOf = ({ index, entry }: SentEntry): string => `${index} ${entry.term}`;
+
+/** The first append, from `from` on, whose commit index has reached `index`. */
+function firstCommit(lines: Lines, from: ProofLine, index: number): ProofLine | undefined {
+  return [from, ...after(lines, from)].find((line) =>
+    isCall(line, (call) => isAppend(call) && call.leaderCommit >= index),
+  );
+}
+
+/** Enough for a joint configuration with the ones before and after it, and for the requests that lead to them. */
+const changesShown = 3;
+
+/** The configuration entries, as the node first sent or last received them, and the commit of the last one. */
+export function configurations(past: Lines): FoundLines {
+  const copies = entriesIn(past).filter(({ entry }) => entry.configuration !== undefined);
+  const shown = [...Map.groupBy(copies, positionOf).values()]
+    .flatMap((same) => same.findLast(({ line }) => isInput(line)) ?? same.slice(0, 1))
+    .slice(-changesShown);
+  const last = shown.at(-1);
   return [
-    ...lastDistinct(
-      past.filter((line) => isCall(line, hasConfiguration)),
-      2,
-    ),
-    ...lastDistinct(
-      past.filter((line) => isCommand(line) && isRequest(line)),
-      2,
-    ),
+    ...shown.flatMap(({ line }) => [line, ...broadcastOf(past, line)]),
+    last && firstCommit(past, last.line, last.index),
   ];
+}
+
+/** What the operator has asked for: snapshots, membership changes and transfers. */
+export function commands(past: Lines): FoundLines {
+  return lastDistinct(
+    past.filter((line) => isCommand(line) && isRequest(line)),
+    changesShown,
+  );
 }
 
 /** The first message that gave the node a later term than that of the witness, or of the request that it accepts. */
@@ -125,7 +165,7 @@ export const laterTerm: LineFinder = (past, witness) => {
 /** The node's last response, which shows the term that it has to remember. */
 export const lastTerm: LineFinder = (past) => {
   const reply = past.findLast((line) => isOutput(line) && line.response !== undefined);
-  return [requestOf(past, reply), reply];
+  return [reply];
 };
 
 /** The node's first vote in the term of the witness, which may be for itself, and the news of that term's leader. */
@@ -141,13 +181,13 @@ export const firstVote: LineFinder = (past, { call }) => {
   const leader = past.find(
     (line) => isInput(line) && isCall(line, showsLeader) && termOf(line) === call?.term,
   );
-  return [requestOf(past, vote), vote, leader];
+  return [vote, leader];
 };
 
-/** A node that refuses its vote may be holding on to its last one. */
+/** A node that refuses its vote may be holding on to its last one. A node that campaigns has had to wait since then. */
 export const lastVote: LineFinder = (past, { response }) => {
   const vote = past.findLast((line) => isOutput(line) && line.response?.voteGranted === true);
-  return response?.voteGranted === false ? [requestOf(past, vote), vote] : [];
+  return response?.voteGranted === true ? [] : [vote];
 };
 
 /** The node's vote requests in the term of the witness, and each peer's last response to any. */
@@ -160,7 +200,7 @@ export const election: LineFinder = (past, { call }) => {
   );
   // A node that leads without any vote request has its term from a peer.
   const news = sent ?? past.find((line) => isInput(line) && termOf(line) === call?.term);
-  return [news, ...broadcastOf(past, sent), ...lastOfEachPeer(votes), ...changes(past)];
+  return [news, ...broadcastOf(past, sent), ...lastOfEachPeer(votes)];
 };
 
 /** How the node, as the leader of `term`, has sent the entry at `index`, and who has acknowledged it. */
@@ -186,13 +226,36 @@ function replication(past: Lines, term: number, index: number): FoundLines {
 
 export const commit: LineFinder = (past, { call }) =>
   call !== undefined && isAppend(call)
-    ? [...replication(past, call.term, call.leaderCommit), ...conflict(past), ...changes(past)]
+    ? [...replication(past, call.term, call.leaderCommit), ...conflict(past)]
     : logInputs(past);
 
-/** What became of the first entries that the node sent after a request. */
+/** The entry that the node has created for a request: the first new one with the written value, or else any new one. */
+function entryFor(lines: Lines, request: ProofLine | undefined): SentEntry | undefined {
+  const later = after(lines, request);
+  const known = new Set(entriesIn(lines.slice(0, lines.length - later.length)).map(positionOf));
+  const sent = entriesIn(later.filter(isOutput));
+  const created = sent.filter((each) => !known.has(positionOf(each)));
+  const write = request && registerRequestOf(request);
+  const hasValue = ({ entry }: SentEntry): boolean =>
+    write?.f === 'write' && JSON.stringify(entry.command ?? null).includes(write.value);
+  return created.find(hasValue) ?? created[0] ?? sent[0];
+}
+
+/** What became of the entry for a request. */
 export function deliveryAfter(past: Lines, request: ProofLine | undefined): FoundLines {
-  const { call } = after(past, request).find((line) => isOutput(line) && isCall(line, carriesEntries)) ?? {};
-  return call === undefined ? [] : replication(past, call.term, lastPositionIn(call).index);
+  const created = entryFor(past, request);
+  return created === undefined ? [] : replication(past, termOf(created.line), created.index);
+}
+
+/** How the entry of a rejected write was committed after all. That may happen long after the rejection. */
+export function laterCommit(lines: Lines, rejection: ProofLine): FoundLines {
+  const request = requestOf(lines, rejection);
+  const created = entryFor(lines, request);
+  if (created === undefined) return [];
+  const copies = entriesIn(lines).filter((each) => positionOf(each) === positionOf(created));
+  const returned = copies.findLast(({ line }) => isInput(line))?.line;
+  const commit = firstCommit(lines, returned ?? created.line, created.index);
+  return [...deliveryAfter(lines, request), returned, commit, responseTo(lines, commit)];
 }
 
 export const lastFromLeader: LineFinder = (past) => [
@@ -205,6 +268,21 @@ export const lastResponse: LineFinder = (past) => [
 export function lastLostData(past: Lines): FoundLines {
   const hasData = (call: Call): boolean => carriesEntries(call) || isSnapshot(call);
   return [past.findLast((line) => line.entry.isLost === true && isCall(line, hasData))];
+}
+
+/** The last request of a client that the node has not served, and the news of a later term while it was waiting. */
+export function lastUnserved(lines: Lines): FoundLines {
+  const request = lines.findLast(
+    (line) =>
+      line.entry.kind === 'request' &&
+      !isPoll(line) &&
+      responseTo(lines, line)?.entry.says.startsWith('2') !== true,
+  );
+  if (request === undefined) return [];
+  const [at, response] = [lines.indexOf(request), responseTo(lines, request)];
+  const term = Math.max(0, ...lines.slice(0, at).filter(isOutput).map(termOf));
+  const waiting = lines.slice(at, response && lines.indexOf(response));
+  return [request, response, waiting.find((line) => isInput(line) && termOf(line) > term)];
 }
 
 /** The last two writes to a register, and the first attempt of the last one. */
@@ -226,8 +304,7 @@ export function lostConfirmation(past: Lines): FoundLines {
 /** For a response to a client or to the operator. */
 export const behindResponse: LineFinder = (past, witness) => {
   const [request, asked] = [requestOf(past, witness), registerRequestOf(witness)];
-  if (asked === undefined)
-    return [...changes(past), ...(isCommand(witness) ? deliveryAfter(past, request) : logInputs(past))];
-  if (asked.f === 'write') return [...deliveryAfter(past, request), ...conflict(past), ...changes(past)];
+  if (asked === undefined) return isCommand(witness) ? deliveryAfter(past, request) : logInputs(past);
+  if (asked.f === 'write') return [...deliveryAfter(past, request), ...conflict(past)];
   return [...writesTo(past, asked.key), ...logInputs(past), ...lostConfirmation(past)];
 };

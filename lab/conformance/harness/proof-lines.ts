@@ -55,11 +55,25 @@ const isExchange = (request: ProofLine, reply: ProofLine): boolean =>
   isRequest(request) &&
   reply.entry.kind === 'answer' &&
   request.entry.from === reply.entry.to &&
+  request.entry.to === reply.entry.from &&
   (request.call ?? request.operation) === (reply.call ?? reply.operation);
 export const requestOf = (lines: Lines, reply: ProofLine | undefined): ProofLine | undefined =>
   reply && lines.findLast((line) => isExchange(line, reply));
 export const responseTo = (lines: Lines, request: ProofLine | undefined): ProofLine | undefined =>
   request && lines.findLast((line) => isExchange(request, line));
+
+/**
+ * Adds the request of each response, and the response to each request. A request alone obliges nobody, and a response
+ * alone says nothing. A response after the last of the `found` lines comes too late to matter.
+ */
+export function withExchanges(lines: Lines, found: FoundLines): ReadonlySet<ProofLine> {
+  const keys = new Set(found.filter((line) => line !== undefined));
+  const past = lines.slice(0, lines.findLastIndex((line) => keys.has(line)) + 1);
+  const partners = [...keys].map((line) =>
+    isRequest(line) ? responseTo(past, line) : requestOf(past, line),
+  );
+  return new Set([...keys, ...partners.filter((line) => line !== undefined)]);
+}
 
 /** Returns the last `count` lines that differ in their text. */
 export const lastDistinct = (lines: Lines, count: number): Lines =>

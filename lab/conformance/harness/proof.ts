@@ -12,7 +12,10 @@ import {
   logInputs,
   otherEntry,
   logEnd,
-  changes,
+  commands,
+  configurations,
+  laterCommit,
+  lastUnserved,
   laterTerm,
   lastTerm,
   firstVote,
@@ -42,6 +45,7 @@ import {
   requestOf,
   responseTo,
   lastDistinct,
+  withExchanges,
 } from './proof-lines.ts';
 
 /** What obliges a node that sends or responds to an RPC. For any other rule, or an unproven one, its log does too. */
@@ -67,17 +71,18 @@ const obligations: Readonly<Partial<Record<RaftRuleName, readonly LineFinder[]>>
     (past) => [past.findLast((line) => isCall(line, ({ type }) => type === 'TimeoutNow'))],
   ],
   'leader-has-quorum': [lastResponse],
-  'changes-need-own-term': [changes, lastLostData],
-  'one-change-at-a-time': [changes],
-  'promotes-caught-up': [changes, lastLostData],
-  'quorums-intersect': [changes],
-  'removed-leader-leaves': [changes],
-  'transfer-to-voter': [changes],
-  'transfer-to-whole-log': [changes, lastLostData],
+  'changes-need-own-term': [lastLostData],
+  'one-change-at-a-time': [],
+  'promotes-caught-up': [lastLostData],
+  'quorums-intersect': [],
+  'removed-leader-leaves': [],
+  'transfer-to-voter': [],
+  'transfer-to-whole-log': [lastLostData],
 };
 
 /** What a test case does on purpose belongs to every proof. */
-const setup = (lines: Lines): FoundLines => [...events(lines), ...probes(lines), ...snapshots(lines)];
+const setup = (lines: Lines): FoundLines =>
+  [events, probes, snapshots, commands, configurations].flatMap((find) => find(lines));
 
 function ofWitness(lines: Lines, witness: ProofLine, { rule, isProven }: FailedRule): FoundLines {
   const past = lines.slice(0, lines.indexOf(witness));
@@ -87,7 +92,8 @@ function ofWitness(lines: Lines, witness: ProofLine, { rule, isProven }: FailedR
     witness.call === undefined
       ? [behindResponse]
       : [laterTerm, ...(ofRule ?? []), ...(isProven && ofRule !== undefined ? [] : ofLog)];
-  return [witness, requestOf(past, witness), ...[setup, ...finders].flatMap((find) => find(past, witness))];
+  const consequences = rule === 'no-means-never' && isProven ? laterCommit(lines, witness) : [];
+  return [witness, ...[setup, ...finders].flatMap((find) => find(past, witness)), ...consequences];
 }
 
 /** A node that exits may have received further messages since the fatal one, for about this long. */
@@ -132,6 +138,14 @@ function unservedRequest(lines: Lines): ProofLine | undefined {
   return previous?.entry.says === last?.entry.says && isRefused(previous) ? previous : last;
 }
 
+/** One instance cannot show that something keeps happening. */
+function previousInstance(lines: Lines, line: ProofLine): ProofLine | undefined {
+  const { from, to, says } = line.entry;
+  return lines
+    .slice(0, lines.indexOf(line))
+    .findLast(({ entry }) => entry.from === from && entry.to === to && entry.says === says);
+}
+
 /** What the node fails to do has no line. The proof is the last thing that was asked of it, and what it did instead. */
 function ofInaction(lines: Lines): FoundLines {
   const unserved = unservedRequest(lines);
@@ -148,12 +162,13 @@ function ofInaction(lines: Lines): FoundLines {
     responseTo(lines, asked),
     ...(refusal === undefined
       ? [responseTo(lines, sent) ?? since.findLast((line) => isInput(line) && !isRequest(line))]
-      : [requestOf(lines, refusal), refusal]),
+      : [refusal]),
     sent,
+    ...[unserved, refusal].map((line) => line && previousInstance(lines, line)),
     ...(isWrite ? deliveryAfter(lines, unserved) : lastLostData(lines)),
     ...(unserved?.call === undefined ? conflict(lines) : logEnd(lines.slice(0, lines.indexOf(unserved)))),
     ...sentSnapshot(lines),
-    ...changes(lines),
+    ...lastUnserved(lines),
     ...setup(lines),
   ];
 }
@@ -164,16 +179,15 @@ export interface FailedRule {
   readonly isProven: boolean;
 }
 
+/** @param named the lines that the assertion has named as its evidence. Without a witness, the last one stands in for it. */
 export function proofOf(
   lines: Lines,
   witness: ProofLine | 'exit' | undefined,
   failed: FailedRule,
+  named: Lines,
 ): ReadonlySet<ProofLine> {
+  const last = witness ?? named.at(-1);
   const found =
-    witness === undefined
-      ? ofInaction(lines)
-      : witness === 'exit'
-        ? ofExit(lines)
-        : ofWitness(lines, witness, failed);
-  return new Set(found.filter((line) => line !== undefined));
+    last === undefined ? ofInaction(lines) : last === 'exit' ? ofExit(lines) : ofWitness(lines, last, failed);
+  return withExchanges(lines, [...named, ...found]);
 }

@@ -29,6 +29,9 @@ export function provenRule(
   return stated === undefined || hasOtherExplanation(stated, testCase, judge) ? undefined : stated;
 }
 
+/** What is left to expect if the monitor's rule is withheld. Each other explanation is a way to get the log wrong. */
+export const expectedOfLog = 'messages that agree with the entries which n1 has accepted or created';
+
 /** The lab cannot see a log or a state machine. It infers the violations of these rules from later messages. */
 const ofAppending: readonly RaftRuleName[] = ['truncates-conflicts-only', 'log-matching'];
 const ofUsing: readonly RaftRuleName[] = [

@@ -41,18 +41,16 @@ export class HarnessResponses {
     this.#time = time;
   }
 
-  firstViolation(initialConfig: VoterConfig, guarantees: Guarantees): Violation | undefined {
+  /** Returns the violation with the response that it is about. */
+  firstViolation(
+    initialConfig: VoterConfig,
+    guarantees: Guarantees,
+  ): { readonly found?: Violation | undefined; readonly witness?: object | undefined } {
     const sent = [initialConfig, ...this.#index.configurations.sent.map(({ config }) => config)];
     const configs = [...sent, ...this.#index.unsent.after(sent)];
     const responses = [...this.toClients.filter(this.#isCheckable), ...this.toOperator];
-    return checkResponses(this.#index, responses, () => configs, { guarantees }).violations[0];
-  }
-
-  /** Returns the response that `firstViolation` has found. A rejection becomes a violation only when its write commits. */
-  witnessOf({ rule, atNs = Infinity }: Violation): object | undefined {
-    if (rule === 'no-means-never')
-      return this.toClients.findLast(({ outcome, timeNs }) => outcome === 'fail' && timeNs <= atNs)?.witness;
-    return [...this.toClients, ...this.toOperator].find(({ timeNs }) => timeNs === atNs)?.witness;
+    const { violations, violating } = checkResponses(this.#index, responses, () => configs, { guarantees });
+    return { found: violations[0], witness: violating[0]?.witness };
   }
 
   /**

@@ -5,6 +5,7 @@ import type { RpcResponse, Call, LogEntry } from '../../formats/history/rpc.ts';
 import { isHeartbeat, isPreVote } from './calls.ts';
 import { describeCommand, noCommands, type Commands } from './commands.ts';
 import type { KnownState } from './known-state.ts';
+import type { Claim } from './outcome.ts';
 import { Overwrites } from './overwrites.ts';
 import type { LineContent, ProofLine } from './proof-lines.ts';
 import { proofOf, type FailedRule } from './proof.ts';
@@ -44,6 +45,7 @@ const linesMax = 400;
 const recordedAtEachEnd = 4_000;
 const stillWaiting = 'the test case is still waiting (the messages in between are left out)';
 const refused = 'refused';
+export const exitEvent = `${realNode} exits`;
 
 export class Transcript {
   /** Entries after this time are omitted, because they came after the violation. */
@@ -117,9 +119,14 @@ export class Transcript {
     });
   }
 
-  /** Marks the lines that prove the failure with which the test case has ended. */
-  markProof(failed: FailedRule): void {
-    this.#keys = proofOf(this.#untilEnd, this.hasExited ? 'exit' : this.#witnessLine, failed);
+  /**
+   * Marks the lines that prove the failure with which the test case has ended.
+   * @param shownBy as in `Claim`
+   */
+  markProof(failed: FailedRule, shownBy: Claim['shownBy'] = []): void {
+    const lines = this.#untilEnd;
+    const named = lines.filter((line) => shownBy.includes(messageIn(line) ?? line));
+    this.#keys = proofOf(lines, this.hasExited ? 'exit' : this.#witnessLine, failed, named);
   }
 
   get lines(): readonly TranscriptEntry[] {
@@ -237,17 +244,25 @@ export function describeResponse(response: RpcResponse, call?: Call): string {
 }
 
 const commandsShown = 3;
+const termsShown = 3;
 
 function describeEntries(entries: readonly LogEntry[], commands: Commands): string {
   if (entries.length === 0) return 'no entries';
-  const terms = [...new Set(entries.map(({ term }) => term))];
+  const runs = [...Map.groupBy(entries, ({ term }) => term)].map(
+    ([term, run]) => `[${describeCommands(run, commands)}] of term ${term}`,
+  );
+  const between = `entries of ${runs.length - 2} more terms`;
+  return (runs.length <= termsShown ? runs : [runs[0], between, runs.at(-1)]).join(', ');
+}
+
+function describeCommands(entries: readonly LogEntry[], commands: Commands): string {
   const describe = (some: readonly LogEntry[]): string[] =>
     some.map((entry) => describeCommand(entry, commands));
   const shown =
     entries.length <= commandsShown
       ? describe(entries)
       : [...describe(entries.slice(0, 1)), `${entries.length - 2} more`, ...describe(entries.slice(-1))];
-  return `[${shown.join(', ')}] of term ${terms.join(', ')}`;
+  return shown.join(', ');
 }
 
 function topicOf(call: Call, response?: RpcResponse): MessageCategory {

@@ -6,7 +6,13 @@ import { definedFields } from '../../explain/story/reported-fields.ts';
 import type { NodeFields, StepMark } from '../../explain/story/story.ts';
 import { untranslated } from '../../explain/story/text.ts';
 import { realNode } from '../harness/settings.ts';
-import { describeResponse, isSetup, transcriptEntryOf, type TranscriptEntry } from '../harness/transcript.ts';
+import {
+  exitEvent,
+  describeResponse,
+  isSetup,
+  transcriptEntryOf,
+  type TranscriptEntry,
+} from '../harness/transcript.ts';
 import { caseDiagram } from './case-diagram.ts';
 import { describeLine, mergedLines, type MergedLine } from './transcript-lines.ts';
 
@@ -33,7 +39,10 @@ export function caseCaptions(
   ending?: CaseEnding,
   recording?: Recording,
 ): Caption[] {
-  const lines = mergedLines(transcript, recording === undefined ? broadcastMs : undefined);
+  // The ending has its own caption for an exit.
+  const lines = mergedLines(transcript, recording === undefined ? broadcastMs : undefined).filter(
+    ({ says }) => says !== exitEvent,
+  );
   const witness = lines.findLast(
     ({ isKey, from, kind }) =>
       ending?.isMessage === true && isKey === true && kind !== 'event' && from.has(realNode),

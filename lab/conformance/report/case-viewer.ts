@@ -1,4 +1,5 @@
 /** Shows the result of a test case in the step-by-step view. It also runs in a browser. */
+import { describeRule } from '../../check/rules/rules.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
 import type { Row } from '../../results/report/failure-screen.ts';
 import { definitions } from '../../results/report/finding-html.ts';
@@ -15,10 +16,15 @@ import { untranslated, type Text } from '../../explain/story/text.ts';
 import { markup, nothing, type Markup } from '../../support/escape.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { realNode } from '../harness/settings.ts';
-import { failureHeadline, isDeviation, type CrashReport, type TestResult } from '../runner/test-result.ts';
+import {
+  failureHeadline,
+  isDeviation,
+  stuckHeadline,
+  type CrashReport,
+  type TestResult,
+} from '../runner/test-result.ts';
 import { exceptionUnlessQuoted } from './case-exception.ts';
 import { caseCaptions, type CaseEnding } from './case-captions.ts';
-import { ruleRows, stuckHeadline } from './describe-failure.ts';
 import { renderTranscript } from './transcript-lines.ts';
 
 const texts = {
@@ -116,11 +122,17 @@ function endingOf(result: TestResult<CheckName>): CaseEnding | undefined {
 }
 
 function sidesOf(result: TestResult<CheckName>): ViewerNote[] {
-  return ruleRows(result).map(([label, text]) => ({
+  const { testCase } = result;
+  const rule = 'provenRule' in result ? result.provenRule : undefined;
+  const side = (heading: ViewerNote['heading'], text: string): ViewerNote => ({
     style: 'pass',
-    heading: label === 'rule' ? texts.rule : texts.test,
+    heading,
     sentence: untranslated(text),
-  }));
+  });
+  return [
+    ...(rule === undefined ? [] : [side(texts.rule, describeRule(rule))]),
+    ...(rule === testCase.rule ? [] : [side(texts.test, testCase.says)]),
+  ];
 }
 
 /** Lists the file operations before a crash, and highlights those that were lost or went wrong. */

@@ -48,19 +48,6 @@ export function countFindings(findings: readonly CaseGroup[]): string {
   return `${findings.length} ${findings.length === 1 ? 'finding' : 'findings'} in ${failed} failed test ${failed === 1 ? 'case' : 'cases'}`;
 }
 
-/** Says what an inconclusive test case waited for. */
-export function stuckHeadline({
-  precondition,
-  seen,
-  exit,
-}: {
-  readonly precondition: string;
-  readonly seen: string;
-  readonly exit?: string | undefined;
-}): string {
-  return exit ?? `The test case got stuck at "${precondition}": ${seen}`;
-}
-
 export function locationRows({ location }: Pick<FailedResult, 'location'>): FailureDescription['rows'] {
   return location === undefined ? [] : [['shows at', `${describeLocation(location)}: ${location.action}`]];
 }
@@ -74,14 +61,21 @@ export function titleOf({ provenRule, isCrash, isTimeout }: DeviationResult<Chec
     : 'The node did something that no correct Raft does.';
 }
 
-/** Says what the node should have done: the proven rule, and what the test case checks, unless that is the same rule. */
-export function ruleRows(
-  { provenRule, testCase }: Pick<DeviationResult<CheckName>, 'provenRule' | 'testCase'>,
-  isHandwritten = true,
-): Row[] {
-  const test: Row = provenRule === undefined ? ['test', testCase.says] : ['test', testCase.says, 'detail'];
-  return [...provenRuleRows(provenRule), ...(isHandwritten && provenRule !== testCase.rule ? [test] : [])];
+/**
+ * Says what the node should have done: the proven rule, or else what was expected, unless the headline says that. What
+ * the test case was written to check is left to the report, because the node may well do that right.
+ */
+export function ruleRows(result: DeviationResult<CheckName>): Row[] {
+  const { provenRule, expected } = result;
+  if (provenRule !== undefined) return provenRuleRows(provenRule);
+  return failureHeadline(result).includes(expected) ? [] : [['expected', expected]];
 }
+
+export const foundBy = ({ name }: Pick<TestCase, 'name'>): Row => [
+  'found by',
+  `the test case ${name}`,
+  'detail',
+];
 
 export function provenRuleRows(rule: RaftRuleName | undefined): Row[] {
   return rule === undefined ? [] : [['rule', describeRule(rule)]];

@@ -6,7 +6,7 @@ import type { CheckName } from '../harness/outcome.ts';
 import { failureHeadline, isDeviation, type TestResult } from '../runner/test-result.ts';
 import type { ReproducerScript } from '../steps/steps.ts';
 import { withCaseOutput } from './case-output.ts';
-import { ruleRows } from './describe-failure.ts';
+import { foundBy, ruleRows } from './describe-failure.ts';
 import { describeSteps } from './describe-steps.ts';
 import { evidenceOf } from './failure-evidence.ts';
 import { renderSkip } from './render-results.ts';
@@ -37,7 +37,7 @@ export function replayFailure(
   const screen: FailureScreen = {
     headline: failureHeadline(result),
     ...evidenceOf({ crash, steps: isTestCase ? undefined : sentences, transcript }),
-    facts: ruleRows(result, isTestCase),
+    facts: [...ruleRows(result), ...(isTestCase ? [foundBy(result.testCase)] : [])],
     replay: file && replayCommand(file),
     links: [],
   };

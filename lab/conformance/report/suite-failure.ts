@@ -16,7 +16,7 @@ import type { NodeNotTestable } from '../runner/node-not-testable.ts';
 import { skippedCases } from '../runner/skipped-cases.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { outputBeside, withCaseOutput } from './case-output.ts';
-import { describeFinding, provenRuleRows, ruleRows } from './describe-failure.ts';
+import { describeFinding, foundBy, provenRuleRows, ruleRows } from './describe-failure.ts';
 import { evidenceOf } from './failure-evidence.ts';
 import { groupBySection } from './sections.ts';
 
@@ -57,7 +57,7 @@ export function findingScreen(finding: CaseGroup, outcome: SuiteOutcome): Failur
   const screen: FailureScreen = {
     headline,
     ...evidenceOf(failure),
-    facts: [...ruleRows(finding.evidence), ...labelled('severity')],
+    facts: [...ruleRows(finding.evidence), foundBy(finding.evidence.testCase), ...labelled('severity')],
     counts: countRows(results),
     notes: [
       ...labelled('also'),

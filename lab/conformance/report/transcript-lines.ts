@@ -45,10 +45,13 @@ export function describeLine({ from, to, kind, says, isLost }: MergedLine): stri
 
 /** Returns one step for each message or event. */
 export function transcriptSteps(transcript: readonly TranscriptEntry[]): readonly ScreenStep[] {
-  return mergedLines(transcript).map((line) => ({
+  const lines = mergedLines(transcript);
+  const end = lines.findLastIndex(({ isKey }) => isKey === true);
+  return lines.map((line, at) => ({
     isKey: line.isKey === true,
+    ...(end >= 0 && at > end && { isAfterProof: true }),
     isInput:
-      line.kind === 'request' ||
+      (line.kind === 'request' && !line.says.startsWith('GET /')) ||
       (line.kind === 'call' && line.to.has(realNode) && line.topic !== 'heartbeat'),
     isSetup: isSetup(line),
     label: `${(line.atMs / msPerSecond).toFixed(3)} s`,

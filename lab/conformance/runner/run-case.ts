@@ -8,7 +8,7 @@ import { Harness, type HarnessOptions } from '../harness/harness.ts';
 import { Inconclusive, isNoResponse, type CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { runOnce } from './run-once.ts';
-import { asAdvice, isDeviation, preconditionNotMet, type TestResult } from './test-result.ts';
+import { asAdvice, isDeviation, preconditionNotMet, stuckHeadline, type TestResult } from './test-result.ts';
 
 export interface RepeatOptions {
   /**
@@ -151,7 +151,7 @@ export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>)
     rule: requiredBy,
     provenRule: result.provenRule,
     expected: precondition,
-    seen: result.exit ?? `n1 got stuck at the step "${precondition}": ${result.seen}`,
+    seen: stuckHeadline(result),
     isTimingIndependent: false,
     isTimeout: true,
     stepsRun: 1,

@@ -33,8 +33,8 @@ import {
   type TestOutcome,
   type TestResult,
 } from './test-result.ts';
-import { provenRule } from '../harness/proven-rule.ts';
-import type { RaftRuleName } from '../../check/rules/rules.ts';
+import { expectedOfLog, provenRule } from '../harness/proven-rule.ts';
+import { describeRule, type RaftRuleName } from '../../check/rules/rules.ts';
 import { withinTimeBudget } from './time-budget.ts';
 import { guaranteesOf } from '../../formats/history/guarantees.ts';
 
@@ -181,13 +181,18 @@ function failure<Rule extends CheckName>(
   const isTimeout = error instanceof CaseViolation && 'timedOut' in (error.witness ?? {});
   const named = raftRuleOf(violation.rule) ?? testCase.otherChecks?.find((check) => check === violation.rule);
   const rule = named ?? testCase.rule;
+  const proven = provenRule(violation.proves, testCase, judge);
+  const statesWithheldRule =
+    proven === undefined &&
+    violation.proves !== undefined &&
+    violation.expected === describeRule(violation.proves);
   return {
     outcome: isExcused(testCase, error) ? 'advice' : 'failed',
     // A node that only fails to act violates liveness, whichever rule the test case is about.
     concern: isTimeout || violation.isRefusedVote === true ? 'liveness' : 'safety',
     rule,
-    provenRule: provenRule(violation.proves, testCase, judge),
-    expected: violation.expected ?? 'no violation',
+    provenRule: proven,
+    expected: statesWithheldRule ? expectedOfLog : (violation.expected ?? 'no violation'),
     seen: violation.message,
     // A failure that names no Raft rule, such as a crash, always needs a second run to confirm it. It is
     // reported under the rule that the test case targets, but may be unrelated to that rule.

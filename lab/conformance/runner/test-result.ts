@@ -198,6 +198,19 @@ export function failureHeadline({
   return needsExpected === true ? `Expected ${expected}, but ${seen}` : seen;
 }
 
+/** Says what an inconclusive test case waited for. */
+export function stuckHeadline({
+  precondition,
+  seen,
+  exit,
+}: {
+  readonly precondition: string;
+  readonly seen: string;
+  readonly exit?: string | undefined;
+}): string {
+  return exit ?? `Expected that ${precondition}, but ${seen}`;
+}
+
 /** Advice counts as a pass, unless the selection requires the behaviour. Every other result is a check as it is. */
 export function asCheck(result: TestResult<CheckName>): CheckResult {
   if (result.outcome !== 'advice') return result;

@@ -1,11 +1,17 @@
 /** Explains test cases that are no pass, although the node violated no rule. */
 import { mostInformative, outputBeside, withCaseOutput } from '../report/case-output.ts';
-import { ruleRows, stuckHeadline } from '../report/describe-failure.ts';
+import { foundBy, provenRuleRows, ruleRows } from '../report/describe-failure.ts';
 import { evidenceOf } from '../report/failure-evidence.ts';
 import { notTestableScreen, type SuiteOutcome } from '../report/suite-failure.ts';
 import type { NodeNotTestable } from '../runner/node-not-testable.ts';
-import { failureHeadline, isDeviation, isUnmetCase, type UnmetResult } from '../runner/test-result.ts';
-import { untestedRow, type FailureScreen, type Row } from '../../results/report/failure-screen.ts';
+import {
+  failureHeadline,
+  isDeviation,
+  isUnmetCase,
+  stuckHeadline,
+  type UnmetResult,
+} from '../runner/test-result.ts';
+import { untestedRow, type FailureScreen } from '../../results/report/failure-screen.ts';
 import { countOf } from '../../support/count-of.ts';
 import { failedToStart } from './case-checks.ts';
 import type { TestedNode } from '../../stages/testbed/testbed.ts';
@@ -65,11 +71,9 @@ export function unfinishedCase({ results, report, replays }: SuiteOutcome): Fail
 }
 
 function unmetScreen(result: UnmetResult, report: string | undefined): FailureScreen {
-  const { name, says } = result.testCase;
-  const rule = ruleRows(result).filter(([label]) => label === 'rule');
-  const facts: Row[] = [
-    ...rule,
-    ['test', result.provenRule === result.testCase.rule ? name : `${name}: ${says}`],
+  const facts = [
+    ...(isDeviation(result) ? ruleRows(result) : provenRuleRows(result.provenRule)),
+    foundBy(result.testCase),
   ];
   const screen = {
     verdict: 'unfinished',

@@ -74,7 +74,7 @@ export const becameLeader: ActionFinder = (steps, sources) => {
   const named = change?.stack?.frames
     .map((frame) => codeAt(sources, frame))
     .find((code) => /lead|follow|candidate/i.test(code));
-  return named === undefined || /follow|false/i.test(named) || !/lead/i.test(named)
+  return named === undefined || /follow|candidate|false/i.test(named) || !/lead/i.test(named)
     ? []
     : actionOf(change, 'became leader', /\/ ?2|2 ?\*|\* ?2|>> ?1|major|quorum|grant/i);
 };

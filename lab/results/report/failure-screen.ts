@@ -26,6 +26,8 @@ export interface ScreenStep {
   readonly isSetup?: boolean;
   /** Marks a request to the node, which explains more than the responses and broadcasts that follow it. */
   readonly isInput?: boolean;
+  /** Marks a step that only happened to follow the proof. It is left to the report. */
+  readonly isAfterProof?: boolean;
 }
 
 /** A finding that is listed below the one that the screen explains. */

@@ -31,19 +31,20 @@ export function quoted(
  * result may exceed `room`.
  */
 export function fitSteps(steps: readonly ScreenStep[], room: number, layout: StepLayout): string[] {
-  const proof = steps.filter((step) => step.isKey === true || step === steps.at(-1));
-  const setup = steps.filter(({ isSetup }) => isSetup === true).slice(-setupStepsMax);
-  const inputs = steps.filter(({ isInput }) => isInput === true).slice(-inputStepsMax);
+  const relevant = steps.filter(({ isAfterProof }) => isAfterProof !== true);
+  const proof = relevant.filter((step) => step.isKey === true || step === relevant.at(-1));
+  const setup = relevant.filter(({ isSetup }) => isSetup === true).slice(-setupStepsMax);
+  const inputs = relevant.filter(({ isInput }) => isInput === true).slice(-inputStepsMax);
   const ends = [...setup.toReversed(), ...inputs.toReversed(), ...steps.slice(0, 1)];
   const shortest = stepLines(steps, new Set(proof), 0, layout);
   const linesMax = Math.max(room, shortest.length);
-  const byImportance = [...new Set([...proof, ...ends, ...steps.toReversed()])].slice(0, linesMax);
+  const byImportance = [...new Set([...proof, ...ends, ...relevant.toReversed()])].slice(0, linesMax);
   const downTo = (fewest: number, radius: number) =>
     byImportance
       .map((_, at) => ({ radius, count: at + 1 }))
       .slice(fewest - 1)
       .toReversed();
-  const attempts = [...downTo(steps.length, 2), ...downTo(proof.length, 1), ...downTo(proof.length, 0)];
+  const attempts = [...downTo(relevant.length, 2), ...downTo(proof.length, 1), ...downTo(proof.length, 0)];
   return (
     attempts
       .values()

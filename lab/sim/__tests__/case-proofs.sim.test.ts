@@ -31,6 +31,8 @@ test.each([
   'forgets-term',
   'stale-reads',
   'elected-by-half',
+  'swaps-voters-at-once',
+  'applies-before-restoring',
 ])('every failure of %s has a proof', async (name) => {
   const results = await runCasesInVirtualTime({
     seed: 1,

@@ -1,12 +1,33 @@
 /** The properties that the proof of every failed test case has, read from its transcript, its steps and its diagram. */
+import { raftRules } from '../../check/rules/rules.ts';
 import { caseDiagram } from '../../conformance/report/case-diagram.ts';
+import type { TranscriptEntry } from '../../conformance/harness/transcript.ts';
+import { ruleRows } from '../../conformance/report/describe-failure.ts';
 import { mergedLines, transcriptSteps } from '../../conformance/report/transcript-lines.ts';
 import { failureHeadline, isDeviation, type TestResult } from '../../conformance/runner/test-result.ts';
 import { markup } from '../../support/escape.ts';
 
-const keyStepsMax = 14;
+/** A proof is never cut. This limit only notices a finder that selects nearly everything. */
+const keyStepsMax = 28;
 /** Three lines of a terminal with 100 columns. */
 const headlineLengthMax = 270;
+
+const ruleSentences = Object.values(raftRules).map(({ says }) => says.slice(0, -1));
+
+const isRequest = ({ kind }: TranscriptEntry): boolean => kind === 'call' || kind === 'request';
+const isReturn = (one: TranscriptEntry, other: TranscriptEntry): boolean =>
+  one.from === other.to && one.to === other.from;
+
+/** A transcript does not link a response to its request. It is certain only if nothing else is open between the two. */
+function certainResponseTo(at: number, lines: readonly TranscriptEntry[]): TranscriptEntry | undefined {
+  const request = lines[at];
+  if (request === undefined || !isRequest(request) || request.to !== 'n1') return undefined;
+  const isRelated = (line: TranscriptEntry): boolean =>
+    isRequest(line) ? line.from === request.from : line.kind === 'answer' && isReturn(line, request);
+  const past = lines.slice(0, at).filter(isRelated);
+  const next = lines.slice(at + 1).find(isRelated);
+  return 2 * past.filter(isRequest).length === past.length && next?.kind === 'answer' ? next : undefined;
+}
 
 /** Returns the properties that a result lacks, each with the name of its test case. */
 export function flawsOfProof(result: TestResult): string[] {
@@ -17,13 +38,37 @@ export function flawsOfProof(result: TestResult): string[] {
   const at = transcript.findIndex(({ isWitness }) => isWitness === true);
   const [witness, past] = [transcript[at], transcript.slice(0, Math.max(0, at))];
   const diagram = caseDiagram(mergedLines(transcript)).text;
+  const proof = transcript.slice(0, transcript.findLastIndex(({ isKey }) => isKey === true) + 1);
+  const before = witness === undefined ? proof : past;
+  const showsLast = (pattern: RegExp): boolean => {
+    const [last] = pattern.exec(before.findLast(({ says }) => pattern.test(says))?.says ?? '') ?? [];
+    return last === undefined || keys.some(({ text }) => text.includes(last));
+  };
+  const rows = new Map(ruleRows(result).map(([label, text]) => [label, text]));
   const properties = {
     'has key steps': keys.length > 0,
     'has few key steps': keys.length <= keyStepsMax,
     'has a witness': witness?.isKey === true || isInaction || isCrash === true,
-    'has the request that the witness responds to':
-      witness?.kind !== 'answer' ||
-      past.some(({ isKey, kind, from }) => isKey === true && kind !== 'answer' && from === witness.to),
+    'has the request of each key response': proof.every(
+      (line, position) =>
+        line.isKey !== true ||
+        line.kind !== 'answer' ||
+        proof
+          .slice(0, position)
+          .some((each) => each.isKey === true && isRequest(each) && isReturn(each, line)),
+    ),
+    'has the response to each key request': proof.every(({ isKey }, position) => {
+      const response = isKey === true ? certainResponseTo(position, proof) : undefined;
+      return response === undefined || response.isKey === true;
+    }),
+    'has the last request of the operator': showsLast(/^(?:POST|PUT) \/.*/),
+    'has the last configuration entry': showsLast(/\bvoters(?: n\d+)+/),
+    'has the exit': isCrash !== true || keys.some(({ text }) => text === 'n1 exits'),
+    'says what was expected':
+      rows.has('rule') || rows.has('expected') || failureHeadline(result).includes(result.expected),
+    'states no unproven rule':
+      result.provenRule !== undefined ||
+      ![...rows.values()].some((text) => ruleSentences.some((says) => text.includes(says))),
     'has the last restart before the witness':
       past.findLast(({ says }) => says.endsWith('restarted'))?.isKey !== undefined ||
       !past.some(({ says }) => says.endsWith('restarted')),

@@ -77,7 +77,7 @@ test.each([
   ['truncatesTooFew', '2.4', 'candidate-tells-its-log'],
 ] as const)('%s at step %s: %s names no rule and no other step', async (slip, step, check) => {
   const { rows } = await screenOf(step, check, slips[slip]);
-  expect(['test', 'rule', 'taught in'].filter((label) => rows.has(label))).toEqual(['test']);
+  expect(['test', 'rule', 'taught in'].filter((label) => rows.has(label))).toEqual([]);
 });
 
 test.each([

@@ -76,21 +76,26 @@ interface Capture {
 }
 
 /**
- * Returns the violations, and the number of responses that could be compared with a captured message.
+ * Returns the violations, the response of each, and the number of responses that could be compared with a captured
+ * message.
  * @param responses the responses to clients and operators, in any order
  * @param voterSetsBetween returns every configuration that may have been active at some point between two
  * times. All of them count, because a leader may have counted replicas in the configuration that it was about
  * to leave.
  */
-export function checkResponses(
+export function checkResponses<Response extends WriteResponse | OperatorResponse>(
   { entries, timeline, gapNs }: MessageIndex,
-  responses: readonly (WriteResponse | OperatorResponse)[],
+  responses: readonly Response[],
   voterSetsBetween: (fromNs: number, toNs: number) => VoterSets,
   { errorNs = estimatedClockErrorNs, guarantees = contractGuarantees }: ResponseOptions = {},
-): { readonly violations: readonly Violation[]; readonly compared: number } {
+): {
+  readonly violations: readonly Violation[];
+  readonly violating: readonly Response[];
+  readonly compared: number;
+} {
   const capture = { timeline, errorNs, commitRule: guarantees };
   const writesByValue = Map.groupBy(
-    responses.filter((response) => 'value' in response),
+    responses.flatMap((response: WriteResponse | OperatorResponse) => ('value' in response ? response : [])),
     ({ value }) => value,
   );
   const entriesOf = (response: WriteResponse | ChangeResponse): readonly SentEntry[] =>
@@ -115,11 +120,13 @@ export function checkResponses(
   const checkable = responses.filter(
     (response) => response.timeNs <= gapNs && (guarantees.completesAdminRequests || 'value' in response),
   );
+  const found = checkable.flatMap((response) => {
+    const violation = check(response);
+    return violation === undefined ? [] : [{ response, violation: { atNs: response.timeNs, ...violation } }];
+  });
   return {
-    violations: checkable.flatMap((response) => {
-      const violation = check(response);
-      return violation === undefined ? [] : [{ atNs: response.timeNs, ...violation }];
-    }),
+    violations: found.map(({ violation }) => violation),
+    violating: found.map(({ response }) => response),
     compared: checkable.filter(isCompared).length,
   };
 }

@@ -54,7 +54,16 @@ export const electionSubsteps: readonly SubstepDefinition[] = [
       const { term } = await statusOf(harness);
       // One election may fall on each end of the interval.
       if (term - before.term > 2)
-        throw advice('a timeout between two elections', `n1 started ${term - before.term} in ${shortest} ms`);
+        throw advice(
+          'a timeout between two elections',
+          `n1 started ${term - before.term} in ${shortest} ms`,
+          {
+            shownBy: harness.peers.received
+              .filter(({ to }) => to === 'n2')
+              .slice(-3)
+              .map(({ call }) => call),
+          },
+        );
       for (const next of [term + 1, term + 2])
         await expectStatus(
           harness,
