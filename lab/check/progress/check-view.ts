@@ -1,6 +1,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
+import type { PartialPoll } from '../facts/polls.ts';
 import { MessageIndex, type RpcExchange } from '../invariants/messages/message-index.ts';
 import type { ProgressState } from './progress-state.ts';
 import { silentNs } from './promptness.ts';
@@ -28,13 +29,23 @@ export function viewOf(facts: Facts, check: ProgressState): CheckView {
     facts,
     check,
     span,
-    silent: silentVoters(check, span),
+    silent: silentVoters(check, span, facts),
     exchanges: () => (exchanges ??= capture()),
   };
 }
 
 /** A store without terms may report no status at all, so its silence means nothing. */
-function silentVoters({ voters, hasTerms, goal, statuses }: ProgressState, { fromNs, toNs }: Span): NodeId[] {
+function silentVoters(check: ProgressState, span: Span, facts: Facts): NodeId[] {
+  const { voters, hasTerms, goal, statuses } = check;
   if (!hasTerms || goal === 'done') return [];
-  return voters.filter((node) => (statuses.get(node)?.time ?? fromNs) < toNs - silentNs);
+  const respondedNs = (node: NodeId): number =>
+    Math.max(span.fromNs, statuses.get(node)?.time ?? 0, lastPartialPoll(node, span, facts)?.answeredNs ?? 0);
+  return voters.filter((node) => respondedNs(node) < span.toNs - silentNs);
+}
+
+/** Returns the node's last status without a term, as a store reports that has lost its state. */
+export function lastPartialPoll(id: NodeId, { fromNs, toNs }: Span, facts: Facts): PartialPoll | undefined {
+  return facts.partialPolls.findLast(
+    ({ node, answeredNs }) => node === id && answeredNs >= fromNs && answeredNs <= toNs,
+  );
 }

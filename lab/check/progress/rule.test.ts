@@ -60,6 +60,19 @@ describe('a connected majority', () => {
     expect(resultOf(refused(checked(), ['n1', 'n2']))).toBe('open at 70 s');
   });
 
+  test('is not called silent if its statuses have lost their term', () => {
+    const run = refused(checked((_, ms) => (ms < 1_500 ? {} : null)));
+    for (const ms of every(125).filter((at) => at >= 1_500))
+      for (const id of nodes) {
+        const status = { id, role: 'follower', leader: null, features: [] };
+        run.observe(ms, { f: 'partial-status', node: id, value: { life: 1, asked: (ms - 1) * 1e6, status } });
+      }
+    const [stall] = stallsOf(run.build(), catchUp.property);
+    expect(stall?.evidence.details?.slice(-3)).toEqual(
+      nodes.map((id) => expect.stringMatching(`^${id}: follower`)),
+    );
+  });
+
   test('owes nothing once a fault affects it', () => {
     const paused = refused(checked()).step(
       3_000,

@@ -3,7 +3,7 @@ import type { NodeId } from '../../formats/history/history.ts';
 import { listed, seconds } from '../format.ts';
 import type { Evidence } from '../property.ts';
 import type { RaftRuleName } from '../rules/rules.ts';
-import type { CheckView } from './check-view.ts';
+import { lastPartialPoll, type CheckView } from './check-view.ts';
 import { appliedIn } from './progress-state.ts';
 
 /** What the captured messages add to a failure. `node` is the one that violated `rule`. */
@@ -33,6 +33,9 @@ export function evidenceOf(view: CheckView, explanation: Explanation): Evidence 
   const states = [...new Set([...check.voters, ...check.lagging])].flatMap((voter) => {
     if (silent.includes(voter)) return `${voter} no longer responded to GET /status`;
     const [status, applied] = [check.status(voter), appliedIn(statuses.get(voter))];
+    const partial = check.hasTerms ? lastPartialPoll(voter, span, view.facts) : undefined;
+    if (partial !== undefined && partial.answeredNs > (statuses.get(voter)?.time ?? 0))
+      return `${voter}: ${partial.status.role ?? 'responding'}, without a term`;
     const index = applied === undefined ? '' : `, applied up to ${applied}`;
     return status === undefined ? [] : `${voter}: ${status.role} in term ${status.term}${index}`;
   });

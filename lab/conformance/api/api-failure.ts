@@ -35,7 +35,7 @@ export function apiFailure(
     headline: headlineOf(first),
     // A mismatch lists only the exchanges that show it.
     steps: numberedSteps([
-      ...calls.map(({ request, outcome }) => `${request} → ${outcome}`),
+      ...calls.map(({ request, outcome }) => (outcome === '' ? request : `${request} → ${outcome}`)),
       ...(first.peerMessages ?? []).map((line) => redact(line)),
     ]).map((step) => ({
       ...step,

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { describe, expect, test } from '@jest/globals';
 import { exitCodeOfFindings } from '../../stages/testdata/exit-codes.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
+import { apiFailure } from './api-failure.ts';
 import { catalogue } from './catalogue.ts';
 import type { ApiCheck } from './check.ts';
 import { connectionChecks } from './checks/connections.ts';
@@ -42,6 +43,13 @@ describe('the doctor passes a node that', () => {
       expect(exitCodeOfFindings(findings)).toBe(0);
     },
   );
+});
+
+test('a lost write is shown with the kill and the restart between its requests', async () => {
+  await using cluster = new FaultyCluster({ mutant: 'forgets-log' });
+  const checks = catalogue.filter(({ name }) => name === 'kill-keeps-data');
+  const events = apiFailure(await findingsOf(cluster, { checks }), 'replay')?.steps?.map(({ text }) => text);
+  expect(events?.join('\n')).toMatch(/PUT[^]*kills n1, n2, n3[^]*restarts n1, n2, n3[^]*GET \/registers/);
 });
 
 /** Simulated nodes have no sockets, so the connection checks run against a plain HTTP server. */

@@ -107,6 +107,7 @@ export async function* examine(cluster: Cluster, options: ExamineOptions = {}): 
       yield skippedFinding(check, blocker);
       continue;
     }
+    nodes.faults = [];
     const finding = await unlessInterrupted(
       () => runCheck(nodes, check),
       skippedFinding(check, interruption),

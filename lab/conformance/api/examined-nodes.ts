@@ -33,6 +33,8 @@ export class ExaminedNodes {
   readonly records = new Records();
   /** The outcome of each node's first start. */
   readonly starts = new Map<NodeId, StartOutcome>();
+  /** What the current check has done to the nodes. A failure shows that between its requests. */
+  faults: readonly string[] = [];
   readonly #running = new Set<NodeId>();
   readonly #signal: AbortSignal | undefined;
   #leader: NodeId | undefined;
@@ -254,30 +256,35 @@ export class ExaminedNodes {
    * fails to start.
    */
   async restart(nodes: readonly NodeId[]): Promise<void> {
+    const down = this.down.filter((node) => nodes.includes(node));
+    this.#note('restarts', down);
     await Promise.all(
-      this.down
-        .filter((node) => nodes.includes(node))
-        .map(async (node) => {
-          this.records.newIncarnation(node);
-          const start = await this.#start(node);
-          if (start === 'up') return;
-          throw new Mismatch(`${node} to restart with its existing data and ports`, start.message, [], {
-            output: start.output,
-            summary: describeStartCrash(start),
-            hint: 'A node must be able to start from the files in its data directory, even if SIGKILL interrupted its last write.',
-          });
-        }),
+      down.map(async (node) => {
+        this.records.newIncarnation(node);
+        const start = await this.#start(node);
+        if (start === 'up') return;
+        throw new Mismatch(`${node} to restart with its existing data and ports`, start.message, [], {
+          output: start.output,
+          summary: describeStartCrash(start),
+          hint: 'A node must be able to start from the files in its data directory, even if SIGKILL interrupted its last write.',
+        });
+      }),
     );
   }
 
   /** Terminates nodes: `kill` sends SIGKILL, and `stop` sends SIGTERM, followed by SIGKILL after 5 s. */
   async end(nodes: readonly NodeId[], how: 'kill' | 'stop'): Promise<void> {
+    this.#note(how === 'kill' ? 'kills' : 'shuts down', nodes);
     await Promise.all(
       nodes.map(async (node) => {
         await this.cluster[how](node);
         this.#running.delete(node);
       }),
     );
+  }
+
+  #note(verb: string, nodes: readonly NodeId[]): void {
+    if (nodes.length > 0) this.faults = [...this.faults, `${verb} ${nodes.join(', ')}`];
   }
 
   async #start(node: NodeId): Promise<StartOutcome> {
@@ -295,7 +302,9 @@ export class ExaminedNodes {
   async #exchange(node: NodeId, via: AccessPath, request: EndpointRequest): Promise<Exchange> {
     this.#signal?.throwIfAborted();
     const send = this.guarantees.usesLabProtocols ? exchange : exchangeWithStore;
-    const response = await send(node, this.cluster.endpoint(node, via), request);
+    const { faults } = this;
+    const sent = await send(node, this.cluster.endpoint(node, via), request);
+    const response = faults.length === 0 ? sent : { ...sent, faults };
     this.records.addExchange(response);
     return response;
   }

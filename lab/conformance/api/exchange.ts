@@ -24,6 +24,8 @@ export interface Exchange {
    * the adapter uses its own connections.
    */
   readonly translated?: readonly RawExchange[];
+  /** What the check had done to the nodes before this request, such as "kills n1". */
+  readonly faults?: readonly string[];
 }
 
 /**

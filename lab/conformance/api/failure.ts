@@ -35,10 +35,16 @@ export function failureOf({
     link: hasAdapter === true ? 'docs/reference/yaml-adapter.md' : link,
     expected,
     seen,
-    calls: exchanges.flatMap(callsOf),
+    calls: exchanges.flatMap((each, at) => [...faultsBefore(each, exchanges.slice(0, at)), ...callsOf(each)]),
     hint,
     output: output === undefined ? undefined : lastLines(redact(output)),
   };
+}
+
+/** Returns the kills and restarts since the earlier requests. They are stored as calls without an outcome. */
+function faultsBefore({ faults = [] }: Exchange, earlier: readonly Exchange[]): StoredApiFailure['calls'] {
+  const shown = Math.max(0, ...earlier.map((each) => each.faults?.length ?? 0));
+  return faults.slice(shown).map((fault) => ({ request: `The lab ${fault}.`, outcome: '' }));
 }
 
 /** Returns only requests that the node received. If the lab could not see them, it names the operation. */
@@ -68,7 +74,9 @@ export function failureLines(
     ...labelled('contract', requirement === undefined ? [link] : [requirement, link]),
     ...labelled('expected', [expected]),
     ...labelled('seen', [seen]),
-    ...calls.flatMap(({ request, outcome }) => labelled('  request', [request, `→ ${outcome}`])),
+    ...calls.flatMap(({ request, outcome }) =>
+      outcome === '' ? labelled('  fault', [request]) : labelled('  request', [request, `→ ${outcome}`]),
+    ),
     ...labelled('hint', [hint]),
     ...labelled('output', output?.length === 0 ? ['(no output)'] : output),
   ];

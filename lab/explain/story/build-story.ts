@@ -81,7 +81,7 @@ function storyOf(failed: PropertyResult, judgement: Judgement): Story {
     isDiagnosisObserved: violation !== undefined && violation.rule === judgement.cause?.rule,
     steps: events.map((event): StoryStep => {
       const { atNs, describe, mark, isFault, isInstall, nodes = [], span } = event;
-      const moment = clusterAt(atNs);
+      const moment = clusterAt(event.momentNs ?? atNs);
       const { label, ...stepText } = describe(moment);
       const own = mark === 'violation' ? violation?.node : undefined;
       const node = stepText.node ?? ('node' in event ? (event as Election).node : own);

@@ -103,6 +103,10 @@ export function upAgain({ length }: readonly NodeId[], ns: number): Text {
   };
 }
 
+export function completeFrom({ en, zh }: Text, ns: number): Text {
+  return { en: `${en} (completely from ${timeOf(ns)})`, zh: `${zh}（从 ${timeOf(ns)} 起完全生效）` };
+}
+
 export function untilText(ns: number): Text {
   return { en: ` until ${timeOf(ns)}`, zh: `，直到 ${timeOf(ns)}` };
 }

@@ -3,6 +3,7 @@ import {
   type CrashKind,
   changeOutcome,
   changeText,
+  completeFrom,
   crashText,
   cutLabel,
   faultText,
@@ -24,6 +25,8 @@ export interface InjectedFault extends Span {
   readonly nodes: readonly NodeId[];
   /** The nodes at either end of the links that it affects. */
   readonly peers?: readonly NodeId[];
+  /** When it had been injected completely, if that took time. */
+  readonly activeNs?: number;
   /** A few words for the lanes of `nodes` in the diagram. By default, the sentence. */
   readonly label?: Text | undefined;
   /** A sentence without its full stop. */
@@ -34,6 +37,8 @@ export interface InjectedFault extends Span {
 
 /** The lab takes up to this long to kill or to start several nodes at once. */
 const togetherNs = 3e8;
+/** If an injection takes longer, other events may fall into it, so its sentence gives both times. */
+const slowInjectionNs = 1e8;
 
 /**
  * Returns the faults in the order in which they began.
@@ -148,8 +153,17 @@ function nemesisFaults(facts: Facts): InjectedFault[] {
       const common = { kind, nodes, peers, begins, label: labelOf(kind) ?? cutLabel(nodes, cuts) };
       // A request is complete when it is recorded as active.
       if (faultTraits[kind].ending === 'instant') return { ...common, fromNs: beginsNs, toNs: time };
-      const toNs = own[at + 1]?.time ?? Infinity;
-      return { ...common, fromNs: time, toNs, ends: untilText(toNs) };
+      // A fault can have an effect from the start of its injection until the end of its heal.
+      const [before, next, afterNext] = [own[at - 1], own[at + 1], own[at + 2]];
+      const fromNs = before?.value.stage === 'begins' ? before.time : time;
+      const isHealed = next?.value.stage === 'ends' && faultTraits[kind].ending === 'heal';
+      const toNs = (isHealed ? (afterNext ?? next) : next)?.time ?? Infinity;
+      const isSlow = time - fromNs > slowInjectionNs;
+      return {
+        ...common,
+        ...(isSlow && { begins: completeFrom(begins, time) }),
+        ...{ fromNs, activeNs: time, toNs, ends: untilText(toNs) },
+      };
     }),
   );
 }

@@ -31,11 +31,15 @@ export function harmIn(
       en: `An append to ${legible(key)} took effect twice.`,
       zh: `对 ${legible(key)} 的一次追加生效了两次。`,
     };
+  // Other nodes may still have the write.
+  const stale = staleOperation(evidence, core);
+  const [where, whereZh] =
+    stale === undefined ? ['', ''] : [` at ${nodeOf(stale)}`, `在 ${nodeOf(stale)} 上`];
   const loss =
     evidence.harm === 'lost-write'
       ? {
-          en: `An acknowledged write to ${legible(key)} is lost.`,
-          zh: `对 ${legible(key)} 的一次已确认的写入丢失了。`,
+          en: `An acknowledged write to ${legible(key)} is lost${where}.`,
+          zh: `对 ${legible(key)} 的一次已确认的写入${whereZh}丢失了。`,
         }
       : undefined;
   return (

@@ -11,6 +11,8 @@ import type { StepMark, Printout } from './story.ts';
 /** An event that can become a step in the explanation of a failure. */
 export interface StoryEvent {
   readonly atNs: number;
+  /** The time of the cluster's state that the step shows. By default, `atNs`. */
+  readonly momentNs?: number;
   readonly describe: (moment: Moment) => wording.StepText;
   readonly mark?: StepMark;
   readonly isInstall?: true;

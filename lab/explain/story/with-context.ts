@@ -47,7 +47,7 @@ export function withContext(
       .filter((fault) => fault.fromNs < endNs && !exits.has(fault))
       .flatMap((fault): StoryEvent | [] => {
         // The failure needs every fault that shrinking has left.
-        const isProof = isShrunk || scope.hasFault(fault);
+        const isProof = (isShrunk && fault.kind !== 'rest') || scope.hasFault(fault);
         return isProof || fault.toNs >= sinceNs
           ? { ...faultEvent(fault, endNs), isFault: true, isProof }
           : [];
@@ -91,11 +91,12 @@ function lastInstalls(
 
 /** A restart is always mentioned, because the lab sees it only after the node has begun to act. */
 function faultEvent(fault: InjectedFault, endNs: number): StoryEvent {
-  const { kind, nodes, begins, ends, label, fromNs, toNs } = fault;
+  const { kind, nodes, begins, ends, label, fromNs, activeNs = fromNs, toNs } = fault;
   const end = toNs <= endNs || (kind === 'kill' && toNs < Infinity) ? ends : undefined;
   const sentence = { en: `${begins.en}${end?.en ?? ''}.`, zh: `${begins.zh}${end?.zh ?? ''}。` };
   return {
     atNs: fromNs,
+    momentNs: activeNs,
     nodes,
     span: { fromNs, toNs: Math.min(toNs, endNs) },
     describe: () => ({ sentence, label }),

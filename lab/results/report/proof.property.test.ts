@@ -43,7 +43,7 @@ function runWith(before: Faults, between: Faults, after: Faults, reader: string)
       const fault =
         kind === 'partition' ? ({ kind, target, shape: 'isolate', cut: 'close' } as const) : { kind, target };
       const rules = kind === 'partition' ? cutBetween([target], peers) : [];
-      run.stage(ms - 1, `at-${ms}`, 'begins', fault, { nodes: [target] });
+      run.stage(ms, `at-${ms}`, 'begins', fault, { nodes: [target] });
       run.stage(ms, `at-${ms}`, 'in-force', fault, { nodes: [target], rules });
       run.stage(ms + 500, `at-${ms}`, 'over', fault, { nodes: [target] });
     }

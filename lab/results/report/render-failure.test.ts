@@ -38,3 +38,9 @@ test('the texts of a node cannot make a screen endless, or wider than the termin
   expect(lines.filter(({ length }) => length > 40)).toEqual([]);
   expect(lines.at(-1)).toContain('raft-lab replay x');
 });
+
+test('another failure is whole, or only named', () => {
+  const screen = { headline: 'failed', others: [`quorum: ${'word '.repeat(30)}end`], links: [] };
+  expect(renderFailure(screen)).toMatch(/word end$/);
+  expect(renderFailure(screen, { lines: 3 })).toMatch(/quorum$/);
+});

@@ -120,7 +120,7 @@ function fitters(screen: FailureScreen, layout: StepLayout): Record<Part, (room:
     steps: (room) => fitSteps(steps, room, layout),
     output: (room) => fitOutput(output, room, layout),
     facts: (room) => fitRows(screen.facts ?? [], room, layout),
-    others: (room) => fitList(['also failed', 'failure'], others, room, layout),
+    others: (room) => fitOthers(others, room, layout),
     faults: (room) => fitList(['plan', 'fault'], screen.faults ?? [], room, layout),
     counts: (room) => fitRows(screen.counts ?? [], room, layout),
     notes: (room) => fitNotes(screen.notes ?? [], room, layout),
@@ -179,6 +179,20 @@ function fitFindings({ bugs: findings = [] }: FailureScreen, room: number, layou
   });
   const rest = findings.length - listed.length;
   return rest === 0 ? lines : [...lines, rowHead('', layout) + layout.omitted(rest, 'finding')];
+}
+
+/** Each text begins with the name of its check. If the texts do not fit, a long one is left to the report. */
+function fitOthers(others: readonly string[], room: number, layout: StepLayout): string[] {
+  const whole = fitRows(
+    others.map((text, at): Row => [at === 0 ? 'also failed' : '', text]),
+    Infinity,
+    layout,
+  );
+  if (whole.length <= room) return whole;
+  const short = others.map((text) =>
+    text.length <= layout.columns - rowIndent ? text : text.replace(/: .*/s, ''),
+  );
+  return fitList(['also failed', 'failure'], short, room, layout);
 }
 
 function fitList(

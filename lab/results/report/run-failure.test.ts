@@ -167,6 +167,17 @@ test('shows the kill of a single node after which the cluster served nothing', (
   expect(textsOf(run)).toContainEqual(killed('n1'));
 });
 
+test('a fault that is slow to inject and to heal is shown from its start to its end', () => {
+  const run = started().write('one', { process: 0, from: 1_300, to: 1_310 });
+  const stages = { begins: 1_000, 'in-force': 1_800, ends: 1_801, over: 2_500 } as const;
+  for (const stage of ['begins', 'in-force', 'ends', 'over'] as const)
+    run.stage(stages[stage], 'p', stage, { kind: 'pause', target: 'n2' }, { nodes: ['n2'] });
+  expect(screenOf(run.read(null, miss))?.steps?.[0]).toMatchObject({
+    label: '1 s',
+    text: expect.stringMatching(/n2.*1\.80? s.*2\.50? s/),
+  });
+});
+
 test('different states are explained with the last crash of each node, however long ago', () => {
   const run = started()
     .life(100, 'n3', 'down', 1)

@@ -22,7 +22,9 @@ export async function withShrunkRun<Evidence extends CheckedRun>(
   if (example === undefined) return result;
   // A run of the scenario may end at its first violation, before it has counted what was lost.
   const hasLoss = dataLossIn(whole.facts) !== undefined && dataLossIn(example.whole.facts) === undefined;
-  const notes = hasLoss ? [`In the whole run: ${reported.evidence.results.headline}`] : [];
+  const notes = hasLoss
+    ? [`In the longer run from which the reproducer was made: ${reported.evidence.results.headline}`]
+    : [];
   return withScreenOf(
     result,
     await reportRun(example.whole, { ...example.info, shrunkScenario, notes }, context),
