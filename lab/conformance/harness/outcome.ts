@@ -51,7 +51,7 @@ export interface Claim {
   /** Replaces the test case's rule in grades, expected failures and reproducers. */
   readonly filedUnder?: CheckName | undefined;
   /**
-   * For advice about something that the node did: the RPCs, responses and outcomes that its sentence speaks of. Without
+   * For advice about something that the node did: the RPCs, responses and outcomes that its sentence is about. Without
    * them, the proof shows the last thing that the node was asked to do.
    */
   readonly shownBy?: readonly (object | undefined)[] | undefined;

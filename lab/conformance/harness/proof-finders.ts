@@ -270,8 +270,11 @@ export function lastLostData(past: Lines): FoundLines {
   return [past.findLast((line) => line.entry.isLost === true && isCall(line, hasData))];
 }
 
-/** The last request of a client that the node has not served, and the news of a later term while it was waiting. */
-export function lastUnserved(lines: Lines): FoundLines {
+/**
+ * The last request of a client that the node has not served, and the news of a later term while it was waiting. A
+ * request that had ended before the node was `asked` for something else is left out.
+ */
+export function lastUnserved(lines: Lines, asked: ProofLine | undefined): FoundLines {
   const request = lines.findLast(
     (line) =>
       line.entry.kind === 'request' &&
@@ -280,6 +283,7 @@ export function lastUnserved(lines: Lines): FoundLines {
   );
   if (request === undefined) return [];
   const [at, response] = [lines.indexOf(request), responseTo(lines, request)];
+  if (response !== undefined && !after(lines, asked).includes(response)) return [];
   const term = Math.max(0, ...lines.slice(0, at).filter(isOutput).map(termOf));
   const waiting = lines.slice(at, response && lines.indexOf(response));
   return [request, response, waiting.find((line) => isInput(line) && termOf(line) > term)];

@@ -42,7 +42,6 @@ import {
   isPoll,
   registerRequestOf,
   after,
-  requestOf,
   responseTo,
   lastDistinct,
   withExchanges,
@@ -168,7 +167,7 @@ function ofInaction(lines: Lines): FoundLines {
     ...(isWrite ? deliveryAfter(lines, unserved) : lastLostData(lines)),
     ...(unserved?.call === undefined ? conflict(lines) : logEnd(lines.slice(0, lines.indexOf(unserved)))),
     ...sentSnapshot(lines),
-    ...lastUnserved(lines),
+    ...lastUnserved(lines, asked),
     ...setup(lines),
   ];
 }
