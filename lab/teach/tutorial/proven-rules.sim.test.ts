@@ -52,6 +52,9 @@ const slips = {
   neverResponds: ['client?.respond(result);', ''],
   forgetsLog: ['this.log.push(...record.entries);', ''],
   ignoresHigherTerm: ['this.observeTerm(response.term);', ''],
+  rejectsPendingWrites: ['client.maybe();', 'client.notLeader(null);'],
+  repeatsNoVote: [' && this.votedFor !== request.from)', ')'],
+  stepsDownEarly: ['now() - 2 * ELECTION_MAX_MS', 'now() - 20'],
 } as const;
 
 test.each([
@@ -94,6 +97,28 @@ test.each([
   ).toContain(last);
   expect(parseFloat(events.at(-2)?.label ?? '')).toBeLessThan(3);
 });
+
+test.each([
+  [
+    'rejectsPendingWrites',
+    '2.6',
+    'replaced-write-not-acknowledged',
+    /PUT x = four.*503.*x = four.*commit 6/s,
+  ],
+  ['repeatsNoVote', '1.2', 'vote-given-again', /RequestVote.*vote granted.*RequestVote.*no vote$/s],
+  [
+    'stepsDownEarly',
+    '4.2',
+    'slow-majority-keeps-leader',
+    /AppendEntries term 1,.*RequestVote term 2,[^\n]*$/s,
+  ],
+] as const)(
+  '%s at step %s: %s shows the events that its headline is about',
+  async (slip, step, check, proof) => {
+    const { events } = await screenOf(step, check, slips[slip]);
+    expect(events.flatMap(({ isKey, text }) => (isKey === true ? text : [])).join('\n')).toMatch(proof);
+  },
+);
 
 test('a follower that keeps conflicting entries is marked where it accepted them', async () => {
   const { method } = await screenOf('2.2', 'commits-known-entries-only', slips.keepsConflicts, true);
