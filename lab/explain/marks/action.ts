@@ -11,6 +11,8 @@ export interface SourceAction {
   readonly stack?: SourceStack | undefined;
   /** Set for the earlier action of which the failure is a consequence. */
   readonly isOrigin?: boolean;
+  /** Set for a change that a restart lost: the time of that restart. */
+  readonly lostAtNs?: number;
   /** Matches a line of the function that decided on the action, such as the one that counts the votes. */
   readonly decision?: RegExp | undefined;
 }

@@ -3,7 +3,7 @@ import { isFailure } from '../../check/check-result.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { repeatedAppend, type RepeatedAppend } from '../../check/diagnosis/repeated-append.ts';
 import { failureToExplain } from '../story/build-story.ts';
-import type { RaftRuleName } from '../../check/rules/rules.ts';
+import { isRaftRule, type RaftRuleName } from '../../check/rules/rules.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { ProgramRun, Crash, Deadlock } from '../../formats/recording/program-run.ts';
 import { detailsOf } from '../../check/violation-formats.ts';
@@ -23,7 +23,13 @@ export type IdentifiedFailure = { readonly signature: string } & (
   | ({ readonly kind: 'crash' } & Crash)
   | ({ readonly kind: 'deadlock' } & Deadlock)
   | ({ readonly kind: 'repeated-append' } & RepeatedAppend)
-  | { readonly kind: 'property'; readonly node: undefined; readonly atNs: number }
+  /** `rule` is set if the evidence names one, but no message that broke it. */
+  | {
+      readonly kind: 'property';
+      readonly node: undefined;
+      readonly atNs: number;
+      readonly rule?: RaftRuleName | undefined;
+    }
 );
 
 /** Returns undefined if the run did not fail. Needs no recorded stacks. */
@@ -55,5 +61,8 @@ export function identifyFailure({
     : undefined;
   if (repeated !== undefined) return { kind: 'repeated-append', signature: 'repeated append', ...repeated };
   const atNs = facts.history[evidence[0]?.events.at(-1) ?? -1]?.time ?? facts.endNs;
-  return { kind: 'property', signature: failed[0]?.name ?? '', node: undefined, atNs };
+  const named = isLiveness
+    ? undefined
+    : [cause, ...evidence].map((each) => each?.rule).find((name) => name !== undefined && isRaftRule(name));
+  return { kind: 'property', signature: failed[0]?.name ?? '', node: undefined, atNs, rule: named };
 }

@@ -37,6 +37,8 @@ export function firstOf(...candidates: readonly SourceAction[][]): SourceAction[
 }
 
 const isStart = ({ changes }: NodeStep): boolean => changes.some(({ from }) => from === undefined);
+const hasMessage = ({ sent, response, replies = [] }: NodeStep): boolean =>
+  response !== undefined || sent.length + replies.length > 0;
 const changesTerm = (step: NodeStep): boolean => changesOf('term', [step]).length > 0;
 
 /** Finds the last assignment before a restart, if the node came back with another value. */
@@ -45,10 +47,18 @@ function lostInRestart(variable: string, steps: readonly NodeStep[]): SourceActi
     const restored = step.changes.find((change) => change.variable === variable && change.from === undefined);
     if (restored === undefined) return [];
     const earlier = steps.slice(0, at);
-    const last = changesOf(variable, earlier.slice(earlier.findLastIndex(isStart))).at(-1);
-    return last?.to === restored.to
-      ? []
-      : actionOf(last, `made a change to its ${nouns[variable]} that the next restart lost`);
+    const life = earlier.slice(earlier.findLastIndex(isStart));
+    // Nobody has relied on the changes after the node's last message, so a crash may undo them.
+    const seen = life.findLastIndex(hasMessage) + 1;
+    const last = changesOf(variable, life.slice(0, seen)).at(-1);
+    if ([last, ...changesOf(variable, life.slice(seen))].some((change) => change?.to === restored.to))
+      return [];
+    return actionOf(last, `made a change to its ${nouns[variable]} that the next restart lost`).map(
+      (action) => ({
+        ...action,
+        lostAtNs: step.atNs,
+      }),
+    );
   });
   return losses.slice(-1);
 }
@@ -78,6 +88,13 @@ export const becameLeader: ActionFinder = (steps, sources) => {
     ? []
     : actionOf(change, 'became leader', /\/ ?2|2 ?\*|\* ?2|>> ?1|major|quorum|grant/i);
 };
+
+/** A starter reports its role by name. */
+export const steppedDown: ActionFinder = (steps) =>
+  actionOf(
+    changesOf('role', steps).findLast(({ from = '' }) => /^leader$/i.test(from)),
+    'stepped down',
+  );
 
 const leaderCommit = /leader_?commit/i;
 

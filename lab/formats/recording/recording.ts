@@ -86,8 +86,8 @@ export interface RecordedEvent {
 
 /** A line of another function, which may have caused what the marked line did. */
 export interface Lead extends Caused {
-  /** Whether the line returned a value, wrote `path`, or only ran in the same event. */
-  readonly kind: 'result' | 'writer' | 'ran';
+  /** Whether the line returned a value, wrote `path`, sent a message that led here, or only ran. */
+  readonly kind: 'result' | 'writer' | 'sender' | 'ran';
   readonly at: SourceLine;
   /** Undefined if it ran before the first of `events`. */
   readonly event?: number | undefined;

@@ -45,6 +45,20 @@ test.each([
   ['a callee', '1.1', 'this.currentTerm += 1;', '', 'startElection'],
   ['a caller', '2.2', 'store(previous + 1 + offset', 'store(previous + 2 + offset', 'onAppendEntries'],
   ['a helper', '2.2', 'index <= this.lastIndex() &&', 'index <= this.commitIndex &&', 'hasEntry'],
+  [
+    'the writer of a value',
+    '2.1',
+    'writes.set(this.lastIndex() + 1,',
+    'writes.set(this.lastIndex(),',
+    'onWrite',
+  ],
+  [
+    'the method that saved the change',
+    '3.2',
+    'append(record);\n    this.journal.flush();',
+    'flush();\n    this.journal.append(record);',
+    'save',
+  ],
 ])('the screen names %s of the marked line, which has the bug', async (_, step, from, to, method) => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-slip-'));
   const { source } = await writeSolution('typescript', folder.path, step);

@@ -56,7 +56,9 @@ export function chooseMark(
   const { transition, did, value } = suspect;
   const line = focusLine(suspect, code);
   const at = transition.exception?.at ?? (line && { file: line.file, line: line.line });
-  const branch = line?.held === undefined || transition.exception ? '' : `; this condition was ${line.held}`;
+  // The conditions of a recovery only distinguish the types of records.
+  const isInformative = transition.exception === undefined && transition.input.kind !== 'start';
+  const branch = isInformative && line?.held !== undefined ? `; this condition was ${line.held}` : '';
   const read = line === undefined ? [] : valuesOf(recording, code, transition, line);
   const values = (value === undefined ? read : [value, ...read.filter(([name]) => name !== value[0])]).slice(
     0,
@@ -68,7 +70,7 @@ export function chooseMark(
       position: line?.position,
       at,
       values,
-      leads: line && leadsOf(recording, code, transition, line),
+      leads: line && leadsOf(recording, code, suspect, line),
     },
     action: `${transition.node} ${did}${branch}`,
   };

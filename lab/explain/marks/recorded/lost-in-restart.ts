@@ -1,10 +1,10 @@
 /** Finds durable state that a restart has changed: at the write that did not reach the disk, or else in the recovery. */
 import { fieldsAfter, lastWrite, writesBetween } from '../../../formats/recording/fields.ts';
-import type { FieldPath, Value } from '../../../formats/recording/recording.ts';
+import type { Caused, FieldPath, Output, Value, Write } from '../../../formats/recording/recording.ts';
 import { formatPath } from '../../../formats/recording/values.ts';
 import { blockingCondition } from './branches.ts';
 import type { Code } from './code.ts';
-import { calls, voteIn, type Suspect, type RecordedTransition } from './transitions.ts';
+import { calls, voteIn, type LineInEvent, type Suspect, type RecordedTransition } from './transitions.ts';
 
 export function lostInRestart(transitions: readonly RecordedTransition[], code: Code): Suspect | undefined {
   const durable = [
@@ -14,22 +14,15 @@ export function lostInRestart(transitions: readonly RecordedTransition[], code: 
   let life: RecordedTransition[] = [];
   for (const transition of transitions) {
     if (transition.input.kind === 'start') {
-      const [before, after] = [
-        fieldsAfter(life.flatMap(({ writes }) => writes)),
-        fieldsAfter(transition.writes),
-      ];
-      const [difference] = durable.flatMap((name) =>
-        name in before ? firstDifference(before[name] ?? null, after[name] ?? null, name) : [],
-      );
-      if (difference !== undefined) {
-        const { path } = difference;
-        const did = `restarted with another value of ${formatPath(path)} than it had before`;
-        const suspect = unsavedWrite(path, life, transition.input.journal ?? [], code) ?? {
+      const seen = untilLastMessage(life);
+      const [path] = [...new Set(durable)].flatMap((name) => lostPart(name, seen, life, transition));
+      if (path !== undefined) {
+        const suspect = unsavedWrite(path, seen, transition.input.journal ?? [], code) ?? {
           transition,
-          did,
-          focus: { lacks: path.slice(0, 1) },
+          did: `restarted with another value of ${formatPath(path)} than it had before`,
+          focus: recoveryOf(path, transition),
         };
-        return { ...suspect, value: path };
+        return { ...suspect, value: path, origins: originsOf(path, seen, life, transition) };
       }
       life = [];
     }
@@ -38,10 +31,74 @@ export function lostInRestart(transitions: readonly RecordedTransition[], code: 
   return undefined;
 }
 
-/** Finds the field, or its first item, that differs. */
-function firstDifference(before: Value, after: Value, name: string): { path: FieldPath }[] {
-  const paths = writesBetween(before, after, [name]).map(({ path }) => ({ path: path.slice(0, 2) }));
-  return paths.toSorted((a, b) => Number(a.path[1]) - Number(b.path[1])).slice(0, 1);
+/** Leaves out the changes after the node's last message. Nobody has relied on them, so a crash may undo them. */
+function untilLastMessage(life: readonly RecordedTransition[]): RecordedTransition[] {
+  const isMessage = ({ kind }: Output): boolean => kind !== 'disk';
+  const last = life.findLast(({ outputs }) => outputs.some(isMessage));
+  if (last === undefined) return [];
+  // The plumbing sends a response after its handler has returned.
+  const { position: end = Infinity } = last.response ? {} : (last.outputs.findLast(isMessage) ?? {});
+  const writes = last.writes.filter(({ position = 0 }) => position <= end);
+  return [...life.slice(0, life.indexOf(last)), { ...last, writes }];
+}
+
+/** Finds the field, or its first item, that differs. Any value that the field had after `seen` is right too. */
+function lostPart(
+  name: string,
+  seen: readonly RecordedTransition[],
+  life: readonly RecordedTransition[],
+  start: RecordedTransition,
+): FieldPath[] {
+  const writesIn = (some: readonly RecordedTransition[]): Write[] =>
+    some.flatMap(({ writes }) => writes.filter(({ path }) => path[0] === name));
+  const valueAfter = (writes: readonly Write[]): Value => fieldsAfter(writes)[name] ?? null;
+  const [earlier, restored] = [writesIn(seen), valueAfter(writesIn([start]))];
+  const later = writesIn(life).slice(earlier.length);
+  const differences = (count: number): Write[] =>
+    writesBetween(valueAfter([...earlier, ...later.slice(0, count)]), restored, [name]);
+  if (earlier.length === 0 || later.some((_, at) => differences(at + 1).length === 0)) return [];
+  return differences(0)
+    .map(({ path }) => path.slice(0, 2))
+    .toSorted((a, b) => Number(a[1]) - Number(b[1]))
+    .slice(0, 1);
+}
+
+/** Chooses the line that restored the wrong value, unless the field has kept its first one. */
+function recoveryOf([name = '']: FieldPath, { writes }: RecordedTransition): Suspect['focus'] {
+  const [first, ...later] = writes.filter(({ path }) => path[0] === name);
+  const restored = later.findLast(({ position }) => position !== first?.position);
+  return restored === undefined ? { lacks: [name] } : { computed: restored.position };
+}
+
+/** A value reaches the next life through its change, the record of that, any later rewrite of the journal, and the recovery. */
+function originsOf(
+  path: FieldPath,
+  seen: readonly RecordedTransition[],
+  life: readonly RecordedTransition[],
+  start: RecordedTransition,
+): LineInEvent[] {
+  const lastOf = (
+    some: readonly RecordedTransition[],
+    find: (each: RecordedTransition) => Caused | undefined,
+  ): LineInEvent[] =>
+    some
+      .flatMap((each) => {
+        const { position } = find(each) ?? {};
+        return position === undefined ? [] : { event: each.index, position };
+      })
+      .slice(-1);
+  const onDisk =
+    (operation: string) =>
+    ({ outputs }: RecordedTransition) =>
+      outputs.findLast((output) => output.kind === 'disk' && output.operation === operation);
+  const change = lastOf(seen, ({ writes }) => lastWrite(writes, path));
+  const since = life.filter(({ index }) => index >= (change[0]?.event ?? 0));
+  return [
+    ...change,
+    ...lastOf(since.slice(0, 1), onDisk('append')),
+    ...lastOf(since, onDisk('rewrite')),
+    ...lastOf([start], ({ writes }) => lastWrite(writes, path.slice(0, 1))),
+  ];
 }
 
 /** Finds the last change to a value, unless the journal has a record of it. */

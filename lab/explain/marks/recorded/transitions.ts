@@ -53,6 +53,12 @@ export interface RecordedTransition extends RecordedEvent {
   readonly replies: readonly Extract<Output, { kind: 'reply' }>[];
 }
 
+/** The line at a position in an event of the recording. */
+export interface LineInEvent {
+  readonly event: number;
+  readonly position: number;
+}
+
 /** A transition that may explain the failure. */
 export interface Suspect {
   readonly transition: RecordedTransition;
@@ -60,6 +66,8 @@ export interface Suspect {
   readonly did: string;
   /** The value that went wrong, if that is known. */
   readonly value?: FieldPath;
+  /** The lines through which that value has passed, where no field or message links them to the transition. */
+  readonly origins?: readonly LineInEvent[];
   readonly focus:
     /** The node should not have run the line at this position, or else the last one of its handler. */
     | { readonly decided: number | undefined }

@@ -7,7 +7,7 @@ import { membersIn, type Code } from './code.ts';
 const localName = /(?<![.\w$])[a-z_$][\w$]*/gi;
 const assignment = /^(?:const |let |for \(?(?:const )?)?([\w$, {}[\]]+?) (?:[&|?+-]*=|of|in) /;
 
-const textOf = (code: Code, line: PositionedLine): string =>
+export const textOf = (code: Code, line: PositionedLine): string =>
   line.held === undefined ? code.statement(line) : code.condition(line);
 
 /** Returns a line, and those in its function that led to it or computed its local variables, the latest first. */

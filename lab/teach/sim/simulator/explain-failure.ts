@@ -7,6 +7,7 @@ import type { SourceStack, Print, Stall } from '../../../formats/recording/progr
 import { simulateProgram } from '../program/simulate-program.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { excerptOf, nameOf, sourcesOf, type Sources } from '../../../explain/marks/source-lines.ts';
+import { withLeads } from '../../../explain/marks/stack-leads.ts';
 import { locationOf, type SourceAction } from '../../../explain/marks/action.ts';
 import {
   identifyFailure,
@@ -41,7 +42,7 @@ export async function explainFailure(
   const events = run.events.filter(({ atNs }) => atNs <= failure.atNs);
   const symptom = {
     node: failure.node,
-    rule: failure.kind === 'violation' ? failure.rule : undefined,
+    rule: 'rule' in failure ? failure.rule : undefined,
   };
   if (hasOrderedLines(events) && failure.kind !== 'crash')
     return storyOfMark(locate(program, { events }, symptom, () => undefined));
@@ -96,10 +97,10 @@ function isSame(one: IdentifiedFailure, other: IdentifiedFailure): boolean {
 }
 
 function sourceStoryOf(
-  { node = '' }: Pick<IdentifiedFailure, 'node'>,
+  { node = '', atNs: endNs }: Pick<IdentifiedFailure, 'node' | 'atNs'>,
   actions: readonly SourceAction[],
   shrunk: ShrunkStalls | undefined,
-  run: Pick<JudgedProgramRun, 'stalls' | 'prints' | 'crashes'>,
+  run: Pick<JudgedProgramRun, 'stalls' | 'prints' | 'crashes' | 'steps'>,
   sources: Sources,
 ): SourceStory {
   const stalls = shrunk?.needed.slice(0, stallsShownMax) ?? [];
@@ -130,12 +131,13 @@ function sourceStoryOf(
   ].toSorted((a, b) => a.atNs - b.atNs);
   const [action] = actions;
   const origin = actions.find(({ isOrigin }) => isOrigin === true) ?? action;
+  const own = run.steps.filter((each) => each.node === node && each.atNs <= endNs);
   const [cause] = stalls;
   const subject = cause?.node === node ? 'it' : node;
   const start = cause === undefined ? 'At' : `${describeStall(cause)}; at`;
   return {
     ...(action && { headline: `${start} ${nameOf(action.at)} ${subject} ${action.did}.` }),
-    ...(origin && { location: locationOf(origin, node, sources) }),
+    ...(origin && { location: withLeads(locationOf(origin, node, sources), origin, own, sources) }),
     // Steps that are close in time have the same prints. Show each print only once.
     steps: steps.map((each, at) => ({
       ...each,

@@ -7,6 +7,7 @@ import type { GuestProgram } from '../guest/guest.ts';
 import type { SourceTrace } from '../../../formats/recording/program-run.ts';
 import { examineGuest, type ExaminedGuest } from './examine-guest.ts';
 import { sourcesOf, type Sources } from '../../../explain/marks/source-lines.ts';
+import { withLeads } from '../../../explain/marks/stack-leads.ts';
 import { locationOf, type SourceAction } from '../../../explain/marks/action.ts';
 import { furthestLine, lastClientRequest } from '../../../explain/marks/furthest-line.ts';
 import { crashActions } from '../../../explain/marks/locate-failure.ts';
@@ -36,12 +37,9 @@ function byNames(
 ): SourceLocation | undefined {
   const on = (node: string, find: (own: SourceTrace) => SourceAction[]): SourceLocation | undefined => {
     const isOwn = (event: { readonly node: string }): boolean => event.node === node;
-    const [action] = find({
-      ...trace,
-      steps: trace.steps.filter(isOwn),
-      reached: trace.reached?.filter(isOwn),
-    });
-    return action && locationOf(action, node, sources);
+    const steps = trace.steps.filter(isOwn);
+    const [action] = find({ ...trace, steps, reached: trace.reached?.filter(isOwn) });
+    return action && withLeads(locationOf(action, node, sources), action, steps, sources);
   };
   const [crash] = trace.crashes;
   if (crash !== undefined) return on(crash.node, (own) => crashActions(crash, own, sources));

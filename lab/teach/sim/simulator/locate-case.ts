@@ -20,6 +20,7 @@ import {
   sourcesOf,
   type Sources,
 } from '../../../explain/marks/source-lines.ts';
+import { withLeads } from '../../../explain/marks/stack-leads.ts';
 import { actionAt, locationOf, type SourceAction } from '../../../explain/marks/action.ts';
 import {
   furthestLine,
@@ -37,6 +38,7 @@ import {
   logChanges,
   nouns,
   shortenedLog,
+  steppedDown,
   type ActionFinder,
 } from '../../../explain/marks/state-changes.ts';
 
@@ -48,7 +50,7 @@ export function locateCaseFailure(
 ): SourceLocation | undefined {
   const sources = sourcesOf(program.sources ?? []);
   const [action] = isDeviation(result) ? violation(result, trace, sources) : stall(trace, sources);
-  return action && locationOf(action, realNode, sources);
+  return action && withLeads(locationOf(action, realNode, sources), action, trace.steps, sources);
 }
 
 function violation(
@@ -297,7 +299,9 @@ const finders: Readonly<Partial<Record<RaftRuleName, ActionFinder>>> = {
   'followers-catch-up': lastSend,
   'retries-calls': lastSend,
   'snapshot-sent': lastSend,
-  'leader-has-quorum': lastSend,
+  'leader-has-quorum': (steps, sources) => firstOf(steppedDown(steps, sources), lastSend(steps, sources)),
+  'removed-leader-leaves': lastSend,
+  'clients-answered': (steps, sources) => firstOf(steppedDown(steps, sources), lastLogUpdate(steps, sources)),
   'commit-as-acknowledged': lastSend,
   'tells-commits': lastSend,
   'committed-on-quorum': lastSend,

@@ -36,6 +36,7 @@ const en = {
   leads: {
     result: 'returned',
     writer: 'wrote',
+    sender: 'sent a message',
     ran: 'also ran',
   },
   ran: 'ran',
@@ -101,7 +102,7 @@ const zh: ViewerTexts = {
     apply: '应用',
     print: '输出',
   },
-  leads: { result: '返回了', writer: '写入了', ran: '也执行了' },
+  leads: { result: '返回了', writer: '写入了', sender: '发送了消息', ran: '也执行了' },
   ran: '已执行',
   notRun: '未执行',
   notSeen: '未记录到执行',
