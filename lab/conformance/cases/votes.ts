@@ -7,7 +7,7 @@ import { noLeader } from '../../check/rules/impacts.ts';
 import type { RpcResponse } from '../../formats/history/rpc.ts';
 import type { Position } from '../../check/invariants/term-log.ts';
 import { isCampaign, isPreVote } from '../harness/calls.ts';
-import { describeResponse } from '../harness/transcript.ts';
+import { describeResponse } from '../../explain/story/message-text.ts';
 import { allLost, lostTo } from '../harness/delivery.ts';
 import {
   afterRestart,

@@ -3,7 +3,7 @@
  * the harness records entries and a snapshot that the node produces (`learn.ts`). Fake leaders then send
  * these recordings.
  */
-import type { Configuration, InstallSnapshot, LogEntry } from '../../formats/history/rpc.ts';
+import type { InstallSnapshot, LogEntry } from '../../formats/history/rpc.ts';
 import { BlockedByProbe, Inconclusive } from './outcome.ts';
 
 export interface LearnedWrite {
@@ -82,26 +82,6 @@ function contentOf(entry: LogEntry): string {
 export function writeIn(entry: LogEntry, { writes }: Commands): LearnedWrite | undefined {
   const [write, ...lookalikes] = writes.filter((known) => contentOf(known.entry) === contentOf(entry));
   return lookalikes.length === 0 ? write : undefined;
-}
-
-const commandShown = 40;
-const shortened = (text: string, length: number): string =>
-  text.length > length ? `${text.slice(0, length)}…` : text;
-
-function describeConfiguration({ voters, learners, joint }: Configuration): string {
-  const old = joint ? `joint: old voters ${joint.outgoing.join(' ')} and new ` : '';
-  return `${old}voters ${voters.join(' ')}${learners.length === 0 ? '' : ` and learners ${learners.join(' ')}`}`;
-}
-
-/** Describes an entry's command: "x = two". A command that was not recorded is quoted in the node's encoding. */
-export function describeCommand(entry: LogEntry, commands: Commands): string {
-  const { configuration, command = null } = entry;
-  if (configuration !== undefined) return describeConfiguration(configuration);
-  if (command === null) return 'no-op';
-  const write = writeIn(entry, commands);
-  return write === undefined
-    ? shortened(JSON.stringify(command), commandShown)
-    : `${write.key} = ${shortened(write.value, valueShown / 2)}`;
 }
 
 /** Close to the largest value that the node contract allows. */

@@ -1,7 +1,8 @@
 /** Follows the node and the fake leaders during a test case, for the report. No verdict depends on it. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { LogEntry } from '../../formats/history/rpc.ts';
-import { describeCommand, type Commands } from './commands.ts';
+import { describeCommand } from '../../explain/story/message-text.ts';
+import { writeIn, type Commands } from './commands.ts';
 import type { FakeLog } from './fake-log.ts';
 import { unknownState, type KnownState } from './known-state.ts';
 import { realNode } from './settings.ts';
@@ -45,7 +46,7 @@ export class NodeStates {
       entries.slice(-entriesKept).map((entry, at) => ({
         index: first + at,
         term: entry.term,
-        command: describeCommand(entry, this.#commands),
+        command: describeCommand(entry, (each) => writeIn(each, this.#commands)),
       }));
     this.#logs.set(entries, described);
     return described;

@@ -1,9 +1,10 @@
 /** The record of all messages and events in a test case, which is shown as the evidence for a failure. */
 
 import type { MessageCategory } from '../../explain/diagram/moment.ts';
-import type { RpcResponse, Call, LogEntry } from '../../formats/history/rpc.ts';
+import { describeRequest, describeResponse, refused } from '../../explain/story/message-text.ts';
+import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { isHeartbeat, isPreVote } from './calls.ts';
-import { describeCommand, noCommands, type Commands } from './commands.ts';
+import { noCommands, writeIn } from './commands.ts';
 import type { KnownState } from './known-state.ts';
 import type { Claim } from './outcome.ts';
 import { Overwrites } from './overwrites.ts';
@@ -44,7 +45,6 @@ const linesMax = 400;
 /** This many lines are recorded at the start of a test case, and at least as many at its end. */
 const recordedAtEachEnd = 4_000;
 const stillWaiting = 'the test case is still waiting (the messages in between are left out)';
-const refused = 'refused';
 export const exitEvent = `${realNode} exits`;
 
 export class Transcript {
@@ -209,60 +209,9 @@ export function transcriptEntryOf(
     topic: topicOf(call, response),
     ...(isPreVote(call) && { isPreVote: true as const }),
   };
-  if (response === undefined) return { ...about, kind: 'call', says: describeRequest(call, commands) };
+  if (response === undefined)
+    return { ...about, kind: 'call', says: describeRequest(call, (entry) => writeIn(entry, commands)) };
   return { ...about, kind: 'answer', says: describeResponse(response, call) };
-}
-
-function describeRequest(call: Call, commands: Commands): string {
-  const { type, term } = call;
-  const head = `${type} term ${term}`;
-  switch (call.type) {
-    case 'RequestVote':
-      return `${head}${isPreVote(call) ? ' (pre-vote)' : ''}, log ends at ${call.lastLogIndex} (term ${call.lastLogTerm})`;
-    case 'AppendEntries':
-      return `${head}, after ${call.prevLogIndex} (term ${call.prevLogTerm}), ${describeEntries(call.entries, commands)}, commit ${call.leaderCommit}`;
-    case 'InstallSnapshot':
-      return `${head}, up to ${call.lastIncludedIndex} (term ${call.lastIncludedTerm}), ${call.data.length} characters at offset ${call.offset}${call.done ? ', last chunk' : ''}`;
-    case 'TimeoutNow':
-    case 'ReadIndex':
-      return head;
-  }
-}
-
-/** @param call the request, if it is known */
-export function describeResponse(response: RpcResponse, call?: Call): string {
-  const { term, voteGranted, success, matchIndex, nextOffset, index } = response;
-  const vote = call !== undefined && isPreVote(call) ? 'pre-vote' : 'vote';
-  const says = [
-    voteGranted === undefined ? undefined : voteGranted ? `${vote} granted` : `no ${vote}`,
-    success === undefined ? undefined : success ? 'success' : refused,
-    matchIndex === undefined ? undefined : `up to ${matchIndex}`,
-    nextOffset === undefined ? undefined : `next offset ${nextOffset}`,
-    index === undefined ? undefined : `index ${index}`,
-  ].filter((part) => part !== undefined);
-  return [`term ${term}`, ...says].join(', ');
-}
-
-const commandsShown = 3;
-const termsShown = 3;
-
-function describeEntries(entries: readonly LogEntry[], commands: Commands): string {
-  if (entries.length === 0) return 'no entries';
-  const runs = [...Map.groupBy(entries, ({ term }) => term)].map(
-    ([term, run]) => `[${describeCommands(run, commands)}] of term ${term}`,
-  );
-  const between = `entries of ${runs.length - 2} more terms`;
-  return (runs.length <= termsShown ? runs : [runs[0], between, runs.at(-1)]).join(', ');
-}
-
-function describeCommands(entries: readonly LogEntry[], commands: Commands): string {
-  const describe = (some: readonly LogEntry[]): string[] =>
-    some.map((entry) => describeCommand(entry, commands));
-  const shown =
-    entries.length <= commandsShown
-      ? describe(entries)
-      : [...describe(entries.slice(0, 1)), `${entries.length - 2} more`, ...describe(entries.slice(-1))];
-  return shown.join(', ');
 }
 
 function topicOf(call: Call, response?: RpcResponse): MessageCategory {

@@ -6,13 +6,8 @@ import { definedFields } from '../../explain/story/reported-fields.ts';
 import type { NodeFields, StepMark } from '../../explain/story/story.ts';
 import { untranslated } from '../../explain/story/text.ts';
 import { realNode } from '../harness/settings.ts';
-import {
-  exitEvent,
-  describeResponse,
-  isSetup,
-  transcriptEntryOf,
-  type TranscriptEntry,
-} from '../harness/transcript.ts';
+import { describeResponse } from '../../explain/story/message-text.ts';
+import { exitEvent, isSetup, transcriptEntryOf, type TranscriptEntry } from '../harness/transcript.ts';
 import { caseDiagram } from './case-diagram.ts';
 import { describeLine, mergedLines, type MergedLine } from './transcript-lines.ts';
 

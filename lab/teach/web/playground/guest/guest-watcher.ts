@@ -1,7 +1,7 @@
 /** Turns the events of a cluster of guests into those from which the playground draws. */
 import * as z from 'zod';
 import { isVoteRequest } from '../../../../conformance/harness/calls.ts';
-import { describeCommand, noCommands } from '../../../../conformance/harness/commands.ts';
+import { describeCommand } from '../../../../explain/story/message-text.ts';
 import { transcriptEntryOf } from '../../../../conformance/harness/transcript.ts';
 import { statusSchema, type NodeId } from '../../../../formats/history/history.ts';
 import type { Plan } from '../../../../formats/plan/plan.ts';
@@ -129,7 +129,7 @@ export class GuestWatcher {
       (entry, at, { length }) => ({
         index: lastIndex - length + 1 + at,
         term: entry.term,
-        says: describeCommand(entry, noCommands),
+        says: describeCommand(entry),
       }),
     );
     const hasVotes = role === 'candidate' || role === 'leader';
