@@ -123,7 +123,7 @@ export const leaders: CaseDefinitions = {
       await harness.peers.waitForRpc(`n1 sends a heartbeat, and the response has term ${higher}`, isAppend);
       const [waitMs] = harness.settings.electionMs;
       await harness.time.wait(waitMs);
-      await must.notLead(harness, term, `because it received term ${higher} ${waitMs} ms ago`, {
+      await must.notLead(harness, term, `because it received term ${higher} over ${waitMs} ms ago`, {
         proves: 'steps-down',
       });
     },

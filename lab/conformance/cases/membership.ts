@@ -214,7 +214,7 @@ export const membership: CaseDefinitions = requiringFeatures(['membership'], {
       await commitChange(harness, 'removes itself', fiveVoters.slice(1));
       harness.isRemoved = true;
       await harness.time.wait(stepDownMs);
-      await must.notLead(harness, term, `because it acknowledged its own removal ${stepDownMs} ms ago`, {
+      await must.notLead(harness, term, `because it acknowledged its own removal over ${stepDownMs} ms ago`, {
         proves: 'removed-leader-leaves',
       });
     },

@@ -198,7 +198,7 @@ export async function getVote(
   return harness.peers.whileIsolated(async () => {
     const since = harness.peers.received.length;
     let term = 0;
-    let firstRefusal: Refusal | undefined;
+    const refusals: Refusal[] = [];
     const campaign = async (): Promise<RpcResponse | undefined> => {
       term = harness.peers.newTerm();
       const response = await requestVote(harness, candidate, term, last);
@@ -207,7 +207,7 @@ export async function getVote(
       const again = await requestVote(harness, candidate, term, last);
       // A node that still believes in a leader keeps its own term.
       if (again?.voteGranted === false && again.term === term)
-        firstRefusal ??= { term, response: again, atMs: harness.time.nowMs };
+        refusals.push({ term, response: again, atMs: harness.time.nowMs });
       return again;
     };
     const { result, timeout } = await harness.time.retry(campaign, isGrant);
@@ -219,7 +219,7 @@ export async function getVote(
       throw new Inconclusive(precondition, 'it did not respond', timeout, 'votes-for-newer-logs');
     const voterLast = logEndIn(await probeLogEnd(harness));
     const refusal = {
-      term: firstRefusal?.term ?? term,
+      term: refusals[0]?.term ?? term,
       candidate,
       candidateLast: last,
       voterLast,
@@ -228,7 +228,7 @@ export async function getVote(
     const found = checkElectionRestriction(realNode, refusal);
     if (found === undefined)
       throw new Inconclusive(precondition, `its own log ends at ${voterLast.index} (term ${voterLast.term})`);
-    throw await lastingRefusal(harness, found, refusal, firstRefusal);
+    throw await lastingRefusal(harness, found, refusal, refusals);
   });
 }
 
@@ -238,25 +238,26 @@ interface Refusal {
   readonly atMs: number;
 }
 
-/** Ends the test case, and shows the first of the refusals. */
+/** Ends the test case, and shows the first and the last of the refusals. */
 async function lastingRefusal(
   harness: Harness,
   found: Violation,
   { candidate, candidateLast }: { readonly candidate: NodeId; readonly candidateLast: Position },
-  first: Refusal | undefined,
+  refusals: readonly Refusal[],
 ): Promise<ViolationError> {
   const { judge, time } = harness;
   const expected = `a vote for ${candidate} in one of many terms, because there is no leader`;
+  const [first, last] = [refusals[0], refusals.at(-1)];
   const error = errorFor(found, { expected });
   // The damage to the log is the better evidence.
   if (judge.hasWrongLog) return error;
-  judge.transcript.endMs = first?.atMs ?? time.repeatsFromMs;
-  if (first !== undefined) judge.transcript.markWitness(first.response);
+  judge.transcript.endMs = last?.atMs ?? time.repeatsFromMs;
+  if (last !== undefined) judge.transcript.markWitness(last.response);
   // From here on, nothing else counts against the node.
   judge.violation = error;
   if (await votesForLaterLog(harness, candidate, candidateLast))
     return (judge.violation = errorFor(found, { expected, proves: found.rule }));
-  const terms = first === undefined ? 'every new term' : `the new term ${first.term}, and in every later one`;
+  const terms = first && last ? `every new term from ${first.term} to ${last.term}` : 'every new term';
   const message = `n1 refused to vote for ${candidate} in ${terms}, although it had no leader`;
   return (judge.violation = errorFor({ ...found, message }, { expected }));
 }

@@ -1,8 +1,7 @@
-/** Each finder returns the lines that show one fact about the node, such as its vote or what its log holds. */
+/** Each finder returns the lines that show one fact about the node, such as what its log holds. */
 import { lastPositionIn, matchIndexIn } from '../../check/invariants/messages/rpc-facts.ts';
 import type { Call, LogEntry } from '../../formats/history/rpc.ts';
-import { carriesEntries, isAppend, isPreVote, isVoteRequest, lastIndexIn, showsLeader } from './calls.ts';
-import { realNode } from './settings.ts';
+import { carriesEntries, isAppend, lastIndexIn, showsLeader } from './calls.ts';
 import {
   type ProofLine,
   type Lines,
@@ -102,11 +101,21 @@ export const otherEntry: LineFinder = (past, { call, response }) => {
   return [past.findLast((line) => isCall(line, differs))];
 };
 
+const lastDeliveredEntries = (past: Lines): ProofLine | undefined =>
+  past.findLast((line) => isCall(line, carriesEntries) && line.entry.isLost !== true);
+
 /** A vote request or a vote also depends on the entries that the node has appended as the leader. */
 export function logEnd(past: Lines): FoundLines {
-  const last = past.findLast((line) => isCall(line, carriesEntries) && line.entry.isLost !== true);
-  return [...logInputs(past), last];
+  return [...logInputs(past), lastDeliveredEntries(past)];
 }
+
+/** A leader acknowledges its own entries to no peer. It does so by committing them, and by responding to the client. */
+export const ownAcknowledgement: LineFinder = (past) => {
+  const last = lastDeliveredEntries(past);
+  if (last?.call === undefined || !isAppend(last.call) || !isOutput(last)) return [];
+  const response = after(past, last).find((line) => isOutput(line) && registerRequestOf(line) !== undefined);
+  return [response, firstCommit(past, last, lastIndexIn(last.call))];
+};
 
 interface SentEntry {
   readonly line: ProofLine;
@@ -155,53 +164,8 @@ export function commands(past: Lines): FoundLines {
   );
 }
 
-/** The first message that gave the node a later term than that of the witness, or of the request that it accepts. */
-export const laterTerm: LineFinder = (past, witness) => {
-  const term = Math.min(termOf(witness), witness.call?.term ?? 0);
-  const line = past.find((each) => each.call !== undefined && !isPreVote(each.call) && termOf(each) > term);
-  return witness.call === undefined || isPreVote(witness.call) ? [] : [line];
-};
-
-/** The node's last response, which shows the term that it has to remember. */
-export const lastTerm: LineFinder = (past) => {
-  const reply = past.findLast((line) => isOutput(line) && line.response !== undefined);
-  return [reply];
-};
-
-/** The node's first vote in the term of the witness, which may be for itself, and the news of that term's leader. */
-export const firstVote: LineFinder = (past, { call }) => {
-  const vote = past.find(
-    (line) =>
-      isOutput(line) &&
-      line.call !== undefined &&
-      isVoteRequest(line.call) &&
-      line.call.term === call?.term &&
-      line.response?.voteGranted !== false,
-  );
-  const leader = past.find(
-    (line) => isInput(line) && isCall(line, showsLeader) && termOf(line) === call?.term,
-  );
-  return [vote, leader];
-};
-
-/** A node that refuses its vote may be holding on to its last one. A node that campaigns has had to wait since then. */
-export const lastVote: LineFinder = (past, { response }) => {
-  const vote = past.findLast((line) => isOutput(line) && line.response?.voteGranted === true);
-  return response?.voteGranted === true ? [] : [vote];
-};
-
-/** The node's vote requests in the term of the witness, and each peer's last response to any. */
-export const election: LineFinder = (past, { call }) => {
-  const sent = past.find(
-    (line) => isOutput(line) && isCall(line, isVoteRequest) && termOf(line) === call?.term,
-  );
-  const votes = past.filter(
-    (line) => isInput(line) && !isRequest(line) && line.call !== undefined && isVoteRequest(line.call),
-  );
-  // A node that leads without any vote request has its term from a peer.
-  const news = sent ?? past.find((line) => isInput(line) && termOf(line) === call?.term);
-  return [news, ...broadcastOf(past, sent), ...lastOfEachPeer(votes)];
-};
+const matchOf = ({ call, response }: ProofLine): number | undefined =>
+  call && response && matchIndexIn(call, response);
 
 /** How the node, as the leader of `term`, has sent the entry at `index`, and who has acknowledged it. */
 function replication(past: Lines, term: number, index: number): FoundLines {
@@ -215,18 +179,26 @@ function replication(past: Lines, term: number, index: number): FoundLines {
       ),
   );
   const acknowledgements = past.filter(
-    ({ call, response, entry }) =>
-      entry.to === realNode &&
-      call?.term === term &&
-      response !== undefined &&
-      (matchIndexIn(call, response) ?? 0) >= index,
+    (line) => isInput(line) && line.call?.term === term && (matchOf(line) ?? -1) >= index,
   );
   return [...broadcastOf(past, sent), ...lastOfEachPeer(acknowledgements.toReversed())];
 }
 
+/** The last success of a peer that lacks the entry at `index`. The node may have taken it for an acknowledgement. */
+function lesserSuccess(past: Lines, term: number, index: number): ProofLine | undefined {
+  const successes = past.filter(
+    (line) => isInput(line) && line.call?.term === term && matchOf(line) !== undefined,
+  );
+  return lastOfEachPeer(successes).findLast((line) => (matchOf(line) ?? 0) < index);
+}
+
 export const commit: LineFinder = (past, { call }) =>
   call !== undefined && isAppend(call)
-    ? [...replication(past, call.term, call.leaderCommit), ...conflict(past)]
+    ? [
+        ...replication(past, call.term, call.leaderCommit),
+        lesserSuccess(past, call.term, call.leaderCommit),
+        ...conflict(past),
+      ]
     : logInputs(past);
 
 /** The entry that the node has created for a request: the first new one with the written value, or else any new one. */
@@ -305,10 +277,17 @@ export function lostConfirmation(past: Lines): FoundLines {
   return sent?.entry.isLost === true ? [sent] : [];
 }
 
+/** If the node has taken over from another leader: its first requests, and the last entries that it has sent in vain. */
+function takeover(past: Lines): FoundLines {
+  const followed = past.findLast((line) => isInput(line) && isCall(line, showsLeader));
+  const sent = followed && after(past, followed).find((line) => isOutput(line) && isCall(line, showsLeader));
+  return sent === undefined ? [] : [...broadcastOf(past, sent), ...lastLostData(after(past, followed))];
+}
+
 /** For a response to a client or to the operator. */
 export const behindResponse: LineFinder = (past, witness) => {
   const [request, asked] = [requestOf(past, witness), registerRequestOf(witness)];
   if (asked === undefined) return isCommand(witness) ? deliveryAfter(past, request) : logInputs(past);
   if (asked.f === 'write') return [...deliveryAfter(past, request), ...conflict(past)];
-  return [...writesTo(past, asked.key), ...logInputs(past), ...lostConfirmation(past)];
+  return [...writesTo(past, asked.key), ...logInputs(past), ...takeover(past), ...lostConfirmation(past)];
 };

@@ -89,7 +89,7 @@ export async function changeByNode(
   if (to.voters.includes(realNode)) return true;
   const { term = 0 } = harness.peers.rpcsSince(0).findLast(isAppend) ?? {};
   await harness.time.wait(leavingMs);
-  const why = `because it acknowledged its own removal ${leavingMs} ms ago`;
+  const why = `because it acknowledged its own removal over ${leavingMs} ms ago`;
   await must.notLead(harness, term, why, {
     filedUnder: 'removed-leader-leaves',
     proves: 'removed-leader-leaves',

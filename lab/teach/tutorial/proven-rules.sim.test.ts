@@ -55,6 +55,11 @@ const slips = {
   rejectsPendingWrites: ['client.maybe();', 'client.notLeader(null);'],
   repeatsNoVote: [' && this.votedFor !== request.from)', ')'],
   stepsDownEarly: ['now() - 2 * ELECTION_MAX_MS', 'now() - 20'],
+  forgetsOwnEntries: [
+    "this.save({ type: 'entries',",
+    "if (this.role !== 'leader') this.save({ type: 'entries',",
+  ],
+  readsEarly: ['if (!this.hasCommittedInTerm()) return client.notLeader(null);', ''],
 } as const;
 
 test.each([
@@ -84,7 +89,6 @@ test.each([
 });
 
 test.each([
-  ['keepsVote', '1.2', 'one-vote', 'term 30, no vote'],
   ['truncatesTooMany', '2.2', 'late-acknowledgement-commits-nothing', 'RequestVote term 21,'],
   ['ignoresHigherTerm', '1.3', 'refusals-tell-the-term', 'still waiting'],
 ] as const)('%s at step %s: %s leaves out the repetitions', async (slip, step, check, last) => {
@@ -105,6 +109,9 @@ test.each([
     'replaced-write-not-acknowledged',
     /PUT x = four.*503.*x = four.*commit 6/s,
   ],
+  ['keepsVote', '1.2', 'one-vote', /term 30, no vote.*RequestVote term \d{3,}.*no vote$/s],
+  ['forgetsOwnEntries', '3.2', 'own-entries-survive-restart', /client +200.*commit 3.*loses power/s],
+  ['readsEarly', '2.5', 'no-read-before-own-entry', /x = two.*\[no-op\].*\(lost\).*"one"$/s],
   ['repeatsNoVote', '1.2', 'vote-given-again', /RequestVote.*vote granted.*RequestVote.*no vote$/s],
   [
     'stepsDownEarly',
