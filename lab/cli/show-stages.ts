@@ -62,8 +62,9 @@ export async function showStages(
   const { exitCode, stages, screen, stopped } = verdict;
   const rerun = typeof presentation.rerun === 'string' ? presentation.rerun : presentation.rerun();
   const report: Row = ['report', join(context.out, verifyFile)];
+  // What a single reported run has skipped says nothing about its stage, and is in that run's report.
   if (listsSkipsAtFailure && screen !== undefined && stopped === undefined)
-    for (const line of notTestedLines(stages)) print(line);
+    for (const line of notTestedLines(stages.filter(({ seed }) => seed === undefined))) print(line);
   if (json) {
     const needsFix = exitCode === 1 || exitCode === 2 || screen?.verdict === 'unfinished';
     const again: Row = [needsFix ? 'after a fix' : 'rerun', rerun];

@@ -37,7 +37,9 @@ function countedIn(history: readonly HistoryEvent[]): Install[] {
       known.set(event.node, { life: event.value.life, count: 0, atNs: event.time });
     if (event.f !== 'status' && event.f !== 'partial-status') continue;
     const { node, value } = event;
-    const { snapshotsInstalled: count, snapshotIndex: index } = value.status;
+    const { term, snapshotsInstalled, snapshotIndex: index } = value.status;
+    // A node that waits to be added may have no counters yet. In term 0, it has not heard from any leader.
+    const count = snapshotsInstalled ?? (term === 0 ? 0 : undefined);
     const before = known.get(node);
     if (count === undefined || before?.life !== value.life) continue;
     if (count > before.count) installs.push({ node, atNs: before.atNs, index });

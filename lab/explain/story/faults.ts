@@ -99,7 +99,7 @@ function hasRun(node: NodeId, atNs: number, { periods, guarantees, polls, partia
   return (
     guarantees.runsAsNonMember ||
     periods.some(({ fromNs, possible }) => fromNs <= atNs && certainMembers(possible).includes(node)) ||
-    [...polls, ...partialPolls].some((poll) => poll.node === node && poll.answeredNs <= atNs)
+    [polls, partialPolls].some((all) => all.some((poll) => poll.node === node && poll.answeredNs <= atNs))
   );
 }
 
@@ -144,10 +144,12 @@ function nemesisFaults(facts: Facts): InjectedFault[] {
   const byStep = Map.groupBy(events, ({ value }) => value.step);
   return facts.steps.flatMap(({ step, fault: { kind }, times: [beginsNs] }) =>
     (byStep.get(step) ?? []).flatMap(({ time, value }, at, own): InjectedFault | [] => {
-      const begins = value.stage === 'in-force' ? faultText(value, nodesAt(time, facts)) : undefined;
+      if (value.stage !== 'in-force') return [];
+      const present = nodesAt(time, facts);
+      const begins = faultText(value, present);
       if (begins === undefined) return [];
       const ends = new Set(value.rules.flatMap(({ flow }) => [flow.from, flow.to]));
-      const peers = nodesAt(time, facts).filter((node) => ends.has(node));
+      const peers = present.filter((node) => ends.has(node));
       const nodes = value.nodes.filter((node) => hasRun(node, time, facts));
       const cuts = cutsBy([value]).filter(({ from, to }) => peers.includes(from) && peers.includes(to));
       const common = { kind, nodes, peers, begins, label: labelOf(kind) ?? cutLabel(nodes, cuts) };

@@ -5,6 +5,7 @@ import { raftRules } from '../../check/rules/rules.ts';
 import { possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { hasWritten } from '../../formats/history/operations.ts';
+import { isShrunkPlan } from '../../formats/plan/scenario/shrunk.ts';
 import type { InjectedFault } from './faults.ts';
 import type { LocatedViolation } from './locate-violation.ts';
 import type { StoryEvent } from './story-events.ts';
@@ -13,8 +14,9 @@ export class ProofScope implements Span {
   /** The start of the evidence. A stall begins with the last acknowledged write. */
   readonly fromNs: number;
   readonly toNs: number;
-  /** The same, or the last crash of a node that exits, or that loses state in a restart. */
+  /** The same, or the last crash of a node that exits, or that loses state in a restart. A shrunk run is shown whole. */
   readonly contextFromNs: number;
+  readonly #isShrunk: boolean;
   readonly #nodes: ReadonlySet<NodeId>;
   /** The last crash of each node whose state is evidence, because that state was recovered from its disk. */
   readonly #crashes: readonly { readonly node: NodeId; readonly atNs: number }[];
@@ -33,7 +35,8 @@ export class ProofScope implements Span {
     this.#crashes = [...restarts, ...evidence.flatMap(({ atNs, reporter }) => crashOf(reporter, atNs))];
     this.fromNs = Math.min(...evidence.map((event) => startOf(event, facts)));
     this.toNs = Math.max(...evidence.map(({ atNs }) => atNs));
-    this.contextFromNs = Math.min(this.fromNs, ...restarts.map(({ atNs }) => atNs));
+    this.#isShrunk = isShrunkPlan(facts.plan);
+    this.contextFromNs = this.#isShrunk ? 0 : Math.min(this.fromNs, ...restarts.map(({ atNs }) => atNs));
     this.#nodes = new Set(evidence.flatMap((event) => nodesOf(event, facts)));
   }
 
@@ -45,8 +48,9 @@ export class ProofScope implements Span {
 
   hasFault(fault: InjectedFault): boolean {
     const { kind, nodes, peers = [], fromNs, toNs } = fault;
-    // A rest and a burst only change the clients' load.
-    if (kind === 'rest' || kind === 'burst') return false;
+    if (kind === 'rest') return false;
+    // The failure needs every fault that shrinking has left, even a burst, which only changes the clients' load.
+    if (this.#isShrunk || kind === 'burst') return this.#isShrunk;
     return (
       this.has([...nodes, ...peers], fault) ||
       this.#crashes.some(({ node, atNs }) => nodes.includes(node) && fromNs <= atNs && atNs <= toNs)

@@ -4,7 +4,7 @@ import { hasWritten, valueToWrite, type Operation } from '../../formats/history/
 import { describeResult, nodeOf } from '../../check/describe-operation.ts';
 import { legible } from '../../check/format.ts';
 import { withValueNames } from '../../check/value-names.ts';
-import { names, type Text } from './text.ts';
+import { names, timeOf, type Text } from './text.ts';
 
 export interface StepText {
   readonly sentence: Text;
@@ -93,6 +93,15 @@ export function response(operation: Operation, evidence: readonly Operation[] = 
   };
 }
 
+/** Adds the start of a request, whose step stands at its end. */
+export function withStart(step: StepText, ns: number): StepText {
+  const { en, zh } = step.sentence;
+  return {
+    ...step,
+    sentence: { en: `${en} The request was sent at ${timeOf(ns)}.`, zh: `${zh}请求在 ${timeOf(ns)} 发出。` },
+  };
+}
+
 const requestNames = { read: '读', write: '写', append: '追加', cas: '比较并交换' } as const;
 
 function requestLabel(operation: Operation): Text {
@@ -165,8 +174,8 @@ function failureText(operation: Operation, node: NodeId): StepText {
       `客户端把 ${value} ${zh} ${key}，${node} 拒绝了这次写入（${error}）。`,
     );
   return bilingualStep(
-    `A client ${verb} ${value} to ${key}, but the outcome is unknown.`,
-    `客户端把 ${value} ${zh} ${key}，但结果未知。`,
+    `A client ${verb} ${value} to ${key} at ${node}, but the outcome is unknown.`,
+    `客户端通过 ${node} 把 ${value} ${zh} ${key}，但结果未知。`,
   );
 }
 

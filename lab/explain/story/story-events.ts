@@ -36,7 +36,7 @@ export interface StoryEvent {
 }
 
 export interface Election extends StoryEvent {
-  readonly node: NodeId;
+  readonly nodes: readonly [NodeId];
   readonly term: number;
 }
 
@@ -63,13 +63,13 @@ export function electionsIn({ polls }: Facts, traces: Traces): readonly Election
       .map((vote) => vote.node);
     const others = [...new Set(voters)].filter((voter) => voter !== node).toSorted();
     const describe = (moment: Moment) => wording.election(node, term, others, stillLeading(moment, term));
-    found.set(`${node} ${term}`, { node, nodes: [node], term, atNs, describe });
+    found.set(`${node} ${term}`, { nodes: [node], term, atNs, describe });
   }
   for (const { node, status, answeredNs: atNs } of polls) {
     const { role, term } = status;
     if (role !== 'leader' || found.has(`${node} ${term}`)) continue;
     const describe = (moment: Moment) => wording.leadership(node, term, stillLeading(moment, term));
-    found.set(`${node} ${term}`, { node, nodes: [node], term, atNs, describe });
+    found.set(`${node} ${term}`, { nodes: [node], term, atNs, describe });
   }
   return [...found.values()].toSorted((a, b) => a.atNs - b.atNs);
 }

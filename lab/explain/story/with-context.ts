@@ -9,9 +9,8 @@ import { type InjectedFault, faultsIn } from './faults.ts';
 import type { LocatedViolation } from './locate-violation.ts';
 import { installsIn } from '../../check/facts/installs.ts';
 import { ProofScope } from './proof-scope.ts';
-import { nodeChange } from './step-text.ts';
+import { nodeChange, withStart } from './step-text.ts';
 import { tracesIn } from '../../check/invariants/messages/message-traces.ts';
-import { isShrunkPlan } from '../../formats/plan/scenario/shrunk.ts';
 
 export function withContext(
   evidence: readonly StoryEvent[],
@@ -19,8 +18,7 @@ export function withContext(
   facts: Facts,
 ): readonly StoryEvent[] {
   const scope = new ProofScope(evidence, violation, facts);
-  const isShrunk = isShrunkPlan(facts.plan);
-  const [sinceNs, endNs] = [isShrunk ? 0 : scope.contextFromNs, scope.toNs];
+  const [sinceNs, endNs] = [scope.contextFromNs, scope.toNs];
   const observed = [
     ...leadersOf(evidence, violation, facts).map((election) => ({ ...election, isProof: true })),
     ...lastInstalls(evidence, sinceNs, scope, facts),
@@ -31,28 +29,34 @@ export function withContext(
   const downtimeOf = ({ exited = '', atNs }: StoryEvent): InjectedFault | undefined =>
     faults.find(({ kind, nodes, fromNs }) => kind === 'kill' && fromNs === atNs && nodes.includes(exited));
   const exits = new Set(evidence.map(downtimeOf));
+  // In virtual time, a fault begins at the very time of the event that it waited for.
+  const shownFaults = faults
+    .filter((fault) => fault.fromNs < endNs && !exits.has(fault))
+    .flatMap((fault): StoryEvent | [] => {
+      const isProof = scope.hasFault(fault);
+      return isProof || fault.toNs >= sinceNs ? { ...faultEvent(fault, endNs), isFault: true, isProof } : [];
+    });
   return [
     ...observed,
     ...evidence.map((event): StoryEvent => {
       const downtime = event.mark === 'symptom' ? downtimeOf(event) : undefined;
       return {
-        ...event,
+        ...withStartIfEarlier(event, shownFaults),
         ...(downtime && downtime.toNs <= endNs && faultEvent(downtime, endNs)),
         isEvidence: true,
         isProof: true,
       };
     }),
-    // In virtual time, a fault begins at the very time of the event that it waited for.
-    ...faults
-      .filter((fault) => fault.fromNs < endNs && !exits.has(fault))
-      .flatMap((fault): StoryEvent | [] => {
-        // The failure needs every fault that shrinking has left.
-        const isProof = (isShrunk && fault.kind !== 'rest') || scope.hasFault(fault);
-        return isProof || fault.toNs >= sinceNs
-          ? { ...faultEvent(fault, endNs), isFault: true, isProof }
-          : [];
-      }),
+    ...shownFaults,
   ].toSorted((a, b) => a.atNs - b.atNs);
+}
+
+/** Without its start, a slow request would seem to follow a fault that it preceded. */
+function withStartIfEarlier(event: StoryEvent, faults: readonly StoryEvent[]): StoryEvent {
+  const startNs = event.operation?.startNs ?? Infinity;
+  return faults.some(({ atNs }) => startNs < atNs && atNs < event.atNs)
+    ? { ...event, describe: (moment) => withStart(event.describe(moment), startNs) }
+    : event;
 }
 
 /** Returns the last election before each event of the evidence. */
@@ -63,7 +67,7 @@ function leadersOf(
 ): Election[] {
   const line = violation?.details?.line;
   // An election that is itself the violation already has its event.
-  const isOwn = ({ node, term, atNs }: Election): boolean =>
+  const isOwn = ({ nodes: [node], term, atNs }: Election): boolean =>
     node === violation?.node && (line?.raft === 'leader' ? line.term === term : atNs === violation.atNs);
   const elections = electionsIn(facts, tracesIn(facts)).filter((election) => !isOwn(election));
   return [...new Set(evidence.flatMap(({ atNs }) => elections.findLast((each) => each.atNs <= atNs) ?? []))];

@@ -45,7 +45,7 @@ const proofLines: Partial<Record<Part, number>> = {
   headline: 6,
   exception: 4,
   location: 3,
-  leads: 1,
+  leads: 2,
   steps: 1,
   output: 6,
   facts: 14,

@@ -97,7 +97,7 @@ function localReadsHint({ harm, events }: Evidence, { guarantees, history }: Fac
   const isRead = history[events.at(-1) ?? -1]?.f === 'read';
   if (harm !== 'stale-read' || !isRead || usesLabProtocols || localReads === 'all') return '';
   return localReads === 'none'
-    ? declareLocalReads
+    ? `This is a bug if the store promises fresh reads. ${declareLocalReads}`
     : 'If the leader also reads its own state by design, declare localReads: all in the adapter.';
 }
 

@@ -64,7 +64,7 @@ export function virtualSearcher(
   ): ReturnType<SeedRun['report']> {
     const { seed, verdict } = first;
     onProgress?.(`explaining seed ${seed}`);
-    const totals = `${countOf(passed, 'seed')} passed and ${inconclusive.length} were inconclusive`;
+    const totals = `${countOf(passed, 'seed')} passed, ${inconclusive.length} inconclusive`;
     const notes = verdict === 'fail' ? [] : [`${totals}. This report shows seed ${seed}. ${remedy()}`];
     const fixed =
       replay === undefined ? undefined : { runId: `seed-${seed}`, replay: `${replay}/seed-${seed}` };
