@@ -38,7 +38,7 @@ function countedIn(history: readonly HistoryEvent[]): Install[] {
     if (event.f !== 'status' && event.f !== 'partial-status') continue;
     const { node, value } = event;
     const { term, snapshotsInstalled, snapshotIndex: index } = value.status;
-    // A node that waits to be added may have no counters yet. In term 0, it has not heard from any leader.
+    // A node that waits to be added may have no counters yet. In term 0, no leader has reached it.
     const count = snapshotsInstalled ?? (term === 0 ? 0 : undefined);
     const before = known.get(node);
     if (count === undefined || before?.life !== value.life) continue;

@@ -81,9 +81,13 @@ test('evidence without history lines still produces a step', () => {
 test('a step includes the output of its node, which only the report shows', () => {
   const { invoke } = passed.facts.operations.at(-1) ?? {};
   const failed = failedWith('linearizable', { summary: 'The last one.', events: [invoke?.index ?? 0] });
-  const logs = new Map([['n1', '    0.980 s  2026/01/02 10:11:12 [0] takes v980\n    5.000 s  later\n']]);
+  const logs = new Map([
+    ['n1', '    0.980 s  2026/01/02 10:11:12 [0] takes v980\n    5.000 s  later\n'],
+    ['n2', '    0.500 s  elected\n'],
+  ]);
   const story = buildStory({ ...failed, facts: { ...failed.facts, logs } });
   expect(story?.steps.at(-1)?.printed).toEqual({ node: 'n1', lines: ['[0] takes v980'] });
+  expect(story?.steps.map(({ printed }) => printed)).toContainEqual({ node: 'n2', lines: ['elected'] });
   expect(story && storyText(story).join('\n')).not.toContain('takes v980');
 });
 

@@ -15,7 +15,6 @@ import { lastWord } from '../../check/invariants/traces/applied-writes.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { withContext } from './with-context.ts';
 import { describeViolationOf, describeCorrectBehaviour } from './describe-rule.ts';
-import type { Election } from './story-events.ts';
 import { explainViolation, type LocatedViolation } from './locate-violation.ts';
 import { selectFinding } from './select-finding.ts';
 import type { Printout, StoryStep, Story } from './story.ts';
@@ -84,7 +83,8 @@ function storyOf(failed: PropertyResult, judgement: Judgement): Story {
       const moment = clusterAt(event.momentNs ?? atNs);
       const { label, ...stepText } = describe(moment);
       const own = mark === 'violation' ? violation?.node : undefined;
-      const node = stepText.node ?? ('node' in event ? (event as Election).node : own);
+      const winner = 'term' in event ? nodes[0] : undefined;
+      const node = stepText.node ?? winner ?? own;
       return {
         atNs,
         mark,
