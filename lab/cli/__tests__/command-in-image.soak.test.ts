@@ -42,7 +42,10 @@ containerCases('in a container', (echoImage) => {
     const { stdout } = raftLab(['drill', ...inImage], { cwd });
     expect(stdout).toContain(`python3 node.py in ${image}`);
     expect(stdout).toContain('one-leader');
-    expect(stdout).toContain(`./raft-lab verify --cmd 'python3 node.py' --image ${image}`);
+    expect(stdout).toContain('./raft-lab replay store/api/reproducer.json');
+    const replayed = raftLab(['replay', 'store/api/reproducer.json'], { cwd });
+    expect(replayed.stdout).toContain(`python3 node.py in ${image}`);
+    expect(replayed.stdout).toContain('one-leader');
     // Ignore `__pycache__`, which Python itself creates for the module that node.py imports.
     const left = readdirSync(cwd).filter((name) => name !== '__pycache__');
     expect(left.sort()).toEqual(

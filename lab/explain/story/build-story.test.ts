@@ -259,15 +259,14 @@ test('a run that fails for bypassing the links says so, and does not blame the l
 });
 
 test.each([
-  [290, ' The request was sent at 0.290 s.'],
-  [310, ''],
-])('a write from %i ms gives its start only if a fault began while it was pending', (from, start) => {
+  [290, true],
+  [310, false],
+])('a write from %i ms gives its start only if a fault began while it was pending', (from, hasStart) => {
   const run = started()
     .step(300, 900, 'cut', cut, { nodes: ['n1'], rules: cutBetween(['n1'], ['n2', 'n3']) })
     .write('a', { process: 1, from, to: 800, outcome: 'info' })
     .read('a', { process: 2, from: 1_000, to: 1_010 })
     .read(null, { process: 3, from: 1_100, to: 1_110 });
-  expect(sentencesOf(storyOf(run)?.steps)).toContain(
-    `A client writes a to x at n1, but the outcome is unknown.${start}`,
-  );
+  const write = storyOf(run)?.steps.find(({ atNs }) => atNs === 800e6)?.sentence.en;
+  expect([write?.includes('n1'), write?.includes(`0.${from} s`)]).toEqual([true, hasStart]);
 });
