@@ -15,13 +15,15 @@ function normalized(text: string): string {
 
 /**
  * Removes what depends on a starter's language: its name, file extension, line numbers and quoted source, the
- * spelling of its methods and fields, and the order in which it sends to its peers. Which method shows a bug must still agree.
+ * spelling of its methods and fields, the order in which it sends to its peers, and the gaps between its events. Which
+ * method shows a bug must still agree.
  */
 export function withoutLanguage(text: string): string {
   return text
     .replaceAll(/starter in \w+/g, 'starter')
     .replaceAll(/^ {16,}(?:> )?\d+(?: {2}.*)?$/gm, '')
     .replaceAll(/^ {2}also check .*/gm, '')
+    .replaceAll('⋮', ' ')
     .replaceAll(/\braft\.\w+:\d+/g, '<line>')
     .replaceAll(/(?<=\bin\s+)\w+(?=:|,\s+at\b)/g, (method) => method.replaceAll('_', '').toLowerCase())
     .replaceAll(/(?<=\bchange\s+to\s+)\w+/g, (field) => field.replaceAll('_', '').toLowerCase())

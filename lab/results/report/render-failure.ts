@@ -15,7 +15,7 @@ import { rowsOf, truncated, wrapped } from './wrapped.ts';
 export const screenLines = 38;
 
 export interface FailureOptions extends TerminalOptions {
-  /** The budget of terminal rows. Only the proof, and the rows for the node, the replay and the report, can exceed it. */
+  /** The budget of terminal rows. Only the proof, and the links that `fitLinks` keeps, can exceed it. */
   readonly lines?: number;
 }
 
@@ -141,13 +141,17 @@ function fitNotes(notes: readonly Row[], room: number, layout: StepLayout): stri
   );
 }
 
-/** Keeps the tested node, the replay command and the report, which has the other links. Without a report, it keeps them all. */
+/** A student needs the step and its chapter most when the proof is long. */
+const neededLabels = ['node', 'next step', 'read'];
+
+/** Keeps these rows, the replay command and the report, which has the other links. Without a report, it keeps them all. */
 function fitLinks(screen: FailureScreen, room: number, layout: StepLayout): string[] {
   const { node = '', replay, report } = screen;
   const all: Row[] = [['node', truncated(node, layout.columns - rowIndent)], ...linkRows(screen)];
   const rows = all.filter(([, text]) => text !== '');
   const needed = rows.filter(
-    ([label, text]) => report === undefined || label === 'node' || text === replay || text === report,
+    ([label, text]) =>
+      report === undefined || neededLabels.includes(label) || text === replay || text === report,
   );
   const kept = [...new Set([...needed, ...rows])].slice(0, Math.max(room, needed.length));
   return linkLines(
