@@ -3,6 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { readReproducer } from '../conformance/reproducer/reproducer.ts';
+import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { brief, folder, interruptAt, latest, raftLab } from './testdata/command-line.ts';
 
 test('shrink confirms a failed test case against the node that `rules` recorded', async () => {
@@ -22,17 +23,20 @@ test('shrink confirms a failed test case against the node that `rules` recorded'
   await expect(readFile(join(cwd, 'fixed.json'))).rejects.toThrow('ENOENT');
 });
 
-test('Ctrl-C ends the shrinking of a run without changing the verdict', async () => {
-  const cwd = await folder();
-  const result = await raftLab(
-    ['test', '--cluster', 'process', '--mutant', 'elected-by-half', ...brief('--nodes', '3')],
-    cwd,
-    interruptAt('Shrinking the run'),
-  );
-  expect(result).toMatchObject({
-    exitCode: 1,
-    stderr: expect.stringContaining('SIGINT'),
-  });
-  expect(result.stdout).toMatch(/^FAIL /m);
-  expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({ exitCode: 1 });
-});
+test('Ctrl-C ends the shrinking of a run without changing the verdict', () =>
+  retryTest(3, async () => {
+    const cwd = await folder();
+    const result = await raftLab(
+      ['test', '--cluster', 'process', '--mutant', 'elected-by-half', ...brief('--nodes', '3')],
+      cwd,
+      interruptAt('Shrinking the run'),
+    );
+    const history = await latest(cwd, 'history.jsonl');
+    retryIf(!history.includes('"value":"faults"'), 'a run that fails before its faults is not shrunk');
+    expect(result).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining('SIGINT'),
+    });
+    expect(result.stdout).toMatch(/^FAIL /m);
+    expect(JSON.parse(await latest(cwd, 'results.json'))).toMatchObject({ exitCode: 1 });
+  }));
