@@ -83,8 +83,7 @@ function storyOf(failed: PropertyResult, judgement: Judgement): Story {
       const moment = clusterAt(event.momentNs ?? atNs);
       const { label, ...stepText } = describe(moment);
       const own = mark === 'violation' ? violation?.node : undefined;
-      const winner = 'term' in event ? nodes[0] : undefined;
-      const node = stepText.node ?? winner ?? own;
+      const node = stepText.node ?? event.actor ?? own;
       return {
         atNs,
         mark,

@@ -21,6 +21,8 @@ export interface StoryEvent {
   readonly isProof?: boolean;
   /** The nodes that the event is about. By default, it concerns the whole cluster. */
   readonly nodes?: readonly NodeId[];
+  /** The node whose output belongs to the step, unless the step's text names another. */
+  readonly actor?: NodeId;
   /** Set if the event lasted, as a request or a fault does. */
   readonly span?: Span;
   /** Set if the step is the state that a node reports. */
@@ -63,13 +65,13 @@ export function electionsIn({ polls }: Facts, traces: Traces): readonly Election
       .map((vote) => vote.node);
     const others = [...new Set(voters)].filter((voter) => voter !== node).toSorted();
     const describe = (moment: Moment) => wording.election(node, term, others, stillLeading(moment, term));
-    found.set(`${node} ${term}`, { nodes: [node], term, atNs, describe });
+    found.set(`${node} ${term}`, { nodes: [node], actor: node, term, atNs, describe });
   }
   for (const { node, status, answeredNs: atNs } of polls) {
     const { role, term } = status;
     if (role !== 'leader' || found.has(`${node} ${term}`)) continue;
     const describe = (moment: Moment) => wording.leadership(node, term, stillLeading(moment, term));
-    found.set(`${node} ${term}`, { nodes: [node], term, atNs, describe });
+    found.set(`${node} ${term}`, { nodes: [node], actor: node, term, atNs, describe });
   }
   return [...found.values()].toSorted((a, b) => a.atNs - b.atNs);
 }

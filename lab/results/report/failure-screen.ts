@@ -7,9 +7,9 @@ import type { SourceLocation } from '../../formats/source-location.ts';
 
 /**
  * A label of at most 12 columns, and its text. A row with an empty text is not shown. The terminal leaves a `detail`
- * to the report, if there is one.
+ * to the report, if there is one. A link that is `essential` stays, however long the proof is.
  */
-export type Row = readonly [label: string, text: string, rank?: 'detail'];
+export type Row = readonly [label: string, text: string, rank?: 'detail' | 'essential'];
 
 export interface ScreenStep {
   /** The number or the time of the step. */

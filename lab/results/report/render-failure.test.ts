@@ -45,11 +45,11 @@ test('another failure is whole, or only named', () => {
   expect(renderFailure(screen, { lines: 3 })).toMatch(/quorum$/);
 });
 
-test('a long proof does not displace the step of the tutorial and its chapter', () => {
+test('a long proof does not displace an essential link', () => {
   const steps = Array.from({ length: 30 }, (_, at) => ({ label: `${at} s`, text: 'event', isKey: true }));
   const links = [
-    ['next step', '2.3'],
-    ['read', 'chapter.md'],
+    ['next step', '2.3', 'essential'],
+    ['read', 'chapter.md', 'essential'],
     ['taught in', 'earlier.md'],
   ] as const;
   const text = renderFailure({ headline: 'x', steps, links, report: 'report.html' }, { lines: 21 });

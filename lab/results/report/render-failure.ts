@@ -141,17 +141,16 @@ function fitNotes(notes: readonly Row[], room: number, layout: StepLayout): stri
   );
 }
 
-/** A student needs the step and its chapter most when the proof is long. */
-const neededLabels = ['node', 'next step', 'read'];
-
-/** Keeps these rows, the replay command and the report, which has the other links. Without a report, it keeps them all. */
+/** Keeps the essential rows, the replay command and the report, which has the other links. Without a report, it keeps them all. */
 function fitLinks(screen: FailureScreen, room: number, layout: StepLayout): string[] {
   const { node = '', replay, report } = screen;
-  const all: Row[] = [['node', truncated(node, layout.columns - rowIndent)], ...linkRows(screen)];
+  const all: Row[] = [
+    ['node', truncated(node, layout.columns - rowIndent), 'essential'],
+    ...linkRows(screen),
+  ];
   const rows = all.filter(([, text]) => text !== '');
   const needed = rows.filter(
-    ([label, text]) =>
-      report === undefined || neededLabels.includes(label) || text === replay || text === report,
+    ([, text, rank]) => report === undefined || rank === 'essential' || text === replay || text === report,
   );
   const kept = [...new Set([...needed, ...rows])].slice(0, Math.max(room, needed.length));
   return linkLines(

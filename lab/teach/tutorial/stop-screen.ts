@@ -27,8 +27,12 @@ export function stopScreen(
       : undefined;
   const links: Row[] = [
     ...result.screen.links,
-    ['next step', `${step.id}: ${step.title} (${stepsUpTo(steps, step).length} of ${steps.length})`],
-    ['read', (substep ?? step).link],
+    [
+      'next step',
+      `${step.id}: ${step.title} (${stepsUpTo(steps, step).length} of ${steps.length})`,
+      'essential',
+    ],
+    ['read', (substep ?? step).link, 'essential'],
     ...(taught === undefined || taught.id === step.id ? [] : [['taught in', taught.link] as const]),
   ];
   return { ...result.screen, links };
