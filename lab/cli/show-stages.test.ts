@@ -143,6 +143,18 @@ test('a pass with local reads says what it covers and what it does not, each onc
   );
 });
 
+test('above a failure, the skips of a stage are listed, but not those of a single run', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-show-'));
+  using write = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
+  await showStages(
+    { node: commandNode('./mine') },
+    [passing('whole'), passing('single', { seed: 7 }), [failing('a', 'data')]],
+    { out: folder.path, signal: new AbortController().signal },
+    { title: '', json: false, rerun: '', afterPass: [], listsSkipsAtFailure: true },
+  );
+  expect(write.mock.calls.join().match(/\w+(?= lacks it)/g)).toEqual(['whole']);
+});
+
 test('an interrupt takes at most 10 lines, and names the longest outage', async () => {
   const stopped = (seconds: number): Stage => ({
     name: 'search',
