@@ -7,11 +7,11 @@ import {
   startCampaign,
   clearLog,
   followLeader,
-  getVote,
   prematureResponse,
   restartWithoutLeader,
   waitForRepair,
 } from '../harness/actions.ts';
+import { getVote } from '../harness/request-vote.ts';
 import { cutAt, lostInRestart } from '../harness/log-end.ts';
 import * as must from '../harness/must.ts';
 import { advice, violation, noEvidence } from '../harness/outcome.ts';

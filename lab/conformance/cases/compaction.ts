@@ -4,7 +4,8 @@
  *
  * A test case that expects a certain log drops the node's RPCs. A late heartbeat could otherwise get the node elected.
  */
-import { afterRestart, getVote, requestVoteIn } from '../harness/actions.ts';
+import { afterRestart } from '../harness/actions.ts';
+import { getVote, requestVoteIn } from '../harness/request-vote.ts';
 import { takesSnapshot } from '../harness/controls.ts';
 import { allLost } from '../harness/delivery.ts';
 import { fiveVoters, fourVoters, pollConfiguration, replicateConfiguration } from '../harness/members.ts';

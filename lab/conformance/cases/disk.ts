@@ -6,14 +6,12 @@ import { NodeStartError } from '../../cluster/cluster.ts';
 import { onlyAppendsTo, onlyVotesOf } from '../harness/delivery.ts';
 import {
   afterRestart,
-  requestVote,
-  requestVoteIn,
   startCampaign,
   followLeader,
-  getVote,
   prematureResponse,
   restartWithoutLeader,
 } from '../harness/actions.ts';
+import { requestVote, requestVoteIn, getVote } from '../harness/request-vote.ts';
 import { lostInRestart } from '../harness/log-end.ts';
 import * as must from '../harness/must.ts';
 import { notApplicable, violation } from '../harness/outcome.ts';

@@ -9,14 +9,8 @@ import {
   votesRefused,
   type DeliveryFilter,
 } from '../harness/delivery.ts';
-import {
-  requestVote,
-  requestVoteIn,
-  waitForElection,
-  startCampaign,
-  followLeader,
-  getVote,
-} from '../harness/actions.ts';
+import { waitForElection, startCampaign, followLeader } from '../harness/actions.ts';
+import { requestVote, requestVoteIn, getVote } from '../harness/request-vote.ts';
 import { hasGap } from '../harness/gaps.ts';
 import * as must from '../harness/must.ts';
 import { advice, violation, noEvidence, notApplicable, Inconclusive } from '../harness/outcome.ts';

@@ -11,14 +11,8 @@ import {
   fourVoters,
   replicateConfiguration,
 } from '../harness/members.ts';
-import {
-  waitForElection,
-  startCampaign,
-  followLeader,
-  getVote,
-  restartWithoutLeader,
-  voteRequest,
-} from '../harness/actions.ts';
+import { waitForElection, startCampaign, followLeader, restartWithoutLeader } from '../harness/actions.ts';
+import { getVote, voteRequest } from '../harness/request-vote.ts';
 import * as must from '../harness/must.ts';
 import { violation, noEvidence, notApplicable, Inconclusive } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';

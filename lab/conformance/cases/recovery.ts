@@ -16,7 +16,8 @@ import {
   type Delivery,
 } from '../harness/delivery.ts';
 import { changeMembers, fourVoters } from '../harness/members.ts';
-import { waitForElection, followLeader, getVote } from '../harness/actions.ts';
+import { waitForElection, followLeader } from '../harness/actions.ts';
+import { getVote } from '../harness/request-vote.ts';
 import * as must from '../harness/must.ts';
 import { advice } from '../harness/outcome.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';

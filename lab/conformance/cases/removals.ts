@@ -1,5 +1,6 @@
 /** Who may start an election during and after a removal, and who listens to it (thesis §4.2.2, §4.2.3). */
-import { followLeader, voteRequest } from '../harness/actions.ts';
+import { followLeader } from '../harness/actions.ts';
+import { voteRequest } from '../harness/request-vote.ts';
 import { isCampaign } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
 import { fiveVoters, replicateConfiguration } from '../harness/members.ts';

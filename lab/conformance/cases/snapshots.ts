@@ -3,14 +3,8 @@ import { isAppend, isCampaign, isVoteRequest } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
 import { cutAt, lostInRestart, probeLogEnd, requireEntry } from '../harness/log-end.ts';
 import { fourVoters } from '../harness/members.ts';
-import {
-  requestVote,
-  clearLog,
-  waitForRepair,
-  waitOutLeader,
-  getVote,
-  restartWithoutLeader,
-} from '../harness/actions.ts';
+import { clearLog, waitForRepair, waitOutLeader, restartWithoutLeader } from '../harness/actions.ts';
+import { requestVote, getVote } from '../harness/request-vote.ts';
 import * as must from '../harness/must.ts';
 import { violation, noEvidence } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';

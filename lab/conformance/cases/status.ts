@@ -1,6 +1,7 @@
 /** Whether GET /status agrees with the messages that the node has accepted. Raft has no status, so this is advice. */
 import type { Status } from '../../formats/history/history.ts';
-import { getVote, startCampaign } from '../harness/actions.ts';
+import { startCampaign } from '../harness/actions.ts';
+import { getVote } from '../harness/request-vote.ts';
 import * as must from '../harness/must.ts';
 import { install } from '../harness/send-snapshot.ts';
 import type { CaseDefinitions } from '../harness/test-case.ts';

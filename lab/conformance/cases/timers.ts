@@ -1,5 +1,6 @@
 /** When a node resets its timers (Raft §5.2). A timer that runs differently costs only time, so all this is advice. */
-import { getVote, requestVote, waitForElection } from '../harness/actions.ts';
+import { waitForElection } from '../harness/actions.ts';
+import { getVote, requestVote } from '../harness/request-vote.ts';
 import { isAppend, isCampaign, isVoteRequest, showsLeader } from '../harness/calls.ts';
 import { allLost } from '../harness/delivery.ts';
 import { requirePunctual } from '../harness/gaps.ts';

@@ -5,13 +5,8 @@ import { carriesEntries, isCampaign, isPreVote, isVoteRequest } from '../harness
 import { transfersLeadership } from '../harness/controls.ts';
 import { lostTo } from '../harness/delivery.ts';
 import { commitChange, fourVoters, retryChangeMembers } from '../harness/members.ts';
-import {
-  requestVote,
-  followLeader,
-  prematureWaitMs,
-  tryTransfer,
-  waitForTimeoutNow,
-} from '../harness/actions.ts';
+import { followLeader, prematureWaitMs, tryTransfer, waitForTimeoutNow } from '../harness/actions.ts';
+import { requestVote } from '../harness/request-vote.ts';
 import * as must from '../harness/must.ts';
 import { advice, violation, noEvidence, type Claim } from '../harness/outcome.ts';
 import { requiringFeatures, type CaseDefinitions } from '../harness/test-case.ts';

@@ -11,17 +11,14 @@ import { describeResponse } from '../../explain/story/message-text.ts';
 import { allLost, lostTo } from '../harness/delivery.ts';
 import {
   afterRestart,
-  requestVote,
-  requestVoteIn,
   waitForElection,
   startCampaign,
   followLeader,
   waitOutLeader,
-  getVote,
   restartWithoutLeader,
-  voteRequest,
   prematureWaitMs,
 } from '../harness/actions.ts';
+import { requestVote, requestVoteIn, getVote, voteRequest } from '../harness/request-vote.ts';
 import * as must from '../harness/must.ts';
 import { probeLogEnd } from '../harness/log-end.ts';
 import { advice, ignoreInconclusive, violation, noEvidence, notApplicable } from '../harness/outcome.ts';

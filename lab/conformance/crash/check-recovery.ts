@@ -2,7 +2,8 @@
 import type { RpcExchange } from '../../check/invariants/messages/message-index.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import type { Configuration } from '../../formats/history/rpc.ts';
-import { clearLog, prematureWaitMs, requestVote, restartWithoutLeader } from '../harness/actions.ts';
+import { clearLog, prematureWaitMs, restartWithoutLeader } from '../harness/actions.ts';
+import { requestVote } from '../harness/request-vote.ts';
 import { isCampaign } from '../harness/calls.ts';
 import { allDelivered, allLost } from '../harness/delivery.ts';
 import type { FakeLeader } from '../harness/fake-leader.ts';

@@ -2,7 +2,7 @@
  * Scripts that make the node write to its disk. They check nothing themselves (see `check-recovery.ts`). They
  * write values in the order of `standardWrites`, so that no node may drop one as a duplicate.
  */
-import { getVote, requestVote } from '../harness/actions.ts';
+import { getVote, requestVote } from '../harness/request-vote.ts';
 import { entryFor, fillerWrite, largeValue } from '../harness/commands.ts';
 import { takesSnapshot } from '../harness/controls.ts';
 import type { CrashScript } from '../harness/crash-plan.ts';

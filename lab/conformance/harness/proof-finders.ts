@@ -167,6 +167,11 @@ export function commands(past: Lines): FoundLines {
 const matchOf = ({ call, response }: ProofLine): number | undefined =>
   call && response && matchIndexIn(call, response);
 
+/** The responses that tell the node, as the leader of `term`, how far a peer's log matches its own. */
+function successesIn(past: Lines, term: number): Lines {
+  return past.filter((line) => isInput(line) && line.call?.term === term && matchOf(line) !== undefined);
+}
+
 /** How the node, as the leader of `term`, has sent the entry at `index`, and who has acknowledged it. */
 function replication(past: Lines, term: number, index: number): FoundLines {
   const sent = past.find(
@@ -178,18 +183,13 @@ function replication(past: Lines, term: number, index: number): FoundLines {
           isAppend(call) && call.term === term && call.prevLogIndex < index && lastIndexIn(call) >= index,
       ),
   );
-  const acknowledgements = past.filter(
-    (line) => isInput(line) && line.call?.term === term && (matchOf(line) ?? -1) >= index,
-  );
+  const acknowledgements = successesIn(past, term).filter((line) => (matchOf(line) ?? 0) >= index);
   return [...broadcastOf(past, sent), ...lastOfEachPeer(acknowledgements.toReversed())];
 }
 
 /** The last success of a peer that lacks the entry at `index`. The node may have taken it for an acknowledgement. */
 function lesserSuccess(past: Lines, term: number, index: number): ProofLine | undefined {
-  const successes = past.filter(
-    (line) => isInput(line) && line.call?.term === term && matchOf(line) !== undefined,
-  );
-  return lastOfEachPeer(successes).findLast((line) => (matchOf(line) ?? 0) < index);
+  return lastOfEachPeer(successesIn(past, term)).findLast((line) => (matchOf(line) ?? 0) < index);
 }
 
 export const commit: LineFinder = (past, { call }) =>
@@ -230,9 +230,10 @@ export function laterCommit(lines: Lines, rejection: ProofLine): FoundLines {
   return [...deliveryAfter(lines, request), returned, commit, responseTo(lines, commit)];
 }
 
-export const lastFromLeader: LineFinder = (past) => [
-  past.findLast((line) => isInput(line) && isCall(line, showsLeader)),
-];
+export function lastFromLeader(past: Lines): FoundLines {
+  return [past.findLast((line) => isInput(line) && isCall(line, showsLeader))];
+}
+
 export const lastResponse: LineFinder = (past) => [
   past.findLast((line) => isInput(line) && !isRequest(line)),
 ];
@@ -279,7 +280,7 @@ export function lostConfirmation(past: Lines): FoundLines {
 
 /** If the node has taken over from another leader: its first requests, and the last entries that it has sent in vain. */
 function takeover(past: Lines): FoundLines {
-  const followed = past.findLast((line) => isInput(line) && isCall(line, showsLeader));
+  const [followed] = lastFromLeader(past);
   const sent = followed && after(past, followed).find((line) => isOutput(line) && isCall(line, showsLeader));
   return sent === undefined ? [] : [...broadcastOf(past, sent), ...lastLostData(after(past, followed))];
 }

@@ -51,17 +51,6 @@ export const lastVote: LineFinder = (past, { response }) => {
   return response?.voteGranted === true ? [] : [past.findLast((line) => isOutput(line) && isVote(line))];
 };
 
-/** The node's first refusal of the same candidate in a term in which it has not voted for another. */
-export const firstRefusal: LineFinder = (past, { entry, response }) => {
-  const votes = past.filter((line) => isOutput(line) && line.call !== undefined && isVoteRequest(line.call));
-  const votedTerm = Math.max(0, ...votes.filter((line) => line.response?.voteGranted === true).map(termOf));
-  const refusal = votes.find(
-    (line) =>
-      line.entry.to === entry.to && line.response?.term === line.call?.term && termOf(line) > votedTerm,
-  );
-  return response?.voteGranted === false ? [refusal] : [];
-};
-
 /** The node's vote requests in the term of the witness, and each peer's last response to any. */
 export const election: LineFinder = (past, { call }) => {
   const sent = past.find(

@@ -42,7 +42,7 @@ import {
   lastDistinct,
   withExchanges,
 } from './proof-lines.ts';
-import { laterTerm, lastTerm, firstVote, lastVote, firstRefusal, election } from './proof-vote-finders.ts';
+import { laterTerm, lastTerm, firstVote, lastVote, election } from './proof-vote-finders.ts';
 
 /** What obliges a node that sends or responds to an RPC. For any other rule, or an unproven one, its log does too. */
 const obligations: Readonly<Partial<Record<RaftRuleName, readonly LineFinder[]>>> = {
@@ -83,9 +83,7 @@ const setup = (lines: Lines): FoundLines =>
 function ofWitness(lines: Lines, witness: ProofLine, { rule, isProven }: FailedRule): FoundLines {
   const past = lines.slice(0, lines.indexOf(witness));
   const ofLog =
-    witness.call?.type === 'RequestVote'
-      ? [logEnd, ownAcknowledgement, lastVote, firstRefusal]
-      : [logInputs, otherEntry];
+    witness.call?.type === 'RequestVote' ? [logEnd, ownAcknowledgement, lastVote] : [logInputs, otherEntry];
   const ofRule = rule && obligations[rule];
   const finders =
     witness.call === undefined

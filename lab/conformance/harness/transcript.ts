@@ -60,6 +60,7 @@ export class Transcript {
   readonly #overwrites = new Overwrites<() => Line>();
   readonly #probes = new WeakSet<object>();
   #witness: object | undefined;
+  #firstInstance: object | undefined;
   #keys: ReadonlySet<ProofLine> = new Set();
 
   /** Marks a request or a response, before it is added, as an attempt to provoke a violation. */
@@ -67,9 +68,13 @@ export class Transcript {
     this.#probes.add(message);
   }
 
-  /** Names the RPC, the response or the client's outcome that shows the violation. */
-  markWitness(message: object): void {
+  /**
+   * Names the RPC, the response or the client's outcome that shows the violation.
+   * @param since the first of its kind, if the violation is that the node keeps doing this
+   */
+  markWitness(message: object, since?: object): void {
     this.#witness = message;
+    this.#firstInstance = since;
   }
 
   /** Makes the node's last response to a client or to the operator the witness. */
@@ -125,7 +130,7 @@ export class Transcript {
    */
   markProof(failed: FailedRule, shownBy: Claim['shownBy'] = []): void {
     const lines = this.#untilEnd;
-    const named = lines.filter((line) => shownBy.includes(messageIn(line) ?? line));
+    const named = lines.filter((line) => [...shownBy, this.#firstInstance].includes(messageIn(line) ?? line));
     this.#keys = proofOf(lines, this.hasExited ? 'exit' : this.#witnessLine, failed, named);
   }
 

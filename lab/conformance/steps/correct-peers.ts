@@ -5,7 +5,7 @@
  */
 import type { RpcResponse, Call, Configuration } from '../../formats/history/rpc.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { urgentVoteRequest } from '../harness/actions.ts';
+import { urgentVoteRequest } from '../harness/request-vote.ts';
 import type { FakePeers } from '../harness/peers.ts';
 import { realNode } from '../harness/settings.ts';
 import type { Harness } from '../harness/harness.ts';

@@ -59,6 +59,7 @@ const slips = {
     "this.save({ type: 'entries',",
     "if (this.role !== 'leader') this.save({ type: 'entries',",
   ],
+  matchesWholeLog: ['this.matchIndex.set(peer, index);', 'this.matchIndex.set(peer, this.lastIndex());'],
   readsEarly: ['if (!this.hasCommittedInTerm()) return client.notLeader(null);', ''],
 } as const;
 
@@ -111,6 +112,7 @@ test.each([
   ],
   ['keepsVote', '1.2', 'one-vote', /term 30, no vote.*RequestVote term \d{3,}.*no vote$/s],
   ['forgetsOwnEntries', '3.2', 'own-entries-survive-restart', /client +200.*commit 3.*loses power/s],
+  ['matchesWholeLog', '2.5', 'earlier-terms-not-counted', /refused.*after 0 .*success.*commit 25/s],
   ['readsEarly', '2.5', 'no-read-before-own-entry', /x = two.*\[no-op\].*\(lost\).*"one"$/s],
   ['repeatsNoVote', '1.2', 'vote-given-again', /RequestVote.*vote granted.*RequestVote.*no vote$/s],
   [

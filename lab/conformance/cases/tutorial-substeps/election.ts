@@ -1,6 +1,6 @@
 /** The substeps of step 1.1. */
 import { listed } from '../../../check/format.ts';
-import { requestVote } from '../../harness/actions.ts';
+import { requestVote } from '../../harness/request-vote.ts';
 import { isAppend, isCampaign } from '../../harness/calls.ts';
 import { allLost, onlyVotesOf } from '../../harness/delivery.ts';
 import type { Harness } from '../../harness/harness.ts';

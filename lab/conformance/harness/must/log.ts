@@ -3,7 +3,7 @@ import type { Call } from '../../../formats/history/rpc.ts';
 import { isUpToDate, type Position } from '../../../check/invariants/term-log.ts';
 import { FakeLog } from '../fake-log.ts';
 import { probeLogEnd, probeLogEndBriefly, requireEntry, type LossClaim } from '../log-end.ts';
-import { urgentVoteRequest } from '../actions.ts';
+import { urgentVoteRequest } from '../request-vote.ts';
 import { violation } from '../outcome.ts';
 import type { FakeLeader } from '../fake-leader.ts';
 import type { Harness } from '../harness.ts';

@@ -1,7 +1,8 @@
 import type { NodeId } from '../../../formats/history/history.ts';
 import { allDelivered } from '../delivery.ts';
 import { retryChangeMembers } from '../members.ts';
-import { getVote, tryTransfer } from '../actions.ts';
+import { tryTransfer } from '../actions.ts';
+import { getVote } from '../request-vote.ts';
 import { violation } from '../outcome.ts';
 import type { Harness } from '../harness.ts';
 import { acknowledgeWrite } from './clients.ts';
