@@ -17,6 +17,10 @@
   rule: entries-keep-term
   reason: A deposed leader appends a write in the new term (docs/evidence/bugs.md, raft-two-values).
   flaky: true
+- case: snapshot-of-old-leader-refused
+  rule: earlier-terms-ignored
+  reason: A heartbeat can overwrite a later term, so that the old snapshot is installed (docs/evidence/bugs.md, raft-term-goes-back).
+  flaky: true
 
 # Races that any test case or cluster run can hit, mostly on a busy machine.
 
