@@ -329,7 +329,9 @@ export const reads: CaseDefinitions = {
  */
 export async function followWithStaleCommitIndex(harness: Harness): Promise<FakeLeader> {
   const leader = await harness.lead('n2').write('x', 'one').replicateCommitted();
-  return leader.write('x', 'two').replicate();
+  await leader.write('x', 'two').replicate();
+  harness.judge.event('n2 commits x = two with the other nodes');
+  return leader;
 }
 
 /**

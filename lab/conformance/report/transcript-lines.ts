@@ -47,16 +47,29 @@ export function describeLine({ from, to, kind, says, isLost }: MergedLine): stri
 export function transcriptSteps(transcript: readonly TranscriptEntry[]): readonly ScreenStep[] {
   const lines = mergedLines(transcript);
   const end = lines.findLastIndex(({ isKey }) => isKey === true);
+  // A response does not name its request, so an earlier request without its own response would make it ambiguous.
+  const asked = lines.findLastIndex(({ isKey, kind }) => isKey === true && kind === 'request');
   return lines.map((line, at) => ({
     isKey: line.isKey === true,
     ...(end >= 0 && at > end && { isAfterProof: true }),
     isInput:
-      (line.kind === 'request' && !line.says.startsWith('GET /')) ||
+      (line.kind === 'request' && at >= asked && !line.says.startsWith('GET /')) ||
       (line.kind === 'call' && line.to.has(realNode) && line.topic !== 'heartbeat'),
     isSetup: isSetup(line),
     label: `${(line.atMs / msPerSecond).toFixed(3)} s`,
     text: describeLine(line),
   }));
+}
+
+/** Two requests with their responses show whether the node repeats itself. */
+const lastMessagesShown = 4;
+
+/** Returns the last messages between the node and the sender of its last input, up to that input. */
+export function lastExchanges(transcript: readonly TranscriptEntry[]): readonly TranscriptEntry[] {
+  const messages = transcript.filter(({ kind }) => kind !== 'event');
+  const past = messages.slice(0, messages.findLastIndex(({ to }) => to === realNode) + 1);
+  const peer = past.at(-1)?.from;
+  return past.filter(({ from, to }) => from === peer || to === peer).slice(-lastMessagesShown);
 }
 
 /** Formats the end of a transcript and its earlier key messages, faults and overwrites, with one line per message or event. */

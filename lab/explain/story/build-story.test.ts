@@ -110,6 +110,13 @@ test('a stalled node gets a step with the source lines at which it is blocked', 
   });
 });
 
+test('the proof of a stall has the last fault, even if writes succeeded after it', () => {
+  const failed = failedWith('converges', { summary: 'The terms differed.', events: [] });
+  const properties = failed.properties.map((property) => ({ ...property, concern: 'liveness' as const }));
+  const faults = buildStory({ ...failed, properties })?.steps.filter(({ isFault }) => isFault === true);
+  expect(faults).toMatchObject([{ atNs: 3e8, isProof: true }]);
+});
+
 const target = 'n1';
 
 test('a failed compare-and-set shows a value only if the node reported one', () => {

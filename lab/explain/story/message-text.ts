@@ -2,7 +2,9 @@
 import type { Call, Configuration, LogEntry, RpcResponse } from '../../formats/history/rpc.ts';
 
 /** Returns the write that an entry encodes, if that is known. */
-type WriteIn = (entry: LogEntry) => { readonly key: string; readonly value: string } | undefined;
+type WriteIn = (
+  entry: LogEntry,
+) => { readonly key: string; readonly value: string; readonly request?: string } | undefined;
 
 export const refused = 'refused';
 
@@ -74,7 +76,7 @@ export function describeCommand(entry: LogEntry, writeIn?: WriteIn): string {
   if (configuration !== undefined) return describeConfiguration(configuration);
   if (command === null) return 'no-op';
   const write = writeIn?.(entry);
-  return write === undefined
-    ? shortened(JSON.stringify(command), commandShown)
-    : `${write.key} = ${shortened(write.value, valueShown)}`;
+  if (write === undefined) return shortened(JSON.stringify(command), commandShown);
+  const request = write.request === undefined ? '' : ` (request ${write.request})`;
+  return `${write.key} = ${shortened(write.value, valueShown)}${request}`;
 }

@@ -6,12 +6,12 @@ import { possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { hasWritten } from '../../formats/history/operations.ts';
 import { isShrunkPlan } from '../../formats/plan/scenario/shrunk.ts';
-import type { InjectedFault } from './faults.ts';
+import { faultsIn, type InjectedFault } from './faults.ts';
 import type { LocatedViolation } from './locate-violation.ts';
 import type { StoryEvent } from './story-events.ts';
 
 export class ProofScope implements Span {
-  /** The start of the evidence. A stall begins with the last acknowledged write. */
+  /** The start of the evidence. A stall begins with the last acknowledged write, or with the end of the last fault if that is earlier. */
   readonly fromNs: number;
   readonly toNs: number;
   /** The same, or the last crash of a node that exits, or that loses state in a restart. A shrunk run is shown whole. */
@@ -58,9 +58,13 @@ export class ProofScope implements Span {
   }
 }
 
-function startOf({ atNs, span, isLast }: StoryEvent, { operations }: Facts): number {
+function startOf({ atNs, span, isLast }: StoryEvent, facts: Facts): number {
   if (isLast !== true) return span?.fromNs ?? atNs;
-  return operations.findLast(({ completion, endNs }) => endNs < atNs && hasWritten(completion))?.startNs ?? 0;
+  const write = facts.operations.findLast(({ completion, endNs }) => endNs < atNs && hasWritten(completion));
+  const ends = faultsIn(facts, [])
+    .filter(({ kind, fromNs }) => fromNs < atNs && kind !== 'rest' && kind !== 'burst')
+    .map(({ toNs }) => toNs);
+  return Math.min(write?.startNs ?? 0, ends.length === 0 ? Infinity : Math.max(...ends));
 }
 
 /** A request also concerns the voters of its time, which had to store or confirm it. */

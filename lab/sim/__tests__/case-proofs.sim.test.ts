@@ -23,6 +23,19 @@ test('a node without a lease is told the rule that it violated, and nothing abou
   expect(JSON.stringify(screen)).not.toContain('lease');
 });
 
+test('the proof of a retry that took effect twice has the id of its first attempt', async () => {
+  const screen = await screenOf('applies-twice', 'sessions-are-replicated');
+  const keys = screen?.steps?.filter(({ isKey }) => isKey === true).map(({ text }) => text);
+  expect(keys).toContainEqual(expect.stringContaining('[x = once (request c1/1), x = two]'));
+});
+
+test('no earlier request is shown beside the response to a later one', async () => {
+  const screen = await screenOf('early-ack', 'write-waits-for-majority');
+  expect(screen?.steps?.filter(({ isInput }) => isInput === true).map(({ text }) => text)).toEqual([
+    'client → n1  PUT x = one',
+  ]);
+});
+
 // Each of these fails many test cases, of which most are about something else.
 test.each([
   'always-truncates',

@@ -1,6 +1,6 @@
 import type { Recording } from '../../formats/recording/recording.ts';
 import type { SourceLocation } from '../../formats/source-location.ts';
-import type { Row } from '../../results/report/failure-screen.ts';
+import type { Row, ScreenStep } from '../../results/report/failure-screen.ts';
 import { inconclusiveStage, type StageResult } from '../../stages/result.ts';
 import { StageError } from '../../stages/stage.ts';
 
@@ -10,6 +10,8 @@ export interface StoppedTest {
   readonly name: string;
   /** What it was waiting for, or had done last. */
   readonly progress?: string | undefined;
+  /** The last messages that it exchanged with the node. */
+  readonly steps?: readonly ScreenStep[] | undefined;
 }
 
 /** The node did something that virtual time cannot run, such as sleeping. That says nothing about its Raft. */
@@ -46,6 +48,7 @@ export class SimulationError extends StageError {
         verdict: 'unfinished',
         headline: problem,
         location,
+        ...(test?.steps && { steps: test.steps }),
         facts,
         isSimulationError: true,
         links: [],

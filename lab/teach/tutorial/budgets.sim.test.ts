@@ -74,3 +74,19 @@ test.each([
     facts: [['stopped in', expect.stringContaining(where)]],
   });
 });
+
+test('a node that repeats a rejected request without a pause is shown its last exchanges', async () => {
+  const testbed = await testbedWith(
+    '2.3',
+    'this.nextIndex.set(peer, response.retryFrom ?? request.prevLogIndex);',
+  );
+  const selection = selectionOf({ cases: casesNamed(['follower-led-back']) });
+  const { screen } = await checkpointsOf(testbed).run(context, selection);
+  const [request, response, ...again] = screen?.steps?.map(({ text }) => text) ?? [];
+  expect([request, response]).toEqual([
+    expect.stringContaining('AppendEntries'),
+    expect.stringContaining('refused'),
+  ]);
+  expect(again).toEqual([request, response]);
+  expect(JSON.stringify(screen?.facts)).not.toContain('exits');
+});

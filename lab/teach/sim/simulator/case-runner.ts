@@ -1,7 +1,7 @@
 /** Runs one test case, or one probe, on clusters of its own. */
 import type { Harness } from '../../../conformance/harness/harness.ts';
-import { realNode } from '../../../conformance/harness/settings.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
+import { lastExchanges, transcriptSteps } from '../../../conformance/report/transcript-lines.ts';
 import type { ProbedProfile, UnfinishedNode } from '../../../conformance/runner/node-profiles.ts';
 import type { TestResult } from '../../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../../conformance/runner/test-runner.ts';
@@ -37,7 +37,7 @@ export async function runAlone(
   testCase: TestCase,
   signal: AbortSignal,
 ): ReturnType<RunCase> {
-  let progress: string | undefined;
+  let progress: Progress | undefined;
   const run: TestCase['run'] = (harness) => {
     void harness.cluster.exceededLimit?.then(() => (progress ??= progressOf(harness)));
     return testCase.run(harness);
@@ -45,19 +45,23 @@ export async function runAlone(
   const end = await withNewRunner(
     options,
     (runner) => runWithProfile(runner, profile, { ...testCase, run }, { signal }),
-    () => ({ name: `the test case ${testCase.name}`, progress }),
+    () => ({ name: `the test case ${testCase.name}`, ...progress }),
   );
   return 'limit' in end
     ? beyondLimit(options.program, testCase, end.limit)
     : end.result && { ...end.result, testCase };
 }
 
+type Progress = Omit<StoppedTest, 'name'>;
+
 /** Returns undefined for an earlier attempt on the same cluster. */
-function progressOf({ time, judge }: Harness): string | undefined {
+function progressOf({ time, judge }: Harness): Progress | undefined {
   if (time.isOver) return undefined;
-  if (time.awaited !== undefined) return `while it waited for "${time.awaited}"`;
-  const input = judge.transcript.lines.findLast(({ to }) => to === realNode);
-  return input && `after "${input.says}" from ${input.from}`;
+  const messages = lastExchanges(judge.transcript.lines);
+  return {
+    progress: time.awaited === undefined ? undefined : `while it waited for "${time.awaited}"`,
+    steps: transcriptSteps(messages.map((message) => ({ ...message, isKey: true }))),
+  };
 }
 
 const probe = (): StoppedTest => ({
