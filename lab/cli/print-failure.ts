@@ -40,11 +40,12 @@ export function printOutcome(screen: OutcomeScreen, lines: number): void {
 const docsLabels = ['contract', 'read', 'taught in'];
 
 /** Makes a link to the documentation valid in the current folder, which is usually that of the node. */
-function withDocsPath([label, text]: Row): Row {
-  if (!docsLabels.includes(label)) return [label, text];
+function withDocsPath(row: Row): Row {
+  const [label, text, ...rank] = row;
+  if (!docsLabels.includes(label)) return row;
   const path = join(labRoot, text);
   const near = relative('.', path);
-  return [label, near.length < path.length ? near : path];
+  return [label, near.length < path.length ? near : path, ...rank];
 }
 
 /** Names the node after a pass. If that is the lab's own, the line also shows how to test another. */

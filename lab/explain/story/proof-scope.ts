@@ -11,7 +11,10 @@ import type { LocatedViolation } from './locate-violation.ts';
 import type { StoryEvent } from './story-events.ts';
 
 export class ProofScope implements Span {
-  /** The start of the evidence. A stall begins with the last acknowledged write, or with the end of the last fault if that is earlier. */
+  /**
+   * The start of the evidence. A stall begins with the last acknowledged write, or with the end of the last fault if
+   * that is earlier.
+   */
   readonly fromNs: number;
   readonly toNs: number;
   /** The same, or the last crash of a node that exits, or that loses state in a restart. A shrunk run is shown whole. */
