@@ -111,7 +111,13 @@ function unreached(open: readonly ScenarioOutcome[]): PropertyFinding {
     open.length === 1
       ? 'A scenario was not seen to reach its state'
       : `${open.length} scenarios were not seen to reach their states`;
-  return inconclusive('coverage', `${[subject, ...open.slice(0, 2).map(describeOutcome)].join('. ')}.`);
+  const remedy = open.some(({ outcome }) => outcome === 'unconfirmed')
+    ? ['Let the nodes report that, or begin the line with "try", so that a pass does not depend on it']
+    : [];
+  return inconclusive(
+    'coverage',
+    `${[subject, ...open.slice(0, 2).map(describeOutcome), ...remedy].join('. ')}.`,
+  );
 }
 
 /**

@@ -87,6 +87,12 @@ test.each([
   ]);
 });
 
+test('a line that the lab cannot observe is told to begin with try, and then passes', async () => {
+  const { finding } = await play('isolate leader\nwait votes', undefined, false);
+  expect(finding?.message).toContain('begin the line with "try"');
+  expect((await play('isolate leader\ntry wait votes', undefined, false)).verdict).toBe('pass');
+});
+
 test.each([
   ['kill all; restart n3; restart n1; wait leader; restart n2', /^(-n\d ){3}\+n3 \+n1 \+n2$/],
   ['kill n1 n2; restart all', /^-n1 -n2 -n3( \+n\d){3}$/],
