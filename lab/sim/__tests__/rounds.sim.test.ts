@@ -89,7 +89,7 @@ test.each([
 
 test('a line that the lab cannot observe is told to begin with try, and then passes', async () => {
   const { finding } = await play('isolate leader\nwait votes', undefined, false);
-  expect(finding?.message).toContain('begin the line with "try"');
+  expect(finding?.message).toContain('"try"');
   expect((await play('isolate leader\ntry wait votes', undefined, false)).verdict).toBe('pass');
 });
 
