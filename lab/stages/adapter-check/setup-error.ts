@@ -6,10 +6,7 @@ import { LabError } from '../../support/lab-error.ts';
 import { redact } from '../../support/secrets.ts';
 
 const problems = {
-  exited: [
-    'a node exited before the test began',
-    'Check the command and its arguments against the output. If they are right, the crash is a bug of the store.',
-  ],
+  exited: ['a node exited before the test began', 'Check the command and its arguments against the output.'],
   'not-ready': [
     'a node did not become ready at its first start',
     "Check that it listens on the address and port that the adapter gives it, and check the adapter's requests. If it is only slow, set startMs in the adapter.",
@@ -61,7 +58,7 @@ const problems = {
   ],
   'not-voters': [
     'the nodes that joined accept no write while the first node is cut off',
-    'Make them join as voters. If they are voters, the store fails to elect a new leader.',
+    'Make them join as voters.',
   ],
   add: [
     'a new node could not be added to a healthy cluster',
@@ -130,7 +127,7 @@ export class SetupError extends LabError {
       `Set-up error: ${what}. There is no verdict on the store.`,
       ...describeCalls(calls),
       ...(printed ? [describeOutput(printed.node, redact(printed.output))] : []),
-      `${fix} See docs/reference/yaml-adapter.md#the-adapter-check.`,
+      `${fix} If the set-up is right, this may be a bug of the store. See docs/reference/yaml-adapter.md#the-adapter-check.`,
     ];
     super('usage', paragraphs.join('\n\n'));
     this.problem = problem;
