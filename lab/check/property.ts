@@ -5,6 +5,7 @@
 import type { Anomaly } from 'porcupine-ts';
 import { conclude, describeSkip, type CheckOutcome, type Skip } from '../support/check-outcome.ts';
 import { exceededLimit, spinningMs } from '../formats/history/delays.ts';
+import type { Status } from '../formats/history/history.ts';
 import { isFailure, skippedCheck, type CheckResult, type SkipCause } from './check-result.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
@@ -19,6 +20,8 @@ export interface Evidence extends HasDetails {
   readonly summary: string;
   /** The indexes of the relevant history events, in order. */
   readonly events: readonly number[];
+  /** The fields that prove the violation in the statuses among these events. By default, `appliedIndex`. */
+  readonly fields?: readonly (keyof Status)[];
   /** Further lines of detail, for example a node's last output. */
   readonly details?: readonly string[];
   /** The violated Raft rule, if no other cause could explain the evidence. */

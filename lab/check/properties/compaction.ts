@@ -93,7 +93,7 @@ function longLogs({ plan: { snapshotEntries } }: Facts, polls: readonly Poll[]):
     const summary =
       `Expected ${node} to compact its log after about ${snapshotEntries} applied entries, but at ${seconds(answeredNs)} it had applied up to index ` +
       `${appliedIndex} and its last snapshot was at index ${snapshotIndex}.`;
-    return [violation({ summary, events: [index] })];
+    return [violation({ summary, events: [index], fields: ['appliedIndex', 'snapshotIndex'] })];
   });
 }
 

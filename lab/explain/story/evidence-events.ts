@@ -36,7 +36,7 @@ export function evidenceEvents(
  */
 function requiredEvents(
   { name, concern }: PropertyResult,
-  { events }: Evidence,
+  { events, fields }: Evidence,
   core: readonly Operation[],
   violation: LocatedViolation | undefined,
   facts: Facts,
@@ -81,7 +81,8 @@ function requiredEvents(
       ? { mark: 'violation' }
       : operation === final && { mark: 'symptom' }),
   }));
-  const lines = core.length > 0 ? [] : events.flatMap((line) => eventsOf(facts.history[line], violation));
+  const lines =
+    core.length > 0 ? [] : events.flatMap((line) => eventsOf(facts.history[line], fields, violation));
   const all = [...own, ...responses, ...lines];
   // If the evidence contains no client response or node status, use a single step that names the failed
   // property.
@@ -114,10 +115,18 @@ function violationEvents(violation: LocatedViolation | undefined): readonly Stor
 }
 
 /**
- * Converts a node's status, digest, exit or failed start to a step of the explanation. Other history events
- * produce no step.
+ * Converts a node's status, digest, exit, failed start or rejection of a membership change to a step of the explanation.
+ * Other history events produce no step. A change that was not rejected is among the faults.
  */
-function eventsOf(event: HistoryEvent | undefined, violation: LocatedViolation | undefined): StoryEvent[] {
+function eventsOf(
+  event: HistoryEvent | undefined,
+  fields: Evidence['fields'],
+  violation: LocatedViolation | undefined,
+): StoryEvent[] {
+  if (event?.f === 'change-membership' && event.type === 'fail') {
+    const { node, time: atNs, value } = event;
+    return [{ atNs, nodes: [node], describe: () => wording.rejectedChange(node, value.to.voters) }];
+  }
   if (event?.f !== 'status' && event?.f !== 'digest' && event?.f !== 'exit' && event?.f !== 'start-failed')
     return [];
   // The simulator terminates a node that violates an invariant. The violation already has a step, so omit the
@@ -126,7 +135,7 @@ function eventsOf(event: HistoryEvent | undefined, violation: LocatedViolation |
   const { node, time: atNs } = event;
   const common = { atNs, nodes: [node], mark: 'symptom' } as const;
   if (event.f === 'status')
-    return [{ ...common, describe: () => wording.status(node, event.value.status), reporter: node }];
+    return [{ ...common, describe: () => wording.status(node, event.value.status, fields), reporter: node }];
   if (event.f === 'digest')
     return [
       { ...common, describe: () => wording.digest(node, event.value.appliedIndex ?? 0), reporter: node },

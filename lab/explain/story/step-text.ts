@@ -188,12 +188,30 @@ export function vote(node: NodeId, candidate: NodeId | null, term: number): Step
 
 export const givesUp = bilingualStep('The lab stops waiting for progress.', 'Raft Lab 不再等待进展。');
 
-export function status(node: NodeId, { role, term, appliedIndex }: Status): StepText {
-  const applied = appliedIndex === undefined ? '' : `, and has applied entries up to ${appliedIndex}`;
-  const appliedZh = appliedIndex === undefined ? '' : `，已应用到条目 ${appliedIndex}`;
+/** @param fields are quoted unless they are absent or empty */
+export function status(
+  node: NodeId,
+  reported: Status,
+  fields: readonly (keyof Status)[] = ['appliedIndex'],
+): StepText {
+  const { role, term } = reported;
+  const values = fields.flatMap((field) => {
+    const value = [reported[field] ?? []].flat().join('+');
+    return value === '' ? [] : `${field} ${value}`;
+  });
+  const { en, zh } = names(values);
+  const [quoted, quotedZh] = values.length === 0 ? ['', ''] : [`, with ${en}`, `，${zh}`];
   return bilingualStep(
-    `${node} reports the role ${role} in term ${term}${applied}.`,
-    `${node} 报告自己处于任期 ${term}，角色是 ${role}${appliedZh}。`,
+    `${node} reports the role ${role} in term ${term}${quoted}.`,
+    `${node} 报告自己处于任期 ${term}，角色是 ${role}${quotedZh}。`,
+  );
+}
+
+export function rejectedChange(node: NodeId, voters: readonly NodeId[]): StepText {
+  const { en, zh } = names(voters.toSorted());
+  return bilingualStep(
+    `${node} rejects a request to make ${en} the voters.`,
+    `${node} 拒绝了把投票节点改为 ${zh} 的请求。`,
   );
 }
 

@@ -63,6 +63,7 @@ function refused(poll: Poll, voters: Membership['voters'], tries: readonly Chang
       `Expected a rejected membership change never to take effect, but at ${seconds(poll.answeredNs)} ${poll.node} reported voters ${listed(voters)} as committed ` +
       `at index ${poll.status.configIndex}, although all ${tries.length} requests for that change were rejected.`,
     events: [...refusals.slice(-3).map(({ index }) => index), poll.index],
+    fields: ['commitIndex', 'configIndex', 'voters'],
     details: refusals.map(({ node, time, error }) => `${node} at ${seconds(time)}: ${error ?? 'rejected'}`),
   });
 }

@@ -29,6 +29,7 @@ function mismatches(facts: Facts): PropertyFinding[] {
       summary: `Expected the configuration at index ${one.status.configIndex} to be the same at every node that reports it as committed, but ${describeConfiguration(one)}, and ${describeConfiguration(other)}.`,
       rule: [one, other].some(isFromSnapshot) ? 'snapshots-are-whole' : 'committed-never-changes',
       events: [one.index, other.index],
+      fields: ['commitIndex', 'configIndex', 'voters', 'learners'],
     }),
   );
 }
@@ -61,6 +62,7 @@ function mismatchesWhenIdle(facts: Facts): PropertyFinding[] {
       violation({
         summary: `Expected voters that have applied the same ${first.status.appliedIndex} entries to report the same configuration, but ${describeConfiguration(first)}, and ${describeConfiguration(other)}.`,
         events: [first.index, other.index].toSorted((a, b) => a - b),
+        fields: ['appliedIndex', 'configIndex', 'voters', 'learners'],
       }),
     );
 }

@@ -39,6 +39,7 @@ export function forgottenConfigurations(facts: Facts): Check {
         summary: `Expected ${after.node} to have the configuration at index ${index}, which ${witness.node} reported as committed at ${seconds(witness.answeredNs)}. It had applied up to index ${appliedIndex} at ${seconds(before.answeredNs)}, but still reported the configuration at index ${configIndex} at ${seconds(after.answeredNs)}.`,
         ...((before.status.snapshotIndex ?? 0) >= index && { rule: 'snapshots-are-whole' as const }),
         events: [witness.index, before.index, after.index].toSorted((a, b) => a - b),
+        fields: ['commitIndex', 'appliedIndex', 'configIndex'],
       });
     }
     return [];

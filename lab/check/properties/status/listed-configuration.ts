@@ -44,6 +44,7 @@ export function outdatedLists(facts: Facts): Check {
       return violation({
         summary: `Expected ${node} to list the voters ${listed(voters)}, as the leaders did from index ${appliedIn(since)} to ${appliedIn(until)}. From ${seconds(first.answeredNs)} to ${seconds(last.answeredNs)} it applied the entries from ${appliedIn(first)} to ${appliedIn(last)}, but listed ${listed(last.status.voters ?? [])}.`,
         events: [since.index, first.index, last.index].toSorted((a, b) => a - b),
+        fields: ['appliedIndex', 'voters'],
       });
     });
   });

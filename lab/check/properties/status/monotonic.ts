@@ -132,6 +132,7 @@ function describeDecrease(facts: Facts, field: Field, peak: Peak, poll: Poll): E
       `Expected ${field} of ${poll.node} never to decrease, ${when}, but it was ${peak.value} at ${seconds(peak.poll.answeredNs)} ` +
       `and ${poll.status[field]} at ${seconds(poll.answeredNs)}${isInstalled ? ', after a leader had sent it that older snapshot' : ''}.`,
     events: [peak.poll.index, poll.index],
+    fields: [field === 'term' ? 'persistedTerm' : field],
     ...(isInstalled ? { rule: 'installs-news' } : ruleOf(field, isSameIncarnation)),
   };
 }
@@ -182,5 +183,6 @@ function logBelowCommit(peaks: Peaks, poll: Poll, commitIndex?: number): Evidenc
       `${lastLogIndex}, although it had reported commitIndex ${committed}.`,
     rule: 'committed-never-changes',
     events: [...events, poll.index],
+    fields: ['commitIndex', 'lastLogIndex'],
   };
 }

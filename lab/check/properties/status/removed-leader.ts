@@ -71,5 +71,6 @@ function stillLeaderViolation(node: string, first: Poll, last: Poll): PropertyFi
       `although it also reported the configuration at index ${last.status.configIndex ?? 0}, which excludes it, as committed.`,
     rule: 'removed-leader-leaves',
     events: [first.index, last.index],
+    fields: ['commitIndex', 'configIndex', 'voters'],
   });
 }
