@@ -10,6 +10,11 @@ const impureGlobals = ['setTimeout', 'setInterval', 'setImmediate', 'performance
 const restrictedSyntax = [
   { selector: 'TSEnumDeclaration', message: 'Use a union of literals.' },
   { selector: 'ExportDefaultDeclaration', message: 'Export a name.' },
+  {
+    selector:
+      'CallExpression[callee.name="readdir"] > ObjectExpression:has([key.name="recursive"]):has([key.name="withFileTypes"])',
+    message: 'This follows symlinks. Use entriesUnder (lab/support/entries-under.ts).',
+  },
 ];
 
 /**
@@ -80,7 +85,7 @@ export default tseslint.config(
     },
   },
   {
-    // Users' tests load the library on their own Node. Only the command line always has Node 24.
+    // Users' tests load the library on their own Node, which may be older than the pinned one.
     files: ['{checker,lab,node,workloads}/**/*.ts'],
     ignores: [
       'lab/cli/**',

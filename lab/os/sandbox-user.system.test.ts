@@ -34,11 +34,15 @@ describeAsRoot('a sandbox user', () => {
       await mkdir(join(folder, 'src'), { recursive: true });
       await writeFile(join(folder, 'src', 'main'), '');
       await writeFile(join(directory, 'outside'), '');
+      await mkdir(join(directory, 'others'));
+      await writeFile(join(directory, 'others', 'file'), '');
       await symlink('../outside', join(folder, 'link'));
+      await symlink('../others', join(folder, 'folder-link'));
       const user = await giveToSandboxUser(folder);
       expect(await sandboxUserOf(folder)).toEqual(user);
       expect(await stat(join(folder, 'src', 'main'))).toMatchObject(user);
       expect(await stat(join(directory, 'outside'))).toMatchObject({ uid: 0 });
+      expect(await stat(join(directory, 'others', 'file'))).toMatchObject({ uid: 0 });
       expect((await stat(folder)).mode & 0o777).toBe(0o700);
       expect(await sandboxUserOf(directory)).toBeUndefined();
     } finally {

@@ -4,8 +4,9 @@
  * can be found afterwards. To find a submission's sandbox user, the lab looks at who owns that folder.
  */
 import { randomInt } from 'node:crypto';
-import { chmod, lchown, readdir, stat } from 'node:fs/promises';
+import { chmod, lchown, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { entriesUnder } from '../support/entries-under.ts';
 import { killAll } from './kill-all.ts';
 import { realUserOf } from './proc.ts';
 import { ProcessSearch } from './process-search.ts';
@@ -41,7 +42,7 @@ export function newSandboxUser(): SandboxUser {
  */
 export async function giveToSandboxUser(directory: string): Promise<SandboxUser> {
   const user = newSandboxUser();
-  const entries = await readdir(directory, { recursive: true, withFileTypes: true });
+  const entries = await entriesUnder(directory);
   for (const { parentPath, name } of entries) await lchown(join(parentPath, name), user.uid, user.gid);
   await lchown(directory, user.uid, user.gid);
   await chmod(directory, 0o700);

@@ -1,7 +1,8 @@
 /** The tutorial's page with the starters of `raft-lab new`, which a student can download from it. */
-import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
+import { entriesUnder } from '../../support/entries-under.ts';
 import type { Site } from '../../teach/web/tutorial/build-site.ts';
 import type { BundledFile } from '../../teach/web/tutorial/content.ts';
 import type { Neighbours } from '../../teach/web/tutorial/chapters.ts';
@@ -53,7 +54,7 @@ async function starterFiles(language: string): Promise<BundledFile[]> {
 }
 
 async function filesIn(folder: string): Promise<BundledFile[]> {
-  const paths = (await readdir(folder, { recursive: true, withFileTypes: true }))
+  const paths = (await entriesUnder(folder))
     .filter((entry) => entry.isFile())
     .map((entry) => relative(folder, join(entry.parentPath, entry.name)));
   return Promise.all(

@@ -1,5 +1,6 @@
-import { chmod, readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { chmod, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { entriesUnder } from '../../support/entries-under.ts';
 import { headOf, lineEndingsMatterUntil } from './why-not-runnable.ts';
 
 const program = /^(?:\x7FELF|(?:\xEF\xBB\xBF)?#![ \t]*\/)/;
@@ -11,7 +12,7 @@ const program = /^(?:\x7FELF|(?:\xEF\xBB\xBF)?#![ \t]*\/)/;
  * @param copy the folder with the lab's copy of a submission, never the user's original
  */
 export async function repairPrograms(copy: string): Promise<void> {
-  for (const entry of await readdir(copy, { recursive: true, withFileTypes: true })) {
+  for (const entry of await entriesUnder(copy)) {
     if (!entry.isFile()) continue;
     const file = join(entry.parentPath, entry.name);
     const head = await headOf(file);

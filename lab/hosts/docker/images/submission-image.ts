@@ -2,8 +2,9 @@
  * Builds the image of a student's submission from its own Dockerfile, without a network and with resource
  * limits.
  */
-import { lstat, readdir, rm } from 'node:fs/promises';
+import { lstat, rm } from 'node:fs/promises';
 import { join, normalize, relative } from 'node:path';
+import { entriesUnder } from '../../../support/entries-under.ts';
 import type Docker from 'dockerode';
 import { messageOf } from '../../../support/lab-error.ts';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../../build-watch.ts';
@@ -59,7 +60,7 @@ export async function buildSubmissionImage(image: SubmissionImage): Promise<Buil
  * that are not UTF-8, because they cannot be sent to the container engine.
  */
 async function filesIn(directory: string): Promise<string[]> {
-  const entries = await readdir(directory, { recursive: true, withFileTypes: true });
+  const entries = await entriesUnder(directory);
   return entries
     .filter((entry) => entry.isFile() || entry.isSymbolicLink())
     .map((entry) => relative(directory, join(entry.parentPath, entry.name)))

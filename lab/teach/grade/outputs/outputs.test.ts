@@ -1,11 +1,12 @@
 /** Checks the output files with real consumers: a JSON schema validator, a JUnit parser and a CSV parser. */
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Ajv } from 'ajv';
 import { parse } from 'csv-parse/sync';
 import { parse as parseJunit } from 'junit2json';
+import { entriesUnder } from '../../../support/entries-under.ts';
 import { labCommand } from '../../../support/lab-command.ts';
 import { expectGolden } from '../../../support/testing/golden.ts';
 import { smallClass } from '../testdata/small-class.ts';
@@ -252,7 +253,7 @@ describe('writing to disk', () => {
   test('creates exactly the rendered files, with their full content', async () => {
     const write = outputsIn(directory);
     await Promise.all([write(grades.slice(0, 2), info), write(grades, info)]);
-    const found = (await readdir(directory, { recursive: true, withFileTypes: true }))
+    const found = (await entriesUnder(directory))
       .filter((entry) => entry.isFile())
       .map((entry) => join(entry.parentPath, entry.name).slice(directory.length + 1));
     expect(found.toSorted()).toEqual([...files.keys()].toSorted());

@@ -1,5 +1,6 @@
-import { cp, readdir, rename, rm } from 'node:fs/promises';
+import { cp, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { entriesUnder } from '../../../support/entries-under.ts';
 import { giveToSandboxUser, isRoot } from '../../../os/sandbox-user.ts';
 import { repairPrograms } from '../../../hosts/process/repair-programs.ts';
 import { makeWorkFolder } from '../../../os/work-folder.ts';
@@ -29,7 +30,7 @@ export async function copySubmission(
 }
 
 export async function removeLinks(directory: string): Promise<void> {
-  for (const entry of await readdir(directory, { recursive: true, withFileTypes: true }))
+  for (const entry of await entriesUnder(directory))
     if (entry.isSymbolicLink()) await rm(join(entry.parentPath, entry.name));
 }
 
