@@ -153,7 +153,7 @@ go: ## run the tests of the Go bridge to course code # SEEDS= is accepted and ig
 	@go test -C lab/teach/raftgo/bridge ./...
 
 .PHONY: java
-java: $(TOOLS) ## run the tutorial on the Java starter and its solution (needs a JDK, 17 or newer) # SEEDS= is accepted and ignored
+java: $(TOOLS) ## run the tutorial on the Java starter and its solution (needs a JDK, 25 or newer) # SEEDS= is accepted and ignored
 	@$(JEST) docs/__tests__/tutorial.system.test docs/__tests__/tutorial.soak.test -t 'in java'
 
 .PHONY: starters

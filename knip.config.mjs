@@ -40,7 +40,6 @@ export default {
         'lab/teach/stages/search-worker.ts',
         'lab/teach/web/tutorial/worker/*-worker.ts',
         'lab/teach/web/runtime/worker/{node-built-ins,polyfills}.ts',
-        'lab/support/polyfills.cjs',
         'lab/**/testdata/*.{ts,mjs}',
       ],
       // These projects have their own dependencies.
@@ -51,14 +50,9 @@ export default {
       ignoreBinaries: [
         'cc',
         'chrt',
-        'diff',
         'dpkg-query',
         'etcd',
-        'go',
-        'make',
-        'mkfifo',
         'mount',
-        'openssl',
         'redis-server',
         'sinfo',
         'taskset',
@@ -67,7 +61,6 @@ export default {
     },
     tools: {
       entry: ['*.mjs', 'pack.ts', 'test/{filter,globals,pools,reporter,run-file}.ts', tests],
-      ignoreBinaries: ['go'],
     },
     checker: { entry: ['cli/main.ts', 'visualize/page/main.ts', 'workers/thread.ts', tests] },
     workloads: { entry: [tests] },

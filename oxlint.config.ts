@@ -3,9 +3,12 @@ import { defineConfig } from 'oxlint';
 import tseslint from 'typescript-eslint';
 
 const prefix = '@typescript-eslint/';
+const unknownToOxlint = ['no-unsafe-in', 'no-unused-destructure-type-properties'].map(
+  (name) => prefix + name,
+);
 const presets = [...tseslint.configs.strictTypeCheckedOnly, ...tseslint.configs.stylisticTypeCheckedOnly]
   .flatMap(({ rules = {} }) => Object.entries(rules))
-  .filter(([name]) => name.startsWith(prefix))
+  .filter(([name]) => name.startsWith(prefix) && !unknownToOxlint.includes(name))
   .map(([name, setting]) => [name.replace(prefix, 'typescript/'), setting] as const);
 
 export default defineConfig({
@@ -20,6 +23,11 @@ export default defineConfig({
       { allowNumber: true, allowBoolean: true, allowNullish: true },
     ],
     'typescript/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
+    // Zod's `NEVER` is such a value, and the types of Node declare `process` as an interface, not as an EventEmitter.
+    'typescript/no-unsafe-never': 'off',
+    'typescript/no-unsafe-class-instance-assignment': 'off',
+    // An annotation may be for the reader.
+    'typescript/no-unnecessary-type-annotations': 'off',
     'typescript/no-unnecessary-condition': ['error', { allowConstantLoopConditions: true }],
   },
   overrides: [

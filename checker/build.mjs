@@ -18,7 +18,7 @@ const argv = [compiler, '-p', join(home, 'tsconfig.build.json'), '--outDir', out
 const { status } = spawnSync(process.execPath, argv, { stdio: 'inherit' });
 if (status !== 0) process.exit(status ?? 1);
 
-const bundle = { bundle: true, platform: 'node', target: 'node20', logLevel: 'warning', absWorkingDir: home };
+const bundle = { bundle: true, platform: 'node', target: 'node26', logLevel: 'warning', absWorkingDir: home };
 await build({
   ...bundle,
   entryPoints: ['cli/main.ts'],

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bruteForce } from './brute-force.ts';
 import { checkOperations } from './check.ts';
 import { disagreement } from './testing/agreement.ts';
@@ -15,8 +15,8 @@ const model = casRegister<number>({ initial: initialNumber });
 const runs = 1_000;
 
 describe('on small histories', () => {
-  test('every engine agrees with brute force, and its evidence is valid', () => {
-    fc.assert(
+  test('every engine agrees with brute force, and its evidence is valid', async () => {
+    await fc.assert(
       fc.property(fc.gen(), (generate) => {
         const operations = smallHistory((below) => generate(fc.nat, { max: below - 1 }), 7);
         expect(disagreement(model, operations)).toBeUndefined();
@@ -52,8 +52,8 @@ describe('with values of every JSON type', () => {
       });
   }
 
-  test('every engine agrees with brute force on a register of scalars', () => {
-    fc.assert(
+  test('every engine agrees with brute force on a register of scalars', async () => {
+    await fc.assert(
       fc.property(histories(scalars), ({ operations, initial }) => {
         expect(disagreement(casRegister<RegisterValue>({ initial }), operations)).toBeUndefined();
       }),
@@ -61,8 +61,8 @@ describe('with values of every JSON type', () => {
     );
   });
 
-  test("the verdict of a user's model does not depend on the types of its states", () => {
-    fc.assert(
+  test("the verdict of a user's model does not depend on the types of its states", async () => {
+    await fc.assert(
       fc.property(histories<ModelState>([...scalars, ...containers]), ({ numbers, operations, initial }) => {
         // Equal values are the same object here, so the register's step can compare them.
         const own: Model = { name: 'own', init: () => initial, step: anyModel(model).step };
@@ -114,9 +114,9 @@ describe('with more than 32 concurrent operations', () => {
     outcome: 'ok' as const,
   }));
 
-  test('the search agrees with brute force', () => {
+  test('the search agrees with brute force', async () => {
     let illegal = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.gen(), (generate) => {
         const few = smallHistory((below) => generate(fc.nat, { max: below - 1 }), 7);
         const many = [...crowd, ...few];

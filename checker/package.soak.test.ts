@@ -10,7 +10,6 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
-import { nodes } from '../lab/cli/testdata/nodes.ts';
 
 const home = import.meta.dirname;
 const compiler = join(home, '..', 'node_modules', 'typescript-native', 'bin', 'tsc');
@@ -100,10 +99,10 @@ describe('the package', () => {
   });
 });
 
-describe.each(nodes)('on $name, the package', ({ node }) => {
+describe('the installed package', () => {
   const runCode = (name: string, code: string) => {
     writeFileSync(join(project, name), code);
-    return run(node, [name], project);
+    return run(process.execPath, [name], project);
   };
 
   test('checks, explains and visualizes a history', () => {
@@ -150,7 +149,7 @@ describe.each(nodes)('on $name, the package', ({ node }) => {
     );
     writeFileSync(join(project, 'history.jsonl'), events.join('\n'));
     const argv = ['check', 'history.jsonl', '--model', 'register', '--html', 'picture.html'];
-    expect(run(node, [bin, ...argv], project)).toBe('linearizable\n');
+    expect(run(process.execPath, [bin, ...argv], project)).toBe('linearizable\n');
     expect(run(bin, ['--help'], project)).toMatch(/^porcupine-ts check FILE/);
   });
 });

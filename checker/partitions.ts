@@ -3,7 +3,6 @@
  * iff its subhistory on each object is. Horn and Kroening call this P-compositionality. Partitioning keeps
  * searches short, since their cost grows exponentially with the number of concurrent operations.
  */
-import { groupBy } from './group-by.ts';
 import type { Model } from './model.ts';
 import { type Operation, sortedByCall } from './operation.ts';
 import type { CheckResult, PartitionResult, Verdict } from './result.ts';
@@ -27,7 +26,7 @@ export function splitByKey(model: Model, operations: readonly Operation[]): read
   );
   const byCall = isByCall ? operations : sortedByCall(operations);
   if (onlyKey !== undefined || keyOf === undefined) return [[onlyKey ?? '', byCall]];
-  return [...groupBy(byCall, ({ input }) => keyOf(input))];
+  return [...Map.groupBy(byCall, ({ input }) => keyOf(input))];
 }
 
 /** Combines the verdicts: illegal if any partition is illegal, otherwise undecided if any is undecided. */

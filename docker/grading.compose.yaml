@@ -5,7 +5,7 @@
 name: raft-lab-grading
 
 x-lab: &lab # The image must contain whatever the submissions need besides Node, such as Python or a compiler.
-  image: ${RAFT_LAB_GRADING_IMAGE:-node:24-bookworm}
+  image: ${RAFT_LAB_GRADING_IMAGE:-node:26-bookworm}
   environment:
     RAFT_LAB_REDIS_PASSWORD: ${RAFT_LAB_REDIS_PASSWORD:?set a password for Redis}
   depends_on: [redis]

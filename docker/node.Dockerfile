@@ -1,6 +1,6 @@
 # The reference node and its mutants, as one bundle each. The bundles are the whole build context
 # (lab/hosts/docker/images/lab-images.ts), so nothing is installed and the base needs no shell or npm.
-ARG BASE=node:24-bookworm-slim
+ARG BASE=node:26-bookworm-slim
 FROM ${BASE}
 WORKDIR /app
 COPY --chown=1000:1000 .cache/reference-node ./node

@@ -1,12 +1,13 @@
 /**
  * Compiles the published packages into `dist/`. Installing from git runs this script with only the root's
- * dependencies, and possibly on Node 20. docs/adr/0008-a-conventional-npm-package.md explains the layout.
+ * dependencies. docs/adr/0008-a-conventional-npm-package.md explains the layout.
  */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { copyOwnFiles, ownFiles } from '../lab/support/own-files.ts';
 import { buildCommonJs } from './build/commonjs.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -35,20 +36,12 @@ const dataFiles = [
   'results/report/page',
   'results/serve/page',
   'teach/web/playground/page/page.css',
-  'support/polyfills.cjs',
 ];
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
 function run(...argv) {
   const { status } = spawnSync(process.execPath, argv, { cwd: root, stdio: 'inherit' });
   if (status !== 0) process.exit(status ?? 1);
-}
-
-/** Makes a compiled module load the polyfills first. */
-function importPolyfills(path) {
-  const polyfills = relative(dirname(path), join(dist, 'support/polyfills.cjs'));
-  // The import adds no line, and follows a shebang.
-  writeFileSync(path, readFileSync(path, 'utf8').replace(/^(#!.*\n)?/, `$1import './${polyfills}';`));
 }
 
 /** The compiler takes every source in a folder. This removes its output for those that are not the lab's own. */
@@ -71,10 +64,6 @@ for (const folder of ['.', ...Object.keys(packages)])
 // `make check` checks the types. The declarations that this needs, such as Jest's, may not be installed here.
 run(compiler, '-b', 'tsconfig.build.json', '--force', '--noCheck');
 run('checker/build.mjs', join(root, 'checker/dist'), '--noCheck');
-// Node 20 cannot load the source of this module.
-const { copyOwnFiles, ownFiles } = await import(
-  new URL('../dist/support/own-files.js', import.meta.url).href
-);
 removeForeignOutput(join(root, 'lab'), dist);
 for (const folder of Object.keys(packages))
   removeForeignOutput(join(root, folder), join(root, folder, 'dist'));
@@ -88,9 +77,6 @@ for (const [folder, name] of Object.entries(packages))
       recursive: true,
       filter: (path) => !/\.(map|tsbuildinfo)$/.test(path),
     });
-for (const file of readdirSync(dist, { recursive: true, encoding: 'utf8' }))
-  if (file.endsWith('.js') && !/^(starters|node_modules\/porcupine-ts)\//.test(file))
-    importPolyfills(join(dist, file));
 const { digestOfSources } = await import(new URL('../dist/support/lab-version.js', import.meta.url).href);
 writeFileSync(join(dist, 'digest.txt'), digestOfSources(root));
 const { bundleScript, packagedScript, scriptNames } = await import(

@@ -40,12 +40,12 @@ select_files() {
 install_linters() {
   # A copy of linters.txt marks a complete installation. It is written last, so an interrupted installation is redone.
   if cmp -s tools/linters.txt "$linters/linters.txt" && "$linters/bin/mypy" --version &>/dev/null; then return; fi
-  local remedy='Install Python 3.10 or newer with its venv module (Debian, Ubuntu: apt install python3-venv).'
+  local remedy='Install Python 3.15 or newer with its venv module (Debian, Ubuntu: apt install python3-venv).'
   need python3 "$remedy"
   echo "Installing ruff, mypy, shellcheck and clang-format into $linters"
   python3 -m venv --clear "$linters" || fail "cannot create a virtual environment in $linters. $remedy"
   "$linters/bin/python" -m pip install --quiet --disable-pip-version-check --requirement tools/linters.txt ||
-    fail 'cannot install tools/linters.txt. It needs Python 3.10 or newer, and pip must reach PyPI or your mirror.'
+    fail 'cannot install tools/linters.txt. It needs Python 3.15 or newer, and pip must reach PyPI or your mirror.'
   cp tools/linters.txt "$linters/linters.txt"
 }
 
@@ -71,7 +71,7 @@ lint_python() {
 }
 
 lint_go() {
-  local remedy='Install Go 1.26 or newer (https://go.dev/dl/).'
+  local remedy='Install Go 1.27 or newer (https://go.dev/dl/).'
   need gofmt "$remedy"
   select_files "$(sources '*.go')"
   if $fix; then
@@ -126,7 +126,7 @@ lint_c() {
   local file
   # Compile instead of only parsing, because several warnings need the optimizer.
   for file in "${files[@]}"; do
-    run cc -std=gnu11 -O2 -Wall -Wextra -Wno-missing-field-initializers -Werror -c -o /dev/null "$file"
+    run cc -std=gnu23 -O2 -Wall -Wextra -Wno-missing-field-initializers -Werror -c -o /dev/null "$file"
   done
 }
 

@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { forkSeed, seededRandom } from './random.ts';
 
 const seed = fc.integer({ min: 0, max: 2 ** 32 - 1 });
 
 describe('seeded randomness', () => {
-  test('a sample has the requested number of distinct items from the pool', () => {
-    fc.assert(
+  test('a sample has the requested number of distinct items from the pool', async () => {
+    await fc.assert(
       fc.property(seed, fc.uniqueArray(fc.integer()), fc.nat(20), (from, pool, count) => {
         const sample = seededRandom(from).sample(pool, count);
         expect(sample).toHaveLength(Math.min(count, pool.length));

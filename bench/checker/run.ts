@@ -4,7 +4,7 @@
  *
  *     node --conditions=raft-lab:source bench/checker/run.ts [--seeds 3] [--scale 1] [--seconds 10] [--tries 1] [--families ABC] [--out DIRECTORY]
  *
- * Requires Go 1.23 or newer for Porcupine, Go 1.26 for etcd's model, and git and g++ 12 for fastlin and fptlin
+ * Requires Go 1.27 for Porcupine and etcd's model, and git and g++ for fastlin and fptlin
  * (set `FASTLIN=FOLDER` and `FPTLIN=FOLDER` to use existing sources). `--scale` multiplies the history length:
  * 0.05 gives a quick trial. `--seconds` lowers the time limit of the other checkers. `--tries 3` takes the
  * fastest of three processes per checker, for a busy machine. Writes checker.json and checker.md, and keeps

@@ -35,7 +35,7 @@ function exampleService(version: string): Release {
   const sources = files.map((file) => readFileSync(file, 'utf8')).join('\n');
   return {
     name: `own-api-${version}-${hash('sha256', sources).slice(0, 12)}`,
-    remedy: 'Install Go 1.26 or newer.',
+    remedy: 'Install Go 1.27 or newer.',
     install(folder) {
       const library = 'github.com/hashicorp/raft';
       for (const file of files) cpSync(file, join(folder, basename(file)));

@@ -97,17 +97,14 @@ export const stores: Readonly<Record<string, Prepare>> = {
   },
 
   microraft(cache) {
-    if (onPath('java') === undefined)
-      throw new Error(
-        'java is not on the PATH. Install a JDK 17 or newer (Debian: apt install default-jdk-headless).',
-      );
+    if (onPath('java') === undefined) throw new Error('java is not on the PATH. Install a JDK 25 or newer.');
     const server = join(installed(cache, microRaftServer()), 'bin/microraft-server');
     return { release: `MicroRaft ${microRaftVersion}`, flags: ownAdapter('microraft'), programs: [server] };
   },
 
   mongodb(cache) {
     const mongod = programOf(cache, 'mongod', condaPackage('mongodb', '8.3.7'));
-    const env = { PYTHONPATH: installed(cache, pythonPackage('pymongo', '4.20.3')) };
+    const env = { PYTHONPATH: installed(cache, pythonPackage('pymongo', '4.21.0')) };
     return { release: `MongoDB ${versionOf(mongod)}`, flags: ownAdapter('mongodb'), programs: [mongod], env };
   },
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bruteForce } from '../brute-force.ts';
 import { checkOperations } from '../check.ts';
 import { seededDraw } from '../testing/draw.ts';
@@ -91,12 +91,12 @@ describe('a violation that the search found', () => {
     });
   });
 
-  test('has a core that is illegal on its own, and legal without any one of its operations', () => {
+  test('has a core that is illegal on its own, and legal without any one of its operations', async () => {
     const model = casRegister<number>({ initial: initialNumber });
     const unknown = (operation: RegisterOperation): RegisterOperation =>
       operation.outcome === 'fail' ? operation : { ...operation, outcome: 'info', output: undefined };
     let shrunk = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.gen(), (generate) => {
         const history = smallHistory((below) => generate(fc.nat, { max: below - 1 }), 8);
         const violation = checkOperations(model, history, { engine: 'search' }).partitions[0]?.violation;

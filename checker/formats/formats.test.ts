@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HistoryError } from '../operation.ts';
 import { checkOperations } from '../check.ts';
 import { catalogue } from './catalogue.ts';
@@ -41,16 +41,16 @@ const event: fc.Arbitrary<HistoryEvent> = fc
   .map((each) => each);
 
 describe('both formats round-trip', () => {
-  test('JSON lines', () => {
-    fc.assert(
+  test('JSON lines', async () => {
+    await fc.assert(
       fc.property(fc.array(event), (events) => {
         expect(parseJsonLines(formatJsonLines(events))).toEqual(JSON.parse(JSON.stringify(events)));
       }),
     );
   });
 
-  test('EDN, with the key in the value', () => {
-    fc.assert(
+  test('EDN, with the key in the value', async () => {
+    await fc.assert(
       fc.property(fc.array(event), (events) => {
         expect(parseEdn(formatEdn(events), true)).toEqual(events);
       }),

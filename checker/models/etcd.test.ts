@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkOperations } from '../check.ts';
 import { disagreement } from '../testing/agreement.ts';
 import { smallEtcdHistory } from '../testing/small-etcd-history.ts';
@@ -162,9 +162,9 @@ describe('etcd', () => {
     );
   });
 
-  test('gets the same verdict as from brute force', () => {
+  test('gets the same verdict as from brute force', async () => {
     const seen = { linearizable: 0, illegal: 0, undecided: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.gen(), (generate) => {
         const history = smallEtcdHistory((below) => generate(fc.nat, { max: below - 1 }), 7);
         expect(disagreement(model, history)).toBeUndefined();
@@ -177,9 +177,9 @@ describe('etcd', () => {
   });
 });
 
-test('a sorted map iterates in key order, and its shape is independent of the order of updates', () => {
+test('a sorted map iterates in key order, and its shape is independent of the order of updates', async () => {
   const changes = fc.array(fc.tuple(fc.string({ maxLength: 2 }), fc.option(fc.nat(5))), { maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(changes, fc.string({ maxLength: 2 }), fc.string({ maxLength: 2 }), (steps, start, end) => {
       let map: SortedMap<number> = null;
       const expected = new Map<string, number>();

@@ -1,6 +1,6 @@
 /** Pruning with `foresee` may speed up a search, but must never change its verdict. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bruteForce } from '../brute-force.ts';
 import { checkOperations } from '../check.ts';
 import type { Operation } from '../operation.ts';
@@ -32,9 +32,9 @@ const histories = fc.constantFrom(...alphabets).chain((marks) => {
   });
 });
 
-test('the pruned search agrees with brute force', () => {
+test('the pruned search agrees with brute force', async () => {
   const seen = { true: 0, false: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(histories, (generated) => {
       const history = generated.map(([does, call, length, outcome], id): KvOperation => {
         const input = does.f === 'get' ? { f: does.f, key: does.key } : does;

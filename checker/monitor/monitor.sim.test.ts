@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checkOperations } from '../check.ts';
 import { chance, type Draw, seededDraw } from '../testing/draw.ts';
 import { simulate } from '../testing/simulated-history.ts';
@@ -52,10 +52,10 @@ function feed(monitor: Monitor<number, RegisterOperation['input'], object>, { op
   return monitor.complete(operation.id, operation.outcome, operation.output);
 }
 
-test('after every event, the monitor agrees with an offline check of the history so far', () => {
+test('after every event, the monitor agrees with an offline check of the history so far', async () => {
   let decided = 0;
   let illegal = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.gen(), (generate) => {
       const draw: Draw = (below) => generate(fc.nat, { max: below - 1 });
       const events = eventsOf(smallHistory(draw, 9), draw, 50);

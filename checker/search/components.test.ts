@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { verifyOrder } from '../certificate.ts';
 import { checkOperations } from '../check.ts';
 import { chance, type Draw, seededDraw } from '../testing/draw.ts';
@@ -25,8 +25,8 @@ function points(draw: Draw): Point[] {
 }
 
 describe('merging the linearizations of components', () => {
-  test("preserves each component's order and the real-time order", () => {
-    fc.assert(
+  test("preserves each component's order and the real-time order", async () => {
+    await fc.assert(
       fc.property(fc.gen(), (generate) => {
         const operations = points((below) => generate(fc.nat, { max: below - 1 }));
         const orders = [0, 1, 2].map((component) =>

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { sameStructure, structuralHash } from './structural-hash.ts';
 import { structuralKey } from './structural-key.ts';
 
@@ -13,8 +13,8 @@ const plain = fc.anything({
 });
 
 describe('hash and equality', () => {
-  test('agree with the structural key', () => {
-    fc.assert(
+  test('agree with the structural key', async () => {
+    await fc.assert(
       fc.property(plain, plain, (a, b) => {
         const same = structuralKey(a) === structuralKey(b);
         expect(sameStructure(a, b)).toBe(same);
@@ -24,8 +24,8 @@ describe('hash and equality', () => {
     );
   });
 
-  test('treat a copy as equal', () => {
-    fc.assert(
+  test('treat a copy as equal', async () => {
+    await fc.assert(
       fc.property(plain, (value) => {
         const copy = structuredClone(value);
         expect(sameStructure(value, copy)).toBe(true);

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isDeepStrictEqual } from 'node:util';
 import { NotPlainDataError, structuralKey } from './structural-key.ts';
 
-test('two values have the same key iff they are equal', () => {
+test('two values have the same key iff they are equal', async () => {
   // Use only a few primitive values, so that equal and almost equal structures are generated often.
   const leaf = fc.constantFrom<unknown>(
     0,
@@ -34,7 +34,7 @@ test('two values have the same key iff they are equal', () => {
       fc.array(fc.tuple(leaf, tie('value')), { maxLength: 2 }).map((items) => new Map(items)),
     ),
   })).value;
-  fc.assert(
+  await fc.assert(
     fc.property(tree, tree, (a, b) => {
       expect(structuralKey(structuredClone(a))).toBe(structuralKey(a));
       fc.pre(!hasSetsOfObjects(a) && !hasSetsOfObjects(b));

@@ -4,9 +4,9 @@
 #   docker/offline/build-toxiproxy.sh .cache/bin        creates .cache/bin/toxiproxy-server
 set -eu
 directory=${1:?usage: build-toxiproxy.sh DIRECTORY}
-version=2.12.0
+version=2.13.0
 if ! command -v go >/dev/null; then
-  echo "build-toxiproxy.sh: Go is not installed; Go 1.23 or newer is needed" >&2
+  echo "build-toxiproxy.sh: Go is not installed; Go 1.27 or newer is needed" >&2
   exit 69
 fi
 build=$(mktemp -d)

@@ -1,5 +1,5 @@
 /**
- * Follows the course as a student does, on Node 20: creates a starter, applies each step's patch from
+ * Follows the course as a student does: creates a starter, applies each step's patch from
  * `examples/solved`, runs `verify`, and compares its output with the page. It also runs the cluster that a student
  * starts by hand. `tutorial.soak.test.ts` has the other steps.
  *

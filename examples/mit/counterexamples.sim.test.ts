@@ -1,11 +1,11 @@
 /** Looks for counterexamples in the sample solution, with one change at a time. */
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import { fieldsAfter, lastWrite, writesUntil } from '../../lab/formats/recording/fields.ts';
 import type { SourceLine } from '../../lab/formats/recording/recording.ts';
 import { buildCourseWasm } from '../../lab/teach/raftgo/build-wasm.ts';
-import { temporaryFolder } from '../../lab/support/temporary-folder.ts';
 import { describeWithWasm } from '../../lab/teach/raftgo/testing/test-with-wasm.ts';
 import { parseScenario } from '../../lab/scenario/parse-scenario.ts';
 import { findCounterexamples } from '../../lab/sim/counterexamples/find-counterexamples.ts';
@@ -23,7 +23,7 @@ import { raftTopics } from '../../lab/scenario/topics.ts';
 describeWithWasm()('a solution', () => {
   let built: GoProgram;
   beforeAll(async () => {
-    await using folder = await temporaryFolder(join(tmpdir(), 'raft-lab-samples-'));
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-samples-'));
     built = loadGoProgram(
       await buildCourseWasm(await writeSolution(folder.path, { patches: harmfulSamples })),
     );

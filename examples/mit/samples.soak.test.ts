@@ -2,6 +2,7 @@
  * Runs conformance test cases on the changes of `samples.ts`, in virtual time.
  * @background
  */
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
@@ -13,7 +14,6 @@ import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
 import { runRulesJob } from '../../lab/teach/grade/work/rules-job.ts';
 import type { BuiltNode } from '../../lab/hosts/choose-cluster.ts';
 import { buildCourseWasm } from '../../lab/teach/raftgo/build-wasm.ts';
-import { temporaryFolder } from '../../lab/support/temporary-folder.ts';
 import { describeWithWasm } from '../../lab/teach/raftgo/testing/test-with-wasm.ts';
 import { locateCaseFailure } from '../../lab/teach/sim/simulator/locate-case.ts';
 import { testProgram } from '../../lab/teach/sim/simulator/program-cases.ts';
@@ -30,7 +30,7 @@ describeWithWasm()('a solution', () => {
   let bytes: Uint8Array;
   let built: GoProgram;
   beforeAll(async () => {
-    await using folder = await temporaryFolder(join(tmpdir(), 'raft-lab-samples-'));
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-samples-'));
     bytes = await buildCourseWasm(await writeSolution(folder.path, { patches: samples }));
     built = loadGoProgram(bytes);
   });
@@ -167,7 +167,7 @@ describeWithWasm()('a solution', () => {
 
   /** Runs the grading job on a node that cannot start in real time, where its messages would not be mapped. */
   async function gradedCheck(simulated: GoProgram) {
-    await using out = await temporaryFolder(join(tmpdir(), 'raft-lab-samples-'));
+    await using out = await mkdtempDisposable(join(tmpdir(), 'raft-lab-samples-'));
     const program = { kind: 'command', argv: ['node'], directory: '.' } as const;
     const node: BuiltNode = {
       ...{

@@ -7,7 +7,7 @@ with the original request. So this module attaches the request to the response, 
 """
 
 from collections.abc import Collection
-from typing import Any, Optional
+from typing import Any
 
 from raft import Entry
 
@@ -44,14 +44,14 @@ class Calls:
             line["configuration"] = {"index": line.pop("config_index"), **write_config(line.pop("config"))}
         return line
 
-    def read_response(self, line: Line) -> Optional[Line]:
+    def read_response(self, line: Line) -> Line | None:
         """Returns the response with its request attached, or None if it is a duplicate or too late."""
         check_numbers(line, ["term", *({"matchIndex", "nextIndex", "nextOffset"} & line.keys())])
         request = self.pending.pop(line["re"], None)
         return None if request is None else {**line, "request": request}
 
 
-def read_request(line: Line) -> Optional[Line]:
+def read_request(line: Line) -> Line | None:
     """Parses a request. Returns None for an unknown type, which other implementations may send."""
     if line["type"] not in REQUESTS:
         return None

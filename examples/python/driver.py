@@ -11,8 +11,9 @@ import os
 import random
 import sys
 import traceback
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from typing import Any, Callable, Optional
+from typing import Any
 
 from disk import Disk
 from peers import Peers
@@ -32,7 +33,7 @@ TICKS_IN_HEARTBEAT = 5
 class NotLeader(Exception):
     """This node is not the leader, and definitely appended nothing."""
 
-    def __init__(self, leader: Optional[str]):
+    def __init__(self, leader: str | None):
         super().__init__(leader)
         self.leader = leader
 
@@ -110,7 +111,7 @@ class Driver:
         self.raft.receive(sender, message)
         self.take_turn_soon()
 
-    async def write(self, data: dict[str, Any]) -> Optional[dict[str, Any]]:
+    async def write(self, data: dict[str, Any]) -> dict[str, Any] | None:
         """Returns the state machine's result, once the command is committed and applied."""
         position = self.raft.propose(data)
         if position is None:
@@ -121,7 +122,7 @@ class Driver:
         self.take_turn_soon()
         return await self.with_timeout(response, Maybe())
 
-    async def read(self, key: str) -> Optional[str]:
+    async def read(self, key: str) -> str | None:
         response = self.loop.create_future()
         if not self.raft.read((key, response)):
             raise self.not_leader()
@@ -269,7 +270,7 @@ class Driver:
         self.turn()
 
 
-def succeed(future: Optional[asyncio.Future], value: Any) -> None:
+def succeed(future: asyncio.Future | None, value: Any) -> None:
     if future is not None and not future.done():
         future.set_result(value)
 

@@ -2,9 +2,9 @@
 
 import asyncio
 import json
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Callable
 from http import HTTPStatus
-from typing import Any, Callable, NamedTuple, Optional
+from typing import Any, NamedTuple
 
 HEAD_BYTES_MAX = 16 * 1024
 # Large enough for a compare-and-set with two values of 64 KiB, even if JSON escapes every byte as
@@ -34,7 +34,7 @@ class Problem(Exception):
     have taken effect.
     """
 
-    def __init__(self, status: int, type_: str, title: str, headers: Optional[dict[str, str]] = None, **more: Any):
+    def __init__(self, status: int, type_: str, title: str, headers: dict[str, str] | None = None, **more: Any):
         super().__init__(title)
         self.response = Response(
             status,

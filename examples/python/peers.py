@@ -6,8 +6,9 @@ Raft tolerates message loss, so a request that cannot be sent is dropped. The co
 
 import asyncio
 import json
+from collections.abc import Callable
 from functools import partial
-from typing import Any, Callable, Optional
+from typing import Any
 
 from calls import Calls, Line, read_request, write_response
 
@@ -37,7 +38,7 @@ class Peer:
     def __init__(self, me: str, address: tuple[str, int], receive: Callable[[Line], None]):
         self.calls = Calls(me)
         self.address, self.receive = address, receive
-        self.writer: Optional[asyncio.StreamWriter] = None
+        self.writer: asyncio.StreamWriter | None = None
 
     def send_request(self, request: Line) -> None:
         if self.writer is not None:

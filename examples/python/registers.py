@@ -5,7 +5,7 @@ It is deterministic: nodes that apply the same entries have the same registers, 
 
 import hashlib
 import json
-from typing import Any, Optional
+from typing import Any
 
 from raft import Entry
 
@@ -22,7 +22,7 @@ class Registers:
         self.applied_index = 0
         self.applied_hash = ""
 
-    def apply(self, entry: Entry) -> Optional[dict[str, Any]]:
+    def apply(self, entry: Entry) -> dict[str, Any] | None:
         """Applies an entry and returns the response body. Returns None if a later request of the
         same client has already been applied.
         """
@@ -35,7 +35,7 @@ class Registers:
         session = entry.data["session"]
         return self.execute(entry.data) if session is None else self.once(session, entry.data)
 
-    def once(self, session: list, data: dict[str, Any]) -> Optional[dict[str, Any]]:
+    def once(self, session: list, data: dict[str, Any]) -> dict[str, Any] | None:
         """Executes a request at most once (thesis §6.3). A duplicate gets the saved response."""
         client, number = session
         last_number, last_response = self.sessions.get(client, (-1, None))

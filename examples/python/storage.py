@@ -14,7 +14,7 @@ import json
 import os
 import struct
 import zlib
-from typing import Any, Optional
+from typing import Any
 
 from raft import Entry, Recovered
 
@@ -45,7 +45,7 @@ class Storage:
             raise StorageError(
                 f"{directory} is used by another process; give each node a directory of its own"
             ) from None
-        self.file: Optional[int] = None
+        self.file: int | None = None
 
     def recover(self, first_voters: list[str]) -> Recovered:
         """Reads the persistent state. A new log starts with the initial configuration, already
@@ -150,7 +150,7 @@ def has_missing_sector(data: bytes, start: int, end: int) -> bool:
     return any(not any(data[max(sector, start) : sector + SECTOR_BYTES]) for sector in sectors)
 
 
-def read_snapshot(path: str) -> Optional[dict[str, Any]]:
+def read_snapshot(path: str) -> dict[str, Any] | None:
     if not os.path.exists(path):
         return None
     records = read_records(path)
@@ -159,7 +159,7 @@ def read_snapshot(path: str) -> Optional[dict[str, Any]]:
     return records[0]
 
 
-def recovered_from(records: list[list], snapshot: Optional[dict[str, Any]]) -> Recovered:
+def recovered_from(records: list[list], snapshot: dict[str, Any] | None) -> Recovered:
     term, vote, commit = 0, None, 0
     entries: list[Entry] = []
     for kind, *fields in records:

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { nothingToFix } from '../support/check-outcome.ts';
 import type { Concern } from './property.ts';
 import { resultOf } from './testdata/results.ts';
@@ -26,7 +26,7 @@ describe('the overall verdict', () => {
     });
   });
 
-  test('ranks safety, lab, liveness and inconclusive results in that order, however they are listed', () => {
+  test('ranks safety, lab, liveness and inconclusive results in that order, however they are listed', async () => {
     const ranked = [
       result('fail', 'safety'),
       result('fail', 'lab'),
@@ -34,7 +34,7 @@ describe('the overall verdict', () => {
       result('undecided', 'coverage'),
       result('pass', 'safety'),
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.shuffledSubarray(ranked, { minLength: 1 }), (results) => {
         const worst = ranked.find((one) => results.includes(one));
         expect(overall(results)).toEqual(overall(worst === undefined ? [] : [worst]));
@@ -142,10 +142,10 @@ describe('checking a run', () => {
     expect(judge(run.build())).toMatchObject({ verdict: 'error', exitCode: 4 });
   });
 
-  test('a truncated history never passes, wherever it ends', () => {
+  test('a truncated history never passes, wherever it ends', async () => {
     const { plan, history } = goodRun().build();
     const stop = history.findIndex((event) => event.f === 'phase' && event.value === 'stop');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: stop - 10 }), (length) => {
         const { verdict, exitCode } = judge({ plan, history: history.slice(0, length) });
         expect({ verdict, exitCode }).toEqual({ verdict: 'undecided', exitCode: 3 });

@@ -51,7 +51,7 @@ describe('usage', () => {
     [
       'a command in containers without an image',
       ['test', '--cluster', 'docker', '--cmd', 'node x'],
-      /--image node:24/,
+      /--image node:26/,
     ],
     [
       'two nodes under test',

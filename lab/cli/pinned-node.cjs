@@ -10,7 +10,7 @@ const fs = require('node:fs');
 const { join } = require('node:path');
 const pinnedNodes = require('./pinned-node.json');
 
-const oldestNode = 24;
+const oldestNode = 26;
 const isNodeSupported = Number.parseInt(process.versions.node, 10) >= oldestNode;
 
 /**

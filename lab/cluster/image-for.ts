@@ -3,9 +3,9 @@
  * name.
  */
 const images: readonly (readonly [program: string, image: string])[] = [
-  [String.raw`python[\d.]*`, 'python:3.12-slim'],
-  ['node', 'node:24-bookworm-slim'],
-  ['java', 'eclipse-temurin:17'],
+  [String.raw`python[\d.]*`, 'python:3.15-slim'],
+  ['node', 'node:26-bookworm-slim'],
+  ['java', 'eclipse-temurin:25'],
 ];
 
 /**

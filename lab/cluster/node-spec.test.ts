@@ -8,7 +8,7 @@ const valid: NodeOptions[] = [
   { mutant: 'stale-reads', cluster: 'docker' },
   { variant: 'no-pre-vote', env: { RAFT_RPC: 'on', API_TOKEN: 'secret' } },
   { cmd: 'python3 node.py' },
-  { cmd: 'python3 node.py', image: 'python:3.12-slim', folder: '/srv/my raft' },
+  { cmd: 'python3 node.py', image: 'python:3.15-slim', folder: '/srv/my raft' },
   { cmd: 'etcd', adapter: 'etcd' },
   { image: 'my-node:1' },
   { course: 'src/raft1', hint: 'fields.yaml' },
@@ -44,7 +44,7 @@ test.each<[NodeOptions, RegExp]>([
   [{ hint: 'fields.yaml' }, /--hint requires --course/],
   [{ adapter: 'etcd' }, /--adapter needs your own node/],
   [{ image: 'my-node', cluster: 'process' }, /--image needs containers/],
-  [{ cmd: 'python3 node.py', cluster: 'docker' }, /python:3.12-slim/],
+  [{ cmd: 'python3 node.py', cluster: 'docker' }, /python:3.15-slim/],
   [{ cmd: ' ' }, /needs a command line/],
 ])('rejects %j', (options, message) => {
   expect(() => nodeSpec(options)).toThrow(

@@ -72,7 +72,8 @@ async function compile(sourceFolder: string, sources: readonly string[], output:
         const options = { cwd: sourceFolder, timeout: compileTimeoutMs };
         await promisify(execFile)(
           compiler,
-          ['-std=gnu11', '-O1', ...linking, '-o', output, ...sources],
+          // C23, by the name that the older compilers of autograders' images know too.
+          ['-std=gnu2x', '-O1', ...linking, '-o', output, ...sources],
           options,
         );
         return;

@@ -53,7 +53,7 @@ test('starts the command of a manifest in its folder, and gives it an image in c
   expect(await buildNode(spec)).toMatchObject({ kind: 'process', program: node });
   if (spec.program.kind !== 'project') throw new Error('expected a project');
   const options = { logLine: () => undefined, signal: new AbortController().signal, out: undefined };
-  expect(await buildProject(spec.program, 'docker', options)).toEqual({ ...node, image: 'python:3.12-slim' });
+  expect(await buildProject(spec.program, 'docker', options)).toEqual({ ...node, image: 'python:3.15-slim' });
 });
 
 test('--cmd replaces the search, and starts in the folder', async () => {

@@ -1,5 +1,5 @@
 /** `verify` and `drill` keep a reproducer for each bug of a node, until that bug is fixed. */
-import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, mkdtempDisposable, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -7,7 +7,6 @@ import { writeReproducer, readReproducer } from '../conformance/reproducer/repro
 import { reproducerOfCase } from '../conformance/shrink/shrink-run.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
 import { replaceFile } from '../support/replace-file.ts';
-import { temporaryFolder } from '../support/temporary-folder.ts';
 import {
   deleteSavedFailure,
   linkFormerFolder,
@@ -40,7 +39,7 @@ test('a failed test case is saved only for the node and the stage that failed', 
 });
 
 test.each(['last-failures', 'drill-mistakes'])('a failure in %s has its released path too', async (name) => {
-  await using out = await temporaryFolder(join(tmpdir(), 'raft-lab-reproducers-'));
+  await using out = await mkdtempDisposable(join(tmpdir(), 'raft-lab-reproducers-'));
   await mkdir(join(out.path, name));
   await replaceFile(savedReproducerFile(out.path, 'api'), 'saved');
   await linkFormerFolder(out.path);

@@ -94,14 +94,13 @@ function vitestTest(): RunningTest | undefined {
 }
 
 function nodeTest(): RunningTest | undefined {
-  // Node has had `getTestContext` since 24.19.
+  // Node has had `getTestContext` since 26.1.
   const { getTestContext } = process.getBuiltinModule('node:test') as Partial<typeof import('node:test')>;
   const test = getTestContext?.();
   if (test === undefined || !('after' in test) || test.name === '<root>') return undefined;
   return {
     id: test,
     name: test.fullName,
-    onFailure: (listener) =>
-      test.after(() => (Reflect.get(test, 'passed') === true ? undefined : listener())),
+    onFailure: (listener) => test.after(() => (test.passed ? undefined : listener())),
   };
 }

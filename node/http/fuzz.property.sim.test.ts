@@ -10,7 +10,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'yaml';
 import type { NodeStatus } from '../runtime/node-status.ts';
 import { createApp } from './http-server.ts';
@@ -161,7 +161,7 @@ describe('the node', () => {
   test('responds to every generated request as the OpenAPI description specifies', async () => {
     const seen = new Set<number>();
     await fc.assert(
-      fc.asyncProperty(requests, async ({ path, method, headers: sent, body, operation }) => {
+      fc.property(requests, async ({ path, method, headers: sent, body, operation }) => {
         const bare = method === 'GET' || method === 'OPTIONS';
         const response = await fetch(base + path, { method, headers: sent, ...(bare ? {} : { body }) });
         const text = await response.text();
@@ -188,7 +188,7 @@ describe('the node', () => {
       '',
     );
     await fc.assert(
-      fc.asyncProperty(starts, fc.uint8Array({ maxLength: 200 }), async (start, noise) => {
+      fc.property(starts, fc.uint8Array({ maxLength: 200 }), async (start, noise) => {
         await new Promise<void>((resolve) => {
           const socket = connect(port, '127.0.0.1', () =>
             socket.end(Buffer.concat([Buffer.from(start), noise])),

@@ -1,5 +1,5 @@
 /** Runs a node as a process: reads the environment, handles signals and sets the exit code. */
-import modules from 'node:module';
+import { flushCompileCache } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { pino } from 'pino';
@@ -35,8 +35,7 @@ export async function runNode(own: OwnComposition): Promise<never> {
     process.exit(exitCodes.usage);
   }
   // Node writes its compile cache (`NODE_COMPILE_CACHE`) at exit, which a killed node never reaches.
-  // eslint-disable-next-line n/no-unsupported-features/node-builtins -- Node 20 has no such cache
-  (modules as Partial<typeof modules>).flushCompileCache?.();
+  flushCompileCache();
   const logger = pino({ base: { node: settings.id } });
   try {
     const parts = settings.trace ? traced(composition, tracePrinter()) : composition;

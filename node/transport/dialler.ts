@@ -81,7 +81,7 @@ export class Dialler {
       this.#isOpen = true;
       this.#events.onOpen(socket);
     });
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       if (this.#socket !== socket) return;
       this.#isAlive = true;
       try {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MalformedBytes } from '../encoding/bytes.ts';
 import { FrameReader, FrameWriter } from './frames.ts';
 
@@ -11,8 +11,8 @@ function stream(parts: readonly Uint8Array[]): Buffer {
 }
 
 describe('frames', () => {
-  test('round-trip, however the stream is split into chunks', () => {
-    fc.assert(
+  test('round-trip, however the stream is split into chunks', async () => {
+    await fc.assert(
       fc.property(contents, fc.integer({ min: 1, max: 50 }), (parts, chunkBytes) => {
         const bytes = stream(parts);
         const reader = new FrameReader();
@@ -25,8 +25,8 @@ describe('frames', () => {
     );
   });
 
-  test('are never misread after bytes are lost mid-stream, and the reader throws', () => {
-    fc.assert(
+  test('are never misread after bytes are lost mid-stream, and the reader throws', async () => {
+    await fc.assert(
       fc.property(contents, fc.nat(), fc.nat(), (parts, from, count) => {
         const bytes = stream([...parts, new Uint8Array(400)]);
         const start = from % (bytes.length - 420);

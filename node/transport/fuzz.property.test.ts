@@ -5,7 +5,7 @@
 import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Message } from '../core/messages.ts';
 import { FrameWriter } from './frames.ts';
 import { encodeMessages, encodeParcel, proofOf } from './parcels.ts';
@@ -97,7 +97,7 @@ describe('the peer port', () => {
       }),
     );
     await fc.assert(
-      fc.asyncProperty(sent, async (bytes) => {
+      fc.property(sent, async (bytes) => {
         await closed(bytes);
         expect(received).toEqual([]);
       }),
@@ -108,7 +108,7 @@ describe('the peer port', () => {
 
   test('drops a peer whose frames contain invalid messages, and delivers none of them', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.uint8Array({ maxLength: 60 }), { minLength: 1, maxLength: 4 }),
         async (contents) => {
           // 255 is not a valid kind of frame or message, so the random bytes cannot be valid by chance.

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { createRequire, registerHooks } from 'node:module';
+import type { ProcessEventMap } from 'node:process';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { jestExpect } from '@jest/expect';
@@ -92,7 +93,9 @@ function resolveFor(file: string): ReturnType<typeof registerHooks> {
   });
 }
 
-function setErrorListeners(listeners: readonly NodeJS.UncaughtExceptionListener[]): void {
+function setErrorListeners(
+  listeners: readonly ((...args: ProcessEventMap['uncaughtException']) => void)[],
+): void {
   process.removeAllListeners('uncaughtException');
   for (const listener of listeners) process.on('uncaughtException', listener);
 }

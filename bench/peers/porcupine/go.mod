@@ -1,5 +1,5 @@
 module raft-lab/bench/peers/porcupine
 
-go 1.23.0
+go 1.27.0
 
 require github.com/anishathalye/porcupine v1.3.1

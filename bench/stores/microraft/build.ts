@@ -21,12 +21,12 @@ export function microRaftServer(): Release {
   const inputs = [...artifacts, jvmFlags, ...files.toSorted().map((file) => readFileSync(file, 'utf8'))];
   return {
     name: `microraft-${microRaftVersion}-${hash('sha256', inputs.join('\n')).slice(0, 12)}`,
-    remedy: 'Install Maven and a JDK 17 or newer (Debian: apt install maven default-jdk-headless).',
+    remedy: 'Install Maven and a JDK 25 or newer.',
     install(folder) {
       const [bin, classes, lib] = [join(folder, 'bin'), join(folder, 'classes'), join(folder, 'lib')];
       for (const artifact of artifacts)
         run('mvn', ['--quiet', 'dependency:copy', `-Dartifact=${artifact}`, `-DoutputDirectory=${lib}`]);
-      run('javac', ['--release', '17', '-cp', `${lib}/*`, '-d', classes, ...files]);
+      run('javac', ['--release', '25', '-cp', `${lib}/*`, '-d', classes, ...files]);
       const script = `#!/bin/sh\nexec java ${jvmFlags} -cp ${shellWord(`${classes}:${lib}/*`)} Main "$@"\n`;
       mkdirSync(bin);
       writeFileSync(join(bin, 'microraft-server'), script, { mode: 0o755 });

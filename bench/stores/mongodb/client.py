@@ -3,8 +3,9 @@
 import json
 import sys
 import uuid
+from collections.abc import Callable
 from functools import cache
-from typing import Any, Callable
+from typing import Any
 
 import pymongo
 from pymongo.errors import NotPrimaryError, PyMongoError

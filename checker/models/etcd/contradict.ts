@@ -2,14 +2,13 @@
  * Finds etcd reads that contradict the known writes of the preceding revisions. This check needs no search,
  * so it also speeds up the shrinking of a violation.
  */
-import { groupBy } from '../../group-by.ts';
 import { type EtcdOperation, isCurrentRange, writesOf } from './reads-and-changes.ts';
 import type { EtcdRange } from './requests.ts';
 
 /** Returns false if some read contradicts the writes. Otherwise returns `undefined`: a search must decide. */
 export function contradict(operations: readonly EtcdOperation[]): false | undefined {
   const writes = writesOf(operations);
-  const reads = groupBy(operations.filter(isCurrentRange), ({ output }) => output?.revision ?? 0);
+  const reads = Map.groupBy(operations.filter(isCurrentRange), ({ output }) => output?.revision ?? 0);
   /** Maps each key to the revision of its last change, or to 0 if the key was deleted. */
   const lastChanges = new Map<string, number>();
   let before = 0;

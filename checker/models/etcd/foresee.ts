@@ -3,7 +3,6 @@
  * known in advance, from its response or from later reads. So a write with an unknown outcome is tried only
  * at revisions that have no known write, and must agree with the reads of that revision.
  */
-import { groupBy } from '../../group-by.ts';
 import type { Model } from '../../model.ts';
 import type { EtcdInput, EtcdOutput } from './requests.ts';
 import { type Change, type EtcdOperation, isCurrentRange, readsIn, writesOf } from './reads-and-changes.ts';
@@ -41,7 +40,7 @@ export function foresee(
   // Each revision after the first needs an operation that creates it. With too few operations, reject every
   // state.
   if (last - 1 > operations.length) return () => false;
-  const reads = groupBy(operations.filter(isCurrentRange), ({ output }) => output?.revision);
+  const reads = Map.groupBy(operations.filter(isCurrentRange), ({ output }) => output?.revision);
   const changes = writesOf(completed);
   const missing = factsWhereMissing(completed, changes, last);
   return (state) => {
@@ -66,7 +65,7 @@ function factsWhereMissing(
   changes: ReadonlyMap<number, readonly Change[]>,
   last: number,
 ): ReadonlyMap<number, ReadonlyMap<string, KeyFacts>> {
-  const readsByRevision = groupBy(
+  const readsByRevision = Map.groupBy(
     completed.flatMap((each) => [...readsIn(each)]),
     ({ until }) => until,
   );

@@ -4,7 +4,6 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { nodeOf } from '../../../lab/cli/testdata/node-of.ts';
 import { readProgress } from '../../../lab/stages/progress.ts';
 import { labRoot } from '../../../lab/support/lab-root.ts';
 import { retryIf, retryTest } from '../../../lab/support/testing/retry-test.ts';
@@ -57,8 +56,8 @@ for (const language of languages.filter((each) => !installed.includes(each)))
 const checkout = mkdtempSync(join(tmpdir(), 'raft-lab-student-'));
 const folder = join(checkout, changeFolder.replace(/^cd /, ''));
 symlinkSync(join(labRoot, 'raft-lab'), join(checkout, 'raft-lab'));
-// The folder of the system's Node may have other compilers too, so only a link to it goes on the PATH.
-symlinkSync(nodeOf(20).node, inNewFolder(join(checkout, 'bin/node')));
+// The folder of Node may have other compilers too, so only a link to it goes on the PATH.
+symlinkSync(process.execPath, inNewFolder(join(checkout, 'bin/node')));
 afterAll(() => rmSync(checkout, { recursive: true, force: true }));
 
 const env = {

@@ -8,7 +8,7 @@ import signal
 import sys
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from typing import Any, Optional
+from typing import Any
 
 ME = os.environ["RAFT_ID"]
 LEADER = min(part.split("=")[0] for part in os.environ["RAFT_PEERS"].split(","))
@@ -17,7 +17,7 @@ log: list[tuple[str, str]] = []
 lock = threading.Lock()
 
 
-def value_of(key: str) -> Optional[str]:
+def value_of(key: str) -> str | None:
     return next((value for name, value in reversed(log) if name == key), None)
 
 

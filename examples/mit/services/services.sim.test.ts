@@ -1,5 +1,6 @@
 /** Tests the sample services, with one bug or quirk at a time. */
 import { beforeAll, expect, test } from '@jest/globals';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { featuresOf } from '../../../lab/sim/counterexamples/features.ts';
@@ -15,7 +16,6 @@ import { serviceSimulator } from '../../../lab/teach/sim/simulator/service-simul
 import { parseScenario, scenarioFrom } from '../../../lab/scenario/parse-scenario.ts';
 import { builtInText } from '../../../lab/scenario/catalogue.ts';
 import { serviceTopics } from '../../../lab/scenario/topics.ts';
-import { temporaryFolder } from '../../../lab/support/temporary-folder.ts';
 import { testsNamed } from '../../../lab/sim/stages/select-tests.ts';
 import type { Layer } from '../../../lab/sim/counterexamples/layer.ts';
 import { counterexampleOf } from '../../../lab/sim/counterexamples/scenario-trial.ts';
@@ -181,7 +181,7 @@ for (const lab of ['kvraft', 'kvraft1'] as const)
     let control: GoProgram;
 
     beforeAll(async () => {
-      await using folder = await temporaryFolder(join(tmpdir(), 'raft-lab-service-'));
+      await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-service-'));
       const course = await serviceAt(
         await writeService(folder.path, lab, lab === 'kvraft' ? '-with-field' : ''),
       );

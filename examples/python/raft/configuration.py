@@ -5,7 +5,7 @@ holds the old voters, and a quorum needs a majority of both the old and the new 
 Otherwise `outgoing` is empty.
 """
 
-from typing import Callable
+from collections.abc import Callable
 
 Config = dict[str, list[str]]
 

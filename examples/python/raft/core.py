@@ -7,7 +7,7 @@ share the state in state.py.
 """
 
 from random import Random
-from typing import Any, Optional
+from typing import Any
 
 from .elections import Elections
 from .membership import Membership
@@ -58,7 +58,7 @@ class Raft(Elections, Replication, Reads, Membership, Snapshots):
         elif sender in self.progress:
             self.on_peer_response(sender, request, message)
 
-    def propose(self, data: dict[str, Any]) -> Optional[tuple[int, int]]:
+    def propose(self, data: dict[str, Any]) -> tuple[int, int] | None:
         """Appends a command and returns its (index, term). Returns None without appending if this
         node is not the leader, or is transferring leadership.
         """
@@ -96,7 +96,7 @@ class Raft(Elections, Replication, Reads, Membership, Snapshots):
 
     # ---- Changes of role.
 
-    def become_follower(self, term: int, leader: Optional[str]) -> None:
+    def become_follower(self, term: int, leader: str | None) -> None:
         """Becomes a follower. The vote is cleared only in a new term: a node votes once per term
         (Raft §5.2).
         """

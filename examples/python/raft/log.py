@@ -2,7 +2,7 @@
 created (§5.3).
 """
 
-from typing import Any, NamedTuple, Optional
+from typing import Any, NamedTuple
 
 Data = dict[str, Any]
 
@@ -31,7 +31,7 @@ class Log:
     def last_term(self) -> int:
         return self.entries[-1].term if self.entries else self.base_term
 
-    def term_at(self, index: int) -> Optional[int]:
+    def term_at(self, index: int) -> int | None:
         """Returns the term of the entry at `index`, or None if `index` is below base_index or above
         last_index.
         """

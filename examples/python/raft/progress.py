@@ -1,4 +1,4 @@
-from typing import Any, Optional
+from typing import Any
 
 
 class Progress:
@@ -12,5 +12,5 @@ class Progress:
         self.recently_active = True  # the peer has responded since the last quorum check
         self.silence = 0  # ticks since the peer's last response
         self.acked_round = 0  # the latest heartbeat round that the peer acknowledged
-        self.snapshot: Optional[dict[str, Any]] = None  # the snapshot that is being sent to the peer
+        self.snapshot: dict[str, Any] | None = None  # the snapshot that is being sent to the peer
         self.stored = 0  # the number of characters of that snapshot that the peer has received

@@ -3,7 +3,7 @@
 import random as random_module
 from abc import ABC, abstractmethod
 from dataclasses import dataclass, field
-from typing import Any, Optional
+from typing import Any
 
 from .configuration import Config, settled
 from .log import Entry, Log
@@ -27,9 +27,9 @@ class Recovered:
     """The persistent state, as read from disk at startup."""
 
     term: int
-    vote: Optional[str]
+    vote: str | None
     commit: int
-    snapshot: Optional[dict[str, Any]]  # {"index", "term", "config_index", "config", "data"}
+    snapshot: dict[str, Any] | None  # {"index", "term", "config_index", "config", "data"}
     entries: list[Entry]
 
 
@@ -53,7 +53,7 @@ class Effects:
     reads: list[Any] = field(default_factory=list)  # confirmed reads, to serve from the applied state
     refused_reads: list[Any] = field(default_factory=list)
     changes: list[tuple[Any, str]] = field(default_factory=list)  # (request, "done" | "not-caught-up" | "given-up")
-    restore: Optional[dict[str, Any]] = None  # a snapshot to load into the state machine
+    restore: dict[str, Any] | None = None  # a snapshot to load into the state machine
 
 
 class State(ABC):
@@ -84,7 +84,7 @@ class State(ABC):
         # Volatile state.
         self.commit = max(recovered.commit, self.log.base_index)
         self.role = "follower"
-        self.leader: Optional[str] = None
+        self.leader: str | None = None
         self.elections_started = 0
         self.snapshots_installed = 0
 
@@ -94,8 +94,8 @@ class State(ABC):
         self.leader_silence = 0  # ticks since the last message from the leader
         self.verified = 0  # the log is known to match the leader's up to this index
         self.leader_commit = 0
-        self.incoming: Optional[dict[str, Any]] = None  # a partly received snapshot
-        self.installing: Optional[dict[str, Any]] = None  # a complete snapshot that is being written to disk
+        self.incoming: dict[str, Any] | None = None  # a partly received snapshot
+        self.installing: dict[str, Any] | None = None  # a complete snapshot that is being written to disk
         self.last_chunk: Message = {}  # the request with the last chunk; acknowledged after the snapshot is written
         self.votes: dict[str, bool] = {}  # the votes that a candidate has received
 
@@ -108,8 +108,8 @@ class State(ABC):
         self.waiting_reads: list[Any] = []
         self.confirming_reads: list[Any] = []  # reads that wait for a quorum to acknowledge `read_round`
         self.read_round = 0
-        self.change: Optional[dict[str, Any]] = None
-        self.transfer: Optional[dict[str, Any]] = None
+        self.change: dict[str, Any] | None = None
+        self.transfer: dict[str, Any] | None = None
 
         self.effects = Effects()
 
@@ -161,7 +161,7 @@ class State(ABC):
 
     # core.py
     @abstractmethod
-    def become_follower(self, term: int, leader: Optional[str]) -> None: ...
+    def become_follower(self, term: int, leader: str | None) -> None: ...
 
     # replication.py
     @abstractmethod

@@ -7,7 +7,7 @@ reproducible. The properties of Figure 3 of the paper are asserted after every s
 
 import json
 import random
-from typing import Any, Optional
+from typing import Any
 
 from calls import Calls, read_request, write_response
 from raft import Raft, Recovered, Timing
@@ -21,7 +21,7 @@ class Disk:
     def __init__(self, voters: list[str]):
         first = ["entry", 1, 0, {"do": "config", "voters": voters, "learners": [], "outgoing": []}]
         self.log: list[list] = [["state", 0, None, 1], first] if voters else []
-        self.snapshot: Optional[dict[str, Any]] = None
+        self.snapshot: dict[str, Any] | None = None
 
     def write(self, effects: Any, dies_at_snapshot: bool = False) -> None:
         """Writes the records. `dies_at_snapshot` simulates a crash between saving a snapshot and
@@ -108,7 +108,7 @@ class Cluster:
         for _ in range(ticks):
             self.step()
 
-    def leader(self) -> Optional[Node]:
+    def leader(self) -> Node | None:
         leading = [node for node in self.nodes.values() if node.alive and node.raft.role == "leader"]
         return max(leading, key=lambda node: node.raft.term, default=None)
 

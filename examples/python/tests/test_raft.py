@@ -2,7 +2,7 @@
 
 import random
 import unittest
-from typing import Any, Optional
+from typing import Any
 
 from raft import Entry, Raft, Recovered, Timing
 
@@ -16,7 +16,7 @@ def log_of(*terms: int) -> list[Entry]:
 
 
 class Rules(unittest.TestCase):
-    def node(self, *terms: int, term: int = 0, vote: Optional[str] = None, commit: int = 1) -> Raft:
+    def node(self, *terms: int, term: int = 0, vote: str | None = None, commit: int = 1) -> Raft:
         self.raft = Raft("n1", Recovered(term, vote, commit, None, log_of(*terms)), TIMING, random.Random(1))
         return self.raft
 
@@ -48,7 +48,7 @@ class Rules(unittest.TestCase):
         request = {"type": "RequestVote", "term": self.raft.term, "preVote": pre}
         self.raft.receive(voter, {"request": request, "term": self.raft.term, "voteGranted": True})
 
-    def acknowledge(self, peer: str, match: int, round_: int = 0, term: Optional[int] = None) -> None:
+    def acknowledge(self, peer: str, match: int, round_: int = 0, term: int | None = None) -> None:
         request_term = self.raft.term if term is None else term
         request = {**self.append(request_term, match, 0), "round": round_}
         self.raft.receive(peer, {"request": request, "term": request_term, "success": True})

@@ -7,7 +7,8 @@ import io
 import json
 import tempfile
 import unittest
-from typing import Any, Callable
+from collections.abc import Callable
+from typing import Any
 from unittest import mock
 
 import trace_lines

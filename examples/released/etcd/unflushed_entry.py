@@ -21,10 +21,11 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
 from pathlib import Path
-from typing import Any, Callable, Optional
+from typing import Any
 
 # The leader must stay in office, and keep the client's request open, while a follower restarts.
 LONG_ELECTION_MS = 5000
@@ -60,7 +61,7 @@ class Member:
         ]
         self.process = spawn([*command, *own, *flags], self.folder / f"{self.name}.log", self.cleanup)
 
-    def call(self, path: str, timeout_s: float = 1, **fields: str) -> Optional[dict[str, Any]]:
+    def call(self, path: str, timeout_s: float = 1, **fields: str) -> dict[str, Any] | None:
         """Calls etcd's JSON API, and returns None unless the call succeeds."""
         body = json.dumps({name: base64.b64encode(value.encode()).decode() for name, value in fields.items()})
         try:

@@ -1,6 +1,6 @@
 module raft-lab/examples/released/hashicorp-raft
 
-go 1.26.0
+go 1.27.0
 
 require (
 	bridge v0.0.0

@@ -10,7 +10,7 @@ import asyncio
 import os
 import signal
 import sys
-from typing import Any, Optional, cast
+from typing import Any, cast
 
 sys.dont_write_bytecode = True  # RAFT_DATA is the only directory that a node writes to
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../python"))
@@ -109,7 +109,7 @@ class Library:
         finally:  # an exception must not stop the library's clock
             self.loop.call_later(TICK_S, self.tick)
 
-    async def read(self, key: str) -> Optional[str]:
+    async def read(self, key: str) -> str | None:
         return await self.write({"do": "get", "key": key})
 
     async def write(self, data: dict[str, Any]) -> Any:

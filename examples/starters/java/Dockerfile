@@ -1,4 +1,4 @@
-FROM eclipse-temurin:17
+FROM eclipse-temurin:25
 WORKDIR /app
 COPY . .
 RUN javac -encoding UTF-8 -sourcepath . -d classes Node.java

@@ -3,8 +3,6 @@
 A method must return promptly: never sleep, and never wait for a response.
 """
 
-from typing import Optional
-
 from plumbing import VOTERS, Client, Json
 
 
@@ -15,7 +13,7 @@ class Raft:
     def __init__(self) -> None:
         self.current_term = 0
         self.role = "follower"
-        self.leader: Optional[str] = None
+        self.leader: str | None = None
 
     def status(self) -> Json:
         """Serves GET /status."""

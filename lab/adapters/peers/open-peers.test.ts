@@ -90,7 +90,7 @@ async function withMockNode(protocol: KnownProtocol, accept: (socket: Socket) =>
 test('the byte before TLS is not encrypted', async () => {
   let received = Buffer.of();
   await using mock = await withMockNode({ library: 'hashicorp-raft', tls, byteBeforeTls: 3 }, (socket) =>
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       received = Buffer.concat([received, bytes]);
       if (received.length > 1) socket.destroy();
     }),
@@ -119,7 +119,7 @@ test('the RPCs after a compressed snapshot use a new connection, and stay in ord
     const types: string[] = [];
     connections.push(types);
     socket.on('error', () => undefined);
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       for (const { id, call } of codec.readCalls(bytes)) {
         types.push(call.type);
         socket.write(codec.writeResponse(id, granted));
@@ -182,7 +182,7 @@ test.each([
   await using mock = await withMockNode(library, (socket) => {
     const codec = hashicorpRaft(new Map(), library).open({ from: 'n2', to: 'n1' });
     socket.on('error', () => undefined);
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       for (const { id, call } of codec.readCalls(bytes)) {
         if (call.type === 'InstallSnapshot') snapshots.push(call.data);
         socket.write(codec.writeResponse(id, { term: call.term }));

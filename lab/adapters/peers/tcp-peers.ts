@@ -121,7 +121,7 @@ class TcpPeer implements FakePeer {
   #read(socket: Socket, take: (data: Buffer) => void): void {
     // Ignore socket errors. They are expected, because a node that exits resets its connections.
     socket.on('error', () => undefined);
-    socket.on('data', (data) => {
+    socket.on('data', (data: Buffer) => {
       try {
         take(data);
       } catch (error) {

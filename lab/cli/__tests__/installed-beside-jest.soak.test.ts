@@ -5,8 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { labVersion } from '../../support/lab-version.ts';
-import { nodeOf } from '../testdata/node-of.ts';
-import { pinnedNode, type NodeVersion } from '../testdata/nodes.ts';
 import { sharedPacks } from '../testdata/packs.ts';
 import { run, runConclusively, succeed } from '../testdata/user-shell.ts';
 
@@ -19,24 +17,16 @@ test('a write is read', async () => {
   expect(await cluster.history()).toBeLinearizable();
 }, 120_000);`;
 
-function testBesideJest(majors: readonly number[], { name, node }: NodeVersion): void {
-  test.each(majors)(
-    `the package installs beside Jest %d, and runs a test in it on ${name}`,
-    async (major) => {
-      await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-jest-'));
-      const user = { cwd: folder.path, node };
-      const tarball = join(sharedPacks(), `raft-lab-${labVersion()}.tgz`);
-      const install = 'npm install --ignore-scripts --save-dev';
-      succeed(`npm init --yes && ${install} jest@${major} && ${install} '${tarball}'`, user);
-      expect(Number.parseInt(succeed('npx jest --version', user))).toBe(major);
-      writeFileSync(join(folder.path, 'raft.test.js'), usersTest);
-      expect(await runConclusively(() => run('npx jest', user))).toEqual({
-        status: 0,
-        output: expect.stringContaining('1 passed, 1 total'),
-      });
-    },
-  );
-}
-
-testBesideJest([28], nodeOf(20));
-testBesideJest([28, 29, 30], pinnedNode);
+test.each([28, 29, 30])('the package installs beside Jest %d, and runs a test in it', async (major) => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-jest-'));
+  const user = { cwd: folder.path };
+  const tarball = join(sharedPacks(), `raft-lab-${labVersion()}.tgz`);
+  const install = 'npm install --ignore-scripts --save-dev';
+  succeed(`npm init --yes && ${install} jest@${major} && ${install} '${tarball}'`, user);
+  expect(Number.parseInt(succeed('npx jest --version', user))).toBe(major);
+  writeFileSync(join(folder.path, 'raft.test.js'), usersTest);
+  expect(await runConclusively(() => run('npx jest', user))).toEqual({
+    status: 0,
+    output: expect.stringContaining('1 passed, 1 total'),
+  });
+});

@@ -1,27 +1,25 @@
-/** Every way to install the lab, with every version of Node.js. Needs access to an npm registry. */
+/** Every way to install the lab. Needs access to an npm registry. */
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import {
   directory,
   checkout,
-  oldestNode,
   createCheckout,
   tarball,
   sources,
   describeInstalled,
   root,
 } from '../testdata/installed-tests.ts';
-import { nodes } from '../testdata/nodes.ts';
 import { succeed, userEnvironment } from '../testdata/user-shell.ts';
 import { expectPlayground } from '../testdata/visit-playground.ts';
 
 beforeAll(() => createCheckout('checker-branch package-branch'));
 
 test('a checkout runs the lab without the tools for tests, checks and the site', async () => {
-  succeed('./raft-lab verify --reference --only one-vote', { cwd: checkout, node: oldestNode });
-  await expectPlayground('./raft-lab', { cwd: checkout, env: userEnvironment(oldestNode) });
-  succeed('make playground', { cwd: checkout, node: oldestNode });
+  succeed('./raft-lab verify --reference --only one-vote', { cwd: checkout });
+  await expectPlayground('./raft-lab', { cwd: checkout, env: userEnvironment() });
+  succeed('make playground', { cwd: checkout });
   const tools = ['jest', '@jest', 'eslint', 'vitepress'];
   expect(tools.filter((name) => existsSync(join(checkout, 'node_modules', name)))).toEqual([]);
 });
@@ -39,7 +37,7 @@ test('the branch "package" installs the same files as the tarball', () => {
   succeed('npx raft-lab verify --reference --only one-vote', { cwd });
 });
 
-describeInstalled(sources, nodes);
+describeInstalled(sources);
 
 test('installing only the runtime removes no tools', () => {
   const commands = succeed('make --dry-run --always-make node_modules/.installed-runtime', { cwd: root });

@@ -21,7 +21,7 @@ test("the launcher falls back to the system's Node if the pinned one cannot run,
   writeFileSync(join(checkout, 'old/node'), old, { mode: 0o755 });
   expect(launch(join(checkout, 'old'))).toMatchObject({
     status: 4,
-    stderr: expect.stringContaining('Node 24'),
+    stderr: expect.stringContaining('Node 26'),
   });
 });
 

@@ -99,7 +99,7 @@ function setupSection(source: LabSource | undefined): string {
   return [
     '## The command `raft-lab`',
     '',
-    `Raft Lab needs git, make, and Node 20 or newer with npm. Run this ${download === undefined ? 'in your clone of Raft Lab' : 'outside this project'}:`,
+    `Raft Lab needs git, make, and Node 26 or newer with npm. Run this ${download === undefined ? 'in your clone of Raft Lab' : 'outside this project'}:`,
     '',
     '```sh',
     ...(download ?? []),

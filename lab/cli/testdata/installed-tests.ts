@@ -19,7 +19,7 @@ import { labDigest, labVersion } from '../../support/lab-version.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 import { testWithWasm } from '../../teach/raftgo/testing/test-with-wasm.ts';
 import { inconclusiveExitCode } from '../exit-codes.ts';
-import { nodes } from './nodes.ts';
+import { nodeOf } from './node-of.ts';
 import {
   failedPropertiesIn,
   run,
@@ -38,7 +38,6 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** A copy of the working tree in a new repository. */
 export const checkout = join(directory, 'repository');
-export const oldestNode = nodes.at(-1)?.node ?? process.execPath;
 
 export function createCheckout(targets: string): void {
   const files = succeed('git ls-files -z --cached --others --exclude-standard', { cwd: root });
@@ -48,7 +47,6 @@ export function createCheckout(targets: string): void {
   const env = { ...author, GIT_COMMITTER_NAME: 'test', GIT_COMMITTER_EMAIL: 'test@localhost' };
   succeed(`git init -q . && git add -A && git commit -qm all && make --silent ${targets}`, {
     cwd: checkout,
-    node: oldestNode,
     env,
   });
 }
@@ -77,7 +75,7 @@ export const sources = [
   },
 ];
 
-export function describeInstalled(selected: typeof sources, versions: typeof nodes): void {
+export function describeInstalled(selected: typeof sources): void {
   describe.each(selected)('installed from $source', ({ source, lab, checker }) => {
     const project = join(directory, source.replaceAll(' ', '-'));
     const built = join(project, 'node_modules/raft-lab/dist');
@@ -90,13 +88,13 @@ export function describeInstalled(selected: typeof sources, versions: typeof nod
       mkdirSync(checkerProject, { recursive: true });
       cpSync(join(root, 'compat/testdata/b3c47a54/example-ci'), releasedExample, { recursive: true });
       // Without Python, node-gyp cannot compile the optional native code. The lab must work all the same.
-      const user = { node: oldestNode, env: { LAB: lab, NODE_GYP_FORCE_PYTHON: 'false' } };
+      const user = { env: { LAB: lab, NODE_GYP_FORCE_PYTHON: 'false' } };
       installOutput = succeed(printed('sh'), { ...user, cwd: project });
       succeed('npm install --save-dev "$LAB"', { ...user, cwd: releasedExample });
-      succeed(`npm install --prefix . '${checker}'`, { cwd: checkerProject, node: oldestNode });
+      succeed(`npm install --prefix . '${checker}'`, { cwd: checkerProject });
     });
 
-    test('every library supports the oldest Node', () => {
+    test('every library supports this Node', () => {
       expect(installOutput).not.toContain('EBADENGINE');
     });
 
@@ -182,7 +180,10 @@ export function describeInstalled(selected: typeof sources, versions: typeof nod
       generatePlan(1);`,
       );
       const options = `--noEmit --strict --esModuleInterop --module ${module} --target es2022 --types node`;
-      expect(run(`npx tsc ${options} types.ts`, { cwd: project })).toEqual({ status: 0, output: '' });
+      expect(run(`npx --yes --package typescript@5 tsc ${options} types.ts`, { cwd: project })).toEqual({
+        status: 0,
+        output: '',
+      });
     });
 
     test('every import resolves to a file, or to a library that loads', () => {
@@ -202,11 +203,32 @@ export function describeInstalled(selected: typeof sources, versions: typeof nod
         .filter((path) => !/^(\.|@jest\/globals$|esbuild$|marked$)/.test(path));
       expect(names).toEqual(expect.arrayContaining(['bullmq', 'testcontainers', 'pino']));
       const code = [...new Set(names)].map((name) => `import '${name}';`).join('');
-      succeed(`node --input-type=module --eval "${code}"`, { cwd: built, node: oldestNode });
+      succeed(`node --input-type=module --eval "${code}"`, { cwd: built });
     });
 
-    describe.each(versions)('on $name', ({ name, node }) => {
+    describe('on Node 20', () => {
+      const { node } = nodeOf(20);
       const user = { cwd: project, node };
+
+      test("the command line runs, and the project's own scripts keep their Node", () => {
+        succeed(`npx raft-lab --version && npm pkg set scripts.version-of-node='node --version'`, user);
+        expect(succeed('npm run --silent version-of-node', user)).toBe(succeed(`${node} --version`, user));
+      });
+
+      test('raft-lab-exec runs a command on Node 26', () => {
+        expect(succeed('npx raft-lab-exec node --version', user)).toMatch(/^v26\./m);
+      });
+
+      test.each(['import', 'require'])('%s of the library points to raft-lab-exec', (load) => {
+        expect(run(`node --eval "${load}('raft-lab')"`, user)).toEqual({
+          status: 1,
+          output: expect.stringContaining('raft-lab-exec'),
+        });
+      });
+    });
+
+    describe('as a user', () => {
+      const user = { cwd: project };
 
       test('raft-lab test passes', async () => {
         const { status, output } = await retryTest(attemptsMax, () => {
@@ -219,12 +241,12 @@ export function describeInstalled(selected: typeof sources, versions: typeof nod
       });
 
       test('raft-lab playground serves its page', () =>
-        expectPlayground('node_modules/.bin/raft-lab', { cwd: project, env: userEnvironment(node) }));
+        expectPlayground('node_modules/.bin/raft-lab', { cwd: project, env: userEnvironment() }));
 
       test('a new node gets a link to its first step', () => {
-        const folder = `node-${name.replaceAll(' ', '-')}`;
+        const folder = 'new-node';
         succeed(`npx raft-lab new typescript ${folder}`, user);
-        const verify = run('npx raft-lab verify', { cwd: join(project, folder), node });
+        const verify = run('npx raft-lab verify', { cwd: join(project, folder) });
         // Otherwise, the next `raft-lab test` in the project would find this node.
         rmSync(join(project, folder), { recursive: true });
         expect(verify.output).toContain('becomes-candidate');
@@ -254,22 +276,13 @@ export function describeInstalled(selected: typeof sources, versions: typeof nod
         expect(failedPropertiesIn(project)).toContain('linearizable');
       });
 
-      test("the project's own scripts keep their Node, also after the lab has run", () => {
-        succeed(`npx raft-lab --version && npm pkg set scripts.version-of-node='node --version'`, user);
-        expect(succeed('npm run --silent version-of-node', user)).toBe(succeed(`${node} --version`, user));
-      });
-
       test('the examples/ci of b3c47a54 passes a plain npm test', async () => {
         // The example has two tests, and only one may be repeated at a time.
         for (const file of ['by-hand', 'recorded']) {
-          const result = await runConclusively(() => run(`npm test ${file}`, { cwd: releasedExample, node }));
+          const result = await runConclusively(() => run(`npm test ${file}`, { cwd: releasedExample }));
           expect(result).toEqual({ status: 0, output: expect.stringContaining('1 passed, 1 total') });
         }
         expect(existsSync(join(releasedExample, 'node_modules/raft-lab/.cache'))).toBe(false);
-      });
-
-      test('raft-lab-exec runs a command on Node 24', () => {
-        expect(succeed('npx raft-lab-exec node --version', user)).toMatch(/^v24\./m);
       });
 
       test.each(['import', 'require'])('%s loads the library and the testkit', (load) => {
@@ -280,15 +293,6 @@ export function describeInstalled(selected: typeof sources, versions: typeof nod
         expect({ status, output }).toMatchObject({ status: 0 });
       });
 
-      test('the polyfills provide the built-ins that the source may use', () => {
-        const code = `require('./support/polyfills.cjs');
-        console.log([Map.groupBy, Object.groupBy, Promise.withResolvers, ArrayBuffer.prototype.transfer,
-          new Set().isSubsetOf, [].values().toArray, Iterator.from, SuppressedError,
-          new DisposableStack()[Symbol.dispose], new AsyncDisposableStack()[Symbol.asyncDispose],
-        ].findIndex((each) => typeof each !== 'function'))`;
-        expect(succeed(`node --eval "${code}"`, { cwd: built, node })).toBe('-1\n');
-      });
-
       test('porcupine-ts works with import, with require and as a command', () => {
         const check = `console.log(checkOperations(register({ initial: 0 }), []).verdict)`;
         const imported = `import { checkOperations, register } from 'porcupine-ts'; ${check}`;
@@ -297,11 +301,11 @@ export function describeInstalled(selected: typeof sources, versions: typeof nod
           ['module', imported],
           ['commonjs', required],
         ] as const)
-          expect(succeed(`node --input-type=${type} --eval "${code}"`, { cwd: checkerProject, node })).toBe(
+          expect(succeed(`node --input-type=${type} --eval "${code}"`, { cwd: checkerProject })).toBe(
             'linearizable\n',
           );
         for (const cwd of [project, checkerProject])
-          expect(succeed('npx porcupine-ts --help', { cwd, node })).toMatch(/^porcupine-ts check FILE/);
+          expect(succeed('npx porcupine-ts --help', { cwd })).toMatch(/^porcupine-ts check FILE/);
       });
     });
   });

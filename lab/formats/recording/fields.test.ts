@@ -1,16 +1,16 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fieldsAfter, lastWrite, writesBetween } from './fields.ts';
 import type { Fields } from './recording.ts';
 
-test('the writes between two states lead from one to the other', () => {
+test('the writes between two states lead from one to the other', async () => {
   const key = fc.constantFrom('a', 'b', '0', 'length', 'toString');
   const { object } = fc.letrec((tie) => ({
     value: fc.oneof({ maxDepth: 3 }, fc.constantFrom(null, 1, 'x', { $: 'NaN' }), tie('list'), tie('object')),
     list: fc.array(tie('value'), { maxLength: 3 }),
     object: fc.dictionary(key, tie('value')),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(object, object, (one, other) => {
       const writes = [...writesBetween({}, one as Fields), ...writesBetween(one as Fields, other as Fields)];
       expect(fieldsAfter(writes)).toEqual(other);

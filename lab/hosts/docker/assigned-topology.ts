@@ -37,13 +37,11 @@ export async function assignedTopology(setting: TopologySetting): Promise<Docker
     connect(container, { id, hosts = [] }) {
       const network = networks.ofNode.get(id);
       if (network === undefined) throw new Error(`${id} has no network`);
-      return (
-        container
-          .withStaticAddresses([network], 'node')
-          // Toxiproxy serves every advertised address, including the node's own.
-          .withExtraHosts(hosts.map(([host]) => ({ host, ipAddress: network.subnet.proxy })))
-          .withHostConfig(nodeNetworkConfig)
-      );
+      return container
+        .withStaticAddresses([network], 'node')
+        // Toxiproxy serves every advertised address, including the node's own.
+        .withExtraHosts(hosts.map(([host]) => ({ host, ipAddress: network.subnet.proxy })))
+        .withHostConfig(nodeNetworkConfig);
     },
   };
 }

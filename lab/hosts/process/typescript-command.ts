@@ -34,6 +34,6 @@ export async function withTypeScriptNode(
   if (user === undefined) return argv;
   throw new LabError(
     'environment',
-    `${script} needs Node 22.18 or newer, and submissions cannot access ${process.execPath}. Install such a Node for all users, or move the lab to a folder that they can read.`,
+    `${script} needs Node 26 or newer, and submissions cannot access ${process.execPath}. Install such a Node for all users, or move the lab to a folder that they can read.`,
   );
 }

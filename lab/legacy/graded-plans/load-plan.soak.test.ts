@@ -2,11 +2,10 @@
  * Runs a graded plan under load on a starter, with and without a bug.
  * @background
  */
-import { writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { guestSimulator } from '../../teach/sim/simulator/guest-simulator.ts';
 import { buildGuest, edited, writeSolution } from '../../teach/tutorial/testing/solution.ts';
 import { loadPlan } from './load-plan.ts';
@@ -17,7 +16,7 @@ test.each([
   ['campaigns', campaignsWhileDeparting, 'pass'],
   ['does not campaign', 'false &&', 'fail'],
 ])('a starter that %s until its removal is committed', async (_, condition, verdict) => {
-  await using folder = await temporaryFolder(join(tmpdir(), 'raft-lab-load-'));
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-load-'));
   const { file, source } = await writeSolution('typescript', folder.path);
   await writeFile(file, edited(source, `${campaignsWhileDeparting} votersOf`, `${condition} votersOf`));
   const { program } = await buildGuest(folder.path);

@@ -1,19 +1,19 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { slice } from './delaying-stage.ts';
 
 const fraction = fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true });
 
-test('the chunks concatenate to the input, and none is empty', () => {
-  fc.assert(
+test('the chunks concatenate to the input, and none is empty', async () => {
+  await fc.assert(
     fc.property(
       fc.uint8Array({ minLength: 1, maxLength: 2000 }),
       fc.nat(100),
       fc.nat(200),
-      fc.infiniteStream(fraction),
+      fc.iterator(fraction, { minLength: Infinity }),
       (content, averageBytes, variationBytes, fractions) => {
         const bytes = Buffer.from(content);
-        const chunks = slice(bytes, averageBytes, variationBytes, () => fractions.next().value as number);
+        const chunks = slice(bytes, averageBytes, variationBytes, () => fractions.next().value ?? 0);
         expect(Buffer.concat(chunks).equals(bytes)).toBe(true);
         for (const chunk of chunks) expect(chunk.length).toBeGreaterThan(0);
       },
@@ -21,19 +21,19 @@ test('the chunks concatenate to the input, and none is empty', () => {
   );
 });
 
-test('no chunk exceeds the average by more than the variation', () => {
-  fc.assert(
+test('no chunk exceeds the average by more than the variation', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 5000 }),
       fc.integer({ min: 1, max: 100 }),
       fc.nat(99),
-      fc.infiniteStream(fraction),
+      fc.iterator(fraction, { minLength: Infinity }),
       (length, averageBytes, variationBytes, fractions) => {
         const chunks = slice(
           Buffer.alloc(length),
           averageBytes,
           variationBytes,
-          () => fractions.next().value as number,
+          () => fractions.next().value ?? 0,
         );
         for (const chunk of chunks) {
           expect(chunk.length).toBeLessThanOrEqual(averageBytes + variationBytes);

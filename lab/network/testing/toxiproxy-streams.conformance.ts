@@ -1,6 +1,6 @@
 /** Tests how a server with Toxiproxy's API forwards, delays and drops bytes. */
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createHash, randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../../support/testing/eventually.ts';
@@ -335,7 +335,7 @@ export function describeStreams(api: () => Api, quirks: Quirks): void {
       { weight: 1, arbitrary: fc.record({ pauseMs: fc.nat(10) }) },
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(action, { minLength: 1, maxLength: 15 }), async (actions) => {
+      fc.property(fc.array(action, { minLength: 1, maxLength: 15 }), async (actions) => {
         const { client, server } = await join();
         const sent: Buffer[] = [];
         let names: string[] = [];

@@ -1,6 +1,6 @@
 /** Among random faults, the screen and the chart of a lost write show both requests, and each crash between them. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge } from '../../check/verdict.ts';
 import { buildStory } from '../../explain/story/build-story.ts';
@@ -57,8 +57,8 @@ function runWith(before: Faults, between: Faults, after: Faults, reader: string)
   return { judgement: judge(withFormerLimits(run.phase(ms + 1_000, 'stop').build())), proof };
 }
 
-test('the screen and the chart have every fault between the two requests, and no other', () => {
-  fc.assert(
+test('the screen and the chart have every fault between the two requests, and no other', async () => {
+  await fc.assert(
     fc.property(faults, faults, faults, node, (before, between, after, reader) => {
       const { judgement, proof } = runWith(before, between, after, reader);
       const [screen, story] = [runFailure(judgement, smallRunInfo), buildStory(judgement)];

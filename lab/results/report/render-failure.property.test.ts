@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { briefScreen } from './brief-screen.ts';
 import { renderFailure } from './render-failure.ts';
 
@@ -30,8 +30,8 @@ const sizes = fc.record({
 });
 const unwrapped = (text: string): string => text.replaceAll(/\s+/g, ' ');
 
-test('the headline, the key steps and the explanation are whole on every screen', () => {
-  fc.assert(
+test('the headline, the key steps and the explanation are whole on every screen', async () => {
+  await fc.assert(
     fc.property(screens, sizes, (screen, size) => {
       const text = unwrapped(renderFailure(briefScreen(screen), size));
       const proof = [
@@ -46,8 +46,8 @@ test('the headline, the key steps and the explanation are whole on every screen'
   );
 });
 
-test('only the proof makes a screen longer than its budget', () => {
-  fc.assert(
+test('only the proof makes a screen longer than its budget', async () => {
+  await fc.assert(
     fc.property(screens, sizes, (screen, size) => {
       const shown = { ...screen, links: screen.links.map(([label]) => [label, 'docs/page.md'] as const) };
       const proofAlone = renderFailure(

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { packRows } from './timeline-data.ts';
 
 const intervals = fc
@@ -8,8 +8,8 @@ const intervals = fc
     list.map(({ from, length }) => ({ from, to: from + length })).toSorted((a, b) => a.from - b.from),
   );
 
-test('packRows never overlaps two intervals in a row, and uses no more rows than there are concurrent intervals', () => {
-  fc.assert(
+test('packRows never overlaps two intervals in a row, and uses no more rows than there are concurrent intervals', async () => {
+  await fc.assert(
     fc.property(intervals, (list) => {
       const rows = packRows(list);
       for (const [a, interval] of list.entries())

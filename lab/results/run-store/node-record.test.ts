@@ -9,7 +9,7 @@ const inFolder = { cmd: ['python3', 'node.py'], folder: '/home/user/raft' } as c
 
 test.each([
   ['process', inFolder, 'python3 node.py'],
-  ['docker', { ...inFolder, image: 'python:3.12-slim' }, 'python3 node.py in python:3.12-slim'],
+  ['docker', { ...inFolder, image: 'python:3.15-slim' }, 'python3 node.py in python:3.15-slim'],
   ['docker', { image: 'my-node:1' }, 'my-node:1'],
   ['process', { mutant: 'stale-reads' }, 'stale-reads'],
 ] as const)('records a node of a %s cluster for replay: %j', (kind, choice, words) => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Fault } from '../../formats/plan/plan.ts';
 import type { NemesisView } from './nemesis.ts';
 import { partition } from './partition.ts';
@@ -44,8 +44,8 @@ describe('partitions', () => {
     expect([...cuts(oneWay('inbound'), view(3))].sort()).toEqual(['n2>n1', 'n3>n1']);
   });
 
-  test('halves leave a majority on at most one side', () => {
-    fc.assert(
+  test('halves leave a majority on at most one side', async () => {
+    await fc.assert(
       fc.property(seeds, fc.integer({ min: 2, max: 9 }), (seed, size) => {
         const of = view(size);
         const sizes = seen(
@@ -57,8 +57,8 @@ describe('partitions', () => {
     );
   });
 
-  test('in a bridge, only the middle nodes reach both sides', () => {
-    fc.assert(
+  test('in a bridge, only the middle nodes reach both sides', async () => {
+    await fc.assert(
       fc.property(seeds, fc.integer({ min: 5, max: 9 }), (seed, size) => {
         const of = view(size);
         const sizes = seen(
@@ -74,8 +74,8 @@ describe('partitions', () => {
     );
   });
 
-  test('in a ring, every node reaches a different majority', () => {
-    fc.assert(
+  test('in a ring, every node reaches a different majority', async () => {
+    await fc.assert(
       fc.property(seeds, fc.constantFrom(5, 7, 9), (seed, size) => {
         const of = view(size);
         const cut = cuts(
@@ -98,16 +98,16 @@ describe('partitions', () => {
     return of.nodes.filter((node) => !cut.has(`n1>${node}`));
   };
 
-  test('no-quorum leaves the leader’s side one voter short', () => {
-    fc.assert(
+  test('no-quorum leaves the leader’s side one voter short', async () => {
+    await fc.assert(
       fc.property(seeds, fc.integer({ min: 3, max: 9 }), (seed, size) => {
         expect(leadersSide(view(size), seed)).toHaveLength(Math.floor(size / 2));
       }),
     );
   });
 
-  test('no-quorum may leave the leader all non-voters and a majority of the old configuration, but not of the new', () => {
-    fc.assert(
+  test('no-quorum may leave the leader all non-voters and a majority of the old configuration, but not of the new', async () => {
+    await fc.assert(
       fc.property(seeds, (seed) => {
         const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
         const possible = [

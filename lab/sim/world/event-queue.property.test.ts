@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { EventQueue } from './event-queue.ts';
 
-test('returns due events in time order, and simultaneous events in insertion order', () => {
+test('returns due events in time order, and simultaneous events in insertion order', async () => {
   // In a generated sequence, a number means "add an event at this time", and undefined means "remove the
   // earliest event".
   const steps = fc.array(fc.option(fc.integer({ min: 0, max: 20 }), { nil: undefined, freq: 3 }));
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (operations) => {
       const queue = new EventQueue();
       const expected: { readonly atNs: number; readonly sequence: number }[] = [];

@@ -1,5 +1,5 @@
 /** Runs a few clusters of one node side by side. */
-import { readdir } from 'node:fs/promises';
+import { mkdtempDisposable, readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -8,7 +8,6 @@ import { nodeSpec } from '../../cluster/node-spec.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
 import { buildNode } from '../../prepare/build-node.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { eventually } from '../../support/testing/eventually.ts';
 import { exitCodeOf } from '../result.ts';
 import { ClusterPool } from './cluster-pool.ts';
@@ -18,7 +17,7 @@ import { decideCopies, runCopies } from './run-copies.ts';
 const { signal } = new AbortController();
 const base = generatePlan({ seed: 1, nodes: 1, durationMs: 1, kinds: [], rate: 1 });
 const plan = scenarioPlan('copies 2\nwrite x\nkill all\nrestart\nread x', 'restart.scenario', base);
-const folder = () => temporaryFolder(join(tmpdir(), 'pool-test-'));
+const folder = () => mkdtempDisposable(join(tmpdir(), 'pool-test-'));
 
 test.each([
   [undefined, 0, '2 passed'],

@@ -1,4 +1,5 @@
 /** The search on real clusters of the reference node. */
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -7,7 +8,6 @@ import { nodeSpec } from '../../cluster/node-spec.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
 import { buildNode } from '../../prepare/build-node.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { ClusterPool } from '../pool/cluster-pool.ts';
 import { runCopies } from '../pool/run-copies.ts';
 import { exitCodeOf } from '../result.ts';
@@ -18,7 +18,7 @@ import { searchRuns } from './search-runs.ts';
 import { nextInSequence, sequencePlan } from './sequence.ts';
 
 const { signal } = new AbortController();
-const folder = () => temporaryFolder(join(tmpdir(), 'search-test-'));
+const folder = () => mkdtempDisposable(join(tmpdir(), 'search-test-'));
 const base = generatePlan({ seed: 1, nodes: 1, durationMs: 1, kinds: [], rate: 1 });
 const planOf = (text: string) => scenarioPlan(text, 'episode.scenario', base);
 

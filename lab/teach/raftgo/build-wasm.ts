@@ -1,5 +1,5 @@
 /** Builds a student's raft.go as a WebAssembly module, which `lab/teach/sim/go` runs in virtual time. */
-import { readFile } from 'node:fs/promises';
+import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LabError } from '../../support/lab-error.ts';
@@ -10,7 +10,6 @@ import { goCaches } from './go-environment.ts';
 import { goVersion, type GoOptions } from './go-tool.ts';
 import { CannotSimulate, notInstrumented, notPortable, oldGo, wasmExportSince } from './not-simulated.ts';
 import { runtimeOverlay } from './runtime-edits.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { unportableImport } from './unportable-import.ts';
 import {
   wasmBuildFlags,
@@ -38,7 +37,7 @@ export async function buildCourseWasm(
   const course = await readCourseFolder(folder);
   const built = await compileWasm(course, { fieldMap, signal });
   if (typeof built !== 'string') return built;
-  await using work = await temporaryFolder(join(tmpdir(), 'raft-lab-wasm-'));
+  await using work = await mkdtempDisposable(join(tmpdir(), 'raft-lab-wasm-'));
   // The code is at fault only if the native build fails too. That build then throws its own error.
   await buildCourse(folder, join(work.path, 'node'), { fieldMap, signal });
   const plain = await compileWasm(course, { fieldMap, signal }, []);
@@ -67,7 +66,7 @@ export async function compileWasm(
   const go = await goFor(course, signal);
   const minor = await goVersion(go);
   if (!canSimulate(minor)) throw new CannotSimulate(course.folder, oldGo(minor));
-  await using work = await temporaryFolder(join(tmpdir(), 'raft-lab-wasm-'));
+  await using work = await mkdtempDisposable(join(tmpdir(), 'raft-lab-wasm-'));
   const out = join(work.path, 'node.wasm');
   let runtime = await runtimeOverlay(go, wasmRuntimeEdits);
 

@@ -1,10 +1,9 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { readCourseFolder } from './course-folder.ts';
 import { makeBuildable, type Overlay } from './overlay.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const goMod = `module 6.824
 go 1.15
@@ -30,7 +29,7 @@ test.each([
   ],
   ['they are vendored', { 'vendor/modules.txt': '' }, false, all],
 ])('a build requires only the modules that it may need if %s', async (_, more, withTests, expected) => {
-  await using top = await temporaryFolder(join(tmpdir(), 'raft-lab-modules-'));
+  await using top = await mkdtempDisposable(join(tmpdir(), 'raft-lab-modules-'));
   const files = {
     'go.mod': goMod,
     'go.sum': 'a.test/colour v1.0.0/go.mod h1:x\n',

@@ -1,13 +1,12 @@
 /** Builds the sample services on the lab's Raft, after making them depend on what students often add to their own. */
 import { expect, test } from '@jest/globals';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { writeService } from '../../../examples/mit/services/write-service.ts';
 import { applyPatch } from '../../../examples/mit/write-solution.ts';
 import { nodeSpec } from '../../cluster/node-spec.ts';
 import { clockedSimulator } from '../../sim/stages/sim-testbed.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { buildServiceTestbed } from '../stages/service-testbed.ts';
 import { bridgeFile } from './overlay.ts';
 import { serviceAt } from './service-folder.ts';
@@ -31,7 +30,7 @@ const demands = (condition: string, next: string): [string, string] => [
 
 /** Returns why the edited service cannot be judged on the lab's Raft, with and without snapshots. */
 async function misfitsOf(lab: 'kvraft' | 'kvraft1', edits: Edits): Promise<(string | undefined)[]> {
-  await using folder = await temporaryFolder(join(tmpdir(), 'raft-lab-service-'));
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-service-'));
   const service = await writeService(folder.path, lab);
   await mkdir(join(service, '../raftapi'));
   await writeFile(

@@ -1,9 +1,9 @@
 /** The control experiment for code that does not start in the simulator. */
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { buildCourse, type BuildCourseOptions } from './build-course.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { memberTrials, runTrial, type TrialOptions } from './trial-start.ts';
 
 /** Builds the folder as a program, and starts its Raft in the same ways as `loadGoProgram`. */
@@ -12,7 +12,7 @@ export async function startsNatively(
   options: BuildCourseOptions & TrialOptions,
 ): Promise<boolean> {
   await using watchdog = await Watchdog.start();
-  await using work = await temporaryFolder(join(tmpdir(), 'raft-lab-control-'));
+  await using work = await mkdtempDisposable(join(tmpdir(), 'raft-lab-control-'));
   watchdog.guard({ kind: 'directory', path: work.path });
   const program = join(work.path, 'node');
   await buildCourse(folder, program, options);

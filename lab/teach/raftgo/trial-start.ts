@@ -1,9 +1,8 @@
 /** Starts a student's Raft outside any cluster, in the built program's own modes for that. */
 import { spawn } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
+import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { LabError } from '../../support/lab-error.ts';
-import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 export interface TrialOptions {
   readonly env?: Readonly<Record<string, string>> | undefined;
@@ -28,7 +27,7 @@ export async function runTrial(
   program: string,
   { env, signal }: TrialOptions,
 ): Promise<{ readonly exitCode: number | null; readonly traits: string }> {
-  await using data = await temporaryFolder(join(dirname(program), 'data-'));
+  await using data = await mkdtempDisposable(join(dirname(program), 'data-'));
   const child = spawn(program, ['learn'], {
     env: { ...process.env, ...env, RAFT_DATA: data.path },
     stdio: 'ignore',

@@ -2,7 +2,7 @@
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { connect, createServer } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Message } from '../../core/messages.ts';
 import type { Transport } from '../transport.ts';
 import { LineReader } from './line-reader.ts';
@@ -37,7 +37,9 @@ function linesOf(socket: Socket): unknown[] {
   const lines: unknown[] = [];
   const reader = new LineReader();
   socket.on('error', () => undefined);
-  socket.on('data', (chunk) => lines.push(...reader.push(chunk).map((line) => JSON.parse(line) as unknown)));
+  socket.on('data', (chunk: Buffer) =>
+    lines.push(...reader.push(chunk).map((line) => JSON.parse(line) as unknown)),
+  );
   return lines;
 }
 
@@ -147,7 +149,7 @@ describe('an invalid line', () => {
         .map(([name, value]) => JSON.stringify({ ...beat, [name]: JSON.parse(value) as unknown })),
     );
     await fc.assert(
-      fc.asyncProperty(wrongLine, async (line) => {
+      fc.property(wrongLine, async (line) => {
         await closed(`${line}\n`);
         expect(received).toEqual([]);
       }),

@@ -19,7 +19,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       # Install from git. The lab is not on npm, and an npm package under its name could steal the signing
       # key.
       - run: |
@@ -49,7 +49,7 @@ jobs:
     steps:
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       # Install from git. The lab is not on npm, and an npm package under its name could steal the signing
       # key.
       - run: |

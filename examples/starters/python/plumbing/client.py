@@ -1,7 +1,7 @@
 """The responses that a client can get (docs/reference/contract.md)."""
 
 import threading
-from typing import Any, Optional, Union
+from typing import Any
 
 from .events import Json, event
 
@@ -37,13 +37,13 @@ class Client:
 
     def __init__(self) -> None:
         self._done = threading.Event()
-        self._outcome: Union[Json, Problem] = {}
+        self._outcome: Json | Problem = {}
 
     def respond(self, result: Json) -> None:
         """The request took effect."""
         self._finish(result)
 
-    def not_leader(self, leader: Optional[str]) -> None:
+    def not_leader(self, leader: str | None) -> None:
         """The request did not take effect and never will. The client may try `leader`."""
         self._finish(Problem("not-leader", "this node is not the leader", leader=leader))
 
@@ -66,7 +66,7 @@ class Client:
             raise self._outcome
         return self._outcome
 
-    def _finish(self, outcome: Union[Json, Problem]) -> None:
+    def _finish(self, outcome: Json | Problem) -> None:
         if self.is_waiting():
             self._outcome = outcome
             self._done.set()

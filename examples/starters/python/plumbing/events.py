@@ -5,7 +5,8 @@ import os
 import threading
 import time
 import traceback
-from typing import Any, Callable, TypeVar
+from collections.abc import Callable
+from typing import Any, TypeVar
 
 from .settings import IS_TRACING
 

@@ -5,10 +5,10 @@ import json
 import queue
 import socket
 import threading
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from socketserver import StreamRequestHandler
-from typing import Callable, NamedTuple, Optional
+from typing import NamedTuple
 
 from .events import Json, event, now
 from .server import serve
@@ -47,7 +47,7 @@ class Connection:
 
 
 def write_requests(peer: str, calls: "queue.Queue[Call]") -> None:
-    connection: Optional[Connection] = None
+    connection: Connection | None = None
     while True:
         call = calls.get()
         try:

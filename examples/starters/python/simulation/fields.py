@@ -2,12 +2,13 @@
 
 import math
 from collections import deque
+from collections.abc import Callable
 from enum import Enum
 from functools import cache
 from itertools import islice
 from operator import is_
 from types import ModuleType
-from typing import Any, Callable, Optional
+from typing import Any
 
 from plumbing import Client, Json
 
@@ -23,7 +24,7 @@ def attributes(value: Any) -> Json:
 
 
 @cache
-def reader_for(kind: type) -> Optional[Callable[[Any], Any]]:
+def reader_for(kind: type) -> Callable[[Any], Any] | None:
     """Returns the function that gets the parts of such a value, as a list or a dict. Some values have none."""
     if issubclass(kind, (Client, Enum, ModuleType)) or "__call__" in dir(kind):
         return None

@@ -3,8 +3,9 @@
 import json
 import random
 import sys
+from collections.abc import Callable
 from contextlib import suppress
-from typing import Any, Callable, Optional, Union
+from typing import Any
 
 from plumbing import Client, Json
 from plumbing.client import Problem
@@ -29,7 +30,7 @@ class SimulatedClient(Client):
     def is_waiting(self) -> bool:
         return self.id in self.node.clients
 
-    def _finish(self, outcome: Union[Json, Problem]) -> None:
+    def _finish(self, outcome: Json | Problem) -> None:
         if self.node.clients.pop(self.id, None) is not None:
             status, body = (outcome.status, outcome.body) if isinstance(outcome, Problem) else (200, outcome)
             self.node.emit("reply", client=self.id, status=status, body=body)
@@ -65,7 +66,7 @@ class SimulatedNode:
         self.last_id = 0
         self.last_state = ""
         self.last_status = ""
-        self.crash: Optional[Exception] = None
+        self.crash: Exception | None = None
         self.tracer = None
         if start["trace"]:
             from .tracer import Tracer  # its parser takes time to load

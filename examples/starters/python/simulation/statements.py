@@ -4,7 +4,7 @@ import ast
 import linecache
 import os
 from functools import lru_cache
-from typing import Any, NamedTuple, Optional
+from typing import Any, NamedTuple
 
 # What changes an object, in the standard library and in Registers. Your own functions are traced inside.
 MUTATORS = (
@@ -16,8 +16,8 @@ MUTATORS = (
 class Statement(NamedTuple):
     line: str  # as in "raft.py:12"
     may_write: bool
-    body: Optional[range]  # for an if or a while: the lines that run if its condition is true
-    column: Optional[int] = None  # set if that body begins on the condition's own line
+    body: range | None  # for an if or a while: the lines that run if its condition is true
+    column: int | None = None  # set if that body begins on the condition's own line
     returns: bool = False  # whether it is, or has on its line, a return with a value
 
 

@@ -4,7 +4,7 @@ import sys
 from functools import cache
 from itertools import islice
 from types import FrameType
-from typing import Any, Optional
+from typing import Any
 
 from plumbing import Json
 
@@ -23,15 +23,15 @@ class Tracer:
         sys._getframe().f_trace_opcodes = True  # Python 3.12 reports instructions only if it was asked to before
         self.statements_of = cache(statements_of)
         # The current statement of each function that has not returned, and its position in `statements`.
-        self.stack: list[tuple[Statement, Optional[int]]] = [NONE]
+        self.stack: list[tuple[Statement, int | None]] = [NONE]
         self.statements: list[str] = []
         self.writes: list[Json] = []
         self.returns: list[Json] = []
         self.count = 0
         self.has_compared = False
-        self.fields: Optional[Copy] = None
-        self.error: Optional[BaseException] = None
-        self.threw_at: Optional[int] = None
+        self.fields: Copy | None = None
+        self.error: BaseException | None = None
+        self.threw_at: int | None = None
 
     def cause(self) -> Json:
         """Relates an effect to the current statement."""
@@ -107,7 +107,7 @@ class Tracer:
         if statement.may_write and self.count <= REPORTED_MAX:
             self.note(position)
 
-    def note(self, position: Optional[int]) -> None:
+    def note(self, position: int | None) -> None:
         self.has_compared = True
         if self.fields is not None:
             self.writes += [{**write, "position": position} for write in self.fields.update(position is not None)]

@@ -1,6 +1,6 @@
 /** No input of the monitor can fail one of its assertions. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { MessageLine } from '../../../formats/history/messages.ts';
 import type { Call, RpcResponse } from '../../../formats/history/rpc.ts';
 import { checkCapture, type NodeEvent } from './check-capture.ts';
@@ -144,9 +144,9 @@ test.each([
     ['n1', 'n2'],
     [-1, 0, 0.1, 1, 2, 2 ** 53 - 1, 2 ** 64, NaN],
   ],
-])('arbitrary messages of %p with the numbers %p give findings, but no error', (nodes, numbers) => {
+])('arbitrary messages of %p with the numbers %p give findings, but no error', async (nodes, numbers) => {
   const rules = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(inputsOf(nodes, numbers), ({ lines, events }) => {
       for (const { rule } of checkCapture(lines, config, events).violations) rules.add(rule);
       checkAmongFakePeers(lines, events);

@@ -6,10 +6,10 @@ umask 022
 cd "${1:-/autograder/source}"
 
 languages=(__languages__)
-go_release=go1.26.8
+go_release=go1.27.5
 python_release=__python__
-uv_release=uv==0.14.0
-npm_release=npm@11.19.1
+uv_release=uv==0.14.1
+npm_release=npm@11.21.3
 architecture="$(dpkg --print-architecture)"
 case $architecture in
   amd64) node_release=__nodeX64__ ;;
@@ -41,6 +41,12 @@ install_python() {
   fi
 }
 
+install_java() {
+  install_packages openjdk-25-jdk-headless && return
+  echo "setup.sh: WARNING: this system has no JDK 25, so submissions are built with JDK 17." >&2
+  install_packages openjdk-17-jdk-headless
+}
+
 install_rust() {
   curl --fail --location --silent --show-error https://sh.rustup.rs |
     CARGO_HOME=/opt/cargo sh -s -- -y --profile minimal --no-modify-path
@@ -52,7 +58,7 @@ install_packages ca-certificates curl gcc libc6-dev make unzip
 for language in "${languages[@]}"; do
   case $language in
     go) install_go ;;
-    java) install_packages openjdk-17-jdk-headless ;;
+    java) install_java ;;
     python) install_python ;;
     rust) install_rust ;;
     typescript) ;; # TypeScript runs on the lab's Node.

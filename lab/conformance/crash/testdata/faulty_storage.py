@@ -3,7 +3,7 @@
 import contextlib
 import os
 import sys
-from typing import Any, Optional
+from typing import Any
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../../examples/python"))
@@ -29,7 +29,7 @@ class NeverFlushesDirectory(Storage):
 class ReopensLogAsItIs(Storage):
     """Neither flushes what a killed process has left in the log, nor removes a torn record."""
 
-    file: Optional[int]
+    file: int | None
 
     def recover(self, first_voters: list[str]) -> Recovered:
         if not os.path.exists(self.log_path):

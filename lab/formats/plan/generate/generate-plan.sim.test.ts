@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { generatePlan, possibleKinds, type PlanOptions, type Times } from './generate-plan.ts';
 import { manualPlan } from './manual-plan.ts';
 import { searchPlan, simulatedLimits } from './plan-shape.ts';
@@ -25,9 +25,9 @@ describe('a generated plan', () => {
     expect(generatePlan(base).scenarios).not.toEqual(generatePlan({ ...base, seed: 2 }).scenarios);
   });
 
-  test('is valid, and has exactly the required kinds of fault, for any options', () => {
+  test('is valid, and has exactly the required kinds of fault, for any options', async () => {
     const longestMs = fc.oneof(fc.constantFrom(300, 600, 9_000), fc.integer({ min: 4, max: 60_000 }));
-    fc.assert(
+    await fc.assert(
       fc.property(options, longestMs, fc.boolean(), (generated, longest, changesJointly) => {
         const times: Times = { heartbeatMs: 1, electionMs: [Math.floor(longest / 2), longest] };
         const requiredKinds = possibleKinds(generated);
@@ -40,9 +40,9 @@ describe('a generated plan', () => {
     );
   });
 
-  test('has no step, whatever the options of test are', () => {
+  test('has no step, whatever the options of test are', async () => {
     const durations = fc.constantFrom(1_000, 14_000, 15_000, 45_000, 60_000);
-    fc.assert(
+    await fc.assert(
       fc.property(
         options,
         durations,

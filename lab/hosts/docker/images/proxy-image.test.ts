@@ -46,8 +46,8 @@ test('the official image is pulled once', async () => {
   await choose();
   expect(await choose()).toEqual({
     name: 'toxiproxy',
-    version: '2.12.0',
-    image: 'ghcr.io/shopify/toxiproxy:2.12.0',
+    version: '2.13.0',
+    image: 'ghcr.io/shopify/toxiproxy:2.13.0',
   });
   expect(attempts).toEqual(['pull']);
 });
@@ -56,7 +56,7 @@ test('without a registry, Toxiproxy is built once', async () => {
   const { can, attempts, choose } = machine();
   can.build = true;
   await choose();
-  expect(await choose()).toMatchObject({ name: 'toxiproxy', image: 'raft-lab/toxiproxy:2.12.0' });
+  expect(await choose()).toMatchObject({ name: 'toxiproxy', image: 'raft-lab/toxiproxy:2.13.0' });
   expect(attempts).toEqual(['pull', 'build']);
 });
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -80,7 +80,7 @@ const vote = (id: number) => ({
 });
 
 describe('the line interceptor', () => {
-  test('forwards bytes unchanged, regardless of chunk boundaries', () => {
+  test('forwards bytes unchanged, regardless of chunk boundaries', async () => {
     const lines = [
       vote(1),
       append(2, 'größer 🙂\u2028', 'b'),
@@ -90,7 +90,7 @@ describe('the line interceptor', () => {
     const bytes = Buffer.from(textOf(lines));
     const cuts = fc.array(fc.integer({ min: 1, max: bytes.length }), { maxLength: 30 });
     let connections = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(cuts, fc.boolean(), (between, isWaiting) => {
         // A fault that matches nothing still makes the interceptor buffer whole lines.
         if (isWaiting) impose({ of: 'TimeoutNow', how: 'lose' });

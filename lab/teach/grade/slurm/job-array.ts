@@ -2,7 +2,7 @@
  * Wraps Slurm's commands. All Slurm jobs that grade one class of students have the same job name. A restarted
  * grader uses that name to find the jobs that were submitted before the restart.
  */
-import { execFile, type ExecFileException } from 'node:child_process';
+import { execFile, type ExecException } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { LabError } from '../../../support/lab-error.ts';
@@ -71,8 +71,8 @@ async function run(command: string, args: readonly string[], input = '') {
   try {
     return { output: (await running).stdout, problem: undefined };
   } catch (error) {
-    const { code, stderr = '', message } = error as ExecFileException;
-    if (code !== 'ENOENT') return { output: '', problem: stderr.trim() || message };
+    const { code, stderr = '', message } = error as ExecException;
+    if (code !== 'ENOENT') return { output: '', problem: String(stderr).trim() || message };
     throw new LabError(
       'environment',
       `${command} is not installed on this machine. --slurm needs Slurm's commands, so run it where you submit jobs, such as a login node.`,

@@ -13,7 +13,7 @@ import { buildRunnable } from '../../../hosts/project/build-runnable.ts';
  * The container image in which a student's raft.go is built. The built node also runs in this image, although
  * any image would do for that.
  */
-export const goImage = 'golang:1.26';
+export const goImage = 'golang:1.27';
 
 /** @param directory the folder of the built copy of the submission */
 export async function nodeUnderTest(task: Task, directory: string): Promise<BuiltNode> {

@@ -1,4 +1,5 @@
 /** Builds the course's tests into a program that runs them in virtual time from a seed, or as they are. */
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BuildLimits } from '../../../hosts/build-watch.ts';
@@ -10,7 +11,6 @@ import { goCaches } from '../go-environment.ts';
 import { goVersion } from '../go-tool.ts';
 import { addDataFiles, makeBuildable, type Overlay } from '../overlay.ts';
 import { runtimeOverlay } from '../runtime-edits.ts';
-import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { addSeeding } from './add-seeding.ts';
 import { nativeEdits } from './native-runtime.ts';
 import { programFile, programVariable, type TestProgram } from './run-test.ts';
@@ -62,7 +62,7 @@ export async function buildTests(
   }
   await using cleanup = new AsyncDisposableStack();
   const watchdog = cleanup.use(await Watchdog.start());
-  const { path: folder } = cleanup.use(await temporaryFolder(join(tmpdir(), 'raft-lab-tests-')));
+  const { path: folder } = cleanup.use(await mkdtempDisposable(join(tmpdir(), 'raft-lab-tests-')));
   watchdog.guard({ kind: 'environment', variable: `${programVariable}=${folder}` });
   watchdog.guard({ kind: 'directory', path: folder });
   // With `-trimpath`, Go's cache serves the course's packages for every folder that has them.

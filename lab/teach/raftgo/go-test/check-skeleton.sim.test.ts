@@ -1,14 +1,13 @@
-import { appendFile } from 'node:fs/promises';
+import { appendFile, mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { describeWith } from '../../../support/testing/test-with.ts';
-import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { checkSkeleton } from './check-skeleton.ts';
 import { writeSolutionWithTester } from './testdata/with-tester.ts';
 
 async function checkWithErrorIn(file: string): Promise<void> {
-  await using top = await temporaryFolder(join(tmpdir(), 'raft-lab-skeleton-'));
+  await using top = await mkdtempDisposable(join(tmpdir(), 'raft-lab-skeleton-'));
   const raft = await writeSolutionWithTester(top.path);
   await appendFile(join(raft, '..', file), '\nvar _ = missing\n');
   await checkSkeleton(raft);

@@ -1,9 +1,8 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { laterLabsIn } from '../later-labs.ts';
-import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { readTestSuite, whyOptional } from './test-suite.ts';
 
 const importing = (...names: string[]): string =>
@@ -25,7 +24,7 @@ const files = {
   'shardkv1/shardgrp/server.go': importing('kvraft1/rsm'),
   'shardkv1/shardkv_test.go': importing(),
 };
-const source = await temporaryFolder(join(tmpdir(), 'raft-lab-suite-'));
+const source = await mkdtempDisposable(join(tmpdir(), 'raft-lab-suite-'));
 afterAll(async () => await source[Symbol.asyncDispose]());
 for (const [path, text] of Object.entries(files)) {
   await mkdir(dirname(join(source.path, path)), { recursive: true });

@@ -7,7 +7,7 @@ import os
 import sys
 import traceback
 from types import ModuleType
-from typing import Any, Optional
+from typing import Any
 
 PROJECT = os.getcwd()
 RAFT = os.path.join(PROJECT, "raft.py")
@@ -28,7 +28,7 @@ processes: dict[int, Process] = {}
 current = Process()
 
 
-def use_source(source: str) -> Optional[str]:
+def use_source(source: str) -> str | None:
     """Replaces raft.py. Returns its syntax error as JSON, if it has one."""
     with open(RAFT, "w", encoding="utf-8") as file:
         file.write(source)
