@@ -9,11 +9,19 @@ node=$(readlink -f "${1:?usage: base-root.sh PATH-OF-NODE}")
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT
 
+# The image has no cache of libraries, so its loader searches only the standard folders, such as that of the C library.
+libc=$(ldd "$node" | grep -o '/[^ ]*/libc\.so[^ ]*' || echo /lib/libc.so)
+standard=$(dirname "$libc")
+
 # Copies the host's program $1 to the path $2 in the image, together with its shared libraries.
 copy_program() {
   install -D -m 0755 "$1" "$root$2"
   ldd "$1" | grep -o '/[^ ]*' | while read -r library; do
     install -D -m 0755 "$library" "$root$library"
+    case $library in
+      "$standard"/* | */ld-*) ;;
+      *) mkdir -p "$root$standard" && ln -sf "$library" "$root$standard/" ;;
+    esac
   done
 }
 copy_program "$node" /usr/local/bin/node
