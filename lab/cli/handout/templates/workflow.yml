@@ -35,7 +35,14 @@ jobs:
           token: ${{ secrets.LAB_TOKEN || github.token }}
           path: raft-lab
           persist-credentials: false
-      # The runner has suitable versions of Java, Node and Rust. Python is that of the tutorial's page.
+      - if: hashFiles('submission/Raft.java') != ''
+        uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - if: hashFiles('submission/Cargo.toml') != ''
+        run: rustup update stable
+      # The lab brings its own Node. Python is that of the tutorial's page.
       - if: hashFiles('submission/raft.py') != ''
         uses: actions/setup-python@v6
         with:
