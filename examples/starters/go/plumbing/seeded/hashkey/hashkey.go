@@ -10,10 +10,10 @@ import _ "unsafe" // for go:linkname
 //go:linkname arguments runtime.argslice
 var arguments []string
 
-//go:linkname aesKey runtime.aeskeysched
+//go:linkname aesKey internal/runtime/maps.aeskeysched
 var aesKey [128]byte
 
-//go:linkname keyWithoutAES runtime.hashkey
+//go:linkname keyWithoutAES internal/runtime/maps.hashkey
 var keyWithoutAES [4]uintptr
 
 func init() {
