@@ -15,7 +15,7 @@ library = sysconfig.get_path("stdlib")
 def shared_objects(path):
     """Returns the shared libraries that a program or an extension module needs."""
     output = subprocess.run(["ldd", path], capture_output=True, text=True).stdout
-    return [word for word in output.split() if word.startswith("/")]
+    return [os.path.normpath(word) for word in output.split() if word.startswith("/")]
 
 
 def wanted(member):
