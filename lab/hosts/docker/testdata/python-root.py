@@ -9,7 +9,7 @@ import tarfile
 LEFT_OUT = {"test", "tests", "site-packages", "dist-packages", "idlelib", "ensurepip", "tkinter"}
 
 program = os.path.realpath(sys.executable)
-library = sysconfig.get_path("stdlib")
+library = os.path.realpath(sysconfig.get_path("stdlib"))
 
 
 def shared_objects(path):
