@@ -2,15 +2,8 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
-import {
-  directory,
-  checkout,
-  createCheckout,
-  tarball,
-  sources,
-  describeInstalled,
-  root,
-} from '../testdata/installed-tests.ts';
+import { describeInstalled } from '../testdata/installed-tests.ts';
+import { checkout, createCheckout, directory, root, tarball } from '../testdata/scratch-checkout.ts';
 import { succeed, userEnvironment } from '../testdata/user-shell.ts';
 import { expectPlayground } from '../testdata/visit-playground.ts';
 
@@ -37,7 +30,7 @@ test('the branch "package" installs the same files as the tarball', () => {
   succeed('npx raft-lab verify --reference --only one-vote', { cwd });
 });
 
-describeInstalled(sources);
+describeInstalled();
 
 test('installing only the runtime removes no tools', () => {
   const commands = succeed('make --dry-run --always-make node_modules/.installed-runtime', { cwd: root });

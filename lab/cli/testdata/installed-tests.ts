@@ -1,25 +1,16 @@
 /** The tests that `installed.soak.test.ts` runs on each installation. */
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { beforeAll, describe, expect, test } from '@jest/globals';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fencesIn } from '../../../docs/__tests__/testing/markdown.ts';
 import { writeService } from '../../../examples/mit/services/write-service.ts';
 import { describeLayer } from '../../sim/counterexamples/layer.ts';
-import { labDigest, labVersion } from '../../support/lab-version.ts';
+import { labDigest } from '../../support/lab-version.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 import { testWithWasm } from '../../teach/raftgo/testing/test-with-wasm.ts';
 import { inconclusiveExitCode } from '../exit-codes.ts';
 import { nodeOf } from './node-of.ts';
+import { checkout, directory, root, tarball } from './scratch-checkout.ts';
 import {
   failedPropertiesIn,
   run,
@@ -32,25 +23,6 @@ import { expectPlayground } from './visit-playground.ts';
 
 const attemptsMax = 3;
 
-export const root = resolve(import.meta.dirname, '../../..');
-export const directory = mkdtempSync(join(tmpdir(), 'raft-lab-installed-'));
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
-
-/** A copy of the working tree in a new repository. */
-export const checkout = join(directory, 'repository');
-
-export function createCheckout(targets: string): void {
-  const files = succeed('git ls-files -z --cached --others --exclude-standard', { cwd: root });
-  for (const file of new Set(files.split('\0')))
-    if (file !== '') cpSync(join(root, file), join(checkout, file), { recursive: true, force: true });
-  const author = { GIT_AUTHOR_NAME: 'test', GIT_AUTHOR_EMAIL: 'test@localhost' };
-  const env = { ...author, GIT_COMMITTER_NAME: 'test', GIT_COMMITTER_EMAIL: 'test@localhost' };
-  succeed(`git init -q . && git add -A && git commit -qm all && make --silent ${targets}`, {
-    cwd: checkout,
-    env,
-  });
-}
-
 /** Returns a code block of docs/test/jest.md, by its position among the blocks of that language. */
 function printed(language: string, position = 0): string {
   const fence = fencesIn('test/jest.md').filter((each) => each.language === language)[position];
@@ -61,8 +33,7 @@ function printed(language: string, position = 0): string {
 /** An import without a semicolon is Go source in a string. */
 const importPattern = /(?:^(?:import|export) .*\bfrom |^import (?=.*;$)|\bimport\()['"]([^'"]+)['"]/gm;
 
-export const tarball = (name: string): string => join(checkout, `.cache/packs/${name}-${labVersion()}.tgz`);
-export const sources = [
+const sources = [
   {
     source: 'the tarball',
     lab: tarball('raft-lab'),
@@ -75,8 +46,8 @@ export const sources = [
   },
 ];
 
-export function describeInstalled(selected: typeof sources): void {
-  describe.each(selected)('installed from $source', ({ source, lab, checker }) => {
+export function describeInstalled(): void {
+  describe.each(sources)('installed from $source', ({ source, lab, checker }) => {
     const project = join(directory, source.replaceAll(' ', '-'));
     const built = join(project, 'node_modules/raft-lab/dist');
     /** A project inside `project` that installs the checker on its own. */
@@ -207,7 +178,7 @@ export function describeInstalled(selected: typeof sources): void {
     });
 
     describe('on Node 20', () => {
-      const { node } = nodeOf(20);
+      const node = nodeOf(20);
       const user = { cwd: project, node };
 
       test("the command line runs, and the project's own scripts keep their Node", () => {
