@@ -9,7 +9,7 @@ import { compareReplays } from '../conformance/runner/expected-results.ts';
 import { absentPeers } from '../conformance/steps/absent-peers.ts';
 import { openResultsFolder } from '../hosts/project/own-folders.ts';
 import { comparisonLines, comparisonRows } from '../results/report/comparison.ts';
-import { linkRows, untestedRow, type FailureScreen } from '../results/report/failure-screen.ts';
+import { linkRows, untestedRow, type FailureScreen, type Row } from '../results/report/failure-screen.ts';
 import { interruptLines, passLines } from '../results/report/outcome-screen.ts';
 import { namesNode, recordedNode, recordedNotice } from '../prepare/recorded-node.ts';
 import { replayStage, type ReplayEvidence } from '../conformance/stages/replay-stage.ts';
@@ -17,6 +17,7 @@ import { asRequired, countExpected, exitCodeOf, outcomeOf, type StageResult } fr
 import { requireFakePeers } from '../conformance/stages/run-cases.ts';
 import { verdictOf, type EndedStage } from '../stages/run-stages.ts';
 import { reproducersFormat, toJunit } from '../stages/stage-junit.ts';
+import { untestedTopics } from '../stages/stage-lines.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';
 import { usage } from '../support/lab-error.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
@@ -79,7 +80,8 @@ export async function replayReproducers(
   await updateIfRequested(expected, comparison);
   const exitCode = exitCodeOf({ checks: replays.flatMap(({ stage }) => asRequired(stage).checks) });
   if (exitCode !== 0 || interrupt.signal.aborted) return exitCode === 0 ? 3 : exitCode;
-  printOutcome({ verdict: 'pass', headline: passHeadline(replays), rows: [], links: [] }, passLines);
+  const rows: Row[] = [['not tested', untestedTopics({ stages: [together(replays)] })]];
+  printOutcome({ verdict: 'pass', headline: passHeadline(replays), rows, links: [] }, passLines);
   return 0;
 }
 

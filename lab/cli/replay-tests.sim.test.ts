@@ -20,7 +20,7 @@ async function keepReproducer(args: readonly string[], cwd: string): Promise<str
   return 'bug.json';
 }
 
-const passed = { exitCode: 0, stdout: expect.stringMatching(/^PASS /m) };
+const passed = { exitCode: 0, stdout: expect.stringMatching(/^PASS [^]*not tested [^]*clock\s+skew/m) };
 
 test('a simulated run', async () => {
   const cwd = await folder();

@@ -125,6 +125,11 @@ test.each([0, 12])("a store's pass with %i long notes takes at most 20 lines", a
     );
 });
 
+test('a pass of many stages shows all that was not tested', async () => {
+  const { text } = await show(...Array.from({ length: 12 }, (_, at) => passing(`stage${at}`)));
+  expect(text).toMatch(/not tested +a cluster under random faults; clock skew/);
+});
+
 test('a pass with local reads says what it covers and what it does not, each once', async () => {
   const judgement = judge(smallRun({ stale: false }));
   const facts = { ...judgement.facts, localReads: 'all' } as const;
@@ -134,7 +139,7 @@ test('a pass with local reads says what it covers and what it does not, each onc
       localReads: 'all',
       shows: headline({ ...judgement, verdict: 'pass', facts }).en,
       survived: { counts, text: '' },
-      untested: { topics: untestedIn(facts, counts).map(({ en }) => en), additions: [] },
+      untested: { topics: untestedIn({ ...judgement, facts }).map(({ en }) => en), additions: [] },
     }),
   );
   expectGolden(

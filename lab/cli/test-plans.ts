@@ -95,8 +95,16 @@ function ended(name: string, result: StageResult<CheckedRun> | VerifyOutcome): E
     const [stage = notRun(name)] = result.stages;
     return { ...stage, name, checks: [asOneCheck(name, stage.checks)] };
   }
-  const { checks, screen, evidence } = result;
+  const { checks, screen, untested, evidence } = result;
   const { directory, durationsMs } = evidence.info;
   const ms = totalMs(durationsMs);
-  return { name, ms, summary: directory, checks: [asOneCheck(name, checks)], screen, evidence: undefined };
+  return {
+    name,
+    ms,
+    summary: directory,
+    checks: [asOneCheck(name, checks)],
+    screen,
+    untested,
+    evidence: undefined,
+  };
 }

@@ -75,10 +75,12 @@ export interface StageResult<Evidence = unknown> {
   readonly work?: SearchWork;
   /** Remarks on a stage that passed, such as a warning about low throughput. */
   readonly notes?: readonly string[] | undefined;
-  /** For a run that passed: what it did not test, and the lines that show how a YAML adapter can add it. */
+  /** For runs that passed: what none of them tested, and the lines that show how a YAML adapter can add it. */
   readonly untested?:
     | { readonly topics: readonly string[]; readonly additions: readonly string[] }
     | undefined;
+  /** The tests that the user's selection has left out. */
+  readonly unselected?: readonly string[];
   /** Set if the stage allowed stale reads. */
   readonly localReads?: LocalReads | undefined;
   /** What failed, if that is more specific than the name of the failed check. */

@@ -71,7 +71,7 @@ export function runResult(
     held: heldGroups(properties),
     ...(facts.localReads && { localReads: facts.localReads }),
     untested: {
-      topics: untestedIn(facts, results.survived).map(({ en }) => en),
+      topics: untestedIn(judgement).map(({ en }) => en),
       additions: info.additions ?? [],
     },
     comparison,

@@ -1,9 +1,10 @@
 /** Formats the line of a stage, and the sentences about a verdict that the terminal and the reports share. */
 import type { Outcome } from '../check/check-result.ts';
+import { commonTopics, withStandingLimits } from '../check/untested.ts';
 import { passCaveats } from '../results/report/pass-caveats.ts';
 import { terminalStyle, type TerminalOptions } from '../results/report/terminal-style.ts';
 import { countOf } from '../support/count-of.ts';
-import { countExpected, outcomeOf, skippedChecks } from './result.ts';
+import { countExpected, outcomeOf, skippedChecks, type StageResult } from './result.ts';
 import type { EndedStage, VerifyOutcome } from './run-stages.ts';
 
 /** By exit code. */
@@ -66,31 +67,32 @@ export function shownBy(stage: EndedStage): string {
   return outcomeOf(stage) === 'passed' && countExpected(stage) === 0 ? (stage.shows ?? '') : '';
 }
 
-/** The plans of other stages, such as the steps of the tutorial, leave faults out on purpose. */
-export function untestedOf({ stages, headline }: VerifyOutcome): EndedStage['untested'] {
-  const isSingle = headline !== undefined;
-  const searched = stages.find(({ name }) => name === 'search')?.untested;
-  const ofRun = stages.find(({ name }) => isSingle || name === 'cluster')?.untested;
-  if (searched === undefined || ofRun === undefined) return ofRun ?? searched;
-  return { ...ofRun, topics: ofRun.topics.filter((topic) => searched.topics.includes(topic)) };
+/** Returns what no run of any stage has tested. Undefined if no stage has run a cluster with a plan. */
+export function untestedOf(stages: readonly StageResult[]): StageResult['untested'] {
+  const all = stages.flatMap(({ untested }) => untested ?? []);
+  if (all.length === 0) return undefined;
+  return {
+    topics: all.map(({ topics }) => topics).reduceRight(commonTopics),
+    additions: all.findLast(({ additions }) => additions.length > 0)?.additions ?? [],
+  };
 }
 
 export function untestedSentence(verdict: VerifyOutcome): string {
-  const topics = untestedTopics(verdict);
-  return topics === '' ? '' : `Not tested: ${topics}.`;
+  return `Not tested: ${untestedTopics(verdict)}.`;
 }
 
-/** Names the large gaps of a pass. Empty if it has none. */
-export function untestedTopics(verdict: VerifyOutcome): string {
-  const conformance = verdict.stages.find(({ name }) => name === 'conformance');
+/** Names the large gaps of a pass, and the limits of the lab. */
+export function untestedTopics({ stages }: Pick<VerifyOutcome, 'stages'>): string {
+  const conformance = stages.find(({ name }) => name === 'conformance');
   const isSkipped = conformance !== undefined && outcomeOf(conformance) === 'skipped';
-  const topics = [
-    ...(untestedOf(verdict)?.topics ?? []),
-    ...(isSkipped ? ["one node against Raft's rules (conformance)"] : []),
-  ];
+  const topics = untestedOf(stages)?.topics.join(', ');
   // The conformance tests may have covered the same topics with one node.
-  const where = conformance === undefined || isSkipped ? '' : ' (in a cluster)';
-  return topics.length === 0 ? '' : topics.join(', ') + where;
+  const where = conformance === undefined || isSkipped || topics === '' ? '' : ' (in a cluster)';
+  return withStandingLimits([
+    ...new Set(stages.flatMap(({ unselected = [] }) => unselected)),
+    topics === undefined ? 'a cluster under random faults' : topics + where,
+    isSkipped ? "one node against Raft's rules (conformance)" : '',
+  ]);
 }
 
 const namesMax = 3;

@@ -1,5 +1,6 @@
 /** Turns the suites and the user's request into the stages of `verify`, in their order. */
 import { adapterFor } from '../adapters/load-adapter.ts';
+import { listed } from '../check/format.ts';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { usage } from '../support/lab-error.ts';
 import { withReruns } from './last-failure.ts';
@@ -86,8 +87,12 @@ export async function standardStages<Simulator>(
   request: ResolvedRequest<Simulator>,
 ): Promise<StageGroups> {
   const { named, picked, searchMs } = request;
-  const names =
-    named ?? suites.flatMap((suite) => (suite.isDefault?.(testbed) === false ? [] : suite.stages));
+  const defaults = suites.flatMap((suite) => (suite.isDefault?.(testbed) === false ? [] : suite.stages));
+  const names = named ?? defaults;
+  const unselected = describeUnselected(
+    stageNames.filter((name) => defaults.includes(name) && !names.includes(name)),
+    request,
+  );
   const clock = clockFor(testbed, { kind: 'case' }) ?? 'real';
   const endMs = (named ?? searchMs) === undefined ? performance.now() + defaultVerifyMs : undefined;
   const { adapter } = testbed.node.spec;
@@ -99,7 +104,12 @@ export async function standardStages<Simulator>(
       const timed = { ...context, endMs: context.isThorough === true ? undefined : endMs };
       const result = await run(name, timed, request.seed ?? seed);
       const shows = name === 'cluster' ? result.results?.headline : passShows[name];
-      return { ...(named ? asRequired(result) : result), shows, ...(localReads && { localReads }) };
+      return {
+        ...(named ? asRequired(result) : result),
+        shows,
+        unselected,
+        ...(localReads && { localReads }),
+      };
     },
   });
 
@@ -125,6 +135,11 @@ export async function standardStages<Simulator>(
     if (stages.length > 0) groups.push(stages);
   }
   return isExact(request) ? groups : [...(await withReruns(testbed.node, out, groups)), ...followUps];
+}
+
+function describeUnselected(stages: readonly StageName[], { only }: StageRequest): string[] {
+  if (only !== undefined) return ['the tests that --only leaves out'];
+  return stages.length === 0 ? [] : [`the ${stages.length === 1 ? 'stage' : 'stages'} ${listed(stages)}`];
 }
 
 async function openSuite<Simulator>(suite: Suite<Simulator>, call: SuiteCall<Simulator>): Promise<OpenSuite> {

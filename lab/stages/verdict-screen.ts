@@ -1,6 +1,6 @@
 /** What the terminal says after the stages, if they have passed or were interrupted. */
 import { listed } from '../check/format.ts';
-import { isSubCheck } from '../check/property.ts';
+import { isSubCheck, type SkippedCheck } from '../check/property.ts';
 import { addSurvived, describeHappened } from '../check/survived.ts';
 import { additionsRow } from '../results/report/additions.ts';
 import type { Row } from '../results/report/failure-screen.ts';
@@ -9,6 +9,7 @@ import { hasRemedy } from '../results/report/skips.ts';
 import { countOf } from '../support/count-of.ts';
 import { exitCodeOf, outcomeOf, skippedChecks } from './result.ts';
 import type { EndedStage, VerifyOutcome } from './run-stages.ts';
+import { propertyPrefix } from './search/tally.ts';
 import { notTestedIn, shownBy, untestedOf, untestedTopics, verdictHeadline } from './stage-lines.ts';
 
 /** For a verdict without a screen of its own. That is no pass if a stage that the user asked for was skipped. */
@@ -26,7 +27,7 @@ export function passScreen(verdict: VerifyOutcome, links: readonly Row[] = []): 
       ['survived', first === undefined ? '' : describeHappened(others.reduce(addSurvived, first))],
       ['not tested', untestedTopics(verdict)],
       ['skipped', countSkips(stages)],
-      additionsRow(untestedOf(verdict)?.additions),
+      additionsRow(untestedOf(stages)?.additions),
       ...stages.flatMap(({ notes = [] }) => notes).map((note): Row => ['note', note]),
     ],
     details: skipRows(stages.filter((stage) => !unmet.includes(stage)).map(withAvoidableSkips)),
@@ -60,10 +61,11 @@ function countSkips(stages: readonly EndedStage[]): string {
 /** The remedies for the properties of a run ask for another plan, which only `test` takes. */
 function withAvoidableSkips(stage: EndedStage): EndedStage {
   const properties = stage.results?.notJudged.map(({ name }) => name);
-  const checks = skippedChecks(stage).filter(
-    (skip) =>
-      hasRemedy(skip) && (properties === undefined || !(isSubCheck(skip) || properties.includes(skip.name))),
-  );
+  const isProperty = (skip: SkippedCheck): boolean =>
+    properties === undefined
+      ? skip.name.startsWith(propertyPrefix)
+      : isSubCheck(skip) || properties.includes(skip.name);
+  const checks = skippedChecks(stage).filter((skip) => hasRemedy(skip) && !isProperty(skip));
   return { ...stage, checks };
 }
 

@@ -3,7 +3,7 @@
  * the evidence and the statistics.
  */
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
-import { untestedNote } from '../../check/untested.ts';
+import { describeUntested } from '../../check/untested.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { joined, markup, type Markup } from '../../support/escape.ts';
 import { buildStory } from '../../explain/story/build-story.ts';
@@ -82,8 +82,9 @@ function pageHeading(
     return { verdict, headline: view.headline, below: thrown === undefined ? [] : [bilingual('p', thrown)] };
   }
   const isPass = verdict === 'pass';
+  const untested = describeUntested(judgement);
   const notes = [
-    isPass ? untestedNote(judgement.facts, results.survived) : undefined,
+    isPass ? { en: `Not tested: ${untested.en}.`, zh: `未测试：${untested.zh}。` } : undefined,
     ruleViolationNote(judgement),
   ];
   const below = [

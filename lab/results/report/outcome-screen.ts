@@ -9,6 +9,8 @@ export const passLines = 16;
 /** An interrupt takes 10 lines, including the notice of the signal, and the error message of make. */
 export const interruptLines = 6;
 
+const untestedLabel = 'not tested';
+
 export interface OutcomeScreen {
   readonly verdict: Parameters<TerminalStyle['badge']>[0];
   readonly headline: string;
@@ -30,11 +32,10 @@ export function outcomeLines(
   const head = wrapped(`${text} `, screen.headline, style.columns, width + 1);
   const links = linkLines(screen.links, style);
   const room = linesMax - head.length - links.flatMap((link) => rowsOf(link, style.columns)).length;
-  const body = rowLines(
-    screen.rows.flatMap((row) => keptWhole(row, style)),
-    style,
-    Math.max(1, room),
-  );
+  const rows = screen.rows.filter(([, text]) => text !== '').flatMap((row) => keptWhole(row, style));
+  // However many rows precede it, "not tested" is shown. A further line counts the rows that are left out.
+  const roomMin = Math.min(rows.length, rows.findLastIndex(([label]) => label === untestedLabel) + 2);
+  const body = rowLines(rows, style, Math.max(roomMin, room));
   for (const detail of screen.details ?? []) {
     const lines = rowLines([detail], style);
     if (body.length + lines.length <= room) body.push(...lines);
@@ -44,7 +45,7 @@ export function outcomeLines(
 
 /** What a pass does not cover must not be cut, so each of its lines counts as a row. */
 function keptWhole([label, text]: Row, { columns }: TerminalStyle): Row[] {
-  const lines = label === 'not tested' ? wrapped('', text, columns - rowIndent, 0) : [text];
+  const lines = label === untestedLabel ? wrapped('', text, columns - rowIndent, 0) : [text];
   return lines.map((line) => [label, line]);
 }
 

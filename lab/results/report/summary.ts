@@ -4,7 +4,7 @@ import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { describeOutages, finalOutage } from '../../check/facts/outage.ts';
 import { isSubCheck, type PropertyResult } from '../../check/property.ts';
 import { describeHappened } from '../../check/survived.ts';
-import { untestedIn } from '../../check/untested.ts';
+import { describeUntested } from '../../check/untested.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import type { Language } from '../../explain/story/text.ts';
 import { additionsRow } from './additions.ts';
@@ -60,7 +60,6 @@ interface SummarizedRun {
 
 function passScreen(run: SummarizedRun): OutcomeScreen {
   const { judgement, results, info, language } = run;
-  const untested = untestedIn(judgement.facts, results.survived).map((topic) => topic[language]);
   // The first check of safety and of progress stand for the others.
   const held = heldGroups(
     judgement.properties.filter(({ concern }) => concern === 'safety' || concern === 'liveness'),
@@ -73,7 +72,7 @@ function passScreen(run: SummarizedRun): OutcomeScreen {
       ...held.map(({ checks }): Row => ['held', checks[0]?.sentence ?? '']),
       ['survived', describeHappened(results.survived)],
       ...countRows(run),
-      ['not tested', untested.join(', ')],
+      ['not tested', describeUntested(judgement)[language]],
       additionsRow(info.additions),
       ...noteRows(run),
     ],

@@ -75,7 +75,7 @@ export function verifyPage(
       ...stages.map(runSection),
       ...stages.map(({ comparison }) => comparisonHtml(comparison)),
       section('Not tested', notTested(stages)),
-      additionsHtml(untestedOf(ended)?.additions),
+      additionsHtml(untestedOf(stages)?.additions),
       section('Notes', paragraphs(stages.flatMap(reportedNotes))),
       markup`</main>`,
     ],

@@ -2,25 +2,19 @@
 import type { Facts } from '../../check/facts/facts.ts';
 import { injectedSteps } from '../../check/facts/steps.ts';
 import { addSurvived, describeSurvived, survivedIn, type Survived } from '../../check/survived.ts';
-import { untestedIn } from '../../check/untested.ts';
 import { countOf } from '../../support/count-of.ts';
 import type { StageResult } from '../result.ts';
 
 export class Reach {
-  /** What none of the episodes has tested. Undefined until there is one. */
-  untested: readonly string[] | undefined;
   readonly #sizes = new Set<number>();
   readonly #faults = new Map<string, number>();
   #survived: Survived | undefined;
 
   add(facts: Facts): void {
-    const own = survivedIn(facts);
-    this.#survived = addSurvived(this.#survived, own);
+    this.#survived = addSurvived(this.#survived, survivedIn(facts));
     this.#sizes.add(facts.plan.voters.length);
     for (const { fault } of injectedSteps(facts.steps))
       this.#faults.set(fault.kind, (this.#faults.get(fault.kind) ?? 0) + 1);
-    const topics = untestedIn(facts, own).map(({ en }) => en);
-    this.untested = this.untested?.filter((topic) => topics.includes(topic)) ?? topics;
   }
 
   survived(operations: number): StageResult['survived'] {

@@ -73,13 +73,11 @@ export class SearchReporter {
       setupMs: Math.round(time.setupMs ?? 0),
     };
     if (result.evidence.runs.length > 0) return { ...result, work };
-    const { untested: topics } = episodes.reach;
     const concluded = this.#conclude(result, agenda);
     return {
       ...concluded,
       work,
       checks: [...concluded.checks, ...[...agenda.unfitSizes].map(unfitSize)],
-      untested: topics && { topics, additions: [] },
       survived: episodes.reach.survived(result.evidence.examined.operations ?? 0),
       notes: [Object.values(episodes.advice), whyFewClusters(pool) ?? []].flat(),
     };

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
+import { skippedCheck } from '../../check/check-result.ts';
 import { nodeSpec } from '../../cluster/node-spec.ts';
 import { readNodeRecord } from '../../results/run-store/node-record.ts';
 import { countExpected, exitCodeOf, skippedChecks } from '../result.ts';
@@ -42,6 +43,27 @@ test('the reference node is searched in virtual time, and an interrupted search 
   await expect(searchStage(node, { out, signal: AbortSignal.abort() }, {})).rejects.toMatchObject({
     code: 'interrupted',
   });
+});
+
+test('a search lists what all of its runs have left out', () => {
+  const skip = (name: string) => skippedCheck(name, 'feature', { reason: 'opaque', remedy: 'Decode it.' });
+  const runs = [
+    { topics: ['crashes', 'snapshot installs (not observed)'], properties: ['messages', 'budget'].map(skip) },
+    { topics: ['snapshot installs'], properties: [skip('messages')] },
+  ];
+  const result = concludeSearch(
+    runs.reduce(
+      (tally, gaps, seed) => addRun(tally, { seed, doubt: undefined, examined: {}, expected: [], gaps }),
+      emptyTally,
+    ),
+  );
+  expect(result.untested?.topics).toEqual(['snapshot installs (not observed)']);
+  expect(skippedChecks(result).map(({ name }) => name)).toEqual(['seeds/messages']);
+});
+
+test('a simulated search says what it has not tested', async () => {
+  const result = await searchStage(await buildTestbed(nodeSpec({}), {}), context, { ms: 0 });
+  expect(result.untested?.topics).toContain('damaged files');
 });
 
 test('a failed seed is stored with its node, and is still reported if the failure is expected', async () => {

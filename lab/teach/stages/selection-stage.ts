@@ -9,6 +9,7 @@ import type { ApiEvidence, ApiOptions } from '../../conformance/api/examination.
 import { isUnmet, outcomeOf, skippedStage, type StageResult } from '../../stages/result.ts';
 import { searchStage } from '../../stages/search/search-stage.ts';
 import type { SearchResult } from '../../stages/search/tally.ts';
+import { untestedOf } from '../../stages/stage-lines.ts';
 import { featureSkip, type StageContext } from '../../stages/stage.ts';
 import type { SimTestbed } from '../../sim/stages/sim-testbed.ts';
 import { needsFallback } from './fallback.ts';
@@ -95,7 +96,8 @@ export function selectionStage(testbed: SimTestbed): SelectionStage {
       results.push(result);
       if (isUnmet(result)) break;
     }
-    return { summary: '', ...results.at(-1), checks: results.flatMap(({ checks }) => checks), evidence };
+    const checks = results.flatMap((result) => result.checks);
+    return { summary: '', ...results.at(-1), checks, untested: untestedOf(results), evidence };
   };
 }
 

@@ -15,6 +15,7 @@ import type { StageGroups } from '../../../stages/run-stages.ts';
 import { savedReproducerFile } from '../../../stages/saved-failures.ts';
 import { asOneCheck } from '../../../stages/selection/one-check.ts';
 import { selectionStage } from '../../stages/selection-stage.ts';
+import { untestedOf } from '../../../stages/stage-lines.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import type { SimTestbed } from '../../../sim/stages/sim-testbed.ts';
 import type { Skip } from '../../../support/check-outcome.ts';
@@ -108,6 +109,7 @@ async function runPart(
   runItem: (context: StageContext, item: Item, folder: string) => Promise<StageResult>,
 ): Promise<StageResult> {
   const checks: CheckResult[] = [];
+  const results: StageResult[] = [];
   let open: StageResult | undefined;
   for (const item of items.toSorted((a, b) => Number(b.kind === 'rules') - Number(a.kind === 'rules'))) {
     const summary = `${item.name}: ${item.says}`;
@@ -116,12 +118,13 @@ async function runPart(
     const folder = open === undefined ? 'conformance' : 'later-items';
     const result = await runItem({ ...context, onProgress: undefined }, item, folder);
     checks.push(...result.checks);
+    results.push(result);
     if (!isUnmet(result)) continue;
     if (exitCodeOf(result) !== 3) return { ...result, checks, summary, blocks: true };
     open ??= { ...result, summary };
   }
   const ofItems = checks.filter((check) => items.some(({ name }) => name === check.name));
-  return { summary: summarize(ofItems), evidence: undefined, ...open, checks };
+  return { summary: summarize(ofItems), evidence: undefined, ...open, checks, untested: untestedOf(results) };
 }
 
 function summarize(checks: readonly CheckResult[]): string {
