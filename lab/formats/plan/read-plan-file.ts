@@ -5,7 +5,7 @@ import { documentMebibytesMax } from './located-document.ts';
 import { planSchema, type Plan } from './plan.ts';
 import { readPlan } from './read-plan.ts';
 import { isScenarioFile, rejectMisnamedScenario, scenarioPlan } from './scenario/scenario-file.ts';
-import { upgradePlan, upgradeText } from './scenario/upgrade.ts';
+import { upgradePlan } from './scenario/upgrade.ts';
 import { withResolvedWorkload } from './workload-file.ts';
 
 /** @throws LabError `usage` if the file cannot be read or is not a valid plan */
@@ -16,7 +16,7 @@ export async function readPlanFile(path: string, base: Plan): Promise<Plan> {
       throw usage(
         `${path} looks like a plan in YAML or JSON, and not like a scenario. Let its name end in .yaml.`,
       );
-    return scenarioPlan(upgradeText(scenario), path, base);
+    return scenarioPlan(scenario, path, base);
   }
   const text = await planText(path);
   rejectMisnamedScenario(text, path);
