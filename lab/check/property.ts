@@ -10,8 +10,8 @@ import { isFailure, skippedCheck, type CheckResult, type SkipCause } from './che
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import type { HarmName } from './harms/harm.ts';
-import type { Impact } from './rules/impacts.ts';
-import type { RaftRuleName } from './rules/rules.ts';
+import { worstFirst, type Impact } from './rules/impacts.ts';
+import { raftRules, type RaftRuleName } from './rules/rules.ts';
 import type { HasDetails } from './violation-formats.ts';
 import { nsPerMs, seconds } from './format.ts';
 
@@ -209,7 +209,21 @@ function worstOf(name: string, first: PropertyFinding, findings: readonly Proper
   const evidence = findings
     .filter((finding) => rank(finding) === rank(worst))
     .map((finding) => finding.evidence);
-  return unmet({ name, concern: worst.concern }, worst.verdict, shown(worst.verdict, evidence));
+  return unmet({ name, concern: worst.concern }, worst.verdict, shown(worst.verdict, bySeverity(evidence)));
+}
+
+/** Reports explain the first piece of evidence, which must not be the violation of a lesser rule beside a worse one. */
+function bySeverity(all: readonly Evidence[]): readonly Evidence[] {
+  const rated = all.flatMap((evidence) => {
+    const impact = impactOfRule(evidence);
+    return impact === undefined ? [] : { evidence, ...impact };
+  });
+  return rated.length < all.length ? all : rated.toSorted(worstFirst).map(({ evidence }) => evidence);
+}
+
+/** Returns undefined for evidence that names no rule. */
+export function impactOfRule({ rule, impact }: Evidence): Impact | undefined {
+  return impact ?? (rule && raftRules[rule].impact);
 }
 
 /**

@@ -29,6 +29,7 @@ import type { Evidence, Property, PropertyOrSkip, PropertyResult } from './prope
 import { quorum } from './properties/quorum.ts';
 import { recovers } from './properties/recovers.ts';
 import { statusInvariantsIfReported } from './properties/status/status-invariants.ts';
+import { worstFailures } from './severity.ts';
 import { withShortage } from './shortage.ts';
 import { withoutUnfairTiming } from './unfair-timing.ts';
 
@@ -186,10 +187,12 @@ function selectedCause(
   judged: readonly PropertyResult[],
   ignored: readonly PropertyResult[],
 ): Cause | undefined {
-  const failed = judged.find(({ outcome }) => outcome === 'failed');
+  const [failed] = worstFailures(judged);
   if ((facts.plan.judgedBy !== undefined || facts.damaged.size > 0) && failed === undefined) return undefined;
   if (damageBefore(failed?.evidence[0], facts).length > 0) return undefined;
-  return causeOf(facts, [...judged, ...ignored.filter(({ name }) => name === 'messages')]);
+  // The cause is that of the first failure in the list.
+  const ranked = judged.toSorted((a, b) => Number(b === failed) - Number(a === failed));
+  return causeOf(facts, [...ranked, ...ignored.filter(({ name }) => name === 'messages')]);
 }
 
 /** By exit code. */

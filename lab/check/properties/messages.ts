@@ -67,12 +67,9 @@ export const messages = property('messages', 'safety', (whole) => {
     },
     uncaptured,
   );
-  // Reports explain the first violation, which must not be a harmless one beside a worse one.
-  const rank = ({ evidence }: PropertyFinding): number => Number(evidence.impact?.severity === 'harmless');
-  const findings = checks.findings.toSorted((a, b) => rank(a) - rank(b));
   const gap = captureGap(facts);
-  if (gap !== undefined) return { findings, skipped: gap };
-  return { ...checks, findings, skipCause: plan.nodes.length === 1 ? 'not-applicable' : 'no-evidence' };
+  if (gap !== undefined) return { findings: checks.findings, skipped: gap };
+  return { ...checks, skipCause: plan.nodes.length === 1 ? 'not-applicable' : 'no-evidence' };
 });
 
 export function initialConfigOf({ plan }: Facts): VoterConfig {

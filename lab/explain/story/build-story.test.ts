@@ -8,11 +8,12 @@ import type { Fault } from '../../formats/plan/plan.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { response, stall, type StepText } from './step-text.ts';
 import { stacksMark } from '../../formats/history/stacks.ts';
-import type { Evidence } from '../../check/property.ts';
+import { evidenceMax, requiredProperty, violation, type Evidence } from '../../check/property.ts';
+import { lateRepair, lostWrite, noLeader, type Impact } from '../../check/rules/impacts.ts';
 import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge, type Judgement } from '../../check/verdict.ts';
 import { storyText } from './story-lines.ts';
-import { buildStory } from './build-story.ts';
+import { buildStory, failureToExplain } from './build-story.ts';
 import { crashText } from './fault-text.ts';
 import { faultsIn } from './faults.ts';
 import { propertyHeadline } from './harm.ts';
@@ -38,6 +39,30 @@ function failedWith(name: string, evidence: Evidence): Judgement {
 
 test('a run that did not fail has no story', () => {
   expect(buildStory({ ...passed, verdict: 'pass' })).toBeUndefined();
+});
+
+test.each([
+  ['recovers', 'liveness', 'membership'],
+  ['available', 'liveness', 'workload'],
+  ['alive', 'safety', 'status-promises'],
+  ['budget', 'safety', 'workload'],
+] as const)('a failure of %s does not hide wrong data', (lesser, concern, worse) => {
+  const properties = [
+    resultOf(lesser, 'fail', concern, [{ summary: 'Earlier.', events: [1] }]),
+    resultOf(worse, 'fail', 'safety', [{ summary: 'Later.', events: [2] }]),
+  ];
+  expect(failureToExplain(properties)?.name).toBe(worse);
+});
+
+test('of the violations of one property, the worst is explained, however many precede it', () => {
+  const ofImpact = (impact: Impact) => violation({ summary: impact.severity, events: [], impact });
+  const lesser = Array.from({ length: evidenceMax }, () => ofImpact(noLeader));
+  const check = requiredProperty('messages', 'safety', () => [
+    ofImpact(lateRepair),
+    ...lesser,
+    ofImpact(lostWrite),
+  ]);
+  expect(failureToExplain([check(passed.facts)])?.evidence[0]?.summary).toBe('data');
 });
 
 test('a story has every operation of its evidence, in chronological order', () => {

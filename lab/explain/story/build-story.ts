@@ -12,6 +12,7 @@ import type { Facts } from '../../check/facts/facts.ts';
 import { firstSentence } from '../../check/format.ts';
 import type { PropertyResult } from '../../check/property.ts';
 import { lastWord } from '../../check/invariants/traces/applied-writes.ts';
+import { worstFailures } from '../../check/severity.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { withContext } from './with-context.ts';
 import { describeViolationOf, describeCorrectBehaviour } from './describe-rule.ts';
@@ -25,12 +26,12 @@ import { harmIn, propertyHeadline, staleOperation } from './harm.ts';
 import { isShrunkPlan } from '../../formats/plan/scenario/shrunk.ts';
 
 /**
- * Returns the first failed property. But nodes that lag behind are only a symptom if the cluster did not recover, and
- * a node's exit matters less than a Raft rule that was violated before it.
+ * Returns the first failed property of the worst severity. But nodes that lag behind are only a symptom if the cluster
+ * did not recover, and a node's exit matters less than a Raft rule that was violated before it.
  */
 export function failureToExplain(properties: readonly PropertyResult[]): PropertyResult | undefined {
-  const failures = properties.filter(isFailure);
-  const first = failures.find(({ concern }) => concern !== 'lab') ?? failures[0];
+  const failures = worstFailures(properties);
+  const first = failures[0] ?? properties.find(isFailure);
   const lineOf = ({ evidence }: PropertyResult): number => evidence[0]?.events.at(-1) ?? Infinity;
   if (first?.name === 'alive') {
     const violations = failures.filter(

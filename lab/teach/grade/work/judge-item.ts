@@ -6,7 +6,7 @@ import { stuck, worstFirst } from '../../../check/rules/impacts.ts';
 import { isRaftRule } from '../../../check/rules/rules.ts';
 import type { Judgement } from '../../../check/verdict.ts';
 import { isObserved } from '../../../explain/story/select-finding.ts';
-import { impactsOf } from '../../../stages/run-finding.ts';
+import { impactsOf } from '../../../check/severity.ts';
 import { planResult } from '../../../stages/selection/plan-outcome.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
 import { noEvidence, type JobEvidence, type JobFinding, type JobOutcome } from '../work/job-outcome.ts';
