@@ -2,6 +2,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Command } from 'commander';
 import { readHistory } from '../formats/history/read-history.ts';
+import { failedScenarioFile } from '../results/report/failed-scenario.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
@@ -55,7 +56,7 @@ export function defineCheck(command: Command, finish: (exitCode: number) => void
         setupOf(events).checksProgress === true
           ? run
           : (await import('../legacy/index.ts')).withFormerLimits(run),
-        { ...info, notes },
+        { ...info, notes, hasScenarioFile: existsSync(join(directory, failedScenarioFile)) },
         { expected, logLine },
       );
       finish(await printRun(checked, { json, expected }));

@@ -16,12 +16,15 @@ interface CommandEntry {
   readonly description: string;
   /** Set for a command's former name, which still works but is not listed in the help. */
   readonly hidden?: true;
+  /** Set if the command tests a node, and writes into a results folder. */
+  readonly storesResults?: boolean;
   readonly load: () => Promise<Define>;
 }
 
 const listed: readonly CommandEntry[] = [
   {
     name: 'verify',
+    storesResults: true,
     usage: '[options] [folder]',
     summary: 'find bugs in your Raft: build it, and run every test that applies',
     description:
@@ -30,12 +33,14 @@ const listed: readonly CommandEntry[] = [
   },
   {
     name: 'test',
+    storesResults: true,
     summary: 'run a cluster under faults, and check that it is linearizable',
     description: 'run clients and faults against a cluster, and check the history',
     load: async () => (await import('./test-command.ts')).defineTest,
   },
   {
     name: 'replay',
+    storesResults: true,
     usage: '[options] <paths...>',
     summary: 'repeat a failure from its reproducer',
     description:
@@ -133,6 +138,7 @@ export const commands: readonly CommandEntry[] = [
   ...aliases.map(({ now, ...alias }): CommandEntry => ({
     ...alias,
     hidden: true,
+    storesResults: !/ --(?:shrink|worker)$/.test(now),
     summary: '',
     description: `a former name of "${now}"`,
   })),

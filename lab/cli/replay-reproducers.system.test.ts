@@ -92,7 +92,7 @@ test('rejects an unwritable output path before any node starts', async () => {
 
 test('overwrites earlier results even if the node does not start', async () => {
   const cwd = await folder();
-  await writeFile(join(cwd, 'junit.xml'), 'an earlier pass');
+  await writeFile(join(cwd, 'junit.xml'), '<?xml version="1.0"?>\n<testsuites name="raft-lab rules">');
   const { exitCode } = await raftLab(['rules', '--only', 'one-vote', '--cmd', 'false', '--out', '.'], cwd);
   expect(exitCode).toBe(1);
   expect(await readFile(join(cwd, 'junit.xml'), 'utf8')).toContain('failures="1"');

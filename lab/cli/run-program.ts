@@ -4,6 +4,7 @@ import { firstCause, LabError } from '../support/lab-error.ts';
 import { commandLineWith } from '../support/lab-command.ts';
 import { holdFailures } from './last-screen.ts';
 import { eraseProgress, logLine } from './log-line.ts';
+import { removeOldPassesFor } from './old-passes.ts';
 import { buildProgram } from './program.ts';
 
 const usageExitCode = 64;
@@ -14,6 +15,7 @@ export async function runProgram(argv: readonly string[]): Promise<number> {
   let exitCode = 0;
   try {
     using _ = holdFailures();
+    await removeOldPassesFor(argv);
     const program = await buildProgram(argv, (code) => (exitCode = code));
     await program.parseAsync([...argv], { from: 'user' });
     return exitCode;

@@ -13,6 +13,7 @@ import { shrinkOnClusters } from '../stages/shrink/shrink-on-clusters.ts';
 import { describeWait } from '../stages/shrink/shrink-scenario.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildVirtualTestbed } from '../prepare/build-testbed.ts';
+import { signatures } from '../support/lab-files.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { interruptSignal } from './interrupt.ts';
@@ -35,7 +36,7 @@ export async function shrinkToScenario(
 ): Promise<boolean> {
   const record = await recordOfRun(folder);
   const spec = await nodeOfRun(folder, record, { env });
-  if (copy !== undefined) await openOutputFile(copy, '--out');
+  if (copy !== undefined) await openOutputFile(copy, '--out', signatures.shrunkScenario);
   logLine(recordedNotice(folder, spec));
   using interrupt = interruptSignal('stopping');
   const context = { out: folder, signal: interrupt.signal, expected, logLine };

@@ -32,6 +32,7 @@ import { requireFakePeers } from '../conformance/stages/run-cases.ts';
 import { whyNoFakePeers } from '../stages/testbed/fake-peers.ts';
 import { replayCommand } from '../support/lab-command.ts';
 import { usage } from '../support/lab-error.ts';
+import { signatures } from '../support/lab-files.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { readText } from '../support/read-text.ts';
@@ -112,7 +113,7 @@ async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<numb
   const failed = names?.flatMap((name) => allFailed.filter((result) => result.name === name)) ?? allFailed;
   const [first] = failed;
   if (first === undefined) return report({ reason: 'not-failed' }, options);
-  await openOutputFile(options.out, '--out');
+  await openOutputFile(options.out, '--out', signatures.reproducer);
   const record = suite.data.node;
   if (record === undefined && !namesProgram(options)) {
     logLine(
@@ -143,7 +144,7 @@ async function searchWith(
   search: (node: BuiltNode, limits: ShrinkRunOptions) => Promise<Shrunk | NoReproducer>,
 ): Promise<number> {
   const spec = await nodeOfRun(from, recorded, options);
-  await openOutputFile(options.out, '--out');
+  await openOutputFile(options.out, '--out', signatures.reproducer);
   if (recorded !== undefined && !namesProgram(options)) logLine(recordedNotice(from, spec));
   using interrupt = interruptSignal();
   const { signal } = interrupt;

@@ -68,7 +68,6 @@ export async function updateExpectedFailures({
   await replaceFile(
     exists ? await realpath(file) : file,
     text.includes('\r\n') ? updated.replaceAll('\n', '\r\n') : updated,
-    'Free some space, or choose another path with --expected-failures.',
   );
   return counts;
 }

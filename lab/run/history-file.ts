@@ -16,7 +16,7 @@ export function historyFile(
   const stream = createWriteStream(path, { flags: 'wx' });
   let failure: LabError | undefined;
   stream.on('error', (cause) => {
-    const advice = 'The history up to that point is kept. Free some disk space, or choose another --out.';
+    const advice = 'The history up to that point is kept.';
     failure ??= writeError(`cannot write ${path}`, cause, advice);
     onFailure(failure);
   });

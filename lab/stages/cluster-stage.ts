@@ -1,6 +1,5 @@
 /** The stage `cluster`: runs a plan on a whole cluster, stores the run, and checks it. */
 import { randomBytes } from 'node:crypto';
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Workload } from '@raft-lab/workloads';
@@ -22,6 +21,7 @@ import type { RunDriver } from '../run/phases/inputs.ts';
 import type { RunOutcome, RunnerSettings } from '../run/run.ts';
 import { loadWorkload } from '../run/workload/custom-workload.ts';
 import { labCommand } from '../support/lab-command.ts';
+import { removeLabFiles } from '../support/lab-files.ts';
 import { adapterAdditions } from './adapter-additions.ts';
 import { withAdapterCheck, type AdapterCheck } from './adapter-check/with-adapter-check.ts';
 import { checkRun } from './check-run.ts';
@@ -174,7 +174,7 @@ export async function createFolder(
   record: NodeRecord,
 ): Promise<string> {
   if (fixed === undefined) return (await createRunDirectory(out, name ?? nodeName, plan, record)).runId;
-  await rm(join(out, fixed.runId), { recursive: true, force: true });
+  await removeLabFiles(join(out, fixed.runId));
   await fillRunDirectory(join(out, fixed.runId), plan, record);
   return fixed.runId;
 }

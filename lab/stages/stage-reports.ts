@@ -1,5 +1,4 @@
 /** Writes the reports of stages: `junit.xml` with every check, and `summary.md` for a CI job. */
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { comparisonMarkdown } from '../results/report/comparison.ts';
 import { screenToJson } from '../results/report/failure-screen.ts';
@@ -8,6 +7,7 @@ import { codeBlock, markdownDocument, markdownText } from '../results/report/mar
 import { renderFailure } from '../results/report/render-failure.ts';
 import { skipLines } from '../results/report/skips.ts';
 import { storedStageName } from '../support/former-names.ts';
+import { removeLabFiles } from '../support/lab-files.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { screenOf } from './findings.ts';
 import {
@@ -31,7 +31,7 @@ export const failureFile = 'failure.html';
 /** Keeps the reports of an earlier call from being mistaken for those of a call that ends with an error. */
 export async function removeStageReports(folder: string): Promise<void> {
   for (const file of [junitFile, summaryFile, verifyFile, findingsFile, failureFile])
-    await rm(join(folder, file), { force: true });
+    await removeLabFiles(join(folder, file));
 }
 
 /** Writes the step-by-step view of a failure that has no other report, and returns its path. */

@@ -55,10 +55,44 @@ export function firstCause(error: unknown): unknown {
 }
 
 /**
- * Returns the error for a failed file write.
+ * Returns the error for a failed file write, with the remedy for its cause.
  * @param what the start of the message, such as "cannot write FILE"
- * @param advice a sentence that gives the remedy
+ * @param further a sentence that follows the remedy, such as how to resume
  */
-export function writeError(what: string, cause: unknown, advice: string): LabError {
-  return new LabError('store', `${what}: ${messageOf(cause)}. ${advice}`, { cause });
+export function writeError(what: string, cause: unknown, further = ''): LabError {
+  const sentences = [`${what}: ${messageOf(cause)}.`, remedyFor(cause), further];
+  return new LabError('store', sentences.filter((sentence) => sentence !== '').join(' '), { cause });
+}
+
+/**
+ * Returns the error for a path that is found to be unwritable before any test has run.
+ * @param option the flag that names the path
+ */
+export function outputError(path: string, cause: unknown, option: string): LabError {
+  const { message } = writeError(`cannot write to ${path}`, cause, `${option} chooses another path.`);
+  return new LabError(isDiskFull(cause) ? 'store' : 'usage', message, { cause });
+}
+
+function isDiskFull(error: unknown): boolean {
+  return ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');
+}
+
+function remedyFor(error: unknown): string {
+  if (isDiskFull(error)) return 'Free some disk space.';
+  const { code, path = 'the path', dest = path } = error as NodeJS.ErrnoException & { dest?: string };
+  switch (code ?? '') {
+    case 'EACCES':
+    case 'EPERM':
+      return 'Give your account write access there.';
+    case 'EISDIR':
+    case 'EEXIST':
+    case 'ENOTEMPTY':
+      return `Move or remove ${dest}.`;
+    case 'EFBIG':
+      return 'Raise the limit on the size of a file (ulimit -f).';
+    case 'EMFILE':
+      return 'Raise the limit on open files (ulimit -n).';
+    default:
+      return '';
+  }
 }

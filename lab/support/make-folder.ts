@@ -1,6 +1,6 @@
 import { chmod, mkdir, mkdtemp, readdir, rmdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { LabError, messageOf } from './lab-error.ts';
+import { outputError } from './lab-error.ts';
 
 /**
  * Creates a folder and its parents. This avoids the recursive `mkdir` of Node.js, which loops forever under
@@ -37,12 +37,7 @@ export async function openOutput(out: string): Promise<void> {
     await makeFolder(out);
     await rmdir(await mkdtemp(join(out, '.raft-lab-')));
   } catch (cause) {
-    const isFull = ['ENOSPC', 'EDQUOT'].includes(codeOf(cause) ?? '');
-    throw new LabError(
-      isFull ? 'store' : 'usage',
-      `cannot write to ${out}: ${messageOf(cause)}. ${isFull ? 'Free some space, or choose' : 'Choose'} another path with --out.`,
-      { cause },
-    );
+    throw outputError(out, cause, '--out');
   }
 }
 

@@ -1,31 +1,33 @@
-import { rename, writeFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { writeError } from './lab-error.ts';
 import { makeFolder } from './make-folder.ts';
 
-/** The latest replacement in progress, by file. They share a temporary file, so each waits for the one before. */
+/** The latest replacement in progress, by file. Each waits for the one before, so that the last one stays. */
 const latest = new Map<string, Promise<void>>();
 
 /**
  * Replaces a file atomically, and creates its folder if needed. On failure, rejects with a
- * `LabError('store')` whose message contains the file's path, the cause and `advice`.
+ * `LabError('store')` whose message contains the file's path, the cause, its remedy and `further`.
  */
-export async function replaceFile(
-  file: string,
-  text: string,
-  advice = 'Free some space, or choose another path with --out.',
-): Promise<void> {
+export async function replaceFile(file: string, text: string, further = ''): Promise<void> {
   const replace = async (): Promise<void> => {
     await makeFolder(dirname(file));
-    await writeFile(`${file}.new`, text);
-    await rename(`${file}.new`, file);
+    const temporary = join(dirname(file), `.raft-lab-${crypto.randomUUID()}`);
+    try {
+      await writeFile(temporary, text, { flag: 'wx' });
+      await rename(temporary, file);
+    } catch (error) {
+      await rm(temporary, { force: true });
+      throw error;
+    }
   };
   const replacing = latest.get(file)?.then(replace, replace) ?? replace();
   latest.set(file, replacing);
   try {
     await replacing;
   } catch (cause) {
-    throw writeError(`cannot write ${file}`, cause, advice);
+    throw writeError(`cannot write ${file}`, cause, further);
   } finally {
     if (latest.get(file) === replacing) latest.delete(file);
   }

@@ -12,6 +12,7 @@ import type { StageContext } from '../stages/stage.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';
 import type { LocalTestbed } from '../stages/testbed/testbed.ts';
 import { usage } from '../support/lab-error.ts';
+import { removePass } from '../support/results-folder.ts';
 import { nameOfTest } from './open-run.ts';
 import { printComparison } from './print-comparison.ts';
 import { renderScreen } from './run-history.ts';
@@ -40,6 +41,7 @@ export async function runConformanceTests({
   return withNode(settings, async (testbed, context) => {
     const { node } = testbed;
     const folder = join(context.out, `rules-${nameOfTest() ?? node.name}`);
+    await removePass(folder);
     const stage = await conformanceStage(testbed, { ...context, isThorough }, { cases, folder });
     const { run, results, command, report, comparison } = stage.evidence;
     requireTestable(stage, run);

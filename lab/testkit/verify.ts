@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { Outcome } from '../check/check-result.ts';
 import { describeNode } from '../cluster/node-spec.ts';
+import { isWritable, resultsFolders } from '../hosts/project/own-folders.ts';
 import { outcomeLines, passLines } from '../results/report/outcome-screen.ts';
 import { withSavedReproducers, suiteStages, verifyRequest } from '../prepare/suites.ts';
 import { outcomeOf } from '../stages/result.ts';
@@ -15,6 +16,7 @@ import { passScreen } from '../stages/verdict-screen.ts';
 import { verifyStages } from '../stages/verify.ts';
 import { storedStageName } from '../support/former-names.ts';
 import { usage } from '../support/lab-error.ts';
+import { removeOldPasses } from '../support/results-folder.ts';
 import { renderScreen } from './run-history.ts';
 import { contextFrom, specFrom, type NodeSettings } from './settings.ts';
 import { outOfTime } from './test-time.ts';
@@ -64,6 +66,7 @@ export class VerifyResult {
 /** Finds and builds the node, and runs every stage that applies to it until one fails. That takes a few minutes. */
 export async function verify(settings: VerifySettings = {}): Promise<VerifyResult> {
   using time = outOfTime();
+  for (const folder of await resultsFolders(settings.out, isWritable)) await removeOldPasses(folder);
   const spec = await specFrom(settings, true);
   const context = { ...(await contextFrom(settings, time.signal)), isThorough: settings.thorough };
   const testbed = await buildTestbed(spec, context);

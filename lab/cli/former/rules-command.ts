@@ -74,7 +74,7 @@ export async function rules(options: RulesOptions): Promise<number> {
   const expected = await openExpectedFailures(options);
   const spec = await findNode(options, { command: 'verify' });
   const out = await openResultsFolder(options.out);
-  const folder = options.out ?? join(out, 'rules');
+  const folder = options.out === undefined ? join(out, 'rules') : out;
   await openOutput(folder);
   for (const name of [
     'rules.html',

@@ -1,13 +1,16 @@
 /** Chooses where the lab writes, so that it leaves nothing in a folder that is not the user's own. */
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { access, constants, readdir, stat, writeFile } from 'node:fs/promises';
-import { isAbsolute, join, relative, resolve } from 'node:path';
+import { access, chmod, chown, constants, readdir, stat, writeFile } from 'node:fs/promises';
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { ownTemporaryFolder } from '../../os/work-folder.ts';
+import { usage } from '../../support/lab-error.ts';
+import { headOf } from '../../support/lab-files.ts';
 import { openOutput } from '../../support/make-folder.ts';
+import { obstacleIn } from '../../support/results-folder.ts';
 
 const defaultResultsFolder = 'store';
-/** The default if the project has a package named `store`. */
+/** Takes the place of a folder that has files of the user, such as a package named `store`. */
 const otherStore = 'raft-lab-store';
 
 /** Whether the user owns the folder and has not made it read-only. Root could write to any folder. */
@@ -35,19 +38,60 @@ export async function standInFor(folder: string, purpose: string): Promise<strin
 }
 
 /**
- * Creates the folder for reports and reproducers, and returns its path.
+ * Returns the folders that may take the results, best first. The second is for a user's file in the way of the first.
  * @param out the value of `--out`
- * @param mayUse decides whether the default folder may be used. Otherwise, a temporary one stands in for it.
+ * @param mayUse decides whether a default folder may be used. Otherwise, a temporary one stands in for it.
+ */
+export async function resultsFolders(out: string | undefined, mayUse = isOwnFolder): Promise<string[]> {
+  if (out !== undefined) return [out, join(out, otherStore)];
+  const names = (await isPackage(defaultResultsFolder)) ? [otherStore] : [defaultResultsFolder, otherStore];
+  const folders = names.map(async (name) =>
+    (await mayUse(existsSync(name) ? name : '.')) ? name : standInFor('.', 'store'),
+  );
+  return [...new Set(await Promise.all(folders))];
+}
+
+/**
+ * Creates the folder for reports and reproducers, and returns its path. No stage overwrites a user's file there.
+ * @throws LabError `usage` if each of the `resultsFolders` has such a file
  */
 export async function openResultsFolder(out: string | undefined, mayUse = isOwnFolder): Promise<string> {
-  const wanted = out ?? ((await isPackage(defaultResultsFolder)) ? otherStore : defaultResultsFolder);
-  const isNew = out === undefined && !existsSync(wanted);
-  const isUsable = out !== undefined || (await mayUse(isNew ? '.' : wanted));
-  const store = isUsable ? wanted : await standInFor('.', 'store');
-  await openOutput(store);
+  const obstacles: string[] = [];
+  for (const folder of await resultsFolders(out, mayUse)) {
+    const obstacle = await obstacleIn(folder);
+    if (obstacle === undefined) return createResultsFolder(folder, out === undefined);
+    obstacles.push(obstacle);
+  }
+  const paths = obstacles.join(' and ');
+  throw usage(
+    `The results would replace ${paths}, which the lab did not write. Choose another folder with --out.`,
+  );
+}
+
+const ignoresAll = '*\n';
+
+async function createResultsFolder(folder: string, isDefault: boolean): Promise<string> {
+  const isNew = !existsSync(folder);
+  await openOutput(folder);
+  const gitignore = join(folder, '.gitignore');
   // The folder is usually inside the user's repository, and must not show up in `git status`.
-  if (isNew && isUsable) await writeFile(join(store, '.gitignore'), '*\n');
-  return store;
+  if (isNew && isDefault) await writeFile(gitignore, ignoresAll);
+  if (isNew || (isDefault && (await headOf(gitignore)) === ignoresAll)) await makePrivate(folder);
+  return folder;
+}
+
+/**
+ * Closes a folder to other accounts, because reports quote source code and the nodes' output. Under sudo or in a
+ * container, root hands the folder to the account that will read the reports.
+ */
+async function makePrivate(folder: string): Promise<void> {
+  const reader = Number(process.env.SUDO_UID ?? (await stat(dirname(resolve(folder)))).uid);
+  try {
+    if (process.getuid?.() === 0 && reader !== 0) await chown(folder, reader, -1);
+    await chmod(folder, 0o700);
+  } catch {
+    // The file system has no owners or modes, or the folder belongs to another account.
+  }
 }
 
 export const sourceFile =

@@ -36,6 +36,8 @@ export interface RunInfo {
   readonly reproducer?: ReproducerInfo;
   /** Unset if the failure was not to be shrunk. */
   readonly shrunkScenario?: ShrunkScenario | undefined;
+  /** Set if `failed.scenario` exists and must stay, because the user may have edited it. */
+  readonly hasScenarioFile?: boolean;
   /** Public reports of the same bug in other projects. */
   readonly known?: string;
   /** For a student's code that failed in the simulator, the source lines that led to the failure. */

@@ -9,7 +9,7 @@ import { renderResults } from './results.ts';
 import type { RunInfo } from './run-info.ts';
 import { writeRecording } from './stored-recording.ts';
 
-const advice = 'Free some disk space, then run "raft-lab check" to regenerate it from the history.';
+const advice = '"raft-lab check" regenerates it from the history.';
 
 /**
  * Writes `report.html` and `results.json` to the run's directory. `results.json` is written last and
@@ -26,7 +26,7 @@ export async function writeReports(
   try {
     await writeFile(join(directory, 'report.html'), page);
     if (info.source?.recording !== undefined) await writeRecording(directory, info.source.recording);
-    if (shrunkScenario !== undefined && 'text' in shrunkScenario)
+    if (shrunkScenario !== undefined && 'text' in shrunkScenario && info.hasScenarioFile !== true)
       await writeFile(join(directory, failedScenarioFile), shrunkScenario.text);
   } catch (cause) {
     throw writeError(`cannot write the report into ${directory}`, cause, advice);

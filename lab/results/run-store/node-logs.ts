@@ -15,7 +15,7 @@ export async function clearLogs(directory: string): Promise<void> {
     const nodes = await nodesIn(directory);
     await Promise.all(nodes.map((node) => rm(join(directory, `${node}.log`), { force: true })));
   } catch (cause) {
-    throw writeError(`cannot write to ${directory}`, cause, 'Choose another path with --out.');
+    throw writeError(`cannot write to ${directory}`, cause, '--out chooses another folder.');
   }
 }
 

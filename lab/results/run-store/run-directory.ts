@@ -1,7 +1,9 @@
-import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { writeError } from '../../support/lab-error.ts';
+import { isRunLink } from '../../support/lab-files.ts';
 import { openOutput } from '../../support/make-folder.ts';
+import { latestLink, removeLatest, timeStamp } from '../../support/results-folder.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { withRelativeWorkload } from '../../formats/plan/workload-file.ts';
 import { nodeFile, type NodeRecord } from './node-record.ts';
@@ -24,15 +26,24 @@ export async function createRunDirectory(
     const runId = await makeTimedFolder(store, name);
     const path = resolve(store, runId);
     await fillRunDirectory(path, plan, node);
-    // Replace the symlink atomically by renaming, so that `latest` is never missing.
-    const link = join(store, `.latest-${runId}`);
-    await rm(link, { force: true });
-    await symlink(runId, link);
-    await rename(link, join(store, 'latest'));
+    await linkLatest(store, runId);
     return { runId, path };
   } catch (cause) {
-    const advice = 'Free some disk space, or choose another folder with --out.';
-    throw writeError(`cannot store the run in ${store}`, cause, advice);
+    throw writeError(`cannot store the run in ${store}`, cause, '--out chooses another folder.');
+  }
+}
+
+/** Replaces the symlink atomically by renaming, because calls may share the folder. A user's own `latest` stays. */
+async function linkLatest(store: string, runId: string): Promise<void> {
+  const [link, latest] = [join(store, `.latest-${runId}`), join(store, latestLink)];
+  const existing = await lstat(latest).catch(() => undefined);
+  if (existing !== undefined && !(await isRunLink(latest))) return;
+  if (existing?.isDirectory() === true) await removeLatest(store);
+  try {
+    await symlink(runId, link);
+    await rename(link, latest);
+  } finally {
+    await rm(link, { force: true });
   }
 }
 
@@ -52,10 +63,7 @@ const sameSecondMax = 100;
 
 /** Creates `<store>/<time>-<suffix>/`, and returns its name. */
 export async function makeTimedFolder(store: string, suffix: string): Promise<string> {
-  const stamp = new Date()
-    .toISOString()
-    .replaceAll(/[-:]/g, '')
-    .replace(/\.\d+Z$/, '');
+  const stamp = timeStamp(new Date());
   for (let n = 0; ; n += 1) {
     const name = [stamp, suffix, ...(n > 0 ? [process.pid] : []), ...(n > 1 ? [n] : [])].join('-');
     try {

@@ -1,9 +1,10 @@
 /** The folder that keeps the report of one call of `verify`: `<store>/<time>-verify`. */
 import { existsSync } from 'node:fs';
-import { readdir, rm } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { writeError } from '../../support/lab-error.ts';
+import { removeLabFiles } from '../../support/lab-files.ts';
 import { makeFolder } from '../../support/make-folder.ts';
 import { makeTimedFolder } from './run-directory.ts';
 
@@ -34,13 +35,9 @@ export async function createVerifyFolder(store: string): Promise<string> {
     const id = await makeTimedFolder(store, 'verify');
     for (const name of earlier.slice(0, 1 - verifyFoldersMax))
       // A folder from a call with sudo cannot be removed, and must not cost this call its report.
-      await rm(join(store, name), { recursive: true, force: true }).catch(() => undefined);
+      await removeLabFiles(join(store, name)).catch(() => undefined);
     return id;
   } catch (cause) {
-    throw writeError(
-      `cannot store the report in ${store}`,
-      cause,
-      'Free some disk space, or choose another folder with --out.',
-    );
+    throw writeError(`cannot store the report in ${store}`, cause, '--out chooses another folder.');
   }
 }

@@ -1,5 +1,4 @@
 /** Follows up the violations that other stages have proven: it looks for a run in which each causes harm. */
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { aimedSearch, type Aim, type AimedResult } from '../counterexamples/aimed-search.ts';
 import { countOf } from '../../support/count-of.ts';
@@ -21,7 +20,6 @@ export async function aimedStage(
   const simulator = clockedSimulator(testbed);
   if ('reason' in simulator) return skippedStage(aimedStageName, 'feature', simulator);
   const context = { ...outer, out: join(outer.out, aimedStageName) };
-  await rm(context.out, { recursive: true, force: true });
   const canCompact = (await featuresOf(simulator)).includes('snapshot');
   const topics = aim.topics.filter((topic) => canCompact || !hasSnapshots(topic));
   const results: Explained<AimedResult>[] = [];

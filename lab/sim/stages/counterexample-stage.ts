@@ -1,5 +1,4 @@
 /** The stage `scenarios`: looks for runs of only the node's own code in which its users would see harm. */
-import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Outcome } from '../../check/check-result.ts';
 import { worstFirst } from '../../check/rules/impacts.ts';
@@ -37,7 +36,6 @@ export async function counterexampleStage(
   const simulator = clockedSimulator(testbed);
   if ('reason' in simulator) return skippedStage(stageName, 'feature', simulator);
   const context = { ...outer, out: join(outer.out, stageName) };
-  await rm(context.out, { recursive: true, force: true });
   const features = await featuresOf(simulator);
   const lacksFeature = ({ topic }: NamedTest): boolean =>
     hasSnapshots(topic) && !features.includes('snapshot');

@@ -17,6 +17,7 @@ import type { Counterexample } from '../counterexamples/counterexample.ts';
 import type { CounterexampleResult } from '../counterexamples/find-counterexamples.ts';
 import { markedLine } from '../counterexamples/mark-harm.ts';
 import { searchMode } from '../counterexamples/search-trial.ts';
+import { removeLabFiles } from '../../support/lab-files.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import type { Finding } from '../../stages/result.ts';
 import { replayOfFile } from '../../stages/save-reproducer.ts';
@@ -66,12 +67,13 @@ const stallsStep = {
 
 export type Explained<Result> = Result & { readonly finding?: CounterexampleFinding };
 
-/** Stores the counterexample of a failure, and adds its finding to the result. */
+/** Removes a test's earlier counterexample. If the test has failed, stores the new one, and adds its finding to the result. */
 export async function explained(
   testbed: SimTestbed,
   context: StageContext,
   result: CounterexampleResult,
 ): Promise<Explained<CounterexampleResult>> {
+  await removeLabFiles(join(context.out, folderOf(result.name)));
   if (result.outcome !== 'failed') return result;
   const finding = await reportCounterexample(testbed, context, result.name, result.counterexample);
   return { ...result, details: finding.events, finding };
