@@ -33,7 +33,7 @@ async function post(node: NodeHandle, path: string, body?: object) {
 async function sql(node: NodeHandle, path: string, ...statements: readonly unknown[]): Promise<Result> {
   const { json, body } = await post(node, path, statements);
   const last = (json as { readonly results?: readonly Result[] }).results?.at(-1);
-  if (last === undefined || (last.error !== undefined && !last.error.startsWith('no such table')))
+  if (last === undefined || (last.error !== undefined && last.error !== 'no such table: kv'))
     throw new Error(body);
   return last;
 }

@@ -12,10 +12,10 @@ afterStart:
   - { request: 'PUT /v1/sys/unseal {"key":"{unsealKey}"}', ok: { sealed: false } }
 setup:
   - PUT /v1/sys/storage/raft/autopilot/configuration {"server_stabilization_time":"1s"}
-  - { request: 'PUT /v1/sys/mounts/kv {"type":"kv"}', ok: [204, 400 already in use] }
+  - { request: 'PUT /v1/sys/mounts/kv {"type":"kv"}', ok: [204, 400 /already in use/] }
 # A node joins by itself. This request waits for its promotion.
 joinRequest: { request: GET /v1/sys/storage/raft/autopilot/state, ok: { 'data.servers.{id}.status': voter } }
-read: { request: 'GET /v1/kv/{key}', value: data.v, missing: '404 "errors":[]' }
+read: { request: 'GET /v1/kv/{key}', value: data.v, missing: '404 {"errors":[]}' }
 write: PUT /v1/kv/{key} {"v":"{value}"}
 status: { request: GET /v1/sys/leader, isLeader: { is_self: true } }
 members:

@@ -43,6 +43,11 @@ test('parses gateway errors without the field `error`, as etcd 3.6 sends them', 
   await expect(written).rejects.toBeInstanceOf(Refusal);
 });
 
+test('does not treat an error that only quotes a refusal as one', async () => {
+  const message = 'proxy: timed out after a retry for etcdserver: too many requests';
+  await expect(etcd.write(failing({ message }), 'x', 'one')).rejects.not.toBeInstanceOf(Refusal);
+});
+
 test('returns a digest only if nothing was committed beyond its index', async () => {
   const digest = (raftIndex: string) => {
     const json = { raftAppliedIndex: '7', raftIndex, header: { revision: '5' } };

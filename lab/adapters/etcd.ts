@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import type { Membership, NodeId } from '../formats/history/history.ts';
 import type { Adapter, NodeHandle, AdapterStatus } from './adapter.ts';
+import type { ProblemType } from './problem-types.ts';
 
 interface Member {
   readonly ID: string;
@@ -47,10 +48,18 @@ const roles = {
 /**
  * etcd errors which guarantee that the request was not appended to any log. "database space exceeded" is not
  * one of them: etcd returns it after applying the write that exceeded the quota (`quotaApplierV3` in
- * `server/etcdserver/apply.go`).
+ * `server/etcdserver/apply.go`). It has the same `code` as "too many requests", so only the whole `message`
+ * identifies an error.
  */
-const refusals = /too many requests|request is too large/;
-const changeRefusals = /can only promote|unhealthy cluster|re-configuration failed|too many learner/;
+const refusals = new Map<string, ProblemType>([
+  ['etcdserver: too many requests', 'out-of-space'],
+  ['etcdserver: request is too large', 'out-of-space'],
+  ['etcdserver: can only promote a learner member', 'change-in-progress'],
+  ['etcdserver: can only promote a learner member which is in sync with leader', 'change-in-progress'],
+  ['etcdserver: unhealthy cluster', 'change-in-progress'],
+  ['etcdserver: re-configuration failed due to not enough started members', 'change-in-progress'],
+  ['etcdserver: too many learner members in cluster', 'change-in-progress'],
+]);
 /**
  * The timeout for a status request. Until the first leader is elected, etcd does not respond on its client
  * port, so a longer wait would be wasted.
@@ -172,8 +181,8 @@ async function request<Body = unknown>(node: NodeHandle, call: string, body: obj
   if (status === 200) return json as Body;
   // Read the error text from `message`. The field `error` exists only up to etcd 3.5.
   const { message = '' } = (json ?? {}) as { readonly message?: string };
-  if (refusals.test(message)) node.refuse('out-of-space', message);
-  if (changeRefusals.test(message)) node.refuse('change-in-progress', message);
+  const refusal = refusals.get(message);
+  if (refusal !== undefined) node.refuse(refusal, message);
   throw new Error(`${status} ${message}`);
 }
 

@@ -15,7 +15,7 @@ read:
 write:
   request: PUT /kv/{key} {value} # or: POST /set {"key":"{key}","value":"{value}"}
   # ok: { success: true } # by default, 2xx with an empty body, ok or true
-# refused: [307, not the leader] # only responses after which a write can never take effect
+# refused: [307, { error: not the leader }] # only responses after which a write can never take effect
 
 # Optional: the first start of n1, and of the nodes that join it.
 # bootstrap: --bootstrap

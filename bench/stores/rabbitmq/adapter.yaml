@@ -31,7 +31,7 @@ headers: { authorization: Basic Z3Vlc3Q6Z3Vlc3Q= }
 read:
   request: GET /api/global-parameters/{key}
   value: value
-  missing: 404 Object Not Found
+  missing: { $status: 404, error: Object Not Found }
 write:
   request: PUT /api/global-parameters/{key} {"value":"{value}"}
   ok: [201, 204]

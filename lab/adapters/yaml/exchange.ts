@@ -3,8 +3,9 @@ import { excerpt } from '../../support/excerpt.ts';
 import { usage } from '../../support/lab-error.ts';
 import { rememberCredentials } from '../../support/secrets.ts';
 import type { HttpResponse, NodeHandle } from '../adapter.ts';
+import { match } from './conditions.ts';
 import { memoized } from './memoized.ts';
-import { exactJson, isCompleted, matches, select } from './responses.ts';
+import { exactJson, isCompleted, select } from './responses.ts';
 import type { StoreCall, ResponseCondition } from './schema.ts';
 import { fill, fillArguments, fillIfKnown, type Scope } from './scope.ts';
 import { partsOfRequest } from './template.ts';
@@ -33,16 +34,26 @@ export class StoreExchange implements HttpResponse {
     this.#fill = (text) => fill(text, scope);
   }
 
-  /** @param statuses those besides a completed 2xx that a condition accepts without naming them */
-  matches(conditions: readonly ResponseCondition[], statuses: readonly number[] | 'any' = []): boolean {
+  /**
+   * @param statuses those besides a completed 2xx that a condition accepts without naming them
+   * @throws Error if a condition is ambiguous, which leaves the outcome unknown
+   */
+  matches(
+    conditions: readonly ResponseCondition[],
+    statuses: readonly number[] | 'any' = [],
+    /** `item` is the part of the response that the conditions describe. */
+    { allowsPart = false, item = this }: { readonly allowsPart?: boolean; readonly item?: HttpResponse } = {},
+  ): boolean {
     const isImplied = (status: number): boolean =>
       statuses === 'any' || isCompleted(status) || statuses.includes(status);
-    return matches(this, conditions, isImplied, this.#fill);
+    const result = match(item, conditions, { isImplied, fill: this.#fill, allowsPart });
+    if (typeof result === 'boolean') return result;
+    throw this.unrecognised(result.advice);
   }
 
   /** Whether the response promises that the request has taken effect. */
   confirms(ok: readonly ResponseCondition[] | undefined): boolean {
-    return matches(this, ok ?? plainSuccess, isCompleted, this.#fill, true);
+    return this.matches(ok ?? plainSuccess);
   }
 
   select(selector: string): string | undefined {

@@ -26,7 +26,7 @@ export function httpOperations(store: Store, scopeOf: (node: NodeHandle) => Scop
   return {
     async read(node, key) {
       const sent = await send(node, read, { key });
-      if (sent.matches(read.missing ?? plainMissing, [404])) return null;
+      if (sent.matches(read.missing ?? plainMissing, [404], { allowsPart: true })) return null;
       const text = sent.select(read.value ?? '.') ?? '';
       const value = read.base64 === true ? Buffer.from(text, 'base64').toString() : text;
       if (isSuccess(sent.status) && isValue(value)) return value;

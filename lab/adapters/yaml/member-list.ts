@@ -2,7 +2,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { NodeHandle } from '../adapter.ts';
 import { exchange } from './exchange.ts';
-import { isSuccess, matches, select, selectAll, type ResponseItem } from './responses.ts';
+import { isSuccess, select, selectAll, type ResponseItem } from './responses.ts';
 import type { Store } from './schema.ts';
 import { fill, nodeNamed, type Scope } from './scope.ts';
 
@@ -34,7 +34,7 @@ export async function listMembers(
       members.set(id, { isLearner, memberId: list.id === undefined ? entry.key : textAt(list.id) });
   };
   for (const entry of selectAll(sent, filled(list.each ?? '.')))
-    add(entry, matches(entry, list.isLearner ?? [], isSuccess, filled));
+    add(entry, sent.matches(list.isLearner ?? [], 'any', { allowsPart: true, item: entry }));
   if (members.size === 0) throw sent.unrecognised('Make members.list.each point to the members');
   if (list.learners !== undefined)
     for (const entry of selectAll(sent, filled(list.learners))) add(entry, true);

@@ -1,11 +1,7 @@
-/** Applies a YAML adapter's conditions, JSON paths and patterns to a response. */
+/** Applies a YAML adapter's JSON paths and patterns to a response. */
 import { parseJson } from '../../support/parse-json.ts';
 import type { HttpResponse } from '../adapter.ts';
 import { memoized } from './memoized.ts';
-import type { ResponseCondition } from './schema.ts';
-
-/** Fills in the placeholders of a condition or a path. */
-type Fill = (template: string) => string;
 
 export const isSuccess = (status: number): boolean => status >= 200 && status < 300;
 
@@ -28,71 +24,6 @@ export function exactJson(body: string, parsed?: unknown): unknown {
 export const patternOf = memoized((text): RegExp | undefined => {
   const [, source, flags] = /^\/(.*)\/([ims]*)$/s.exec(text) ?? [];
   return source === undefined ? undefined : new RegExp(source, flags);
-});
-
-export const partsOfCondition = memoized((text): { readonly status?: number; readonly body?: string } => {
-  const [, status, body] = /^([1-5]\d\d)(?: +(.*))?$/s.exec(text) ?? [];
-  return status === undefined ? { body: text } : { status: Number(status), ...(body && { body }) };
-});
-
-/**
- * @param isImplied whether a condition that names no status accepts this one
- * @param isPromise whether the conditions describe a success, which a negated word does not
- */
-export function matches(
-  response: HttpResponse,
-  conditions: readonly ResponseCondition[],
-  isImplied: (status: number) => boolean,
-  fill: Fill,
-  isPromise = false,
-): boolean {
-  return conditions.some((condition) => {
-    if (typeof condition !== 'string')
-      return isImplied(response.status) && hasFields(response.json, condition, fill);
-    const { status, body } = partsOfCondition(condition);
-    if (status === undefined ? !isImplied(response.status) : status !== response.status) return false;
-    return body === undefined || hasText(response.body.trim(), fill(body), isPromise);
-  });
-}
-
-function hasFields(json: unknown, fields: Exclude<ResponseCondition, string>, fill: Fill): boolean {
-  if (typeof json !== 'object' || json === null) return false;
-  return Object.entries(fields).every(([path, expected]) => {
-    const found = fieldAt(json, fill(path)) ?? null;
-    // A text such as 1.0 equals the number 1.
-    if (typeof found === 'number' && typeof expected === 'string' && /^[-+.\d]/.test(expected))
-      return found === Number(fill(expected));
-    return expected === null ? found === null : textOf(found) === fill(String(expected));
-  });
-}
-
-/** The rest of a field's name, and a value that denies it. */
-const denied =
-  /^["']?\s*[:=]\s*(["']?(false|no|null|nil|none|0)(?=["']?\s*([,;&}\n]|\w+[:=]|$))|""|''|\[\]|\{\})/i;
-const negation = /(\b(not?|never|cannot|failed to|unable to)|n't)([ -](yet|be|been|a|the))*[ -]$/i;
-const contextCharacters = 40;
-
-/** Words do not count where the body denies them, as in `{"success":false}` or "not committed". */
-function hasText(body: string, text: string, isPromise: boolean): boolean {
-  const pattern = bodyPattern(text);
-  if (patternOf(text) !== undefined) return pattern.test(body);
-  // The lab cannot know which of several boolean fields is meant.
-  if (/^(true|false)$/i.test(text) && /\btrue\b/i.test(body) && /\bfalse\b/i.test(body)) return false;
-  // A result without a value, such as {"Ok":null}, consists of its name.
-  const isTag = /^\{\s*"(ok|[A-Z]\w*)"\s*:\s*(null|\{\}|\[\]|"")\s*\}$/.test(body);
-  return [...body.matchAll(new RegExp(pattern, 'gi'))].some(({ 0: words, index }) => {
-    const before = body.slice(Math.max(0, index - contextCharacters), index);
-    const after = body.slice(index + words.length, index + words.length + contextCharacters);
-    return !(isPromise && negation.test(before)) && (isTag || !denied.test(after));
-  });
-}
-
-/** A text matches only whole words, so that `ok` does not match "broken". */
-export const bodyPattern = memoized((text): RegExp => {
-  if (text === '') return /^$/;
-  const literal = text.replaceAll(/[^\w\s]/g, '\\$&').replaceAll(/\s+/g, '\\s+');
-  const [start, end] = [/^\w/, /\w$/].map((edge) => (edge.test(text) ? '\\b' : ''));
-  return patternOf(text) ?? new RegExp(`${start}${literal}${end}`, 'i');
 });
 
 /** Returns the text at a JSON path, or a pattern's first group. The path `.` is the whole body, JSON or not. */
@@ -134,12 +65,12 @@ const namesIn = memoized((path): readonly string[] =>
   (path.replace(/^\$(?=[.[])/, '').match(/"[^"]*"|[^.[\]]+/g) ?? []).map((name) => name.replaceAll('"', '')),
 );
 
-function fieldAt(json: unknown, path: string): unknown {
+export function fieldAt(json: unknown, path: string): unknown {
   let value = json;
   for (const name of namesIn(path)) value = (value as Record<string, unknown> | undefined)?.[name];
   return value;
 }
 
-function textOf(value: unknown): string | undefined {
+export function textOf(value: unknown): string | undefined {
   return ['string', 'number', 'boolean'].includes(typeof value) ? String(value) : undefined;
 }

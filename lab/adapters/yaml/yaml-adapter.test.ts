@@ -161,6 +161,11 @@ describe('responses', () => {
     ["missing: { v: '', error: null }", '200 {"v":""}', null],
     ["missing: { v: '', error: null }", '200 {"v":"","error":"timeout"}', 'unknown'],
     ['missing: { v: null }', '200 timeout', 'unknown'],
+    ['missing: not found', '404 {"error":"leader not found"}', 'unknown'],
+    ['missing: 404', '404 {"error":"not leader"}', 'unknown'],
+    [`missing: '404 {"errors":[]}'`, '404 {"errors":[]}\n', null],
+    ['missing: { $status: 500, code: 5 }', '500 {"code":5}', null],
+    ['missing: { $status: 500, code: 5 }', '404 {"code":5}', 'unknown'],
   ])('a read with {%s} takes %j for %s', async (fields, response, expected) => {
     const { adapter, node, respond } = await start(
       `read: { request: 'GET /{key}', ${fields} }\nrefused: not leader`,
@@ -179,9 +184,14 @@ describe('responses', () => {
     ['ok: done', '200 {"done": false}', 'unknown'],
     ['ok: done', '200 done=0 term=2', 'unknown'],
     ['ok: done', '200 Not yet done', 'unknown'],
-    ['ok: done', '200 done: no errors', undefined],
+    ['ok: done', '200 Done\n', undefined],
+    ['ok: done', '200 "done"', undefined],
+    ['ok: done', '200 cannot be sure that it is done', 'unknown'],
+    ['ok: /^done:/', '200 done: no errors', undefined],
+    ['ok: ok', '200 {"ok":0.0}', 'unknown'],
+    ['ok: ok', '200 {"error":"timeout, retry ok"}', 'unknown'],
     ['ok: result', '200 {"result":null,"error":"timeout"}', 'unknown'],
-    ['ok: Ok', '200 {"Ok":null}', undefined],
+    [`ok: '{"Ok":null}'`, '200 {"Ok":null}', undefined],
     ['ok: true', '200 {"done":false,"retry":true}', 'unknown'],
     ['ok: { code: 000, v: 1.0, done: True }', '200 {"code":"000","v":1.0,"done":true}', undefined],
     ['ok: ok', '200 broken', 'unknown'],
@@ -194,9 +204,42 @@ describe('responses', () => {
   });
 
   test.each([
+    ['not leader', '200 Not Leader', 'refused'],
+    ['not leader', '200 {"error":"not leader"}', 'unknown'],
+    ['not leader', '504 appended, but not leader any more', 'unknown'],
+    ['not leader', '504 {"error":"timeout","last":"not leader"}', 'unknown'],
+    ['{ error: not leader }', '200 {"error":"not leader"}', 'refused'],
+    ['not leader', '200 {"index":7}', undefined],
+  ])('with ok: 200 and refused: %s, a write takes %j for %s', async (refused, response, expected) => {
+    const { adapter, node, respond } = await start(
+      `write: { request: 'PUT /{key} {value}', ok: 200 }\nrefused: ${refused}`,
+    );
+    respond(response);
+    expect(await outcomeOf(adapter.write(node, 'x', 'a'))).toBe(expected);
+  });
+
+  test.each([
+    ['done', '200 {"result":{"state":"done"}}', '{ result.state: done }'],
+    ['success', '200 {"index":7,"success":true}', '{ success: true }'],
+    ['true', '200 {"a.b":[true]}', `{ '"a.b".0': true }`],
+    ['409 in use', '409 {"errors":["kv: in use"]}', '{ $status: 409, errors.0: "kv: in use" }'],
+    ['"errors":[]', '200 {"errors":[]}', `'{"errors":[]}'`],
+    ['201 done', '201 done: 7', '"201 /^done: 7$/"'],
+  ])('the words %s leave %j unknown, and the error offers %s', async (words, response, offered) => {
+    const write = async (ok: string): Promise<void> => {
+      const { adapter, node, respond } = await start(`write:\n  request: PUT /{key} {value}\n  ok: ${ok}`);
+      respond(response);
+      await adapter.write(node, 'x', 'a');
+    };
+    await expect(write(`'${words}'`)).rejects.toThrow(offered);
+    await expect(write(offered)).resolves.toBeUndefined();
+  });
+
+  test.each([
     ['a', '200 true', true],
     ['a', '200 false', false],
     ['a', '500 false', 'unknown'],
+    ['a', '200 {"error":"timeout","retry":"false alarm"}', 'unknown'],
     [null, '200 true', 'refused'],
   ])('a compare-and-set from %s takes %j for %s', async (from, response, expected) => {
     const { adapter, node, respond } = await start(
@@ -214,7 +257,7 @@ describe('responses', () => {
     ['role: .', '200 LeaderStatus.FOLLOWER', { role: 'follower' }],
     ['role: .', '200 Follower (leader: n1)', { role: 'follower' }],
     ['role: .', '200 PreLeader', { role: 'follower' }],
-    ['isLeader: leader', '200 {"leader":false}', { role: 'follower' }],
+    ['isLeader: leader', '200 {"leader":false}', 'unknown'],
     ['role: r', '200 {"r":2}', 'unknown'],
     ['isLeader: { r: 2 }', '200 {"r":2}', { role: 'leader' }],
     ['leader: .', '200 "10.0.0.3:8300"', { leader: 'n3' }],

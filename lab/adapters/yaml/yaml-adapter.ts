@@ -6,11 +6,11 @@ import { nodeActions } from './actions.ts';
 import { defaultElectionMs } from './assumptions.ts';
 import { Clusters } from './clusters.ts';
 import { copiesFor, filesOf, fixedArgv, launchOf } from './commands.ts';
+import { bodyPattern } from './conditions.ts';
 import { withEncoding } from './encoding.ts';
 import { httpOperations } from './http-operations.ts';
 import { membership } from './membership.ts';
 import { requireUnchanged } from './named-files.ts';
-import { bodyPattern } from './responses.ts';
 import type { Store } from './schema.ts';
 import { portOf } from './scope.ts';
 
