@@ -1,6 +1,6 @@
 /**
  * Runs an autograder's scripts as Gradescope does, in a container of a minimal Debian. It
- * needs root, debootstrap, and access to Debian's and npm's packages.
+ * needs root, debootstrap, a `python3` of the starter's version, and access to Debian's and npm's packages.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -46,7 +46,9 @@ function requireDebootstrap(): Promise<void> {
     const authority = process.env.NODE_EXTRA_CA_CERTS;
     const trust =
       authority === undefined ? '' : `--volume '${authority}:/ca.pem:ro' --env NODE_EXTRA_CA_CERTS=/ca.pem`;
-    shell(`docker run --detach --rm --init --name ${container} ${trust} ${image} sleep 3600`);
+    // The set-up installs only a Python that the image lacks, and downloads that from GitHub.
+    const python = `--volume "$(python3 -c 'import sys; print(sys.base_prefix)'):/opt/python:ro"`;
+    shell(`docker run --detach --rm --init --name ${container} ${trust} ${python} ${image} sleep 3600`);
     shell(`docker network disconnect bridge ${container}`);
   });
 

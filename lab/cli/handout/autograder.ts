@@ -12,11 +12,10 @@ import { flag } from '../../support/lab-command.ts';
 import { usage } from '../../support/lab-error.ts';
 import { labRoot } from '../../support/lab-root.ts';
 import { ownFiles } from '../../support/own-files.ts';
-import { pagePython } from '../../support/page-python.ts';
 import { currentPath } from '../../support/former-paths.ts';
 import { readText } from '../../support/read-text.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
-import { languages, requireLanguage } from './starter.ts';
+import { languages, requiredVersions, requireLanguage } from './starter.ts';
 import { fillTemplate } from './template.ts';
 import { zipArchive, type ZipEntry } from './zip.ts';
 import { labRaftFiles } from '../../teach/raftgo/lab-raft.ts';
@@ -99,7 +98,7 @@ async function scripts(toolchains: readonly string[], flags: readonly string[]):
   const main = join('raft-lab', relative(labRoot, siblingModule(import.meta.url, 'main')));
   const values = {
     languages: toolchains.join(' '),
-    python: pagePython,
+    ...requiredVersions,
     nodeX64: nodes['linux-x64'].release,
     nodeArm64: nodes['linux-arm64'].release,
     program: isCheckout ? `--conditions=raft-lab:source ${main}` : main,

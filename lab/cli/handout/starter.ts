@@ -2,13 +2,13 @@
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { listed } from '../../check/format.ts';
+import { isStarterLanguage, toolchains, type StarterLanguage } from '../../hosts/project/toolchains.ts';
 import { defaultRubric, readRubric } from '../../teach/grade/rubric/read-rubric.ts';
 import { partsNamed } from '../../teach/grade/rubric/rubric.ts';
 import { startersFolder } from '../../teach/sources/starters.ts';
 import { flag } from '../../support/lab-command.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import { copyOwnFiles } from '../../support/own-files.ts';
-import { pagePython } from '../../support/page-python.ts';
 import { readSteps, stepsNamed } from '../../teach/tutorial/steps.ts';
 import { fillTemplate } from './template.ts';
 
@@ -30,7 +30,7 @@ export const workflowFile = '.github/workflows/raft.yml';
  * What the tools of each language write into a project. The starters cannot bring their own `.gitignore`,
  * because npm leaves such files out of a package.
  */
-const buildOutput: Readonly<Record<string, string>> = {
+const buildOutput: Readonly<Record<StarterLanguage, string>> = {
   go: '/raft-node',
   java: '/classes/',
   python: '__pycache__/',
@@ -38,10 +38,15 @@ const buildOutput: Readonly<Record<string, string>> = {
   typescript: 'node_modules/',
 };
 
-export const languages = Object.keys(buildOutput);
+export const languages = Object.keys(toolchains);
 
-export function requireLanguage(language: string): void {
-  if (!languages.includes(language))
+/** The value of each language's placeholder in a template, such as `__java__`. */
+export const requiredVersions = Object.fromEntries(
+  Object.entries(toolchains).map(([language, { required }]) => [language, required]),
+);
+
+export function requireLanguage(language: string): asserts language is StarterLanguage {
+  if (!isStarterLanguage(language))
     throw usage(
       `There is no starter for ${language}. Available: ${listed(languages)}. For another language, start from docs/reference/contract.md.`,
     );
@@ -52,13 +57,14 @@ export async function writeStarter(
   folder: string,
   { lab, step, part }: StarterOptions,
 ): Promise<void> {
+  requireLanguage(language);
   const source = lab === undefined ? undefined : parseLabSource(lab);
   if (step !== undefined) stepsNamed(step, await readSteps());
   if (part !== undefined) partsNamed(part, await readRubric(defaultRubric));
   const workflow = await fillTemplate('workflow.yml', {
     repository: source?.repository ?? '',
     ref: source?.ref ?? '',
-    python: pagePython,
+    ...requiredVersions,
     command: ['verify', ...flag('--step', step), ...flag('--part', part)].join(' '),
   });
   await createEmptyFolder(folder);

@@ -6,8 +6,7 @@ umask 022
 cd "${1:-/autograder/source}"
 
 languages=(__languages__)
-go_release=go1.27.5
-python_release=__python__
+go_release=go__go__.5
 uv_release=uv==0.14.1
 npm_release=npm@11.21.3
 architecture="$(dpkg --print-architecture)"
@@ -25,31 +24,39 @@ install_packages() {
 }
 
 install_go() {
-  [[ -x /usr/local/go/bin/go ]] ||
-    curl --fail --location --silent --show-error "https://go.dev/dl/$go_release.linux-$architecture.tar.gz" |
-    tar -xz -C /usr/local
-  # Course code is built without a network.
-  if [[ -f skeleton/src/go.mod ]]; then (cd skeleton/src && go mod download); fi
+  curl --fail --location --silent --show-error "https://go.dev/dl/$go_release.linux-$architecture.tar.gz" |
+    tar -xz -C /opt
 }
 
-# Installs the Python of the tutorial's page beside the system's, which Gradescope's own scripts need.
+# The system's own Python stays, because Gradescope's scripts need it.
 install_python() {
-  install_packages python3 python3-pip
-  if ! { /usr/bin/python3 -m pip install --quiet --target /opt/uv "$uv_release" &&
-    UV_PYTHON_INSTALL_DIR=/opt/uv/python /opt/uv/bin/uv venv --allow-existing --python "$python_release" /opt/python; }; then
-    echo "setup.sh: WARNING: cannot install Python $python_release. Code that needs it will be marked for review." >&2
-  fi
+  install_packages python3 python3-pip &&
+    /usr/bin/python3 -m pip install --quiet --target /opt/uv "$uv_release" &&
+    UV_PYTHON_INSTALL_DIR=/opt/uv/python /opt/uv/bin/uv venv --clear --python __python__ /opt/python
 }
 
 install_java() {
-  install_packages openjdk-25-jdk-headless && return
-  echo "setup.sh: WARNING: this system has no JDK 25, so submissions are built with JDK 17." >&2
-  install_packages openjdk-17-jdk-headless
+  install_packages openjdk-__java__-jdk-headless
 }
 
 install_rust() {
   curl --fail --location --silent --show-error https://sh.rustup.rs |
-    CARGO_HOME=/opt/cargo sh -s -- -y --profile minimal --no-modify-path
+    CARGO_HOME=/opt/cargo sh -s -- -y --profile minimal --no-modify-path --default-toolchain __rust__
+}
+
+# Usage: has_version VERSION COMMAND... Succeeds if the command prints that version, or a later one.
+has_version() {
+  local installed
+  hash -r
+  installed="$("${@:2}" 2>/dev/null | grep --only-matching --extended-regexp '[0-9]+(\.[0-9]+)*')" &&
+    printf '%s\n' "$1" "${installed%%$'\n'*}" | sort --version-sort --check=quiet
+}
+
+# Usage: require NAME INSTALLER VERSION COMMAND... Correct submissions could fail on an older version.
+require() {
+  if has_version "${@:3}" || { "$2" && has_version "${@:3}"; }; then return; fi
+  echo "setup.sh: cannot install $1 $3, which the starter requires. Choose a base image that has it, or leave its language out of --languages." >&2
+  exit 1
 }
 
 apt-get update --quiet
@@ -57,13 +64,15 @@ apt-get update --quiet
 install_packages ca-certificates curl gcc libc6-dev make unzip
 for language in "${languages[@]}"; do
   case $language in
-    go) install_go ;;
-    java) install_java ;;
-    python) install_python ;;
-    rust) install_rust ;;
+    go) require Go install_go __go__ go version ;;
+    java) require JDK install_java __java__ javac -version ;;
+    python) require Python install_python __python__ python3 --version ;;
+    rust) require Rust install_rust __rust__ rustc --version ;;
     typescript) ;; # TypeScript runs on the lab's Node.
   esac
 done
+# Course code is built without a network.
+if [[ -f skeleton/src/go.mod ]]; then (cd skeleton/src && go mod download); fi
 
 # The distribution's Node is too old for the lab, but its npm can fetch a newer one.
 command -v npm >/dev/null || install_packages npm

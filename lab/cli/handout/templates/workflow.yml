@@ -39,10 +39,13 @@ jobs:
         uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 25
+          java-version: '__java__'
       - if: hashFiles('submission/Cargo.toml') != ''
-        run: rustup update stable
-      # The lab brings its own Node. Python is that of the tutorial's page.
+        run: rustup toolchain install __rust__ --profile minimal && rustup default __rust__
+      - if: hashFiles('submission/raft.ts') != ''
+        uses: actions/setup-node@v7
+        with:
+          node-version: '__typescript__'
       - if: hashFiles('submission/raft.py') != ''
         uses: actions/setup-python@v6
         with:
