@@ -17,7 +17,7 @@ let address: string;
 
 beforeAll(async () => {
   upstream = resources.use(await Upstream.listen());
-  const toxiproxy = connectToxiproxy(resources.use(await ProxyProcess.start()).url);
+  const toxiproxy = connectToxiproxy(resources.use(await ProxyProcess.start()));
   const proxies = [{ ...forth, listen: '127.0.0.1:0', upstream: upstream.address }];
   links = await ToxiproxyLinks.create({ toxiproxy, proxies, isCapturing: true });
   await links.resume('n2');

@@ -3,7 +3,7 @@ import { ProxyCallError } from './toxiproxy-client.ts';
 /**
  * Recovers a proxy server whose API has stopped responding, by restarting it and recreating its proxies.
  *
- * Nothing less is enough for Toxiproxy 2.12. To change a toxic, it locks the proxy and waits until the toxic has
+ * Nothing less is enough for Toxiproxy. To change a toxic, it locks the proxy and waits until the toxic has
  * written its bytes, which takes forever if the receiver does not read. Deleting that proxy then blocks too, and
  * holds the lock of the whole server (Shopify/toxiproxy#558).
  */

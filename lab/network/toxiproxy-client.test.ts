@@ -1,8 +1,11 @@
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
 import { createServer, type AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 import { expect, test } from '@jest/globals';
+import { testOnLinux } from '../support/testing/test-with.ts';
+import { ProxyProcess } from './proxy/proxy-process.ts';
 import { streamJson } from './toxiproxy-client.ts';
 
 test('a stream of JSON keeps the values that contain Unicode line separators', async () => {
@@ -14,13 +17,24 @@ test('a stream of JSON keeps the values that contain Unicode line separators', a
   await once(server, 'listening');
   const received: unknown[] = [];
   await new Promise((resolve, reject) => {
-    streamJson(`http://127.0.0.1:${(server.address() as AddressInfo).port}`, (value) => {
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    streamJson({ url, token: '' }, '/', (value) => {
       received.push(value);
       if (value === 'last') resolve(value);
     }).catch(reject);
   });
   expect(received).toEqual(sent);
 });
+
+testOnLinux('Reading the environment of a process')(
+  "the built-in proxy's token is in neither its environment nor its command line",
+  async () => {
+    await using proxy = await ProxyProcess.start();
+    expect(proxy.token).toMatch(/^[\da-f]{64}$/);
+    for (const file of ['environ', 'cmdline'])
+      expect(await readFile(`/proc/${proxy.pid}/${file}`, 'utf8')).not.toContain(proxy.token);
+  },
+);
 
 test("calls to the proxy bypass the machine's HTTP proxy", async () => {
   let connections = 0;

@@ -1,6 +1,6 @@
 /**
- * Wraps toxiproxy-node-client. Every call gets a timeout, so that a stuck proxy cannot hang a run. Errors
- * include the server's error text and the numeric HTTP status.
+ * Wraps toxiproxy-node-client. Every call gets the server's token, and a timeout, so that a stuck proxy cannot hang
+ * a run. Errors include the server's error text and the numeric HTTP status.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Toxiproxy } from 'toxiproxy-node-client';
@@ -36,19 +36,27 @@ export class ProxyCallError extends LabError {
   }
 }
 
-/**
- * @param baseUrl the URL of the API, such as `http://127.0.0.1:8474`
- * @param timeoutMs the timeout for each call
- */
-export function connectToxiproxy(baseUrl: string, timeoutMs = callTimeoutMs): Toxiproxy {
-  const toxiproxy = new Toxiproxy(baseUrl);
+export interface ApiAddress {
+  /** The URL of the API, such as `http://127.0.0.1:8474`. */
+  readonly url: string;
+  readonly token: string;
+}
+
+export type ToxiproxyClient = Toxiproxy & ApiAddress;
+
+/** @param timeoutMs the timeout for each call */
+export function connectToxiproxy(
+  { url: baseUrl, token }: ApiAddress,
+  timeoutMs = callTimeoutMs,
+): ToxiproxyClient {
+  const toxiproxy = Object.assign(new Toxiproxy(baseUrl), { url: baseUrl, token });
   Object.assign(toxiproxy.api, {
-    get: async (url) => parse(url, await call(timeoutMs, 'GET', url)),
-    post: async (url, body) => parse(url, await call(timeoutMs, 'POST', url, body)),
+    get: async (url) => parse(url, await call(token, timeoutMs, 'GET', url)),
+    post: async (url, body) => parse(url, await call(token, timeoutMs, 'POST', url, body)),
     delete: async (url) => {
-      await call(timeoutMs, 'DELETE', url);
+      await call(token, timeoutMs, 'DELETE', url);
     },
-    getText: (url) => call(timeoutMs, 'GET', url),
+    getText: (url) => call(token, timeoutMs, 'GET', url),
   } satisfies Pick<HttpClient, keyof HttpClient>);
   return toxiproxy;
 }
@@ -57,15 +65,16 @@ export function connectToxiproxy(baseUrl: string, timeoutMs = callTimeoutMs): To
  * Connects to the built-in proxy. The changes of one turn of the event loop travel in one request, because a
  * partition or a restart takes dozens.
  */
-export function connectWithBatches(baseUrl: string): Toxiproxy {
-  const toxiproxy = connectToxiproxy(baseUrl);
+export function connectWithBatches(address: ApiAddress): ToxiproxyClient {
+  const { url: baseUrl, token } = address;
+  const toxiproxy = connectToxiproxy(address);
   const waiting: ApiCall[] = [];
   let batch: Promise<HttpResponse<ApiResponse[]>> | undefined;
   async function change<Data>(method: string, url: string, body?: unknown): Promise<HttpResponse<Data>> {
     const position = waiting.push({ method, path: url.slice(baseUrl.length), body }) - 1;
     batch ??= nextTurn().then(async () => {
       batch = undefined;
-      return parse(url, await call(callTimeoutMs, 'POST', `${baseUrl}/batch`, waiting.splice(0)));
+      return parse(url, await call(token, callTimeoutMs, 'POST', `${baseUrl}/batch`, waiting.splice(0)));
     });
     const { status = 500, body: data } = (await batch).data[position] ?? {};
     if (status >= 300) throw refusal(`${method} ${url} on the network proxy`, status, JSON.stringify(data));
@@ -81,10 +90,16 @@ export function connectWithBatches(baseUrl: string): Toxiproxy {
 }
 
 /** Resolves when an endless response has begun, and passes its lines of JSON to `listener` until the proxy exits. */
-export async function streamJson(url: string, listener: (value: unknown) => void): Promise<void> {
+export async function streamJson(
+  address: ApiAddress,
+  path: string,
+  listener: (value: unknown) => void,
+): Promise<void> {
+  const url = `${address.url}${path}`;
+  const headers = authorization(address.token);
   const label = `GET ${url} on the network proxy`;
   const limits = { headersTimeout: callTimeoutMs, bodyTimeout: 0 };
-  const { statusCode: status, body } = await request(url, { dispatcher, ...limits }).catch(
+  const { statusCode: status, body } = await request(url, { dispatcher, headers, ...limits }).catch(
     (cause: unknown) => {
       throw new ProxyCallError(`${label} failed: ${messageOf(cause)}`, { cause });
     },
@@ -102,12 +117,14 @@ export async function streamJson(url: string, listener: (value: unknown) => void
 
 /** Posts a request whose response may take any time. Resolves with undefined if the signal aborts first. */
 export async function longPoll<Data>(
-  url: string,
+  address: ApiAddress,
+  path: string,
   body: unknown,
   signal: AbortSignal,
 ): Promise<Data | undefined> {
+  const url = `${address.url}${path}`;
   try {
-    return parse<Data>(url, await call(signal, 'POST', url, body)).data;
+    return parse<Data>(url, await call(address.token, signal, 'POST', url, body)).data;
   } catch (error) {
     if (signal.aborted) return undefined;
     throw error;
@@ -125,6 +142,7 @@ function parse<Data>(url: string, text: string): HttpResponse<Data> {
 
 /** @param limit a timeout in milliseconds, or a signal that ends the call */
 async function call(
+  token: string,
   limit: number | AbortSignal,
   method: string,
   url: string,
@@ -132,7 +150,8 @@ async function call(
 ): Promise<string> {
   const label = `${method} ${url} on the network proxy`;
   const signal = typeof limit === 'number' ? AbortSignal.timeout(limit) : limit;
-  const json = { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
+  const headers = authorization(token);
+  const json = { body: JSON.stringify(body), headers: { ...headers, 'content-type': 'application/json' } };
   let status: number;
   let text: string;
   try {
@@ -141,6 +160,7 @@ async function call(
       method,
       signal,
       dispatcher,
+      headers,
       headersTimeout: 0,
       ...(body !== undefined && json),
     });
@@ -154,6 +174,8 @@ async function call(
   if (status < 300) return text;
   throw refusal(label, status, text);
 }
+
+const authorization = (token: string): Record<string, string> => ({ authorization: `Bearer ${token}` });
 
 function refusal(label: string, status: number, text: string): ProxyCallError {
   return new ProxyCallError(`${label} was refused with ${status}: ${text.trim().slice(0, 500)}`, { status });

@@ -2,11 +2,10 @@ import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globa
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { once } from 'node:events';
-import type { Toxiproxy } from 'toxiproxy-node-client';
 import { ProxyProcess } from './proxy/proxy-process.ts';
 import type { LinkRule } from './links.ts';
 import { Api, type ProxyBody } from './testdata/api.ts';
-import { connectToxiproxy } from './toxiproxy-client.ts';
+import { connectToxiproxy, type ToxiproxyClient } from './toxiproxy-client.ts';
 import { ToxiproxyLinks } from './toxiproxy-links.ts';
 import type { DirectedProxy } from './toxics-of.ts';
 
@@ -26,13 +25,13 @@ const cut: LinkRule[] = [{ flow: { from: 'n1', to: 'n2' }, effect: { kind: 'blac
 
 describe('links', () => {
   let proxy: ProxyProcess;
-  let toxiproxy: Toxiproxy;
+  let toxiproxy: ToxiproxyClient;
   let links: ToxiproxyLinks;
   let api: Api;
   beforeEach(async () => {
     proxy = await ProxyProcess.start();
-    api = new Api(proxy.url);
-    toxiproxy = connectToxiproxy(proxy.url);
+    api = new Api(proxy);
+    toxiproxy = connectToxiproxy(proxy);
     links = await ToxiproxyLinks.create({ toxiproxy, proxies: directed });
   });
   afterEach(async () => {
@@ -167,7 +166,7 @@ test('an API call times out if the proxy does not respond', async () => {
   const silent: Server = createServer(() => undefined).listen(0, '127.0.0.1');
   await once(silent, 'listening');
   const url = `http://127.0.0.1:${(silent.address() as AddressInfo).port}`;
-  await expect(connectToxiproxy(url, 200).getVersion()).rejects.toMatchObject({
+  await expect(connectToxiproxy({ url, token: '' }, 200).getVersion()).rejects.toMatchObject({
     code: 'links',
     timedOut: true,
     message: expect.stringMatching(`GET ${url}/version .* 200 ms`),

@@ -9,7 +9,7 @@ import { ProxiedLink, type DropListener, type NamedToxic } from './proxied-link.
 import type { ProxyStream } from './proxy/toxic.ts';
 import { ServerRecovery } from './server-recovery.ts';
 import { takesToxics, toxicsOf, type DirectedProxy, type ToxicPlacement } from './toxics-of.ts';
-import { longPoll, streamJson } from './toxiproxy-client.ts';
+import { longPoll, streamJson, type ToxiproxyClient } from './toxiproxy-client.ts';
 
 /** The maximum number of links that are updated concurrently through the proxy's API. */
 const linksMax = { separately: 16, inBatches: 256 };
@@ -27,7 +27,7 @@ interface Link {
 
 /** A server and the proxies to create on it. */
 export interface ProxyServer {
-  readonly toxiproxy: Toxiproxy;
+  readonly toxiproxy: ToxiproxyClient;
   readonly proxies: readonly DirectedProxy[];
   /** Whether this server is the capture proxy, which parses the messages between nodes. */
   readonly isCapturing?: boolean;
@@ -47,7 +47,7 @@ export class ToxiproxyLinks implements Links {
   readonly nextTraffic: Links['nextTraffic'];
   readonly #links: Link[] = [];
   readonly #recoveries = new Map<ProxyServer, ServerRecovery>();
-  readonly #capture: Toxiproxy | undefined;
+  readonly #capture: ToxiproxyClient | undefined;
   readonly #selectiveFaults: SelectiveFaults;
   readonly #imposed = new Map<string, readonly Placement[]>();
   readonly #messageListeners: MessageListener[] = [];
@@ -105,7 +105,7 @@ export class ToxiproxyLinks implements Links {
 
   async onMessage(listener: MessageListener): Promise<void> {
     if (this.#capture === undefined || this.#messageListeners.push(listener) > 1) return;
-    await streamJson(`${this.#capture.host}/messages`, (line) => {
+    await streamJson(this.#capture, '/messages', (line) => {
       for (const each of this.#messageListeners) each(line as MessageLine);
     });
   }
@@ -164,13 +164,14 @@ export class ToxiproxyLinks implements Links {
   }
 
   async #nextTraffic(
-    { host }: Toxiproxy,
+    capture: ToxiproxyClient,
     { flows, ...amounts }: TrafficGoal,
     signal: AbortSignal,
   ): Promise<Flow | undefined> {
     const streams = flows.flatMap((flow) => this.#streamsOf(flow).map((stream) => ({ ...stream, flow })));
     const reached = await longPoll<{ position: number }>(
-      `${host}/next-traffic`,
+      capture,
+      '/next-traffic',
       { streams, ...amounts },
       signal,
     );

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { eventually } from '../support/testing/eventually.ts';
 import { ProxyProcess } from './proxy/proxy-process.ts';
 import { describeToxiproxy, type RunningProxy } from './testing/toxiproxy.conformance.ts';
+import { newApiToken, tokenVariable } from './api-token.ts';
 
 describeToxiproxy('the built-in proxy', () => ProxyProcess.start(), { releasesFirstChunkEarly: false });
 
@@ -25,7 +26,9 @@ if (existsSync(binary)) {
 
 async function startToxiproxy(path: string): Promise<RunningProxy> {
   const port = await freePort();
-  const child = spawn(path, ['-host', '127.0.0.1', '-port', String(port)], { stdio: 'ignore' });
+  const token = newApiToken();
+  const env = { [tokenVariable]: token };
+  const child = spawn(path, ['-host', '127.0.0.1', '-port', String(port)], { stdio: 'ignore', env });
   const url = `http://127.0.0.1:${port}`;
   const gone = once(child, 'exit');
   await eventually(async () => {
@@ -33,6 +36,7 @@ async function startToxiproxy(path: string): Promise<RunningProxy> {
   });
   return {
     url,
+    token,
     [Symbol.asyncDispose]: async () => {
       child.kill('SIGKILL');
       await gone;

@@ -35,7 +35,7 @@ function routeVia(gateway: string, probeAddress = `${own}.2:${probePort}`): Mach
     networks: { nodes: ['n1', 'n2'], front, isRouted: false, ofNode: new Map([['n1', front]]) },
     machine: { host: gateway, name: gateway },
     server: {
-      toxiproxy: connectToxiproxy(proxy.url),
+      toxiproxy: connectToxiproxy(proxy),
       urlOf: () => `http://${probeAddress}`,
       restart: () => Promise.resolve(),
     },

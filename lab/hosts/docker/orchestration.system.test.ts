@@ -15,6 +15,7 @@ import { requireEngine } from './engine.ts';
 import { adminPort } from './ports.ts';
 import { findLabelled } from './remove-labelled.ts';
 import { describeWithEngine } from './testing/test-engine.ts';
+import { tokenVariable } from '../../network/api-token.ts';
 
 const describeContainers = await describeWithEngine();
 
@@ -48,10 +49,19 @@ describeContainers('a cluster whose messages are captured', (image) => {
     await rm(logDirectory, { recursive: true });
   });
 
-  const toxiproxy = () => {
-    const container = started.get(proxyName);
-    return connectToxiproxy(`http://${container?.getIpAddress(`raft-lab-${runId}-front`)}:${adminPort}`);
+  const inspect = async (name: string) => (await requireEngine()).getContainer(name.slice(1)).inspect();
+  const toxiproxy = async () => {
+    const url = `http://${started.get(proxyName)?.getIpAddress(`raft-lab-${runId}-front`)}:${adminPort}`;
+    const variable = (await inspect(proxyName)).Config.Env.find((each) => each.startsWith(tokenVariable));
+    return connectToxiproxy({ url, token: variable?.split('=')[1] ?? '' });
   };
+
+  test('Toxiproxy refuses a request without its token, which no node has', async () => {
+    const { url, token } = await toxiproxy();
+    expect((await fetch(`${url}/proxies`)).status).toBe(401);
+    for (const name of started.keys())
+      expect(JSON.stringify(await inspect(name)).includes(token)).toBe(name === proxyName);
+  });
 
   test('Testcontainers started every container', async () => {
     const running = (await findLabelled(runId)).filter((name) => name.startsWith('container '));
@@ -67,19 +77,19 @@ describeContainers('a cluster whose messages are captured', (image) => {
   });
 
   test('no port of Toxiproxy is published, also if the lab and the engine run in one container', async () => {
-    const { HostConfig: config } = await (await requireEngine()).getContainer(proxyName.slice(1)).inspect();
+    const { HostConfig: config } = await inspect(proxyName);
     expect(config.PortBindings).toEqual({});
   });
 
   test('cluster.proxy reports the version of the running Toxiproxy', async () => {
-    const { api, host } = toxiproxy();
+    const { api, host } = await toxiproxy();
     const { data } = await api.get<{ version: string }>(`${host}/version`);
     expect(cluster.proxy).toMatchObject({ name: 'toxiproxy', version: data.version });
     expect(cluster.captureSkipped).toBeUndefined();
   });
 
   test('a partition is made of toxics in Toxiproxy, not in the capture proxy', async () => {
-    const { api, host } = toxiproxy();
+    const { api, host } = await toxiproxy();
     const toxics = async () => {
       type Proxies = Record<string, { toxics: { type: string; stream: string }[] }>;
       const { data } = await api.get<Proxies>(`${host}/proxies`);

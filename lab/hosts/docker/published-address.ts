@@ -22,7 +22,7 @@ export async function publishedAddress(): Promise<PublishedAddress> {
 }
 
 /**
- * Returns the narrowest address that the lab can reach. Toxiproxy's API has no authentication.
+ * Returns the narrowest address that the lab can reach. The API needs a token, but the links to the nodes do not.
  * @param isRemote whether the lab connects to the engine over TCP instead of through a socket file
  */
 export function narrowestAddress(

@@ -1,16 +1,16 @@
 import type Docker from 'dockerode';
 import type { StartedTestContainer } from 'testcontainers';
-import type { Toxiproxy } from 'toxiproxy-node-client';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { retry } from '../../support/retry.ts';
 import type { ClusterOptions } from '../../cluster/cluster.ts';
-import { connectToxiproxy } from '../../network/toxiproxy-client.ts';
+import { connectToxiproxy, type ToxiproxyClient } from '../../network/toxiproxy-client.ts';
 import type { ContainerEnd, OutputSink } from './container-output.ts';
 import { labelsOf } from './engine.ts';
 import { LabContainer } from './lab-container.ts';
 import type { LabNetworks } from './networks.ts';
 import { adminPort, publishedPorts } from './ports.ts';
 import { publishedAddress, type PublishedAddress } from './published-address.ts';
+import { newApiToken, tokenVariable } from '../../network/api-token.ts';
 
 /**
  * How long the proxy may take to start. If Toxiproxy is unavailable, the lab uses its own proxy, which starts
@@ -32,7 +32,7 @@ export interface StartedToxiproxy {
   readonly pid: () => number;
   /** Resolves with the exit code if Toxiproxy exits, unless `restart` is the cause. */
   readonly exited: Promise<number>;
-  readonly toxiproxy: Toxiproxy;
+  readonly toxiproxy: ToxiproxyClient;
   /** Returns the URL at which the lab reaches a port of the container, such as `http://127.0.0.1:32768`. */
   readonly urlOf: (port: number) => string;
   /** Replaces Toxiproxy with a new one, which has the same addresses but no proxies. */
@@ -61,6 +61,7 @@ export async function startToxiproxy(options: ToxiproxyOptions): Promise<Started
   const address = await publishedAddress();
   const exited = Promise.withResolvers<number>();
   const replaced = new WeakSet<StartedTestContainer>();
+  const token = newApiToken();
   let pid = 0;
   let lastRestart: Promise<void> | undefined;
 
@@ -69,15 +70,20 @@ export async function startToxiproxy(options: ToxiproxyOptions): Promise<Started
       ? `http://${networks.front.subnet.proxy}:${port}`
       : `http://${address.host}:${(router ?? started).getMappedPort(port)}`;
 
+  const clientOf = (started: StartedTestContainer): ToxiproxyClient =>
+    connectToxiproxy({ url: urlOf(started, adminPort), token });
+
   async function start(previous?: StartedTestContainer): Promise<StartedTestContainer> {
-    const container = toxiproxyContainer(options, address, previous);
+    const container = toxiproxyContainer(options, address, previous).withEnvironment({
+      [tokenVariable]: token,
+    });
     try {
       const started = await container.start();
       const ended = container.waitForEnd();
       void ended.then(({ code }) => {
         if (!replaced.has(started)) exited.resolve(code);
       });
-      await waitForApi(urlOf(started, adminPort), ended);
+      await waitForApi(clientOf(started), ended);
       pid = (await engine.getContainer(started.getId()).inspect()).State.Pid;
       return started;
     } catch (cause) {
@@ -97,7 +103,7 @@ export async function startToxiproxy(options: ToxiproxyOptions): Promise<Started
   return {
     pid: () => pid,
     exited: exited.promise,
-    toxiproxy: connectToxiproxy(urlOf(current, adminPort)),
+    toxiproxy: clientOf(current),
     urlOf: (port) => urlOf(current, port),
     restart: () => (lastRestart = restart()),
     lastRestart: () => lastRestart,
@@ -105,8 +111,7 @@ export async function startToxiproxy(options: ToxiproxyOptions): Promise<Started
 }
 
 /** Testcontainers' own HTTP wait strategy would need a published port. */
-async function waitForApi(url: string, ended: Promise<ContainerEnd>): Promise<void> {
-  const toxiproxy = connectToxiproxy(url);
+async function waitForApi(toxiproxy: ToxiproxyClient, ended: Promise<ContainerEnd>): Promise<void> {
   const deadline = performance.now() + startupTimeoutMs;
   let end: ContainerEnd | undefined;
   void ended.then((value) => (end = value));

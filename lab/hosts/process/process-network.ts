@@ -117,7 +117,7 @@ async function transparentNetwork(
   const server =
     alone === undefined
       ? await proxy.recording(options, [...fromLab, ...betweenNodes])
-      : { toxiproxy: connectToxiproxy(proxy.url), proxies: [...fromLab, ...toFakePeers] };
+      : { toxiproxy: connectToxiproxy(proxy), proxies: [...fromLab, ...toFakePeers] };
   const links = resources.use(await TransparentLinks.create({ network, adapter, alone, servers: [server] }));
   return {
     proxy,

@@ -2,7 +2,14 @@
  * Serves `api.ts` over HTTP. One collection of proxies is at the root, as in Toxiproxy. `POST /collections/N` opens
  * another below that path, with its own names, faults and capture, and `DELETE` closes it.
  */
-import express, { type ErrorRequestHandler, type Express, type Request, type Response } from 'express';
+import { hash, timingSafeEqual } from 'node:crypto';
+import express, {
+  type ErrorRequestHandler,
+  type Express,
+  type Request,
+  type RequestHandler,
+  type Response,
+} from 'express';
 import { captureOf, errorResponse, noContent, respond, type ApiResponse } from './api.ts';
 import { ApiError, ProxyCollection } from './collection.ts';
 import type { Sockets } from './sockets.ts';
@@ -12,7 +19,11 @@ import { trafficWatch, trafficWatchSchema } from './traffic-watch.ts';
 const unreadBytesMax = 1024 * 1024;
 
 /** @param collections the open collections, by the prefix of their paths */
-export function createApi(collections: Map<string, ProxyCollection>, sockets: Sockets): Express {
+export function createApi(
+  collections: Map<string, ProxyCollection>,
+  sockets: Sockets,
+  token: string,
+): Express {
   const collectionOf = ({ baseUrl }: Request): ProxyCollection => {
     const collection = collections.get(baseUrl);
     if (collection === undefined) throw new ApiError(404, 'collection not found');
@@ -40,6 +51,7 @@ export function createApi(collections: Map<string, ProxyCollection>, sockets: So
   const app = express();
   app.disable('x-powered-by');
   app.disable('etag');
+  app.use(requireToken(token));
   // Reject browsers, so that a web page cannot control the proxy.
   app.use((request, response, next) => {
     if (request.get('user-agent')?.startsWith('Mozilla/') === true)
@@ -51,6 +63,14 @@ export function createApi(collections: Map<string, ProxyCollection>, sockets: So
   app.use(calls);
   app.use(sendError);
   return app;
+}
+
+function requireToken(token: string): RequestHandler {
+  const expected = hash('sha256', `Bearer ${token}`, 'buffer');
+  return (request, _response, next) => {
+    const given = hash('sha256', request.get('authorization') ?? '', 'buffer');
+    next(timingSafeEqual(given, expected) ? undefined : new ApiError(401, 'missing or invalid auth token'));
+  };
 }
 
 function send(response: Response, { status, body }: ApiResponse): void {

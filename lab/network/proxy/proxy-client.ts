@@ -3,7 +3,7 @@ import { captureSettingsOf, type KnownProtocol } from '../../adapters/protocols/
 import type { NodeId } from '../../formats/history/history.ts';
 import { messagesFile } from '../../formats/history/messages.ts';
 import type { DirectedProxy } from '../toxics-of.ts';
-import { connectToxiproxy, connectWithBatches } from '../toxiproxy-client.ts';
+import { connectToxiproxy, connectWithBatches, type ApiAddress } from '../toxiproxy-client.ts';
 import { proxyNameOf, type ProxyServer } from '../toxiproxy-links.ts';
 import type { Traffic } from './toxic.ts';
 
@@ -21,11 +21,13 @@ interface RecordOptions {
 }
 
 /** The calls that only the built-in proxy has, on one of its collections of proxies. */
-export class ProxyClient {
+export class ProxyClient implements ApiAddress {
   readonly url: string;
+  readonly token: string;
 
-  constructor(url: string) {
+  constructor({ url, token }: ApiAddress) {
     this.url = url;
+    this.token = token;
   }
 
   /** Enables message capture, and returns this collection as the server for `proxies`. */
@@ -36,7 +38,7 @@ export class ProxyClient {
       ({ from, to, extraPort }) =>
         from !== 'clients' && from !== 'observer' && from !== to && extraPort === undefined,
     );
-    const toxiproxy = connectWithBatches(this.url);
+    const toxiproxy = connectWithBatches(this);
     await toxiproxy.api.post(`${this.url}/listening`, {
       path: join(logDirectory, messagesFile),
       beganNs: String(originNs),
@@ -49,7 +51,7 @@ export class ProxyClient {
 
   /** Returns the byte counters by proxy name. */
   async traffic(): Promise<ReadonlyMap<string, Traffic>> {
-    const { data } = await connectToxiproxy(this.url).api.get<Record<string, Traffic>>(`${this.url}/traffic`);
+    const { data } = await connectToxiproxy(this).api.get<Record<string, Traffic>>(`${this.url}/traffic`);
     return new Map(Object.entries(data));
   }
 }

@@ -4,9 +4,10 @@ import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { LabError } from '../../support/lab-error.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
-import { connectToxiproxy } from '../toxiproxy-client.ts';
+import { connectToxiproxy, type ApiAddress } from '../toxiproxy-client.ts';
 import { ProxyClient } from './proxy-client.ts';
 import { serveSockets } from './sockets.ts';
+import { tokenVariable } from '../api-token.ts';
 
 /**
  * How long the proxy may take to start. It is generous, because starting a process can be slow on a busy
@@ -37,8 +38,8 @@ export class ProxyProcess extends ProxyClient implements AsyncDisposable {
   readonly #child: ChildProcess;
   #collections = 0;
 
-  private constructor(child: ChildProcess, pid: number, url: string) {
-    super(url);
+  private constructor(child: ChildProcess, pid: number, address: ApiAddress) {
+    super(address);
     this.#child = child.setMaxListeners(0);
     this.ended =
       child.exitCode === null ? new Promise((resolve) => child.once('exit', resolve)) : Promise.resolve();
@@ -56,7 +57,8 @@ export class ProxyProcess extends ProxyClient implements AsyncDisposable {
     environment: Readonly<Record<string, string>> = {},
     entry: readonly string[] = [],
   ): Promise<ProxyProcess> {
-    const { NODE_OPTIONS: _, ...inherited } = process.env;
+    // The proxy chooses its token, because nodes of the same user could read it in the process's environment.
+    const { NODE_OPTIONS: _, [tokenVariable]: _token, ...inherited } = process.env;
     const [program, ...args] = [
       ...entry,
       process.execPath,
@@ -86,8 +88,8 @@ export class ProxyProcess extends ProxyClient implements AsyncDisposable {
       });
       const lines = createInterface({ input: child.stdout });
       const [line] = (await Promise.race([once(lines, 'line', { signal: limit }), ended])) as [string];
-      const { listening } = JSON.parse(line) as { listening: string };
-      return new ProxyProcess(child, child.pid, `http://${listening}`);
+      const { listening, token } = JSON.parse(line) as { listening: string; token: string };
+      return new ProxyProcess(child, child.pid, { url: `http://${listening}`, token });
     } catch (error) {
       child.kill('SIGKILL');
       throw new LabError('links', `the network proxy did not start: ${String(error)} ${errorOutput}`.trim(), {
@@ -108,7 +110,8 @@ export class ProxyProcess extends ProxyClient implements AsyncDisposable {
 
   async forCluster(): Promise<ClusterProxy> {
     const url = `${this.url}/collections/${++this.#collections}`;
-    const { api } = connectToxiproxy(url, endTimeoutMs);
+    const address = { url, token: this.token };
+    const { api } = connectToxiproxy(address, endTimeoutMs);
     const failure = Promise.withResolvers<LabError>();
     const onExit = (code: number | null, signal: string | null): void =>
       failure.resolve(
@@ -116,7 +119,7 @@ export class ProxyProcess extends ProxyClient implements AsyncDisposable {
       );
     await api.post(url, {});
     this.#child.once('exit', onExit);
-    return Object.assign(new ProxyClient(url), {
+    return Object.assign(new ProxyClient(address), {
       pid: this.pid,
       failure: failure.promise,
       [Symbol.asyncDispose]: async () => {

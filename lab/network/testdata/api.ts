@@ -1,4 +1,6 @@
 /** Calls Toxiproxy's API without a client library, so that tests can check the raw responses. */
+import type { ApiAddress } from '../toxiproxy-client.ts';
+
 export interface ApiResponse {
   readonly status: number;
   /** The parsed JSON, or the text if the body is not JSON. */
@@ -14,10 +16,10 @@ export interface ProxyBody {
 }
 
 export class Api {
-  readonly #url: string;
+  readonly #address: ApiAddress;
 
-  constructor(url: string) {
-    this.#url = url;
+  constructor(address: ApiAddress) {
+    this.#address = address;
   }
 
   async call(
@@ -26,9 +28,10 @@ export class Api {
     body?: unknown,
     headers: Record<string, string> = {},
   ): Promise<ApiResponse> {
-    const response = await fetch(`${this.#url}${path}`, {
+    const { url, token } = this.#address;
+    const response = await fetch(`${url}${path}`, {
       method,
-      headers,
+      headers: { authorization: `Bearer ${token}`, ...headers },
       ...(body === undefined ? {} : { body: typeof body === 'string' ? body : JSON.stringify(body) }),
     });
     const text = await response.text();

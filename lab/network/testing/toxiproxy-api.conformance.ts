@@ -166,6 +166,15 @@ export function describeApi(api: () => Api): void {
     });
   });
 
+  test.each(['', 'Bearer', 'Bearer made-up'])('the authorization %p is refused', async (authorization) => {
+    const refused = refusal(401, 'missing or invalid auth token');
+    expect(await call('GET', '/version', undefined, { authorization })).toEqual(refused);
+    expect(await call('POST', '/proxies', { name: 'a', listen, upstream }, { authorization })).toEqual(
+      refused,
+    );
+    expect(await call('GET', '/proxies')).toEqual({ status: 200, body: {} });
+  });
+
   test('browsers get 403, and unknown paths get 404', async () => {
     expect((await call('GET', '/proxies', undefined, { 'user-agent': 'Mozilla/5.0' })).status).toBe(403);
     expect((await call('GET', '/nowhere')).status).toBe(404);

@@ -3,11 +3,9 @@ import { afterAll, beforeAll, describe } from '@jest/globals';
 import { Api } from '../testdata/api.ts';
 import { describeApi } from './toxiproxy-api.conformance.ts';
 import { describeStreams, type Quirks } from './toxiproxy-streams.conformance.ts';
+import type { ApiAddress } from '../toxiproxy-client.ts';
 
-export interface RunningProxy extends AsyncDisposable {
-  /** The address of the API, such as `http://127.0.0.1:8474`. */
-  readonly url: string;
-}
+export type RunningProxy = ApiAddress & AsyncDisposable;
 
 export function describeToxiproxy(name: string, start: () => Promise<RunningProxy>, quirks: Quirks): void {
   describe(name, () => {
@@ -15,7 +13,7 @@ export function describeToxiproxy(name: string, start: () => Promise<RunningProx
     let api: Api;
     beforeAll(async () => {
       proxy = await start();
-      api = new Api(proxy.url);
+      api = new Api(proxy);
     });
     afterAll(async () => {
       await proxy[Symbol.asyncDispose]();
