@@ -173,7 +173,7 @@ function makeTargets(): string[] {
 }
 
 function routes(): string[] {
-  return pagesOf('', '', undefined).router.stack.flatMap(({ route }) =>
+  return pagesOf('', undefined).stack.flatMap(({ route }) =>
     route === undefined ? [] : route.stack.map(({ method }) => `${method.toUpperCase()} ${route.path}`),
   );
 }

@@ -151,9 +151,9 @@ async function showRun({ open, driver }: ExecuteOptions, out: string, { runId }:
     const { performAction } = await import('../results/serve/perform-action.ts');
     const { openBrowser } = await import('../results/serve/open-browser.ts');
     const drive = driver && ((act: Parameters<typeof performAction>[1]) => performAction(driver, act));
-    const link = await startServerProcess(resolve(out), runId, drive);
+    const { link, oneTimeLink } = await startServerProcess(resolve(out), runId, drive);
     logLine(`Live: ${link}`);
-    const problem = open ? await openBrowser(link) : undefined;
+    const problem = open ? await openBrowser(oneTimeLink) : undefined;
     if (problem !== undefined)
       logLine(`Could not open a browser because ${problem}. Open the link above instead.`);
   } catch (error) {

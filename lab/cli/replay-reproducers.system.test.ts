@@ -72,16 +72,16 @@ test('asks for --cmd if the recorded folder is missing, and otherwise prints the
 test('rejects an unwritable output path before any node starts', async () => {
   const cwd = await folder();
   await writeFile(join(cwd, 'file'), '');
-  await mkdir(join(cwd, 'out/rules.json'), { recursive: true });
+  await mkdir(join(cwd, 'out'));
   await writeReproducer(join(cwd, 'test.json'), lostLog);
   const failed = { name: 'one-vote', outcome: 'broken', isAdvice: false };
   await writeFile(join(cwd, 'rules.json'), JSON.stringify({ answers: [failed] }));
   for (const args of [
     ['rules', '--out', 'file'],
-    ['rules', '--out', 'out'],
     ['replay', 'test.json', '--junit', 'file/junit.xml'],
     ['replay', 'test.json', '--junit', 'out'],
     ['shrink', '.', '--out', 'out'],
+    ['shrink', '.', '--out', 'rules.json'],
   ])
     expect(await rejected([...args, '--cmd', 'no-such-program'], cwd)).toMatchObject({
       exitCode: 64,

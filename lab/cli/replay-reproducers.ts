@@ -20,6 +20,7 @@ import { reproducersFormat, toJunit } from '../stages/stage-junit.ts';
 import { untestedTopics } from '../stages/stage-lines.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';
 import { usage } from '../support/lab-error.ts';
+import { signatures } from '../support/lab-files.ts';
 import { openOutputFile } from '../support/open-output-file.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { openExpectedFailures, updateIfRequested } from './expected-failures.ts';
@@ -124,12 +125,11 @@ async function openJunit(junit: string | undefined, files: readonly string[]): P
   if (junit === undefined) return;
   if (files.some((file) => resolve(file) === resolve(junit)))
     throw usage(`--junit would overwrite the reproducer ${junit}. Choose another path.`);
-  await openOutputFile(junit, '--junit');
+  await openOutputFile(junit, '--junit', signatures.junit);
 }
 
 async function writeJunit(junit: string | undefined, stage: EndedStage): Promise<void> {
-  const advice = 'Free some disk space, or choose another path with --junit.';
-  if (junit !== undefined) await replaceFile(junit, toJunit(verdictOf([stage]), reproducersFormat), advice);
+  if (junit !== undefined) await replaceFile(junit, toJunit(verdictOf([stage]), reproducersFormat));
 }
 
 function passHeadline(replays: readonly Replay[]): string {

@@ -77,7 +77,7 @@ describeInBrowser('a cluster that is controlled from its web page', () => {
     expect(await exitCode).toBe(0);
     await page.locator('#outcome a').click();
     expect(await page.locator('header .badge').textContent()).toBe('pass');
-    await page.goto(new URL('/', page.url()).href);
+    await page.goto(new URL('../..', page.url()).href);
     expect(await page.locator('.run').count()).toBe(1);
     expect(complaints).toEqual([]);
   });

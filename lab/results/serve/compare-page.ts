@@ -16,7 +16,7 @@ type Row = readonly [name: string, first: Markup, second: Markup];
 export function comparePage(first: ComparedRun, second: ComparedRun): string {
   const isSame = ([, a, b]: Row): boolean => a.text === b.text;
   const rows = rowsOf(first.results, second.results);
-  const head = ({ id }: ComparedRun) => markup`<th><a href="/runs/${encodeURIComponent(id)}/">${id}</a></th>`;
+  const head = ({ id }: ComparedRun) => markup`<th><a href="runs/${encodeURIComponent(id)}/">${id}</a></th>`;
   const renderRow = ([name, a, b]: Row) => markup`<tr><th>${name}</th><td>${a}</td><td>${b}</td></tr>`;
   const table = (caption: string, some: readonly Row[]) =>
     some.length === 0

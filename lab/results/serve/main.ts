@@ -34,8 +34,8 @@ async function show({ store, run, isDriven }: ServerTask): Promise<void> {
   process.once('disconnect', () => {
     for (const [number, resolve] of waiting) resolve({ number, problem: 'The run has finished.' });
   });
-  const token = isDriven ? `#token=${server.token}` : '';
-  send({ link: `${server.url}runs/${encodeURIComponent(run)}/${token}` });
+  const path = `runs/${encodeURIComponent(run)}/`;
+  send({ link: server.url + path, oneTimeLink: server.oneTimeLink(path) });
   setInterval(() => {
     const isUnused = !process.connected && server.quietMs() > quietMsMax;
     if (isUnused || !existsSync(join(store, run))) process.exit(0);

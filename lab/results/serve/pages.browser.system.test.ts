@@ -53,6 +53,19 @@ describeInBrowser('the pages of a results folder', () => {
     expect(await page.locator('#story .sides').textContent()).toContain('v200');
   });
 
+  test('keep the token in their links, and after a reload', async () => {
+    await page.goto(server.oneTimeLink());
+    await page.reload();
+    expect(page.url()).toBe(server.url);
+    await storeRun(store, '0-running', smallRun({ stale: false }));
+    for (const path of ['compare?run=1-calm&run=2-stale', 'runs/0-running/', 'runs/none/at/all']) {
+      await page.goto(server.url + path);
+      await page.getByRole('link', { name: 'All runs' }).click();
+      await page.waitForURL(server.url);
+    }
+    await rm(join(store, '0-running'), { recursive: true });
+  });
+
   test('follow a run while its history is written, until it has a verdict', async () => {
     const run = smallRun({ stale: true });
     const directory = await storeRun(store, '3-running', { ...run, history: [] });

@@ -1,13 +1,12 @@
 /** The routes of the server. */
 import { realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import express, { type ErrorRequestHandler, type Express, type Response } from 'express';
+import express, { type ErrorRequestHandler, type Response, type Router } from 'express';
 import { messageOf } from '../../support/lab-error.ts';
 import { readStoredPlan } from '../../formats/plan/read-plan-file.ts';
 import { readNodeRecord, testedNode } from '../run-store/node-record.ts';
 import { actionSchema, type ButtonAction } from './actions.ts';
 import { comparePage, type ComparedRun } from './compare-page.ts';
-import { onlyLocalNames, onlyWith } from './guard.ts';
 import { livePage } from './live-page.ts';
 import { finding } from './outcome.ts';
 import { messagePage } from './served-page.ts';
@@ -21,21 +20,15 @@ export interface ControlledRun {
   readonly perform: (action: ButtonAction) => Promise<void>;
 }
 
-export function pagesOf(store: string, token: string, driven: ControlledRun | undefined): Express {
-  const app = express();
-  app.disable('x-powered-by');
-  app.enable('strict routing');
-  app.use(onlyLocalNames);
-  app.use((_request, response, next) => {
-    response.set({
-      'cache-control': 'no-store',
-      'x-content-type-options': 'nosniff',
-      'x-frame-options': 'DENY',
-    });
-    next();
-  });
-
-  app.get('/', async ({ query }, response) => {
+/** Every link in these pages keeps the path at which the router is mounted, because that path is the token. */
+export function pagesOf(store: string, driven: ControlledRun | undefined): Router {
+  const app = express.Router({ strict: true });
+  app.get('/', async ({ query, baseUrl, originalUrl }, response) => {
+    // Relative links need the slash.
+    if (!originalUrl.startsWith(`${baseUrl}/`)) {
+      response.redirect(`${baseUrl}/`);
+      return;
+    }
     const filter = { text: queryValues(query.text)[0] ?? '', state: queryValues(query.state)[0] ?? '' };
     response.send(runsPage(store, await runsOf(store), filter));
   });
@@ -96,7 +89,7 @@ export function pagesOf(store: string, token: string, driven: ControlledRun | un
       response.type(file.endsWith('.html') ? 'html' : 'text').sendFile(file, { root });
     else next();
   });
-  app.post('/runs/:run/acts', onlyWith(token), express.json(), async ({ params, body }, response) => {
+  app.post('/runs/:run/acts', express.json(), async ({ params, body }, response) => {
     const action = actionSchema.safeParse(body);
     if (driven === undefined || driven.run !== params.run || !action.success) {
       response
@@ -131,7 +124,7 @@ const handleError: ErrorRequestHandler = (error: unknown, _request, response, _n
 };
 
 function sendMessage(response: Response, status: number, title: string, sentence: string): void {
-  response.status(status).send(messagePage(title, sentence));
+  response.status(status).send(messagePage(title, sentence, `${response.req.baseUrl}/`));
 }
 
 function sendUnknownRun(response: Response, id: string): void {

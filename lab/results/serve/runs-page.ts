@@ -75,7 +75,7 @@ function filterForm({ text, state }: Filter, found: number, all: number): Markup
 function table(store: string, runs: readonly StoredRun[]): Markup[] {
   const hidden = runs.length - shownMax;
   return [
-    markup`<form action="/compare">`,
+    markup`<form action="compare">`,
     markup`<table class="runs"><thead><tr><th>Compare</th><th>Outcome</th><th>Run</th><th>Node</th><th>Size</th><th>Seed</th><th>Throughput (ok/s)</th></tr></thead>`,
     ...runs.slice(0, shownMax).map((run) => row(store, run)),
     markup`</table>`,
@@ -94,7 +94,7 @@ function row(store: string, run: StoredRun): Markup {
   return joined([
     markup`<tbody class="run"><tr><td>${isJudged ? markup`<input type="checkbox" name="run" value="${id}" aria-label="compare ${id}">` : ''}</td>`,
     markup`<td>${stateBadge(state)}</td>`,
-    markup`<td><a href="/runs/${encodeURIComponent(id)}/">${id}</a></td>`,
+    markup`<td><a href="runs/${encodeURIComponent(id)}/">${id}</a></td>`,
     ...facts(run).map((fact) => markup`<td>${fact}</td>`),
     markup`</tr>`,
     remarks.text === '' ? '' : markup`<tr class="finding"><td></td><td colspan="6">${remarks}</td></tr>`,

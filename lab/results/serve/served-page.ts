@@ -5,9 +5,10 @@ import { styleSheets } from '../report/page-script.ts';
 
 const css = styleSheets('results/report/page/panels.css', 'results/serve/page/page.css');
 
-export function servedPage(page: Omit<Page, 'css'>): string {
+/** @param root the link to the list of runs */
+export function servedPage(page: Omit<Page, 'css'>, root = './'): string {
   return htmlPage({
-    toolbar: markup`<a href="/">All runs</a>`,
+    toolbar: markup`<a href="${root}">All runs</a>`,
     heading: { headline: page.title },
     css,
     ...page,
@@ -15,6 +16,6 @@ export function servedPage(page: Omit<Page, 'css'>): string {
 }
 
 /** Returns a page that shows a single message, such as a 404 error. */
-export function messagePage(title: string, sentence: string): string {
-  return servedPage({ title, body: [markup`<main><p>${sentence}</p></main>`] });
+export function messagePage(title: string, sentence: string, root = './'): string {
+  return servedPage({ title, body: [markup`<main><p>${sentence}</p></main>`] }, root);
 }

@@ -20,13 +20,18 @@ export interface ServerTask {
   readonly isDriven: boolean;
 }
 
+export interface PageLinks {
+  /** For the user to read. */
+  readonly link: string;
+  /** For the command line of a browser. */
+  readonly oneTimeLink: string;
+}
+
 /**
- * A message from the server process: either the page's URL once the server is ready, or an action that the
+ * A message from the server process: either the page's links once the server is ready, or an action that the
  * user requested on the page.
  */
-export type ServerMessage =
-  | { readonly link: string }
-  | { readonly number: number; readonly action: ButtonAction };
+export type ServerMessage = PageLinks | { readonly number: number; readonly action: ButtonAction };
 
 /** The reply to an action request. `problem` is absent on success. */
 export interface ActionReply {
@@ -35,7 +40,7 @@ export interface ActionReply {
 }
 
 /**
- * Starts the server process and resolves with the link to the run's page. The server exits on its own once
+ * Starts the server process and resolves with the links to the run's page. The server exits on its own once
  * this process has exited and no page has been open for a while.
  * @param drive performs the user's actions, if the page may control the cluster
  */
@@ -43,7 +48,7 @@ export async function startServerProcess(
   store: string,
   run: string,
   drive?: (action: ButtonAction) => Promise<void>,
-): Promise<string> {
+): Promise<PageLinks> {
   const { NODE_OPTIONS: _, ...env } = process.env;
   // Detach the child, so that it does not receive the Ctrl-C that stops the run.
   const child = fork(siblingModule(import.meta.url, './main'), { detached: true, stdio: 'ignore', env });
@@ -61,7 +66,7 @@ export async function startServerProcess(
     child.channel?.unref();
     if (drive !== undefined)
       child.on('message', (pressed: ServerMessage) => void handleAction(child, pressed, drive));
-    return message.link;
+    return message;
   } catch (error) {
     child.kill('SIGKILL');
     throw error;

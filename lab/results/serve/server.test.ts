@@ -46,14 +46,17 @@ interface Reply {
 
 /** Sends a raw request. `fetch` would normalize the path and does not allow setting the Host header. */
 function send(path: string, headers: Record<string, string> = {}, body?: string): Promise<Reply> {
-  const { hostname, port, host } = new URL(server.url);
+  const { hostname, port, host, pathname } = new URL(server.url);
   const method = body === undefined ? 'GET' : 'POST';
   return new Promise((resolve, reject) => {
-    const outgoing = request({ hostname, port, path, method, headers: { host, ...headers } }, (response) => {
-      let text = '';
-      response.on('data', (chunk) => (text += String(chunk)));
-      response.on('end', () => resolve({ status: response.statusCode, text }));
-    });
+    const outgoing = request(
+      { hostname, port, path: pathname + path.slice(1), method, headers: { host, ...headers } },
+      (response) => {
+        let text = '';
+        response.on('data', (chunk) => (text += String(chunk)));
+        response.on('end', () => resolve({ status: response.statusCode, text }));
+      },
+    );
     outgoing.on('error', reject);
     outgoing.end(body);
   });
@@ -64,10 +67,10 @@ describe('the runs', () => {
     const { text } = await send('/');
     const rows = [...text.matchAll(/<b class="badge ([\w-]+)".*?<a href="([^"]+)"/g)];
     expect(rows.map(([, state, link]) => `${link} ${state}`)).toEqual([
-      '/runs/4-running/ running',
-      '/runs/3-damaged/ damaged',
-      '/runs/2-stale/ fail',
-      '/runs/1-calm/ undecided',
+      'runs/4-running/ running',
+      'runs/3-damaged/ damaged',
+      'runs/2-stale/ fail',
+      'runs/1-calm/ undecided',
     ]);
     expect(text).toContain('raft-lab check');
   });
@@ -78,7 +81,7 @@ describe('the runs', () => {
     ['/?text=nobody', []],
   ])('%s finds %j', async (path, names) => {
     const { text } = await send(path);
-    expect([...text.matchAll(/href="\/runs\/([^/]+)/g)].map(([, name]) => name)).toEqual(names);
+    expect([...text.matchAll(/href="runs\/([^/]+)/g)].map(([, name]) => name)).toEqual(names);
   });
 
   test('are compared two at a time', async () => {
@@ -109,32 +112,47 @@ describe('the runs', () => {
   });
 });
 
+test.each([
+  '',
+  'compare?run=1-calm&run=2-stale',
+  'runs/2-stale/report.html',
+  'runs/4-running/',
+  'runs/4-running/live',
+  'runs/4-running/acts',
+])('/%s requires the token', async (path) => {
+  const init = path.endsWith('acts') ? { method: 'POST' } : {};
+  for (const base of ['/', '/another-token/']) {
+    const reply = await fetch(new URL(base + path, server.url), init);
+    expect([reply.status, await reply.text()]).toEqual([403, expect.stringContaining('token')]);
+  }
+});
+
+test('the link for the command line of a browser has no token, and works once', async () => {
+  const link = server.oneTimeLink('runs/2-stale/');
+  expect(server.url).not.toContain(link);
+  expect((await fetch(link)).url).toBe(`${server.url}runs/2-stale/report.html`);
+  expect((await fetch(link)).status).toBe(403);
+});
+
 describe('an action request', () => {
   const pause = JSON.stringify({ do: 'pause', node: 'n1' });
   const json = { 'content-type': 'application/json' };
   const path = '/runs/4-running/acts';
 
-  test('requires the token from the link', async () => {
-    for (const authorization of ['', 'Bearer ', 'Bearer null', `Bearer ${server.token}x`]) {
-      const reply = await send(path, { ...json, authorization }, pause);
-      expect(reply).toEqual({ status: 403, text: expect.stringContaining('token') as unknown });
-    }
-    expect(actions).toEqual([]);
-    const authorization = `Bearer ${server.token}`;
-    expect(await send(path, { ...json, authorization }, pause)).toEqual({ status: 204, text: '' });
+  test('is performed if it is valid', async () => {
+    expect(await send(path, json, pause)).toEqual({ status: 204, text: '' });
     expect(actions).toEqual([{ do: 'pause', node: 'n1' }]);
-    const refused = await send(path, { ...json, authorization }, pause.replace('pause', 'kill'));
+    const refused = await send(path, json, pause.replace('pause', 'kill'));
     expect(refused).toEqual({ status: 409, text: refusal });
-    expect((await send(path, { ...json, authorization }, '{"do":"explode"}')).status).toBe(400);
-    expect((await send('/runs/1-calm/acts', { ...json, authorization }, pause)).status).toBe(400);
+    expect((await send(path, json, '{"do":"explode"}')).status).toBe(400);
+    expect((await send('/runs/1-calm/acts', json, pause)).status).toBe(400);
   });
 
   test.each([
     ['another origin', { origin: 'http://example.org' }],
     ['a foreign Host header', { host: 'example.org' }],
   ])('is rejected with %s, even if the token is valid', async (_name, headers) => {
-    const authorization = `Bearer ${server.token}`;
-    const reply = await send(path, { ...json, authorization, ...headers }, pause);
+    const reply = await send(path, { ...json, ...headers }, pause);
     expect(reply.status).toBe(403);
     expect((await send('/', headers)).status).toBe(403);
   });

@@ -1,5 +1,6 @@
 /** The HTTP server for the web pages of stored runs. It listens only on the loopback interface. */
-import { newToken } from './guard.ts';
+import express from 'express';
+import { newToken, OneTimeLinks, onlyLocalNames, onlyWith, refuse } from './guard.ts';
 import { listen, type LocalServer } from './listen.ts';
 import { pagesOf, type ControlledRun } from './pages.ts';
 
@@ -11,9 +12,10 @@ export interface ServerSettings {
   readonly driven?: ControlledRun;
 }
 
+/** `url` ends with the token, without which the server serves nothing. */
 export interface PageServer extends LocalServer {
-  /** The bearer token that action requests must carry. */
-  readonly token: string;
+  /** Returns the link with which to start a browser. `path` is relative to `url`. */
+  readonly oneTimeLink: (path?: string) => string;
   /**
    * Returns how many milliseconds ago the last request finished. Returns 0 while a request is open, and
    * `Infinity` before the first request.
@@ -21,10 +23,26 @@ export interface PageServer extends LocalServer {
   readonly quietMs: () => number;
 }
 
+const headers = {
+  'cache-control': 'no-store',
+  'referrer-policy': 'same-origin',
+  'x-content-type-options': 'nosniff',
+  'x-frame-options': 'DENY',
+};
+
 /** @throws LabError `port` if the server cannot listen on the port */
 export async function startServer({ store, port, driven }: ServerSettings): Promise<PageServer> {
   const token = newToken();
-  const app = pagesOf(store, token, driven);
+  const links = new OneTimeLinks();
+  const app = express()
+    .disable('x-powered-by')
+    .use(onlyLocalNames, (_request, response, next) => {
+      response.set(headers);
+      next();
+    })
+    .use(links.follow)
+    .use('/:token', onlyWith(token), pagesOf(store, driven))
+    .use(refuse);
   let [open, lastMs] = [0, -Infinity];
   const server = await listen((request, response) => {
     open += 1;
@@ -34,5 +52,10 @@ export async function startServer({ store, port, driven }: ServerSettings): Prom
     });
     app(request, response);
   }, port);
-  return { ...server, token, quietMs: () => (open > 0 ? 0 : Date.now() - lastMs) };
+  return {
+    ...server,
+    url: `${server.url}${token}/`,
+    oneTimeLink: (path = '') => new URL(links.create(`/${token}/${path}`), server.url).href,
+    quietMs: () => (open > 0 ? 0 : Date.now() - lastMs),
+  };
 }

@@ -5,7 +5,6 @@ import { closestTo, find } from '../../../support/page/elements.ts';
 import type { PageUpdate } from '../watch.ts';
 
 const byId = (id: string): HTMLElement | null => document.getElementById(id);
-const token = new URLSearchParams(location.hash.slice(1)).get('token');
 /** The actions that are waiting for a response, so that a double click sends only one request. */
 const pendingActions = new Set<string>();
 
@@ -40,7 +39,7 @@ function choose(node: string): void {
 async function postAction(action: string): Promise<void> {
   if (pendingActions.has(action)) return;
   pendingActions.add(action);
-  const headers = { 'content-type': 'application/json', authorization: `Bearer ${token}` };
+  const headers = { 'content-type': 'application/json' };
   try {
     const response = await fetch('acts', { method: 'POST', headers, body: action });
     showProblem(response.ok ? '' : await response.text());
