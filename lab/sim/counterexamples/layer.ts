@@ -7,7 +7,7 @@ import { builtInText } from '../../scenario/catalogue.ts';
 import { parseScenario } from '../../scenario/parse-scenario.ts';
 import { withSeeds } from './similar-scenarios.ts';
 
-/** `unknown`: the service does not build or work on the lab's Raft, or fails there in another way. */
+/** `unknown`: the service does not build or work on the lab's Raft, fails there in another way, or crashes only on its own. */
 export const layers = ['service', 'raft', 'probably-raft', 'unknown'] as const;
 export type Layer = (typeof layers)[number];
 
@@ -50,6 +50,9 @@ export async function layerOf(
     if (isAlike(run.harm) && describeMissingMember(run.harm?.seen) === undefined) return { layer: 'service' };
     whyUnknown ??= describeEnd(run, 'the scenario ends in another way');
   }
+  // The student's Raft may do something legal that the lab's does not, such as committing a no-op.
+  if (harm.kind === 'crash' && isInService(harm))
+    whyUnknown ??= `the service crashes at ${harm.at?.file}:${harm.at?.line}, but not on the lab's Raft`;
   return whyUnknown === undefined ? { layer: 'probably-raft' } : { layer: 'unknown', whyUnknown };
 }
 

@@ -36,6 +36,8 @@ test.each([
   [crashAt('raft.go', 7), crashAt('lab.go', 9), 'service'],
   [wrong, crashAt('server.go', 7), 'unknown'],
   [wrong, undefined, 'probably-raft'],
+  [crashAt('server.go', 7), undefined, 'unknown'],
+  [crashAt('raft.go', 7), undefined, 'probably-raft'],
 ])("%j, and %j on the lab's Raft, is charged to the layer %s", async (own, other, layer) => {
   const service = serviceWith(() => other);
   expect(await layerOf(service, scenario, own)).toMatchObject({ layer });

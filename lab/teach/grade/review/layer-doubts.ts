@@ -1,6 +1,7 @@
-/** Marks the points that a key-value service has lost to a bug which may be in its Raft, or in an earlier part. */
+/** Marks the points of a key-value service that depend on whether a bug is in its Raft, or in an earlier part. */
+import type { Layer } from '../../../sim/counterexamples/layer.ts';
 import { wholePart, type Rubric } from '../rubric/rubric.ts';
-import { earlierBugsIn } from '../score/counterexample-results.ts';
+import { earlierBugsIn, isHandwritten } from '../score/counterexample-results.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { checksOf, type SubmissionProgress } from '../work/job.ts';
@@ -9,6 +10,8 @@ import type { Doubt } from './doubt.ts';
 
 const job = 'counterexamples';
 
+type IsOpen = (check: JobCheck) => boolean;
+
 /** A review is needed only for the parts whose points depend on the layer. */
 export function layerDoubts(
   rubric: Rubric,
@@ -16,19 +19,35 @@ export function layerDoubts(
   progress: SubmissionProgress,
   grade: Grade,
 ): Doubt[] {
-  const undecided = checksOf(progress, job).filter(isUndecided);
-  const [first] = undecided;
-  if (first === undefined) return [];
-  const other = gradeOf(rubric, submission, blamingRaft(progress));
-  const affected = other.parts.filter(({ earned }, at) => earned !== grade.parts[at]?.earned);
-  const tests = undecided.length === 1 ? first.check : `${first.check} and ${undecided.length - 1} more`;
-  const scores = affected.map(({ name, earned }) => `${name} earns ${earned}`).join(' and ');
+  const doubt = (
+    isOpen: IsOpen,
+    other: Layer,
+    explain: (tests: string, first: JobCheck) => string,
+  ): Doubt[] => {
+    const open = checksOf(progress, job).filter(isOpen);
+    const [first] = open;
+    if (first === undefined) return [];
+    const { parts } = gradeOf(rubric, submission, blaming(other, isOpen, progress));
+    const affected = parts.filter(
+      ({ earned, maximum }, at) => earned !== grade.parts[at]?.earned || maximum !== grade.parts[at].maximum,
+    );
+    const tests = open.length === 1 ? first.check : `${first.check} and ${open.length - 1} more`;
+    const items = affected.map(({ name }) => `${name}/${wholePart}`);
+    return [{ kind: 'layer-undecided', reason: explain(tests, first), items }];
+  };
   return [
-    {
-      kind: 'layer-undecided',
-      reason: `The harm in ${tests} may come from the service or from its Raft: ${first.counterexample?.whyUnknown}. The provisional points charge it to the service. If it is the Raft's, ${scores}.`,
-      items: affected.map(({ name }) => `${name}/${wholePart}`),
-    },
+    ...doubt(
+      isUndecided,
+      'raft',
+      (tests, { counterexample }) =>
+        `The harm in ${tests} may come from the service or from its Raft: ${counterexample?.whyUnknown}. The lab's result charges it to the service.`,
+    ),
+    ...doubt(
+      isExcused,
+      'service',
+      (tests) =>
+        `The service has no result in ${tests}, where the harm seems to come from its Raft. The lab's result deducts nothing for that.`,
+    ),
   ];
 }
 
@@ -38,7 +57,7 @@ export function maskedParts(rubric: Rubric, progress: SubmissionProgress, grade:
     if (!areTooMany || grade.parts[at]?.items[0]?.calculation?.source !== 'scenarios') return [];
     return {
       kind: 'masked-by-earlier-part',
-      reason: `${masked} of the ${tests} scenarios of ${part.name} fail with harm that the service also does without snapshots. Too few are left to show that its snapshots work, so the provisional points count these as failed.`,
+      reason: `${masked} of the ${tests} scenarios of ${part.name} fail with harm that the service also does without snapshots. Too few are left to show that its snapshots work, so the lab's result counts these as failed.`,
       items: [`${part.name}/${wholePart}`],
     };
   });
@@ -47,12 +66,17 @@ export function maskedParts(rubric: Rubric, progress: SubmissionProgress, grade:
 /** A class that was graded before the reason was stored keeps its final grades. */
 const isUndecided = ({ counterexample }: JobCheck): boolean => counterexample?.whyUnknown !== undefined;
 
-function blamingRaft(progress: SubmissionProgress): SubmissionProgress {
+/** Either the blame is a guess, or the Raft's bug has kept the service from a test that counts in its share. */
+const isExcused = ({ check, counterexample }: JobCheck): boolean =>
+  counterexample?.layer === 'probably-raft' ||
+  (counterexample?.layer === 'raft' && isHandwritten({ name: check }));
+
+function blaming(layer: Layer, isOpen: IsOpen, progress: SubmissionProgress): SubmissionProgress {
   const done = progress.get(job);
   if (done?.outcome.verdict !== 'examined') return progress;
   const checks = done.outcome.checks.map((check): JobCheck =>
-    check.counterexample !== undefined && isUndecided(check)
-      ? { ...check, counterexample: { ...check.counterexample, layer: 'raft' } }
+    check.counterexample !== undefined && isOpen(check)
+      ? { ...check, counterexample: { ...check.counterexample, layer } }
       : check,
   );
   return new Map(progress).set(job, { ...done, outcome: { ...done.outcome, checks } });

@@ -5,7 +5,7 @@ import type { Part, Rubric } from '../rubric/rubric.ts';
 import { checksOf, finalOutcome, type SubmissionProgress } from '../work/job.ts';
 import type { JobCheck } from '../work/job-outcome.ts';
 import { findingOf } from './item-status.ts';
-import { withoutResult, type GradedTest } from './test-results.ts';
+import { isDecided, withoutResult, type GradedTest } from './test-results.ts';
 import { describeLayer, isOfRaft } from '../../../sim/counterexamples/layer.ts';
 import { isServiceTopic } from '../../../scenario/topics.ts';
 
@@ -38,7 +38,7 @@ export function earlierBugsIn(rubric: Rubric, part: Part, progress: SubmissionPr
   const names = counterexampleNames(rubric, part);
   const own = checks.filter(({ check }) => names.includes(check) && isHandwritten({ name: check }));
   const masked = own.filter(isMasked).length;
-  const shown = own.filter((check) => check.outcome !== 'not-tried' && !isMasked(check)).length;
+  const shown = own.filter((check) => !isMasked(check) && isDecided(resultOf(check))).length;
   return { isMasked, masked, tests: own.length, areTooMany: masked > 0 && 2 * shown <= own.length };
 }
 
@@ -75,22 +75,16 @@ export function isHandwritten({ name }: Pick<GradedTest, 'name'>): boolean {
 function resultOf(check: JobCheck): GradedTest {
   const { check: name, outcome, text: why, counterexample } = check;
   if (outcome === 'pass') return { name, outcome: 'passed' };
-  if (counterexample === undefined) {
-    const skipped = {
-      reason: `in ${name}, ${why}`,
-      remedy: isServiceTopic(topicIn(name) ?? 'election')
-        ? "Run the course's tests, and enter the score with --overrides."
-        : "With --skeleton, the course's tests grade this part.",
-    };
-    return { name, outcome: 'skipped', why, skipped };
-  }
+  if (counterexample === undefined) return skippedTest(name, why);
   const { harm, layer, isRepeat } = counterexample;
   const finding = { ...findingOf(check), details: [], harm, atFault: describeLayer(counterexample) };
   if (isOfRaft(layer)) {
     const cost = 'No points, because your Raft is graded in its own lab.';
     return {
-      name,
-      outcome: 'passed',
+      ...skippedTest(
+        name,
+        `the run ended with harm that ${layer === 'raft' ? 'is' : 'is probably'} the Raft's`,
+      ),
       ...(!isRepeat && { feedback: { ...finding, cost, isUncharged: true } }),
     };
   }
@@ -98,4 +92,11 @@ function resultOf(check: JobCheck): GradedTest {
   const { severity = 'progress' } = finding;
   const failure = { test: name, rule: undefined, severity, evidence, counterexample };
   return { name, outcome: 'failed', failures: [failure] };
+}
+
+function skippedTest(name: string, why: string): GradedTest {
+  const remedy = isServiceTopic(topicIn(name) ?? 'election')
+    ? "Run the course's tests, and enter the score with --overrides."
+    : "With --skeleton, the course's tests grade this part.";
+  return { name, outcome: 'skipped', why, skipped: { reason: `in ${name}, ${why}`, remedy } };
 }
