@@ -8,9 +8,10 @@ import { checkSkeleton } from '../teach/raftgo/go-test/check-skeleton.ts';
 import { classWaivers, gradedSoFar } from '../teach/grade/class-rubric.ts';
 import { classSubmissions } from '../teach/grade/class-submissions.ts';
 import { describeClocks } from '../teach/grade/outputs/describe-clock.ts';
-import { isComplete, summaryLines } from '../teach/grade/outputs/summary.ts';
+import { isFinal, publish } from '../teach/grade/outputs/published-grade.ts';
+import { summaryLines } from '../teach/grade/outputs/summary.ts';
 import { readOverrides, requireSafePlace } from '../teach/grade/review/read-overrides.ts';
-import { needsReview, type ReviewedGrade } from '../teach/grade/review/reviewed-grade.ts';
+import type { ReviewedGrade } from '../teach/grade/review/reviewed-grade.ts';
 import { chosenRubric, type RubricChoice } from '../teach/grade/rubric/chosen-rubric.ts';
 import { courseRubric } from '../teach/grade/rubric/read-rubric.ts';
 import { serviceRubrics } from '../teach/grade/rubric/read-rubric.ts';
@@ -308,7 +309,7 @@ function addMergeCommand(grade: Command, finish: (exitCode: number) => void): vo
     });
 }
 
-/** Prints a line for each submission. Returns exit code 0 if every grade is complete and final. */
+/** Prints a line for each submission. Returns exit code 0 if each has a score. */
 function printGrades(grades: readonly ReviewedGrade[], out: string): number {
   const lines = [
     ...summaryLines(grades),
@@ -317,5 +318,5 @@ function printGrades(grades: readonly ReviewedGrade[], out: string): number {
     `Class report: ${join(out, 'index.html')}`,
   ];
   process.stdout.write(`${lines.join('\n')}\n`);
-  return grades.every(isComplete) && !grades.some(needsReview) ? 0 : inconclusiveExitCode;
+  return grades.every((grade) => isFinal(publish(grade).score)) ? 0 : inconclusiveExitCode;
 }

@@ -102,15 +102,14 @@ describeWith('go')('with Go', () => {
     expect(first).toMatchObject({
       exitCode: 3,
       rows: [
-        { score: '', 'provisional score': '10' },
-        { score: '', 'provisional score': '0' },
+        { score: '', 'at stake': expect.stringContaining('deducts nothing') },
+        { score: '', 'at stake': expect.stringMatching(/deducts \d/) },
       ],
     });
     for (const [id, kind] of Object.entries({ '007': 'conformance-skipped', unusual: 'course-tests-pass' }))
       expect(
         JSON.parse(await readFile(at('reviewed/submissions', id, 'results.json'), 'utf8')),
       ).toMatchObject({
-        score: 0,
         extra_data: { review: { state: 'needed', doubts: [{ kind }] } },
       });
 
@@ -120,7 +119,7 @@ describeWith('go')('with Go', () => {
   007: { digest: ${first.rows[0]?.digest}, items: { 3b/installs: { points: 1, comment: Keeps entries. } } }
   unusual: { digest: ${first.rows[1]?.digest}, review: Do not change labrpc. }`,
     );
-    const settled = { exitCode: 0, rows: [{ score: '1', 'lab score': '10' }, { score: '0' }] };
+    const settled = { exitCode: 0, rows: [{ score: '1', 'lab score': '' }, { score: '0' }] };
     expect(await review('--overrides', 'overrides.yaml')).toMatchObject(settled);
     expect(await review('--regrade')).toMatchObject(settled);
   });

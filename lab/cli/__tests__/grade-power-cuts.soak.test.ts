@@ -58,7 +58,7 @@ test('grade awards no points for persistence, and a second call runs nothing', a
   // The test case runs in virtual time, so only the plan needs a disk.
   expect(stderr.split('Calibrating')[0]?.includes('persistence/dark (3')).toBe(!hasDisks);
   expect(parse(await readFile(join(directory, 'grades/grades.csv')), { columns: true })).toMatchObject([
-    hasDisks ? { score: '1', maximum: '6', persistence: '0' } : { score: '1', maximum: '1', persistence: '' },
+    hasDisks ? { score: '1', maximum: '6', persistence: '0' } : { score: '', maximum: '6', persistence: '' },
   ]);
   expect(status).toBe(hasDisks ? 0 : 3);
   expect(lab('grade', 'class', '-j', '1').stderr).not.toContain('Calibrating');

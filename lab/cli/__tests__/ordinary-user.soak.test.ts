@@ -47,7 +47,7 @@ test('grade fails items that need a power cut, but leaves them ungraded without 
   await writeClass(user.checkout, { a: { name: 'A', mutant: 'never-flushes' } }, rubric);
   expect(await grade('RAFT_LAB_DISKS=none')).toMatchObject({
     exitCode: 3,
-    rows: [{ score: '1', maximum: '1', persistence: '', elections: '1' }],
+    rows: [{ score: '', maximum: '6', persistence: '', elections: '1' }],
   });
   expect(await grade()).toMatchObject({
     exitCode: 0,

@@ -70,7 +70,7 @@ test('a missing copy is rebuilt, and a failure of the rebuild costs no points', 
 
   const again = await grade([fail, pass]);
   expect(again.done).toEqual(['prepare', 'prepare', 'plan', 'plan', 'plan', 'plan']);
-  expect(again.printed).toContain('12.5 of 12.5 points');
+  expect(again.printed).toContain('graded: 12.5 of 12.5');
 });
 
 test('a copy whose build was interrupted does not count as built', async () => {

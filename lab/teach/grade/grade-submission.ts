@@ -1,13 +1,16 @@
 /** Grades one submission: lists its jobs, runs them, and scores their outcomes. */
 import { jobRunner, type JobSettings } from './jobs/job-runner.ts';
 import { dueJobs, listJobs } from './jobs/list-jobs.ts';
+import { describeScore } from './outputs/points.ts';
+import { publish } from './outputs/published-grade.ts';
 import { nextRetry } from './retries.ts';
 import { courseTestsJob } from './review/low-grade.ts';
-import { gradeOf, ungradedPoints } from './score/grade.ts';
+import { reviewedGrade } from './review/reviewed-grade.ts';
 import type { Submission, SubmissionRecord } from './submission/submission.ts';
 import type { SubmissionProgress } from './work/job.ts';
+import type { GradedClass } from './work/journal-lines.ts';
 
-export interface Grading extends JobSettings {
+export interface Grading extends JobSettings, Pick<GradedClass, 'decisions'> {
   /** Whether the worker pool can inject disk faults for this submission. False by default. */
   readonly hasDiskFaults?: (submission: SubmissionRecord) => boolean;
 }
@@ -31,7 +34,6 @@ export async function gradeSubmission(grading: Grading, submission: Submission, 
   }
   if (signal.aborted) return;
 
-  const grade = gradeOf(rubric, submission, progress());
-  const open = ungradedPoints(grade) === 0 ? '' : `, ${ungradedPoints(grade)} not graded`;
-  logLine(`${submission.id}  graded: the tests give ${grade.earned} of ${grade.maximum} points${open}`);
+  const grade = publish(reviewedGrade(grading, submission, progress()));
+  logLine(`${submission.id}  graded: ${describeScore(grade)}`);
 }

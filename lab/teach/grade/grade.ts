@@ -1,6 +1,6 @@
 /**
  * `raft-lab grade`: grades a class of submissions against a rubric. A worker pool runs the jobs, and the
- * journal records their outcomes. After every job the output files are rewritten from the journal.
+ * journal records their outcomes. The output files are rendered from the journal.
  */
 import { hostname } from 'node:os';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ import { classDecisions, type DecisionOptions } from './class-decisions.ts';
 import { ClassProgress } from './class-progress.ts';
 import { classRubric } from './class-rubric.ts';
 import { gradeSubmission, type Grading } from './grade-submission.ts';
-import { outputsIn } from './outputs/outputs.ts';
+import { liveOutputs } from './outputs/live-outputs.ts';
 import { reviewedGrade, type ReviewedGrade } from './review/reviewed-grade.ts';
 import type { Submission } from './submission/submission.ts';
 import { clusterOf } from './work/node-under-test.ts';
@@ -44,19 +44,16 @@ export async function grade(options: GradeOptions): Promise<readonly ReviewedGra
   const runAsOthers = isRoot() && submissions.some((submission) => runsHere(submission, cluster));
   const copies = runAsOthers ? await accessibleWorkFolder(out, logLine) : join(out, 'work');
   const pool = cleanup.use(await createPool(options));
-  const writeOutputs = outputsIn(out);
-  const grades = (): ReviewedGrade[] =>
-    submissions.map((submission) =>
-      reviewedGrade({ ...gradedClass, out }, submission, journal.progressOf(submission)),
-    );
-  const write = (activeWorkers = pool.workers()): Promise<void> =>
-    writeOutputs(grades(), { title: rubric.title, cluster, workers: activeWorkers });
+  const gradeOf = (submission: Submission): ReviewedGrade =>
+    reviewedGrade({ ...gradedClass, out }, submission, journal.progressOf(submission));
+  const before = submissions.map(gradeOf);
+  const info = () => ({ title: rubric.title, cluster, workers: pool.workers() });
+  const outputs = cleanup.use(await liveOutputs(out, before, info));
 
   // Ranks resubmissions last, so that students who have no grade yet are graded first.
   const isResubmission = (submission: Submission): number => Number(journal.wasGradedBefore(submission));
   const waiting = [...submissions.toSorted((a, b) => isResubmission(a) - isResubmission(b)).entries()];
-  await write();
-  const hasDiskFaults = await announceSkips({ cluster, clock, rubric, submissions }, grades(), pool, logLine);
+  const hasDiskFaults = await announceSkips({ cluster, clock, rubric, submissions }, before, pool, logLine);
   using progress = new ClassProgress(submissions.length, logLine);
   const grading = {
     ...options,
@@ -67,20 +64,22 @@ export async function grade(options: GradeOptions): Promise<readonly ReviewedGra
     copies,
     journal,
     pool,
+    decisions,
     hasDiskFaults,
-    write,
   };
   await Promise.all(
     Array.from({ length: workers }, async () => {
       for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-        await gradeSubmission(grading, next[1], next[0] + 1);
-        progress.finish(next[1].id);
+        const [at, submission] = next;
+        const write = (): Promise<void> => outputs.update(gradeOf(submission));
+        await gradeSubmission({ ...grading, write }, submission, at + 1);
+        progress.finish(submission.id);
       }
     }),
   );
-  // The final outputs list no workers, even if grading was interrupted.
-  await write([]);
-  return grades();
+  const grades = submissions.map(gradeOf);
+  await outputs.finish(grades);
+  return grades;
 }
 
 async function createPool({

@@ -17,7 +17,7 @@ from typing import Any
 
 # GitHub limits the text of a release to 125,000 characters.
 FEEDBACK_CHARACTERS_MAX = 100_000
-INCOMPLETE = "This score is not final. It and its maximum leave out points that were not graded or await a review."
+INCOMPLETE = "This submission has no score yet. Classroom 50 shows that as 0 of 0."
 VARIABLES = {
     "classroom": "CLASSROOM",
     "assignment": "ASSIGNMENT",

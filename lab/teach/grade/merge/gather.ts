@@ -74,7 +74,7 @@ export async function gather(
   const grades = submissions.map((record) =>
     reviewedGrade({ ...gradedClass, out }, record, journal.progressOf(record)),
   );
-  await outputsIn(out)(grades, { title: rubric.title, cluster, workers: [] });
+  await outputsIn(out).writeAll(grades, { title: rubric.title, cluster, workers: [] });
   return grades;
 }
 

@@ -1,12 +1,12 @@
 /** Renders how each part's score follows from its tests and its cap. */
 import { markup, type Markup } from '../../../support/escape.ts';
-import type { ReviewedGrade, ReviewedItem } from '../review/reviewed-grade.ts';
-import { describeCalculation } from '../score/calculation.ts';
-import { itemsOf } from '../score/grade.ts';
+import type { PublishedGrade, PublishedItem } from './published-grade.ts';
+import { formatScore } from './points.ts';
 import { labelOf } from './describe-grade.ts';
 
-export function calculationSection(grade: ReviewedGrade): Markup[] {
-  if (itemsOf(grade).every(({ calculation }) => calculation === undefined)) return [];
+export function calculationSection(grade: PublishedGrade): Markup[] {
+  if (grade.parts.every(({ items }) => items.every(({ calculation }) => calculation === undefined)))
+    return [];
   const rows = grade.parts.map(
     ({ name, items }) =>
       markup`<tr><th scope="row"><a href="#${name}">${name}</a></th>${items.map(cells)}</tr>`,
@@ -22,10 +22,10 @@ export function calculationSection(grade: ReviewedGrade): Markup[] {
   ];
 }
 
-function cells(item: ReviewedItem): Markup {
-  const { calculation, override, earned, maximum } = item;
-  if (calculation === undefined)
-    return markup`<td colspan="2">${labelOf(item)}</td><td>${maximum === 0 ? '?' : earned}</td>`;
-  const { works, cap, score } = describeCalculation(calculation);
-  return markup`<td>${works}</td><td>${cap}</td><td>${score}${override === undefined ? '' : `; the instructor gave ${earned}`}</td>`;
+function cells(item: PublishedItem): Markup {
+  const { calculation, override } = item;
+  const score = formatScore(item);
+  if (calculation === undefined) return markup`<td colspan="2">${labelOf(item)}</td><td>${score}</td>`;
+  const { works, cap, formula = '?' } = calculation;
+  return markup`<td>${works}</td><td>${cap}</td><td>${formula}${override === undefined ? '' : `; the instructor gave ${score}`}</td>`;
 }

@@ -32,7 +32,7 @@ describeInBrowser('the class page', () => {
   const errors: string[] = [];
 
   const write = (some: readonly Grade[]) =>
-    outputsIn(directory)(some, { title: 'Raft', cluster: 'process', workers });
+    outputsIn(directory).writeAll(some, { title: 'Raft', cluster: 'process', workers });
   const open = (hash = '') => page.goto(`${pathToFileURL(join(directory, 'index.html')).href}${hash}`);
   const names = () => page.locator('tbody tr:visible th a').allInnerTexts();
   const hash = () => new URL(page.url()).hash;
@@ -66,10 +66,10 @@ describeInBrowser('the class page', () => {
     const header = page.getByRole('button', { name: 'reads' });
     await header.press('Enter');
     expect(await names()).toEqual(
-      ['whole', 'unlucky', 'ada', 'broken', 'nameless', 'brief', 'waiting', 'begun'], // by points for reads
+      ['whole', 'ada', 'broken', 'nameless', 'brief', 'unlucky', 'waiting', 'begun'], // by points for reads
     );
     await header.click();
-    const ascending = ['broken', 'nameless', 'brief', 'ada', 'unlucky', 'whole', 'waiting', 'begun'];
+    const ascending = ['broken', 'nameless', 'brief', 'ada', 'whole', 'unlucky', 'waiting', 'begun'];
     expect(await names()).toEqual(ascending);
     expect(await page.locator('th[aria-sort=ascending]').innerText()).toContain('reads');
     const link = hash();
@@ -80,15 +80,17 @@ describeInBrowser('the class page', () => {
   });
 
   test('filters by lost item and by name, and stores the filter in the URL', async () => {
+    const twin = grades.filter(({ id }) => id === 'ada').map((ada) => ({ ...ada, id: 'twin', name: 'twin' }));
+    await write([...grades, ...twin]);
     await open('#column=0&order=descending');
     await page.locator('.losses a.filter').first().click();
     expect(hash()).toBe('#column=0&order=descending&lost=reads.deposed');
-    expect(await names()).toEqual(['begun', 'ada']);
+    expect(await names()).toEqual(['twin', 'ada']);
     await page.getByLabel('Name').fill('ÁD');
     expect(await names()).toEqual(['ada']);
     await page.reload();
     expect(await page.getByLabel('Name').inputValue()).toBe('ÁD');
-    expect(await page.getByRole('status').innerText()).toBe('1 of 8');
+    expect(await page.getByRole('status').innerText()).toBe('1 of 9');
   });
 
   test('refreshes during grading, and keeps the scroll position and focus', async () => {

@@ -10,20 +10,24 @@ import {
 } from '../testdata/small-class.ts';
 import { gradeOf, type Grade } from '../score/grade.ts';
 import { mostLost } from './class-page.ts';
+import { publish } from './published-grade.ts';
 
 const grade = (outcomes: Parameters<typeof progress>[0], id = 'ada'): Grade =>
   gradeOf(smallRubric, submission({}, id), progress(outcomes));
 const losses = (...grades: Grade[]) =>
-  mostLost(grades).map(({ part, item, lostBy, graded }) => `${part}.${item.name} ${lostBy.length}/${graded}`);
+  mostLost(grades.map(publish)).map(
+    ({ part, item, lostBy, graded }) => `${part}.${item.name} ${lostBy.length}/${graded}`,
+  );
 
-const deposed = { ...prepared, 'reads/deposed/1': fail };
+const runs = ['reads/deposed/1', 'reads/deposed/2', 'reads/fresh/1', 'once/retries/1'];
+const whole = { ...prepared, ...Object.fromEntries(runs.map((job) => [job, pass])) };
+const deposed = { ...whole, 'reads/deposed/1': fail };
 const both = { ...deposed, 'reads/fresh/1': fail };
-const whole = { ...prepared, 'reads/deposed/1': pass, 'reads/deposed/2': pass, 'reads/fresh/1': pass };
 
 test('the item that most submissions lost comes first, counted among those with a result for it', () => {
   expect(losses(grade(both), grade(both), grade(deposed), grade(whole), grade(prepared))).toEqual([
     'reads.deposed 3/4',
-    'reads.fresh 2/3',
+    'reads.fresh 2/4',
   ]);
 });
 

@@ -6,21 +6,15 @@ import { joined, markup, nothing, type Markup } from '../../../support/escape.ts
 import { htmlPage, inlineScripts, moduleScript } from '../../../results/report/html-page.ts';
 import { pageScript, styleSheet } from '../../../results/report/page-script.ts';
 import { wholePart } from '../rubric/rubric.ts';
-import { ungradedPoints, type GradedStatus } from '../score/grade.ts';
+import type { GradedStatus } from '../score/grade.ts';
 import type { ItemFinding } from '../score/item-status.ts';
-import {
-  needsReview,
-  type ReviewedGrade,
-  type ReviewedItem,
-  type ReviewedPart,
-} from '../review/reviewed-grade.ts';
+import { finalScore, isFinal, type PublishedGrade, type PublishedPart } from './published-grade.ts';
 import type { WorkerStatus } from '../work/worker-pool.ts';
-import { describeTimeLimits, describeSkips, openStatusOf } from './describe-grade.ts';
+import { describeTimeLimits, describeSkips } from './describe-grade.ts';
 import { describeClocks, describeHosts } from './describe-clock.ts';
 import { titleOf, feedbackOf } from './feedback.ts';
-import { isComplete } from './summary.ts';
 import { progressSection } from './progress.ts';
-import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';
+import { renderScore, scoreClass, formatScore, withheldLabels } from './points.ts';
 import { describeDecision, describeDoubts, describeReview, overridesTemplate } from './describe-review.ts';
 
 const css = ['teach/grade/outputs/page.css', 'teach/grade/outputs/page/class.css'].map(styleSheet).join('\n');
@@ -33,18 +27,19 @@ export interface ClassInfo {
   readonly workers: readonly WorkerStatus[];
 }
 
-export function renderClassPage(grades: readonly ReviewedGrade[], info: ClassInfo): string {
+export function renderClassPage(grades: readonly PublishedGrade[], info: ClassInfo): string {
+  const provisional = grades.filter(({ score }) => score === 'provisional');
   const facts = [
     `${grades.length} ${grades.length === 1 ? 'submission' : 'submissions'}`,
     ...(grades.every(({ finished }) => finished)
-      ? [grades.every(isComplete) ? 'all graded' : 'finished, with items not graded']
+      ? [grades.every(({ ungraded }) => ungraded === 0) ? 'all graded' : 'finished, with items not graded']
       : []),
-    ...(grades.some(needsReview) ? [`${grades.filter(needsReview).length} provisional`] : []),
+    ...(provisional.length > 0 ? [`${provisional.length} provisional`] : []),
     describeHosts(grades, info.cluster),
   ];
   const body = [
     markup`<main>`,
-    ...reviewSection(grades.filter(needsReview)),
+    ...reviewSection(provisional),
     markup`<div class="beside">`,
     ...progressSection(grades, info.workers),
     ...mostLostSection(grades),
@@ -63,18 +58,18 @@ export function renderClassPage(grades: readonly ReviewedGrade[], info: ClassInf
   return htmlPage({ title: info.title, toolbar: 'Grades', heading, css, body, allows: [inlineScripts] });
 }
 
-function reviewSection(marked: readonly ReviewedGrade[]): Markup[] {
+function reviewSection(marked: readonly PublishedGrade[]): Markup[] {
   if (marked.length === 0) return [];
   return [
     markup`<section class="begin doubt" id="review"><h2>Needs review: ${marked.length} ${marked.length === 1 ? 'grade' : 'grades'}</h2>`,
-    notesOn(marked, describeDoubts),
+    notesOn(marked, (grade) => [...describeDoubts(grade), ...grade.atStake]),
     markup`<details id="settle"><summary>How to settle a review</summary>`,
-    markup`<p>Until then, the gradebook has no score. Add these entries to your <code>overrides.yaml</code>, write a comment after each <code>review</code>, and repeat the command with <code>--overrides overrides.yaml</code>. That accepts the points. To change some, add <code>items: { PART/${marked[0]?.parts[0]?.items[0]?.isWholePart === true ? wholePart : 'ITEM'}: { points: 0, comment: … } }</code>.</p>`,
+    markup`<p>Until then, the submission has no score. Add these entries to your <code>overrides.yaml</code>, write a comment after each <code>review</code>, and repeat the command with <code>--overrides overrides.yaml</code>. That accepts the lab’s result. To give other points, add <code>items: { PART/${marked[0]?.parts[0]?.items[0]?.isWholePart === true ? wholePart : 'ITEM'}: { points: 0, comment: … } }</code>.</p>`,
     markup`<pre>${overridesTemplate(marked)}</pre></details></section>`,
   ];
 }
 
-function decisionsSection(grades: readonly ReviewedGrade[]): Markup[] {
+function decisionsSection(grades: readonly PublishedGrade[]): Markup[] {
   const decided = grades.filter((grade) => describeDecision(grade).length > 0);
   if (decided.length === 0) return [];
   return [
@@ -82,8 +77,8 @@ function decisionsSection(grades: readonly ReviewedGrade[]): Markup[] {
   ];
 }
 
-function unchargedSection(grades: readonly ReviewedGrade[]): Markup[] {
-  const describe = ({ parts }: ReviewedGrade): string[] =>
+function unchargedSection(grades: readonly PublishedGrade[]): Markup[] {
+  const describe = ({ parts }: PublishedGrade): string[] =>
     parts.flatMap(({ name, items }) =>
       items
         .flatMap(feedbackOf)
@@ -98,7 +93,7 @@ function unchargedSection(grades: readonly ReviewedGrade[]): Markup[] {
   ];
 }
 
-function notesOn(grades: readonly ReviewedGrade[], describe: (grade: ReviewedGrade) => string[]): Markup {
+function notesOn(grades: readonly PublishedGrade[], describe: (grade: PublishedGrade) => string[]): Markup {
   const notes = grades.map(
     (grade) =>
       markup`<li><a href="${partLink(grade)}">${grade.id}</a>: ${joined(describe(grade), markup`<br>`)}</li>`,
@@ -114,13 +109,16 @@ const lostByMin = 2;
  * Returns the rubric items that the most submissions failed, most frequent first, so that the instructor can
  * cover them in the next lecture.
  */
-export function mostLost(grades: readonly ReviewedGrade[]) {
+export function mostLost(grades: readonly PublishedGrade[]) {
   const losses = (grades[0]?.parts ?? []).flatMap((part, at) =>
     part.items.map((item, i) => {
-      const having = (state: GradedStatus['state']): ReviewedGrade[] =>
-        grades.filter((grade) => grade.parts[at]?.items[i]?.status.state === state);
+      const having = (state: GradedStatus['state']): PublishedGrade[] =>
+        grades.filter((grade) => {
+          const own = grade.parts[at]?.items[i];
+          return own?.status.state === state && isFinal(own.score);
+        });
       const lostBy = having('lost');
-      // Submissions that did not run the item, or had no conclusive result for it, are not counted.
+      // Submissions that did not run the item, or have no final result for it, are not counted.
       const graded = lostBy.length + having('earned').length;
       return { part: part.name, item, lostBy, graded };
     }),
@@ -131,7 +129,7 @@ export function mostLost(grades: readonly ReviewedGrade[]) {
     .slice(0, lossesMax);
 }
 
-function mostLostSection(grades: readonly ReviewedGrade[]): Markup[] {
+function mostLostSection(grades: readonly PublishedGrade[]): Markup[] {
   const losses = mostLost(grades);
   if (losses.length === 0) return [];
   return [
@@ -147,7 +145,7 @@ function mostLostSection(grades: readonly ReviewedGrade[]): Markup[] {
  */
 function lossLine({ part, item, lostBy, graded }: ReturnType<typeof mostLost>[number]): Markup {
   // The best-scoring submission is the clearest example, because it has the fewest other bugs.
-  const [example] = lostBy.toSorted((a, b) => b.earned - a.earned);
+  const [example] = lostBy.toSorted((a, b) => (finalScore(b) ?? -1) - (finalScore(a) ?? -1));
   return joined([
     markup`<li><a class="filter" href="#lost=${part}.${item.name}">${titleOf(part, item)}</a>`,
     markup`<b>${lostBy.length} of ${graded}</b> <span>${item.says}</span>`,
@@ -161,29 +159,28 @@ function lossLine({ part, item, lostBy, graded }: ReturnType<typeof mostLost>[nu
 /**
  * Lists why rubric items were skipped. Each reason appears once, since it usually applies to all students.
  */
-function skippedSection(grades: readonly ReviewedGrade[]): Markup[] {
+function skippedSection(grades: readonly PublishedGrade[]): Markup[] {
   const reasons = describeSkips(grades).map((line) => markup`<p>${line}</p>`);
   if (reasons.length === 0) return [];
   return [
     markup`<section class="begin doubt" id="skipped"><h2>Grading is incomplete</h2>${reasons}`,
-    markup`<p>These points are excluded from both the score and the maximum. Each reason above says how to grade them.</p></section>`,
+    markup`<p>A submission has no score until these points are graded or overridden. Each reason above says how to grade them.</p></section>`,
   ];
 }
 
 /** Lists the rubric items that were inconclusive, for each submission. */
-function notGradedSection(grades: readonly ReviewedGrade[]): Markup[] {
+function notGradedSection(grades: readonly PublishedGrade[]): Markup[] {
   const lines = grades.flatMap((grade) => grade.parts.flatMap((part) => linesOf(grade, part)));
   if (lines.length === 0) return [];
   return [
     markup`<details class="begin doubt" id="not-graded"><summary><h2>Not graded: ${lines.length} ${lines.length === 1 ? 'item' : 'items'}</h2></summary>`,
-    markup`<p>These points are excluded from both the score and the maximum, because the lab or this machine is at fault. Run the same command to retry them.</p>`,
+    markup`<p>The lab or this machine is at fault, so these submissions have no score yet. Run the same command to retry them.</p>`,
     markup`<ul>${lines}</ul></details>`,
   ];
 }
 
-function linesOf(grade: ReviewedGrade, { name: part, items }: ReviewedPart): Markup[] {
-  const open = items.map((item) => ({ ...item, status: openStatusOf(item) }));
-  return open.flatMap(({ name, points, status }) =>
+function linesOf(grade: PublishedGrade, { name: part, items }: PublishedPart): Markup[] {
+  return items.flatMap(({ name, points, openStatus: status }) =>
     status.state === 'not-graded'
       ? [
           markup`<li><a href="${partLink(grade, part)}">${grade.id}</a>, ${part}: ${name} (${points}): ${status.why.split('\n')[0] ?? ''}</li>`,
@@ -193,7 +190,7 @@ function linesOf(grade: ReviewedGrade, { name: part, items }: ReviewedPart): Mar
 }
 
 /** Renders a row for each submission and a column for each rubric part. */
-function classTable(grades: readonly ReviewedGrade[]): Markup[] {
+function classTable(grades: readonly PublishedGrade[]): Markup[] {
   const parts = grades[0]?.parts ?? [];
   return [
     filterForm(parts, grades.length),
@@ -206,7 +203,7 @@ function classTable(grades: readonly ReviewedGrade[]): Markup[] {
 }
 
 /** The form needs JavaScript, and is hidden without it. */
-function filterForm(parts: readonly ReviewedPart[], count: number): Markup {
+function filterForm(parts: readonly PublishedPart[], count: number): Markup {
   const choices = parts.map(({ name, items }) => {
     if (items[0]?.isWholePart === true) return markup`<option value="${name}">${name}</option>`;
     const each = items.map(
@@ -223,12 +220,12 @@ function filterForm(parts: readonly ReviewedPart[], count: number): Markup {
   ]);
 }
 
-function row(grade: ReviewedGrade): Markup {
+function row(grade: PublishedGrade): Markup {
   const lost = grade.parts.flatMap(lostIn).join(' ');
   const name = grade.name === grade.id ? nothing : markup` <small class="name">${grade.name}</small>`;
   const notes = [
-    needsReview(grade) ? markup`<b class="word doubt">needs review</b>` : undefined,
-    grade.labEarned === undefined ? undefined : `overridden; the lab gave ${grade.labEarned}`,
+    grade.score === 'provisional' ? markup`<b class="word doubt">needs review</b>` : undefined,
+    grade.labScore === undefined ? undefined : `overridden; the lab gave ${grade.labScore}`,
     grade.blocker?.why.split('\n')[0],
   ].flatMap((note) => (note === undefined ? [] : markup` <small>${note}</small>`));
   return joined([
@@ -240,31 +237,26 @@ function row(grade: ReviewedGrade): Markup {
   ]);
 }
 
-function cell(grade: ReviewedGrade, part: ReviewedPart): Markup {
-  const missing = ungradedPoints(part);
-  const isOpen = missing > 0 || needsReview(part);
-  const title = isOpen
-    ? markup` title="${missing > 0 ? `${missing} points not graded` : 'provisional'}"`
-    : '';
-  const mark = isOpen ? markup`<sup>?</sup>` : '';
-  return markup`<td class="part ${scoreClass(part)}"${title}><a href="${partLink(grade, part.name)}">${part.maximum === 0 ? '–' : formatEarned(part)}${mark}</a></td>`;
+function cell(grade: PublishedGrade, part: PublishedPart): Markup {
+  const title = isFinal(part.score) ? '' : markup` title="${withheldLabels[part.score]}"`;
+  return markup`<td class="part ${scoreClass(part)}"${title}><a href="${partLink(grade, part.name)}">${formatScore(part)}</a></td>`;
 }
 
 /**
  * Returns the keys by which a table row can be filtered. If the submission lost points in this rubric part,
  * one key is the part's name, such as `reads`. Each failed item adds a key such as `reads.deposed`.
  */
-function lostIn({ name, items }: ReviewedPart): string[] {
-  const isLost = (item: ReviewedItem): boolean => !isPending(item) && item.earned < item.maximum;
-  const lostItems = items.filter(({ status }) => status.state === 'lost');
-  return [...(items.some(isLost) ? [name] : []), ...lostItems.map((item) => `${name}.${item.name}`)];
+function lostIn({ name, items }: PublishedPart): string[] {
+  const losses = items.filter(({ hasLoss, score }) => hasLoss && isFinal(score));
+  const failed = losses.filter(({ status }) => status.state === 'lost');
+  return [...(losses.length > 0 ? [name] : []), ...failed.map((item) => `${name}.${item.name}`)];
 }
 
 /**
  * Returns the URL of a submission's page, relative to the overview page. With `part`, the URL points
  * to the section for that rubric part.
  */
-function partLink({ id }: ReviewedGrade, part?: string): string {
+function partLink({ id }: PublishedGrade, part?: string): string {
   const page = `submissions/${encodeURIComponent(id)}/index.html`;
   return part === undefined ? page : `${page}#${part}`;
 }

@@ -2,9 +2,11 @@
 import type { GradeClock } from '../score/clock.ts';
 import type { Grade } from '../score/grade.ts';
 
+type Clocked = Pick<Grade, 'id' | 'clock' | 'starterClock' | 'blocker' | 'finished'>;
+
 const listedNamesMax = 10;
 
-export function describeClock(grade: Grade): string[] {
+export function describeClock(grade: Clocked): string[] {
   const { clock, starterClock } = grade;
   if (starterClock !== undefined) {
     const { isSimulated, whyRealTime: why } = starterClock;
@@ -21,7 +23,7 @@ export function describeClock(grade: Grade): string[] {
 }
 
 /** Returns a sentence for each reason why jobs ran in real time, although the class is graded in virtual time. */
-export function describeFallbacks({ clock }: Grade): string[] {
+export function describeFallbacks({ clock }: Clocked): string[] {
   return [...Map.groupBy(clock?.fallbacks ?? [], ({ why }) => why)].map(([why, fallbacks]) => {
     const jobs = fallbacks.map(({ job }) => job);
     return `Real time was used${jobs.includes('prepare') ? '' : ` for ${jobs.join(', ')}`}, because ${why}.`;
@@ -29,7 +31,7 @@ export function describeFallbacks({ clock }: Grade): string[] {
 }
 
 /** Names the clock of a class. If its submissions were not all graded alike, lists who was graded how. */
-export function describeClocks(grades: readonly Grade[]): string[] {
+export function describeClocks(grades: readonly Clocked[]): string[] {
   const modes = grades.flatMap(({ id, clock }) => (clock === undefined ? [] : { id, mode: modeOf(clock) }));
   const groups = [...Map.groupBy(modes, ({ mode }) => mode)];
   if (groups.length <= 1) return groups.map(([mode]) => `The raft.go files were graded ${mode}.`);
@@ -43,9 +45,9 @@ export function describeClocks(grades: readonly Grade[]): string[] {
 }
 
 /** Says where the graded tests ran, for a heading. Some tests of a starter always need real nodes. */
-export function describeHosts(grades: readonly Grade[], cluster: 'docker' | 'process'): string {
+export function describeHosts(grades: readonly Clocked[], cluster: 'docker' | 'process'): string {
   const real = cluster === 'docker' ? 'in containers' : 'in processes';
-  const isSimulated = ({ clock, starterClock }: Grade): boolean =>
+  const isSimulated = ({ clock, starterClock }: Clocked): boolean =>
     starterClock?.isSimulated === true || (clock?.simulatedWith.length ?? 0) > 0;
   if (!grades.some(isSimulated)) return real;
   const tested = grades.filter(

@@ -1,11 +1,11 @@
 /** Describes grades and the results of rubric items as plain text. */
 import { describeExamined } from '../../../support/check-outcome.ts';
-import { describeCalculation } from '../score/calculation.ts';
 import type { ItemEvidence, ItemFinding } from '../score/item-status.ts';
 import { sumCounts } from '../../../support/sum-counts.ts';
+import { describeScore } from './points.ts';
 import { describeClock } from './describe-clock.ts';
-import { ungradedPoints, type GradedStatus } from '../score/grade.ts';
-import { needsReview, type ReviewedGrade, type ReviewedItem } from '../review/reviewed-grade.ts';
+import type { GradedStatus } from '../score/grade.ts';
+import { isFinal, type PublishedGrade, type PublishedItem } from './published-grade.ts';
 import type { ReproducerInfo } from '../../../results/report/run-info.ts';
 import { describeOverride, describeReview } from './describe-review.ts';
 import {
@@ -27,33 +27,29 @@ export const states = {
   'not-attempted': { label: 'not attempted', mark: '–', outcome: 'skipped' },
   unsupported: { label: 'not supported', mark: '–', outcome: 'skipped' },
   'out-of-reach': { label: 'not tried', mark: '✗', outcome: 'failure' },
-  pending: { label: 'not graded yet', mark: '…', outcome: 'skipped' },
+  pending: { label: 'not graded yet', mark: '…', outcome: 'error' },
 } as const satisfies Readonly<Record<GradedStatus['state'], unknown>>;
 
-export function labelOf({ isProvisional, isWholePart, earned, override, status }: ReviewedItem): string {
-  if (isProvisional === true) return 'provisional';
-  if (override === undefined && isWholePart === true && status.state === 'lost' && earned > 0)
-    return 'partly earned';
-  return override === undefined ? states[status.state].label : 'overridden';
+export function labelOf({ score, isWholePart, override, status }: PublishedItem): string {
+  if (score === 'provisional') return 'provisional';
+  if (override !== undefined) return 'overridden';
+  const isPartly = isWholePart === true && status.state === 'lost' && isFinal(score) && score > 0;
+  return isPartly ? 'partly earned' : states[status.state].label;
 }
 
-/**
- * Describes a grade for autograder platforms. They show the score out of the rubric's full total, so the text
- * also explains any points that could not be graded.
- */
-export function describeGrade(grade: ReviewedGrade): string[] {
-  const { earned, maximum, points, blocker } = grade;
+/** Describes a grade for autograder platforms, and explains why it has no score if that is so. */
+export function describeGrade(grade: PublishedGrade): string[] {
+  const { score, blocker } = grade;
   return [
-    `${grade.id}: ${earned} of ${maximum} points${needsReview(grade) ? ', provisional' : ''}`,
-    ...(needsReview(grade) ? [provisionalNotice] : []),
+    `${grade.id}: ${describeScore(grade)}${isFinal(score) ? ' points' : ''}`,
+    ...(score === 'provisional' ? [provisionalNotice] : []),
     ...describeReview(grade),
     ...grade.parts.flatMap(({ name, items }) =>
       items.flatMap(calculationLines).map((line) => `${name}: ${line}`),
     ),
     ...lossesOf(grade).flatMap(lossLines),
     '',
-    ...(grade.finished ? [] : ['Grading is not finished; more points may come.']),
-    ...(maximum < points ? describeUngraded(grade) : []),
+    ...(grade.finished && grade.ungraded > 0 ? describeUngraded(grade) : []),
     ...(blocker?.cause === 'lab' ? [blocker.why, ...blocker.details] : []),
     ...grade.selection,
     ...describeClock(grade),
@@ -61,12 +57,12 @@ export function describeGrade(grade: ReviewedGrade): string[] {
   ];
 }
 
-export const provisionalNotice = 'The points of provisional items count only after the instructor’s review.';
+export const provisionalNotice = 'This submission gets its score after the instructor’s review.';
 
-function calculationLines({ calculation }: ReviewedItem): string[] {
+function calculationLines({ calculation }: PublishedItem): string[] {
   if (calculation === undefined) return [];
-  const { works, cap, score } = describeCalculation(calculation);
-  return [`${score}. ${works}; cap: ${cap}.`];
+  const { works, cap, formula } = calculation;
+  return [`${formula === undefined ? '' : `${formula}. `}${works}; cap: ${cap}.`];
 }
 
 function lossLines(loss: Loss): string[] {
@@ -79,19 +75,19 @@ function lossLines(loss: Loss): string[] {
   ];
 }
 
-function describeUngraded(grade: ReviewedGrade): string[] {
-  const open = `${ungradedPoints(grade)} points could not be graded through no fault of the submission.`;
+function describeUngraded(grade: PublishedGrade): string[] {
+  const open = `${grade.ungraded} points could not be graded through no fault of the submission.`;
   const skipped = describeSkips([grade]);
   if (skipped.length > 0) return [`${open} They are neither awarded nor deducted.`, ...skipped];
   return [grade.review === undefined ? `${open} Run the autograder again.` : open];
 }
 
 /** Returns one line for each reason why rubric items were skipped, with the affected items and the remedy. */
-export function describeSkips(grades: readonly ReviewedGrade[]): string[] {
+export function describeSkips(grades: readonly PublishedGrade[]): string[] {
   const skipped = grades.flatMap(({ parts }) =>
     parts.flatMap((part) =>
       part.items
-        .map((item) => ({ name: item.name, status: openStatusOf(item) }))
+        .map((item) => ({ name: item.name, status: item.openStatus }))
         .filter(({ status }) => status.state === 'skipped')
         .map(({ name, status }) => ({ name: `${part.name}/${name}`, why: reasonOf(status) })),
     ),
@@ -99,11 +95,6 @@ export function describeSkips(grades: readonly ReviewedGrade[]): string[] {
   return [...Map.groupBy(skipped, ({ why }) => why)].map(
     ([why, items]) => `Skipped ${[...new Set(items.map(({ name }) => name))].join(', ')}. ${why}`,
   );
-}
-
-/** Returns the status that explains an item's ungraded points. A failed item can have some too. */
-export function openStatusOf({ status, maximum, points }: ReviewedItem): GradedStatus {
-  return status.state === 'lost' && maximum < points ? (status.remainder ?? status) : status;
 }
 
 export function reasonOf(status: GradedStatus): string {
@@ -129,10 +120,10 @@ export function describeChecked(status: GradedStatus, isWholePart = false): stri
 const detailsMax = 40;
 
 /** Formats a rubric item's description, result and evidence as plain text. */
-export function formatItem(item: ReviewedItem): string {
-  const { says, status } = item.override?.lab ?? item;
+export function formatItem(item: PublishedItem): string {
+  const { status } = item.override?.lab ?? item;
   const lines = [
-    says,
+    item.says,
     ...describeOverride(item),
     ...calculationLines(item),
     reasonOf(status) || describeChecked(status),
@@ -158,7 +149,7 @@ function reproducerLines({ steps, seen, again }: ReproducerInfo): string[] {
   return ['', 'Minimal reproducer with a single node:', ...numbered, `  ${seen}`, `  replay: ${again}`];
 }
 
-function findingLines(finding: ItemFinding, item: ReviewedItem): string[] {
+function findingLines(finding: ItemFinding, item: PublishedItem): string[] {
   const { property, why, details } = finding;
   return [
     `${property}:`,

@@ -3,8 +3,9 @@ import { tryAgainLabel } from '../../../results/report/failure-screen.ts';
 import { describeProperty } from '../../../check/verdict.ts';
 import { severityLabels, worstFirst, type Severity } from '../../../check/rules/impacts.ts';
 import { describeRule, isRaftRule, raftRules } from '../../../check/rules/rules.ts';
-import type { ReviewedGrade, ReviewedItem } from '../review/reviewed-grade.ts';
-import { itemsOf, rounded } from '../score/grade.ts';
+import { isFinal, type PublishedGrade, type PublishedItem, type Score } from './published-grade.ts';
+import { rounded } from '../score/grade.ts';
+import { withheldLabels } from './points.ts';
 import type { ItemFinding } from '../score/item-status.ts';
 
 export type Fact = readonly [label: string, text: string];
@@ -14,17 +15,18 @@ export interface Loss {
   readonly title: string;
   /** The part of the rubric that has the evidence. */
   readonly part?: string;
-  readonly points: number;
+  /** The points lost, or why that is not known yet. */
+  readonly points: Score;
   /** The facts of each bug. */
   readonly bugs: readonly (readonly Fact[])[];
   readonly details?: readonly string[];
 }
 
 /** Returns the losses with a counterexample and then the others, each worst first. Items that were lost for the very same reason share one. */
-export function lossesOf(grade: ReviewedGrade): Loss[] {
+export function lossesOf(grade: PublishedGrade): Loss[] {
   const lost = grade.parts.flatMap(({ name: part, items }) =>
     items
-      .filter((item) => pointsLost([item]) > 0)
+      .filter(({ hasLoss }) => hasLoss)
       .map((item) => ({ part, item, bugs: bugsOf(item, grade), severity: severityOf(item) }))
       .filter(({ bugs }) => bugs.length > 0),
   );
@@ -44,14 +46,16 @@ export function lossesOf(grade: ReviewedGrade): Loss[] {
   return [...blockedLoss(grade), ...losses];
 }
 
-export function titleOf(part: string, { name, isWholePart }: ReviewedItem): string {
+export function titleOf(part: string, { name, isWholePart }: PublishedItem): string {
   return isWholePart === true ? part : `${part}: ${name}`;
 }
 
-function blockedLoss(grade: ReviewedGrade): Loss[] {
+function blockedLoss(grade: PublishedGrade): Loss[] {
   const { blocker, replay, tryAgain } = grade;
-  const points = pointsLost(itemsOf(grade).filter(({ status }) => status.state === 'out-of-reach'));
-  if (blocker === undefined || points === 0) return [];
+  const blocked = grade.parts.flatMap(({ items }) =>
+    items.filter(({ status }) => status.state === 'out-of-reach'),
+  );
+  if (blocker === undefined || blocked.length === 0) return [];
   const facts = known({
     expected: 'The submission builds, and its nodes start and elect a leader.',
     seen: blocker.why,
@@ -60,10 +64,12 @@ function blockedLoss(grade: ReviewedGrade): Loss[] {
     severity: severityLabels.progress,
     consequence: 'No further test can run.',
   });
-  return [{ title: 'No working cluster', points, bugs: [facts], details: blocker.details }];
+  return [
+    { title: 'No working cluster', points: pointsLost(blocked), bugs: [facts], details: blocker.details },
+  ];
 }
 
-function bugsOf(item: ReviewedItem, grade: ReviewedGrade): Fact[][] {
+function bugsOf(item: PublishedItem, grade: PublishedGrade): Fact[][] {
   const { status, says, override, replay = grade.replay } = item;
   if (status.state === 'unsupported')
     return [known({ expected: 'The node has the features that are tested.', seen: status.why, replay })];
@@ -97,7 +103,7 @@ const leadsMax = 3;
 export const feedbackHeading = 'Further findings. They cost no points themselves.';
 
 /** Returns the first failed test case with each rule and line, worst first. */
-export function feedbackOf(item: ReviewedItem): ItemFinding[] {
+export function feedbackOf(item: PublishedItem): ItemFinding[] {
   const { status } = item.override?.lab ?? item;
   const all = 'shown' in status ? status.shown.flatMap(({ feedback = [] }) => feedback) : [];
   return [...Map.groupBy(all, ({ rule, harm, source }) => `${rule ?? harm} ${source}`).values()]
@@ -108,13 +114,13 @@ export function feedbackOf(item: ReviewedItem): ItemFinding[] {
 }
 
 /** Within a severity the rubric's order stays, because an early failure often causes later ones. */
-function severityOf(item: ReviewedItem): Severity {
+function severityOf(item: PublishedItem): Severity {
   if (item.status.state === 'unsupported') return 'harmless';
   const impacts = findingsOf(item).map(({ severity = 'progress' }) => ({ severity }));
   return impacts.toSorted(worstFirst)[0]?.severity ?? 'progress';
 }
 
-function findingsOf({ status }: ReviewedItem): ItemFinding[] {
+function findingsOf({ status }: PublishedItem): ItemFinding[] {
   return status.state === 'lost'
     ? status.shown.flatMap(({ findings, run }) =>
         findings.map((finding) =>
@@ -124,7 +130,7 @@ function findingsOf({ status }: ReviewedItem): ItemFinding[] {
     : [];
 }
 
-export function factsOf(finding: ItemFinding, { says }: ReviewedItem): Fact[] {
+export function factsOf(finding: ItemFinding, { says }: PublishedItem): Fact[] {
   const { property, summary, expected, seen, replay, source, events, harm } = finding;
   const meaning = isRaftRule(finding.violated) ? describeRule(finding.violated) : describeProperty(property);
   return known({
@@ -169,6 +175,7 @@ export function factLines(facts: readonly Fact[]): string[] {
 }
 
 export function describeCost({ points }: Loss): string {
+  if (!isFinal(points)) return withheldLabels[points];
   return `${points} ${points === 1 ? 'point' : 'points'} lost`;
 }
 
@@ -178,6 +185,11 @@ function known(facts: Readonly<Record<string, string | undefined>>): Fact[] {
   );
 }
 
-function pointsLost(items: readonly ReviewedItem[]): number {
-  return rounded(items.reduce((sum, { maximum, earned }) => sum + maximum - earned, 0));
+function pointsLost(items: readonly PublishedItem[]): Score {
+  let lost = 0;
+  for (const { score, points } of items) {
+    if (!isFinal(score)) return score;
+    lost += points - score;
+  }
+  return rounded(lost);
 }

@@ -1,24 +1,23 @@
 /** Renders `grades.csv`, with a row for each student and a column for each part of the rubric. */
 import { stringify } from 'csv-stringify/sync';
-import { isSkipped, itemsOf, ungradedPoints } from '../score/grade.ts';
-import { needsReview, type ReviewedGrade, type ReviewedPart } from '../review/reviewed-grade.ts';
+import { finalScore, type PublishedGrade, type PublishedPart } from './published-grade.ts';
 import { describeFallbacks } from './describe-clock.ts';
 import { describeSkips } from './describe-grade.ts';
-import { describeDecision, describeDoubts } from './describe-review.ts';
+import { describeDecision, describeDoubts, describeReview } from './describe-review.ts';
 
 const ownColumns = {
   first: ['submission', 'name', 'score', 'maximum', 'not graded', 'finished'],
   last: ['note', 'digest'],
   student: ['student id', 'student email'],
-  review: ['review status', 'review reason', 'provisional score', 'lab score', 'instructor comment'],
+  review: ['review status', 'review reason', 'at stake', 'lab score', 'instructor comment'],
 };
 
 /** A part that is named like one of the lab's columns gets a prefix. No part has a space in its name. */
-function columnOf({ name }: ReviewedPart): string {
+function columnOf({ name }: PublishedPart): string {
   return Object.values(ownColumns).flat().includes(name) ? `part ${name}` : name;
 }
 
-export function renderGradebook(grades: readonly ReviewedGrade[]): string {
+export function renderGradebook(grades: readonly PublishedGrade[]): string {
   const parts = grades[0]?.parts.map(columnOf) ?? [];
   const credits = grades.flatMap((grade) =>
     (grade.students ?? [undefined]).map((student) => ({ grade, student })),
@@ -28,23 +27,23 @@ export function renderGradebook(grades: readonly ReviewedGrade[]): string {
     name: student?.name ?? grade.name,
     'student id': student?.id,
     'student email': student?.email,
-    score: scoreOf(grade),
-    maximum: grade.maximum,
-    'not graded': ungradedPoints(grade),
+    score: finalScore(grade),
+    maximum: grade.points,
+    'not graded': grade.ungraded,
     finished: grade.finished ? 'yes' : 'no',
-    ...Object.fromEntries(grade.parts.map((part) => [columnOf(part), scoreOf(part)])),
+    ...Object.fromEntries(grade.parts.map((part) => [columnOf(part), finalScore(part)])),
     note:
       grade.blocker?.why ??
       [...describeSkips([grade]), ...grade.byClusterRuns, ...describeFallbacks(grade)].join(' '),
     digest: grade.digest,
     'review status': grade.review?.state,
     'review reason': describeDoubts(grade).join(' '),
-    'provisional score': needsReview(grade) ? grade.earned : '',
-    'lab score': grade.labEarned,
+    'at stake': grade.atStake.join(' '),
+    'lab score': grade.labScore,
     'instructor comment': describeDecision(grade).join(' '),
   }));
   // Regrading a class without reviews must leave its gradebook as earlier releases wrote it.
-  const hasReview = grades.some(({ review, labEarned }) => (review ?? labEarned) !== undefined);
+  const hasReview = grades.some((grade) => describeReview(grade).length > 0);
   return stringify(rows, {
     header: true,
     columns: [
@@ -57,13 +56,4 @@ export function renderGradebook(grades: readonly ReviewedGrade[]): string {
     // A name that starts with "=" must not be evaluated as a formula by a spreadsheet.
     escape_formulas: true,
   });
-}
-
-/**
- * Returns the score, or an empty cell if it is provisional or all the points were skipped. A gradebook would
- * import any number as a final grade.
- */
-function scoreOf(graded: ReviewedGrade | ReviewedPart): number | '' {
-  if (needsReview(graded)) return '';
-  return graded.maximum === 0 && itemsOf(graded).some(isSkipped) ? '' : graded.earned;
 }

@@ -1,41 +1,37 @@
 /**
  * Renders JUnit XML with one test case per rubric item. An item that lost its points is a JUnit failure. An
- * item that the lab could not grade, or that awaits review, is an error. An item that was not run is skipped.
+ * item that is unfinished, inconclusive or under review is an error. An item that cannot be tested is skipped.
  */
 import { junitXml, type JunitCase, type JunitSuite } from '../../../results/report/junit-xml.ts';
-import type { ReviewedGrade, ReviewedItem } from '../review/reviewed-grade.ts';
+import type { PublishedGrade, PublishedItem } from './published-grade.ts';
 import type { ClassInfo } from './class-page.ts';
 import { formatItem, states, reasonOf } from './describe-grade.ts';
 import { describeReview } from './describe-review.ts';
 
-export function renderJunit(grade: ReviewedGrade): string {
+export function renderJunit(grade: PublishedGrade): string {
   return junitXml(grade.id, grade.ms, suitesOf(grade));
 }
 
-export function renderClassJunit(grades: readonly ReviewedGrade[], { title }: ClassInfo): string {
+export function renderClassJunit(grades: readonly PublishedGrade[], { title }: ClassInfo): string {
   const suites = grades.flatMap((grade) => suitesOf(grade, `${grade.id}.`));
   const allMs = grades.reduce((sum, { ms }) => sum + ms, 0);
   return junitXml(title, allMs, suites);
 }
 
-function suitesOf(grade: ReviewedGrade, prefix = ''): JunitSuite[] {
+function suitesOf(grade: PublishedGrade, prefix = ''): JunitSuite[] {
   return grade.parts.map(({ name, items }) => ({
     name: `${prefix}${name}`,
     cases: items.map((item) => testCase(item, grade)),
   }));
 }
 
-function testCase(item: ReviewedItem, grade: ReviewedGrade): JunitCase {
-  const { name, status } = item;
+function testCase(item: PublishedItem, grade: PublishedGrade): JunitCase {
+  const { name, status, score } = item;
   const { state } = status;
-  if (item.isProvisional === true)
-    return {
-      name,
-      outcome: 'error',
-      type: 'provisional',
-      message: describeReview(grade).join(' '),
-      text: formatItem(item),
-    };
+  if (score === 'provisional' || score === 'unfinished') {
+    const message = score === 'provisional' ? describeReview(grade).join(' ') : 'Grading is not finished.';
+    return { name, outcome: 'error', type: score, message, text: formatItem(item) };
+  }
   return {
     name,
     outcome: states[state].outcome,

@@ -94,10 +94,10 @@ test.each([
     () => true,
     () => false,
   );
-  await expect(outputsIn(folding)(grades, info)).rejects.toMatchObject({ code: 'usage' });
+  await expect(outputsIn(folding).writeAll(grades, info)).rejects.toMatchObject({ code: 'usage' });
   expect(await readdir(join(folding, 'submissions', first))).toEqual([]);
   if (!isExact) return;
-  await outputsIn(exact)(grades, info);
+  await outputsIn(exact).writeAll(grades, info);
   expect(await readdir(join(exact, 'submissions'))).toHaveLength(2);
 });
 

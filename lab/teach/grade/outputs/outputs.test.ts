@@ -12,6 +12,7 @@ import { expectGolden } from '../../../support/testing/golden.ts';
 import { smallClass } from '../testdata/small-class.ts';
 import { renderAutolab, renderGradescope, renderPrairieLearn } from './autograders.ts';
 import { outputsIn, renderAll } from './outputs.ts';
+import { publish } from './published-grade.ts';
 import { summaryLines } from './summary.ts';
 import type { ClassInfo } from './class-page.ts';
 
@@ -27,7 +28,7 @@ const text = (name: string): string => files.get(name) ?? '';
 describe('results.json', () => {
   // Keep only the fully graded submissions. The results of the others have no score on purpose, so that
   // Gradescope reports an autograder failure.
-  const begun = grades.filter(({ id, maximum, points }) => id !== 'waiting' && maximum === points);
+  const complete = grades.filter(({ finished, maximum, points }) => finished && maximum === points);
   let valid: (data: unknown) => boolean;
   let errors: () => unknown;
   beforeAll(async () => {
@@ -39,7 +40,7 @@ describe('results.json', () => {
     errors = () => validate.errors;
   });
 
-  test.each(begun)('of $id has the shape that Gradescope documents', ({ id }) => {
+  test.each(complete)('of $id has the shape that Gradescope documents', ({ id }) => {
     const data: unknown = JSON.parse(text(`submissions/${id}/results.json`));
     expect(valid(data) ? [] : errors()).toEqual([]);
   });
@@ -52,8 +53,8 @@ describe('results.json', () => {
   });
 
   test('has test scores that add up to the total', () => {
-    expect(begun).toHaveLength(grades.length - 2);
-    for (const { id, earned, maximum } of begun) {
+    expect(complete).toHaveLength(grades.length - 3);
+    for (const { id, earned, maximum } of complete) {
       const { score, tests } = JSON.parse(text(`submissions/${id}/results.json`)) as {
         score: number;
         tests: { score: number; max_score: number }[];
@@ -80,7 +81,7 @@ describe('a submission that the lab could not grade', () => {
   const whole = grades.find(({ id }) => id === 'whole');
   if (whole === undefined) throw new Error('there is no such grade');
   const status = { state: 'not-graded', why: 'The machine stalled.' } as const;
-  const lost = <Item extends { earned: number }>(item: Item) => ({ ...item, earned: 0, status });
+  const lost = <Item extends { earned: number }>(item: Item) => ({ ...item, earned: 0, maximum: 0, status });
   /** Returns a grade whose first `count` parts were not graded, and whose other parts earned full points. */
   const without = (count: number) => {
     const parts = whole.parts.map((part, at) =>
@@ -92,23 +93,32 @@ describe('a submission that the lab could not grade', () => {
   const json = (text: string): unknown => JSON.parse(text);
 
   test('has no score if a part was not graded, so that no points are given for it', () => {
-    expect(json(renderGradescope(without(1)))).not.toHaveProperty('score');
-    expect(json(renderPrairieLearn(without(1)))).toMatchObject({ gradable: false });
-    expect(json(renderAutolab(without(1)).trim().split('\n').at(-1) ?? '')).toEqual({
+    expect(json(renderGradescope(publish(without(1))))).not.toHaveProperty('score');
+    expect(json(renderPrairieLearn(publish(without(1))))).toMatchObject({ gradable: false });
+    expect(
+      json(
+        renderAutolab(publish(without(1)))
+          .trim()
+          .split('\n')
+          .at(-1) ?? '',
+      ),
+    ).toEqual({
       scores: { contract: null, reads: 6.5, once: 3 },
     });
   });
 
   test('has no score if nothing was graded, so that it is graded again', () => {
     const nothing = without(whole.parts.length);
-    const gradescope = json(renderGradescope(nothing));
+    const gradescope = json(renderGradescope(publish(nothing)));
     expect(gradescope).not.toHaveProperty('score');
     expect(gradescope).not.toHaveProperty('tests');
-    const prairieLearn = json(renderPrairieLearn(nothing));
+    const prairieLearn = json(renderPrairieLearn(publish(nothing)));
     expect(prairieLearn).toMatchObject({ gradable: false });
     expect(prairieLearn).not.toHaveProperty('score');
     // Autolab treats an empty `scores` object as a broken autograder, and gives 0 points for every problem.
-    expect(renderAutolab(nothing)).toMatch(/\n\{"scores":\{"contract":null,"reads":null,"once":null\}\}\n$/);
+    expect(renderAutolab(publish(nothing))).toMatch(
+      /\n\{"scores":\{"contract":null,"reads":null,"once":null\}\}\n$/,
+    );
   });
 
   test('matches the golden text of the autograder output and the terminal summary', () => {
@@ -116,7 +126,7 @@ describe('a submission that the lab could not grade', () => {
       ...grades.filter(({ id }) => ['ada', 'broken', 'unlucky', 'begun'].includes(id)),
       without(whole.parts.length),
     ];
-    const rendered = [...samples.map(renderAutolab), ...summaryLines(samples), ''].join('\n');
+    const rendered = [...samples.map(publish).map(renderAutolab), ...summaryLines(samples), ''].join('\n');
     expectGolden(
       rendered.replaceAll(labCommand, 'raft-lab'),
       new URL('testdata/reports.golden.txt', import.meta.url),
@@ -161,20 +171,21 @@ describe('junit.xml', () => {
     const suites = await parseJunit(text('junit.xml'));
     if (suites == null || !('testsuite' in suites)) throw new Error('no suites');
     const cases = (suites.testsuite ?? []).flatMap((suite) => suite.testcase ?? []);
-    const items = grades.flatMap(({ parts }) => parts.flatMap((part) => part.items));
-    const having = (...states: string[]) =>
-      items.filter(({ status }) => states.includes(status.state)).length;
+    const items = grades.flatMap(({ parts, finished }) =>
+      parts.flatMap((part) => part.items.map(({ status }) => (finished ? status.state : 'pending'))),
+    );
+    const having = (...states: string[]) => items.filter((state) => states.includes(state)).length;
     expect(cases).toHaveLength(items.length);
     expect(cases.filter(({ failure }) => failure !== undefined)).toHaveLength(having('lost', 'out-of-reach'));
-    expect(cases.filter(({ error }) => error !== undefined)).toHaveLength(having('not-graded'));
+    expect(cases.filter(({ error }) => error !== undefined)).toHaveLength(having('not-graded', 'pending'));
     expect(cases.filter(({ skipped }) => skipped !== undefined)).toHaveLength(
-      having('not-attempted', 'unsupported', 'pending'),
+      having('not-attempted', 'unsupported'),
     );
     expect(suites).toMatchObject({
       name: 'Raft <1>',
       tests: items.length,
       failures: having('lost', 'out-of-reach'),
-      errors: having('not-graded'),
+      errors: having('not-graded', 'pending'),
     });
   });
 
@@ -189,8 +200,8 @@ describe('junit.xml', () => {
 
 test('grades.csv has a row for each submission, and escapes spreadsheet formulas', () => {
   const rows = parse<Record<string, string>>(text('grades.csv'), { columns: true });
-  expect(rows.map(({ submission, score, maximum }) => [submission, Number(score), Number(maximum)])).toEqual(
-    grades.map(({ id, earned, maximum }) => [id, earned, maximum]),
+  expect(rows.map(({ submission, score }) => `${submission} ${score}`).join()).toBe(
+    'whole 12.5,ada 8.5,broken 0,nameless 0,unlucky ,brief 1,waiting ,begun ',
   );
   expect(rows[0]).toMatchObject({
     contract: '3',
@@ -201,6 +212,7 @@ test('grades.csv has a row for each submission, and escapes spreadsheet formulas
   });
   expect(rows[0]?.name).toBe('\'=HYPERLINK("x")');
   expect(rows[4]).toMatchObject({ 'not graded': '2.5' });
+  expect(rows[6]).toMatchObject({ 'not graded': '12.5', finished: 'no' });
 });
 
 describe('pages', () => {
@@ -251,7 +263,7 @@ describe('writing to disk', () => {
   afterAll(() => rm(directory, { recursive: true, force: true }));
 
   test('creates exactly the rendered files, with their full content', async () => {
-    const write = outputsIn(directory);
+    const write = outputsIn(directory).writeAll;
     await Promise.all([write(grades.slice(0, 2), info), write(grades, info)]);
     const found = (await entriesUnder(directory))
       .filter((entry) => entry.isFile())

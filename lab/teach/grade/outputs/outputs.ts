@@ -1,4 +1,4 @@
-/** Writes the grading output files whenever a grade changes. Each file is replaced atomically. */
+/** Writes the grading output files. Each file is replaced atomically. */
 import { mkdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { savedTestText } from '../../../results/run-store/saved-test.ts';
@@ -9,33 +9,42 @@ import { renderAutolab, renderGradescope, renderPrairieLearn } from './autograde
 import { renderClassPage, type ClassInfo } from './class-page.ts';
 import { renderGradebook } from './gradebook.ts';
 import { renderClassJunit, renderJunit } from './junit.ts';
+import { publish, type PublishedGrade } from './published-grade.ts';
 import { renderSubmissionPage } from './submission-page.ts';
 
 const advice = 'Free some disk space, then run the same command to resume.';
 
+type Files = [path: string, text: string][];
+
 /**
- * Returns a function that writes the output files into `directory`. It resolves once they are written, and
- * rejects with `LabError` `store`, or `usage` if two submissions would share a folder.
+ * Returns the functions that write output files into `directory`, in the order of the calls. They reject with
+ * `LabError` `store`, or `usage` if two submissions would share a folder.
  */
-export function outputsIn(
-  directory: string,
-): (grades: readonly ReviewedGrade[], info: ClassInfo) => Promise<void> {
+export function outputsIn(directory: string) {
   const written = new Map<string, string>();
   let writing: Promise<void> = Promise.resolve();
-  return (grades, info) => {
-    writing = writing.then(async () => {
-      if (written.size === 0) await requireSeparateFolders(directory, grades);
-      for (const [name, text] of renderAll(grades, info)) {
+  const write = (render: () => Files | Promise<Files>): Promise<void> =>
+    (writing = writing.then(async () => {
+      for (const [name, text] of await render()) {
         if (written.get(name) === text) continue;
         await replaceFile(join(directory, name), text, advice);
         written.set(name, text);
       }
-    });
-    return writing;
+    }));
+  return {
+    writeAll: (grades: readonly ReviewedGrade[], info: ClassInfo): Promise<void> =>
+      write(async () => {
+        await requireSeparateFolders(directory, grades);
+        return [...renderAll(grades, info)];
+      }),
+    writeSubmission: (grade: ReviewedGrade, info: ClassInfo): Promise<void> =>
+      write(() => submissionFiles(publish(grade), info)),
+    writeClass: (grades: readonly ReviewedGrade[], info: ClassInfo): Promise<void> =>
+      write(() => classFiles(grades.map(publish), info)),
   };
 }
 
-const folderOf = ({ id }: ReviewedGrade): string => `submissions/${id}`;
+const folderOf = ({ id }: Pick<ReviewedGrade, 'id'>): string => `submissions/${id}`;
 
 /**
  * Some file systems, such as those of macOS and Windows, ignore case or Unicode normalization. There, the
@@ -61,20 +70,31 @@ async function requireSeparateFolders(directory: string, grades: readonly Review
 }
 
 /** Returns the content of every output file, by its path relative to the output folder. */
-export function renderAll(grades: readonly ReviewedGrade[], info: ClassInfo): Map<string, string> {
-  const files = new Map<string, string>();
-  for (const grade of grades) {
-    const folder = folderOf(grade);
-    files.set(`${folder}/results.json`, renderGradescope(grade));
-    files.set(`${folder}/prairielearn.json`, renderPrairieLearn(grade));
-    files.set(`${folder}/autolab.txt`, renderAutolab(grade));
-    files.set(`${folder}/junit.xml`, renderJunit(grade));
-    files.set(`${folder}/index.html`, renderSubmissionPage(grade, info));
-    for (const [file, tests] of Object.entries(grade.reproducers ?? {}))
-      files.set(file, savedTestText({ tests }));
-  }
-  files.set('grades.csv', renderGradebook(grades));
-  files.set('junit.xml', renderClassJunit(grades, info));
-  files.set('index.html', renderClassPage(grades, info));
-  return files;
+export function renderAll(reviewed: readonly ReviewedGrade[], info: ClassInfo): Map<string, string> {
+  const grades = reviewed.map(publish);
+  return new Map([...grades.flatMap((grade) => submissionFiles(grade, info)), ...classFiles(grades, info)]);
+}
+
+function submissionFiles(grade: PublishedGrade, info: ClassInfo): Files {
+  const folder = folderOf(grade);
+  const reproducers: Files = Object.entries(grade.reproducers ?? {}).map(([file, tests]) => [
+    file,
+    savedTestText({ tests }),
+  ]);
+  return [
+    [`${folder}/results.json`, renderGradescope(grade)],
+    [`${folder}/prairielearn.json`, renderPrairieLearn(grade)],
+    [`${folder}/autolab.txt`, renderAutolab(grade)],
+    [`${folder}/junit.xml`, renderJunit(grade)],
+    [`${folder}/index.html`, renderSubmissionPage(grade, info)],
+    ...reproducers,
+  ];
+}
+
+function classFiles(grades: readonly PublishedGrade[], info: ClassInfo): Files {
+  return [
+    ['grades.csv', renderGradebook(grades)],
+    ['junit.xml', renderClassJunit(grades, info)],
+    ['index.html', renderClassPage(grades, info)],
+  ];
 }

@@ -25,7 +25,7 @@ describeInBrowser('the pages of a class', () => {
       cluster: 'process',
       workers: [],
     } as const;
-    await outputsIn(directory)(smallClass(), info);
+    await outputsIn(directory).writeAll(smallClass(), info);
     browser = await launchBrowser();
     page = await browser.newPage({ viewport: { width: 1_180, height: 900 } });
     page.on('console', (message) => errors.push(message.text()));

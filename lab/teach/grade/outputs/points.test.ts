@@ -1,11 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { smallClass } from '../testdata/small-class.ts';
-import { scoreClass, formatEarned } from './points.ts';
+import { scoreClass, formatScore } from './points.ts';
+import { publish } from './published-grade.ts';
 
 const shown = (id: string): (readonly [points: string, colour: string])[] => {
-  const grade = smallClass().find((graded) => graded.id === id);
+  const grade = smallClass()
+    .map(publish)
+    .find((graded) => graded.id === id);
   if (grade === undefined) throw new Error(`there is no submission ${id}`);
-  return [grade, ...grade.parts].map((graded) => [formatEarned(graded), scoreClass(graded)]);
+  return [grade, ...grade.parts].map((graded) => [formatScore(graded), scoreClass(graded)]);
 };
 
 test('final scores are coloured by the fraction earned', () => {
@@ -18,12 +21,12 @@ test('final scores are coloured by the fraction earned', () => {
   expect(shown('broken').map(([, colour]) => colour)).toEqual(['none', 'none', 'none', 'none']);
 });
 
-test('a total or a part has a neutral colour while any of its items is pending', () => {
-  expect(shown('waiting')).toEqual(Array(4).fill(['…', 'open']));
-  expect(shown('begun')).toEqual([
-    ['3…', 'open'],
+test('a total or a part without a score has a neutral colour', () => {
+  for (const id of ['waiting', 'begun']) expect(shown(id)).toEqual(Array(4).fill(['…', 'open']));
+  expect(shown('unlucky')).toEqual([
+    ['?', 'open'],
     ['3', 'all'],
-    ['…', 'open'],
-    ['…', 'open'],
+    ['?', 'open'],
+    ['3', 'all'],
   ]);
 });

@@ -1,40 +1,32 @@
-/** Formats scores for the HTML pages. A score has a neutral colour until all its rubric items have run. */
+/** Formats scores, and the reasons why there is none. */
 import { markup, type Markup } from '../../../support/escape.ts';
-import { itemsOf, ungradedPoints } from '../score/grade.ts';
-import {
-  needsReview,
-  type ReviewedGrade,
-  type ReviewedItem,
-  type ReviewedPart,
-} from '../review/reviewed-grade.ts';
+import { isFinal, type Scored, type Withheld } from './published-grade.ts';
 
-export function isPending({ status }: ReviewedItem): boolean {
-  return status.state === 'pending';
+export const withheldLabels: Readonly<Record<Withheld, string>> = {
+  unfinished: 'not finished',
+  provisional: 'awaits review',
+  'not-graded': 'not fully graded',
+};
+
+/** Returns `87 of 100`, or `no score, awaits review`. */
+export function describeScore({ score, points }: Scored): string {
+  return isFinal(score) ? `${score} of ${points}` : `no score, ${withheldLabels[score]}`;
 }
 
-/**
- * Formats the earned points, such as `4`. Appends an ellipsis (`4…`) while rubric items are still pending.
- */
-export function formatEarned(graded: ReviewedGrade | ReviewedPart): string {
-  if (!itemsOf(graded).some(isPending)) return String(graded.earned);
-  return graded.earned === 0 ? '…' : `${graded.earned}…`;
+/** Returns the score for a table's cell, or the mark that stands for it. */
+export function formatScore({ score }: Scored): string {
+  if (isFinal(score)) return String(score);
+  return score === 'unfinished' ? '…' : '?';
 }
 
 /** Renders `87 / 100`, with the score in a larger font than the maximum. */
-export function renderScore(graded: ReviewedGrade | ReviewedPart): Markup {
-  return markup`<b>${formatEarned(graded)}</b><i>/ ${graded.maximum}</i>`;
+export function renderScore(scored: Scored): Markup {
+  return markup`<b>${formatScore(scored)}</b><i>/ ${scored.points}</i>`;
 }
 
-/**
- * Returns the CSS class that colours a score: `all`, `some` or `none` of the points were earned. Returns
- * `open` while rubric items are pending, and `void` if the maximum is 0. Never returns `all` while some
- * points are ungraded or provisional.
- */
-export function scoreClass(graded: ReviewedGrade | ReviewedPart): 'open' | 'void' | 'all' | 'some' | 'none' {
-  const { earned, maximum } = graded;
-  if (itemsOf(graded).some(isPending)) return 'open';
-  if (maximum === 0) return 'void';
-  if (needsReview(graded)) return 'some';
-  if (earned >= maximum && ungradedPoints(graded) === 0) return 'all';
-  return earned > 0 ? 'some' : 'none';
+/** Returns the CSS class that colours a score: `all`, `some` or `none` of the points, or `open` without a score. */
+export function scoreClass({ score, points }: Scored): 'open' | 'all' | 'some' | 'none' {
+  if (!isFinal(score)) return 'open';
+  if (score >= points) return 'all';
+  return score > 0 ? 'some' : 'none';
 }

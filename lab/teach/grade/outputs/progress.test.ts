@@ -1,13 +1,18 @@
 import { expect, test } from '@jest/globals';
 import { pass, prepared, progress, smallRubric, submission } from '../testdata/small-class.ts';
-import { gradeOf, type Grade } from '../score/grade.ts';
+import { gradeOf } from '../score/grade.ts';
 import { formatEstimate, remainingMs } from './progress.ts';
+import { publish, type PublishedGrade } from './published-grade.ts';
 
 const fresh = { 'reads/deposed/1': pass, 'reads/deposed/2': pass, 'reads/fresh/1': pass };
 
 /** The rubric has 12.5 points. In these tests each point takes one second to grade. */
-const grade = (outcomes: Parameters<typeof progress>[0], ms: number, student = submission()): Grade => ({
-  ...gradeOf(smallRubric, student, progress(outcomes)),
+const grade = (
+  outcomes: Parameters<typeof progress>[0],
+  ms: number,
+  student = submission(),
+): PublishedGrade => ({
+  ...publish(gradeOf(smallRubric, student, progress(outcomes))),
   ms,
 });
 const whole = grade({ ...prepared, ...fresh, 'once/retries/1': pass }, 12_500);

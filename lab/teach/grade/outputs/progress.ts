@@ -4,16 +4,18 @@
  */
 import { markup, type Markup } from '../../../support/escape.ts';
 import { pointsOf } from '../rubric/rubric.ts';
-import { itemsOf, type Grade } from '../score/grade.ts';
 import type { WorkerStatus } from '../work/worker-pool.ts';
-import { isPending } from './points.ts';
+import type { PublishedGrade } from './published-grade.ts';
 import { sum } from '../../../support/sum.ts';
 
 /**
  * Renders the progress section, or nothing once every submission is graded. The page keeps reloading itself
  * as long as it contains this section.
  */
-export function progressSection(grades: readonly Grade[], workers: readonly WorkerStatus[]): Markup[] {
+export function progressSection(
+  grades: readonly PublishedGrade[],
+  workers: readonly WorkerStatus[],
+): Markup[] {
   const finished = grades.filter((grade) => grade.finished).length;
   if (finished === grades.length) return [];
   const processes = workers.reduce((sum, worker) => sum + worker.processes, 0);
@@ -48,7 +50,7 @@ const progressMin = 0.5;
  * little data.
  * @param processes the total number of grading processes on all workers
  */
-export function remainingMs(grades: readonly Grade[], processes: number): number | undefined {
+export function remainingMs(grades: readonly PublishedGrade[], processes: number): number | undefined {
   // Submissions that could not be run (after a failed build, for example) would distort the average.
   const work = grades.filter(({ blocker }) => blocker === undefined).map(pointsOfWork);
   const isKnown = work.some(({ done, rest }) => done > 0 && done >= progressMin * (done + rest));
@@ -63,11 +65,11 @@ export function remainingMs(grades: readonly Grade[], processes: number): number
  * Returns how many of a submission's points are already graded and how many are pending. Rubric items that
  * are not attempted or not supported are never run, so they are not counted.
  */
-function pointsOfWork(grade: Grade): { done: number; rest: number; ms: number } {
-  const items = itemsOf(grade).filter(
-    ({ status }) => status.state !== 'not-attempted' && status.state !== 'unsupported',
-  );
-  const rest = pointsOf(items.filter(isPending));
+function pointsOfWork(grade: PublishedGrade): { done: number; rest: number; ms: number } {
+  const items = grade.parts
+    .flatMap((part) => part.items)
+    .filter(({ status }) => status.state !== 'not-attempted' && status.state !== 'unsupported');
+  const rest = pointsOf(items.filter(({ status }) => status.state === 'pending'));
   return { done: pointsOf(items) - rest, rest, ms: grade.ms };
 }
 

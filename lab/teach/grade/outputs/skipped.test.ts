@@ -15,7 +15,7 @@ import {
   undecided,
 } from '../testdata/small-class.ts';
 import { renderAll } from './outputs.ts';
-import { isComplete, summaryLines } from './summary.ts';
+import { summaryLines } from './summary.ts';
 
 const info = { title: 'Raft', cluster: 'process', workers: [] } as const;
 const examinedRun = { ...pass, examined: { operations: 700 } };
@@ -40,22 +40,17 @@ test('the terminal offers a retry only for points that were not skipped', () => 
 });
 
 test('the grading is incomplete', () => {
-  expect(isComplete(grade)).toBe(false);
   expect(files.get('index.html')).not.toContain('all graded');
 });
 
-test('grades.csv excludes a skipped item from score and maximum, and leaves a skipped part empty', () => {
+test('grades.csv leaves the score and each part with a skipped item empty', () => {
   expect(parse(files.get('grades.csv') ?? '', { columns: true })).toMatchObject([
-    { score: '7', maximum: '7', 'not graded': '5.5', reads: '4', once: '' },
+    { score: '', maximum: '12.5', 'not graded': '5.5', contract: '3', reads: '', once: '' },
   ]);
 });
 
 test('autograder outputs do not scale up other items to replace a skipped one', () => {
-  const results = json(own('results.json')) as { score: number; tests: { name: string }[] };
-  expect(results.score).toBe(7);
-  const fresh = results.tests.find(({ name }) => name === 'reads: fresh');
-  expect(fresh).toMatchObject({ score: 0, max_score: 0, tags: ['reads', 'skipped'] });
-  expect(fresh).not.toHaveProperty('status');
+  for (const field of ['score', 'tests']) expect(json(own('results.json'))).not.toHaveProperty(field);
   expect(json(own('prairielearn.json'))).toMatchObject({ gradable: false });
   expect(json(own('prairielearn.json'))).not.toHaveProperty('score');
   expect(json(own('autolab.txt').trim().split('\n').at(-1) ?? '')).toEqual({

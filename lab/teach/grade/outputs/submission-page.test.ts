@@ -5,10 +5,11 @@ import { progress, smallRubric, submission } from '../testdata/small-class.ts';
 import { storedLocation } from '../work/stored-location.ts';
 import { renderClassPage } from './class-page.ts';
 import { factsOf } from './feedback.ts';
+import { publish } from './published-grade.ts';
 import { renderSubmissionPage } from './submission-page.ts';
 
 const info = { title: 'Raft', cluster: 'process', workers: [] } as const;
-const grade = reviewedGrade({ ...info, rubric: smallRubric }, submission({}, 'ada'), progress({}));
+const grade = publish(reviewedGrade({ ...info, rubric: smallRubric }, submission({}, 'ada'), progress({})));
 const simulatedWith = ['go1.26'];
 
 test.each([

@@ -6,16 +6,16 @@ import { htmlPage, notationHelp, type Heading } from '../../../results/report/ht
 import { styleSheet } from '../../../results/report/page-script.ts';
 import type { JobFinding } from '../work/job-outcome.ts';
 import type { ItemEvidence, ItemFinding } from '../score/item-status.ts';
-import { isUngraded, ungradedPoints } from '../score/grade.ts';
 import {
-  needsReview,
-  type ReviewedGrade,
-  type ReviewedItem,
-  type ReviewedPart,
-} from '../review/reviewed-grade.ts';
+  finalScore,
+  isFinal,
+  type PublishedGrade,
+  type PublishedItem,
+  type PublishedPart,
+} from './published-grade.ts';
 import { calculationSection } from './calculation-table.ts';
 import type { ClassInfo } from './class-page.ts';
-import { renderScore, isPending, scoreClass, formatEarned } from './points.ts';
+import { renderScore, scoreClass, describeScore, formatScore } from './points.ts';
 import { describeClock, describeHosts } from './describe-clock.ts';
 import {
   describeTimeLimits,
@@ -41,9 +41,9 @@ import {
 
 const css = styleSheet('teach/grade/outputs/page.css');
 
-export function renderSubmissionPage(grade: ReviewedGrade, info: ClassInfo): string {
+export function renderSubmissionPage(grade: PublishedGrade, info: ClassInfo): string {
   return htmlPage({
-    title: `${grade.id}: ${formatEarned(grade)} of ${grade.maximum}${needsReview(grade) ? ', provisional' : ''}`,
+    title: `${grade.id}: ${describeScore(grade)}`,
     toolbar: markup`<a href="../../index.html">${info.title}</a>`,
     heading: pageHeading(grade, info),
     css,
@@ -62,14 +62,12 @@ export function renderSubmissionPage(grade: ReviewedGrade, info: ClassInfo): str
   });
 }
 
-function pageHeading(grade: ReviewedGrade, { cluster }: ClassInfo): Heading {
-  const notGraded = ungradedPoints(grade);
+function pageHeading(grade: PublishedGrade, { cluster }: ClassInfo): Heading {
   const facts = [
     ...(grade.name === grade.id ? [] : [grade.name]),
     describeHosts([grade], cluster),
     `${Math.round(grade.ms / 1_000)} s of tests`,
-    ...(grade.finished ? [] : ['grading is not finished']),
-    ...(notGraded > 0 ? [`${notGraded} points not graded`] : []),
+    ...(isFinal(grade.score) ? [] : [describeScore(grade)]),
   ];
   return {
     headline: grade.id,
@@ -83,19 +81,19 @@ function pageHeading(grade: ReviewedGrade, { cluster }: ClassInfo): Heading {
 
 /**
  * Renders the segment of the score bar for one rubric part. The segment's width is proportional to the part's
- * points. Earned points are green, and ungraded points are grey.
+ * points. Earned points are green, and a part without a score is grey.
  */
-function segment(part: ReviewedPart): Markup {
-  const { name, earned, maximum, points } = part;
-  const percent = (some: number): number => Math.round((some / points) * 100);
-  return markup`<a href="#${name}" class="${scoreClass(part)}" style="flex-grow:${points};--share:${percent(earned)}%;--graded:${percent(maximum)}%"><span>${name}</span><em>${formatEarned(part)} / ${maximum}</em></a>`;
+function segment(part: PublishedPart): Markup {
+  const { name, points } = part;
+  const share = Math.round(((finalScore(part) ?? 0) / points) * 100);
+  return markup`<a href="#${name}" class="${scoreClass(part)}" style="flex-grow:${points};--share:${share}%"><span>${name}</span><em>${formatScore(part)} / ${points}</em></a>`;
 }
 
-function reviewSection(grade: ReviewedGrade): Markup[] {
+function reviewSection(grade: PublishedGrade): Markup[] {
   const text = describeReview(grade).join('\n');
   if (text === '') return [];
   return [
-    needsReview(grade)
+    grade.review?.state === 'needed'
       ? markup`<section class="begin doubt"><h2>This grade is provisional</h2><p>${lines(text)}</p><p>${provisionalNotice}</p></section>`
       : markup`<section class="begin void"><h2>The instructor’s decision</h2><p>${lines(text)}</p></section>`,
   ];
@@ -122,14 +120,14 @@ function urlOf(path: string): string {
   return path.split('/').map(encodeURIComponent).join('/');
 }
 
-function notGradedSection({ blocker }: ReviewedGrade): Markup[] {
+function notGradedSection({ blocker }: PublishedGrade): Markup[] {
   if (blocker?.cause !== 'lab') return [];
   return [
     markup`<section class="begin doubt"><h2>Not graded</h2><p>${lines(blocker.why)}</p>${detailsBlock(blocker.details)}</section>`,
   ];
 }
 
-function skippedSection(grade: ReviewedGrade): Markup[] {
+function skippedSection(grade: PublishedGrade): Markup[] {
   const skipped = describeSkips([grade]);
   if (skipped.length === 0) return [];
   return [
@@ -137,14 +135,14 @@ function skippedSection(grade: ReviewedGrade): Markup[] {
   ];
 }
 
-function selectionSection({ selection }: ReviewedGrade): Markup[] {
+function selectionSection({ selection }: PublishedGrade): Markup[] {
   if (selection.length === 0) return [];
   return [
     markup`<section class="begin doubt"><h2>What was graded</h2><p>${lines(selection.join('\n'))}</p></section>`,
   ];
 }
 
-function partSection(part: ReviewedPart, grade: ReviewedGrade): Markup {
+function partSection(part: PublishedPart, grade: PublishedGrade): Markup {
   return stacked([
     markup`<section class="part" id="${part.name}">`,
     markup`<h2><span>${part.name}</span><span class="score ${scoreClass(part)}">${renderScore(part)}</span></h2>`,
@@ -154,19 +152,17 @@ function partSection(part: ReviewedPart, grade: ReviewedGrade): Markup {
   ]);
 }
 
-function itemBlock(item: ReviewedItem, { blocker }: ReviewedGrade): Markup {
-  const { points, earned } = item;
+function itemBlock(item: PublishedItem, { blocker }: PublishedGrade): Markup {
   const { status } = item.override?.lab ?? item;
-  const state = item.isProvisional === true ? 'not-graded' : item.status.state;
+  const state = item.score === 'provisional' ? 'not-graded' : item.status.state;
   // A problem that blocks all items, such as a failed build, is shown once at the top of the page instead.
   const why = status.state === 'out-of-reach' && blocker !== undefined ? '' : reasonOf(status);
   const examined = describeChecked(status, item.isWholePart);
-  const score = isUngraded(item) ? '?' : earned;
   return stacked([
     markup`<article class="item ${state}">`,
     item.isWholePart === true
       ? nothing
-      : markup`<div class="line"><span class="mark">${states[state].mark}</span><span class="name">${item.name}</span><span class="says">${item.says}</span><span class="word">${labelOf(item)}</span><span class="points">${isPending(item) ? '…' : score} / ${points}</span></div>`,
+      : markup`<div class="line"><span class="mark">${states[state].mark}</span><span class="name">${item.name}</span><span class="says">${item.says}</span><span class="word">${labelOf(item)}</span><span class="points">${formatScore(item)} / ${item.points}</span></div>`,
     ...describeOverride(item).map((line) => markup`<p class="shown">${lines(line)}</p>`),
     ...(why === '' ? [] : [markup`<p class="why">${lines(why)}</p>`]),
     ...(examined === ''
@@ -178,14 +174,14 @@ function itemBlock(item: ReviewedItem, { blocker }: ReviewedGrade): Markup {
   ]);
 }
 
-function feedbackBlock(item: ReviewedItem): Markup[] {
+function feedbackBlock(item: PublishedItem): Markup[] {
   const blocks = feedbackOf(item).map((finding) => findingBlock(finding, item));
   return blocks.length === 0
     ? []
     : [markup`<div class="shown"><p class="remark">${feedbackHeading}</p>${blocks}</div>`];
 }
 
-function evidenceBlock(evidence: ItemEvidence, item: ReviewedItem): Markup[] {
+function evidenceBlock(evidence: ItemEvidence, item: PublishedItem): Markup[] {
   const blocks = [
     ...findingBlocks(evidence.findings, item),
     ...(evidence.reproducer === undefined ? [] : [reproducerBlock(evidence.reproducer)]),
@@ -199,7 +195,7 @@ function evidenceBlock(evidence: ItemEvidence, item: ReviewedItem): Markup[] {
 }
 
 /** One bug can fail dozens of test cases, so all but its first are folded. */
-function findingBlocks(findings: readonly ItemFinding[], item: ReviewedItem): Markup[] {
+function findingBlocks(findings: readonly ItemFinding[], item: PublishedItem): Markup[] {
   return [
     ...Map.groupBy(
       findings,
@@ -213,7 +209,7 @@ function findingBlocks(findings: readonly ItemFinding[], item: ReviewedItem): Ma
   });
 }
 
-function findingBlock(finding: ItemFinding, item: ReviewedItem): Markup {
+function findingBlock(finding: ItemFinding, item: PublishedItem): Markup {
   const { property, why, details } = finding;
   const cause = why === undefined ? '' : markup`<p><b>Rule to check:</b> ${lines(why)}</p>`;
   return markup`<div class="finding"><p><b>${property}</b></p>${factList(factsOf(finding, item))}${cause}${detailsBlock(details)}</div>`;

@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { lossesOf } from '../outputs/feedback.ts';
 import { renderAll } from '../outputs/outputs.ts';
+import { publish } from '../outputs/published-grade.ts';
 import { summaryLines } from '../outputs/summary.ts';
 import { cases, courseGrade, readable, rubric, student, unreadable } from '../testdata/course-class.ts';
 import { fail, pass, progress, smallClass, submission } from '../testdata/small-class.ts';
@@ -75,10 +76,8 @@ test('no output awards provisional points, and each gives the reason', () => {
   const grade = courseGrade(unreadable);
   const outputs = outputsOf(grade);
   expect(outputs).toMatchObject({
-    row: { score: '', '3a': '4', '3d': '', 'review status': 'needed', 'provisional score': '10' },
+    row: { score: '', '3a': '4', '3d': '', 'review status': 'needed' },
     gradescope: {
-      score: 4,
-      tests: [{ score: 4 }, { score: 0 }],
       extra_data: { review: { state: 'needed' } },
     },
     prairieLearn: { gradable: false },
@@ -103,7 +102,7 @@ describe("the instructor's decision", () => {
 
   test('makes the points final if it accepts them', () => {
     expect(outputsOf(courseGrade(unreadable, { review: 'Read it.' }))).toMatchObject({
-      row: { score: '10', 'review status': 'settled', 'provisional score': '' },
+      row: { score: '10', 'review status': 'settled', 'at stake': '' },
       gradescope: { score: 10 },
     });
   });
@@ -111,7 +110,7 @@ describe("the instructor's decision", () => {
   test('replaces the points in every output, with the comment', () => {
     const outputs = outputsOf(courseGrade(unreadable, { items }));
     expect(outputs).toMatchObject({
-      row: { score: '6.5', 'lab score': '10', 'review status': 'settled' },
+      row: { score: '6.5', 'review status': 'settled' },
       gradescope: { score: 6.5 },
       prairieLearn: { score: 0.65 },
       autolab: { scores: { '3a': 4, '3d': 2.5 } },
@@ -149,7 +148,7 @@ describe('feedback', () => {
   test('lists the worst loss first, with all its facts', () => {
     const diagnosis = { expected: 'a', severity: 'data', consequence: 'c', source: 'raft.go:1' } as const;
     const rules = cases({ outcome: 'fail', seen: 'b', diagnosis });
-    const losses = lossesOf(courseGrade({ ...readable, '3a/elects/1': fail, rules }));
+    const losses = lossesOf(publish(courseGrade({ ...readable, '3a/elects/1': fail, rules })));
     expect(losses.map(({ part }) => part)).toEqual(['3d', '3a']);
     expect(losses[0]?.bugs[0]?.map(([, text]) => text)).toEqual([
       'a',
@@ -166,6 +165,7 @@ describe('feedback', () => {
   test.each(['ada', 'broken', 'nameless', 'brief'])('of %s starts with expected, seen and replay', (id) => {
     const losses = smallClass()
       .filter((grade) => grade.id === id)
+      .map(publish)
       .flatMap(lossesOf);
     const labels = losses.flatMap(({ bugs }) =>
       bugs.map((facts) => facts.slice(0, 3).map(([label]) => label)),

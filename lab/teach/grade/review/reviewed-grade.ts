@@ -7,6 +7,7 @@ import type { Decision } from './decision.ts';
 import type { Doubt } from './doubt.ts';
 import { doubtfulChoice } from './doubtful-choice.ts';
 import { doubtsOf } from './doubts.ts';
+import { courseTestsJob } from './low-grade.ts';
 import { olderPython } from './older-python.ts';
 import { listCommand, replayCommands, withReplays } from './replay-commands.ts';
 
@@ -19,7 +20,7 @@ export interface ReviewedItem extends ItemGrade {
   readonly replay?: string | undefined;
 }
 
-export interface ReviewedPart extends PartGrade {
+interface ReviewedPart extends PartGrade {
   readonly items: ReviewedItem[];
 }
 
@@ -40,12 +41,6 @@ export interface ReviewedGrade extends Grade {
   readonly tryAgain?: string | undefined;
   /** The tests of the reproducers that the commands name, by their paths in the folder of the grades. */
   readonly reproducers?: Readonly<Record<string, string>>;
-}
-
-export function needsReview(graded: ReviewedGrade | ReviewedPart): boolean {
-  return 'parts' in graded
-    ? graded.review?.state === 'needed'
-    : graded.items.some(({ isProvisional }) => isProvisional === true);
 }
 
 export function reviewedGrade(
@@ -81,6 +76,8 @@ export function reviewedGrade(
   return {
     ...grade,
     parts,
+    // The second opinion on a very low grade can still put it in doubt.
+    finished: grade.finished && courseTestsJob(rubric, submission, progress) === undefined,
     earned: sumOf(parts, 'earned'),
     maximum: sumOf(parts, 'maximum'),
     review: doubts.length > 0 || comment !== undefined ? review : undefined,

@@ -3,6 +3,7 @@ import { type Topic, raftTopics, serviceTopics } from '../../../scenario/topics.
 import { usualTests } from '../../../sim/stages/select-tests.ts';
 import { firstDueJob } from '../testdata/due-jobs.ts';
 import { feedbackOf, lossesOf } from '../outputs/feedback.ts';
+import { publish } from '../outputs/published-grade.ts';
 import { renderSubmissionPage } from '../outputs/submission-page.ts';
 import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';
 import { counterexampleNames } from '../rubric/counterexample-names.ts';
@@ -74,7 +75,9 @@ test('verify runs the tests of the built-in rubric', () => {
 });
 
 const listsUncharged = (grade: ReviewedGrade) =>
-  renderClassPage([grade], { title: '', cluster: 'process', workers: [] }).includes('id="uncharged"');
+  renderClassPage([publish(grade)], { title: '', cluster: 'process', workers: [] }).includes(
+    'id="uncharged"',
+  );
 
 test('a proven violation costs points only if the aimed search shows harm, and is listed otherwise', () => {
   const after = (check: JobCheck) =>
@@ -93,8 +96,13 @@ test.each([null, 'terms-grow'])(
     const filed = failed('one-vote');
     const check = { ...filed, diagnosis: { ...filed.diagnosis, consequence: 'Unproven.', provesInstead } };
     const grade = gradeWith(plain, [check], [{ ...open('aimed'), section: 'one-vote-a-term' }]);
-    const page = renderClassPage([grade], { title: '', cluster: 'process', workers: [] });
-    for (const text of [page, grade.parts.flatMap(({ items }) => items.map(formatItem)).join()]) {
+    const page = renderClassPage([publish(grade)], { title: '', cluster: 'process', workers: [] });
+    for (const text of [
+      page,
+      publish(grade)
+        .parts.flatMap(({ items }) => items.map(formatItem))
+        .join(),
+    ]) {
       expect(text).toContain(provesInstead ?? 'one-vote');
       expect(text).not.toMatch(/one-vote-a-term|Unproven/);
     }
@@ -141,7 +149,7 @@ test('an undecided layer makes provisional the points that depend on it, and bot
   expect([grade.scores, provisionalIn(grade)]).toEqual([[48, 40], ['4a']]);
   expect(grade.review).toMatchObject({ state: 'needed', doubts: [{ kind: 'layer-undecided' }] });
   const info = { title: '', cluster: 'process', workers: [] } as const;
-  for (const page of [renderClassPage([grade], info), renderSubmissionPage(grade, info)])
+  for (const page of [renderClassPage([publish(grade)], info), renderSubmissionPage(publish(grade), info)])
     expect(page).toContain(undecided.whyUnknown);
   const cappedAnyway = gradeWith(rubric, [
     ofService('kv/episode-1/final', 'kv', undecided),
@@ -152,6 +160,32 @@ test('an undecided layer makes provisional the points that depend on it, and bot
   expect(
     gradeWith(rubric, [ofService('kv/episode-1/final', 'kv', { layer: 'unknown' })]).review,
   ).toBeUndefined();
+});
+
+test.each<[string, Partial<JobCheck['counterexample']>]>([
+  ['its Raft', { layer: 'raft' }],
+  ['probably its Raft', { layer: 'probably-raft' }],
+  ['either layer', { layer: 'unknown', whyUnknown: 'it panics' }],
+])(
+  'a service whose scenarios are harmed by %s passes none of them, and awaits a review',
+  async (_, blame) => {
+    const { rubric } = await chosenRubric({ part: '4a,4b' });
+    const all = scenarioNames('kv', 0).map((name) => ofService(name, 'kv', blame));
+    const grade = gradeWith(rubric, all);
+    expect([grade.scores, provisionalIn(grade)]).toEqual([[0, 40], ['4a']]);
+    const once = gradeWith(rubric, all.slice(0, 1));
+    expect(provisionalIn(once)).toEqual(['4a']);
+    expect(once.parts[0]?.items[0]?.calculation?.passed).toBe(all.length - 1);
+  },
+);
+
+test.each([
+  ['raft', []],
+  ['probably-raft', ['4a']],
+] as const)('a generated run that the layer %s harms leaves %j to a review', async (layer, parts) => {
+  const { rubric } = await chosenRubric({ part: '4a,4b' });
+  const grade = gradeWith(rubric, [ofService('kv/episode-1/final', 'kv', { layer })]);
+  expect(provisionalIn(grade)).toEqual(parts);
 });
 
 test('harm that a service also does without snapshots costs once', async () => {
@@ -214,7 +248,7 @@ test('a neighbour caps the part that its harm needs', () => {
 test('test cases are feedback, whether they fail or cannot run', () => {
   const grade = gradeWith(plain, caseNamesOf(plain).map(failed));
   expect(grade).toMatchObject({ earned: 100, review: undefined });
-  expect(grade.parts[0]?.items.flatMap(feedbackOf)).toMatchObject([
+  expect(publish(grade).parts[0]?.items.flatMap(feedbackOf)).toMatchObject([
     { rule: 'one-vote-a-term', source: 'raft.go:7' },
   ]);
   expect(
@@ -235,14 +269,14 @@ test('a counterexample caps only the part that it needs, by the harm that was se
     harm('snapshots/episode-1', 'replication', 'progress'),
   ]);
   expect(grade.scores).toEqual([23.75, 27, 16, 25]);
-  expect(lossesOf(grade)[0]?.bugs[0]?.[0]).toEqual(['counterexample', 'n1 restarts.']);
+  expect(lossesOf(publish(grade))[0]?.bugs[0]?.[0]).toEqual(['counterexample', 'n1 restarts.']);
 });
 
 test("the page quotes a failure's source line, and links to its view", () => {
   const check = harm('snapshots/restart-all', 'persistence');
   const diagnosis = { ...check.diagnosis, excerpt: ['> 7  a < b'] };
   const grade = gradeWith(plain, [{ ...check, diagnosis, view: 'scenarios/a b/failure.html' }]);
-  const page = renderSubmissionPage(grade, { title: '', cluster: 'process', workers: [] });
+  const page = renderSubmissionPage(publish(grade), { title: '', cluster: 'process', workers: [] });
   expect(page).toContain('<mark>&gt; 7  a &lt; b</mark>');
   expect(page).toContain('href="./scenarios/a%20b/failure.html"');
 });

@@ -118,23 +118,3 @@ export function isSkipped({ status }: ItemGrade): boolean {
 export function itemsOf(graded: Grade | PartGrade): readonly ItemGrade[] {
   return 'parts' in graded ? graded.parts.flatMap((part) => part.items) : graded.items;
 }
-
-/**
- * Returns the score for autograder platforms that have a fixed maximum. Returns undefined if some rubric item
- * is ungraded.
- *
- * Extrapolating from the graded items would allow cheating. A submission could overload the machine during
- * the items that it would fail, so that they stay ungraded.
- */
-export function pointsOfTotal(graded: Grade | PartGrade): number | undefined {
-  return hasGradedItem(graded) && ungradedPoints(graded) === 0 ? graded.earned : undefined;
-}
-
-export function hasGradedItem(graded: Grade | PartGrade): boolean {
-  return itemsOf(graded).some((item) => !isUngraded(item) && item.status.state !== 'pending');
-}
-
-/** Returns the points that could not be graded. They count toward neither the score nor the maximum. */
-export function ungradedPoints({ points, maximum }: Grade | PartGrade): number {
-  return rounded(points - maximum);
-}

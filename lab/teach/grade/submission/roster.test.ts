@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { renderGradebook } from '../outputs/gradebook.ts';
+import { publish } from '../outputs/published-grade.ts';
 import { reviewedGrade } from '../review/reviewed-grade.ts';
 import { progress, smallRubric } from '../testdata/small-class.ts';
 import { sortableTime } from './brightspace-time.ts';
@@ -15,7 +16,7 @@ async function gradebookOf(files: Files): Promise<string[]> {
   const grades = (await folder.read(files)).submissions.map((submission) =>
     reviewedGrade({ rubric: smallRubric, cluster: 'process' }, submission, progress({})),
   );
-  return parse<Record<string, string>>(renderGradebook(grades), { columns: true }).map((row) =>
+  return parse<Record<string, string>>(renderGradebook(grades.map(publish)), { columns: true }).map((row) =>
     [row.submission, row.name, row['student id'], row['student email']].join('|'),
   );
 }

@@ -1,5 +1,5 @@
 /**
- * Auto-refresh. The grader rewrites the page after every job, so this script reloads it and restores the
+ * Auto-refresh. The grader keeps rewriting the page, so this script reloads it and restores the
  * scroll position, the focus and the expanded sections.
  */
 import { find } from '../../../../support/page/elements.ts';

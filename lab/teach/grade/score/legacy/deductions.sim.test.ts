@@ -12,7 +12,8 @@ import { gradeWith, lossesOf, progressWith, type Results } from '../../testdata/
 import { fail, noDisks, submission } from '../../testdata/small-class.ts';
 import { storedCase } from '../../testdata/stored-case.ts';
 import { failedOutcome, type JobCheck } from '../../work/job-outcome.ts';
-import { itemsOf, pointsOfTotal } from '../grade.ts';
+import { publish } from '../../outputs/published-grade.ts';
+import { itemsOf } from '../grade.ts';
 import { mechanisms } from './bugs.ts';
 
 const rubric = await readRubric(predecessorOf(defaultRubric, 'deductions'));
@@ -208,7 +209,7 @@ describe('test cases without a result', () => {
   test('neither earn nor cost points next to a failure', () => {
     const grade = gradeWith(rubric, { cases: [failed('log-survives-restart'), ...onDisk] });
     expect(grade).toMatchObject({ earned: 92, maximum: 97 });
-    expect(pointsOfTotal(grade)).toBeUndefined();
+    expect(publish(grade).score).toBe('not-graded');
   });
 });
 
