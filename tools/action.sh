@@ -44,14 +44,15 @@ allow_user_namespaces() {
   fi
 }
 
-# Prints the summaries that the lab wrote. Without any, as after a usage error, prints the end of its output.
+# Prints the summaries that the lab wrote. If none of them explains the exit code, as after a usage error or a kill,
+# prints the end of its output instead.
 summarize() {
   local command=$1 reports=$2 exit_code=$3 summaries
   shopt -s nullglob
   summaries=("$reports"/summary.m[d] "$reports"/*/summary.md)
   # The overall summary of verify covers those of its stages.
   if [[ $command == verify ]]; then summaries=("$reports"/summary.m[d]); fi
-  if ((${#summaries[@]} > 0)); then
+  if ((${#summaries[@]} > 0)) && { ((exit_code == 0)) || grep -Eq '^## (FAIL|UNDECIDED|ERROR): ' "${summaries[@]}"; }; then
     awk 'FNR == 1 && NR > 1 { print "" } { print }' "${summaries[@]}"
     return
   fi
@@ -108,8 +109,6 @@ run() {
   esac
 
   reports="$(mktemp -d "$RUNNER_TEMP/raft-lab.XXXXXX")"
-  # Nodes may run under other accounts, and their files are in this folder.
-  chmod 755 "$reports"
   # Released workflows may still run the former command `rules`.
   if [[ ${arguments[0]} =~ ^(verify|test|rules)$ ]]; then
     local argument

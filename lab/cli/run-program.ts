@@ -4,7 +4,7 @@ import { firstCause, LabError } from '../support/lab-error.ts';
 import { commandLineWith } from '../support/lab-command.ts';
 import { holdFailures } from './last-screen.ts';
 import { eraseProgress, logLine } from './log-line.ts';
-import { removeOldPassesFor } from './old-passes.ts';
+import { removeOldPassesFor, removePartialPass } from './old-passes.ts';
 import { buildProgram } from './program.ts';
 
 const usageExitCode = 64;
@@ -12,10 +12,19 @@ const labExitCode = 4;
 
 /** Runs a command, prints its error if it has one, and returns the exit code. */
 export async function runProgram(argv: readonly string[]): Promise<number> {
+  const folders = await removeOldPassesFor(argv);
+  let exitCode: number | undefined;
+  try {
+    return (exitCode = await runCommand(argv));
+  } finally {
+    if (exitCode !== 0) await removePartialPass(folders);
+  }
+}
+
+async function runCommand(argv: readonly string[]): Promise<number> {
   let exitCode = 0;
   try {
     using _ = holdFailures();
-    await removeOldPassesFor(argv);
     const program = await buildProgram(argv, (code) => (exitCode = code));
     await program.parseAsync([...argv], { from: 'user' });
     return exitCode;

@@ -80,6 +80,40 @@ test.each([
   expect(await read(cwd, 'store/latest/summary.md')).toMatch(/^## PASS/);
 });
 
+test('no report shows a pass after a call is killed', async () => {
+  const cwd = await withPasses();
+  let isKilled = false;
+  const { exitCode } = await raftLab(
+    ['verify', '--reference'],
+    cwd,
+    (pid) => (isKilled ||= process.kill(pid, 'SIGKILL')),
+  );
+  expect(exitCode).toBeNull();
+  expect(
+    (await readdir(join(cwd, 'store'))).filter((name) => /\.(?:html|md|xml)$|^latest$/.test(name)),
+  ).toEqual([]);
+});
+
+test('a replay whose last file passes leaves no pass if another has failed', async () => {
+  const cwd = await folder();
+  const record = (node: object) => ({ version: 1, cluster: 'process', node, env: {}, withheld: [] });
+  for (const [file, mutant] of [
+    ['a.json', 'votes-twice'],
+    ['b.json', undefined],
+  ] as const) {
+    const saved = {
+      format: 'raft-lab reproducer',
+      version: 1,
+      tests: '--only one-vote',
+      node: record({ kind: 'reference', mutant }),
+    };
+    await put(join(cwd, file), JSON.stringify(saved));
+  }
+  const { exitCode, stdout } = await raftLab(['replay', 'a.json', 'b.json'], cwd);
+  expect([exitCode, stdout]).toEqual([1, expect.stringContaining('b.json: passed')]);
+  expect(existsSync(join(cwd, 'store/summary.md'))).toBe(false);
+});
+
 test('a refused replay removes its old JUnit file', async () => {
   const cwd = await folder();
   await cp(join(passed, 'junit.xml'), join(cwd, 'replays.xml'));
