@@ -112,6 +112,23 @@ describe('the exit code and the first word are the verdict', () => {
   });
 });
 
+test.each([
+  ['ab', 0],
+  ['b', 1],
+])('the model kv checks a read of "%s" after a write and an append', async (seen, code) => {
+  const history = [
+    ['write', 'a'],
+    ['append', 'b'],
+    ['read', seen],
+  ]
+    .flatMap(([f, value]) =>
+      ['invoke', 'ok'].map((type) => JSON.stringify({ process: 0, type, f, key: 'x', value })),
+    )
+    .join('\n');
+  expect((await command('check - --model kv', history)).code).toBe(code);
+  expect((await command('check - --model register', history)).complaint).toContain('kv');
+});
+
 test('the etcd model reads one file per client', async () => {
   const request = (Revision: number, Call: number) => {
     const Range = { KVs: [], Count: 0 };

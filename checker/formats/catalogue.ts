@@ -38,11 +38,16 @@ export interface CatalogueEntry extends Translator<unknown, unknown> {
 const read = withResult(scalar);
 const write = withArgument(scalar);
 const front = withResult(orNull(element));
+/** `read` and `write` are the names that Jepsen and Raft Lab give to `get` and `put`. */
 const texts = {
   get: withResult(orNull(text)),
   put: withArgument(text),
   append: withArgument(text),
   delete: {},
+  read: { ...withResult(orNull(text)), input: () => ({ f: 'get' }) },
+  write: {
+    input: (value: unknown, call: RecordedCall) => ({ ...withArgument(text).input?.(value, call), f: 'put' }),
+  },
 };
 
 /** The models that accept `--initial`. */
@@ -102,7 +107,11 @@ function entry<State extends ModelState, Input, Output>(
   const byName = new Map(Object.entries(translators));
   const translatorOf = (call: RecordedCall) => {
     const translator = byName.get(call.f) ?? byName.get('any');
-    if (translator === undefined) throw unknownCall(call, new Intl.ListFormat('en').format(byName.keys()));
+    if (translator === undefined) {
+      const supported = new Intl.ListFormat('en').format(byName.keys());
+      const others = call.f === 'append' ? '. The model kv appends to a text, and list-append to a list' : '';
+      throw unknownCall(call, supported + others);
+    }
     return translator;
   };
   return {
