@@ -14,15 +14,11 @@ import { storeSchema, type Store } from './schema.ts';
 const mebibytesMax = 1;
 const valuesMax = 1_000;
 const advice = 'The fields of a YAML adapter are described in docs/reference/yaml-adapter.md.';
-const quotingAdvice =
-  "Put a text in 'single quotes' if it starts with {, has a colon before a space, or has a placeholder within { } or [ ].";
 
 /** @throws LabError `usage` with the line of each error */
 export async function readStore(file: string): Promise<Store> {
   const text = await readText(file, 'the adapter', mebibytesMax);
   const document = new LocatedDocument(text, 'adapter');
-  if (document.parseProblem?.line !== undefined)
-    throw new FileError(file, [document.parseProblem], `${quotingAdvice}\n${advice}`);
   const schema = z
     .unknown()
     .refine(

@@ -13,6 +13,7 @@ import type { z } from 'zod';
 import type { Problem } from '../../support/file-error.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
+import { explainYamlError } from './yaml-errors.ts';
 
 export type Path = readonly PropertyKey[];
 
@@ -110,13 +111,6 @@ function isEmpty(data: unknown): boolean {
   return data == null || (typeof data === 'object' && !Array.isArray(data) && Object.keys(data).length === 0);
 }
 
-/** Common copy-and-paste errors that the parser's own message does not identify. */
-const pasteErrors: readonly (readonly [RegExp, string])[] = [
-  [/^\s*```/m, '``` is a Markdown code fence; remove this line'],
-  [/^\s*\/\//m, 'YAML comments start with #, and JSON has no comments'],
-  [/:\u00A0/, 'a no-break space follows the colon; replace it with a normal space'],
-];
-
 class Yaml {
   readonly #lines = new LineCounter();
   readonly #text: string;
@@ -137,13 +131,9 @@ class Yaml {
   read(): { readonly data?: unknown; readonly parseProblem?: Problem | undefined } {
     const [error] = this.#document.errors;
     if (error !== undefined) {
-      for (const [pattern, message] of pasteErrors) {
-        const found = pattern.exec(this.#text);
-        // The match may start with blank lines. Report its first non-blank character.
-        if (found !== null)
-          return { parseProblem: { line: this.#lineAt(found.index + found[0].search(/\S/)), message } };
-      }
-      return { parseProblem: { line: this.#lineAt(error.pos[0]), message: describeError(error) } };
+      if (describeError(error) === tooDeep)
+        return { parseProblem: { line: this.#lineAt(error.pos[0]), message: tooDeep } };
+      return { parseProblem: explainYamlError(this.#text, error) };
     }
     const parseProblem = this.#repeatedName();
     if (parseProblem !== undefined) return { parseProblem };

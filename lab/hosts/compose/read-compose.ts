@@ -4,7 +4,9 @@ import { dirname, posix, resolve } from 'node:path';
 import { parseDocument, visit, type Document } from 'yaml';
 import * as z from 'zod';
 import type { ComposeChoices } from '../../cluster/node-spec.ts';
-import { usage } from '../../support/lab-error.ts';
+import { explainYamlError } from '../../formats/plan/yaml-errors.ts';
+import { FileError } from '../../support/file-error.ts';
+import { LabError, usage } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { readText } from '../../support/read-text.ts';
 import { runCompose } from './compose-cli.ts';
@@ -58,13 +60,20 @@ export async function readCompose(
   program: ComposeChoices & { readonly file: string },
 ): Promise<ComposeProject> {
   const { file } = program;
-  const document = await documentOf(file);
+  const text = await readText(file, 'the Compose file', mebibytesMax);
+  const document = documentOf(text, file);
   const warnings: string[] = [];
   const onWarning = (warning: string): void => void warnings.push(`Docker Compose: ${warning}`);
   const call = { purpose: `read ${file}`, timeoutMs: readTimeoutMs, onWarning };
-  const parsed = modelSchema.safeParse(
-    parseJson(await runCompose(['--file', file, 'config', '--format', 'json'], call)),
+  const json = await runCompose(['--file', file, 'config', '--format', 'json'], call).catch(
+    (error: unknown) => {
+      // Compose decides, because its parser accepts more than ours.
+      const [syntax] = document.errors;
+      if (syntax === undefined || !(error instanceof LabError) || error.code !== 'usage') throw error;
+      throw new FileError(file, [explainYamlError(text, syntax)], error.message);
+    },
   );
+  const parsed = modelSchema.safeParse(parseJson(json));
   if (!parsed.success)
     throw usage(`The lab does not understand this part of ${file}:\n${z.prettifyError(parsed.error)}`);
   const project = projectOf(file, parsed.data, program, serviceOrderIn(document));
@@ -76,10 +85,8 @@ export async function readCompose(
   return { ...project, warnings: [...warnings, ...project.warnings] };
 }
 
-async function documentOf(file: string): Promise<Document> {
-  const document = parseDocument(await readText(file, 'the Compose file', mebibytesMax), {
-    uniqueKeys: false,
-  });
+function documentOf(text: string, file: string): Document {
+  const document = parseDocument(text, { uniqueKeys: false, prettyErrors: false });
   let keys = 0;
   visit(document, { Pair: () => void (keys += 1) });
   requireAtMost(keysMax, keys, 'keys', file);
