@@ -34,7 +34,7 @@ test('every flag for a duration takes 30, 30s and 5m', async () => {
   expect(found).toEqual(expect.arrayContaining(['test --time', 'verify --for', 'sim --time', 'rules --for']));
 });
 
-test.each(['0', '0s', '1.5m', '-1', '30ms', 'm', '', '25h'])(
+test.each(['0', '0s', '1m30', '-1', '30ms', 'm', '', '25h'])(
   'the duration "%s" is a usage error',
   async (text) => {
     const [option] = await durationOptions('verify');

@@ -1,5 +1,6 @@
 /** Parsers of option values. An invalid value is a usage error that names the flag and its allowed values. */
 import { Option } from 'commander';
+import { durationUnitsMs, parseQuantity } from '../support/duration.ts';
 import { usage } from '../support/lab-error.ts';
 
 /** An option that takes a whole number in [low, high]. */
@@ -21,14 +22,11 @@ export function numberOption(
 export const rateOption = (max: number, defaultValue: number): Option =>
   numberOption('--rate <operations>', 'operations per second, over all clients', [1, max], defaultValue);
 
-const unitsMs: Readonly<Record<string, number>> = { '': 1_000, s: 1_000, m: 60_000, h: 3_600_000 };
-
-/** An option that takes a duration such as `30` (seconds), `30s`, `5m` or `1h`. Its value is in milliseconds. */
+/** An option that takes a duration such as `30` (seconds), `30s`, `1.5m` or `1h30m`. Its value is in milliseconds. */
 export function durationOption(name: string, description: string, hoursMax = 24): Option {
   return new Option(`${name} <duration>`, description).argParser((text) => {
-    const [, count, unit = ''] = /^(\d+)([smh]?)$/.exec(text) ?? [];
-    const ms = Number(count) * (unitsMs[unit] ?? NaN);
-    if (ms > 0 && ms <= hoursMax * 3_600_000) return ms;
+    const ms = parseQuantity(text.replace(/^[\d.]+$/, '$&s'), durationUnitsMs) ?? 0;
+    if (ms >= 1_000 && ms <= hoursMax * 3_600_000) return ms;
     throw usage(`${name} takes a duration such as 30, 30s or 5m, from 1s to ${hoursMax}h, not "${text}".`);
   });
 }

@@ -174,6 +174,7 @@ async function testFiles(
       plans.push({ file, plan: withWorkload(await readPlanFile(file, base), options) });
     else plans.push({ file, scenario, testbed: (testbed ??= await clockedTestbed(spec, file)) });
   }
+  for (const each of plans) if ('plan' in each) reportOverridden(command, each, base);
   for (const { long } of testbed === undefined ? [] : givenOptions(command, oneClockFlags))
     logLine(`${long} has no effect on a scenario with separate clocks.`);
   const [first] = plans;
@@ -195,6 +196,24 @@ async function testFiles(
           })
         : runClockedFile(each, options, onInterrupt),
   });
+}
+
+/** What each flag sets in a plan. A scenario's load is reported separately, because no flag ever changes it. */
+const planValues: Readonly<Record<string, (plan: Plan) => number>> = {
+  '--nodes': ({ voters }) => voters.length,
+  '--seed': ({ seed }) => seed,
+  '--time': ({ durationMs }) => durationMs / 1_000,
+  '--rate': ({ workload }) => workload.rate,
+  '--concurrency': ({ workload }) => workload.concurrency,
+};
+
+/** A file takes precedence over the flags. */
+function reportOverridden(command: Command, { file, plan }: PlanFile, base: Plan): void {
+  for (const [flag, valueIn] of Object.entries(planValues)) {
+    const isGiven = givenOptions(command, [flag]).length > 0;
+    if (isGiven && valueIn(plan) !== valueIn(base) && !(isScenarioFile(file) && loadFlags.includes(flag)))
+      logLine(`${flag} has no effect on ${file}, which sets its own value, ${valueIn(plan)}.`);
+  }
 }
 
 /** Searches with the plans that the flags describe, and shows each run. */

@@ -75,10 +75,19 @@ async function folderAt(path: string): Promise<string> {
   if (found === undefined) throw usage(`There is no folder ${path}, or it cannot be read.`);
   if (found.isDirectory()) return path;
   if (basename(path) === manifestName || path.endsWith('.go')) return dirname(path);
-  const advice = isArchive(path)
-    ? 'Unpack it first.'
-    : `If it is your node, use --cmd ${shellWord(resolve(path))}.`;
-  throw usage(`${path} is not a folder. ${advice}`);
+  throw usage(`${path} is not a folder. ${adviceFor(path)}`);
+}
+
+function adviceFor(file: string): string {
+  const word = shellWord(file);
+  if (isArchive(file)) return 'Unpack it first.';
+  if (/compose[^/]*\.ya?ml$/i.test(file))
+    return `To test its services, name it in an adapter's field compose (docs/reference/yaml-adapter.md).`;
+  if (/\.ya?ml$/i.test(file))
+    return `If it is an adapter, use --adapter ${word}. If it is a plan, run: ${labCommand} test --plan ${word}`;
+  if (/\.(?:scenario|json)$/i.test(file)) return `To run it: ${labCommand} replay ${word}`;
+  const asAdapter = /\.[cm]?[jt]s$/.test(file) ? ` If it is an adapter, use --adapter ${word}.` : '';
+  return `If it is your node, use --cmd ${shellWord(resolve(file))}.${asAdapter}`;
 }
 
 /** The search goes three folders deep, which reaches `src/raft1` in a folder that contains the repository. */

@@ -1,4 +1,5 @@
 /** Reads the words of one line of a scenario, from left to right. */
+import { durationUnitsMs, parseQuantity } from '../support/duration.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { intendedName } from '../support/similar-names.ts';
 import { durationMsMax } from './fault.ts';
@@ -100,8 +101,8 @@ export class Line {
 
   durationMs(): number {
     const { timeoutMs } = this.#scope;
-    const units = { ms: 1, s: 1_000, timeout: timeoutMs, timeouts: timeoutMs };
-    const ms = this.#quantity(units, 'a time such as 200ms, 2s or 1.5 timeouts');
+    const units = { ...durationUnitsMs, timeout: timeoutMs, timeouts: timeoutMs };
+    const ms = this.#quantity(units, 'a time such as 200ms, 2s, 5m or 1.5 timeouts');
     if (ms > durationMsMax) throw new LineError('a time is at most a day');
     return ms;
   }
@@ -123,13 +124,12 @@ export class Line {
   }
 
   #quantity(units: Readonly<Record<string, number>>, what: string): number {
-    const names = Object.keys(units);
-    const [, amount, attached] = this.match(
-      new RegExp(String.raw`^(\d{1,9}(?:\.\d+)?)(${names.join('|')})?$`),
-      what,
-    );
-    const unit = attached ?? this.oneOf(names, `the unit of ${what}`);
-    return Math.max(1, Math.round(Number(amount) * (units[unit] ?? 1)));
+    const word = this.peek() ?? '';
+    const isBare = /^\d{1,9}(?:\.\d+)?$/.test(word);
+    if (!isBare && parseQuantity(word, units) === undefined) throw this.#unexpected(what);
+    this.#words.pop();
+    const unit = isBare ? this.oneOf(Object.keys(units), `the unit of ${what}`) : '';
+    return Math.max(1, parseQuantity(word + unit, units) ?? 0);
   }
 
   #unexpected(what: string, known: readonly string[] = []): LineError {

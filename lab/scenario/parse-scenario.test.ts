@@ -37,6 +37,34 @@ test.each([
   expect(parseScenario(text).actions.at(-1)).toMatchObject(wait);
 });
 
+test.each([
+  ['5m', 300_000],
+  ['1.5 m', 90_000],
+  ['1h30m', 5_400_000],
+])('a scenario takes the time %s, as a flag does', (time, ms) => {
+  expect(parseScenario(`sleep ${time}`).actions).toMatchObject([{ ms }]);
+});
+
+test.each([
+  ['pause leader for 2s', 'pause leader as line-1; sleep 2s; end line-1'],
+  [
+    'try isolate n1 by hold as cut for 3 timeouts',
+    'try isolate n1 by hold as cut; sleep 3 timeouts; try end cut',
+  ],
+])('%s injects the fault, waits, and ends it', (line, expanded) => {
+  const { actions } = parseScenario(line);
+  expect(actions).toEqual(
+    parseScenario(expanded.replaceAll('; ', '\n')).actions.map((each) => ({ ...each, line: 1 })),
+  );
+});
+
+test.each(['transfer n2 for 2s', 'clocks separate\nkill n1 for 2s'])(
+  '%j has no fault that could end',
+  (text) => {
+    expect(() => parseScenario(text)).toThrow('"sleep"');
+  },
+);
+
 test('a file becomes a valid plan with its spares, which is stored without a change', () => {
   const plan = planOf(
     '# title\r\nnodes 4\r\nseed 0\ncompact every 7\nlet a = spare\r\n\tadd a\r\nwrite x = "# \\n"\r\nkill a n1\r\nrestart n1',

@@ -2,7 +2,7 @@
 import { actionVerbs, type Action } from './actions/action.ts';
 import { newName, roleNames } from './actions/naming.ts';
 import { whyUnavailable } from './clock-modes.ts';
-import { Effects } from './effects.ts';
+import { Effects, endingOf } from './effects.ts';
 import { faultVerbs, readFault } from './fault-verbs.ts';
 import type { Fault, FaultKind } from './fault.ts';
 import { whyIncompatible, whyUnfit } from './fits-cluster.ts';
@@ -49,6 +49,17 @@ export function looksLikeScenario(text: string): boolean {
   return verbs.some((verb) => verb === word);
 }
 
+/** Returns the three lines for which a fault with `for TIME` stands. Their actions share its line number. */
+function withoutDuration(written: string, number: number): readonly [string, string, string] | undefined {
+  const found = /\sfor\s+(\d.*)/.exec(written);
+  if (found === null) return undefined;
+  const [fault, time] = [written.slice(0, found.index).trimEnd(), found[1]];
+  const own = /\sas\s+(\S+)$/.exec(fault)?.[1];
+  const label = own ?? `line-${number}`;
+  const end = /^try\s/.test(fault) ? 'try end' : 'end';
+  return [own === undefined ? `${fault} as ${label}` : fault, `sleep ${time}`, `${end} ${label}`];
+}
+
 class Parser {
   readonly actions: ScenarioLine[] = [];
   readonly effects = new Effects();
@@ -75,6 +86,18 @@ class Parser {
     const verb = line.oneOf(verbs, 'an action, such as kill, write or wait');
     if (isIn(settingVerbs, verb)) {
       this.#set(verb, line);
+      return;
+    }
+    const timed = isIn(actionVerbs, verb) ? undefined : withoutDuration(line.written, number);
+    if (timed !== undefined) {
+      const [fault, ...rest] = timed;
+      this.add(fault, number);
+      const begun = this.actions.at(-1);
+      if (clocks === 'separate' || (begun?.kind === 'inject' && endingOf(begun.fault) === undefined))
+        throw new LineError(
+          '"for" needs a fault that lasts, on one clock; write "sleep" in a line of its own',
+        );
+      for (const each of rest) this.add(each, number);
       return;
     }
     if (verb === 'add' || verb === 'add-learner') scope.size = nodesMax;

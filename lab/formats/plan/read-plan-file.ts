@@ -1,15 +1,28 @@
+import { FileError } from '../../support/file-error.ts';
 import { usage } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { readText } from '../../support/read-text.ts';
 import { documentMebibytesMax } from './located-document.ts';
 import { planSchema, type Plan } from './plan.ts';
 import { readPlan } from './read-plan.ts';
+import { linesAboveLimit } from './scenario/latency-limit.ts';
 import { isScenarioFile, rejectMisnamedScenario, scenarioPlan } from './scenario/scenario-file.ts';
 import { upgradePlan } from './scenario/upgrade.ts';
 import { withResolvedWorkload } from './workload-file.ts';
 
 /** @throws LabError `usage` if the file cannot be read or is not a valid plan */
 export async function readPlanFile(path: string, base: Plan): Promise<Plan> {
+  const plan = await planIn(path, base);
+  for (const planned of plan.scenarios ?? []) {
+    const problems = linesAboveLimit(planned, plan);
+    const file = isScenarioFile(path) ? path : `${path}, scenario ${planned.name}`;
+    if (problems.length > 0)
+      throw new FileError(file, problems, 'See docs/reference/scenario-files.md#latency.');
+  }
+  return plan;
+}
+
+async function planIn(path: string, base: Plan): Promise<Plan> {
   if (isScenarioFile(path)) {
     const scenario = await readText(path, 'the scenario', 1);
     if (/^(?:\{|\w+:)/.test(/^[^#\s].*/m.exec(scenario)?.[0] ?? ''))

@@ -1,13 +1,11 @@
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import type { LinkRule } from '../../formats/history/history.ts';
-import type { LatencyAction } from '../../scenario/actions/network.ts';
+import { whyTooSlow, type LatencyAction } from '../../scenario/actions/network.ts';
 import { bothWays } from '../nemesis/partition.ts';
 import type { RunContext } from '../run-context.ts';
 import { missed, type Miss } from './miss.ts';
 
 const imposition = 'lasting-latency';
-/** Nodes owe progress under a lasting latency, so it is at most this share of their shortest election timeout. */
-const timeoutShareMax = 0.2;
 
 /** Performs the line `latency`. That latency is no fault: `heal` leaves it, and the nodes owe progress under it. */
 export class LastingLatency {
@@ -21,9 +19,8 @@ export class LastingLatency {
 
   async set(rangeMs: LatencyAction['rangeMs']): Promise<Miss | undefined> {
     const { plan, cluster, recorder } = this.#context;
-    const limitMs = Math.round(timeoutShareMax * plan.electionMs[0]);
-    if (rangeMs !== undefined && rangeMs[1] > limitMs)
-      return missed(`a lasting latency is at most ${limitMs} ms with these timeouts; use "delay" for more`);
+    const reason = whyTooSlow(rangeMs, plan.electionMs[0]);
+    if (reason !== undefined) return missed(reason);
     await this.clear();
     if (rangeMs === undefined) return undefined;
     const random = seededRandom(forkSeed(plan.seed, imposition));

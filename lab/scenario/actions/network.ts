@@ -15,4 +15,14 @@ function latency(line: Line): LatencyAction {
   return { kind: 'latency', rangeMs: [minMs, maxMs] };
 }
 
+/** Nodes owe progress under a lasting latency, so it is at most this share of their shortest election timeout. */
+const timeoutShareMax = 0.2;
+
+export function whyTooSlow(rangeMs: LatencyAction['rangeMs'], shortestTimeoutMs: number): string | undefined {
+  const limitMs = Math.round(timeoutShareMax * shortestTimeoutMs);
+  return rangeMs !== undefined && rangeMs[1] > limitMs
+    ? `a lasting latency is at most ${limitMs} ms with these timeouts; use "delay" for more`
+    : undefined;
+}
+
 export const networkVerbs = { latency };

@@ -36,6 +36,7 @@ export function executedLines({ plan, history }: Facts, untilNs: number): LineRe
   const leadership = new Leadership();
   let current = { name: '', position: -1, actions: [] as readonly ScenarioLine[] };
   let running: LineRecord | undefined;
+  let next = 0;
 
   function begin(action: ScenarioLine, fromNs: number): void {
     const { leader } = leadership;
@@ -52,7 +53,10 @@ export function executedLines({ plan, history }: Facts, untilNs: number): LineRe
       running = undefined;
       if (stage !== 'runs' || (name === quietPhaseName && scenarios.size > 1)) continue;
       // A scenario that needs a snapshot install may begin again.
-      if (name !== current.name || line === current.actions[0]?.line) {
+      if (
+        name !== current.name ||
+        (line === current.actions[0]?.line && current.actions[next]?.line !== line)
+      ) {
         const { actions } = parseScenario(scenarios.get(name) ?? 'converge', {
           nodes: plan.voters.length,
           onNoEffect: () => undefined,
@@ -60,8 +64,13 @@ export function executedLines({ plan, history }: Facts, untilNs: number): LineRe
         if (lines.length > 0) separate(lines, event.time);
         const position = current.position + 1;
         current = { name, position, actions: position === 0 ? actions : withOwnNames(actions) };
+        next = 0;
       }
-      const action = current.actions.find((each) => each.line === line);
+      // A fault with `for` has three actions in one line.
+      const at =
+        current.actions[next]?.line === line ? next : current.actions.findIndex((each) => each.line === line);
+      const action = current.actions[at];
+      next = at + 1;
       if (action !== undefined) begin(asOptional(action), event.time);
     } else if (event.process === 'nemesis') {
       const { step, stage, fault } = event.value;

@@ -34,6 +34,13 @@ test('the whole draft has nothing after the violation, and no line without an ef
   expect(joined(wholeDraft(failed))).toBe(`let a = follower; kill a; restart; ${staleRead}`);
 });
 
+test('a fault with a duration becomes its three lines', async () => {
+  const failed = await run(mutant, 1, `kill n1 as crash for 50ms; try converge; ${staleRead}`);
+  expect(joined(wholeDraft(failed))).toBe(
+    `kill n1 as crash; sleep 50ms; end crash; try converge; ${staleRead}`,
+  );
+});
+
 test('a line that may succeed only because of the bug leaves a fixed node a pass', async () => {
   const failed = await run(mutant, 1, 'let a = follower; isolate a; write k; read k at a');
   const plan = planOfFailedScenario(textOf(wholeDraft(failed)), failed.facts.plan);
