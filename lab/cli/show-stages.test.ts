@@ -14,7 +14,7 @@ import { rowsOf } from '../results/report/wrapped.ts';
 import { skippedStage, type StageResult } from '../stages/result.ts';
 import { interrupted, type Stage } from '../stages/stage.ts';
 import { commandNode } from '../stages/testdata/nodes.ts';
-import { pagePython } from '../support/page-python.ts';
+import { toolchains } from '../hosts/project/toolchains.ts';
 import { expectGolden } from '../support/testing/golden.ts';
 import { withVariables } from '../support/testing/with-variables.ts';
 import { holdFailures } from './last-screen.ts';
@@ -180,7 +180,7 @@ test.each([
   ['3.9', 'SyntaxError', 'before a later stage', true],
   ['3.9', 'SyntaxError', 'as the failure so far', true],
   ['3.9', 'IndexError', 'at the end', false],
-  [pagePython, 'SyntaxError', 'at the end', false],
+  [toolchains.python.required, 'SyntaxError', 'at the end', false],
 ])('in Python %s, a %s that is shown %s names the version: %s', async (version, error, when, isNamed) => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-show-'));
   await writeFile(join(folder.path, 'python3'), `#!/bin/sh\necho Python ${version}.1\n`, { mode: 0o755 });

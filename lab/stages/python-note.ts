@@ -1,25 +1,31 @@
+/** The Python starter also runs on older versions than it requires, where a student's correct code may fail. */
 import { spawnSync } from 'node:child_process';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { clusterKindOf } from '../hosts/choose-cluster.ts';
-import { olderPythonRemark, pythonProgram, pythonVersionIn } from '../hosts/project/older-python.ts';
+import { describeOlder, toolchains } from '../hosts/project/toolchains.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 
 /** Only ends a hang. It must exceed the start of Python. */
 const timeoutMs = 10_000;
 
+/** How Python rejects the syntax, annotations and library functions of a later version. */
+const laterFeature =
+  /\b(?:(?:Syntax|Import|ModuleNotFound|Name)Error|AttributeError(?=: (?:module|type object|'int'))|TypeError(?=: .{0,80}(?:for \||keyword argument|'type' object)))/;
+
 /** Adds a note to the failure of a Python starter, if this machine's version of Python may explain it. */
 export function withPythonNote(screen: FailureScreen, spec: NodeSpec): FailureScreen {
-  const remark = olderPythonRemark(screen, () => versionOf(spec));
-  if (remark === undefined) return screen;
-  const note = `${remark} Install that version as python3, or rewrite the line for the older one.`;
+  const error = laterFeature.exec(JSON.stringify(screen).replaceAll('\\n', '\n'))?.[0];
+  const older = error && describeOlder(toolchains.python, printedVersion(spec));
+  if (older === undefined) return screen;
+  const note = `${older} That may explain the ${error}. Install the required version as python3.`;
   return { ...screen, notes: [['version', note], ...(screen.notes ?? [])] };
 }
 
-function versionOf(spec: NodeSpec): string | undefined {
+function printedVersion(spec: NodeSpec): string {
   const { program, env } = spec;
-  if (program.kind !== 'project' || program.manifest.steps !== true) return undefined;
-  const python = pythonProgram(program.manifest.command);
-  if (python === undefined || clusterKindOf(spec) !== 'process') return undefined;
+  if (program.kind !== 'project' || program.manifest.steps !== true) return '';
+  const [python = ''] = String(program.manifest.command).split(/[ ,]/);
+  if (!toolchains.python.programs.test(python) || clusterKindOf(spec) !== 'process') return '';
   // With pyenv, the version depends on the folder.
   const { stdout, error } = spawnSync(python, ['--version'], {
     cwd: program.folder,
@@ -27,5 +33,5 @@ function versionOf(spec: NodeSpec): string | undefined {
     encoding: 'utf8',
     timeout: timeoutMs,
   });
-  return error === undefined ? pythonVersionIn(stdout) : undefined;
+  return error === undefined ? stdout : '';
 }

@@ -1,3 +1,4 @@
+import { reportCrash } from '../../support/crash-watch.ts';
 import type { LabError } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { contractGuarantees, type Guarantees } from '../../formats/history/guarantees.ts';
@@ -239,8 +240,9 @@ export class NodeSupervisor {
     } catch (error) {
       const hasExited = error instanceof NodeStartError && error.reason === 'exited' && !this.#isEndWanted;
       const change = hasExited && !this.#wasEverReady ? await host.fallBack?.() : undefined;
-      if (change === undefined) throw error;
-      await this.#launchOrFallBack(lacksMajority, change);
+      if (change !== undefined) return this.#launchOrFallBack(lacksMajority, change);
+      if (error instanceof NodeStartError && !this.#isEndWanted) reportCrash(error);
+      throw error;
     }
   }
 
@@ -332,8 +334,10 @@ export class NodeSupervisor {
     const exit = { node: id, ...how, output: log.tail() };
     if (running.hasFailedDisk === true) onExit(exit, true);
     if (running.isEndedByLab || !running.wasReady) return;
-    if (failure !== undefined) onFailure(failure);
-    else onExit(exit, false);
+    if (failure === undefined) {
+      reportCrash({ message: `${id} crashed.`, output: exit.output });
+      onExit(exit, false);
+    } else onFailure(failure);
   }
 
   #endedEarly(

@@ -4,11 +4,12 @@ import { selectsCheck } from './rubric/item-selection.ts';
 import type { Item, Rubric } from './rubric/rubric.ts';
 import { gradeOf } from './score/grade.ts';
 import { planJobs, testFor } from './jobs/item-jobs.ts';
+import { listJobs } from './jobs/list-jobs.ts';
 import { isGradedByHarm, searchJobsOf } from './jobs/required-jobs.ts';
 import type { SubmissionRecord } from './submission/submission.ts';
 import { isOpen } from './work/attempts.ts';
 import { jobKey, type Job, type SubmissionProgress } from './work/job.ts';
-import type { JobSkip } from './work/job-outcome.ts';
+import { isMachineFault, type JobSkip } from './work/job-outcome.ts';
 
 export interface RetryBudget {
   /**
@@ -46,6 +47,11 @@ export function nextRetry(
     const checks = outcome?.verdict === 'examined' ? outcome.checks : [];
     return checks.filter((check) => isOpen(check) && shouldRetry(key, check.skipped));
   };
+
+  const blocked = listJobs(rubric, submission).find(({ job }) =>
+    isMachineFault(progress.get(jobKey(job))?.outcome),
+  );
+  if (blocked !== undefined) return isRepeated(blocked.job) ? blocked.job : undefined;
 
   const basic = (
     [{ kind: 'prepare' }, { kind: 'contract' }, { kind: 'counterexamples' }, { kind: 'aimed' }] as const

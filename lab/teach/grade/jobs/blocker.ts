@@ -1,6 +1,6 @@
 import { failureLines } from '../../../conformance/api/doctor.ts';
 import { finalOutcome, type SubmissionProgress } from '../work/job.ts';
-import type { JobOutcome } from '../work/job-outcome.ts';
+import { isMachineFault, type JobOutcome } from '../work/job-outcome.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 
 /**
@@ -23,13 +23,14 @@ export function findBlocker(
   progress: SubmissionProgress,
 ): Blocker | undefined {
   if ('problem' in manifest) return { cause: manifest.cause ?? 'node', why: manifest.problem, details: [] };
+  const machineFault = [...progress.keys()].map((job) => finalOutcome(progress, job)).find(isMachineFault);
   return (
-    buildBlocker(finalOutcome(progress, 'prepare')) ??
+    blockerOf(machineFault ?? finalOutcome(progress, 'prepare')) ??
     contractBlocker(finalOutcome(progress, 'contract') ?? finalOutcome(progress, 'counterexamples'))
   );
 }
 
-function buildBlocker(outcome: JobOutcome | undefined): Blocker | undefined {
+function blockerOf(outcome: JobOutcome | undefined): Blocker | undefined {
   if (outcome?.verdict !== 'fail' && outcome?.verdict !== 'undecided') return undefined;
   const [finding] = outcome.findings;
   return {

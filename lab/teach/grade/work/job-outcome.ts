@@ -168,7 +168,7 @@ const evidence = {
   predatesSnapshots: z.literal(true).optional(),
   /** Set by the build of a starter inside the lab's plumbing. The fields are those of `StarterProject`. */
   plumbing: z.strictObject({ manifest: manifestSchema, edited: z.array(z.string()).readonly() }).optional(),
-  /** Set by the build of a Python starter: the version that runs it, such as 3.10. */
+  /** The version that ran a Python starter, such as 3.10. Only in the journals of earlier releases. */
   python: z.string().optional(),
   /** The error that stopped the search for a reproducer. */
   reproducerError: z.string().optional(),
@@ -216,6 +216,18 @@ export function failedOutcome(property: string, summary: string, details: string
 /** The outcome of a job that could not be completed because of the lab or its machine. */
 export function inconclusiveOutcome(property: string, summary: string): JobOutcome {
   return { verdict: 'undecided', cause: 'lab', findings: [{ property, summary, details: [] }], remarks: [] };
+}
+
+const machineProperty = 'machine';
+
+/** The outcome of a job whose failure the machine may have caused. It leaves the whole submission without a grade. */
+export function machineFault(summary: string, details: string[]): JobOutcome {
+  const findings = [{ property: machineProperty, summary, details }];
+  return { verdict: 'undecided', cause: 'lab', findings, remarks: [] };
+}
+
+export function isMachineFault(outcome: JobOutcome | undefined): boolean {
+  return outcome?.verdict === 'undecided' && outcome.findings[0]?.property === machineProperty;
 }
 
 /** The submission loses no points, and is marked for review. */

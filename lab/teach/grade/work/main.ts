@@ -8,6 +8,7 @@ import { replayCommand } from '../../../support/lab-command.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 import { ensureHome } from './build-environment.ts';
 import { calibrationOf, calibrationPlan, type Calibration } from './calibration.ts';
+import { performWithControl } from './control/with-control.ts';
 import type { JobOutcome } from './job-outcome.ts';
 import { gradedNode, nodeUnderTest } from './node-under-test.ts';
 import { ownImage, prepare } from './prepare.ts';
@@ -49,7 +50,9 @@ async function handleRequest(request: WorkerRequest, signal: AbortSignal): Promi
       const calibration = await calibrate(request, signal);
       return calibration === undefined ? { kind: 'stopped' } : { kind: 'calibration', calibration };
     }
-    const outcome = await outcomeOf(request, signal);
+    const outcome = await performWithControl(request.task, request.folders, (task, folders) =>
+      outcomeOf({ ...request, task, folders }, signal),
+    );
     return signal.aborted ? { kind: 'stopped' } : { kind: 'outcome', outcome };
   } catch (error) {
     if (signal.aborted) return { kind: 'stopped' };

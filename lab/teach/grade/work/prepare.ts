@@ -30,7 +30,6 @@ import {
   beyondBridge,
 } from './job-outcome.ts';
 import { clusterOf, goImage, nodeUnderTest } from './node-under-test.ts';
-import { withPythonVersion } from './python-version.ts';
 import type { Task, TaskFolders } from './task.ts';
 import { prepareService } from './service-jobs.ts';
 
@@ -59,7 +58,7 @@ export async function prepare(
   });
   return outcome === 'overloaded'
     ? inconclusiveOutcome('build', describeOverload('the build ran out of time'))
-    : withPythonVersion(outcome, task, folders.copy, signal);
+    : outcome;
 }
 
 /** A starter that cannot be simulated inside the lab's plumbing may need its own, so it is built as it was submitted. */
@@ -105,11 +104,6 @@ async function buildCopy(
     return inconclusiveOutcome(
       'raft-lab.json',
       'Grading runs in containers, but the manifest names neither an image nor a dockerfile.',
-    );
-  if (manifest.course !== undefined && cluster === 'process' && programOnPath('go') === undefined)
-    return inconclusiveOutcome(
-      'build',
-      '"go" is not installed on this machine. Install it (https://go.dev/dl).',
     );
   const logFile = join(outputs, log);
   await makeFolder(dirname(logFile));

@@ -15,6 +15,7 @@ import type { SourceLine } from '../../../formats/recording/program-run.ts';
 import { GuestObserver } from './guest-observer.ts';
 import { GuestRecorder, type PeerRequest } from './guest-recorder.ts';
 import type { Incarnation, IncarnationHost, NodeInput } from '../../../sim/incarnation/incarnation.ts';
+import { reportCrash } from '../../../support/crash-watch.ts';
 import { ProgramExit } from '../../../sim/incarnation/program-exit.ts';
 import { LimitExceeded } from '../../../sim/incarnation/limits.ts';
 import { dataFolder, type DiskFile } from '../../../sim/incarnation/memory-disk.ts';
@@ -137,6 +138,7 @@ export class GuestIncarnation implements Incarnation {
     const stack = innermost && { goroutine: 0, state: 'running', frames: [innermost] };
     context.observed.crashes.push({ node, atNs: context.time.nowNs(), message, stack });
     this.#recorder?.crashed(message, innermost);
+    reportCrash({ message: `${node} crashed in the simulator.`, output: output.tail });
   }
 
   end(): void {

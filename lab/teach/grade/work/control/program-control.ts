@@ -1,0 +1,112 @@
+/** The control for an arbitrary command: a script that is executed from its copy, and a program in each toolchain in use. */
+import { writeFileSync } from 'node:fs';
+import { glob } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { listed } from '../../../../check/format.ts';
+import type { Manifest } from '../../../../formats/manifest.ts';
+import { toolchains, type Toolchain } from '../../../../hosts/project/toolchains.ts';
+import { readSource } from '../../../sources/starters.ts';
+import type { ControlSubmission } from './control-submission.ts';
+
+/** The smallest program of a toolchain. */
+interface EmptyProgram extends Pick<Toolchain, 'name' | 'programs'> {
+  /** The files of a submission that this toolchain builds or runs, as a glob. */
+  readonly reads: string;
+  readonly file: string;
+  readonly text: string;
+  readonly build?: string;
+  readonly run: string;
+}
+
+const emptyPrograms: readonly EmptyProgram[] = [
+  {
+    name: 'C',
+    programs: /^(?:cc|gcc|clang|c?make)$/,
+    reads: '*.c',
+    file: 'empty.c',
+    text: '#include <stdio.h>\nint main(void) { return 0; }',
+    build: 'cc -o empty-c empty.c',
+    run: './empty-c',
+  },
+  {
+    name: 'C++',
+    programs: /^(?:(?:c|g|clang)\+\+|c?make)$/,
+    reads: '*.{cc,cpp,cxx}',
+    file: 'empty.cpp',
+    text: '#include <string>\nint main() {}',
+    build: 'c++ -o empty-cpp empty.cpp',
+    run: './empty-cpp',
+  },
+  {
+    ...toolchains.go,
+    reads: '*.go',
+    file: 'empty.go',
+    text: 'package main\nfunc main() {}',
+    build: 'go build -o empty-go empty.go',
+    run: './empty-go',
+  },
+  {
+    ...toolchains.java,
+    reads: '*.{java,class,jar}',
+    file: 'Empty.java',
+    text: 'class Empty { public static void main(String[] arguments) {} }',
+    build: 'javac Empty.java',
+    run: 'java -cp . Empty',
+  },
+  { ...toolchains.python, reads: '*.py', file: 'empty.py', text: 'import socket', run: 'python3 empty.py' },
+  {
+    ...toolchains.rust,
+    reads: '*.rs',
+    file: 'empty.rs',
+    text: 'fn main() {}',
+    build: 'rustc -o empty-rust empty.rs',
+    run: './empty-rust',
+  },
+  { ...toolchains.typescript, reads: '*.{,c,m}{js,ts}', file: 'empty.js', text: '', run: 'node empty.js' },
+];
+
+const prints = 'The control has started.';
+const scriptsMax = 50;
+
+/** @param folder has the submission's files */
+export async function programControl(manifest: Manifest, folder: string): Promise<ControlSubmission> {
+  const used = await usedBy(manifest, folder);
+  // Many runtimes resolve their own folder, which needs access to all folders above it.
+  const start = ['cd "$PWD"', ': >"$RAFT_DATA/state"', ...used.map(({ run }) => run), `echo ${prints}`];
+  const build = ['cp start.sh start', 'chmod +x start', ...used.flatMap((each) => each.build ?? [])];
+  return {
+    name:
+      used.length === 0 ? 'a shell script' : `an empty program for ${listed(used.map(({ name }) => name))}`,
+    manifest: { name: 'control', build: build.join(' && '), command: './start' },
+    prints,
+    write(source) {
+      writeFileSync(join(source, 'start.sh'), ['#!/bin/sh -e', ...start, ''].join('\n'));
+      for (const { file, text } of used) writeFileSync(join(source, file), `${text}\n`);
+    },
+  };
+}
+
+/**
+ * A toolchain is in use if the commands or their scripts name it, and the submission has files for it. A name alone
+ * could be any word, as in `cc -o node`.
+ */
+async function usedBy({ build = '', command = '' }: Manifest, folder: string): Promise<EmptyProgram[]> {
+  const words = wordsOf([build, command].flat().join(' '));
+  const scripts = await Promise.all(
+    [...words.slice(0, scriptsMax), 'Makefile', 'makefile'].map((path) => readSource(folder, path)),
+  );
+  const names = [...words, ...wordsOf(scripts.join(' '))].map((word) => basename(word));
+  const used = [];
+  for (const program of emptyPrograms)
+    if (names.some((name) => program.programs.test(name)) && (await hasFile(folder, program.reads)))
+      used.push(program);
+  return used;
+}
+
+function wordsOf(text: string): string[] {
+  return [...new Set(text.match(/[\w./+-]+/g))];
+}
+
+async function hasFile(folder: string, pattern: string): Promise<boolean> {
+  return (await glob(`**/${pattern}`, { cwd: folder }).next()).done !== true;
+}
