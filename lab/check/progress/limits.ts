@@ -1,11 +1,9 @@
 /** How long a correct Raft may seem stalled. Each entry is work or a wait that the lab cannot observe. */
-import { adapterLimitMs, catchUpMs } from '../../formats/history/limits.ts';
+import { adapterLimitMs, catchUpMs, storeStallMs } from '../../formats/history/limits.ts';
 import type { Guarantees } from '../../formats/history/guarantees.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { ProgressState } from './progress-state.ts';
 
-/** hashicorp/raft waits up to 10 s for an RPC on a dead connection, or before it repeats one. This is twice that. */
-const storeRetryMs = 20_000;
 /** A leader may find and fill the gap in a follower's log at one entry per heartbeat. */
 const heartbeatsPerEntry = 2;
 
@@ -29,7 +27,7 @@ export function stallLimitMs(
   const unobservedMs = Math.max(
     entries * (heartbeatsPerEntry * plan.heartbeatMs + roundTripMs),
     goal === 'change' ? catchUpMs : 0,
-    guarantees.keepsTimeLimits ? 0 : Math.max(storeRetryMs, backoffMs),
+    guarantees.keepsTimeLimits ? 0 : Math.max(storeStallMs, backoffMs),
     isOpaque && !guarantees.reportsExactStatus ? adapterLimitMs : 0,
   );
   const limitMs = Math.max(plan.recoverWithinMs, Math.min(unobservedMs, adapterLimitMs));

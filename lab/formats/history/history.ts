@@ -406,6 +406,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
     /** Set if the voter did not return the latest write, so that its misses may be stale reads. */
     isBehind: z.boolean().optional(),
   }),
+  /** So many `keys` may miss a write in the final reads. The lab reads them again, because a cache may be the cause. */
+  aboutRun('read-again', { keys: z.int().min(1) }),
   /** The kinds of unusual data that were tried on a store with an adapter. The workload has only the accepted ones. */
   aboutRun('workload-data', {
     accepted: z.array(z.string()),

@@ -10,6 +10,12 @@ export const unsupportedDesign = 'unsupported-design';
  */
 export const adapterLimitMs = 60_000;
 
+/**
+ * How long a store may show no progress before it counts as stalled, if the lab can observe its progress. hashicorp/raft
+ * waits up to 10 s for an RPC on a dead connection, or before it repeats one. This is twice that.
+ */
+export const storeStallMs = 20_000;
+
 /** The timeout of one membership request to a store, which may respond only after the new node has caught up. */
 export const storeChangeMs = 15_000;
 

@@ -6,7 +6,8 @@ import type { Operator } from '../operator.ts';
 import type { RunContext } from '../run-context.ts';
 import { readWithout } from './isolated-reads.ts';
 import { LeaderRotation } from './leader-rotation.ts';
-import { outwaitCaches, ReadBack, writeFinalMarker } from './read-back.ts';
+import { outwaitCaches } from './outwait-caches.ts';
+import { ReadBack, writeFinalMarker } from './read-back.ts';
 
 /**
  * The maximum number of nodes that get an extra round of reads because they installed a snapshot. The number
@@ -59,13 +60,10 @@ export async function finalReads(context: RunContext, operator: Operator, client
 /** Reads every key at every voter. With local reads, each serves its own state without leading. */
 async function readLocally(context: RunContext, clients: Clients, voters: readonly NodeId[]): Promise<void> {
   const { signal } = context;
-  await outwaitCaches(context, signal);
   const marker = await writeFinalMarker(context, clients);
-  await Promise.all(
-    voters.map(async (node) => {
-      const reads = new ReadBack(context, clients, node, clients.allKeys);
-      if (marker !== undefined) await reads.read(marker, () => !signal.aborted);
-      reads.record(false);
-    }),
-  );
+  const readBacks = voters.map((node) => new ReadBack(context, clients, node, clients.allKeys));
+  if (marker !== undefined)
+    await Promise.all(readBacks.map((reads) => reads.read(marker, () => !signal.aborted)));
+  await outwaitCaches(context, readBacks, signal);
+  for (const reads of readBacks) reads.record(false);
 }

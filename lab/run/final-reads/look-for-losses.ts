@@ -4,7 +4,8 @@ import { isQuorum, possibleVoters } from '../../formats/history/configurations.t
 import { isClientEvent } from '../../formats/history/operations.ts';
 import type { Clients } from '../clients.ts';
 import type { RunContext } from '../run-context.ts';
-import { outwaitCaches, ReadBack, writeMarker } from './read-back.ts';
+import { outwaitCaches } from './outwait-caches.ts';
+import { ReadBack, writeMarker } from './read-back.ts';
 
 /** The cluster gets this long to accept a write, or the time of a few elections. */
 const writeLimit = { ms: 1_500, elections: 4 };
@@ -18,19 +19,15 @@ export async function lookForLosses(
   const { clock, controller, configurations, plan } = context;
   const voters = possibleVoters(configurations.possible).filter((node) => controller.running.includes(node));
   if (!isQuorum(configurations.possible, (node) => voters.includes(node))) return;
-  await outwaitCaches(context, interrupt);
   const beganNs = clock.nowNs();
   const within = (ms: number) => (): boolean => clock.nowNs() - beganNs < ms * 1e6 && !interrupt.aborted;
   const writeMs = Math.max(writeLimit.ms, writeLimit.elections * plan.electionMs[1]);
   const marker = await writeMarker(context, clients, within(writeMs));
   if (marker === undefined) return;
-  await Promise.all(
-    voters.map(async (node) => {
-      const reads = new ReadBack(context, clients, node, clients.allKeys);
-      await reads.read(marker, within(writeMs + readsMs));
-      reads.record(false);
-    }),
-  );
+  const readBacks = voters.map((node) => new ReadBack(context, clients, node, clients.allKeys));
+  await Promise.all(readBacks.map((reads) => reads.read(marker, within(writeMs + readsMs))));
+  await outwaitCaches(context, readBacks, interrupt);
+  for (const reads of readBacks) reads.record(false);
 }
 
 /** Whether a run that was not stopped may have a violation. With local reads, its final reads have looked already. */

@@ -1,5 +1,5 @@
 /** Reads all keys of the workload through one node. */
-import type { NodeId, ProgressDemand } from '../../formats/history/history.ts';
+import type { HistoryEvent, NodeId, ProgressDemand } from '../../formats/history/history.ts';
 import type { Clients } from '../clients.ts';
 import { retryUntilStall } from '../progress-checks/retry-until-stall.ts';
 import type { RunContext } from '../run-context.ts';
@@ -11,23 +11,22 @@ const keysPerReader = 25;
 const readersMax = 32;
 /** Keeps immediate refusals from becoming a busy loop, and is short beside an election. */
 const retryEveryMs = 50;
-/** A cache of single keys does not age with the log, so a newer write to another key proves nothing until then. */
-const cachesMs = 2_000;
 
 export class ReadBack {
   readonly node: NodeId;
   readonly #context: RunContext;
   readonly #clients: Clients;
-  readonly #keys: number;
+  readonly #keys: readonly string[];
   readonly #unread: string[];
   readonly #sinceNs: number;
   #isBehind = false;
+  #marker: KeyValue | undefined;
 
   constructor(context: RunContext, clients: Clients, node: NodeId, keys: readonly string[]) {
     this.node = node;
     this.#context = context;
     this.#clients = clients;
-    this.#keys = keys.length;
+    this.#keys = keys;
     this.#unread = [...keys];
     this.#sinceNs = context.recorder.timeNs();
   }
@@ -36,36 +35,57 @@ export class ReadBack {
     return this.#unread.length === 0;
   }
 
+  /** The keys that the node has returned. */
+  get served(): readonly string[] {
+    return [...new Set(this.#keys).difference(new Set(this.#unread))];
+  }
+
   /**
    * Reads the remaining keys, unless the node refuses reads. A node that returns `marker` has caught up, so
-   * an older write that it misses is lost, and not merely late.
+   * an older write that it misses is lost or hidden by a cache, and not merely late.
    */
   async read(marker: KeyValue, mayGoOn: () => boolean): Promise<void> {
-    const { clock, plan, signal } = this.#context;
+    this.#marker = marker;
     const hasMarker = (): Promise<boolean> =>
       isVisible(this.#context, this.#clients, marker, this.node, mayGoOn);
     if (!(await hasMarker())) {
-      if (signal.aborted || !mayGoOn()) return;
+      if (this.#context.signal.aborted || !mayGoOn()) return;
       if ((await this.#clients.sendUnrecorded({ f: 'read', key: marker.key }, this.node)).type !== 'ok')
         return;
       this.#isBehind = !(await this.#catchesUp(hasMarker));
     }
+    await this.#drain(this.#unread, mayGoOn);
+  }
+
+  /** @param isLast whether no read follows. A miss that this one does not confirm then proves nothing. */
+  async readAgain(keys: readonly string[], isLast: boolean, mayGoOn: () => boolean): Promise<void> {
+    // A cache may have hidden the marker too.
+    if (this.#isBehind && !isLast && this.#marker !== undefined)
+      this.#isBehind = !(await isVisible(this.#context, this.#clients, this.#marker, this.node, mayGoOn));
+    const unread = [...keys];
+    await this.#drain(unread, mayGoOn);
+    this.#isBehind ||= isLast && unread.length > 0;
+  }
+
+  /** Removes each key that it has read from `unread`. */
+  async #drain(unread: string[], mayGoOn: () => boolean): Promise<void> {
+    const { clock, plan } = this.#context;
     let servedNs = clock.nowNs();
     const isServing = (): boolean => clock.nowNs() - servedNs < plan.recoverWithinMs * 1e6;
     const reader = async (): Promise<void> => {
       const perform = this.#clients.visitor();
       while (isServing() && mayGoOn()) {
-        const key = this.#unread.shift();
+        const key = unread.shift();
         if (key === undefined) return;
         if ((await perform({ f: 'read', key }, this.node)).outcome.type === 'ok') servedNs = clock.nowNs();
         else {
-          this.#unread.push(key);
+          unread.push(key);
           await clock.sleep(retryEveryMs);
         }
       }
     };
     await Promise.all(
-      Array.from({ length: Math.min(readersMax, Math.ceil(this.#keys / keysPerReader)) }, reader),
+      Array.from({ length: Math.min(readersMax, Math.ceil(this.#keys.length / keysPerReader)) }, reader),
     );
   }
 
@@ -78,21 +98,20 @@ export class ReadBack {
     return hasMarker();
   }
 
-  record(asLeader: boolean): void {
+  observation(asLeader: boolean): Pick<Extract<HistoryEvent, { f: 'read-back' }>, 'f' | 'node' | 'value'> {
     const value = {
       since: this.#sinceNs,
-      keys: this.#keys,
+      keys: this.#keys.length,
       unread: this.#unread.length,
       asLeader,
       ...(this.#isBehind && { isBehind: true }),
     };
-    this.#context.recorder.observe({ f: 'read-back', node: this.node, value });
+    return { f: 'read-back', node: this.node, value };
   }
-}
 
-/** Waits until a store's caches have expired, so that they cannot make a write seem lost. */
-export async function outwaitCaches({ clock, guarantees }: RunContext, signal: AbortSignal): Promise<void> {
-  if (!guarantees.keepsTimeLimits) await clock.sleep(cachesMs, signal).catch(() => undefined);
+  record(asLeader: boolean): void {
+    this.#context.recorder.observe(this.observation(asLeader));
+  }
 }
 
 /** Writes a value that follows all acknowledged writes in the log. Returns undefined if no node accepts it. */

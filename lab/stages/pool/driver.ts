@@ -20,7 +20,7 @@ export interface Driver extends Disposable {
   admits(): boolean;
   /** Resolves when the cluster has been removed. */
   run(options: RunOptions, cancelled: AbortSignal): Promise<DrivenRun>;
-  /** Cancels the runs, or only those that do not seem to have stalled. */
+  /** Cancels the runs, or only those that do not seem to have stalled. One that confirms a lost write goes on. */
   stop(sparesSuspects: boolean): void;
 }
 
@@ -38,6 +38,8 @@ interface Member {
   isStarting: boolean;
   /** Since when a progress check has been open. */
   checkedSinceMs: number | undefined;
+  /** Whether the run is confirming a lost write. That takes a bounded time, and to stop it would hide the loss. */
+  isReadingAgain: boolean;
 }
 
 /**
@@ -93,6 +95,7 @@ export class LocalDriver implements Driver {
       sinceMs: performance.now(),
       isStarting: true,
       checkedSinceMs: undefined,
+      isReadingAgain: false,
     };
     const signal = AbortSignal.any([cancelled, member.stop.signal]);
     this.#members.add(member);
@@ -114,7 +117,8 @@ export class LocalDriver implements Driver {
   }
 
   stop(sparesSuspects: boolean): void {
-    for (const member of this.#members) if (!sparesSuspects || !isSuspect(member)) member.stop.abort();
+    for (const member of this.#members)
+      if (!member.isReadingAgain && (!sparesSuspects || !isSuspect(member))) member.stop.abort();
   }
 
   [Symbol.dispose](): void {
@@ -129,6 +133,7 @@ function isStatus({ f }: HistoryEvent): boolean {
 function follow(member: Member, event: HistoryEvent): void {
   const { f, value } = event;
   if (isStatus(event)) member.isStarting = false;
+  if (f === 'read-again' || f === 'read-back') member.isReadingAgain = f === 'read-again';
   if (f === 'progress-check' && value.stage !== 'waits')
     member.checkedSinceMs = value.stage === 'begins' ? performance.now() : undefined;
 }

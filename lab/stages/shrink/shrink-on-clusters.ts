@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { nsPerMs } from '../../check/format.ts';
 import type { Judgement } from '../../check/verdict.ts';
+import { storeStallMs } from '../../formats/history/limits.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { fixedSizeOf } from '../../hosts/cluster-size.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
@@ -50,8 +51,9 @@ export async function withShrunkFailure<Evidence extends CheckedRun>(
   return save(saved, 'reason' in shrunk ? (unshrunk ?? shrunk) : shrunk, example);
 }
 
-function timeLimitOf({ facts: { phases, plan } }: Judgement): number {
-  const runMs = (phases.get('start')?.toNs ?? 0) / nsPerMs + slowStore.timeouts * plan.electionMs[1];
+function timeLimitOf({ facts: { history, phases, plan } }: Judgement): number {
+  const lossMs = history.some(({ f }) => f === 'read-again') ? storeStallMs : 0;
+  const runMs = (phases.get('start')?.toNs ?? 0) / nsPerMs + slowStore.timeouts * plan.electionMs[1] + lossMs;
   return Math.min(slowStore.msMax, Math.max(shrinkMs, 1_000 * Math.round((slowStore.runs * runMs) / 1_000)));
 }
 
