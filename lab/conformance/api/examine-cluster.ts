@@ -150,6 +150,7 @@ async function runChecks(
   const limits = Object.fromEntries(baseLimits.map(([name, ms]) => [name, ms * limitFactor]));
   const findings: CheckFinding[] = [];
   const timeouts = new Map<string, Load>();
+  let isDecided = false;
   using meter = startLoadMeter(cluster);
   for await (const finding of examine(cluster, { limits, checks, signal, voters })) {
     const load = meter.lap();
@@ -165,13 +166,18 @@ async function runChecks(
       finding.cause === 'no-evidence';
     if (!isStoresOwn && mayBeTimeout(finding, load.ms, Math.min(leaderMs, defaultLimits.callMs)))
       timeouts.set(finding.name, load);
-    if (stopsAtFailure === true && finding.outcome === 'failed' && !isExpectedFinding(expected, finding))
+    if (stopsAtFailure === true && finding.outcome === 'failed' && !isExpectedFinding(expected, finding)) {
+      isDecided = finding.isDecided === true;
       break;
+    }
   }
   // A failure that overload may explain must be confirmed, which an aborted stage cannot do.
   if (signal.aborted)
     return {
-      result: { findings: timeouts.size > 0 ? findings.filter(isExit) : findings, features: [] },
+      result: {
+        findings: timeouts.size > 0 && !isDecided ? findings.filter(isExit) : findings,
+        features: [],
+      },
       timeouts: [],
     };
   if (findings.some(({ outcome }) => outcome === 'inconclusive'))
@@ -181,6 +187,8 @@ async function runChecks(
     limitFactor * defaultLimits.callMs,
     voters,
   );
+  // A repetition could not change this verdict, whatever else has timed out.
+  if (isDecided) return { result: { findings, features }, timeouts: [] };
   // A missing status counts as a timeout, or a node on an overloaded machine would seem to have no features.
   if (hasTimedOut) timeouts.set('a status', meter.lap());
   const late = [...timeouts].flatMap(([name, load]) => (wasOverloaded(load) ? [name] : []));
@@ -197,7 +205,7 @@ const serverError = 500;
 function mayBeTimeout(finding: CheckFinding, ms: number, limitMs: number): boolean {
   if (finding.outcome === 'passed' || isExit(finding)) return false;
   if (finding.outcome !== 'failed') return ms >= limitMs;
-  if (finding.wasAsleep === true) return false;
+  if (finding.wasAsleep === true || finding.isDecided === true) return false;
   const last = finding.exchanges.at(-1)?.outcome;
   return ms >= limitMs || (last?.kind === 'answer' && last.answer.status > serverError);
 }

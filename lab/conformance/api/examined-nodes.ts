@@ -9,8 +9,9 @@ import { guaranteesOf, type Guarantees } from '../../formats/history/guarantees.
 import { describeStartCrash } from './describe-crash.ts';
 import { write, type ApiRequest } from './requests.ts';
 import { exchange, exchangeWithStore, jsonObjectOf, responseOf, type Exchange } from './exchange.ts';
-import { isMaybe, meets, problemTypeOf, type ResponseExpectation } from './expectations.ts';
+import { isMaybe, problemTypeOf, type ResponseExpectation } from './expectations.ts';
 import type { DoctorLimits } from './limits.ts';
+import { settledLocalRead } from './local-read.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
 import { Records } from './records.ts';
 import { adapterLimitMs } from '../../formats/history/limits.ts';
@@ -149,20 +150,13 @@ export class ExaminedNodes {
     return response;
   }
 
-  /** Like `sendToLeader`, but repeats a local read until it meets the expectation, because the node may be behind. */
-  async awaitExpected(request: ApiRequest, expected: ResponseExpectation): Promise<Exchange> {
+  /** Like `sendToLeader`, but repeats a local read that misses the expectation, because the node may be behind. */
+  awaitExpected(request: ApiRequest, expected: ResponseExpectation): Promise<Exchange> {
     const isLocalRead =
       this.guarantees.localReads !== 'none' &&
       request.method === 'GET' &&
       request.path.startsWith('/registers/');
-    const until = this.#deadline(this.leaderMs);
-    for (;;) {
-      const response = await this.sendToLeader(request);
-      if (!isLocalRead || meets(response, expected) || this.cluster.clock.nowNs() > until) return response;
-      // Some nodes learn of a commit only with the next entry.
-      await this.sendToLeader(write(this.freshKey(), 'one'));
-      await this.cluster.clock.sleep(pollMs, this.#signal);
-    }
+    return isLocalRead ? settledLocalRead(this, request, expected) : this.sendToLeader(request);
   }
 
   /** Sends `GET /status`, and records the response for the check that terms and indexes never decrease. */

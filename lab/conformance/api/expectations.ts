@@ -14,16 +14,20 @@ import { isProblemType, statusOfProblem, type ProblemType } from '../../adapters
 /** @param earlier exchanges that led to this one, for the report */
 export type ResponseExpectation = (exchange: Exchange, earlier?: readonly Exchange[]) => void;
 
-/** @param wanted `expected` in plain words */
+/**
+ * @param wanted `expected` in plain words
+ * @param wrongData the exchange again, if it has succeeded with wrong data
+ */
 function fail(
   expected: string,
   wanted: string,
   exchange: Exchange,
   earlier: readonly Exchange[] = [],
+  wrongData?: Exchange,
 ): never {
   // The outcome of an adapter's request is in plain words already.
   const summary = exchange.translated === undefined ? summarizeExchange(exchange, wanted) : undefined;
-  throw new Mismatch(expected, describeOutcome(exchange), [...earlier, exchange], { summary });
+  throw new Mismatch(expected, describeOutcome(exchange), [...earlier, exchange], { summary }, wrongData);
 }
 
 /** Chooses between two texts for an expected response. A store with an adapter has statuses and bodies of its own. */
@@ -58,10 +62,9 @@ export const holds =
     const { value: found } = expectObject(exchange, expected, earlier);
     if (found === value) return;
     const difference = typeof found === 'string' && value !== null ? differenceOf(value, found) : undefined;
-    if (difference === undefined) fail(expected, describeValue(value), exchange, earlier);
-    throw new Mismatch(expected, difference, [...earlier, exchange], {
-      summary: `a read from ${exchange.node} returned ${difference}`,
-    });
+    if (difference === undefined) fail(expected, describeValue(value), exchange, earlier, exchange);
+    const summary = `a read from ${exchange.node} returned ${difference}`;
+    throw new Mismatch(expected, difference, [...earlier, exchange], { summary }, exchange);
   };
 
 const shortLengthMax = 80;
@@ -88,7 +91,7 @@ export const written: ResponseExpectation = (exchange, earlier) =>
 export const swapped: ResponseExpectation = (exchange, earlier) => {
   const expected = worded(exchange, '200 {"swapped":true}', 'a successful compare-and-set');
   if (expectObject(exchange, expected, earlier).swapped !== true)
-    fail(expected, 'it to report a swap', exchange, earlier);
+    fail(expected, 'it to report a swap', exchange, earlier, exchange);
 };
 
 /** Expects a compare-and-set not to swap, and to report `value` as the current value. */
@@ -104,7 +107,7 @@ export const notSwapped =
     const { swapped: isSwapped, value: found } = expectObject(exchange, expected, earlier);
     const mayOmitValue = found === undefined && isFromAdapter(exchange);
     if (isSwapped !== false || (found !== value && !mayOmitValue))
-      fail(expected, `it to fail, and to find ${describeValue(value)}`, exchange, earlier);
+      fail(expected, `it to fail, and to find ${describeValue(value)}`, exchange, earlier, exchange);
   };
 
 /**

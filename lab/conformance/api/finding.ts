@@ -29,6 +29,8 @@ export interface FailedCheck extends CheckInfo, CheckResult<'failed'> {
   readonly output?: string;
   /** Set if a node exited, which no timeout explains. */
   readonly hasExited?: true;
+  /** Set if a response had wrong data, which neither load nor a write of unknown outcome explains. */
+  readonly isDecided?: true;
   /** Set if a node slept instead of listening, which no load explains. */
   readonly wasAsleep?: true;
   /** Where the failure shows in the source of a node in virtual time. */

@@ -14,18 +14,22 @@ export class Mismatch extends Error {
    * node that crashed or hung.
    */
   readonly overrides: Partial<Pick<FailedCheck, 'hint' | 'output' | 'summary' | 'wasAsleep' | 'provenRule'>>;
+  /** The successful response whose data is wrong, if that is the violation. */
+  readonly wrongData: Exchange | undefined;
 
   constructor(
     expected: string,
     seen: string,
     exchanges: readonly Exchange[] = [],
     overrides: Mismatch['overrides'] = {},
+    wrongData?: Exchange,
   ) {
     super(`expected ${expected}, saw ${seen}`);
     this.expected = expected;
     this.seen = seen;
     this.exchanges = exchanges;
     this.overrides = overrides;
+    this.wrongData = wrongData;
   }
 }
 

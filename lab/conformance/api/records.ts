@@ -4,8 +4,8 @@
  */
 import type { NodeExit } from '../../cluster/cluster.ts';
 import type { NodeId } from '../../formats/history/history.ts';
-import { jsonObjectOf, type Exchange } from './exchange.ts';
-import { isUnknown, problemTypeOf } from './expectations.ts';
+import { jsonObjectOf, responseOf, type Exchange } from './exchange.ts';
+import { isMaybe, isUnknown, problemTypeOf } from './expectations.ts';
 
 const monotonicFields = {
   /** Status fields that never decrease while a process runs. */
@@ -70,6 +70,17 @@ export class Records {
         exchange.request.method !== 'GET' &&
         exchange.request.path.startsWith('/registers/') &&
         isUnknown(exchange),
+    );
+  }
+
+  /** Returns the current check's writes to the register of this exchange, except those that were refused. */
+  possibleWrites({ request: { path } }: Exchange): Exchange[] {
+    const keyOf = (own: string): string | undefined => own.split('/')[2];
+    return this.#checkExchanges.filter(
+      (exchange) =>
+        exchange.request.method !== 'GET' &&
+        keyOf(exchange.request.path) === keyOf(path) &&
+        (isMaybe(exchange) || (responseOf(exchange)?.status ?? 200) === 200),
     );
   }
 

@@ -4,7 +4,7 @@ import { unsupportedDesignIn } from '../../cluster/unsupported-design.ts';
 import { nothingToFix } from '../../support/check-outcome.ts';
 import { describeCrash } from './describe-crash.ts';
 import type { ApiCheck, ExaminedCounts } from './check.ts';
-import { featuresIn, isFromAdapter } from './exchange.ts';
+import { featuresIn, isFromAdapter, jsonObjectOf, type Exchange } from './exchange.ts';
 import { isUnknown, problemTypeOf } from './expectations.ts';
 import type { CheckFinding, FailedCheck, UntriedCheck } from './finding.ts';
 import { Mismatch, SkipError } from './mismatch.ts';
@@ -132,21 +132,29 @@ async function attemptCheck(
         check,
         new SkipError('no-evidence', 'the adapter does not support this operation'),
       );
+    const isDecided = isDecidedBy(error.wrongData, nodes);
     const isSuspicion =
       (last !== undefined && isUnknown(last)) ||
       type === 'change-in-progress' ||
       nodes.records.hasPendingWrite;
-    const mayRepeat = isSuspicion && tries < triesMax && nodes.records.newExit === undefined;
+    const mayRepeat = !isDecided && isSuspicion && tries < triesMax && nodes.records.newExit === undefined;
     if (mayRepeat) return attemptCheck(nodes, check, tries + 1, since);
     const messages = nodes.cluster.peerTraffic?.().messages.slice(since);
     const provenRule = last && messages && ruleOfExchange(last, messages, nodes.names.length);
     const peerMessages = last && messages && isUnknown(last) ? describePeerMessages(last.node, messages) : [];
     return {
       ...failed(check, error),
+      ...(isDecided && { isDecided }),
       ...(provenRule && { provenRule }),
       ...(peerMessages.length > 0 && { peerMessages }),
     };
   }
+}
+
+/** A write of unknown outcome may give its own register another value at any time, but cannot remove one. */
+function isDecidedBy(wrongData: Exchange | undefined, { records }: ExaminedNodes): boolean {
+  if (wrongData === undefined) return false;
+  return jsonObjectOf(wrongData)?.value === null || !records.possibleWrites(wrongData).some(isUnknown);
 }
 
 /**

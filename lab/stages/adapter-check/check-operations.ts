@@ -3,7 +3,7 @@
  * succeeds, because a stale read or an occasional lost write is the store's bug, and is left to the run.
  */
 import { partialStatusSchema, type NodeId } from '../../formats/history/history.ts';
-import { adapterLimitMs } from '../../formats/history/limits.ts';
+import { adapterLimitMs, storeStallMs } from '../../formats/history/limits.ts';
 import { isolating } from '../../run/final-reads/isolated-reads.ts';
 import type { StageContext } from '../stage.ts';
 import { AdapterProbe, type ProbeCall, type ProbedCluster, type Setback } from './probe.ts';
@@ -17,6 +17,7 @@ export interface CheckOptions {
   readonly hasStatus: boolean;
   readonly hasCas: boolean;
   readonly hasAppend?: boolean;
+  readonly hasLocalReads?: boolean;
   /** Whether the other nodes have joined the first one. */
   readonly hasJoiners: boolean;
   readonly signal: AbortSignal;
@@ -85,8 +86,9 @@ export async function awaitFormation(cluster: ProbedCluster, options: CheckOptio
   if (hasJoiners && voters.length >= votersMin) await joinersVote(probe, stepMs, signal);
 }
 
-function stepMsOf({ electionMs }: CheckOptions): number {
-  return Math.max(stepMsMin, electionsInStep * electionMs[1]);
+/** A local read may come from a cache, which may last as long as a stall. */
+function stepMsOf({ electionMs, hasLocalReads = false }: CheckOptions): number {
+  return Math.max(hasLocalReads ? storeStallMs : stepMsMin, electionsInStep * electionMs[1]);
 }
 
 async function acceptsWrite(

@@ -189,6 +189,7 @@ function checked(
       hasStatus,
       hasCas,
       hasAppend: adapter.append !== undefined,
+      hasLocalReads: adapter.localReads !== undefined,
       hasJoiners: startsInOrder(adapter),
       signal,
       onProgress,

@@ -8,6 +8,7 @@ import type { Endpoint } from '../../adapters/endpoint.ts';
 import type { Cluster, ClusterOptions, NodeExit } from '../../cluster/cluster.ts';
 import type { ApiCheck } from '../../conformance/api/check.ts';
 import { nodesStart } from '../../conformance/api/checks/start.ts';
+import { holds } from '../../conformance/api/expectations.ts';
 import { SkipError } from '../../conformance/api/mismatch.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { formationMsOf } from '../adapter-check/setup-record.ts';
@@ -187,5 +188,25 @@ test.each([
     await examineCluster(node, { ...context, onProgress: (text) => shown.push(text) }, { checks: [slow] });
     expect(counts.clusters).toBe(clusters);
     expect(shown.some((text) => /again.*slow-check/.test(text))).toBe(clusters > 1);
+  },
+);
+
+test.each([true, false])(
+  'on a busy machine, wrong data after a long wait is not checked again (stopsAtFailure: %s)',
+  async (stopsAtFailure) => {
+    const { node, counts } = fakeStore(undefined, true);
+    const lost: ApiCheck = {
+      ...nodesStart,
+      name: 'lost-check',
+      run({ cluster }): Promise<void> {
+        void cluster.clock.sleep(10_000);
+        const request = { method: 'GET', path: '/registers/x', timeoutMs: 1 } as const;
+        const answer = { status: 200, headers: {}, body: '{"value":null}' };
+        holds('one')({ node: 'n1', request, outcome: { kind: 'answer', answer } });
+        return Promise.resolve();
+      },
+    };
+    const { findings } = await examineCluster(node, { ...context, stopsAtFailure }, { checks: [lost] });
+    expect([counts.clusters, findings]).toMatchObject([1, [{ outcome: 'failed' }]]);
   },
 );

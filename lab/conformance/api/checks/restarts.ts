@@ -69,11 +69,17 @@ async function survivesRestart(nodes: ExaminedNodes, how: 'kill' | 'stop'): Prom
     const exchanges = [first, before, response, after];
     const hint = lostWriteHint(before, after);
     const isInLog = (jsonObjectOf(before)?.snapshotIndex ?? 0) === 0;
-    throw new Mismatch(error.expected, error.seen, exchanges, {
-      hint,
-      ...(hint === lostWriteHints.notPersisted && isInLog && { provenRule: 'log-remembered' }),
-      summary: `after a write and a restart of all nodes, ${error.overrides.summary}`,
-    });
+    throw new Mismatch(
+      error.expected,
+      error.seen,
+      exchanges,
+      {
+        hint,
+        ...(hint === lostWriteHints.notPersisted && isInLog && { provenRule: 'log-remembered' }),
+        summary: `after a write and a restart of all nodes, ${error.overrides.summary}`,
+      },
+      error.wrongData,
+    );
   }
   await writeFreshKey(nodes, 'after');
 }
