@@ -202,8 +202,8 @@ test.each([true, false])(
         void cluster.clock.sleep(10_000);
         const request = { method: 'GET', path: '/registers/x', timeoutMs: 1 } as const;
         const answer = { status: 200, headers: {}, body: '{"value":null}' };
-        holds('one')({ node: 'n1', request, outcome: { kind: 'answer', answer } });
-        return Promise.resolve();
+        const exchange = { node: 'n1', request, outcome: { kind: 'answer', answer } } as const;
+        return new Promise(() => holds('one')(exchange));
       },
     };
     const { findings } = await examineCluster(node, { ...context, stopsAtFailure }, { checks: [lost] });
