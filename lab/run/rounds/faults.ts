@@ -75,6 +75,14 @@ export class RoundFaults {
     return this.isRestarting && !this.#reachesMajority(node);
   }
 
+  /** Whether a partition blocks the link between two nodes, in either direction. */
+  isCut(one: NodeId, other: NodeId): boolean {
+    return this.all
+      .filter(({ step, state }) => state !== 'over' && faultTraits[step.fault.kind].targets === 'partitioned')
+      .flatMap(({ rules }) => rules)
+      .some(({ flow: { from, to } }) => (from === one && to === other) || (from === other && to === one));
+  }
+
   /** Resolves when the fault is active. A request is only sent, because it may need a later action to succeed. */
   async begin(
     planned: Pick<Step, 'id' | 'round'>,

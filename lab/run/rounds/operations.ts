@@ -2,9 +2,12 @@ import { forkSeed, randomText, seededRandom, type Random, type RegisterRequest }
 import type { NodeId } from '../../formats/history/history.ts';
 import type { ActionOf } from '../../scenario/actions/action.ts';
 import type { ClientAction } from '../../scenario/actions/operations.ts';
+import type { ClientOutcome } from '../client/outcome.ts';
 import type { Clients } from '../clients.ts';
 import type { RunContext } from '../run-context.ts';
+import type { RoundFaults } from './faults.ts';
 import type { LastingLatency } from './lasting-latency.ts';
+import { LineTargets } from './line-targets.ts';
 import { missed, missIfEmpty, stalled, type Miss } from './miss.ts';
 import type { Names } from './names.ts';
 import type { Watch } from './watch.ts';
@@ -34,17 +37,25 @@ export class RoundOperations {
   readonly #clients: Clients;
   readonly #watch: Watch;
   readonly #latency: LastingLatency;
+  readonly #faults: RoundFaults;
   readonly #random: Random;
   /** The keys that rounds have written. */
   readonly #keys = new Set<string>();
   #sent = 0;
   #latest = { open: 0 };
 
-  constructor(context: RunContext, clients: Clients, watch: Watch, latency: LastingLatency) {
+  constructor(
+    context: RunContext,
+    clients: Clients,
+    watch: Watch,
+    latency: LastingLatency,
+    faults: RoundFaults,
+  ) {
     this.#context = context;
     this.#clients = clients;
     this.#watch = watch;
     this.#latency = latency;
+    this.#faults = faults;
     this.#random = seededRandom(forkSeed(context.plan.seed, 'rounds'));
   }
 
@@ -84,10 +95,14 @@ export class RoundOperations {
     const beganNs = clock.nowNs();
     const waitedMs = (): number => (clock.nowNs() - beganNs) / 1e6;
     const leftMs = (): number => (operation.withinMs ?? Infinity) - waitedMs();
-    const served = new Set<NodeId>();
-    const unserved = (): NodeId[] => names.resolve(operation.at).filter((node) => !served.has(node));
+    const targets = new LineTargets({
+      named: () => names.resolve(operation.at),
+      leaders: () => (observer.leader === null ? names.voters : [observer.leader]),
+      isCut: (from, to) => this.#faults.isCut(from, to),
+    });
+    const { served } = targets;
     const isDone = (): boolean => {
-      if (!isForLeader) return unserved().length === 0;
+      if (!isForLeader) return targets.unserved.length === 0;
       // A leader may serve requests while its status does not respond.
       const { leader, hasSeen } = observer;
       return served.size > 0 && (!hasSeen.leader || leader === null || served.has(leader));
@@ -104,8 +119,12 @@ export class RoundOperations {
       const goesToAll = isForLeader && (isRacing || isOverdue || !observer.hasSeen.leader);
       // A paused node would have these reads first in its queue, where they delay the later ones.
       const getsRequest = (node: NodeId): boolean => !isRacing || controller.state(node) !== 'paused';
-      for (const node of goesToAll ? names.voters.filter(getsRequest) : unserved())
-        this.#start(operation, node, batch, { minTimeoutMs, onServed: () => served.add(node) });
+      const chosen = isForLeader ? names.resolve('leader').filter((node) => !served.has(node)) : targets.next;
+      for (const node of goesToAll ? names.voters.filter(getsRequest) : chosen)
+        this.#start(operation, node, batch, {
+          minTimeoutMs,
+          onEnd: (outcome) => targets.see(node, outcome, waitedMs() > timeoutMs),
+        });
       // A new leader without a no-op entry serves reads only after a write.
       if (isOverdue && operation.f === 'read' && leader !== null)
         this.#start({ f: 'write', at: leader }, leader, batch);
@@ -121,8 +140,9 @@ export class RoundOperations {
     if (isBypassed())
       return missed(`other nodes served the ${operation.f}, but the leader ${observer.leader} did not`);
     if (hasTimedOut) this.timeouts = timeouts + 1;
+    const where = isForLeader || served.size === 0 ? '' : ` at ${targets.unserved.join(', ')}`;
     return (hasTimedOut ? stalled : missed)(
-      `no ${operation.f} succeeded in ${Math.round(waitedMs() / 1_000)} s`,
+      `no ${operation.f} succeeded${where} in ${Math.round(waitedMs() / 1_000)} s`,
     );
   }
 
@@ -150,7 +170,7 @@ export class RoundOperations {
     operation: Operation,
     node: NodeId,
     batch: { open: number },
-    { minTimeoutMs = 0, onServed }: { minTimeoutMs?: number; onServed?: () => void } = {},
+    { minTimeoutMs = 0, onEnd }: { minTimeoutMs?: number; onEnd?: (outcome: ClientOutcome) => void } = {},
   ): void {
     if (!this.#context.controller.isThere(node)) return;
     batch.open += 1;
@@ -159,9 +179,9 @@ export class RoundOperations {
     if (operation.f === 'write' && operation.key !== undefined) clients.appendAt(node);
     const isContended = operation.key === undefined && operation.bytes === undefined;
     clients.performChosen(request, node, { isContended, minTimeoutMs }).then(
-      ({ type }) => {
+      (outcome) => {
         batch.open -= 1;
-        if (type === 'ok') onServed?.();
+        onEnd?.(outcome);
         this.#watch.notify();
       },
       (error: unknown) => this.#context.fail(error),

@@ -50,13 +50,14 @@ export class Rounds {
   constructor(context: RunContext, clients: Clients, triggers: Triggers, injector: Injector) {
     const watch = new Watch(context);
     const latency = new LastingLatency(context);
+    const faults = new RoundFaults(context, watch, injector.inject);
     this.#tools = {
       context,
       triggers,
       watch,
-      faults: new RoundFaults(context, watch, injector.inject),
+      faults,
       latency,
-      operations: new RoundOperations(context, clients, watch, latency),
+      operations: new RoundOperations(context, clients, watch, latency, faults),
     };
     this.#injector = injector;
     this.#budget = new TimeBudget(context);

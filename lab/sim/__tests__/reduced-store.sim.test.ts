@@ -1,5 +1,6 @@
 /** Tests runs and API checks of stores that lack a status, a term or compare-and-set, in virtual time. */
 import { describe, expect, test } from '@jest/globals';
+import { scenarioOutcomes } from '../../check/facts/scenarios.ts';
 import { unmetRequirements } from '../../check/properties/coverage.ts';
 import { quorum } from '../../check/properties/quorum.ts';
 import { judge, type Judgement } from '../../check/verdict.ts';
@@ -8,6 +9,7 @@ import { examine } from '../../conformance/api/examine.ts';
 import { examinedCluster } from '../../stages/testbed/examined-cluster.ts';
 import { generatePlan, type Times } from '../../formats/plan/generate/generate-plan.ts';
 import { generatedKinds, type Plan } from '../../formats/plan/plan.ts';
+import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
 import { run } from '../../run/run.ts';
 import type { CheckFinding } from '../../conformance/api/finding.ts';
 import { exitCodeOfFindings } from '../../stages/testdata/exit-codes.ts';
@@ -64,6 +66,26 @@ async function judged(store: Store, mutant?: string, seed = 1, fields?: Partial<
 }
 
 const unpassed = ({ properties }: Judgement) => properties.filter(({ outcome }) => outcome !== 'passed');
+
+describe.each([undefined, 'refusal'] as const)('with the response of a follower set to %s', (follower) => {
+  const play = (text: string): Promise<Judgement> => {
+    const base = generatePlan({ seed: 1, nodes: 3, durationMs: 1, kinds: [], rate: 1 });
+    const plan = scenarioPlan(`nodes 3\n${text}`, 'own.scenario', base);
+    return judged({ reports: ['role', 'term'], ...(follower && { follower }) }, undefined, 1, plan);
+  };
+  const deposing =
+    'let old = leader\nlet rest = followers\nwrite k\nisolate old\nwait rest leads\nwrite k at rest\ntry read k at old\nwait responses';
+
+  test.each([
+    [deposing, 'reached'],
+    ['write k at followers\nread k at all', 'reached'],
+    ['let a = follower\nwrite k at a within 3s\nread k at a within 3s', 'reached'],
+    ['let a = follower\nwrite k\nisolate a\nread k at a within 3s', 'missed'],
+    ['let a = follower\nisolate a\nwrite k at leader a within 3s', 'missed'],
+  ])('%j is %s', async (text, outcome) => {
+    expect(scenarioOutcomes((await play(text)).facts)).toMatchObject([{ outcome }]);
+  });
+});
 
 describe.each(Object.entries(stores))('a store with %s', (_, store) => {
   test('passes a run', async () => {
