@@ -116,6 +116,23 @@ describe('checking a run', () => {
     expect(judgement.coverage).toEqual([{ name: 'fault:partition', needed: 1, seen: 1 }]);
   });
 
+  test('a run that stopped at its violation gives no other reason for its open checks', () => {
+    const { plan, history } = new RunBuilder()
+      .allUp(1)
+      .phase(2, 'faults')
+      .read('never written', { process: 9, from: 400, to: 500 })
+      .observe(900, { f: 'processor-wait', value: { ms: 850 } })
+      .phase(1_000, 'heal')
+      .phase(1_100, 'stop')
+      .build();
+    const coverage = ['operations-ok', 'fault:kill', 'elections'].map((name) => ({ name, atLeast: 300 }));
+    const { exitCode, properties, skipped } = judge({ plan: { ...plan, coverage }, history });
+    const open = properties.filter(({ outcome }) => outcome === 'inconclusive');
+    expect(exitCode).toBe(1);
+    expect(open.find(({ name }) => name === 'coverage')).toMatchObject({ cause: 'node', evidence: [{}] });
+    expect(JSON.stringify([open, skipped])).not.toMatch(/overloaded|run longer|300/i);
+  });
+
   test('a lab failure is an error, unless the history also contains a violation', () => {
     const failure = { f: 'lab-failure', value: { message: 'the disk is full' } };
     const run = goodRun().observe(12_301, failure);

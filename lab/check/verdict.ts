@@ -13,6 +13,7 @@ import { simViolationOf, type Cause } from './violation-formats.ts';
 import { damageBefore, withDamage } from './damage.ts';
 import { causeOf } from './diagnosis/cause.ts';
 import { withRepeatedAppend } from './diagnosis/repeated-append.ts';
+import { asCutShort, hasStoppedAtFailure, withoutAdvice } from './early-stop.ts';
 import { compaction } from './properties/compaction.ts';
 import { checksConvergence, converges } from './properties/converges.ts';
 import { coverage, coverageCounts, skippedRequirements, type CoverageCount } from './properties/coverage.ts';
@@ -154,9 +155,10 @@ export function judge(run: JudgedRun): Judgement {
     simViolation === undefined ? selected : withSimViolation(simViolation, selected, run.history);
   const unselected = linked.filter((result) => result.outcome !== 'skipped' && !selected.includes(result));
   const counts = coverageCounts(facts);
+  const hasStopped = hasStoppedAtFailure(facts, results);
   const judged = results
     .filter((result) => result.outcome !== 'skipped')
-    .map((result) => withRepeatedAppend(facts, result));
+    .map((result) => withRepeatedAppend(facts, hasStopped ? asCutShort(result) : result));
   const notJudged = results.filter((result) => result.outcome === 'skipped');
   return {
     facts,
@@ -169,7 +171,7 @@ export function judge(run: JudgedRun): Judgement {
       ...notJudged,
       ...unselected.map(({ name }) => skippedCheck(name, 'not-applicable', notSelected)),
       ...judged.flatMap(({ skipped = [] }) => skipped),
-    ],
+    ].map((skip) => (hasStopped ? withoutAdvice(skip) : skip)),
     coverage:
       bypass === undefined
         ? counts

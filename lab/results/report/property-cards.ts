@@ -70,8 +70,9 @@ export function propertyCards({ facts, properties, skipped }: Judgement, hasLogs
     : { first: markup`<h2>Inconclusive checks</h2>${stacked(undecided.map(card))}`, rest };
 }
 
+/** Beside a failure, the list is folded and has no remedies, because the failure comes first. */
 function skipList(skipped: Judgement['skipped'], isOpen: boolean): Markup {
-  const items = groupSkips(skipped).map(
+  const items = groupSkips(isOpen ? skipped : skipped.map((skip) => ({ ...skip, remedy: '' }))).map(
     ({ names, why }) => markup`<li><b>${names}</b><br><span class="soft">${why}</span></li>`,
   );
   const count = skipped.length === 1 ? '1 check' : `${skipped.length} checks`;
