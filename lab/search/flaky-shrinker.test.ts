@@ -12,10 +12,14 @@ interface Script {
   readonly otherwise?: (text: string) => TrialOutcome;
   readonly guesses?: readonly string[];
   readonly lateAfter?: number;
+  readonly isReliable?: (text: string) => boolean;
 }
 
 /** Shrinks the alphabet, eight runs at a time. An edit removes one letter. */
-async function shrink(seed: number, { chanceOf, otherwise, guesses = [], lateAfter = 300 }: Script) {
+async function shrink(
+  seed: number,
+  { chanceOf, otherwise, guesses = [], lateAfter = 300, isReliable = () => true }: Script,
+) {
   const luck = seededRandom(seed);
   let started = 0;
   const result = await new FlakyShrinker<string, Simplification>(
@@ -26,6 +30,7 @@ async function shrink(seed: number, { chanceOf, otherwise, guesses = [], lateAft
       guessesFrom: (text) => (text === alphabet ? guesses : []),
       editsOf: (text) => text.split('').map((name) => ({ name, risk: 0.2 })),
       edited: (text, edits) => edits.reduce((rest, { name }) => rest.replace(name, ''), text),
+      isReliable: (text, { repeats }) => repeats > 0 && isReliable(text),
       run(text) {
         started += 1;
         return Promise.resolve(luck.chance(chanceOf(text)) ? 'same' : (otherwise?.(text) ?? 'none'));
@@ -69,6 +74,14 @@ test('a part stays if another failure often comes first without it', async () =>
   expect(candidates.filter((text) => has(text, 'cjq')).length).toBeGreaterThanOrEqual(8);
 });
 
+test('a candidate that is not reliable gives way to a longer one', async () => {
+  const candidates = await candidatesOf({
+    chanceOf: (text) => (has(text, 'cjq') ? 0.9 : 0),
+    isReliable: (text) => text.length > 3,
+  });
+  expect(candidates.filter((text) => text.length <= 3)).toEqual([]);
+});
+
 test('a good guess needs only a few runs', async () => {
   const script = { chanceOf: (text: string) => Number(has(text, 'cjq')), lateAfter: 12 };
   const candidates = await candidatesOf({ ...script, guesses: ['ab', 'cdjq', 'rst'] });
@@ -79,6 +92,6 @@ test('the first candidate stays if nothing fails again', async () => {
   expect(await shrink(1, { chanceOf: () => 0, guesses: ['ab'] })).toMatchObject({
     candidate: alphabet,
     failures: 1,
-    chance: 0,
+    repeats: 0,
   });
 });

@@ -16,6 +16,13 @@ export interface Simplification {
   readonly risk: number;
 }
 
+/** How often a candidate has failed again. The first failure does not count, because it was selected for that. */
+export interface Repeats {
+  readonly repeats: number;
+  /** Includes the runs that were cancelled, which might have passed. */
+  readonly attempts: number;
+}
+
 export interface FlakyProblem<Candidate, Edit extends Simplification> {
   keyOf(candidate: Candidate): string;
   sizeOf(candidate: Candidate): number;
@@ -23,6 +30,8 @@ export interface FlakyProblem<Candidate, Edit extends Simplification> {
   guessesFrom(candidate: Candidate): readonly Candidate[];
   editsOf(candidate: Candidate): readonly Edit[];
   edited(candidate: Candidate, edits: readonly Edit[]): Candidate;
+  /** Whether the candidate fails often enough to be kept. */
+  isReliable(candidate: Candidate, seen: Repeats): boolean;
   /** Resolves with undefined if the run says nothing, and promptly once `cancelled` is aborted. */
   run(candidate: Candidate, cancelled: AbortSignal): Promise<TrialOutcome | undefined>;
 }
@@ -36,13 +45,11 @@ export interface FlakyOptions {
   readonly isLate: () => boolean;
 }
 
-export interface Tested<Candidate> {
+export interface Tested<Candidate> extends Repeats {
   readonly candidate: Candidate;
   /** The runs that have ended. */
   readonly runs: number;
   readonly failures: number;
-  /** A cautious estimate of the chance that another run fails. */
-  readonly chance: number;
   /** Whether all its edits were tried, and are likely to lose the failure. */
   readonly isMinimal: boolean;
 }
@@ -77,7 +84,7 @@ interface Chances {
 }
 
 /** A candidate, and what its runs have shown. */
-class Entry<Candidate, Edit> {
+class Entry<Candidate, Edit> implements Repeats {
   started = 0;
   runs = 0;
   failures = 0;
@@ -95,9 +102,12 @@ class Entry<Candidate, Edit> {
     this.assumed = assumed;
   }
 
-  /** The first failure does not count, because the candidate was selected for it. */
   get repeats(): number {
     return Math.max(0, this.failures - 1);
+  }
+
+  get attempts(): number {
+    return this.started - Math.sign(this.failures);
   }
 
   get likely(): Chances {
@@ -132,31 +142,44 @@ export class FlakyShrinker<Candidate, Edit extends Simplification> {
   readonly #risks = new Map<string, number>();
   /** The cheapest candidate that has failed. All new ones are derived from it. */
   #best: Entry<Candidate, Edit>;
+  readonly #first: Entry<Candidate, Edit>;
   #started = 0;
 
   /** @param first has failed in one run */
   constructor(first: Candidate, problem: FlakyProblem<Candidate, Edit>, options: FlakyOptions) {
     this.#problem = problem;
     this.#options = options;
-    this.#best = Object.assign(this.#entryOf(first, { same: assumedChance.first, other: 0 }), {
+    this.#first = Object.assign(this.#entryOf(first, { same: assumedChance.first, other: 0 }), {
       started: 1,
       runs: 1,
       failures: 1,
     });
+    this.#best = this.#first;
   }
 
-  /** Returns the best of the candidates that have failed again, or else the smallest that has failed once. */
   async shrink(): Promise<Tested<Candidate>> {
     const { lanes, signal } = this.#options;
     const entries = whileAvailable(() => this.#next());
     const runs = searchLoop(entries, (entry) => this.#run(entry), { lanes, signal, order: 'completion' });
     for await (const _ of runs) this.#cancelHopeless();
+    const chosen = this.#choose();
+    const { candidate, failures, repeats, attempts } = chosen;
+    const isMinimal = this.#openEdits(chosen).length === 0;
+    return { candidate, runs: chosen.runs, failures, repeats, attempts, isMinimal };
+  }
+
+  /** Returns the best reliable candidate. Without one, the first stays, unless it has failed less often than another. */
+  #choose(): Entry<Candidate, Edit> {
     const trust = ({ repeats }: Entry<Candidate, Edit>): number => Math.min(repeats, repeatsTrusted);
     const cost = (entry: Entry<Candidate, Edit>): number => entry.costAt(entry.provenChance || 1);
-    const [chosen = this.#best] = this.#failed.toSorted((a, b) => trust(b) - trust(a) || cost(a) - cost(b));
-    const { candidate, failures, provenChance: chance } = chosen;
-    const isMinimal = this.#openEdits(chosen).length === 0;
-    return { candidate, runs: chosen.runs, failures, chance, isMinimal };
+    const ranked = this.#failed.toSorted((a, b) => trust(b) - trust(a) || cost(a) - cost(b));
+    // Unlike the others, the first gets the benefit of the doubt: its own failure counts.
+    const firstChance = this.#first.failures / this.#first.runs;
+    return (
+      ranked.find((entry) => this.#problem.isReliable(entry.candidate, entry)) ??
+      ranked.find(({ provenChance }) => provenChance > firstChance) ??
+      this.#first
+    );
   }
 
   get #failed(): Entry<Candidate, Edit>[] {

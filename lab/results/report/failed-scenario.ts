@@ -54,14 +54,24 @@ function describePlace(judgement: Judgement): string {
     : `This showed in the scenario ${scenario.name}, at "${lineText(scenario, line)}".`;
 }
 
-export function describeReproducer({ text, runs, failures, isMinimal }: SavedScenario): string {
+export function describeReproducer({
+  text,
+  runs,
+  failures,
+  isMinimal,
+  hasEnoughCopies,
+}: SavedScenario): string {
   const lines = countOf(lengthOf(text), 'line');
   if (runs === 0) return `The reproducer has all faults of this run, in ${lines}.`;
   const has = `The reproducer has ${lines}${isShrunkText(text) && isMinimal === false ? ' (some may be needless)' : ''}`;
   if (failures === 0)
     return `${has}. It did not fail again in ${countOf(runs, 'run')}, so its pass proves little.`;
   if (runs === 1 && !/^copies /m.test(text)) return `${has}, and failed again.`;
-  return `${has}, and failed in ${2 * failures < runs ? 'only ' : ''}${failures} of ${countOf(runs, 'run')}.`;
+  const rate = `${has}, and failed in ${failures} of ${countOf(runs, 'run')}`;
+  if (hasEnoughCopies === undefined) return `${rate}.`;
+  return hasEnoughCopies
+    ? `${rate}, so its copies catch the bug in 99% of replays.`
+    : `${rate}, which is too few for its pass to prove much.`;
 }
 
 /** Counts the settings and the actions of a shrunk scenario. */

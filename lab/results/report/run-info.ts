@@ -58,6 +58,8 @@ export const shrunkScenario = z.union([
     failures: z.int(),
     /** Whether each line was left out in some run, which then did not fail. */
     isMinimal: z.boolean().optional(),
+    /** Whether the copies make up for the runs that pass. Absent unless the lines have run on real nodes. */
+    hasEnoughCopies: z.boolean().optional(),
     /** The command that runs the saved file. */
     replay: z.string().optional(),
     /** The report of a run of these lines, relative to the folder of the run that was shrunk. */

@@ -104,6 +104,15 @@ describe('in real time', () => {
       });
     });
 
+    test('is saved whole if a shorter scenario fails only once', async () => {
+      let runs = 0;
+      const isLucky = (lines: string): boolean => !lines.includes('snapshot') && (runs += 1) === 1;
+      expect(await shrink((lines) => (isLucky(lines) ? failed : passed), undefined, episode)).toMatchObject({
+        text: expect.stringContaining('try snapshot all\ntry pause n1\ntry resume\n'),
+        hasEnoughCopies: false,
+      });
+    });
+
     test.each([1, 3, 6])('that fails in one of %i runs gets enough copies', async (period) => {
       let runs = 0;
       const shrunk = await shrink(
@@ -113,7 +122,8 @@ describe('in real time', () => {
       );
       if ('reason' in shrunk) throw new Error(shrunk.reason);
       const copies = copiesOf(planOfFailedScenario(shrunk.text, setup.plan));
-      expect((1 - 1 / period) ** copies).toBeLessThan(0.1);
+      expect((1 - 1 / period) ** copies).toBeLessThan(0.01);
+      expect(shrunk.hasEnoughCopies).toBe(true);
       expect(copies).toBeLessThan(20 * period);
     });
   });

@@ -5,13 +5,13 @@ import type { Judgement } from '../../check/verdict.ts';
 import { episodeOf } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
-import { FlakyShrinker, type FlakyProblem, type Tested } from '../../search/flaky-shrinker.ts';
+import { FlakyShrinker, type FlakyProblem, type Repeats, type Tested } from '../../search/flaky-shrinker.ts';
 import { race } from '../../search/race.ts';
 import { Shrinker, type TryCandidate } from '../../search/shrinker.ts';
 import { countOf } from '../../support/count-of.ts';
 import { seedMax } from '../../support/seed-max.ts';
 import { withTimeLimit } from '../../support/with-time-limit.ts';
-import { copiesFor } from './copies-for.ts';
+import { copiesFor, isReliable, neverRepeated } from './copies-for.ts';
 import {
   keeping,
   removable,
@@ -42,7 +42,11 @@ interface Task {
   readonly ms: number;
 }
 
-type Result = Omit<Tested<Draft>, 'chance'> & { readonly isShrunk: boolean };
+interface Result extends Omit<Tested<Draft>, keyof Repeats> {
+  readonly isShrunk: boolean;
+  /** Undefined in virtual time, where one run is enough. */
+  readonly hasEnoughCopies?: boolean;
+}
 
 /** The time limit, unless the user gives one or the store is slow. */
 export const shrinkMs = 120_000;
@@ -67,7 +71,7 @@ export function unshrunkScenario(failed: Judgement): ShrunkScenario | undefined 
   const kind = failureKind(failed);
   if (kind === undefined || whyUnshrinkable(failed) !== undefined) return undefined;
   const draft = wholeDraft(failed);
-  const text = withKind(savedHeader, kind, textOf({ ...draft, copies: copiesFor(draft, 0) }));
+  const text = withKind(savedHeader, kind, textOf({ ...draft, copies: copiesFor(draft, neverRepeated) }));
   return { text, runs: 0, failures: 0 };
 }
 
@@ -82,11 +86,11 @@ export async function shrinkScenario(
   const task = { failed, runner, trials, ms, signal: withTimeLimit(signal, ms) };
   const result = await (runner.isExact ? shrinkExactly(task) : shrinkFlaky(task));
   if (result !== undefined) {
-    const { candidate, isShrunk, runs, failures, isMinimal } = result;
+    const { candidate, isShrunk, runs, failures, isMinimal, hasEnoughCopies } = result;
     const example = trials.exampleOf({ ...candidate, copies: undefined });
     if (isShrunk && example !== undefined) await runner.onShrunk?.(example);
     const text = withKind(isShrunk ? shrunkHeader : savedHeader, kind, textOf(candidate));
-    return { text, runs, failures, isMinimal };
+    return { text, runs, failures, isMinimal, hasEnoughCopies };
   }
   if (signal.aborted) return { reason: 'shrinking was interrupted' };
   const limit = task.signal.aborted ? ` within the time limit of ${ms / 1_000} s` : '';
@@ -104,6 +108,7 @@ async function shrinkFlaky({ failed, runner, trials, signal, ms }: Task): Promis
     keyOf: textOf,
     sizeOf,
     edited,
+    isReliable,
     guessesFrom(draft) {
       const run = runOf(draft);
       return run === undefined ? [] : firstDrafts(run);
@@ -113,7 +118,7 @@ async function shrinkFlaky({ failed, runner, trials, signal, ms }: Task): Promis
     run: (draft, cancelled) => trials.run(draft, cancelled),
   };
   const lateMs = performance.now() + (1 - confirmingShare) * ms;
-  const { chance, ...tested } = await new FlakyShrinker(whole, problem, {
+  const tested = await new FlakyShrinker(whole, problem, {
     lanes: runner.lanes,
     signal,
     random: seededRandom(failed.facts.plan.seed),
@@ -121,8 +126,9 @@ async function shrinkFlaky({ failed, runner, trials, signal, ms }: Task): Promis
   }).shrink();
   if (trials.runs === 0) return undefined;
   const { candidate, isMinimal } = tested;
-  const isShrunk = candidate !== whole || (isMinimal && chance > 0);
-  return { ...tested, isShrunk, candidate: { ...candidate, copies: copiesFor(candidate, chance) } };
+  const isShrunk = candidate !== whole || (isMinimal && tested.repeats > 0);
+  const [copies, hasEnoughCopies] = [copiesFor(candidate, tested), isReliable(candidate, tested)];
+  return { ...tested, isShrunk, hasEnoughCopies, candidate: { ...candidate, copies } };
 }
 
 /** Returns undefined if no scenario has failed. */
