@@ -33,10 +33,18 @@ export function concludeWork(
 ): SearchResult {
   const { inconclusive } = result.evidence;
   const checks = [...result.checks, ...skipsOf(agenda)];
-  if (agenda.isComplete) {
-    const done = `${scenarioCounts(agenda).ran} handwritten and ${countOf(agenda.episodes, 'random scenario')} passed`;
-    const doubts = inconclusive.length === 0 ? '' : `, ${inconclusive.length} inconclusive`;
-    return { ...result, checks, summary: `${done}${doubts}, ${pool}` };
+  const { ran, reached } = scenarioCounts(agenda);
+  const missed = missedScenarios(agenda).length;
+  if (agenda.isComplete && 2 * missed <= ran) {
+    const unobserved = ran - reached - missed;
+    const parts = [
+      `${reached} of ${countOf(ran, 'scenario')} reached`,
+      unobserved === 0 ? [] : `${unobserved} not observed`,
+      `${agenda.episodes} random passed`,
+      inconclusive.length === 0 ? [] : `${inconclusive.length} inconclusive`,
+      pool,
+    ];
+    return { ...result, checks, summary: parts.flat().join(', ') };
   }
   const [doubt] = inconclusive;
   const cause = [
@@ -67,8 +75,19 @@ function shortfallOf(agenda: Agenda): string {
   if (abandoned !== undefined)
     return `${someOf([...agenda.abandoned.keys()])} got no verdict, because ${abandoned[1].replace(/\.$/, '')}`;
   if (ran < planned) return `${ran} of ${countOf(planned, 'scenario')} ran to a verdict`;
+  const missed = missedScenarios(agenda);
+  const [first] = missed;
+  if (first !== undefined && 2 * missed.length > ran)
+    return `${missed.length} of ${countOf(ran, 'scenario')} missed their state, and a pass allows at most half (${first.name}: ${first.reason})`;
   if (agenda.lacking.length > 0) return `its runs lack ${someOf(agenda.lacking.map(describeRequirement))}`;
   return `only ${countOf(agenda.episodes, 'random scenario')} ran to a verdict`;
+}
+
+/** Leaves out those whose lines have all run, although the lab cannot observe their effect on this node. */
+function missedScenarios({ outcomes }: Agenda): { readonly name: string; readonly reason: string }[] {
+  return [...outcomes].flatMap(([name, { outcome, reason = 'its run ended first' }]) =>
+    outcome === 'missed' || outcome === 'unfinished' ? { name, reason } : [],
+  );
 }
 
 function skipsOf({ outcomes, skipped }: Agenda): CheckResult[] {
