@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Machine, mebibyte } from './machine.ts';
+import { diskSpace, Machine, mebibyte } from './machine.ts';
 
 const bytes = (mebibytes: number): string => `${mebibytes * mebibyte}\n`;
 const common = {
@@ -65,4 +65,9 @@ test.each([
 
 test('ulimit -u applies to everyone but root', () => {
   expect([0, 1_000].map((uid) => freeOf(machineOf({}, uid), 'threads'))).toEqual([[], [49_000]]);
+});
+
+test('disk space is counted in fragments, which can be smaller than the preferred block', () => {
+  const shared = { type: 0, bsize: mebibyte, frsize: 4_096, blocks: 2_560, bavail: 256 };
+  expect(diskSpace('it', '.', () => shared)).toMatchObject([{ total: 10 * mebibyte, free: mebibyte }]);
 });

@@ -1,5 +1,5 @@
 /** Reads the limits that the machine sets for the lab and its nodes, and how much of each is left. */
-import { readdirSync, readlinkSync, statfsSync } from 'node:fs';
+import { readdirSync, readlinkSync, statfsSync, type StatsFs } from 'node:fs';
 import { availableParallelism, tmpdir, totalmem } from 'node:os';
 import { processIds, readStat, realUserOf } from '../proc.ts';
 import { cgroupFolders, fieldIn, numberIn, readKernelFile, type ReadFile } from './cgroups.ts';
@@ -144,16 +144,18 @@ export function thisMachine(): Machine {
   return (shared ??= new Machine());
 }
 
+type StatDisk = (folder: string) => Pick<StatsFs, 'frsize' | 'blocks' | 'bavail' | 'type'>;
+
 /** @param label how the user knows the folder */
-export function diskSpace(label: string, folder: string): Limit[] {
+export function diskSpace(label: string, folder: string, stat: StatDisk = statfsSync): Limit[] {
   try {
-    const { bsize, blocks, bavail, type } = statfsSync(folder);
-    const total = bsize * blocks;
+    const { frsize, blocks, bavail, type } = stat(folder);
+    const total = frsize * blocks;
     const name = `the disk space of ${label} (${folder}, ${inMebibytes(total)})`;
     // Some virtual file systems report no size.
-    return total === 0
-      ? []
-      : [{ resource: 'disk', name, total, free: bsize * bavail, isInMemory: type === tmpfsType }];
+    return total > 0
+      ? [{ resource: 'disk', name, total, free: frsize * bavail, isInMemory: type === tmpfsType }]
+      : [];
   } catch {
     return [];
   }

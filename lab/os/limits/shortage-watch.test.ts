@@ -56,12 +56,28 @@ test('a limit with nothing left is noticed without any message, and is remembere
   expect(watch.check()).toContain('<files>');
 });
 
-test.each(['memory', 'threads'] as const)('only a new refusal of %s by the kernel counts', (resource) => {
-  const refusals = { [resource]: 7 };
-  using watch = watchOf({ [resource]: 2 ** 35 }, refusals);
+test('only a new refusal of a thread by the kernel counts', () => {
+  const refusals = { threads: 7 };
+  using watch = watchOf({ threads: 2 ** 35 }, refusals);
   expect(watch.check()).toBeUndefined();
-  refusals[resource] = 8;
-  expect(watch.check()).toContain(`<${resource}>`);
+  refusals.threads = 8;
+  expect(watch.check()).toContain('<threads>');
+});
+
+test.each([
+  ['n1 exited with SIGKILL.', '', 1, true],
+  ['n1 exited with exit code 137.', '', 1, true],
+  ['n1 exited with exit code 1.', 'signal: killed\n', 1, true],
+  ['n1 exited with exit code 1.', 'run.sh: line 2: 81 Killed   ./node\n', 1, true],
+  ['n1 exited with SIGKILL.', '', 0, false],
+  ['n1 exited with exit code 2.', 'panic: index out of range\n', 1, false],
+  ['n1 exited with SIGSEGV.', '', 1, false],
+])('"%s" after the output %j and %d kills for memory is excused: %s', (exit, output, kills, isExcused) => {
+  const refusals = { memory: 7 };
+  using watch = watchOf({ memory: 2 ** 35 }, refusals);
+  refusals.memory += kills;
+  watch.onOutput(Buffer.from(output));
+  expect(watch.explain(exit)?.message).toEqual(isExcused ? expect.stringContaining('<memory>') : undefined);
 });
 
 test('an error of the lab names the limit once, and an interruption stays one', () => {

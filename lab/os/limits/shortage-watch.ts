@@ -54,6 +54,12 @@ const signs: Readonly<Record<Resource, Signs>> = {
 };
 const resources = Object.keys(signs) as Resource[];
 
+/**
+ * How the lab, a shell or a launcher reports a process that was killed. The kernel counts its kills for memory for a
+ * whole cgroup or machine, so only this ties one to the cluster.
+ */
+const killed = /\bSIGKILL\b|\bexit code 137\b|\bsignal: killed\b|(?:^|\d )Killed\b/m;
+
 const intervalMs = 500;
 /** A node may print an error in a loop. */
 const errorReadingAgeMsMax = 20;
@@ -90,8 +96,10 @@ export class ShortageWatch implements Disposable {
   /** @param injected a resource whose errors the lab itself causes */
   onOutput(chunk: Buffer, injected?: Resource): void {
     if (this.#shortage !== undefined) return;
-    const named = namedIn(chunk.toString('latin1')).filter((resource) => resource !== injected);
-    if (named.length > 0) this.#look(errorReadingAgeMsMax, named);
+    const text = chunk.toString('latin1');
+    const named = namedIn(text).filter((resource) => resource !== injected);
+    const wasKilled = killed.test(text);
+    if (named.length > 0 || wasKilled) this.#look(errorReadingAgeMsMax, named, wasKilled);
   }
 
   /**
@@ -99,7 +107,7 @@ export class ShortageWatch implements Disposable {
    * @param error the message of a failed call of the lab
    */
   check(error = ''): string | undefined {
-    this.#look(0, namedIn(error));
+    this.#look(0, namedIn(error), killed.test(error));
     return this.#shortage;
   }
 
@@ -115,13 +123,14 @@ export class ShortageWatch implements Disposable {
     clearInterval(this.#timer);
   }
 
-  #look(ageMsMax: number, named: readonly Resource[]): void {
+  #look(ageMsMax: number, named: readonly Resource[], wasKilled = false): void {
     if (this.#shortage !== undefined) return;
     const { limits, refusals } = this.#read(ageMsMax);
     for (const resource of resources) {
       const { exhausted, low } = signs[resource];
       const [tightest] = limits.filter((each) => each.resource === resource).sort((a, b) => a.free - b.free);
-      const wasRefused = (refusals[resource] ?? 0) > (this.#refusedBefore[resource] ?? Infinity);
+      const hasRisen = (refusals[resource] ?? 0) > (this.#refusedBefore[resource] ?? Infinity);
+      const wasRefused = hasRisen && (resource !== 'memory' || wasKilled);
       if (!wasRefused && (tightest?.free ?? Infinity) >= (named.includes(resource) ? low : exhausted))
         continue;
       this.#shortage = describe(resource, tightest);
