@@ -7,7 +7,7 @@ import { hasCachedCopy, markCopy, unmarkCopy } from '../submission/copy-cache.ts
 import type { Submission } from '../submission/submission.ts';
 import { isOpen } from '../work/attempts.ts';
 import { jobKey, type Job } from '../work/job.ts';
-import { inconclusiveOutcome, type JobOutcome } from '../work/job-outcome.ts';
+import { inconclusiveOutcome, isMachineFault, type JobOutcome } from '../work/job-outcome.ts';
 import type { Journal } from '../work/journal.ts';
 import { readsSource, type TaskFolders } from '../work/task.ts';
 import type { TaskResult, WorkerPool } from '../work/worker-pool.ts';
@@ -92,6 +92,7 @@ export function jobRunner(settings: JobSettings, submission: Submission, rank: n
     await journal.done(submission, jobKey(job), outcome, result);
     await result.forget?.();
     logLine(`${id}  ${jobKey(job)}: ${describeOutcome(outcome)} (${(result.ms / 1_000).toFixed(1)} s)`);
+    if (attemptsMade.get(jobKey(job)) === 1) for (const line of machineOutput(outcome)) logLine(line);
     if (outcome.whyRealTime !== undefined) logLine(`${id}  uses real time, because ${outcome.whyRealTime}`);
     await settings.write();
     return true;
@@ -109,6 +110,12 @@ function outcomeOf({ response }: TaskResult): JobOutcome | undefined {
     case 'failed':
       return inconclusiveOutcome('lab', response.message);
   }
+}
+
+/** Returns the output that shows a fault of the machine. It can be a submission's, so it gets no control of the terminal. */
+function machineOutput(outcome: JobOutcome): string[] {
+  const details = isMachineFault(outcome) ? outcome.findings.flatMap((finding) => finding.details) : [];
+  return details.map((line) => `    ${line.replaceAll(/\p{Cc}/gu, ' ')}`);
 }
 
 function describeOutcome(outcome: JobOutcome): string {

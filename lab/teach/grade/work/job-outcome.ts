@@ -226,7 +226,9 @@ export function machineFault(summary: string, details: string[]): JobOutcome {
   return { verdict: 'undecided', cause: 'lab', findings, remarks: [] };
 }
 
-export function isMachineFault(outcome: JobOutcome | undefined): boolean {
+export function isMachineFault(
+  outcome: JobOutcome | undefined,
+): outcome is JobOutcome & { verdict: 'undecided' } {
   return outcome?.verdict === 'undecided' && outcome.findings[0]?.property === machineProperty;
 }
 

@@ -100,6 +100,12 @@ test('code that crashes only on an older Python is graded once the required one 
   expect(await grade(starter)).toMatchObject(fullPoints);
 });
 
+test('an older toolchain does not hide a second fault of the machine', async () => {
+  await writeSolutionWith('pass');
+  await installPython('3.14.2', 'echo cannot map libpython >&2; exit 1');
+  expectNotGraded(await grade(starter), /Python 3.14.2[^]*unchanged starter[^]*cannot map libpython/);
+});
+
 test.each([
   ['a solution on an older Python', '3.14.2', 'pass', fullPoints],
   ['a crash on the required Python', required, 'raise KeyError', finalZero],

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { nodesStart } from '../../../../conformance/api/checks/start.ts';
 import type { Manifest } from '../../../../formats/manifest.ts';
 import { lastLines } from '../../../../hosts/project/run-build.ts';
-import { describeOlder, type Toolchain } from '../../../../hosts/project/toolchains.ts';
+import { describeOlder } from '../../../../hosts/project/toolchains.ts';
 import { watchCrashes, type NodeCrash } from '../../../../support/crash-watch.ts';
 import { LabError } from '../../../../support/lab-error.ts';
 import { labDigest } from '../../../../support/lab-version.ts';
@@ -14,11 +14,12 @@ import { makeFoldersWritable } from '../../../../support/make-folder.ts';
 import type { JobOutcome } from '../job-outcome.ts';
 import type { Task, TaskFolders } from '../task.ts';
 import type { ControlSubmission } from './control-submission.ts';
+import { unlessPassedRecently } from './recent-passes.ts';
 
 export type PerformTask = (task: Task, folders: TaskFolders) => Promise<JobOutcome>;
 
 /** What a control shares with the submission. */
-export interface ControlSetting extends Pick<Task, 'cluster' | 'buildSeconds'> {
+interface ControlSetting extends Pick<Task, 'cluster' | 'buildSeconds'> {
   readonly isSimulated: boolean;
   /** The folder for the control's copy, beside the submission's. */
   readonly copy: string;
@@ -28,7 +29,16 @@ export interface ControlSetting extends Pick<Task, 'cluster' | 'buildSeconds'> {
 const log = 'build.log';
 
 /** Returns what went wrong and the control's output, or undefined if the control builds and starts. */
-export async function runControl(
+export function runControl(
+  control: ControlSubmission,
+  setting: ControlSetting,
+): Promise<string[] | undefined> {
+  const { cluster, buildSeconds, isSimulated } = setting;
+  const subject = [control.name, control.manifest, cluster, buildSeconds, isSimulated];
+  return unlessPassedRecently(subject, () => buildAndStart(control, setting));
+}
+
+async function buildAndStart(
   control: ControlSubmission,
   setting: ControlSetting,
 ): Promise<string[] | undefined> {
@@ -57,17 +67,24 @@ export async function runControl(
   }
 }
 
-/** Asks for the version as a build does, because a submission may get another toolchain than the grader's shell. */
+/**
+ * Names both versions if the toolchain of the starter among `controls` is too old. The version is printed by a build,
+ * because a submission may get another toolchain than the grader's shell.
+ */
 export async function whyOlder(
-  toolchain: Toolchain,
-  control: ControlSubmission,
+  controls: readonly ControlSubmission[],
   setting: ControlSetting,
 ): Promise<string | undefined> {
-  await using cleanup = new AsyncDisposableStack();
-  const folders = await foldersFor(cleanup, control, setting);
-  const manifest = { name: 'control', build: toolchain.versionCommand, command: 'true' };
-  await setting.perform({ ...taskFor(manifest, setting), kind: 'prepare', log }, folders);
-  return describeOlder(toolchain, await readFile(join(folders.outputs, log), 'utf8'));
+  const starter = controls.find(({ toolchain }) => toolchain !== undefined);
+  if (starter?.toolchain === undefined) return undefined;
+  const { toolchain } = starter;
+  return unlessPassedRecently(toolchain.name, async () => {
+    await using cleanup = new AsyncDisposableStack();
+    const folders = await foldersFor(cleanup, starter, setting);
+    const manifest = { name: 'control', build: toolchain.versionCommand, command: 'true' };
+    await setting.perform({ ...taskFor(manifest, setting), kind: 'prepare', log }, folders);
+    return describeOlder(toolchain, await readFile(join(folders.outputs, log), 'utf8').catch(() => ''));
+  });
 }
 
 /** Describes a node's crash, or else the findings of its job. */

@@ -9,16 +9,10 @@ import { machineFault, type JobOutcome } from '../job-outcome.ts';
 import { clusterFor } from '../node-under-test.ts';
 import { readsSource, type Task, type TaskFolders } from '../task.ts';
 import { chooseControls } from './choose-controls.ts';
-import type { ControlSubmission } from './control-submission.ts';
 import { likelyCauses } from './likely-causes.ts';
-import { failureLines, runControl, whyOlder, type ControlSetting, type PerformTask } from './run-control.ts';
+import { failureLines, runControl, whyOlder, type PerformTask } from './run-control.ts';
 
-/** A passed control stands for this many times as long as it took, so that controls take 2% of the time. */
-const validityFactor = 50;
-/** The machine can break while it grades, so even a slow control is repeated. */
-const validityMsMax = 600_000;
-/** When the pass of each control expires. A failure is not kept, because the machine may be repaired at any time. */
-const passedUntilMs = new Map<string, number>();
+const checkToolchain = 'Check that its toolchain works, and is installed for all users.';
 
 /** Performs a task, and replaces a failure that the machine may have caused. */
 export async function performWithControl(
@@ -35,19 +29,23 @@ export async function performWithControl(
   const isSimulated = simulation !== undefined && cluster === 'process';
   const setting = { cluster, buildSeconds, isSimulated, copy: `${folders.copy}.control`, perform };
   const files = readsSource(task) ? folders.source : folders.copy;
-  for (const control of await chooseControls(manifest, files, cluster)) {
-    const key = JSON.stringify([control.name, control.manifest, cluster, isSimulated]);
-    const beganMs = performance.now();
-    if (beganMs < (passedUntilMs.get(key) ?? 0)) continue;
-    const older = control.toolchain && (await whyOlder(control.toolchain, control, setting));
-    if (older !== undefined)
-      return outcome.verdict === 'pass' ? outcome : olderToolchain(older, failureLines(job));
+  const controls = await chooseControls(manifest, files, cluster);
+  const older = await whyOlder(controls, setting);
+  if (older !== undefined && outcome.verdict === 'pass') return outcome;
+  const versions = older === undefined ? [] : [older, 'Install the required version for all users.'];
+  for (const control of controls) {
     const failure = await runControl(control, setting);
-    if (failure !== undefined) return failedControl(control, setting, failure);
-    const nowMs = performance.now();
-    passedUntilMs.set(key, nowMs + Math.min(validityFactor * (nowMs - beganMs), validityMsMax));
+    if (failure === undefined) continue;
+    const failed = `A known-good submission, ${control.name}, does not build or start here.`;
+    const causes = likelyCauses(dirname(setting.copy));
+    const remedy = older === undefined && causes.length === 0 ? [checkToolchain] : causes;
+    return machineFault([...versions, failed, ...remedy, 'Then grade again.'].join(' '), failure);
   }
-  return outcome;
+  if (older === undefined) return outcome;
+  return machineFault(
+    [...versions, 'Then grade again, because that may be why the code fails.'].join(' '),
+    failureLines(job),
+  );
 }
 
 function needsControl(task: Task, outcome: JobOutcome, crash: NodeCrash | undefined): boolean {
@@ -72,21 +70,4 @@ function needsControl(task: Task, outcome: JobOutcome, crash: NodeCrash | undefi
       return crash !== undefined && unmet.length > 0;
     }
   }
-}
-
-function olderToolchain(older: string, failure: string[]): JobOutcome {
-  return machineFault(
-    `${older} That may be why the submission fails. Install the required version for all users, and grade again.`,
-    failure,
-  );
-}
-
-function failedControl({ name }: ControlSubmission, { copy }: ControlSetting, failure: string[]): JobOutcome {
-  const causes = likelyCauses(dirname(copy));
-  const remedy =
-    causes.length > 0 ? causes.join(' ') : 'Check that its toolchain works, and is installed for all users.';
-  return machineFault(
-    `A known-good submission, ${name}, does not build or start on this machine. ${remedy} Then grade again.`,
-    failure,
-  );
 }
