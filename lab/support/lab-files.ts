@@ -37,7 +37,10 @@ const kinds: readonly (readonly [path: RegExp, content: RegExp | typeof besideRe
   [/-verify(?:-\d+)*\/\d+-[^/]+\/nodes\/[^/]+\.log$/, anyContent],
   [/\/(?:last-failures|drill-mistakes)\/[^/]+\.(?:json|rerun)$/, anyContent],
   [/\/(?:reproducer|step-\d[\w.]*)\.json$/, signatures.reproducer],
-  [/\/(?:conformance|crash-points|course-tests|later-items)\/[^/]+\.json$/, signatures.reproducer],
+  [
+    /\/(?:conformance|crash-points|course-tests|later-items|rules(?:-[^/]+)?)\/[^/]+\.json$/,
+    signatures.reproducer,
+  ],
   [/-verify(?:-\d+)*\/\d+-[^/]+\/[^/]+\.json$/, signatures.reproducer],
 ];
 

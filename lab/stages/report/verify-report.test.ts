@@ -154,6 +154,21 @@ test('a report keeps its evidence after later stages and calls, in a moved store
     expect((await fetch(`${server.url}runs/${id}/${path}`)).status).toBe(404);
 });
 
+test("a user's file in the oldest report stays", async () => {
+  const old = Array.from({ length: verifyFoldersMax }, (_, at) =>
+    join(out, `20200101T0000${10 + at}-verify`),
+  );
+  for (const folder of old) {
+    await mkdir(folder);
+    for (const name of ['verify.json', 'notes.md']) await writeFile(join(folder, name), '');
+  }
+  await verify(passing(''));
+  expect(['verify.json', 'notes.md'].map((name) => existsSync(join(old[0] ?? '', name)))).toEqual([
+    false,
+    true,
+  ]);
+});
+
 test('only the oldest reports are removed, and neither a run nor a renamed report', async () => {
   const old = Array.from({ length: verifyFoldersMax }, (_, at) => `20200101T0000${10 + at}-verify`);
   const [run, renamed] = ['20190101T000000-verify', '20190101T000000-verify-kept'];
