@@ -19,6 +19,7 @@ const dataFiles = [
   'cli/exit-on-crash.cjs',
   'cli/pinned-node.cjs',
   'cli/pinned-node.json',
+  'cli/relay.cjs',
   'cli/start.cjs',
   'cli/start-command.cjs',
   'cli/start-node.cjs',

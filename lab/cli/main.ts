@@ -9,11 +9,11 @@ import { resolveOwnModules } from './resolve-own-modules.ts';
 /** Lets pending output drain before an open handle is ignored. */
 const exitGraceMs = 2_000;
 
-// Ignore EPIPE, which occurs if a reader such as `head` closes the pipe early. The run then continues, and
-// still writes its files and sets its exit code.
+// EPIPE occurs if a reader such as `head` closes the pipe early, and EIO if the terminal has closed. The command
+// must still write its files and set its exit code.
 for (const stream of [process.stdout, process.stderr])
   stream.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE') throw error;
+    if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
   });
 
 if (import.meta.url.endsWith('.ts')) registerHooks({ resolve: resolveOwnModules });

@@ -10,7 +10,7 @@ import { mutantNamed } from '../support/mutants.ts';
 import { loadTutorialSite } from './handout/tutorial-site.ts';
 import { logLine } from './log-line.ts';
 import { numberOption } from './option-values.ts';
-import { untilStopped } from './serve-command.ts';
+import { untilStopped } from './interrupt.ts';
 
 interface PlaygroundOptions {
   readonly port?: number;

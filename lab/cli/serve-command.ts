@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { shellWord } from '../support/shell-word.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { numberOption } from './option-values.ts';
+import { untilStopped } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 
 interface ServeOptions {
@@ -40,11 +41,4 @@ async function serve(store = 'store', { port, open }: ServeOptions): Promise<voi
   const problem = open ? await openBrowser(server.url) : undefined;
   if (problem !== undefined) logLine(`Could not open a browser because ${problem}.`);
   await untilStopped();
-}
-
-/** Resolves when the user stops the command. */
-export function untilStopped(): Promise<unknown> {
-  return new Promise((resolve) => {
-    for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(name, resolve);
-  });
 }

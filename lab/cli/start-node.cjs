@@ -1,32 +1,30 @@
 /** Starts the processes of the installed package on a Node.js that the lab supports. */
 'use strict';
-const { spawn } = require('node:child_process');
-const { writeSync } = require('node:fs');
-const { constants, homedir } = require('node:os');
+const { fstatSync, writeSync } = require('node:fs');
+const { homedir } = require('node:os');
 const { delimiter, join } = require('node:path');
+const { isatty } = require('node:tty');
 const { describeFailedDownload, isNodeSupported, pinnedNodeFolder } = require('./pinned-node.cjs');
+const { relay } = require('./relay.cjs');
 
 const labExitCode = 4;
-const notStartedExitCode = 127;
 
 /** Runs a command with a supported `node` first on its PATH, and ends this process with the command's exit code. */
 function runWithSupportedNode(command, args, env = {}) {
   const path = isNodeSupported ? process.env.PATH : `${nodeFolder()}${delimiter}${process.env.PATH}`;
-  const child = spawn(command, args, { stdio: 'inherit', env: { ...process.env, ...env, PATH: path } });
-  // In a terminal, SIGINT is not forwarded, because Ctrl-C already reaches both processes. The child would
-  // treat the forwarded signal as a second Ctrl-C, and exit without a clean shutdown.
-  const isTerminal = process.stdin.isTTY || process.stdout.isTTY || process.stderr.isTTY;
-  process.on('SIGINT', () => isTerminal || child.kill('SIGINT'));
-  for (const name of ['SIGTERM', 'SIGHUP']) process.on(name, () => child.kill(name));
-  child.on('error', ({ code }) =>
-    fail(
-      `cannot start ${command} (${code}). Check that it is installed and on the PATH.`,
-      notStartedExitCode,
-    ),
-  );
-  child.on('exit', (code, signal) => {
-    process.exitCode = code ?? 128 + constants.signals[signal];
-  });
+  relay(command, args, { env: { ...env, PATH: path }, survivesLogout: hasStreamsOfNohup() });
+}
+
+/**
+ * Whether the standard streams are as nohup leaves them: none is a terminal, and the output goes to a file. That is
+ * the only trace of nohup here, because Node, and npx before it, have already stopped ignoring SIGHUP.
+ */
+function hasStreamsOfNohup() {
+  // The nohup of macOS leaves the input alone.
+  const redirected = process.platform === 'darwin' ? [1, 2] : [0, 1, 2];
+  if (process.platform === 'win32' || redirected.some(isatty)) return false;
+  const output = fstatSync(1);
+  return output.isFile() || output.isCharacterDevice();
 }
 
 function nodeFolder() {
@@ -35,13 +33,9 @@ function nodeFolder() {
   try {
     return pinnedNodeFolder([join(__dirname, '../../.cache'), userCache]);
   } catch (error) {
-    return fail(describeFailedDownload(error), labExitCode);
+    writeSync(process.stderr.fd, `raft-lab: ${describeFailedDownload(error)}\n`);
+    return process.exit(labExitCode);
   }
 }
 
-function fail(message, exitCode) {
-  writeSync(process.stderr.fd, `raft-lab: ${message}\n`);
-  process.exit(exitCode);
-}
-
-module.exports = { runWithSupportedNode };
+module.exports = { hasStreamsOfNohup, runWithSupportedNode };

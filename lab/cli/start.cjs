@@ -6,10 +6,15 @@ const { enableCompileCache } = require('node:module');
 const { join } = require('node:path');
 const { pathToFileURL } = require('node:url');
 const { isNodeSupported } = require('./pinned-node.cjs');
-const { runWithSupportedNode } = require('./start-node.cjs');
+const { hasStreamsOfNohup, runWithSupportedNode } = require('./start-node.cjs');
 
-if (isNodeSupported) {
+const main = join(__dirname, 'main.js');
+const args = process.argv.slice(2);
+const env = { RAFT_LAB_STOP_WITH_PARENT: '1' };
+
+if (!isNodeSupported) runWithSupportedNode('node', [__filename, ...args], env);
+else if (hasStreamsOfNohup()) runWithSupportedNode(process.execPath, [...process.execArgv, main, ...args], env);
+else {
   enableCompileCache();
-  void import(pathToFileURL(join(__dirname, 'main.js')).href);
-} else
-  runWithSupportedNode('node', [__filename, ...process.argv.slice(2)], { RAFT_LAB_STOP_WITH_PARENT: '1' });
+  void import(pathToFileURL(main).href);
+}

@@ -1,10 +1,12 @@
 /** Tests how the installed commands get a supported Node.js. The old Node.js and npm are fakes. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
+import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { eventually } from '../support/testing/eventually.ts';
 
 let folder: string;
 
@@ -13,6 +15,7 @@ beforeEach(() => {
   for (const file of [
     'exit-on-crash.cjs',
     'pinned-node.cjs',
+    'relay.cjs',
     'start.cjs',
     'start-command.cjs',
     'start-node.cjs',
@@ -106,4 +109,25 @@ test.each([
     status,
     stderr: expect.stringMatching(/^(Usage|raft-lab):/),
   });
+});
+
+test.each([
+  ['raft-lab', 'start.cjs'],
+  ['raft-lab-exec', 'start-command.cjs sh tool.sh'],
+  ['raft-lab on an old Node', 'start.cjs', '--require ./old.cjs'],
+])('%s and its tools survive a logout under nohup', async (_, command, flags = '') => {
+  writeScript('tool.sh', 'echo started; until [ -e logged-out ]; do sleep 0.05; done; sleep 0.2; exit 7');
+  publishNode('exec sh tool.sh');
+  writeFileSync(
+    join(folder, 'lab/dist/cli/main.js'),
+    `process.exitCode = require('node:child_process').spawnSync('sh', ['tool.sh'], { stdio: 'inherit' }).status;`,
+  );
+  const line = `exec nohup "$0" ${flags} lab/dist/cli/${command} >log 2>&1`;
+  const env = { HOME: join(folder, 'home'), PATH: `${join(folder, 'bin')}:/usr/bin:/bin` };
+  const job = spawn('sh', ['-c', line, process.execPath], { cwd: folder, env, detached: true });
+  const exited = once(job, 'exit');
+  await eventually(() => expect(readFileSync(join(folder, 'log'), 'utf8')).toContain('started'));
+  process.kill(-Number(job.pid), 'SIGHUP');
+  writeFileSync(join(folder, 'logged-out'), '');
+  expect(await exited).toEqual([7, null]);
 });
