@@ -116,8 +116,9 @@ test.each([
   ['raft-lab-exec', 'start-command.cjs sh tool.sh'],
   ['raft-lab on an old Node', 'start.cjs', '--require ./old.cjs'],
 ])('%s and its tools survive a logout under nohup', async (_, command, flags = '') => {
-  writeScript('tool.sh', 'echo started; until [ -e logged-out ]; do sleep 0.05; done; sleep 0.2; exit 7');
-  publishNode('exec sh tool.sh');
+  writeScript('tool.sh', 'echo started; while [ -e logged-in ]; do sleep 0.05; done; sleep 0.2; exit 7');
+  writeFileSync(join(folder, 'logged-in'), '');
+  publishNode('[ $1 = --version ] || exec sh tool.sh');
   writeFileSync(
     join(folder, 'lab/dist/cli/main.js'),
     `process.exitCode = require('node:child_process').spawnSync('sh', ['tool.sh'], { stdio: 'inherit' }).status;`,
@@ -128,6 +129,6 @@ test.each([
   const exited = once(job, 'exit');
   await eventually(() => expect(readFileSync(join(folder, 'log'), 'utf8')).toContain('started'));
   process.kill(-Number(job.pid), 'SIGHUP');
-  writeFileSync(join(folder, 'logged-out'), '');
+  rmSync(join(folder, 'logged-in'));
   expect(await exited).toEqual([7, null]);
 });
