@@ -2,20 +2,21 @@
 import { execFile } from 'node:child_process';
 import { createHash, randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { access, chmod, constants, mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { access, chmod, constants, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { basename, isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { whyNoLinux } from '../support/linux-facilities.ts';
-import { ownTemporaryFolder } from './work-folder.ts';
+import { makeWorkFolder, ownTemporaryFolder } from './work-folder.ts';
 
 const compilers = ['cc', 'gcc', 'clang'];
 /** Only ends a hang. It must exceed compiling a small program on a busy machine. */
 const compileTimeoutMs = 120_000;
 
 /**
- * Returns the path of the program's executable. It is in the checkout's `.cache` if the lab runs from a
- * checkout that it can write to, and otherwise in the temporary directory.
+ * Returns the path of the program's executable. It is in the first of these folders that can hold a program: the
+ * checkout's `.cache`, the temporary directory, and the user's cache.
  * @param source the folder with the program's files
  * @throws an error that says why this machine cannot build the program
  */
@@ -52,15 +53,29 @@ export async function isStatic(program: string): Promise<boolean> {
 
 async function cacheFolder(): Promise<string> {
   const inCheckout = fileURLToPath(new URL('../../.cache/programs', import.meta.url));
-  const isUsable =
-    import.meta.url.endsWith('.ts') &&
-    (await mkdir(inCheckout, { recursive: true })
-      .then(() => access(inCheckout, constants.W_OK))
-      .then(
-        () => true,
-        () => false,
-      ));
-  return isUsable ? inCheckout : ownTemporaryFolder(`raft-lab-programs-${process.getuid?.() ?? 0}`);
+  const isCheckout = import.meta.url.endsWith('.ts');
+  if (isCheckout && (await canRunFrom(inCheckout, mkdir(inCheckout, { recursive: true })))) return inCheckout;
+  const temporary = await ownTemporaryFolder(`raft-lab-programs-${process.getuid?.() ?? 0}`);
+  if (await canRunFrom(temporary)) return temporary;
+  const { XDG_CACHE_HOME: cache = '' } = process.env;
+  const ofUser = join(isAbsolute(cache) ? cache : join(homedir(), '.cache'), 'raft-lab/programs');
+  if (await canRunFrom(ofUser, makeWorkFolder(ofUser))) return ofUser;
+  throw new Error(
+    `${temporary} and ${ofUser} are mounted noexec or are not writable; set TMPDIR to a folder from which programs may run`,
+  );
+}
+
+/** On a file system that is mounted noexec, the kernel denies every file the permission to execute. */
+async function canRunFrom(folder: string, created?: Promise<unknown>): Promise<boolean> {
+  const probe = join(folder, `probe-${randomUUID()}`);
+  try {
+    await created;
+    await writeFile(probe, '', { mode: 0o700 });
+    await access(probe, constants.X_OK).finally(() => rm(probe));
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Links statically if the C library allows it, because only a static executable runs in every container. */
