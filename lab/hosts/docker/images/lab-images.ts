@@ -42,7 +42,7 @@ export async function referenceCheckout(): Promise<{ readonly workspace: string;
 
 /**
  * An image that adds files of this source checkout to the Node.js base image. The tag is a hash of those
- * files, so the image is rebuilt only when they change.
+ * files and of the base's ID, so the image is rebuilt exactly when one of them changes.
  */
 interface CheckoutImage {
   /** The image's name without a tag, such as `raft-lab/node`. */
@@ -58,11 +58,11 @@ export async function prepareCheckoutImage(
   { repository, workspace, dockerfile, files }: CheckoutImage,
   progress?: ShowLine,
 ): Promise<string> {
-  const hash = createHash('sha256');
+  const base = await prepareBaseImage(engine, workspace, progress);
+  const hash = createHash('sha256').update((await engine.getImage(base).inspect()).Id);
   for (const file of [dockerfile, ...files]) hash.update(await readFile(join(workspace, file)));
   const tag = `${repository}:${hash.digest('hex').slice(0, 12)}`;
   if (await hasImage(engine, tag)) return tag;
-  const base = await prepareBaseImage(engine, workspace, progress);
   progress?.(`building ${tag} on ${base}`);
   await buildImage(engine, { tag, context: workspace, dockerfile, files, buildArguments: { BASE: base } });
   await engine.getImage(tag).tag({ repo: repository, tag: 'latest' });
