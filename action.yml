@@ -31,7 +31,7 @@ runs:
       shell: bash
       run: '"$GITHUB_ACTION_PATH/tools/action.sh" locate'
     - id: restore
-      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: ${{ steps.locate.outputs.packages }}
         key: ${{ steps.locate.outputs.cache-key }}
@@ -41,7 +41,7 @@ runs:
       run: '"$GITHUB_ACTION_PATH/tools/action.sh" install'
     # Saved before the lab runs, because actions/cache would save nothing after a failed job.
     - if: steps.restore.outputs.cache-hit != 'true'
-      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: ${{ steps.locate.outputs.packages }}
         key: ${{ steps.locate.outputs.cache-key }}
@@ -53,7 +53,7 @@ runs:
         INPUT_SUDO: ${{ inputs.sudo }}
       run: exec "$GITHUB_ACTION_PATH/tools/action.sh" run
     - if: always() && inputs.artifact != '' && steps.run.outputs.reports != ''
-      uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+      uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
       # A full storage quota must not change the verdict.
       continue-on-error: true
       with:

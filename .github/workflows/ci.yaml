@@ -14,14 +14,20 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 350 || 60 }}
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with: { node-version: 26, cache: npm }
-      - uses: actions/setup-go@v6
-        with: { go-version: stable, cache: false }
-      # Ubuntu 24.04 denies ordinary users the namespaces that adapters need.
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/toolchains
+      # The runner's GCC is too old for C23. .ci/run also uses micromamba, for the programs that Ubuntu lacks.
+      - id: gcc
+        uses: mamba-org/setup-micromamba@v3
+        with: { environment-name: gcc, create-args: gcc=16, init-shell: none }
+      - run: echo "$PREFIX/bin" >> "$GITHUB_PATH"
+        env:
+          PREFIX: ${{ steps.gcc.outputs.environment-path }}
+      # Ubuntu 24.04 denies ordinary users the namespaces that adapters and the sandbox of grade need.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      # Root installs etcd, Redis, Slurm and a browser, and mounts loop disks.
+      # Some tests run under other accounts, which must reach the checkout, Rust and GCC.
+      - run: chmod o+x "$HOME"
+      # Root installs bubblewrap, etcd, Redis, Slurm and a browser, and mounts loop disks.
       - run: sudo --preserve-env=CI env "PATH=$PATH" .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'nightly' || '' }}
       # The code for macOS. Root owns what the previous step has installed.
       - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
@@ -34,12 +40,12 @@ jobs:
       fail-fast: false
       matrix: { cluster: [process, docker] }
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with: { node-version: 26, cache: npm }
       - run: make jepsen CLUSTER=${{ matrix.cluster }}
       - if: always()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         continue-on-error: true
         with: { name: 'jepsen-${{ matrix.cluster }}', path: 'store/2*' }
   # Native processes, without a container engine. Most of the long tests need Linux.
@@ -47,18 +53,15 @@ jobs:
     runs-on: macos-15
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
-        with: { node-version: 26, cache: npm }
-      - uses: actions/setup-go@v6
-        with: { go-version: stable, cache: false }
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/toolchains
       - run: make jepsen
       - run: make test
       - run: make test TESTS=lab/hosts/process/without-linux.system.test.ts
       - run: ./raft-lab verify examples/python
       - run: ./raft-lab verify examples/mit --part 3b
       - if: always()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         continue-on-error: true
         with:
           name: macos
@@ -70,7 +73,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - uses: ./
         with: { run: test --cluster process --nodes 3 --time 30, sudo: true }
       # The node starts only if the job's variable has reached it.

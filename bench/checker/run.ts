@@ -36,9 +36,9 @@ const peerMegabytes = 6_000;
 const directory = temporaryDirectory('bench-checker');
 
 /** The C++ checkers, which are built from source at these commits. */
-const sources = {
-  fastlin: { commit: 'cabc1d10eecf618d848376c853d49cfb45df7a19', standard: 'c++20' },
-  fptlin: { commit: '271f0e2fe3dbb96282fa73afc6327fc3c99c93d9', standard: 'c++23' },
+const commits = {
+  fastlin: 'cabc1d10eecf618d848376c853d49cfb45df7a19',
+  fptlin: '271f0e2fe3dbb96282fa73afc6327fc3c99c93d9',
 } as const;
 
 /** Builds another checker's executable as the file `directory/PEER`. */
@@ -48,15 +48,14 @@ function build(peer: Peer): void {
     run('go', ['build', '-C', `bench/peers/${peer}`, '-o', program, '.']);
     return;
   }
-  const { commit, standard } = sources[peer];
   let folder = process.env[peer.toUpperCase()];
   if (folder === undefined) {
     folder = `${program}-source`;
     run('git', ['clone', '--quiet', `https://github.com/solarrabbit99/${peer}`, folder]);
-    run('git', ['-C', folder, 'checkout', '--quiet', commit]);
+    run('git', ['-C', folder, 'checkout', '--quiet', commits[peer]]);
   }
   const adapter = `bench/peers/containers/${peer}.cpp`;
-  run('g++', ['-O3', `-std=${standard}`, '-I', join(folder, 'include'), adapter, '-o', program]);
+  run('g++', ['-O3', '-std=c++23', '-I', join(folder, 'include'), adapter, '-o', program]);
 }
 
 /** Runs the command `--tries` times, and returns the fastest result. */

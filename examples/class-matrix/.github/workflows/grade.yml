@@ -16,8 +16,8 @@ jobs:
         share: [1, 2, 3, 4]
       fail-fast: false
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       # Install from git. The lab is not on npm, and an npm package under its name could steal the signing
@@ -32,7 +32,7 @@ jobs:
       - run: raft-lab grade submissions --share ${{ matrix.share }}/${{ strategy.job-total }} --cluster "$CLUSTER" --out part
         env:
           RAFT_LAB_JOURNAL_KEY: ${{ secrets.RAFT_LAB_JOURNAL_KEY }}
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: part-${{ matrix.share }}
@@ -47,7 +47,7 @@ jobs:
     if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       # Install from git. The lab is not on npm, and an npm package under its name could steal the signing
@@ -59,14 +59,14 @@ jobs:
         env:
           ADDRESS: ${{ vars.LAB_ADDRESS }}
           COMMIT: ${{ vars.LAB_COMMIT }}
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           pattern: part-*
           path: parts
       - run: raft-lab grade merge parts/* --out grades
         env:
           RAFT_LAB_JOURNAL_KEY: ${{ secrets.RAFT_LAB_JOURNAL_KEY }}
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: grades

@@ -23,11 +23,11 @@ jobs:
         run: |
           echo '::error::Set LAB_REPOSITORY and LAB_REF in .github/workflows/raft.yml.'
           exit 1
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           path: submission
           persist-credentials: false
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           repository: ${{ env.LAB_REPOSITORY }}
           ref: ${{ env.LAB_REF }}
@@ -36,7 +36,7 @@ jobs:
           path: raft-lab
           persist-credentials: false
       - if: hashFiles('submission/Raft.java') != ''
-        uses: actions/setup-java@v5
+        uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: '__java__'
@@ -47,11 +47,11 @@ jobs:
         with:
           node-version: '__typescript__'
       - if: hashFiles('submission/raft.py') != ''
-        uses: actions/setup-python@v6
+        uses: actions/setup-python@v7
         with:
           python-version: '__python__'
       - if: hashFiles('submission/go.mod') != ''
-        uses: actions/setup-go@v6
+        uses: actions/setup-go@v7
         with:
           go-version-file: submission/go.mod
           cache: false
