@@ -13,7 +13,8 @@ const args = process.argv.slice(2);
 const env = { RAFT_LAB_STOP_WITH_PARENT: '1' };
 
 if (!isNodeSupported) runWithSupportedNode('node', [__filename, ...args], env);
-else if (hasStreamsOfNohup()) runWithSupportedNode(process.execPath, [...process.execArgv, main, ...args], env);
+else if (hasStreamsOfNohup())
+  runWithSupportedNode(process.execPath, [...process.execArgv, main, ...args], env);
 else {
   enableCompileCache();
   void import(pathToFileURL(main).href);

@@ -41,12 +41,15 @@ test('a logout that sends both SIGHUP and SIGTERM stops the run, which is still 
   expect(await exitCodeAfter(['SIGHUP', 'SIGTERM'], run('1m'))).toBe(3);
 });
 
-testOnLinux('this use of script')('a run whose terminal closes is stopped, checked and reported', async () => {
-  const cwd = await folder();
-  const terminal = spawn('script', ['-qc', 'bash --norc -i', '/dev/null'], { cwd });
-  terminal.stdout.resume();
-  terminal.stdin.write(`${run('1m').map(shellWord).join(' ')}\n`);
-  await untilRunning(cwd).finally(() => terminal.kill('SIGKILL'));
-  await eventually(async () => expect(await latest(cwd, 'report.html')).toContain('</html>'));
-  await eventually(async () => expect(await resultsIn(cwd)).toMatchObject({ verdict: 'undecided' }));
-});
+testOnLinux('this use of script')(
+  'a run whose terminal closes is stopped, checked and reported',
+  async () => {
+    const cwd = await folder();
+    const terminal = spawn('script', ['-qc', 'bash --norc -i', '/dev/null'], { cwd });
+    terminal.stdout.resume();
+    terminal.stdin.write(`${run('1m').map(shellWord).join(' ')}\n`);
+    await untilRunning(cwd).finally(() => terminal.kill('SIGKILL'));
+    await eventually(async () => expect(await latest(cwd, 'report.html')).toContain('</html>'));
+    await eventually(async () => expect(await resultsIn(cwd)).toMatchObject({ verdict: 'undecided' }));
+  },
+);
