@@ -26,6 +26,22 @@ const noBaseImage =
   'The default build image can be created only in a checkout of Raft Lab. Set `buildImage` in raft-lab.json to an image to build in.';
 /** The shell's exit code for "command not found". */
 const notFoundExitCode = 127;
+const memoryLimitExitCode = 250;
+/**
+ * Runs the build, which is `$0`. The engine reports a kill for memory also if its whole machine had none left, so
+ * this script reads from the container's cgroup, of version 2 or 1, whether the build has reached its own limit.
+ */
+const buildScript = `
+/bin/sh -c "$0" /bin/sh
+code=$? kills=0 hits=0
+for file in memory.events memory/memory.oom_control memory/memory.failcnt memory/memory.memsw.failcnt; do
+  [ -r /sys/fs/cgroup/$file ] || continue
+  while read -r name count; do
+    case $name in oom_kill) kills=$count ;; oom) hits=$count ;; [1-9]*) hits=$name ;; esac
+  done </sys/fs/cgroup/$file
+done
+[ $kills = 0 ] || [ $hits = 0 ] || code=${memoryLimitExitCode}
+exit $code`;
 
 export interface ContainedBuild {
   /** The shell command, which is run by the image's `sh`. */
@@ -56,12 +72,14 @@ export async function containedBuild(build: ContainedBuild): Promise<BuildEnd> {
       .withLabels(labelsOf(runId))
       .withEnvironment({ HOME: homeInside })
       .withFolder(folder)
-      .withEntrypoint(['/bin/sh', '-c', line])
+      .withEntrypoint(['/bin/sh', '-c', buildScript, line])
       .withHostConfig(limits === undefined ? unlimited : limited(limits, info));
     await container.start();
     const failed = container.waitForEnd().then(({ code, isOutOfMemory }) => {
-      if (isOutOfMemory && limits !== undefined)
+      if (code === memoryLimitExitCode && limits !== undefined)
         return `it needed more than ${limits.memoryBytes / 2 ** 20} MiB of memory`;
+      if (isOutOfMemory && code !== 0)
+        throw new Error("the engine's machine ran out of memory. Give the engine more memory.");
       return code === 0
         ? undefined
         : `it exited with exit code ${code}${code === notFoundExitCode ? notFound(image) : ''}`;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { incarnationOf } from './container-incarnation.ts';
+import { incarnationOf, nodeEndOf } from './container-incarnation.ts';
 import { engineStatus } from './engine.ts';
 import { mockEngine } from './testdata/engine-mock.ts';
 import type { ContainerEnd } from './container-output.ts';
@@ -8,7 +8,7 @@ import type { ContainerEnd } from './container-output.ts';
  * Simulates a container that exits without being stopped by the lab, and returns the reported exit. `events`
  * is the container engine's event log.
  */
-async function endWith(events: string) {
+async function endWith(events: string, isOutOfMemory = false) {
   const responses: Readonly<Record<string, unknown>> = {
     '/containers/x/json': { State: { OOMKilled: false, StartedAt: '2026-01-01T00:00:00Z' }, Mounts: [] },
     '/info': { SystemTime: '2026-01-01T00:00:09Z' },
@@ -16,7 +16,7 @@ async function endWith(events: string) {
   };
   await using mock = await mockEngine((path) => responses[path] ?? {});
   const { engine } = mock;
-  const ended = Promise.resolve({ code: 0, signal: null, isOutOfMemory: false });
+  const ended = Promise.resolve({ code: 0, signal: null, isOutOfMemory });
   return await incarnationOf(engine, engine.getContainer('x'), ended).ended;
 }
 
@@ -27,6 +27,17 @@ test('distinguishes a node that exits from a node that the engine kills while sh
   // The error must come from the kill event, so it has no `cause`. An unreachable container engine would give
   // the same error code, but with a connection error as the `cause`.
   expect(stopped.failure?.cause).toBeUndefined();
+});
+
+test("a kill for memory is the node's fault only if its container has reached its own limit", async () => {
+  const killed = { code: 137, signal: 'SIGKILL', isOutOfMemory: true };
+  expect(nodeEndOf({ ...killed, hasReachedLimit: true })).toEqual({
+    code: 137,
+    signal: 'SIGKILL',
+    limit: expect.stringContaining('512 MiB'),
+  });
+  for (const end of [nodeEndOf({ ...killed, hasReachedLimit: false }), await endWith('', true)])
+    expect([end.limit, end.failure?.code]).toEqual([undefined, 'environment']);
 });
 
 test.each([

@@ -10,6 +10,7 @@ import { retry } from '../../support/retry.ts';
 import { stopLimitMs, type HostedIncarnation, type NodeEnd } from '../supervisor/node-host.ts';
 import { captureOutput, type ContainerEnd, type OutputSink } from './container-output.ts';
 import { engineStatus, tolerate } from './engine.ts';
+import type { ReportedEnd } from './init-output.ts';
 import { memoryMebibytes } from './limits.ts';
 
 /**
@@ -35,9 +36,9 @@ export function incarnationOf(
     if (signal === 'SIGKILL') await unpause();
   }
   return {
-    ended: ended.then(async (end) => ({
-      ...nodeEndOf(end),
-      failure: isEndedByLab ? undefined : await failureBehind(engine, container),
+    ended: ended.then(nodeEndOf).then(async (end) => ({
+      ...end,
+      failure: isEndedByLab ? undefined : (end.failure ?? (await failureBehind(engine, container))),
     })),
     kill: () => send('SIGKILL'),
     // The engine's own stop would send the image's STOPSIGNAL instead.
@@ -81,9 +82,14 @@ export async function restartContainer(
   return incarnationOf(engine, stopped, waitForEnd());
 }
 
-export function nodeEndOf({ code, signal, isOutOfMemory }: ContainerEnd): NodeEnd {
-  const limit = isOutOfMemory ? `it used more than ${memoryMebibytes} MiB of memory` : undefined;
-  return { code, signal, limit };
+/** The kernel also kills a node when the engine's whole machine runs out of memory, which is not the node's fault. */
+export function nodeEndOf({ code, signal, isOutOfMemory, hasReachedLimit }: ReportedEnd): NodeEnd {
+  if (!isOutOfMemory) return { code, signal };
+  if (hasReachedLimit === true)
+    return { code, signal, limit: `it used more than ${memoryMebibytes} MiB of memory` };
+  const orOwnLimit = hasReachedLimit === undefined ? ", or the node reached its container's limit" : '';
+  const message = `A node was killed because the container engine's machine ran out of memory${orOwnLimit}. Give the engine more memory, or give the nodes smaller heaps.`;
+  return { code, signal, failure: new LabError('environment', message) };
 }
 
 /**

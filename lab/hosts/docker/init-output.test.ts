@@ -7,10 +7,15 @@ test('finds the report wherever the stream is split, and passes on output that o
     let log = '';
     const output = new InitOutput({ write: (chunk) => (log += chunk.toString()) });
     const { nextEnd } = output;
-    const bytes = Buffer.from(`${printed}${output.marker} 137 1\n`);
+    const bytes = Buffer.from(`${printed}${output.marker} 137 1 2\n`);
     output.write(bytes.subarray(0, split));
     output.write(bytes.subarray(split));
-    expect(await nextEnd).toEqual({ code: 137, signal: 'SIGKILL', isOutOfMemory: true });
+    expect(await nextEnd).toEqual({
+      code: 137,
+      signal: 'SIGKILL',
+      isOutOfMemory: true,
+      hasReachedLimit: true,
+    });
     expect(log).toBe(printed);
     expect(output.nextEnd).not.toBe(nextEnd);
   }

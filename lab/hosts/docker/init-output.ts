@@ -5,20 +5,25 @@ import { containerEndOf, type ContainerEnd, type OutputSink } from './container-
 /** The marker's first character. It is rare in output, so output is almost never held back. */
 const recordSeparator = '\x1e';
 
+export interface ReportedEnd extends ContainerEnd {
+  /** Whether the container reached its own memory limit while the node ran. Only the init can tell. */
+  readonly hasReachedLimit?: boolean;
+}
+
 export class InitOutput implements OutputSink {
   /** Starts each report. It is random, so that a node cannot forge one. */
   readonly marker = `${recordSeparator}${randomBytes(16).toString('hex')}`;
   readonly #log: OutputSink;
   /** The end of the output so far, if it could be the start of a report. */
   #held: Buffer = Buffer.alloc(0);
-  #nextEnd = Promise.withResolvers<ContainerEnd>();
+  #nextEnd = Promise.withResolvers<ReportedEnd>();
 
   constructor(log: OutputSink) {
     this.#log = log;
   }
 
   /** Resolves at the node's next exit, after all its output has been written to the log. */
-  get nextEnd(): Promise<ContainerEnd> {
+  get nextEnd(): Promise<ReportedEnd> {
     return this.#nextEnd.promise;
   }
 
@@ -29,9 +34,10 @@ export class InitOutput implements OutputSink {
     this.#held = bytes.subarray(reportAt);
     if (!this.#held.includes('\n')) return;
     // Nothing follows a report until the lab starts the node again.
-    const [, code, oomKills] = this.#held.toString('latin1').split(' ');
+    const [, code, oomKills, limitHits] = this.#held.toString('latin1').split(' ');
     this.#held = Buffer.alloc(0);
-    this.#nextEnd.resolve(containerEndOf(Number(code), Number(oomKills) > 0));
+    const end = containerEndOf(Number(code), Number(oomKills) > 0);
+    this.#nextEnd.resolve({ ...end, hasReachedLimit: Number(limitHits) > 0 });
     this.#nextEnd = Promise.withResolvers();
   }
 

@@ -239,7 +239,9 @@ export class NodeSupervisor {
       await this.#launch(lacksMajority);
     } catch (error) {
       const hasExited = error instanceof NodeStartError && error.reason === 'exited' && !this.#isEndWanted;
-      const change = hasExited && !this.#wasEverReady ? await host.fallBack?.() : undefined;
+      // Another way to start the node would not keep it within a limit.
+      const mayWorkOtherwise = hasExited && !this.#wasEverReady && error.exit?.limit === undefined;
+      const change = mayWorkOtherwise ? await host.fallBack?.() : undefined;
       if (change !== undefined) return this.#launchOrFallBack(lacksMajority, change);
       if (error instanceof NodeStartError && !this.#isEndWanted) reportCrash(error);
       throw error;

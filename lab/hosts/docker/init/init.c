@@ -8,7 +8,8 @@
 //   kill                                                            send SIGKILL to all its processes
 //
 // The node writes to this process's standard output. When the node's first process has exited, this process
-// kills the others, and appends the line "MARKER EXIT_CODE OOM_KILLS". The node never learns the marker.
+// kills the others, and appends the line "MARKER EXIT_CODE OOM_KILLS LIMIT_HITS". The node never learns the
+// marker.
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
@@ -31,7 +32,7 @@ static char *working_directory;
 // Zero while the node is down.
 static pid_t node;
 static char *marker;
-static long oom_kills_at_start;
+static long oom_kills_at_start, limit_hits_at_start;
 
 static _Noreturn void fail(const char *what) {
   fprintf(stderr, "init: %s: %s\n", what, strerror(errno));
@@ -61,17 +62,29 @@ static void free_list(char **list) {
   free(list);
 }
 
-// Returns how many processes of the container the kernel has killed for lack of memory (cgroup v2 or v1).
-static long oom_kills(void) {
-  FILE *file = fopen("/sys/fs/cgroup/memory.events", "re");
-  if (file == NULL) file = fopen("/sys/fs/cgroup/memory/memory.oom_control", "re");
+// Reads one of the container's counters with a scanf format. Returns 0 if its version of cgroups has none.
+static long counter(const char *path, const char *format) {
+  FILE *file = fopen(path, "re");
   if (file == NULL) return 0;
-  char name[32];
-  long value, count = 0;
-  while (fscanf(file, "%31s %ld", name, &value) == 2)
-    if (strcmp(name, "oom_kill") == 0) count = value;
+  char line[128];
+  long count = 0;
+  while (fgets(line, sizeof line, file) != NULL && sscanf(line, format, &count) != 1) continue;
   fclose(file);
   return count;
+}
+
+// Returns how many processes of the container the kernel has killed for lack of memory. That includes kills
+// because the whole machine had none left.
+static long oom_kills(void) {
+  return counter("/sys/fs/cgroup/memory.events", "oom_kill %ld") +
+         counter("/sys/fs/cgroup/memory/memory.oom_control", "oom_kill %ld");
+}
+
+// Returns how often the container has reached its own memory limit.
+static long limit_hits(void) {
+  return counter("/sys/fs/cgroup/memory.events", "oom %ld") +
+         counter("/sys/fs/cgroup/memory/memory.failcnt", "%ld") +
+         counter("/sys/fs/cgroup/memory/memory.memsw.failcnt", "%ld");
 }
 
 static int remove_entry(const char *path, const struct stat *status, int type, struct FTW *position) {
@@ -110,6 +123,7 @@ static void start_node(void) {
   char **arguments = read_list();
   char **variables = read_list();
   oom_kills_at_start = oom_kills();
+  limit_hits_at_start = limit_hits();
   node = fork();
   if (node < 0) fail("fork");
   if (node == 0) become_node(directory, arguments, variables);
@@ -135,7 +149,8 @@ static void end_node(int status) {
   // The node may have made the pipe non-blocking.
   fcntl(1, F_SETFL, 0);
   int code = WIFSIGNALED(status) ? EXIT_SIGNAL_BASE + WTERMSIG(status) : WEXITSTATUS(status);
-  if (dprintf(1, "%s %d %ld\n", marker, code, oom_kills() - oom_kills_at_start) < 0) fail("cannot report");
+  long kills = oom_kills() - oom_kills_at_start, hits = limit_hits() - limit_hits_at_start;
+  if (dprintf(1, "%s %d %ld %ld\n", marker, code, kills, hits) < 0) fail("cannot report");
 }
 
 static void reap_children(int signals) {
