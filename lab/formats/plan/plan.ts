@@ -119,6 +119,8 @@ const workloadSchema = z.strictObject({
   name: z.enum([...workloadNames, 'custom']),
   /** The module that exports a custom workload. There is none if a test passed the workload as an object. */
   file: z.string().min(1).optional(),
+  /** Set if a stored run or a reproducer named the module, which then runs with few permissions. */
+  isConfined: z.literal(true).optional(),
   /** The target number of operations per second, across all clients. */
   rate: z.number().positive().max(100_000),
   /** The number of concurrent clients. Each has at most one operation in flight. */

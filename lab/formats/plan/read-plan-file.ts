@@ -8,7 +8,7 @@ import { readPlan } from './read-plan.ts';
 import { linesAboveLimit } from './scenario/latency-limit.ts';
 import { isScenarioFile, rejectMisnamedScenario, scenarioPlan } from './scenario/scenario-file.ts';
 import { upgradePlan } from './scenario/upgrade.ts';
-import { withResolvedWorkload } from './workload-file.ts';
+import { withConfinedWorkload, withResolvedWorkload } from './workload-file.ts';
 
 /** @throws LabError `usage` if the file cannot be read or is not a valid plan */
 export async function readPlanFile(path: string, base: Plan): Promise<Plan> {
@@ -39,7 +39,7 @@ async function planIn(path: string, base: Plan): Promise<Plan> {
 /** Reads a complete plan, as stored with a run. */
 export async function readStoredPlan(path: string): Promise<Plan> {
   const read = planSchema.safeParse(parseJson(await planText(path)));
-  if (read.success) return withResolvedWorkload(upgradePlan(read.data), path);
+  if (read.success) return withConfinedWorkload(withResolvedWorkload(upgradePlan(read.data), path));
   const [issue] = read.error.issues;
   throw usage(
     `${path} is not a plan that this version of the lab can read: ${issue?.path.join('.') ?? ''} ${issue?.message ?? ''}`,

@@ -24,6 +24,12 @@ export function withResolvedWorkload(plan: Plan, planPath: string): Plan {
   );
 }
 
+/** A stored file may be anyone's, and so may the module that it names. */
+export function withConfinedWorkload(plan: Plan): Plan {
+  const { workload } = plan;
+  return workload.file === undefined ? plan : { ...plan, workload: { ...workload, isConfined: true } };
+}
+
 function withFile(plan: Plan, change: (file: string) => string): Plan {
   const { file } = plan.workload;
   return file === undefined ? plan : { ...plan, workload: { ...plan.workload, file: change(file) } };

@@ -4,6 +4,7 @@ import { planSchema } from '../../formats/plan/plan.ts';
 import { usage } from '../../support/lab-error.ts';
 import { nodeRecordSchema } from './node-record.ts';
 import { peekJson } from './run-reference.ts';
+import { withConfinedWorkload } from '../../formats/plan/workload-file.ts';
 
 const format = 'raft-lab reproducer';
 const version = 1;
@@ -18,7 +19,7 @@ const common = {
 };
 /** `tests` has the flags of `verify` that select the failed test and its seed. */
 const ofTests = z.strictObject({ ...common, tests: z.string() });
-const ofRun = z.strictObject({ ...common, plan: planSchema });
+const ofRun = z.strictObject({ ...common, plan: planSchema.transform(withConfinedWorkload) });
 
 export type SavedTests = Pick<z.infer<typeof ofTests>, 'node' | 'tests'>;
 export type SavedRun = Pick<z.infer<typeof ofRun>, 'node' | 'plan'>;

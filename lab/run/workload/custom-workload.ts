@@ -8,6 +8,7 @@ import { workloadNames, type Plan } from '../../formats/plan/plan.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import { intendedName } from '../../support/similar-names.ts';
 import { contractValueBytesMax } from './active-workload.ts';
+import { confinedWorkload } from './confined/confined-workload.ts';
 
 const method = z.custom((given) => typeof given === 'function', 'expected a function');
 const key = z
@@ -44,7 +45,7 @@ const resultSchemas = {
  * @param source the name of a built-in workload, the path of a module that exports `workload`, or a workload
  */
 export function selectWorkload(
-  { file: _, ...settings }: Plan['workload'],
+  { file: _, isConfined: _isConfined, ...settings }: Plan['workload'],
   source: string | Workload,
 ): Plan['workload'] {
   if (typeof source !== 'string') return { ...settings, name: 'custom' };
@@ -58,7 +59,7 @@ export function selectWorkload(
 
 /** Returns the custom workload of a plan, or undefined if its workload is built in. */
 export async function loadWorkload(
-  { name, file }: Plan['workload'],
+  { name, file, isConfined }: Plan['workload'],
   given?: string | Workload,
 ): Promise<Workload | undefined> {
   if (name !== 'custom') return undefined;
@@ -67,7 +68,10 @@ export async function loadWorkload(
     throw usage(
       'The plan has a custom workload, but names no file. Run its test again, or use test --plan with --workload FILE.',
     );
-  const loading = import(pathToFileURL(file).href) as Promise<{ readonly workload: Workload }>;
+  const loading =
+    isConfined === true
+      ? confinedWorkload(file).then((workload) => ({ workload }))
+      : (import(pathToFileURL(file).href) as Promise<{ readonly workload: Workload }>);
   const exported = await loading.catch((error: unknown) => {
     throw usage(`The workload ${file} cannot be loaded: ${messageOf(error)}`);
   });
