@@ -1,6 +1,7 @@
 /** Writes lines to the terminal. It erases the progress line before anything else is printed. */
 import { createLogUpdate } from 'log-update';
 import { wrapLines } from './wrap-lines.ts';
+import { redactDocument } from '../support/secrets.ts';
 
 const progress = process.stderr.isTTY ? createLogUpdate(process.stderr, { showCursor: true }) : undefined;
 
@@ -9,7 +10,7 @@ const progress = process.stderr.isTTY ? createLogUpdate(process.stderr, { showCu
  * line disappears when the next line is printed.
  */
 export function logLine(line: string, kind?: 'progress'): void {
-  if (kind === 'progress' && progress !== undefined) progress(line);
+  if (kind === 'progress' && progress !== undefined) progress(redactDocument(line));
   else write(process.stderr, line);
 }
 
@@ -29,7 +30,7 @@ export function eraseProgress(): void {
 
 function write(stream: NodeJS.WriteStream, line: string): void {
   eraseProgress();
-  stream.write(`${line}\n`);
+  stream.write(`${redactDocument(line)}\n`);
 }
 
 process.on('exit', eraseProgress);

@@ -30,6 +30,7 @@ import { clusterKinds, durationOption } from './option-values.ts';
 import { optionsNamed, rejectFlags } from './reject-flags.ts';
 import { replayRun, replaySavedRun } from './replay-run.ts';
 import { addReproducerOptions, shrinkDefaults } from './reproducer-options.ts';
+import { logLine } from './log-line.ts';
 
 interface ReplayOptions extends RunFlags, ExpectedFailuresOptions {
   readonly times: number;
@@ -77,11 +78,11 @@ export function defineReplay(command: Command, finish: (exitCode: number) => voi
 
 type Paths = readonly [string, ...string[]];
 
-/** As for `verify`, a folder names the node. It follows the reproducers, and is not that of a run. */
+/** As for `verify`, a folder names the node. It follows the reproducers or the run, and is no run itself. */
 function withFolder(paths: Paths, options: ReplayOptions): [Paths, ReplayOptions] {
   const [first, ...rest] = paths;
   const folder = rest.pop();
-  if (folder === undefined || !isFolder(folder) || existsSync(join(folder, 'plan.json')) || isFolder(first))
+  if (folder === undefined || !isFolder(folder) || existsSync(join(folder, 'plan.json')))
     return [paths, options];
   return [[first, ...rest], { ...options, folder }];
 }
@@ -143,7 +144,7 @@ function isInRun(file: string, name: string): boolean {
 async function replayScenario(file: string, options: ReplayOptions): Promise<number> {
   const scenario = await readClocked(file);
   if (scenario !== undefined) {
-    const node = await recordedNode(file, await readNodeRecord(dirname(file)), options);
+    const node = await recordedNode(file, await readNodeRecord(dirname(file)), options, logLine);
     return (await runClockedFile({ file, scenario, testbed: await clockedTestbed(node, file) }, options))
       .exitCode;
   }
@@ -153,6 +154,7 @@ async function replayScenario(file: string, options: ReplayOptions): Promise<num
     file,
     existsSync(join(dirname(file), 'plan.json')) ? await recordOfRun(dirname(file)) : undefined,
     options,
+    logLine,
   );
   const { options: wanted } = await planRequest(spec, {
     ...defaultRun,

@@ -9,6 +9,7 @@ import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
 import { directory, folder, raftLab } from './testdata/command-line.ts';
 import { rejected } from './testdata/rejected.ts';
+import { signedRecord } from '../results/run-store/signed-record.ts';
 
 const lostLog = createReproducer({
   mistake: 'log-remembered',
@@ -58,7 +59,7 @@ test('asks for --cmd if the recorded folder is missing, and otherwise prints the
     const file = join(directory, name);
     const program = { kind: 'command', argv: ['no-such-program', '--flag'], directory: nodeFolder } as const;
     const node = nodeRecord({ spec: { program, cluster: 'process', env: {} }, program, kind: 'process' });
-    await writeReproducer(file, { ...lostLog, node });
+    await writeReproducer(file, { ...lostLog, node: signedRecord(node, directory) });
     return raftLab(['replay', file]);
   };
   const elsewhere = join(directory, 'elsewhere');

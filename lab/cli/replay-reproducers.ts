@@ -197,6 +197,11 @@ async function prepare(file: string, options: ReproducerOptions) {
   const reproducer = await readReproducer(file);
   for (const step of reproducer.steps) if (step.do === 'question') caseNamed(step.name);
   // One node starts faster as a process, wherever it ran when the file was recorded.
-  const spec = await recordedNode(file, reproducer.node, { ...options, cluster: options.cluster ?? 'auto' });
+  const spec = await recordedNode(
+    file,
+    reproducer.node,
+    { ...options, cluster: options.cluster ?? 'auto' },
+    logLine,
+  );
   return { file, reproducer, spec };
 }

@@ -28,7 +28,7 @@ export async function replaySavedRun(
   { plan, node }: SavedRun,
   options: ReplayOptions,
 ): Promise<number> {
-  const spec = await recordedNode(file, node, options);
+  const spec = await recordedNode(file, node, options, logLine);
   if (node !== undefined && !namesNode(options)) logLine(recordedNotice(file, spec));
   return (
     (await replayIfSimulated(spec, node, options, plan)) ??
@@ -48,7 +48,7 @@ export async function replayRun(path: string, options: ReplayOptions, scenario?:
       : planOfFailedScenario(scenario, await readStoredPlan(join(run, 'plan.json')));
   if (record?.simulated !== undefined) {
     const exitCode = await replayIfSimulated(
-      await nodeOfRun(run, record, options),
+      await nodeOfRun(run, record, options, logLine),
       record,
       options,
       shrunk ?? run,
@@ -56,9 +56,13 @@ export async function replayRun(path: string, options: ReplayOptions, scenario?:
     if (exitCode !== undefined) return exitCode;
   }
   if (shrunk !== undefined)
-    return executeRun(await nodeOfRun(run, record, options), { ...options, plan: shrunk, shrink: false });
+    return executeRun(await nodeOfRun(run, record, options, logLine), {
+      ...options,
+      plan: shrunk,
+      shrink: false,
+    });
   const { plan, pins, diskFaultsOptional } = await readRecorded(run);
-  const spec = await nodeOfRun(run, record, options);
+  const spec = await nodeOfRun(run, record, options, logLine);
   return executeRun(spec, { ...options, plan, diskFaultsOptional, replayed: pins && { run, pins } });
 }
 

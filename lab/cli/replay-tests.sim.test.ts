@@ -42,7 +42,7 @@ test('a step of the tutorial, also in another checkout, and among other reproduc
   ]);
   await lab.writeStarter('2.2');
   await rename(lab.node, join(lab.cwd, 'moved'));
-  expect(await raftLab(['replay', file], lab.cwd)).toMatchObject(passed);
+  expect(await raftLab(['replay', file, 'moved'], lab.cwd)).toMatchObject(passed);
 });
 
 test.each(['', '--cmd ./other', '--watch', 'folder', '--only', '--only=x --out /'])(

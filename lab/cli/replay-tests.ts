@@ -28,7 +28,7 @@ export async function replayTests(
 ): Promise<number> {
   const { out, json, shrink, expectedFailures, updateExpectedFailures } = options;
   const selected = parseTests(file, tests);
-  const spec = await recordedNode(file, node, { ...options, cluster: options.cluster ?? 'auto' });
+  const spec = await recordedNode(file, node, { ...options, cluster: options.cluster ?? 'auto' }, logLine);
   if (node !== undefined && !namesNode(options)) logLine(recordedNotice(file, spec));
   const own = { json, shrink, ...(out !== undefined && { out }) };
   const expected = {

@@ -35,7 +35,7 @@ export async function shrinkToScenario(
   { ms, copy, expected, env = {} }: Request,
 ): Promise<boolean> {
   const record = await recordOfRun(folder);
-  const spec = await nodeOfRun(folder, record, { env });
+  const spec = await nodeOfRun(folder, record, { env }, logLine);
   if (copy !== undefined) await openOutputFile(copy, '--out', signatures.shrunkScenario);
   logLine(recordedNotice(folder, spec));
   using interrupt = interruptSignal('stopping');

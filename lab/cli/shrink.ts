@@ -1,8 +1,8 @@
 /** `raft-lab replay --shrink`, and its hidden alias `shrink`. */
 import { existsSync, realpathSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { reportedJudgement, withExpectedFailures } from '../check/expected/compare-run.ts';
-import { describeNode, namesProgram, type NodeOptions } from '../cluster/node-spec.ts';
+import { describeNode, type NodeOptions } from '../cluster/node-spec.ts';
 import { describeSteps } from '../conformance/report/describe-steps.ts';
 import { notTestableScreen } from '../conformance/report/suite-failure.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
@@ -27,7 +27,7 @@ import { numberedSteps } from '../results/report/failure-screen.ts';
 import { nodeRecord, nodeRecordSchema, type NodeRecord } from '../results/run-store/node-record.ts';
 import { readStoredResults } from '../results/run-store/stored-results.ts';
 import { judgeStored } from '../results/run-store/stored-run.ts';
-import { nodeOfRun, recordedNotice, recordOfRun } from '../prepare/recorded-node.ts';
+import { namesNode, nodeOfRun, recordedNotice, recordOfRun } from '../prepare/recorded-node.ts';
 import { requireFakePeers } from '../conformance/stages/run-cases.ts';
 import { whyNoFakePeers } from '../stages/testbed/fake-peers.ts';
 import { replayCommand } from '../support/lab-command.ts';
@@ -43,6 +43,7 @@ import * as z from 'zod';
 import { withFormerLimits } from '../legacy/time-limits/former-limits.ts';
 import { shrinkToScenario } from './shrink-to-scenario.ts';
 import { shrinkDefaults } from './reproducer-options.ts';
+import { signedRecord } from '../results/run-store/signed-record.ts';
 
 export interface ShrinkOptions extends NodeOptions {
   readonly out: string;
@@ -72,7 +73,7 @@ async function shrinkStoredRun(run: string, options: ShrinkOptions): Promise<num
   const failed = failedRun(reportedJudgement(withExpectedFailures(judgement, expected)));
   const { out, timeLimit: ms } = options;
   const copy = isScenarioFile(out) ? out : undefined;
-  const isOtherNode = namesProgram(options) || options.adapter !== undefined;
+  const isOtherNode = namesNode(options) || options.adapter !== undefined;
   if (copy !== undefined && isOtherNode)
     throw usage(
       `A run is shrunk to a scenario on its own node. To use another node, replay ${run} without --shrink.`,
@@ -115,7 +116,7 @@ async function shrinkSuite(folder: string, options: ShrinkOptions): Promise<numb
   if (first === undefined) return report({ reason: 'not-failed' }, options);
   await openOutputFile(options.out, '--out', signatures.reproducer);
   const record = suite.data.node;
-  if (record === undefined && !namesProgram(options)) {
+  if (record === undefined && !namesNode(options)) {
     logLine(
       'Warning: this reproducer was not replayed. To confirm it, name the node with --cmd, --course or --image.',
     );
@@ -143,14 +144,15 @@ async function searchWith(
   options: ShrinkOptions,
   search: (node: BuiltNode, limits: ShrinkRunOptions) => Promise<Shrunk | NoReproducer>,
 ): Promise<number> {
-  const spec = await nodeOfRun(from, recorded, options);
+  const spec = await nodeOfRun(from, recorded, options, logLine);
   await openOutputFile(options.out, '--out', signatures.reproducer);
-  if (recorded !== undefined && !namesProgram(options)) logLine(recordedNotice(from, spec));
+  if (recorded !== undefined && !namesNode(options)) logLine(recordedNotice(from, spec));
   using interrupt = interruptSignal();
   const { signal } = interrupt;
   const node = await buildNode(spec, { logLine, signal });
   if (node.unmapped !== undefined) requireFakePeers({ obstacle: await whyNoFakePeers(node) });
-  const limits = { record: nodeRecord(node), signal, timeLimitMs: options.timeLimit };
+  const record = signedRecord(nodeRecord(node), dirname(options.out));
+  const limits = { record, signal, timeLimitMs: options.timeLimit };
   try {
     return await report(await search(node, limits), options, describeNode(spec));
   } catch (error) {

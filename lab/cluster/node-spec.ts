@@ -8,10 +8,12 @@ import type { Manifest } from '../formats/manifest.ts';
 import type { Guarantees } from '../formats/history/guarantees.ts';
 import { flag, labCommand } from '../support/lab-command.ts';
 import { LabError, usage } from '../support/lab-error.ts';
+import { isWithheld, placeholder, redactArguments } from '../support/secrets.ts';
 import { shellWord } from '../support/shell-word.ts';
 import type { Adapter } from '../adapters/adapter.ts';
 import { imageFor } from './image-for.ts';
 import { declaredGuarantees } from '../adapters/declared-guarantees.ts';
+import { rejectPlaceholders, rememberSecretsOf } from './node-secrets.ts';
 
 export type Argv = readonly [string, ...string[]];
 type Optional<Name extends string> = Readonly<Partial<Record<Name, string | undefined>>>;
@@ -97,6 +99,8 @@ export function nodeSpec(options: NodeOptions, spell = asFlag, project?: Project
   rejectConflicts(options, spell);
   const { cluster = 'auto', adapter, env = {}, image, hint } = options;
   const program = project === undefined ? programOf(options) : { ...project, image };
+  rememberSecretsOf({ program, env });
+  rejectPlaceholders({ program, env });
   if (hint !== undefined && program.kind !== 'course')
     throw usage(`${spell('hint')} requires ${spell('course')}: it maps the message fields of a raft.go.`);
   if (typeof adapter === 'string' && /\.(?!(?:ya?ml|[cm]?[jt]sx?)$)\w+$/i.test(adapter))
@@ -122,7 +126,9 @@ export function nodeSpec(options: NodeOptions, spell = asFlag, project?: Project
     throw new LabError(
       'usage',
       `In containers a command needs an image that contains its programs. Specify one, such as ${suggested}.`,
-      { fixedBy: { '--cmd': commandLineOf(program.argv), '--image': suggested } },
+      {
+        fixedBy: { '--cmd': commandLineOf(redactArguments(program.argv, placeholder)), '--image': suggested },
+      },
     );
   }
   return { program, cluster, adapter, env };
@@ -200,7 +206,7 @@ export function nodeArguments(spec: NodeSpec): string[] {
     ...clusterFlag(spec),
     ...flag('--course', course),
     ...flag('--hint', hint),
-    ...flag('--cmd', cmd && commandLineOf(argvOf(cmd))),
+    ...flag('--cmd', cmd && commandLineOf(redactArguments(argvOf(cmd), placeholder))),
     ...flag('--image', image),
     ...flag('--compose', compose),
     ...flag('--mutant', mutant),
@@ -208,7 +214,7 @@ export function nodeArguments(spec: NodeSpec): string[] {
     ...(reference === true ? ['--reference'] : []),
     ...flag('--adapter', typeof adapter === 'object' ? '…' : adapter),
     ...Object.entries(env).flatMap(([name, value]) =>
-      flag('--env', `${name}=${isSecret(name) ? '…' : value}`),
+      flag('--env', `${name}=${isWithheld(name, value) ? placeholder : value}`),
     ),
   ];
 }
@@ -218,12 +224,18 @@ export function clusterFlag({ cluster }: NodeSpec): string[] {
 }
 
 /** Returns the arguments that a replay needs besides a stored run or reproducer, because they cannot be stored. */
-export function unrecordedArguments({ adapter, env }: NodeSpec): string[] {
+export function unrecordedArguments(spec: NodeSpec): string[] {
+  const { program, adapter, env } = spec;
+  if (
+    program.kind === 'command' &&
+    redactArguments(program.argv).some((word, at) => word !== program.argv[at])
+  )
+    return nodeArguments(spec);
   return [
     ...flag('--adapter', typeof adapter === 'object' ? '…' : undefined),
-    ...Object.keys(env)
-      .filter(isSecret)
-      .flatMap((name) => flag('--env', `${name}=…`)),
+    ...Object.entries(env).flatMap(([name, value]) =>
+      isWithheld(name, value) ? flag('--env', `${name}=${placeholder}`) : [],
+    ),
   ];
 }
 
@@ -248,7 +260,7 @@ function describeProgram(program: NodeSpec['program']): string {
       if (program.mutant !== undefined) return `the reference node with the mutation ${program.mutant}`;
       return `the reference node${program.variant === undefined ? '' : ` with the variants ${program.variant}`}`;
     case 'command':
-      return commandLineOf(program.argv);
+      return commandLineOf(redactArguments(program.argv));
     case 'image':
       return program.image;
     case 'compose':
@@ -258,13 +270,6 @@ function describeProgram(program: NodeSpec['program']): string {
     case 'project':
       return `${program.manifest.name} (${join(program.folder, 'raft-lab.json')})`;
   }
-}
-
-const secretName = /TOKEN|SECRET|PASSWORD|PASSWD|PASSPHRASE|CREDENTIAL|PRIVATE|API_?KEY|_KEY$|^KEY$/i;
-
-/** Whether a variable's name suggests a secret. The values of such variables are never stored or printed. */
-export function isSecret(name: string): boolean {
-  return secretName.test(name);
 }
 
 /** Splits a command line as a shell would, quotes included, but without running a shell. */

@@ -3,6 +3,7 @@
  * process.
  */
 import type { DiskUse } from '../os/disk-bytes.ts';
+import { redact } from '../support/secrets.ts';
 
 export interface BuildLimits {
   readonly timeMs: number;
@@ -85,7 +86,7 @@ export class BuildWatch implements Disposable {
   }
 
   get output(): string {
-    return this.#output;
+    return redact(this.#output);
   }
 
   write(chunk: Buffer | string): void {

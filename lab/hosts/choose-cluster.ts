@@ -14,6 +14,7 @@ import { rootlessLoss } from './docker/security-options.ts';
 import { createProcessCluster } from './process/process-cluster.ts';
 import { withTypeScriptNode } from './process/typescript-command.ts';
 import { referenceCommand, referenceNodeDirectory } from './reference-node.ts';
+import { rememberSecretsOf } from '../cluster/node-secrets.ts';
 
 /** A node that is ready to start, as `buildNode` returns it. */
 export interface BuiltNode {
@@ -67,6 +68,7 @@ export async function chooseCluster(
   program: Runnable,
   preferences: ClusterPreferences,
 ): Promise<BuiltNode> {
+  rememberSecretsOf({ ...spec, program });
   const adapter = spec.adapter === undefined ? undefined : await adapterFor(spec.adapter);
   if (program.kind === 'compose') requireComposeAdapter(adapter ?? {});
   const placement = await place(spec, program, preferences);

@@ -17,6 +17,7 @@ import { openRun } from '../stages/cluster-stage.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { planRequest } from '../stages/random-runs.ts';
 import { recordedNode } from './recorded-node.ts';
+import { signedRecord } from '../results/run-store/signed-record.ts';
 
 const file = join(folder, 'compose.yaml');
 writeFileSync(file, '');
@@ -36,7 +37,9 @@ test.each([
   );
   const kind = 'argv' in expected && !('image' in expected) ? 'process' : 'docker';
   const record = nodeRecordSchema.parse(nodeRecord({ spec, program: spec.program as Program, kind }));
-  expect((await recordedNode('run', record, {})).program).toEqual(spec.program);
+  expect((await recordedNode(folder, signedRecord(record, folder), {}, () => undefined)).program).toEqual(
+    spec.program,
+  );
 });
 
 test.each([

@@ -3,6 +3,7 @@ import { readHistory } from '../formats/history/read-history.ts';
 import { writeError, type LabError } from '../support/lab-error.ts';
 import { writeBatched } from '../support/write-batched.ts';
 import type { HistorySink } from './recorder.ts';
+import { redactDocument } from '../support/secrets.ts';
 
 /**
  * Returns a sink that writes the history to a file, one JSON object per line.
@@ -22,7 +23,7 @@ export function historyFile(
   });
   return {
     append(line) {
-      if (failure === undefined) writeBatched(stream, `${line}\n`, isPooled);
+      if (failure === undefined) writeBatched(stream, `${redactDocument(line)}\n`, isPooled);
     },
     async close() {
       if (failure === undefined) {

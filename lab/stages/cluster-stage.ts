@@ -30,6 +30,7 @@ import { replayNotes } from './replay-notes.ts';
 import { replayOfFile, saveRunReproducer } from './save-reproducer.ts';
 import type { StageResult } from './result.ts';
 import { readyTimeoutMs, warnAboutCleanup, type StageContext } from './stage.ts';
+import { signedRecord } from '../results/run-store/signed-record.ts';
 
 export interface RunOptions {
   readonly plan: Plan;
@@ -89,7 +90,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
   const plan = isYamlAdapter(node.spec.adapter) ? withOnlyData(options.plan, unencodedData) : options.plan;
   const customWorkload = await loadWorkload(plan.workload, options.workload);
   const { adapterCheck = adapterCheckFor(plan) } = options;
-  const record = nodeRecord(node);
+  const record = signedRecord(nodeRecord(node), context.out);
   const runId = await createFolder(context.out, { ...options, plan }, node.name, record);
   const directory = join(context.out, runId);
   return {

@@ -9,6 +9,7 @@ import { replayCommand } from '../support/lab-command.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { savedKindOf } from './shrink/failure-kind.ts';
 import { expectedFlag, type StageContext } from './stage.ts';
+import { signedRecord } from '../results/run-store/signed-record.ts';
 
 type Context = Pick<StageContext, 'expected'>;
 
@@ -25,9 +26,9 @@ export async function saveTests(
   file: string,
   tests: string,
   node: Parameters<typeof nodeRecord>[0],
-  context: Context,
+  context: Context & Pick<StageContext, 'out'>,
 ): Promise<string> {
-  await replaceFile(file, savedTestText({ tests, node: nodeRecord(node) }));
+  await replaceFile(file, savedTestText({ tests, node: signedRecord(nodeRecord(node), context.out) }));
   return replayOfFile(file, node.spec, context, ...clusterFlag(node.spec));
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { excerpt } from './excerpt.ts';
-import { rememberCredentials } from './secrets.ts';
+import { rememberVariables } from './secrets.ts';
 
 test.each([
   'GET /kv/a?token=hunter22&raw',
@@ -19,7 +19,7 @@ test('keeps keys, values and error texts', () => {
 });
 
 test('hides a known credential under any name, and before the text is cut', () => {
-  rememberCredentials({ 'x-store-token': 'open sesame', accept: 'text/plain' });
+  rememberVariables({ 'x-store-token': 'open sesame', accept: 'text/plain' });
   expect(excerpt('/open%20sesame text/plain')).toBe('/*** text/plain');
   expect(excerpt('bad: open sesame', 10)).toBe('bad: ***');
 });

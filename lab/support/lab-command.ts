@@ -1,5 +1,6 @@
 import { basename, dirname } from 'node:path';
 import { shellWord } from './shell-word.ts';
+import { placeholder, redactArguments } from './secrets.ts';
 
 /**
  * Whether this process is a program of the lab that was not started from `node_modules/.bin`. That folder is on
@@ -25,8 +26,8 @@ export function replayCommand(path: string): string {
 
 /** Returns the command line that the user typed, with `flags` added and `--cluster` removed. */
 export function commandLineWith(flags: Readonly<Record<string, string>>): string {
-  const typed = process.argv
-    .slice(2)
+  const typed = redactArguments([labCommand, ...process.argv.slice(2)], placeholder)
+    .slice(1)
     .filter((word, index, words) => !/^--cluster\b/.test(word) && words[index - 1] !== '--cluster');
   const added = Object.entries(flags).filter(([name]) => !typed.some((word) => word.split('=')[0] === name));
   return [labCommand, ...typed.map(shellWord), ...added.flatMap(([name, value]) => flag(name, value))].join(

@@ -1,3 +1,5 @@
+import { redact } from './secrets.ts';
+
 /**
  * The kinds of failure of the lab or its environment, which are never blamed on a node. `usage` means that
  * the user or calling code gave invalid input (exit code 64). Every other code means that the run could not
@@ -23,9 +25,9 @@ export class LabError extends Error {
   /** Command-line flags, with their values, that the user can add to make the failed command succeed. */
   readonly fixedBy: Readonly<Record<string, string>>;
 
-  /** @param message the cause and the remedy, in one or two sentences */
+  /** @param message the cause and the remedy, in one or two sentences. It may quote a command or its output. */
   constructor(code: LabErrorCode, message: string, options: LabErrorOptions = {}) {
-    super(message, options);
+    super(redact(message), options);
     this.code = code;
     this.fixedBy = options.fixedBy ?? options.mendedBy ?? {};
   }

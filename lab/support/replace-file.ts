@@ -2,6 +2,7 @@ import { rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { writeError } from './lab-error.ts';
 import { makeFolder } from './make-folder.ts';
+import { redactDocument } from './secrets.ts';
 
 /** The latest replacement in progress, by file. Each waits for the one before, so that the last one stays. */
 const latest = new Map<string, Promise<void>>();
@@ -15,7 +16,7 @@ export async function replaceFile(file: string, text: string, further = ''): Pro
     await makeFolder(dirname(file));
     const temporary = join(dirname(file), `.raft-lab-${crypto.randomUUID()}`);
     try {
-      await writeFile(temporary, text, { flag: 'wx' });
+      await writeFile(temporary, redactDocument(text), { flag: 'wx' });
       await rename(temporary, file);
     } catch (error) {
       await rm(temporary, { force: true });

@@ -1,38 +1,123 @@
-/** Hides credentials in the requests, responses and error texts that the lab prints or stores. */
+/**
+ * Keeps secrets out of what the lab prints and stores. Text from outside passes `redact` where it enters the lab.
+ * Whole files and screens also pass `redactDocument`, which cannot change their format or their verdict.
+ */
+import { isSecret, secretsIn } from './secret-names.ts';
+import { isDistinctive, isUnmistakable, patternOf } from './secret-values.ts';
 
-const mask = '***';
-/** Hiding a shorter value everywhere would garble other text. */
-const secretLengthMin = 6;
-const secretsMax = 1_000;
-const secrets = new Set<string>();
+export const mask = '***';
+/** Stands for a secret in a printed command, where the user has to fill it in. */
+export const placeholder = '…';
 
-/** The end of the name of a header, a variable or a field that holds a credential. */
-const name = String.raw`(?:token|passw(?:or)?d|pwd|secret(?:[-_]?id)?|credentials?|auth(?:orization)?|cookie|signature|(?:api|access|private|secret|unseal)[-_]?key)`;
-const credentialName = new RegExp(`${name}$`, 'i');
-/** In each pattern, the credential follows the first group. */
-const patterns = [
-  new RegExp(String.raw`(${name}"\s*:\s*")(?:[^"\\]|\\.)+`, 'gi'),
-  new RegExp(String.raw`(${name}=|--[\w-]{0,40}${name} )[^\s&",;]+`, 'gi'),
-  /(\b(?:Bearer|Basic) )[\w+/=.~-]{8,}/g,
-  /(:\/\/[^\s:/@]{0,100}:)[^\s/@]+(?=@)/g,
-];
+/** `given` by the user, or `seen` while a cluster runs, such as the token of a login. */
+type Origin = 'given' | 'seen';
+/** A search starts thousands of clusters, so only the latest of their secrets are kept. */
+const seenMax = 64;
 
-/** Hides this value from now on, also where it is encoded for a URL or for JSON. */
-export function rememberSecret(value: string): void {
-  if (value.length < secretLengthMin || secrets.has(value)) return;
-  for (const form of [value, encodeURIComponent(value.toWellFormed()), JSON.stringify(value).slice(1, -1)])
-    secrets.add(form);
-  for (const oldest of [...secrets].slice(0, -secretsMax)) secrets.delete(oldest);
+const known: Readonly<Record<Origin, Set<string>>> = { given: new Set(), seen: new Set() };
+let patterns: Readonly<Record<'text' | 'document', RegExp | undefined>> | undefined;
+
+const isKnown = (value: string): boolean => known.given.has(value) || known.seen.has(value);
+
+/** Masks this value from now on. Output is masked line by line, so each line of a private key counts by itself. */
+export function rememberSecret(secret: string, origin: Origin = 'given'): void {
+  const values = known[origin];
+  for (const line of secret.split('\n')) {
+    const value = line.trim().replace(/^(?:Bearer|Basic|Token) /i, '');
+    if (!values.delete(value)) patterns = undefined;
+    values.add(value);
+  }
+  for (const oldest of known.seen) if (known.seen.size > seenMax) known.seen.delete(oldest);
 }
 
-/** Remembers the values of those headers or variables that are named like a credential. */
-export function rememberCredentials(fields: Readonly<Record<string, unknown>> = {}): void {
-  for (const [field, value] of Object.entries(fields))
-    if (typeof value === 'string' && credentialName.test(field))
-      rememberSecret(value.replace(/^(?:Bearer|Basic|Token) /i, ''));
+/** Remembers the secrets among these variables or headers, and those within their values. */
+export function rememberVariables(variables: Readonly<Record<string, unknown>> = {}, origin?: Origin): void {
+  for (const [name, value] of Object.entries(variables)) {
+    if (typeof value !== 'string') continue;
+    if (isSecret(name, value)) rememberSecret(value, origin);
+    rememberSecretsIn(value, origin);
+  }
 }
 
+/** Remembers the secrets in a command line, a URL or a request. */
+export function rememberSecretsIn(text: string, origin?: Origin): void {
+  for (const { value } of secretsIn(text, () => false)) {
+    rememberSecret(value, origin);
+    // A node may decode the password of a URL before it prints it.
+    if (value.includes('%')) rememberSecret(new URLSearchParams(`v=${value}`).get('v') ?? value, origin);
+  }
+}
+
+/** Unlike in a text, a secret in an argument may contain spaces and punctuation. */
+export function rememberArguments(argv: readonly string[], origin?: Origin): void {
+  for (const [at, word] of argv.entries()) {
+    const next = argv[at + 1] ?? '-';
+    const [, name, value] = /^([\w.-]+)=(.*)$/s.exec(word) ?? [];
+    if (name !== undefined) rememberVariables({ [name]: value }, origin);
+    else if (word.startsWith('-') && !next.startsWith('-')) rememberVariables({ [word]: next }, origin);
+    rememberSecretsIn(word === '--user' ? `${word} ${next}` : word, origin);
+  }
+}
+
+/** Remembers the secrets in a file of settings, such as `password: value` or `requirepass value`. */
+export function rememberSettings(text: string): void {
+  for (const [, name = '', value] of text.matchAll(
+    /^[ \t]*([\w.-]+)(?: ?[:=] ?| )["']?([^\s"']+)["']?\r?$/gm,
+  ))
+    rememberVariables({ [name]: value });
+  rememberSecretsIn(text);
+}
+
+/** Masks the secrets in a text from outside the lab: a node's or a build's output, a response, or a command. */
 export function redact(text: string): string {
-  const known = [...secrets].reduce((rest, secret) => rest.replaceAll(secret, mask), text);
-  return patterns.reduce((rest, pattern) => rest.replaceAll(pattern, `$1${mask}`), known);
+  const pattern = currentPatterns().text;
+  const rest = pattern === undefined ? text : text.replaceAll(pattern, mask);
+  let [masked, end] = ['', 0];
+  for (const { value, start } of secretsIn(rest, isKnown).toSorted((a, b) => a.start - b.start)) {
+    if (start >= end) masked += `${rest.slice(end, start)}${mask}`;
+    end = Math.max(end, start + value.length);
+  }
+  return masked + rest.slice(end);
 }
+
+/** Masks the user's secrets in one of the lab's files or screens, but only those that nothing else there can equal. */
+export function redactDocument(text: string): string {
+  const pattern = currentPatterns().document;
+  return pattern === undefined ? text : text.replaceAll(pattern, mask);
+}
+
+/** Whether a variable's value must be left out where the lab records or prints the variable. */
+export function isWithheld(name: string, value: string): boolean {
+  return isSecret(name, value) || redact(value) !== value;
+}
+
+/** Masks the secrets in a command. The program's name stays, even if it is also someone's password. */
+export function redactArguments(
+  [program, ...rest]: readonly [string, ...string[]],
+  replacement = mask,
+): [string, ...string[]] {
+  const words = rest.map((word, at) => {
+    const [flag, name] = [rest[at - 1] ?? '', /^[\w.-]+(?==)/.exec(word)?.[0]];
+    if (/^-[\w.-]+$/.test(flag) && !word.startsWith('-') && isSecret(flag, word)) return mask;
+    if (name !== undefined && isSecret(name, word.slice(name.length + 1))) return `${name}=${mask}`;
+    return flag === '--user' ? redact(`${flag} ${word}`).slice(flag.length + 1) : redact(word);
+  });
+  return [
+    program.includes('=') ? redact(program) : program,
+    ...words.map((word, at) => (word === rest[at] ? word : word.replaceAll(mask, replacement))),
+  ];
+}
+
+function currentPatterns(): NonNullable<typeof patterns> {
+  if (patterns !== undefined) return patterns;
+  const text = patternOf([...known.given.union(known.seen)].filter(isDistinctive));
+  const document = patternOf([...known.given].filter(isUnmistakable));
+  return (patterns = {
+    text: text === '' ? undefined : new RegExp(text, 'g'),
+    // A value such as `PROJECT_KEY` may also be the name of a folder, and recorded paths must stay valid.
+    document: document === '' ? undefined : new RegExp(`(?:${document})(?!/)(?<!/(?:${document}))`, 'g'),
+  });
+}
+
+// Nodes and builds inherit the lab's variables. A browser has none.
+if ('process' in globalThis) rememberVariables(process.env);

@@ -7,6 +7,7 @@ import { LineSplitter } from '../protocols/line-splitter.ts';
 import type { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { excerpt } from '../../support/excerpt.ts';
 import { isReadyLine, parseResponse, type ClientRequest, type ClientResponse } from './protocol.ts';
+import { redact } from '../../support/secrets.ts';
 
 export interface ProcessOptions {
   readonly argv: readonly [string, ...string[]];
@@ -78,7 +79,7 @@ export class ClientProcess {
 
   /** The end of the program's stderr, and of what it printed before it was ready. */
   get output(): string {
-    return this.#output.trim();
+    return redact(this.#output.trim());
   }
 
   send(fields: ClientRequest, onResponse: Pending['onResponse']): void {

@@ -6,6 +6,7 @@ import type { Clusters, ClusterScope } from './clusters.ts';
 import { exchange, type StoreExchange } from './exchange.ts';
 import { isSuccess } from './responses.ts';
 import type { MutatingCall, Store } from './schema.ts';
+import { isSecret } from '../../support/secret-names.ts';
 
 export interface ActionOptions {
   /** The node that receives an action with `to: member`. */
@@ -45,7 +46,8 @@ export async function perform(
       );
     for (const [name, value] of values) {
       if (value === undefined) throw sent.unrecognised(`Make keep.${name} point to a text or a number`);
-      rememberSecret(value);
+      // Most lookups keep the ID of a member, which its log must still show.
+      if (!isLookup || isSecret(name, value)) rememberSecret(value, 'seen');
       scope.kept.set(isShared ? name : `${scope.id}.${name}`, value);
     }
     if (!isLookup) done.add(action);

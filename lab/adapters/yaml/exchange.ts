@@ -1,7 +1,7 @@
 /** Sends one request of a YAML adapter, or runs one of its commands. */
 import { excerpt } from '../../support/excerpt.ts';
 import { usage } from '../../support/lab-error.ts';
-import { rememberCredentials } from '../../support/secrets.ts';
+import { rememberVariables } from '../../support/secrets.ts';
 import type { HttpResponse, NodeHandle } from '../adapter.ts';
 import { match } from './conditions.ts';
 import { memoized } from './memoized.ts';
@@ -86,7 +86,7 @@ async function send(node: NodeHandle, call: StoreCall, scope: Scope): Promise<St
   }
   for (const [name, value] of Object.entries(call.headers ?? {}))
     headers[name.toLowerCase()] = fill(value, scope);
-  rememberCredentials(headers);
+  rememberVariables(headers, 'seen');
   const path = fill(parts.path, scope, encodeURIComponent);
   const body = parts.body && fill(parts.body, scope, escapeFor(headers['content-type']));
   const response = await node.http(method, path, body, { headers });

@@ -10,6 +10,7 @@ import { asWritten, hasMoreValues } from './as-written.ts';
 import { keptNames, problemsOf } from './check-store.ts';
 import { readCopies } from './commands.ts';
 import { storeSchema, type Store } from './schema.ts';
+import { rememberSecretsIn, rememberSettings, rememberVariables } from '../../support/secrets.ts';
 
 const mebibytesMax = 1;
 const valuesMax = 1_000;
@@ -46,6 +47,9 @@ export async function readStore(file: string): Promise<Store> {
       problems.push(document.problemAt(['files', path], messageOf(error)));
     }
   }
+  rememberSecretsIn(text);
+  for (const variables of [fields.vars, fields.env, fields.headers]) rememberVariables(variables);
+  for (const content of Object.values(files)) rememberSettings(content);
   const tls = await readTls(fields.https, folder).catch((error: unknown) => {
     problems.push(document.problemAt(['https'], messageOf(error)));
     return undefined;

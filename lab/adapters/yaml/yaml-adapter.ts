@@ -1,5 +1,4 @@
 /** Compiles a YAML adapter to the `Adapter` interface. */
-import { rememberCredentials } from '../../support/secrets.ts';
 import type { Adapter } from '../adapter.ts';
 import { clientProgram } from '../client-program/client-program.ts';
 import { nodeActions } from './actions.ts';
@@ -60,9 +59,7 @@ export function yamlAdapter(store: Store): Adapter {
     ...(snapshotInstallLine !== undefined && { snapshotInstallLine: bodyPattern(snapshotInstallLine) }),
     launch(settings) {
       clusters.onLaunch(settings);
-      const launch = launchOf(clusters.scopeFor(settings));
-      rememberCredentials({ ...store.vars, ...launch.environment });
-      return launch;
+      return launchOf(clusters.scopeFor(settings));
     },
     async dispose(token) {
       clusters.delete(token);

@@ -81,9 +81,10 @@ describe('a replay', () => {
       node: { kind: 'reference' },
       env: { LANG: 'C' },
       withheld: ['MY_TOKEN'],
+      signature: expect.any(String),
     });
-    const withoutSecret = await raftLab('replay', `store/${recorded.run}`);
-    expect(withoutSecret.stderr).toContain('--env MY_TOKEN=…');
+    const withoutSecret = await raftLab('replay', 'store/latest');
+    expect(withoutSecret.stderr).toContain("--env 'MY_TOKEN=…'");
     expect(withoutSecret.exitCode).toBe(64);
 
     const second = await raftLab('replay', 'store/latest', '--env', 'MY_TOKEN=hush', '--json');

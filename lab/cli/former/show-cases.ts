@@ -24,6 +24,7 @@ import { logLine, printLine } from '../log-line.ts';
 import { printCase, printFailure, testedLine, type CaseOptions } from '../print-failure.ts';
 import { fuzzSupplement, renderFuzzResult, withFuzzing } from './rules-fuzz/fuzz-reports.ts';
 import { fuzzStage, type FuzzRequest } from './rules-fuzz/fuzz-stage.ts';
+import { signedRecord } from '../../results/run-store/signed-record.ts';
 
 /** @returns the exit code */
 export async function showCases(
@@ -45,7 +46,7 @@ export async function showCases(
   requireFakePeers(run);
   const notTestable = run.obstacle instanceof NodeNotTestable ? run.obstacle : undefined;
   const { folder } = options;
-  const record = nodeRecord(node);
+  const record = signedRecord(nodeRecord(node), folder);
   const goesOn = outcomeOf(cases) !== 'failed' && notTestable === undefined;
   const fuzz = goesOn ? options.fuzz && (await fuzzStage(testbed, context, folder, options.fuzz)) : undefined;
   const stage = fuzz === undefined ? asRequired(cases) : withFuzzing(cases, fuzz, expected);

@@ -19,6 +19,7 @@ import type { FailedResult, TestResult } from '../runner/test-result.ts';
 import { reproducerOfCase } from '../shrink/shrink-run.ts';
 import { startOutput } from './case-screens.ts';
 import type { ConformanceEvidence } from './evidence.ts';
+import { signedRecord } from '../../results/run-store/signed-record.ts';
 
 export interface CaseFiles {
   /** The folder for the reports, such as `rules.html`. */
@@ -50,7 +51,7 @@ export async function saveCases(
   if (cases.run.obstacle instanceof NodeNotTestable)
     await saveOutput(folder, startOutput, cases.run.obstacle);
   const replays = await saveReproducers(node, context, files, cases);
-  const [screen, record] = [cases.explain(replays), nodeRecord(node)];
+  const [screen, record] = [cases.explain(replays), signedRecord(nodeRecord(node), context.out)];
   return { replays, report: await writeSuiteReports(folder, { ...cases, screen, linkOf, record }) };
 }
 
@@ -79,7 +80,12 @@ async function saveReproducers(
       commands.set(startOutput, await saveTests(file, `--only ${testCase.name}`, node, context));
       continue;
     }
-    const reproducer = reproducerOfCase(testCase.name, seen, nodeRecord(node), crash?.point);
+    const reproducer = reproducerOfCase(
+      testCase.name,
+      seen,
+      signedRecord(nodeRecord(node), context.out),
+      crash?.point,
+    );
     await writeReproducer(file, reproducer);
     if (result === worst && reproducerFile !== undefined) await writeReproducer(reproducerFile, reproducer);
     commands.set(testCase.name, replayOfFile(file, node.spec, context, ...clusterFlag(node.spec)));

@@ -31,6 +31,7 @@ import { writeCiReports, writeFailurePage } from '../../stages/stage-reports.ts'
 import { toleratingCleanup, withNode, type StageContext } from '../../stages/stage.ts';
 import { requireHost, type LocalTestbed } from '../../stages/testbed/testbed.ts';
 import type { CaseSimulator } from './case-simulator.ts';
+import { isTrusted, signedRecord } from '../../results/run-store/signed-record.ts';
 
 interface ReplayOptions {
   readonly file: string;
@@ -71,8 +72,12 @@ export async function replayStage(
       : await explain(reproducer, result, file, folder);
   // The copy records this node, which need not be the one that `file` records.
   const copy = join(folder, 'reproducer.json');
-  await writeReproducer(copy, { ...reproducer, node: nodeRecord(node) });
-  const isRecorded = JSON.stringify(reproducer.node) === JSON.stringify(nodeRecord(node));
+  const record = signedRecord(nodeRecord(node), context.out);
+  await writeReproducer(copy, { ...reproducer, node: record });
+  const isRecorded =
+    reproducer.node !== undefined &&
+    isTrusted(reproducer.node, file) &&
+    JSON.stringify({ ...reproducer.node, signature: undefined }) === JSON.stringify(nodeRecord(node));
   const command = replayOfFile(isRecorded ? file : copy, node.spec, context, ...clusterFlag(node.spec));
   const found =
     result.outcome === 'failed' && !isDown

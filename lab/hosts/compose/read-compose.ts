@@ -18,6 +18,7 @@ import {
   type ServiceModel,
 } from './model.ts';
 import { selectServices } from './select-services.ts';
+import { rememberComposeSecrets } from './compose-secrets.ts';
 
 /** Only ends a hang. It must exceed the time in which Compose starts and resolves a file. */
 const readTimeoutMs = 60_000;
@@ -76,6 +77,7 @@ export async function readCompose(
   const parsed = modelSchema.safeParse(parseJson(json));
   if (!parsed.success)
     throw usage(`The lab does not understand this part of ${file}:\n${z.prettifyError(parsed.error)}`);
+  await rememberComposeSecrets(parsed.data);
   const project = projectOf(file, parsed.data, program, serviceOrderIn(document));
   for (const { model } of [...project.nodes, ...project.setup])
     model.security_opt = await Promise.all(model.security_opt.map((option) => withProfile(option, file)));

@@ -14,6 +14,7 @@ import { reportProgress, type LogLine } from '../../support/report-progress.ts';
 import { manifestName } from './file-names.ts';
 import { isOwnFolder, labOutputIn, standInFor } from './own-folders.ts';
 import { buildImage, imageOf, lastLines, runBuild } from './run-build.ts';
+import { rememberSecretsIn } from '../../support/secrets.ts';
 
 interface ProjectBuild {
   readonly logLine: LogLine;
@@ -33,6 +34,7 @@ export async function buildProject(
   const { folder, manifest } = project;
   const { name, command, dockerfile } = manifest;
   const source = resolve(folder);
+  rememberSecretsIn(manifest.build ?? '', 'seen');
   // The graded copy of a submission is built already, and its code must stay with its sandbox user.
   const build = (await sandboxUserOf(source)) === undefined ? manifest.build : undefined;
   const directory = build === undefined || (await isOwnFolder(source)) ? source : await copyOf(source, out);

@@ -3,6 +3,7 @@ import type { Launch, LaunchSettings } from '../../adapters/adapter.ts';
 import { launchByContract } from '../../adapters/contract.ts';
 import type { ClusterOptions } from '../../cluster/cluster.ts';
 import type { NodeAddresses } from '../../adapters/addressing.ts';
+import { rememberArguments, rememberVariables } from '../../support/secrets.ts';
 
 /** The launch settings that do not come from the cluster's options. */
 type NodeSettings = NodeAddresses & Pick<LaunchSettings, 'names' | 'members' | 'joins' | 'isFirstStart'>;
@@ -41,6 +42,12 @@ export function launchOf(
 ): Required<Launch> {
   const { adapter, env } = options;
   const own = adapter?.launch(settings) ?? launchByContract(settings);
+  // The cluster's token is of no use once the cluster has ended.
+  const variables = Object.entries({ ...env, ...own.environment }).filter(
+    ([, value]) => value !== settings.token,
+  );
+  rememberVariables(Object.fromEntries(variables), 'seen');
+  rememberArguments(own.arguments?.map((word) => word.replaceAll(settings.token, '{token}')) ?? [], 'seen');
   const passedOn = Object.entries(inherited).filter(([name]) => !notPassedOn.test(name));
   const environment = {
     ...(Object.fromEntries(passedOn) as Record<string, string>),

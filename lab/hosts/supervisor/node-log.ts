@@ -2,6 +2,8 @@ import { createWriteStream, type WriteStream } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ClusterOptions } from '../../cluster/cluster.ts';
+import { LineRedactor } from '../../support/line-redactor.ts';
+import { redact } from '../../support/secrets.ts';
 import { writeBatched } from '../../support/write-batched.ts';
 import { MonotonicClock } from './monotonic-clock.ts';
 import { withoutColours } from '../../support/without-colours.ts';
@@ -15,7 +17,8 @@ const stampWidth = '86400.000 s'.length + 2;
 
 /**
  * A node's standard output and standard error, across all its restarts. In the file, each line starts with
- * the time since the start of the run. The latest output is also kept in memory, without timestamps.
+ * the time since the start of the run. The latest output is also kept in memory, without timestamps. Both have
+ * their secrets masked, while `onOutput` gets the output as it is.
  */
 export class NodeLog implements AsyncDisposable {
   onOutput: ((chunk: Buffer) => void) | undefined;
@@ -24,6 +27,7 @@ export class NodeLog implements AsyncDisposable {
   readonly #isPooled: boolean;
   readonly #path: string;
   readonly #file: WriteStream;
+  readonly #redactor = new LineRedactor();
   #tail: Buffer[] = [];
   #tailBytes = 0;
   #fileBytes = 0;
@@ -80,18 +84,19 @@ export class NodeLog implements AsyncDisposable {
     const bytes = Buffer.concat(this.#tail);
     const kept = bytes.subarray(-tailBytesMax);
     const from = bytes.length > tailBytesMax ? kept.indexOf('\n') + 1 : 0;
-    return withoutColours(kept.toString('utf8', from));
+    return redact(withoutColours(kept.toString('utf8', from)));
   }
 
   /** Returns the whole file, including all output so far. */
   async whole(): Promise<string> {
     this.#file.uncork();
     await new Promise((resolve) => this.#file.write('', resolve));
-    return readFile(this.#path, 'utf8');
+    return Buffer.concat([await readFile(this.#path), Buffer.from(this.#redactor.held, 'latin1')]).toString();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#file.closed) return;
+    this.#store(this.#redactor.flush());
     await new Promise<void>((resolve) => {
       this.#file.once('close', resolve);
       this.#file.end();
@@ -109,9 +114,13 @@ export class NodeLog implements AsyncDisposable {
     const stamp = `${(this.#timeNs() / 1e9).toFixed(3)} s  `.padStart(stampWidth);
     // latin1 maps each byte to one character, so binary output survives the round trip.
     const lines = chunk.toString('latin1').replaceAll(/\n(?!$)/g, `\n${stamp}`);
-    const stamped = Buffer.from(this.#isInsideLine ? lines : `${stamp}${lines}`, 'latin1');
+    const stamped = this.#isInsideLine ? lines : `${stamp}${lines}`;
     this.#isInsideLine = !lines.endsWith('\n');
     this.#fileBytes += stamped.length;
-    writeBatched(this.#file, stamped, this.#isPooled);
+    this.#store(this.#redactor.push(stamped));
+  }
+
+  #store(latin1: string): void {
+    if (latin1 !== '') writeBatched(this.#file, Buffer.from(latin1, 'latin1'), this.#isPooled);
   }
 }

@@ -4,13 +4,14 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Recording } from '../../formats/recording/recording.ts';
 import { usage } from '../../support/lab-error.ts';
+import { redactDocument } from '../../support/secrets.ts';
 
 const recordingFile = 'recording.json.gz';
 /** The limit on the unpacked file. The lab parses it in memory, and embeds it in the report. */
 export const recordingMebibytesMax = 256;
 
 export function writeRecording(directory: string, recording: Recording): Promise<void> {
-  return writeFile(join(directory, recordingFile), gzipSync(JSON.stringify(recording)));
+  return writeFile(join(directory, recordingFile), gzipSync(redactDocument(JSON.stringify(recording))));
 }
 
 /**

@@ -8,6 +8,7 @@ import { renderHtml } from './html.ts';
 import { renderResults } from './results.ts';
 import type { RunInfo } from './run-info.ts';
 import { writeRecording } from './stored-recording.ts';
+import { redactDocument } from '../../support/secrets.ts';
 
 const advice = '"raft-lab check" regenerates it from the history.';
 
@@ -24,7 +25,7 @@ export async function writeReports(
   const { directory, shrunkScenario } = info;
   const page = renderHtml(judgement, results, info);
   try {
-    await writeFile(join(directory, 'report.html'), page);
+    await writeFile(join(directory, 'report.html'), redactDocument(page));
     if (info.source?.recording !== undefined) await writeRecording(directory, info.source.recording);
     if (shrunkScenario !== undefined && 'text' in shrunkScenario && info.hasScenarioFile !== true)
       await writeFile(join(directory, failedScenarioFile), shrunkScenario.text);

@@ -1,7 +1,6 @@
 /**
- * `node.json` records the node under test and its cluster, so that a run can be replayed. If the name of an
- * environment variable suggests a secret, only the name is stored, and the user must supply the value again
- * for a replay.
+ * `node.json` records the node under test and its cluster, so that a run can be replayed. Secrets are left out,
+ * and the user must supply them again for a replay.
  */
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
@@ -10,8 +9,9 @@ import { messageOf, usage } from '../../support/lab-error.ts';
 import { raftRuleNames } from '../../check/rules/rules.ts';
 import { adapterNames } from '../../adapters/built-in-adapters.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import { isSecret, type NodeSpec, type Program } from '../../cluster/node-spec.ts';
+import type { NodeSpec, Program } from '../../cluster/node-spec.ts';
 import { ifPresent } from './if-present.ts';
+import { isWithheld, redactArguments } from '../../support/secrets.ts';
 
 export const nodeFile = 'node.json';
 
@@ -26,6 +26,7 @@ export const nodeRecordSchema = z.strictObject({
     }),
     z.strictObject({
       kind: z.literal('command'),
+      /** A secret is replaced with `***`. */
       argv: z.tuple([z.string()], z.string()),
       /** The working directory, since the command may contain relative paths. */
       directory: z.string(),
@@ -79,6 +80,8 @@ export const nodeRecordSchema = z.strictObject({
   env: z.record(z.string(), z.string()),
   /** The names of the environment variables whose values are not stored, because they look like secrets. */
   withheld: z.array(z.string()),
+  /** Shows that a user's lab wrote this record into a folder (`signed-record.ts`). */
+  signature: z.string().optional(),
 });
 export type NodeRecord = z.infer<typeof nodeRecordSchema>;
 
@@ -99,13 +102,13 @@ export function nodeRecord({
     ...(typeof adapter === 'string' && {
       speaks: adapterNames.includes(adapter) ? adapter : resolve(adapter),
     }),
-    env: Object.fromEntries(entries.filter(([name]) => !isSecret(name))),
-    withheld: entries.map(([name]) => name).filter(isSecret),
+    env: Object.fromEntries(entries.filter((entry) => !isWithheld(...entry))),
+    withheld: entries.filter((entry) => isWithheld(...entry)).map(([name]) => name),
   };
 }
 
 function storedProgram(program: Program): NodeRecord['node'] {
-  if (program.kind === 'command') return { ...program, argv: [...program.argv] };
+  if (program.kind === 'command') return { ...program, argv: redactArguments(program.argv) };
   if (program.kind !== 'course') return program;
   const { folder, hint } = program;
   return { ...program, folder: resolve(folder), hint: hint === undefined ? undefined : resolve(hint) };

@@ -9,6 +9,7 @@ import { digestSchema, type Digest, type MembershipResponse } from '../../format
 import { excerpt } from '../../support/excerpt.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { isProblemType, statusOfProblem } from '../../adapters/problem-types.ts';
+import { redact } from '../../support/secrets.ts';
 
 export type { RegisterResult };
 
@@ -109,11 +110,11 @@ export function outcomeOfSuccess(
   return {
     type: 'info',
     error: `${status} with a body that violates the contract`,
-    broken: { problem: result.problem, body: body.slice(0, bodyShownMax) },
+    broken: { problem: result.problem, body: redact(body).slice(0, bodyShownMax) },
   };
 }
 
 export function digestIn(fields: unknown, body = bodyOf(fields)): Digest | { readonly error: string } {
-  const error = `expected { appliedIndex, appliedHash }, found ${body.slice(0, bodyShownMax)}`;
+  const error = `expected { appliedIndex, appliedHash }, found ${redact(body).slice(0, bodyShownMax)}`;
   return digestSchema.safeParse(fields).data ?? { error };
 }

@@ -2,6 +2,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import { incarnationMark } from '../../formats/history/trace.ts';
 import type { Print } from '../../formats/recording/program-run.ts';
+import { redact } from '../../support/secrets.ts';
 
 /** Prints beyond this many characters are not kept in the log. */
 const keptCharactersMax = 8 * 2 ** 20;
@@ -61,7 +62,7 @@ export class OutputCollector {
   write(text: string): void {
     const lines = (this.#unfinished + text).split('\n');
     this.#unfinished = (lines.pop() ?? '').slice(0, tailCharactersMax);
-    for (const line of lines) this.#addLine(line.slice(0, tailCharactersMax));
+    for (const line of lines) this.#addLine(redact(line).slice(0, tailCharactersMax));
   }
 
   /** Ends a line that has no newline. */

@@ -15,6 +15,7 @@ import type { StageContext } from '../../stages/stage.ts';
 import type { SimulatedInfo, EvidenceSink } from './store.ts';
 import { type TestedNode, verifyCommand } from '../../stages/testbed/testbed.ts';
 import { writeSimulatedRun } from './write-simulated-run.ts';
+import { signedRecord } from '../../results/run-store/signed-record.ts';
 
 export function fileStore(node: TestedNode): EvidenceSink {
   return {
@@ -36,7 +37,7 @@ async function saveRun(
   { mode, details, name, fixed }: SimulatedInfo,
 ): Promise<StageResult<CheckedRun>> {
   const { spec } = node;
-  const record = simulatedRecord(node, mode);
+  const record = signedRecord(simulatedRecord(node, mode), context.out);
   const usualName = mode.invariants === true ? 'sim' : `sim-${spec.program.kind}`;
   const runId = await createFolder(context.out, { plan: run.plan, name, fixed }, usualName, record);
   const directory = join(context.out, runId);

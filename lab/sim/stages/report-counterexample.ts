@@ -26,6 +26,7 @@ import { withNode, type StageContext } from '../../stages/stage.ts';
 import type { SimTestbed } from './sim-testbed.ts';
 import { describeLayer } from '../counterexamples/layer.ts';
 import { fileStore } from './file-store.ts';
+import { signedRecord } from '../../results/run-store/signed-record.ts';
 
 export interface CounterexampleFinding
   extends Finding, Pick<Counterexample, 'needs' | 'isRepeat' | 'layer' | 'whyUnknown' | 'isOfEarlierPart'> {
@@ -163,7 +164,7 @@ async function store(
   const program = node.spec.program.kind === 'course' ? node.spec.program : node.program;
   await replaceFile(
     join(folder, nodeFile),
-    `${JSON.stringify(nodeRecord({ ...node, program }), undefined, 2)}\n`,
+    `${JSON.stringify(signedRecord(nodeRecord({ ...node, program }), context.out), undefined, 2)}\n`,
   );
   await replaceFile(file, `# ${harm.seen}\n${scenario.text}`);
   const steps = numberedSteps(events);

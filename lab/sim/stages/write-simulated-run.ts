@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { messagesFile } from '../../formats/history/messages.ts';
 import type { SimulatedRun } from '../simulator/simulator.ts';
 import { makeFolder } from '../../support/make-folder.ts';
+import { redactDocument } from '../../support/secrets.ts';
 
 const jsonLines = (items: readonly object[]): string =>
-  items.map((item) => `${JSON.stringify(item)}\n`).join('');
+  redactDocument(items.map((item) => `${JSON.stringify(item)}\n`).join(''));
 
 /** Writes the history, the nodes' logs and the captured messages, as a run on a real cluster does. */
 export async function writeSimulatedRun(

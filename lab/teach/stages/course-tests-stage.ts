@@ -186,7 +186,7 @@ async function saveReproducers(
   for (const problem of problems.filter(({ outcome }) => outcome === 'failed')) {
     const file = join(out, 'course-tests', `${problem.test}.json`);
     if (!commands.has(problem.test))
-      commands.set(problem.test, await saveTests(file, replayFlags(problem, stalls), node, {}));
+      commands.set(problem.test, await saveTests(file, replayFlags(problem, stalls), node, { out }));
   }
   return commands;
 }

@@ -4,6 +4,7 @@ import type { NodeId } from '../../../formats/history/history.ts';
 import { compactResponse, compactRequest, type MessageLine } from '../../../formats/history/messages.ts';
 import type { RpcResponse, Call } from '../../../formats/history/rpc.ts';
 import type { Chunk } from './spool.ts';
+import { redactDocument } from '../../../support/secrets.ts';
 
 /** Output is buffered, and written to the file when it exceeds this many characters. */
 const waitingMax = 256 * 1024;
@@ -82,6 +83,6 @@ export class MessageFile implements Disposable {
   #write(): void {
     const lines = this.#waiting;
     this.#waiting = '';
-    writeFileSync(this.#file, lines);
+    writeFileSync(this.#file, redactDocument(lines));
   }
 }

@@ -13,6 +13,7 @@ import { shellWord } from '../../../support/shell-word.ts';
 import { laterLabLimits, testLimits, type TestLimits } from './test-limits.ts';
 import { crash, stackLinesMax, TestOutput, type Exit, type TestEnd } from './test-output.ts';
 import type { TestSuite } from './test-suite.ts';
+import { LineRedactor } from '../../../support/line-redactor.ts';
 
 export interface TestProgram {
   readonly suite: TestSuite;
@@ -52,13 +53,16 @@ export async function runTest(
 ): Promise<TestEnd | undefined> {
   const { limits = program.suite.isLaterLab ? laterLabLimits : testLimits, output } = options;
   const reader = new TestOutput(test, program.suite);
+  const redactor = new LineRedactor();
   // In virtual time, the package `seeded` ends the test first, and says where it hangs.
   const minutes = limits.testMinutes + Number(program.clock === 'virtual');
   const args = ['-test.v=test2json', `-test.timeout=${minutes}m`, `-test.run=^${test}$`];
   const exit = await runProgram(program, args, seed, { ...options, limits }, (text) => {
-    const printed = reader.add(text);
+    const printed = reader.add(redactor.push(text));
     return output?.write(printed) === false ? output : undefined;
   });
+  const rest = reader.add(redactor.flush());
+  output?.write(rest);
   return options.signal?.aborted === true ? undefined : reader.end(exit, limits);
 }
 
