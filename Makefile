@@ -124,8 +124,10 @@ endif
 include bench/targets.mk
 
 .PHONY: clean
-clean: ## remove dependencies, build output and stored runs
-	rm -rf node_modules */node_modules tools/*/node_modules dist */dist .cache coverage store
+clean: ## remove dependencies, build output and stored runs; grades and your own files in store/ stay
+	@# A broken Node must not prevent the removal that repairs it.
+	-$(RUN_TS) tools/clean-store.ts
+	rm -rf {.,checker,node,workloads,tools,tools/*}/node_modules {.,checker,node,workloads}/dist .cache coverage
 
 ##@ More tests
 
