@@ -1,6 +1,7 @@
 # Grades a class on one machine with Redis, a grader and any number of workers. See docs/teach/large-classes.md.
 #
 #   export RAFT_LAB_REDIS_PASSWORD=$(openssl rand -hex 16) CLASS=/path/to/submissions GRADES=/path/to/grades
+#   mkdir -p "$GRADES"  # only its owner can read the grades, and Docker would create it as root
 #   docker compose --file docker/grading.compose.yaml up --scale worker=4 --exit-code-from grader
 name: raft-lab-grading
 

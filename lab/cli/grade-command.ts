@@ -110,7 +110,7 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
     )
     .option('--out <directory>', 'output folder; reuse it to resume grading', 'grades')
     .addOption(overridesOption())
-    .option('--regrade', 'adopt the test cases and the choice of files that are newer than this class', false)
+    .option('--regrade', 'adopt this version of the lab for the class, and run its tests again', false)
     .addOption(
       numberOption(
         '-j, --jobs <count>',

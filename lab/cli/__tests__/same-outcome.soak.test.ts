@@ -83,7 +83,7 @@ test("a starter's plan is simulated in the lab's plumbing, and a loss after a re
     'self.journal = Journal()\n        self.journal.flush = lambda: None',
   );
   await appendFile(join(lab.node, 'simulation/node.py'), 'del SimulatedJournal.append\n');
-  expect(await lab.grade('--rubric', 'rubric.yaml')).toMatchObject({ score: 0, replays: [1] });
+  expect(await lab.grade('--rubric', 'rubric.yaml')).toMatchObject({ score: undefined, replays: [1] });
   expect(JSON.parse(await lab.read('graded/submissions/node/runs/raft-cut-1/node.json'))).toHaveProperty(
     'simulated',
   );

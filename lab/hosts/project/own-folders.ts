@@ -84,10 +84,11 @@ async function createResultsFolder(folder: string, isDefault: boolean): Promise<
  * Closes a folder to other accounts, because reports quote source code and the nodes' output. Under sudo or in a
  * container, root hands the folder to the account that will read the reports.
  */
-async function makePrivate(folder: string): Promise<void> {
+export async function makePrivate(folder: string): Promise<void> {
   const reader = Number(process.env.SUDO_UID ?? (await stat(dirname(resolve(folder)))).uid);
   try {
-    if (process.getuid?.() === 0 && reader !== 0) await chown(folder, reader, -1);
+    if (process.getuid?.() === 0 && reader !== 0 && (await stat(folder)).uid === 0)
+      await chown(folder, reader, -1);
     await chmod(folder, 0o700);
   } catch {
     // The file system has no owners or modes, or the folder belongs to another account.

@@ -26,7 +26,7 @@ export async function gradedSoFar(out: string): Promise<ReturnType<typeof conten
   // If there is no journal, nothing was graded yet. Other read errors can be ignored here too, because they
   // are reported when the journal is opened for writing.
   const journal = await readSignedLines(path, await keyForJournal(path)).catch(() => undefined);
-  return contentOf(journal?.lines ?? []);
+  return contentOf(journal?.lines ?? [], path);
 }
 
 /** Returns the value of `--waive` for a class that is graded by steps. Without the flag, it keeps its waivers. */
@@ -76,7 +76,7 @@ export async function classRubric(
       [
         'The lab has new test cases since this class was first graded:',
         ...added,
-        'The new test cases are not run, even for late submissions. To grade all students with them, add --regrade.',
+        'The new test cases are not run. To grade all students with them, add --regrade.',
       ].join('\n'),
     );
   return pinned;

@@ -13,6 +13,7 @@ import { classClock } from './class-clock.ts';
 import { classDecisions, type DecisionOptions } from './class-decisions.ts';
 import { ClassProgress } from './class-progress.ts';
 import { classRubric } from './class-rubric.ts';
+import { classVersion, ownVersion, showGrades } from './class-version.ts';
 import { gradeSubmission, type Grading } from './grade-submission.ts';
 import { liveOutputs } from './outputs/live-outputs.ts';
 import { reviewedGrade, type ReviewedGrade } from './review/reviewed-grade.ts';
@@ -39,7 +40,8 @@ export async function grade(options: GradeOptions): Promise<readonly ReviewedGra
   const clock = await classClock(options.clock, options);
   await using cleanup = new AsyncDisposableStack();
   const decisions = await classDecisions(options);
-  const gradedClass = { cluster, clock, rubric, submissions, decisions };
+  const gradedClass = { cluster, lab: await classVersion(options), clock, rubric, submissions, decisions };
+  if (gradedClass.lab !== ownVersion) return await showGrades(gradedClass, options);
   const journal = await beginGrading(cleanup, out, gradedClass, logLine);
   const runAsOthers = isRoot() && submissions.some((submission) => runsHere(submission, cluster));
   const copies = runAsOthers ? await accessibleWorkFolder(out, logLine) : join(out, 'work');

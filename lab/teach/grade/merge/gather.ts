@@ -3,7 +3,7 @@ import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { replayCommand } from '../../../support/lab-command.ts';
 import { writeError, LabError, messageOf, usage } from '../../../support/lab-error.ts';
-import { contentOf, type GradedClass, type JobLine } from '../work/journal-lines.ts';
+import { contentOf, describeLostLines, type GradedClass, type JobLine } from '../work/journal-lines.ts';
 import { outputsIn } from '../outputs/outputs.ts';
 import { reviewedGrade, type ReviewedGrade } from '../review/reviewed-grade.ts';
 import { decisiveOutcome } from '../work/attempts.ts';
@@ -26,7 +26,7 @@ export async function readGradedFolder(
 ): Promise<GradedFolder> {
   const path = join(folder, journalName);
   const key = await keyForJournal(path);
-  const { lines, foreign } = await readSignedLines(path, key).catch((cause: unknown) => {
+  const { lines, foreign, torn } = await readSignedLines(path, key).catch((cause: unknown) => {
     throw new LabError(
       'usage',
       `${folder} contains no grades: ${messageOf(cause)}. Pass the --out folders of raft-lab grade, one for each share.`,
@@ -39,7 +39,8 @@ export async function readGradedFolder(
     );
   if (foreign > 0)
     logLine(`${foreign} lines of ${path} are ignored, because they are not signed with this grader's key.`);
-  const { gradedClass, jobs } = contentOf(lines);
+  const { gradedClass, jobs, unreadable } = contentOf(lines, path);
+  for (const sentence of describeLostLines(path, { torn, unreadable })) logLine(sentence);
   if (gradedClass === undefined)
     throw usage(
       `${path} does not record which class was graded: grading was interrupted early, or an earlier version of the lab wrote it. Grade into ${folder} again; finished jobs are kept.`,
@@ -123,11 +124,7 @@ async function copyEvidence({ submission, job, outcome }: JobLine, from: string,
     await rm(target, { recursive: true, force: true });
     await cp(join(from, name), target, { recursive: true, verbatimSymlinks: true });
   } catch (cause) {
-    throw writeError(
-      `cannot copy ${join(from, name)} to ${target}`,
-      cause,
-      'Free some disk space, and merge again.',
-    );
+    throw writeError(`cannot copy ${join(from, name)} to ${target}`, cause, 'Then merge again.');
   }
 }
 

@@ -169,7 +169,7 @@ describe('merging rejects', () => {
     await graded('b', all(bob), {
       rubric: { ...smallRubric, parts: withItems({ points: 9 }), digest: 'other' },
     });
-    await expect(merged('a', 'b')).rejects.toMatchObject(usageError(/\/a .*\/b .*--regrade/));
+    await expect(merged('a', 'b')).rejects.toMatchObject(usageError(/\/a .*\/b .*different rubrics/));
   });
 
   test('a different cluster', async () => {

@@ -7,13 +7,13 @@ import { readOverrides } from '../review/read-overrides.ts';
 import type { ReviewedGrade } from '../review/reviewed-grade.ts';
 import { haveSameScoring } from '../rubric/rubric.ts';
 import { dependsOnClock, type SubmissionRecord } from '../submission/submission.ts';
-import type { GradedClass } from '../work/journal-lines.ts';
+import { describeVersion, type GradedClass } from '../work/journal-lines.ts';
 import { journalName } from '../work/journal.ts';
 import { gather, readGradedFolder, type GradedFolder } from './gather.ts';
 
 /**
  * @param out the destination folder; any grades that it already contains are kept
- * @throws LabError `usage` if the folders were graded with different rubrics, cluster kinds or clocks
+ * @throws LabError `usage` if the folders were graded with different versions, rubrics, cluster kinds or clocks
  */
 export async function merge(
   [first, ...others]: readonly [string, ...string[]],
@@ -35,7 +35,7 @@ export async function merge(
 /**
  * Combines the submissions of several output folders into one list, sorted by id. If two folders have
  * different versions of a submission, the version in the later folder is used.
- * @throws LabError `usage` if the folders were graded with different rubrics, cluster kinds or clocks
+ * @throws LabError `usage` if the folders were graded with different versions, rubrics, cluster kinds or clocks
  */
 function joinClasses(
   parts: readonly [GradedFolder, ...GradedFolder[]],
@@ -43,6 +43,7 @@ function joinClasses(
 ): GradedClass {
   const [{ folder: first, gradedClass }] = parts;
   const { cluster, rubric } = gradedClass;
+  const lab = commonVersion(parts);
   // The clock matters only for raft.go files and starters.
   const clocked = parts.filter((part) => part.gradedClass.submissions.some(dependsOnClock));
   const clocks = new Map(clocked.map((part) => [part.gradedClass.clock ?? 'real', part.folder]));
@@ -55,7 +56,7 @@ function joinClasses(
   for (const { folder, gradedClass: other } of parts) {
     if (!haveSameScoring(other.rubric, rubric))
       throw usage(
-        `${first} and ${folder} were graded with different rubrics. Repeat the grading of one folder with the other folder's rubric; runs that both rubrics share are kept. If different versions of the lab graded the two folders, repeat both with --regrade.`,
+        `${first} and ${folder} were graded with different rubrics. Repeat the grading of one folder with the other folder's rubric; runs that both rubrics share are kept.`,
       );
     if (other.cluster !== cluster)
       throw usage(
@@ -71,5 +72,16 @@ function joinClasses(
   const inOrder = [...submissions.values()].toSorted((a, b) =>
     Buffer.compare(Buffer.from(a.id), Buffer.from(b.id)),
   );
-  return { cluster, clock, rubric, submissions: inOrder };
+  return { cluster, lab, clock, rubric, submissions: inOrder };
+}
+
+/** @throws LabError `usage` if the folders have the results of different versions of the lab */
+function commonVersion(parts: readonly [GradedFolder, ...GradedFolder[]]): GradedClass['lab'] {
+  const begun = parts.filter(({ jobs }) => jobs.length > 0);
+  const [first = parts[0]] = begun;
+  const other = begun.find(({ gradedClass }) => gradedClass.lab !== first.gradedClass.lab);
+  if (other === undefined) return first.gradedClass.lab;
+  throw usage(
+    `${first.folder} was graded by ${describeVersion(first.gradedClass.lab)}, and ${other.folder} by ${describeVersion(other.gradedClass.lab)}. Their tests may differ. Repeat the grading of one folder with the other's version and --regrade.`,
+  );
 }

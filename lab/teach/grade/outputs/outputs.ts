@@ -1,10 +1,11 @@
 /** Writes the grading output files. Each file is replaced atomically. */
-import { mkdir, stat } from 'node:fs/promises';
+import { chmod, mkdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { savedTestText } from '../../../results/run-store/saved-test.ts';
 import { usage, writeError } from '../../../support/lab-error.ts';
 import { replaceFile } from '../../../support/replace-file.ts';
 import type { ReviewedGrade } from '../review/reviewed-grade.ts';
+import { isOpenToOthers } from '../work/grades-folder.ts';
 import { renderAutolab, renderGradescope, renderPrairieLearn } from './autograders.ts';
 import { renderClassPage, type ClassInfo } from './class-page.ts';
 import { renderGradebook } from './gradebook.ts';
@@ -12,7 +13,7 @@ import { renderClassJunit, renderJunit } from './junit.ts';
 import { publish, type PublishedGrade } from './published-grade.ts';
 import { renderSubmissionPage } from './submission-page.ts';
 
-const advice = 'Free some disk space, then run the same command to resume.';
+const advice = 'Run the same command to resume.';
 
 type Files = [path: string, text: string][];
 
@@ -27,7 +28,10 @@ export function outputsIn(directory: string) {
     (writing = writing.then(async () => {
       for (const [name, text] of await render()) {
         if (written.get(name) === text) continue;
+        // The folder `submissions` is always closed, but the one around the class's files may have to stay open.
+        const mode = !name.includes('/') && (await isOpenToOthers(directory)) ? 0o600 : undefined;
         await replaceFile(join(directory, name), text, advice);
+        if (mode !== undefined) await chmod(join(directory, name), mode);
         written.set(name, text);
       }
     }));

@@ -9,12 +9,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Skip } from '../../../support/check-outcome.ts';
 import { isRoot } from '../../../os/sandbox-user.ts';
-import { openOutput } from '../../../support/make-folder.ts';
 import { shellWord } from '../../../support/shell-word.ts';
 import { announceSkips } from '../announce-skips.ts';
 import { classClock } from '../class-clock.ts';
 import { classDecisions, type DecisionOptions } from '../class-decisions.ts';
 import { classRubric } from '../class-rubric.ts';
+import { classVersion, ownVersion, showGrades } from '../class-version.ts';
+import { openGradesFolder } from '../work/grades-folder.ts';
 import type { GradedClass } from '../work/journal-lines.ts';
 import { gather, readGradedFolder, type GradedFolder } from '../merge/gather.ts';
 import { isSkipped, isUngraded, itemsOf } from '../score/grade.ts';
@@ -51,10 +52,12 @@ export async function gradeWithSlurm(slurm: SlurmOptions): Promise<readonly Revi
   const gradedClass = {
     ...slurm.gradedClass,
     rubric: await classRubric(slurm.gradedClass.rubric, slurm),
+    lab: await classVersion(slurm),
     decisions: await classDecisions(slurm),
     clock: await classClock(slurm.gradedClass.clock, { ...slurm.gradedClass, out, logLine }),
   };
-  await openOutput(out);
+  if (gradedClass.lab !== ownVersion) return showGrades(gradedClass, slurm);
+  await openGradesFolder(out);
   const realOut = await realpath(out);
   /** The folder that contains each Slurm job's output folder and log. */
   const shares = join(realOut, 'shares');

@@ -25,7 +25,7 @@ export async function hasCachedCopy(copy: string, from: string): Promise<boolean
 
 /** @throws LabError `store` if the disk is full */
 export function markCopy(copy: string, from: string): Promise<void> {
-  return replaceFile(`${copy}${markerSuffix}`, from, 'Free some disk space.');
+  return replaceFile(`${copy}${markerSuffix}`, from);
 }
 
 export function unmarkCopy(copy: string): Promise<void> {

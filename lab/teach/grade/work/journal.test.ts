@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { examined, fail, pass, smallRubric, submission, undecided } from '../testdata/small-class.ts';
 import { journalKey } from './journal-key.ts';
 import { Journal } from './journal.ts';
+import { openSignedLines } from './signed-lines.ts';
 
 let directory: string;
 let file: string;
@@ -93,16 +94,54 @@ describe('a recorded job', () => {
   });
 });
 
-test('a torn last line is discarded, and does not corrupt the next line', async () => {
+test('a torn last line is reported and discarded, and does not corrupt the next line', async () => {
   await filled();
   const whole = await readFile(file, 'utf8');
   await writeFile(file, whole.slice(0, -25));
   expect((await reopened()).of()).toEqual({ prepare: 'pass', contract: 'examined' });
+  expect(printed).toEqual([expect.stringMatching(/last line of .*journal\.jsonl/)]);
   {
     await using journal = await open();
     await journal.done(ada, 'reads/fresh/1', pass, took(5));
   }
   expect((await reopened()).of()).toEqual({ prepare: 'pass', contract: 'examined', 'reads/fresh/1': 'pass' });
+  expect(printed).toEqual([]);
+});
+
+test('a torn line that may have held overrides says how to restore them', async () => {
+  await filled();
+  await appendFile(file, '{"class":{"cluster":"pro');
+  await reopened();
+  expect(printed).toEqual([expect.stringContaining('--overrides')]);
+});
+
+test('a last line that lacks only its line break is kept', async () => {
+  await filled();
+  await writeFile(file, (await readFile(file, 'utf8')).trimEnd());
+  {
+    await using journal = await open();
+    await journal.done(ada, 'reads/fresh/1', pass, took(5));
+  }
+  expect([Object.keys((await reopened()).of()).length, printed]).toEqual([4, []]);
+});
+
+describe('a signed line that this version cannot read', () => {
+  async function appendSigned(line: object): Promise<void> {
+    await filled();
+    await using lines = await openSignedLines(file, ours);
+    await lines.append(JSON.stringify(line));
+  }
+
+  test('is reported if it records a job, which then has no result', async () => {
+    await appendSigned({ submission: 'ada', job: 'a', outcome: { verdict: 'splendid' } });
+    expect((await reopened()).of()).not.toHaveProperty('a');
+    expect(printed).toEqual([expect.stringMatching(/journal\.jsonl.* a of ada/)]);
+  });
+
+  test('stops the grading otherwise, because it may hold overrides', async () => {
+    await appendSigned({ class: { cluster: 'process', rubric: smallRubric, submissions: [], curve: 2 } });
+    await expect(open()).rejects.toMatchObject({ code: 'usage', message: expect.stringContaining('curve') });
+  });
 });
 
 describe('a line that the grader did not write', () => {

@@ -12,9 +12,9 @@ import { LabError, writeError } from '../../../support/lab-error.ts';
 import { lockName } from '../../../support/lock-name.ts';
 import { counterexampleNames, hasEpisodes } from '../rubric/counterexample-names.ts';
 import { requireGradingSystem } from './require-grading-system.ts';
-import { openOutput } from '../../../support/make-folder.ts';
+import { hideGrades, journalName, openGradesFolder } from './grades-folder.ts';
 import { keyForJournal } from './journal-key.ts';
-import { contentOf, type GradedClass, type JobLine } from './journal-lines.ts';
+import { contentOf, describeLostLines, type GradedClass, type JobLine } from './journal-lines.ts';
 import type { SubmissionRecord } from '../submission/submission.ts';
 import { openSignedLines, type SignedLines } from './signed-lines.ts';
 import { progressAfter } from './attempts.ts';
@@ -25,12 +25,13 @@ import type { TaskResult } from './worker-pool.ts';
 import { formerDigest } from '../rubric/former-digest.ts';
 import { caseNamesOf, waiversOf, type Rubric } from '../rubric/rubric.ts';
 
-/** The journal's file name in the output folder. */
-export const journalName = 'journal.jsonl';
+export { journalName };
 
 /** The current grading settings. A journal line counts only if it was recorded with the same settings. */
 export interface Circumstances {
   readonly cluster: string;
+  /** The version of the lab whose results count. */
+  readonly lab?: string | undefined;
   /** A digest of the definition of each job in the rubric, by job key. */
   readonly jobs: ReadonlyMap<string, string>;
   /**
@@ -93,23 +94,23 @@ export function jobContents({
   return contents;
 }
 
-export function circumstancesOf({ cluster, rubric }: Omit<GradedClass, 'submissions'>): Circumstances {
-  return { cluster, jobs: jobContents(rubric), formerRubric: formerDigest(rubric) };
+export function circumstancesOf({ cluster, lab, rubric }: Omit<GradedClass, 'submissions'>): Circumstances {
+  return { cluster, lab, jobs: jobContents(rubric), formerRubric: formerDigest(rubric) };
 }
 
 /**
- * Creates and locks the output folder, opens its journal, and records what is being graded.
+ * Creates and locks the output folder, and opens its journal.
  * @param cleanup receives the journal and the lock. Dispose of it to close the journal and release the lock.
  * @throws LabError `store` if another grader holds the lock
  */
-export async function beginGrading(
+export async function openJournal(
   cleanup: AsyncDisposableStack,
   out: string,
   gradedClass: GradedClass,
   logLine: (line: string) => void,
 ): Promise<Journal> {
   requireGradingSystem();
-  await openOutput(out);
+  await openGradesFolder(out);
   const lock = cleanup.use(await lockName(`grade-${hash('sha256', await realpath(out)).slice(0, 32)}`));
   if (lock === undefined)
     throw new LabError(
@@ -121,6 +122,19 @@ export async function beginGrading(
   const journal = cleanup.use(
     await Journal.open({ path, key: await keyForJournal(path), circumstances, logLine }),
   );
+  // Not earlier, because the import of unsigned lines asks who could have written them.
+  await hideGrades(out);
+  return journal;
+}
+
+/** Like `openJournal`, and records what is being graded. */
+export async function beginGrading(
+  cleanup: AsyncDisposableStack,
+  out: string,
+  gradedClass: GradedClass,
+  logLine: (line: string) => void,
+): Promise<Journal> {
+  const journal = await openJournal(cleanup, out, gradedClass, logLine);
   await journal.begin(gradedClass);
   return journal;
 }
@@ -154,20 +168,23 @@ export class Journal implements AsyncDisposable {
   static async open(options: JournalOptions): Promise<Journal> {
     const { path, key, logLine, circumstances } = options;
     await importUnsigned(path, key, circumstances.formerRubric, logLine);
-    const file = await openSignedLines(path, key);
+    await using opening = new AsyncDisposableStack();
+    const file = opening.use(await openSignedLines(path, key));
     const journal = new Journal(file, options);
-    const { gradedClass, jobs } = contentOf(file.lines);
+    const { gradedClass, jobs, unreadable } = contentOf(file.lines, path);
     journal.#gradedClass = gradedClass;
     for (const line of jobs) journal.#remember(line);
     if (file.foreign > 0)
       logLine(
         `${file.foreign} lines of ${path} are not signed with this user's key, so they are ignored and their jobs are rerun. They were written by another user, another machine, or a submission. To resume as root a grading that another user started, run sudo from that user's account.`,
       );
+    for (const sentence of describeLostLines(path, { torn: file.torn, unreadable })) logLine(sentence);
+    opening.move();
     return journal;
   }
 
-  /** Records the cluster kind, clock, rubric, submissions and decisions in the journal, unless they are unchanged. */
-  async begin({ cluster, clock, rubric, submissions, decisions = [] }: GradedClass): Promise<void> {
+  /** Records the cluster kind, version, clock, rubric, submissions and decisions in the journal, unless they are unchanged. */
+  async begin({ cluster, lab, clock, rubric, submissions, decisions = [] }: GradedClass): Promise<void> {
     const records = submissions.map(
       ({ id, digest, manifest, selection, byContent, doubt, students, directory }) => ({
         id,
@@ -182,6 +199,7 @@ export class Journal implements AsyncDisposable {
     );
     const gradedClass = {
       cluster,
+      ...(lab === undefined ? {} : { lab }),
       ...(clock === undefined ? {} : { clock }),
       rubric,
       submissions: records,
@@ -215,14 +233,20 @@ export class Journal implements AsyncDisposable {
 
   /**
    * Returns whether a journal line counts toward the grade. It must have been recorded for this version of
-   * the submission, this cluster kind, and the current definition of the job.
+   * the submission, this cluster kind, the class's version of the lab, and the current definition of the job.
    */
   counts({ id, digest }: SubmissionRecord, line: JobLine): boolean {
-    const { cluster, jobs, formerRubric } = this.#circumstances;
+    const { cluster, lab, jobs, formerRubric } = this.#circumstances;
     const isOfRubric = [formerRubric, wholeContract].includes(line.content)
       ? jobs.has(line.job)
       : line.content === jobs.get(line.job);
-    return isOfRubric && line.cluster === cluster && line.submission === id && line.digest === digest;
+    return (
+      isOfRubric &&
+      line.lab === lab &&
+      line.cluster === cluster &&
+      line.submission === id &&
+      line.digest === digest
+    );
   }
 
   async done(
@@ -231,10 +255,10 @@ export class Journal implements AsyncDisposable {
     outcome: JobOutcome,
     { ms, by: { worker, widening } }: Pick<TaskResult, 'ms' | 'by'>,
   ): Promise<void> {
-    const { cluster, jobs } = this.#circumstances;
+    const { cluster, lab, jobs } = this.#circumstances;
     const content = jobs.get(job);
     if (content === undefined) throw new TypeError(`${job} is not in the rubric`);
-    const about = { submission: id, digest, cluster, job, content };
+    const about = { submission: id, digest, cluster, lab, job, content };
     await this.add({ ...about, ms: Math.round(ms), worker, widening, outcome });
   }
 
@@ -260,11 +284,7 @@ export class Journal implements AsyncDisposable {
         await this.#warnIfModified();
         await this.#file.append(JSON.stringify(entry));
       } catch (cause) {
-        throw writeError(
-          `cannot write ${this.#path}`,
-          cause,
-          'Free some disk space, then run the same command to resume.',
-        );
+        throw writeError(`cannot write ${this.#path}`, cause, 'Run the same command to resume.');
       }
     });
     return this.#writing;

@@ -9,7 +9,7 @@ const signed = /^(\{.*),"signature":"([0-9a-f]{64})"\}$/;
 
 /** Reads a file that another process may be writing. Rejects if the file does not exist. */
 export async function readSignedLines(path: string, key: Buffer) {
-  return verified(wholeLines(await readFile(path)), key);
+  return verified(await readFile(path), key);
 }
 
 export type SignedLines = Awaited<ReturnType<typeof openSignedLines>>;
@@ -18,15 +18,16 @@ export type SignedLines = Awaited<ReturnType<typeof openSignedLines>>;
 export async function openSignedLines(path: string, key: Buffer) {
   const content = await readFile(path).catch(() => Buffer.alloc(0));
   const file = await open(path, 'a');
-  const whole = wholeLines(content);
-  if (whole.length < content.length) await file.truncate(whole.length);
-  const { lines, foreign, last } = verified(whole, key);
+  const { lines, foreign, last, torn } = verified(content, key);
+  if (torn !== undefined) await file.truncate(content.lastIndexOf('\n') + 1);
+  else if (content.length > 0 && content.lastIndexOf('\n') < content.length - 1) await file.appendFile('\n');
   const sign = signer(key, last);
   /** The expected file size, if no other process writes to the file. */
-  let bytes = whole.length;
+  let bytes = (await file.stat()).size;
   return {
     lines,
     foreign,
+    torn,
     /** Appends a line, which must be a JSON object, and resolves once it is flushed to disk. */
     async append(line: string): Promise<void> {
       const text = sign(line);
@@ -73,27 +74,27 @@ export function linesBeforeSigned(text: string): readonly string[] {
   return end < 0 ? lines : lines.slice(0, end);
 }
 
-/** Drops an incomplete last line, which is left if the writer was killed. */
-function wholeLines(content: Buffer): Buffer {
-  return content.subarray(0, content.lastIndexOf('\n') + 1);
-}
-
 /**
  * Checks the signatures. In the result, `lines` holds the valid lines without their signatures, `foreign` is
- * the number of invalid lines, and `last` is the last valid signature.
+ * the number of invalid lines, and `last` is the last valid signature. `torn` is an incomplete last line, as a
+ * writer that was killed leaves it.
  */
 function verified(content: Buffer, key: Buffer) {
   const lines: string[] = [];
   let foreign = 0;
   let last = '';
-  for (const line of content.toString().split('\n')) {
+  let torn: string | undefined;
+  const all = content.toString().split('\n');
+  for (const [at, line] of all.entries()) {
+    if (line === '') continue;
     const [, opening = '', signature = ''] = signed.exec(line) ?? [];
     if (signature !== '' && signature === signatureOf(`${opening}}`, last, key)) {
       lines.push(`${opening}}`);
       last = signature;
-    } else if (line !== '') foreign += 1;
+    } else if (at === all.length - 1) torn = line;
+    else foreign += 1;
   }
-  return { lines, foreign, last };
+  return { lines, foreign, last, torn };
 }
 
 function signatureOf(line: string, last: string, key: Buffer): string {

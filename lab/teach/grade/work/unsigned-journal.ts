@@ -36,12 +36,11 @@ export async function importUnsigned(
   rubric: string | undefined,
   logLine: (line: string) => void,
 ): Promise<void> {
-  const text = await readFile(path, 'utf8').catch(() => '');
-  const unsigned = unsignedJobs(linesBeforeSigned(text));
+  const unsigned = await readUnsigned(path);
   if (unsigned.length === 0) return;
   const { lines } = await readSignedLines(path, key);
   // If a job has both a signed and an unsigned outcome, keep only the signed one, which is newer.
-  const rerun = new Set(contentOf(lines).jobs.map(jobIdentity));
+  const rerun = new Set(contentOf(lines, path).jobs.map(jobIdentity));
   const jobs = unsigned.filter((line) => !rerun.has(jobIdentity(line)));
   if (jobs.length === 0) return;
 
@@ -57,16 +56,20 @@ export async function importUnsigned(
 
   const original = `${path}.unsigned`;
   await copyFile(path, original).catch((cause: unknown) => {
-    throw writeError(
-      `cannot write ${original}`,
-      cause,
-      'Free some disk space, then run the same command to resume.',
-    );
+    throw writeError(`cannot write ${original}`, cause, 'Run the same command to resume.');
   });
   await replaceFile(path, signLines([...jobs.map((line) => JSON.stringify(line)), ...lines], key));
   logLine(
     `${jobs.length} finished jobs in ${path} are from an earlier version of the lab, which did not sign them. They are kept and have now been signed. The original file is saved as ${original}.`,
   );
+}
+
+export async function hasUnsignedJobs(path: string): Promise<boolean> {
+  return (await readUnsigned(path)).length > 0;
+}
+
+async function readUnsigned(path: string): Promise<JobLine[]> {
+  return unsignedJobs(linesBeforeSigned(await readFile(path, 'utf8').catch(() => '')));
 }
 
 function jobIdentity({ submission, digest, cluster, job }: JobLine): string {
