@@ -60,7 +60,13 @@ export default {
       ],
     },
     tools: {
-      entry: ['*.mjs', 'nohup.cjs', 'pack.ts', 'test/{filter,globals,pools,reporter,run-file}.ts', tests],
+      entry: [
+        '*.mjs',
+        'nohup.cjs',
+        '{clean-store,pack}.ts',
+        'test/{filter,globals,pools,reporter,run-file}.ts',
+        tests,
+      ],
     },
     checker: { entry: ['cli/main.ts', 'visualize/page/main.ts', 'workers/thread.ts', tests] },
     workloads: { entry: [tests] },

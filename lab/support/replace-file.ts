@@ -11,12 +11,12 @@ const latest = new Map<string, Promise<void>>();
  * Replaces a file atomically, and creates its folder if needed. On failure, rejects with a
  * `LabError('store')` whose message contains the file's path, the cause, its remedy and `further`.
  */
-export async function replaceFile(file: string, text: string, further = ''): Promise<void> {
+export async function replaceFile(file: string, text: string, further = '', mode = 0o666): Promise<void> {
   const replace = async (): Promise<void> => {
     await makeFolder(dirname(file));
     const temporary = join(dirname(file), `.raft-lab-${crypto.randomUUID()}`);
     try {
-      await writeFile(temporary, redactDocument(text), { flag: 'wx' });
+      await writeFile(temporary, redactDocument(text), { flag: 'wx', mode });
       await rename(temporary, file);
     } catch (error) {
       await rm(temporary, { force: true });

@@ -1,5 +1,5 @@
 /** Writes the grading output files. Each file is replaced atomically. */
-import { chmod, mkdir, stat } from 'node:fs/promises';
+import { mkdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { savedTestText } from '../../../results/run-store/saved-test.ts';
 import { usage, writeError } from '../../../support/lab-error.ts';
@@ -30,8 +30,7 @@ export function outputsIn(directory: string) {
         if (written.get(name) === text) continue;
         // The folder `submissions` is always closed, but the one around the class's files may have to stay open.
         const mode = !name.includes('/') && (await isOpenToOthers(directory)) ? 0o600 : undefined;
-        await replaceFile(join(directory, name), text, advice);
-        if (mode !== undefined) await chmod(join(directory, name), mode);
+        await replaceFile(join(directory, name), text, advice, mode);
         written.set(name, text);
       }
     }));

@@ -52,12 +52,14 @@ export type GradedClass = z.infer<typeof gradedClassSchema>;
 
 export const classLineSchema = z.strictObject({ class: gradedClassSchema });
 const jobNameSchema = z.object({ submission: z.string(), job: z.string() });
+/** The next grading records such a class again from its inputs. */
+const undecidedClassSchema = z.object({ class: z.object({ decisions: z.never().optional() }) });
 
 /**
  * Parses the journal. Each line records either a finished job or a class, that is, a rubric and the
  * submissions being graded. Returns the jobs, the latest class, and the rubrics of all classes. Journals of
- * earlier releases record no class. `unreadable` describes the jobs whose lines fail their schema.
- * @throws LabError `usage` if any other line does, because it may hold the instructor's decisions
+ * earlier releases record no class. `unreadable` describes the lines that fail their schema.
+ * @throws LabError `usage` if such a line may hold the instructor's decisions
  */
 export function contentOf(lines: readonly string[], path = 'the grading record') {
   const jobs: JobLine[] = [];
@@ -69,10 +71,14 @@ export function contentOf(lines: readonly string[], path = 'the grading record')
     if (name !== undefined) {
       const { data: job, error } = jobLineSchema.safeParse(data);
       if (error === undefined) jobs.push(withFailures(job));
-      else unreadable.push(`${name.job} of ${name.submission} (${firstIssueOf(error)})`);
+      else unreadable.push(`the job ${name.job} of ${name.submission} (${firstIssueOf(error)})`);
       continue;
     }
     const { data: parsed, error } = classLineSchema.safeParse(data);
+    if (error !== undefined && undecidedClassSchema.safeParse(data).success) {
+      unreadable.push(`the description of the class (${firstIssueOf(error)})`);
+      continue;
+    }
     if (error !== undefined)
       throw usage(
         `This version of the lab cannot read a signed line of ${path} (${firstIssueOf(error)}). Use the version that wrote it, or choose a new --out.`,
@@ -97,7 +103,7 @@ export function describeLostLines(
   const sentences = [];
   if (unreadable.length > 0)
     sentences.push(
-      `This version of the lab cannot read ${countOf(unreadable.length, 'signed line')} of ${path}, starting with the job ${unreadable[0]}. Such a job has no result until it runs again.`,
+      `This version of the lab cannot read ${countOf(unreadable.length, 'signed line')} of ${path}, starting with ${unreadable[0]}. Such a line does not count, and a job has no result until it runs again.`,
     );
   if (torn !== undefined) {
     const loss = torn.startsWith('{"submission"')

@@ -138,8 +138,16 @@ describe('a signed line that this version cannot read', () => {
     expect(printed).toEqual([expect.stringMatching(/journal\.jsonl.* a of ada/)]);
   });
 
-  test('stops the grading otherwise, because it may hold overrides', async () => {
-    await appendSigned({ class: { cluster: 'process', rubric: smallRubric, submissions: [], curve: 2 } });
+  const curved = { cluster: 'process', rubric: smallRubric, submissions: [], curve: 2 };
+
+  test('is reported if it records a class', async () => {
+    await appendSigned({ class: curved });
+    await reopened();
+    expect(printed).toEqual([expect.stringContaining('curve')]);
+  });
+
+  test('stops the grading if it may hold overrides', async () => {
+    await appendSigned({ class: { ...curved, decisions: [{ submission: 'ada', recordedMs: 1 }] } });
     await expect(open()).rejects.toMatchObject({ code: 'usage', message: expect.stringContaining('curve') });
   });
 });
