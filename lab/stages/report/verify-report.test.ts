@@ -159,7 +159,7 @@ test("a user's file in the oldest report stays", async () => {
     join(out, `20200101T0000${10 + at}-verify`),
   );
   for (const folder of old) {
-    await mkdir(folder);
+    await mkdir(folder, { recursive: true });
     for (const name of ['verify.json', 'notes.md']) await writeFile(join(folder, name), '');
   }
   await verify(passing(''));
