@@ -2,19 +2,16 @@
 import { spawnSync } from 'node:child_process';
 import type { NodeSpec } from '../cluster/node-spec.ts';
 import { clusterKindOf } from '../hosts/choose-cluster.ts';
+import { laterPythonError } from '../hosts/project/later-python-error.ts';
 import { describeOlder, toolchains } from '../hosts/project/toolchains.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 
 /** Only ends a hang. It must exceed the start of Python. */
 const timeoutMs = 10_000;
 
-/** How Python rejects the syntax, annotations and library functions of a later version. */
-const laterFeature =
-  /\b(?:(?:Syntax|Import|ModuleNotFound|Name)Error|AttributeError(?=: (?:module|type object|'int'))|TypeError(?=: .{0,80}(?:for \||keyword argument|'type' object)))/;
-
 /** Adds a note to the failure of a Python starter, if this machine's version of Python may explain it. */
 export function withPythonNote(screen: FailureScreen, spec: NodeSpec): FailureScreen {
-  const error = laterFeature.exec(JSON.stringify(screen).replaceAll('\\n', '\n'))?.[0];
+  const error = laterPythonError(screen);
   const older = error && describeOlder(toolchains.python, printedVersion(spec));
   if (older === undefined) return screen;
   const note = `${older} That may explain the ${error}. Install the required version as python3.`;

@@ -10,6 +10,7 @@ export interface Doubt {
     | 'course-tests-unsure'
     | 'edited-plumbing'
     | 'doubtful-choice'
+    | 'older-python'
     | 'outdated-override';
   readonly reason: string;
   /** The items whose points are in doubt, as `part/item`. */

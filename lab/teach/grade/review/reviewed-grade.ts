@@ -8,6 +8,7 @@ import type { Doubt } from './doubt.ts';
 import { doubtfulChoice } from './doubtful-choice.ts';
 import { doubtsOf } from './doubts.ts';
 import { courseTestsJob } from './low-grade.ts';
+import { olderPython } from './older-python.ts';
 import { listCommand, replayCommands, withReplays } from './replay-commands.ts';
 
 export interface ReviewedItem extends ItemGrade {
@@ -55,6 +56,7 @@ export function reviewedGrade(
   const doubts = [
     ...doubtsOf(rubric, submission, progress, grade),
     ...doubtfulChoice(submission, grade),
+    ...olderPython(progress, grade),
     ...outdated,
   ];
   const comment = decision?.review;
