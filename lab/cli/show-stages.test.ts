@@ -12,6 +12,7 @@ import { headline } from '../results/report/headline.ts';
 import { smallRun } from '../results/report/testdata/small-run.ts';
 import { rowsOf } from '../results/report/wrapped.ts';
 import { skippedStage, type StageResult } from '../stages/result.ts';
+import { untestedTopics } from '../stages/stage-lines.ts';
 import { interrupted, type Stage } from '../stages/stage.ts';
 import { commandNode } from '../stages/testdata/nodes.ts';
 import { toolchains } from '../hosts/project/toolchains.ts';
@@ -127,7 +128,7 @@ test.each([0, 12])("a store's pass with %i long notes takes at most 20 lines", a
 
 test('a pass of many stages shows all that was not tested', async () => {
   const { text } = await show(...Array.from({ length: 12 }, (_, at) => passing(`stage${at}`)));
-  expect(text).toMatch(/not tested +a cluster under random faults; clock skew/);
+  expect(text).toContain(untestedTopics({ stages: [] }));
 });
 
 test('a pass with local reads says what it covers and what it does not, each once', async () => {
