@@ -1,6 +1,7 @@
 /** Runs one plan in virtual time, shrinks and explains its failure, and stores the run like that of a real cluster. */
 import { shrinkPlan, violationOf } from '../simulator/shrink-plan.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
+import { buildStory } from '../../explain/story/build-story.ts';
 import type { RunInfo } from '../../results/report/run-info.ts';
 import type { SeedResult } from '../simulator/seed-result.ts';
 import type {
@@ -54,6 +55,8 @@ export async function simulatedRunStage(
   let run = whole;
   let { shrunkScenario } = options;
   if (shrink && keepsPlan !== true && whole.judgement.verdict === 'fail') {
+    if (search !== undefined)
+      context.logLine?.(`Seed ${plan.seed} failed: ${buildStory(whole.judgement)?.headline.en}`);
     onProgress?.(`Seed ${plan.seed} failed. Searching for the faults that it needs; Ctrl-C skips this.`);
     const budget = new ShrinkBudget(simulator);
     run = await shrinkPlan(whole, (smaller) => budget.run({ ...request, plan: smaller }), {

@@ -100,10 +100,19 @@ export async function clusterSearcher(
       return undefined;
     }
     const own = { fixed: { runId: `seed-${seed}` } };
+    let { onFailureFound } = context;
     const report = async (shrinks: boolean | undefined): Promise<StageResult<CheckedRun>> =>
-      withShrunkFailure(node, { ...context, shrinks }, await run.report(own));
+      withShrunkFailure(node, { ...context, shrinks, onFailureFound }, await run.report(own));
     return {
       ...verdict,
+      async preview() {
+        // Without shrinking, the final screen follows soon. The final report also raises any error again.
+        if (context.shrinks === false || onFailureFound === undefined) return;
+        const { screen } = (await report(false).catch(() => undefined)) ?? {};
+        if (screen === undefined) return;
+        onFailureFound(screen);
+        onFailureFound = undefined;
+      },
       report: () => report(context.shrinks),
       keep: () => (verdict.verdict === 'fail' ? report(false) : run.store(own)),
       discard: () => run.discard(),

@@ -45,6 +45,26 @@ async function search(script: readonly string[], host: Partial<Searcher> = {}, o
   return { started, reported, exitCode: exitCodeOf(result), passed, runs: runs.length };
 }
 
+test('a failure is shown while the other runs are still ending', async () => {
+  const order: string[] = [];
+  await search(['', ''], {
+    lanes: 2,
+    async run(seed, { cancelled }) {
+      if (seed === 1) {
+        await new Promise((resolve) => cancelled.addEventListener('abort', resolve));
+        await nextTurn();
+        return void order.push('ended');
+      }
+      return {
+        ...{ seed, verdict: 'fail', doubt: 'lost', failed: [], expected: [], examined: {} },
+        preview: () => Promise.resolve(void order.push('shown')),
+        report: () => Promise.resolve({ ...inconclusiveStage('', 'node', ''), evidence: {} as CheckedRun }),
+      };
+    },
+  });
+  expect(order).toEqual(['shown', 'ended']);
+});
+
 const all: Search = { kindOf: ([first]) => first?.name ?? '' };
 
 test.each([1, 2, 5])('with %i lanes, the lowest failed seed is reported', async (lanes) => {

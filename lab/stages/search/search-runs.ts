@@ -17,6 +17,7 @@ export async function searchRuns(
   const failed = new Map<string | undefined, SeedRun>();
   /** The first run with each other verdict. */
   const first: Partial<Record<OverallVerdict, SeedRun>> = {};
+  let previewing: Promise<void> | undefined;
   try {
     for await (const run of seedRuns(searcher, signal, seeds, workMax)) {
       if (run.verdict === 'fail') {
@@ -28,8 +29,9 @@ export async function searchRuns(
           // The search goes on, and may be killed before it reports.
           if (kindOf !== undefined) await run.keep?.();
         }
-        if (kindOf === undefined) break;
-        continue;
+        if (kindOf !== undefined) continue;
+        previewing = run.preview?.();
+        break;
       }
       const before = tally;
       tally = addRun(tally, run);
@@ -42,6 +44,7 @@ export async function searchRuns(
     if (failed.size === 0) throw error;
     searcher.onError?.(error);
   }
+  await previewing;
   tally = { ...tally, skippedFaults: searcher.skippedFaults ?? [] };
   const doubted = searcher.requiresEach ? (first.error ?? first.undecided) : undefined;
   const other = doubted ?? (reportsPass === true && !signal.aborted ? first.pass : undefined);

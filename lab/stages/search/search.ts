@@ -57,6 +57,8 @@ export interface SeedRun extends SeedVerdict, Pick<SearchEvidence, 'examined' | 
   readonly episodes?: number;
   /** Stores and explains the run. */
   report(tally: SearchEvidence): Promise<StageResult<CheckedRun>>;
+  /** Shows the failure that ends the search, while the other runs are being cancelled. Never rejects. */
+  preview?(): Promise<void>;
   /** Stores the run without shrinking it. Only a failed one gets reports. */
   keep?(): Promise<unknown>;
   /** Removes the run's temporary files. */
@@ -79,7 +81,7 @@ export interface Searcher
   readonly requiresEach: boolean;
   /** Resolves with undefined if the run was left out, or interrupted before it had failed. */
   run(seed: number, slot: Slot): Promise<SeedRun | undefined>;
-  /** Called at once for each failure that will be reported. */
+  /** Called at once for each failure that will be reported, while other runs may still be going on. */
   onFailure?(run: SeedRun): void;
   /** Called for an error that ends the search after a failure, which is reported all the same. */
   onError?(error: unknown): void;
