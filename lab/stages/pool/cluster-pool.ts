@@ -16,11 +16,11 @@ import type { StageResult } from '../result.ts';
 import type { StageContext } from '../stage.ts';
 import { Coexistence, type Tenant } from './coexistence.ts';
 import { DriverProcess } from './driver-process/driver-process.ts';
-import { LocalDriver, type DrivenRun, type Driver, type LocalHooks } from './driver.ts';
+import { LocalDriver, type DrivenOptions, type DrivenRun, type Driver, type LocalHooks } from './driver.ts';
 import { PoolLimits } from './pool-limits.ts';
 
 /** A run that has ended. Its files last until it is discarded, or until the pool is closed. */
-export interface PooledRun {
+export interface PooledRun extends Pick<DrivenRun, 'abandoned'> {
   /** Includes the scenarios that were chosen during the run. */
   readonly plan: Plan;
   readonly outcome: RunOutcome;
@@ -42,8 +42,8 @@ export interface PooledRun {
 type Folder = Pick<RunOptions, 'name' | 'fixed' | 'notes'>;
 
 export interface PooledOptions extends Pick<
-  RunOptions,
-  'workload' | 'keepGoing' | 'diskFaultsOptional' | 'adapterCheck'
+  DrivenOptions,
+  'workload' | 'keepGoing' | 'diskFaultsOptional' | 'adapterCheck' | 'stallLimitMs'
 > {
   readonly hooks?: LocalHooks;
 }
@@ -140,7 +140,7 @@ export class ClusterPool implements Disposable {
       ...given,
       keepGoing: given.keepGoing === true || needsWholeRun(this.#context.expected),
     };
-    const request: RunOptions = {
+    const request: DrivenOptions = {
       ...options,
       plan,
       adapterCheck: hasFormed ? 'formation' : (options.adapterCheck ?? 'operations'),
@@ -213,7 +213,11 @@ export class ClusterPool implements Disposable {
       );
   }
 
-  #ended({ plan, directory, outcome }: DrivenRun, options: PooledOptions, isFirst: boolean): PooledRun {
+  #ended(
+    { plan, directory, outcome, abandoned }: DrivenRun,
+    options: PooledOptions,
+    isFirst: boolean,
+  ): PooledRun {
     const { history, rest, interrupted, stoppedBy, endedSince } = outcome;
     if (this.#context.signal.aborted) this.#context.onClusterInterrupted?.(finalOutage(history));
     const store: PooledRun['store'] = async (folder) => {
@@ -225,6 +229,7 @@ export class ClusterPool implements Disposable {
       plan,
       outcome,
       isFirst,
+      abandoned,
       wasCancelled: interrupted && (stoppedBy ?? endedSince) === undefined,
       hasFormed: history.some(({ f, value }) => f === 'phase' && value === 'faults'),
       judge: async () =>

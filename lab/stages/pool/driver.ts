@@ -7,10 +7,18 @@ import type { RunOutcome } from '../../run/run.ts';
 import { openRun, type OpenRun, type RunHooks, type RunOptions } from '../cluster-stage.ts';
 import type { StageContext } from '../stage.ts';
 import { Admission } from './admission.ts';
+import { LineTimer, type AbandonedWait } from './line-timer.ts';
 import { PoolMeter } from './pool-meter.ts';
 
 export interface DrivenRun extends Pick<OpenRun, 'plan' | 'directory'> {
   readonly outcome: RunOutcome;
+  /** Set if the driver has cancelled the run, because it held up the others. */
+  readonly abandoned?: AbandonedWait | undefined;
+}
+
+export interface DrivenOptions extends RunOptions {
+  /** If set, the driver may give up a line that waits for much longer than this. */
+  readonly stallLimitMs?: number | undefined;
 }
 
 export interface Driver extends Disposable {
@@ -19,7 +27,7 @@ export interface Driver extends Disposable {
   /** Whether another cluster may start. */
   admits(): boolean;
   /** Resolves when the cluster has been removed. */
-  run(options: RunOptions, cancelled: AbortSignal): Promise<DrivenRun>;
+  run(options: DrivenOptions, cancelled: AbortSignal): Promise<DrivenRun>;
   /** Cancels the runs, or only those that do not seem to have stalled. One that confirms a lost write goes on. */
   stop(sparesSuspects: boolean): void;
 }
@@ -40,6 +48,8 @@ interface Member {
   checkedSinceMs: number | undefined;
   /** Whether the run is confirming a lost write. That takes a bounded time, and to stop it would hide the loss. */
   isReadingAgain: boolean;
+  readonly line: LineTimer;
+  abandoned?: AbandonedWait | undefined;
 }
 
 /**
@@ -49,6 +59,8 @@ interface Member {
 const clustersMax = { process: 64, docker: Math.min(8, availableParallelism() + 1) };
 /** A healthy cluster meets most progress checks sooner. */
 const suspectAfterMs = 2_000;
+/** Small beside the limit for a stall. */
+const waitsIntervalMs = 1_000;
 
 export class LocalDriver implements Driver {
   readonly #node: BuiltNode;
@@ -57,6 +69,7 @@ export class LocalDriver implements Driver {
   readonly #meter = new PoolMeter();
   readonly #members = new Set<Member>();
   readonly #forbiddenCores = Math.max(0, cpus().length - thisMachine().cores);
+  readonly #watchingWaits = setInterval(() => this.#abandonWaits(), waitsIntervalMs).unref();
   #startMs = Infinity;
 
   constructor(node: BuiltNode, context: DriverContext) {
@@ -86,7 +99,7 @@ export class LocalDriver implements Driver {
   }
 
   async run(
-    options: RunOptions,
+    { stallLimitMs = Infinity, ...options }: DrivenOptions,
     cancelled: AbortSignal,
     { onProgress, ...hooks }: LocalHooks = {},
   ): Promise<DrivenRun> {
@@ -96,6 +109,7 @@ export class LocalDriver implements Driver {
       isStarting: true,
       checkedSinceMs: undefined,
       isReadingAgain: false,
+      line: new LineTimer(stallLimitMs),
     };
     const signal = AbortSignal.any([cancelled, member.stop.signal]);
     this.#members.add(member);
@@ -110,7 +124,7 @@ export class LocalDriver implements Driver {
           hooks.onEvent?.(event);
         },
       });
-      return { plan: run.plan, directory: run.directory, outcome };
+      return { plan: run.plan, directory: run.directory, outcome, abandoned: member.abandoned };
     } finally {
       this.#members.delete(member);
     }
@@ -122,7 +136,19 @@ export class LocalDriver implements Driver {
   }
 
   [Symbol.dispose](): void {
+    clearInterval(this.#watchingWaits);
     this.#meter[Symbol.dispose]();
+  }
+
+  /** While other runs are busy, a wait delays nothing, and their load may be why a stall is not confirmed yet. */
+  #abandonWaits(): void {
+    const nowMs = performance.now();
+    const members = [...this.#members].filter(({ stop }) => !stop.signal.aborted);
+    if (!members.every(({ line }) => line.isSlow(nowMs))) return;
+    for (const member of members.filter(({ isReadingAgain }) => !isReadingAgain)) {
+      member.abandoned = member.line.overdue(nowMs);
+      if (member.abandoned !== undefined) member.stop.abort();
+    }
   }
 }
 
@@ -132,6 +158,7 @@ function isStatus({ f }: HistoryEvent): boolean {
 
 function follow(member: Member, event: HistoryEvent): void {
   const { f, value } = event;
+  member.line.see(event, performance.now());
   if (isStatus(event)) member.isStarting = false;
   if (f === 'read-again' || f === 'read-back') member.isReadingAgain = f === 'read-again';
   if (f === 'progress-check' && value.stage !== 'waits')

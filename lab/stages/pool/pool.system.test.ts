@@ -10,6 +10,7 @@ import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { eventually } from '../../support/testing/eventually.ts';
 import { exitCodeOf } from '../result.ts';
+import { Episodes } from '../search/episodes.ts';
 import { ClusterPool } from './cluster-pool.ts';
 import { DriverProcess } from './driver-process/driver-process.ts';
 import { decideCopies, runCopies } from './run-copies.ts';
@@ -92,4 +93,15 @@ test.each([
   expect(pool.drivers).toBe(3);
   expect((await Promise.all(occupying)).map(({ wasCancelled }) => wasCancelled)).toEqual([true, true]);
   expect((await run.report()).evidence.judgement.verdict).toBe(verdict);
+});
+
+test('a line that holds up a search is given up, and is no failure of the node', async () => {
+  await using out = await folder();
+  using pool = new ClusterPool(await buildNode(nodeSpec({ cluster: 'process' })), { out: out.path, signal });
+  const waiting = scenarioPlan('wait n1 prints "never" within 600s', 'waiting.scenario', base);
+  const run = await pool.run(waiting, signal, { stallLimitMs: 4_000 });
+  expect(await new Episodes(1).judge(run)).toMatchObject({
+    verdict: 'undecided',
+    doubt: expect.stringContaining('prints "never"'),
+  });
 });

@@ -71,6 +71,40 @@ test.each(['elections', 'operations-ok', 'change:add', 'snapshot-installs', 'fau
   },
 );
 
+test.each([
+  ['missed', 0, 0],
+  ['missed', 1, 3],
+  ['unfinished', 1, 3],
+  ['unconfirmed', 1, 0],
+] as const)(
+  'if half of the scenarios are %s, and %i more, the exit code is %i',
+  async (outcome, more, exitCode) => {
+    const { agenda, all } = await setUp();
+    const open = agenda.core.slice(0, Math.floor(agenda.core.length / 2) + more);
+    play(agenda, ({ core }) => ({
+      counts: all,
+      ...(core && open.includes(core) && { outcomes: [{ outcome }] }),
+    }));
+    const result = conclude(agenda);
+    const shown = exitCode === 0 ? agenda.core.length - open.length : open.length;
+    expect([agenda.isSettled, exitCodeOf(result)]).toEqual([true, exitCode]);
+    expect(result.summary).toContain(`${shown} of ${agenda.core.length} scenarios`);
+  },
+);
+
+test.each([
+  [false, 'missed', 1],
+  [true, undefined, 2],
+])('after a wait was given up (suspect: %s), the outcome is %s', async (isSuspect, outcome, repeats) => {
+  const { agenda } = await setUp();
+  const booking = agenda.book(3);
+  booking.episodes.push(...[1, 2].flatMap(() => agenda.next(false) ?? []));
+  agenda.abandon(booking, 'it waited', isSuspect);
+  expect(agenda.outcomes.get(agenda.core[1]?.name ?? '')?.outcome).toBe(outcome);
+  expect(agenda.begun.scenarios).toBe(2 - repeats);
+  expect(agenda.next(false)?.core).toBe(agenda.core[0]);
+});
+
 test('coverage that the node cannot have is skipped', async () => {
   const { agenda, all } = await setUp();
   const skip = { reason: 'no counter', remedy: '' };

@@ -218,6 +218,17 @@ export class Agenda {
     for (const { core } of booking.episodes.toReversed()) this.#repeat(core, doubt);
   }
 
+  /**
+   * Gives up the latest episode of a run that the lab has ended in a long wait, and returns the earlier ones to the agenda.
+   * @param isSuspect whether the nodes may have stalled. The scenario must then get a verdict from another run.
+   */
+  abandon(booking: Booking, reason: string, isSuspect: boolean): void {
+    const core = booking.episodes.pop()?.core;
+    if (core === undefined || isSuspect) this.#repeat(core, reason);
+    else this.outcomes.set(core.name, { outcome: 'missed', reason });
+    this.reject(booking);
+  }
+
   /** Counts the episodes of a run that has failed, so that a search for further failures does not repeat them. */
   fail(booking: Booking): void {
     const outcomes = booking.episodes.map(() => ({ outcome: 'unfinished' }) as const);

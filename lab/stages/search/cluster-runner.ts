@@ -9,6 +9,7 @@ import type { IdleCluster } from '../../run/phases/inputs.ts';
 import { Progress } from '../../run/progress.ts';
 import type { ClusterPool, PooledRun } from '../pool/cluster-pool.ts';
 import type { LocalHooks } from '../pool/driver.ts';
+import { stallLimitOf } from '../pool/line-timer.ts';
 import { Agenda, type Booking, type AgendaItem, type SearchGoal } from './agenda.ts';
 import type { ClusterPlans } from './cluster-plans.ts';
 import type { Pace } from './pace.ts';
@@ -100,6 +101,7 @@ export class ClusterRunner {
     const run = await pool.run(assignment.plan, AbortSignal.any([cancelled, unused.signal]), {
       adapterCheck: 'changes',
       diskFaultsOptional: true,
+      stallLimitMs: stallLimitOf(assignment.plan),
       ...(assignment.isSequence && { hooks: this.#hooks(assignment, () => unused.abort()) }),
     });
     const [faultsMs, healMs] = ['faults', 'heal'].map((phase) => phaseMs(run.outcome.history, phase));

@@ -1,12 +1,15 @@
 /** Judges the runs of a search's clusters, and keeps track of what their episodes have shown. */
 import type { Facts } from '../../check/facts/facts.ts';
-import { scenarioOutcomes } from '../../check/facts/scenarios.ts';
+import { scenarioAt, scenarioOutcomes } from '../../check/facts/scenarios.ts';
 import { injectedSteps } from '../../check/facts/steps.ts';
 import { adviceOf } from '../../check/progress/stalls.ts';
 import { adviceOnHalves } from '../../check/properties/quorum.ts';
+import type { PropertyResult } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
+import { quoteLine } from '../../formats/plan/scenario/planned-scenario.ts';
 import { seedVerdict } from './seed-verdict.ts';
 import { crashedAfterStart, type PooledRun } from '../pool/cluster-pool.ts';
+import type { AbandonedWait } from '../pool/line-timer.ts';
 import type { Agenda, Booking } from './agenda.ts';
 import { Reach } from './reach.ts';
 import { coverageOf, whyUnmeetable } from './search-coverage.ts';
@@ -37,8 +40,14 @@ export class Episodes {
     const size = run.plan.voters.length;
     if (run.hasFormed) this.#formedSizes.add(size);
     const judgement = run.wasCancelled && !run.hasFormed ? undefined : await run.judge();
+    const { abandoned } = run;
+    if (judgement !== undefined && abandoned !== undefined && run.wasCancelled && !isProven(judgement))
+      return this.#abandon(judgement, abandoned, agenda, booking);
     // Half an episode cannot pass, but it can violate safety.
-    if (judgement === undefined || (run.wasCancelled && judgement.exitCode !== 1)) {
+    if (
+      judgement === undefined ||
+      (run.wasCancelled && judgement.exitCode !== 1 && abandoned === undefined)
+    ) {
       if (booking !== undefined) agenda?.reject(booking);
       return undefined;
     }
@@ -54,6 +63,16 @@ export class Episodes {
     }
     if (!counts && this.#isUnfit(size)) agenda?.dropSize(size);
     return verdict;
+  }
+
+  #abandon(judgement: Judgement, wait: AbandonedWait, agenda?: Agenda, booking?: Booking): ClusterVerdict {
+    const last = scenarioAt(judgement.facts, Infinity);
+    const line = last?.line === undefined ? '' : `${quoteLine(last.scenario, last.line)} of `;
+    const place = last === undefined ? '' : ` at ${line || 'the end of '}${last.scenario.name}`;
+    const doubt = `the lab gave up after waiting for ${Math.round(wait.ms / 1_000)} s${place}`;
+    this.counts.inconclusive += 1;
+    if (booking !== undefined) agenda?.abandon(booking, doubt, wait.isSuspect);
+    return { ...verdictOf(judgement), verdict: 'undecided', failed: [], doubt };
   }
 
   #accept(verdict: ClusterVerdict, { facts }: Judgement, agenda?: Agenda, booking?: Booking): ClusterVerdict {
@@ -84,6 +103,13 @@ export class Episodes {
       !this.#formedSizes.has(size) && this.#unformed.filter((each) => each === size).length >= unformedMax
     );
   }
+}
+
+/** Whether a run that was cut short has a violation, or a crash or a stall that was confirmed before. */
+function isProven({ exitCode, properties }: Judgement): boolean {
+  const isConfirmed = ({ outcome, evidence }: PropertyResult): boolean =>
+    outcome === 'failed' && evidence.some(({ signature }) => signature !== undefined);
+  return exitCode === 1 || properties.some(isConfirmed);
 }
 
 function unformedVerdict({ outcome, plan }: PooledRun, judgement: Judgement): ClusterVerdict {

@@ -2,8 +2,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { LabError } from '../../../support/lab-error.ts';
 import { siblingModule, threadArguments } from '../../../support/sibling-module.ts';
-import type { RunOptions } from '../../cluster-stage.ts';
-import type { DrivenRun, Driver, DriverContext } from '../driver.ts';
+import type { DrivenOptions, DrivenRun, Driver, DriverContext } from '../driver.ts';
 import type { DriverReport, DriverRequest, DriverSetup } from './messages.ts';
 
 export class DriverProcess implements Driver {
@@ -34,7 +33,7 @@ export class DriverProcess implements Driver {
     return this.#admits;
   }
 
-  async run(options: RunOptions, cancelled: AbortSignal): Promise<DrivenRun> {
+  async run(options: DrivenOptions, cancelled: AbortSignal): Promise<DrivenRun> {
     const [id, result] = [this.#started++, Promise.withResolvers<DrivenRun>()];
     const cancel = (): void => this.#send({ kind: 'cancel', id });
     this.#admits = false;

@@ -2,8 +2,7 @@
 import { once } from 'node:events';
 import { chooseCluster } from '../../../hosts/choose-cluster.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
-import type { RunOptions } from '../../cluster-stage.ts';
-import { LocalDriver } from '../driver.ts';
+import { LocalDriver, type DrivenOptions } from '../driver.ts';
 import type { DriverReport, DriverRequest, DriverSetup, SentError } from './messages.ts';
 
 /** As often as the search loop asks whether a cluster may start. */
@@ -28,7 +27,7 @@ setInterval(
   loadIntervalMs,
 ).unref();
 
-async function run(id: number, options: RunOptions): Promise<void> {
+async function run(id: number, options: DrivenOptions): Promise<void> {
   const cancel = new AbortController();
   running.set(id, cancel);
   try {

@@ -3,8 +3,7 @@ import type { NodeSpec } from '../../../cluster/node-spec.ts';
 import type { Runnable } from '../../../hosts/choose-cluster.ts';
 import type { RunOutcome } from '../../../run/run.ts';
 import type { LabError } from '../../../support/lab-error.ts';
-import type { RunOptions } from '../../cluster-stage.ts';
-import type { DrivenRun, DriverContext } from '../driver.ts';
+import type { DrivenOptions, DrivenRun, DriverContext } from '../driver.ts';
 
 /** The first message to the process. */
 export interface DriverSetup extends Omit<DriverContext, 'logLine'> {
@@ -13,7 +12,7 @@ export interface DriverSetup extends Omit<DriverContext, 'logLine'> {
 }
 
 export type DriverRequest =
-  | { readonly kind: 'run'; readonly id: number; readonly options: RunOptions }
+  | { readonly kind: 'run'; readonly id: number; readonly options: DrivenOptions }
   | { readonly kind: 'cancel'; readonly id: number }
   | { readonly kind: 'stop'; readonly sparesSuspects: boolean };
 
