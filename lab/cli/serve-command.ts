@@ -25,7 +25,10 @@ export function defineServe(command: Command): void {
     .action(serve);
 }
 
-async function serve(store = 'store', { port, open }: ServeOptions): Promise<void> {
+async function serve(given: string | undefined, { port, open }: ServeOptions): Promise<void> {
+  const { chooseResultsFolder } = await import('../hosts/project/own-folders.ts');
+  // The folder is only read, so it may belong to another account.
+  const store = given ?? (await chooseResultsFolder(undefined, () => Promise.resolve(true)));
   const { requireStore, runsOf } = await import('../results/serve/stored-runs.ts');
   const { startServer } = await import('../results/serve/server.ts');
   const { openBrowser } = await import('../results/serve/open-browser.ts');
@@ -38,7 +41,7 @@ async function serve(store = 'store', { port, open }: ServeOptions): Promise<voi
       : `${length} ${length === 1 ? 'run' : 'runs'} in ${store}`,
   );
   logLine(`Open ${server.url}  (Ctrl-C to stop)`);
-  const problem = open ? await openBrowser(server.url) : undefined;
+  const problem = open ? await openBrowser(server.oneTimeLink()) : undefined;
   if (problem !== undefined) logLine(`Could not open a browser because ${problem}.`);
   await untilStopped();
 }

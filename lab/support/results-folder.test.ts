@@ -2,6 +2,7 @@ import { cp, mkdir, mkdtempDisposable, readdir, symlink, writeFile } from 'node:
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { entriesUnder } from './entries-under.ts';
 import { removeLabFiles } from './lab-files.ts';
 import { obstacleIn, removeLatest, removeOldPasses } from './results-folder.ts';
 
@@ -19,7 +20,7 @@ async function folderWith(files: Readonly<Record<string, string>>) {
 }
 
 async function filesIn(folder: string): Promise<string[]> {
-  return (await readdir(folder, { recursive: true, withFileTypes: true }))
+  return (await entriesUnder(folder))
     .filter((entry) => !entry.isDirectory())
     .map((entry) => relative(folder, join(entry.parentPath, entry.name)))
     .toSorted();
@@ -68,7 +69,7 @@ test("a removal spares a user's files, and follows no link", async () => {
   });
   await symlink('../kept', join(out.path, 'seed-1/link'));
   await removeLabFiles(join(out.path, 'seed-1'));
-  expect((await filesIn(out.path)).filter((path) => !path.startsWith('seed-1/link/'))).toEqual([
+  expect(await filesIn(out.path)).toEqual([
     'kept/summary.md',
     'seed-1/link',
     'seed-1/nodes/annotated.log',

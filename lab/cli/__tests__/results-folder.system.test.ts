@@ -3,7 +3,8 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, readdir, readFile, readlink, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
-import { folder, raftLab, testSingleNode } from '../testdata/command-line.ts';
+import { withVariables } from '../../support/testing/with-variables.ts';
+import { folder, raftLab, singleNodeCommand, testSingleNode } from '../testdata/command-line.ts';
 
 const verify = ['verify', '--reference', '--only', 'one-vote'];
 const read = (...path: string[]): Promise<string> => readFile(join(...path), 'utf8');
@@ -33,6 +34,13 @@ test('a new results folder is closed to other accounts', async () => {
   const cwd = await folder();
   await raftLab([...verify, '--out', 'reports'], cwd);
   expect((await stat(join(cwd, 'reports'))).mode & 0o777).toBe(0o700);
+});
+
+test('calls under sudo keep to one default folder', async () => {
+  const cwd = await folder();
+  using _ = withVariables({ SUDO_UID: '4242' });
+  await raftLab(verify, cwd);
+  expect((await raftLab(verify, cwd)).stdout).toContain(' store/verify.html');
 });
 
 test("a user's files stay, and the results go beside those that are in the way", async () => {
@@ -123,7 +131,7 @@ test('a refused replay removes its old JUnit file', async () => {
 
 test('a run replaces the folder that a copy has made of latest', async () => {
   const cwd = await withPasses({ verbatimSymlinks: false, dereference: true });
-  const { exitCode } = await raftLab(['replay', 'store/latest'], cwd);
+  const { exitCode } = await raftLab(['replay', 'store/latest', '--cmd', singleNodeCommand], cwd);
   expect(exitCode).toBe(0);
   expect(await readlink(join(cwd, 'store/latest'))).toMatch(/^\d{8}T/);
 });

@@ -5,7 +5,7 @@ import { access, chmod, chown, constants, readdir, stat, writeFile } from 'node:
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { ownTemporaryFolder } from '../../os/work-folder.ts';
 import { usage } from '../../support/lab-error.ts';
-import { headOf } from '../../support/lab-files.ts';
+import { datedName, headOf } from '../../support/lab-files.ts';
 import { openOutput } from '../../support/make-folder.ts';
 import { obstacleIn } from '../../support/results-folder.ts';
 
@@ -56,10 +56,15 @@ export async function resultsFolders(out: string | undefined, mayUse = isOwnFold
  * @throws LabError `usage` if each of the `resultsFolders` has such a file
  */
 export async function openResultsFolder(out: string | undefined, mayUse = isOwnFolder): Promise<string> {
+  return createResultsFolder(await chooseResultsFolder(out, mayUse), out === undefined);
+}
+
+/** Like `openResultsFolder`, but creates nothing. */
+export async function chooseResultsFolder(out: string | undefined, mayUse = isOwnFolder): Promise<string> {
   const obstacles: string[] = [];
   for (const folder of await resultsFolders(out, mayUse)) {
     const obstacle = await obstacleIn(folder);
-    if (obstacle === undefined) return createResultsFolder(folder, out === undefined);
+    if (obstacle === undefined) return folder;
     obstacles.push(obstacle);
   }
   const paths = obstacles.join(' and ');
@@ -76,7 +81,9 @@ async function createResultsFolder(folder: string, isDefault: boolean): Promise<
   const gitignore = join(folder, '.gitignore');
   // The folder is usually inside the user's repository, and must not show up in `git status`.
   if (isNew && isDefault) await writeFile(gitignore, ignoresAll);
-  if (isNew || (isDefault && (await headOf(gitignore)) === ignoresAll)) await makePrivate(folder);
+  // A default folder belongs to the project's owner, because `isOwnFolder` must accept it again in the next call.
+  if (isDefault && (await headOf(gitignore)) === ignoresAll) await makePrivate(folder, (await stat('.')).uid);
+  else if (isNew) await makePrivate(folder);
   return folder;
 }
 
@@ -84,8 +91,8 @@ async function createResultsFolder(folder: string, isDefault: boolean): Promise<
  * Closes a folder to other accounts, because reports quote source code and the nodes' output. Under sudo or in a
  * container, root hands the folder to the account that will read the reports.
  */
-export async function makePrivate(folder: string): Promise<void> {
-  const reader = Number(process.env.SUDO_UID ?? (await stat(dirname(resolve(folder)))).uid);
+export async function makePrivate(folder: string, owner?: number): Promise<void> {
+  const reader = owner ?? Number(process.env.SUDO_UID ?? (await ownerAbove(resolve(folder))));
   try {
     if (process.getuid?.() === 0 && reader !== 0 && (await stat(folder)).uid === 0)
       await chown(folder, reader, -1);
@@ -95,6 +102,12 @@ export async function makePrivate(folder: string): Promise<void> {
   }
 }
 
+/** Returns the owner of the nearest parent that is not root's, or 0. */
+async function ownerAbove(path: string): Promise<number> {
+  const { uid } = await stat(dirname(path));
+  return uid !== 0 || dirname(path) === path ? uid : ownerAbove(dirname(path));
+}
+
 export const sourceFile =
   /\.(?:go|py|rs|java|kt|scala|clj|[cm]?[jt]s|c|cc|cpp|h|hpp|cs|rb|exs?|erl|zig|swift|hs|ml)$/;
 
@@ -102,7 +115,8 @@ export const sourceFile =
 export async function isPackage(folder: string): Promise<boolean> {
   const namesIn = (path: string): Promise<string[]> => readdir(path).catch(() => []);
   const names = await namesIn(folder);
-  if (['latest', 'last-failures', 'drill-mistakes'].some((name) => names.includes(name))) return false;
+  const stored = ['latest', 'last-failures', 'drill-mistakes'];
+  if (names.some((name) => stored.includes(name) || datedName.test(name))) return false;
   const below = await Promise.all(names.map((name) => namesIn(join(folder, name))));
   return [...names, ...below.flat()].some((name) => sourceFile.test(name));
 }
