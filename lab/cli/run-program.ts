@@ -6,6 +6,7 @@ import { holdFailures } from './last-screen.ts';
 import { eraseProgress, logLine } from './log-line.ts';
 import { removeOldPassesFor, removePartialPass } from './old-passes.ts';
 import { buildProgram } from './program.ts';
+import { redact } from '../support/secrets.ts';
 
 const usageExitCode = 64;
 const labExitCode = 4;
@@ -44,6 +45,7 @@ async function runCommand(argv: readonly string[]): Promise<number> {
     }
     // `exit-on-crash.cjs` reports an internal error.
     eraseProgress();
+    if (error instanceof Error && error.stack !== undefined) error.stack = redact(error.stack);
     throw error;
   }
 }

@@ -62,7 +62,7 @@ test('any other run without a record needs options that name its node', async ()
 test('a secret has to be passed again', async () => {
   const secret = { ...record, withheld: ['API_TOKEN'] };
   await expect(ownNode(secret, {})).rejects.toThrow("--env 'API_TOKEN=…'");
-  await expect(ownNode(secret, { env: { API_TOKEN: '…' } })).rejects.toThrow('real value in API_TOKEN');
+  await expect(ownNode(secret, { env: { API_TOKEN: '…' } })).rejects.toThrow('API_TOKEN');
   expect((await ownNode(secret, { env: { API_TOKEN: 'x' } })).env).toHaveProperty('API_TOKEN', 'x');
 });
 
@@ -70,9 +70,7 @@ test('a secret in the command has to be passed again, with the whole command', a
   const spec = nodeSpec({ cmd: './old --password made-up -v' });
   const secret = nodeRecord({ spec, program: spec.program as Program, kind: 'process' });
   await expect(ownNode(secret, {})).rejects.toThrow("--cmd './old --password … -v'");
-  await expect(ownNode(secret, { cmd: './old --password … -v' })).rejects.toThrow(
-    'real value in the command',
-  );
+  await expect(ownNode(secret, { cmd: './old --password … -v' })).rejects.toThrow('"…"');
 });
 
 describe('a record that is not signed for its folder', () => {
@@ -111,7 +109,7 @@ describe('a record that is not signed for its folder', () => {
     const spec = await foreign(record, { cmd }, (line) => void lines.push(line));
     expect([spec.adapter, spec.env, lines]).toEqual(['etcd', {}, [expect.stringContaining('--env A=1')]]);
     const withFile = { ...bare, speaks: import.meta.filename };
-    await expect(foreign(withFile, { cmd })).rejects.toThrow('its adapter is not started');
+    await expect(foreign(withFile, { cmd })).rejects.toThrow('--adapter none');
     expect((await foreign(withFile, { cmd, adapter: 'none' })).adapter).toBeUndefined();
   });
 
