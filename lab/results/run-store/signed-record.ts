@@ -5,8 +5,10 @@
 import { createHmac } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import * as z from 'zod';
 import { temporaryKey, userKey } from '../../os/user-key.ts';
-import type { NodeRecord } from './node-record.ts';
+import { parseJson } from '../../support/parse-json.ts';
+import { nodeRecordSchema, type NodeRecord } from './node-record.ts';
 
 /** The lab's own switches. Any other variable may load code, as `NODE_OPTIONS` and `LD_PRELOAD` do. */
 export const isHarmlessVariable = (name: string): boolean => name === 'RAFT_RPC' || name === 'RAFT_TRACE';
@@ -20,12 +22,19 @@ export function signedRecord(record: NodeRecord, out: string): NodeRecord {
 /** Whether a replay may start the node without the user naming it. `path` is the record's file or folder. */
 export function isTrusted(record: NodeRecord, path: string): boolean {
   if (runsOnlyTheLab(record)) return true;
-  const key = record.signature !== undefined && existsSync(path) ? signingKey() : undefined;
+  const key = record.signature !== undefined ? signingKey() : undefined;
   if (key === undefined) return false;
-  for (let folder = realpathSync(path); ; folder = dirname(folder)) {
+  for (let folder = realPathOf(path); ; folder = dirname(folder)) {
     if (signatureOf(record, folder, key) === record.signature) return true;
     if (folder === dirname(folder)) return false;
   }
+}
+
+/** Returns the text of the reproducer `original` for a copy in `folder`. The copy is trusted if the original is. */
+export function signedCopy(text: string, original: string, folder: string): string {
+  const record = z.object({ node: nodeRecordSchema }).safeParse(parseJson(text)).data?.node;
+  if (record?.signature === undefined || !isTrusted(record, original)) return text;
+  return text.replace(record.signature, signedRecord(record, folder).signature ?? '');
 }
 
 /** The path need not exist yet. */

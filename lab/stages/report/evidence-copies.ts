@@ -5,6 +5,7 @@ import { markup } from '../../support/escape.ts';
 import { replayCommand } from '../../support/lab-command.ts';
 import { replaceFile } from '../../support/replace-file.ts';
 import type { EndedStage } from '../run-stages.ts';
+import { signedCopy } from '../../results/run-store/signed-record.ts';
 
 interface Copy {
   readonly stage: EndedStage;
@@ -57,10 +58,10 @@ export class EvidenceCopies {
   }
 
   async writeTo(folder: string): Promise<void> {
-    for (const { path, text } of this.#copies)
+    for (const { original, path, text } of this.#copies)
       await replaceFile(
         join(folder, path),
-        path.endsWith('.html') ? this.withCopiedReplays(text, folder) : text,
+        path.endsWith('.html') ? this.withCopiedReplays(text, folder) : signedCopy(text, original, folder),
       );
   }
 }
