@@ -17,12 +17,15 @@
 
 // syscalls.c: the system calls that stop the program.
 
+#define CHANGING_OPEN (O_CREAT | O_TRUNC | (O_TMPFILE & ~O_DIRECTORY))
+
 enum kind {
   WRITE,
   TRUNCATE,
   ALLOCATE,
   MAP,
   OPEN,
+  OPEN_UNCHANGED, // Allowed only if it changes no file. Its `flags` argument points to the flags.
   MKDIR,
   SYMLINK,
   REMOVE,

@@ -23,8 +23,6 @@
 #error "the recorder supports only x86-64 and arm64"
 #endif
 
-#define CHANGING_OPEN (O_CREAT | O_TRUNC | (O_TMPFILE & ~O_DIRECTORY))
-
 // Calls that older C libraries do not name. The numbers are the same on both architectures.
 enum { IO_URING_SETUP = 425, OPENAT2 = 437, FCHMODAT2 = 452, SETXATTRAT = 463 };
 
@@ -44,6 +42,8 @@ static const struct syscall syscalls[] = {
     {SYS_fallocate, ALLOCATE, .fd = 1, .flags = 2, .offset = 3, .length = 4},
     {SYS_mmap, MAP, .fd = 5, .flags = 4, .only_with = MAP_SHARED},
     {SYS_openat, OPEN, .fd = 1, .path = 2, .flags = 3, .only_with = CHANGING_OPEN},
+    // The tracer cannot resolve paths as this call does, but bubblewrap needs it to look them up.
+    {OPENAT2, OPEN_UNCHANGED, .flags = 3},
     {SYS_mkdirat, MKDIR, .fd = 1, .path = 2},
     {SYS_symlinkat, SYMLINK, .fd = 2, .path = 3},
     {SYS_unlinkat, REMOVE, .fd = 1, .path = 2},
@@ -83,10 +83,6 @@ static const struct syscall syscalls[] = {
     {SYS_futimesat, ATTRIBUTES, .fd = 1, .path = 2},
 #endif
 };
-
-// These calls would change files without the tracer seeing it. They fail as on an older kernel, and libuv,
-// glibc, Go and Rust then use the calls above.
-static const unsigned missing_syscalls[] = {IO_URING_SETUP, OPENAT2};
 
 // FICLONE and FICLONERANGE copy a file by sharing its blocks. They fail as on ext4.
 static const unsigned clone_requests[] = {0x40049409, 0x4020940d};
@@ -131,10 +127,10 @@ bool install_filter(void) {
   decide(SECCOMP_RET_TRACE | 0);
   load(offsetof(struct seccomp_data, nr));
   for (unsigned i = 1; i < LENGTH_OF(syscalls); i++) trace_syscall(i);
-  for (unsigned i = 0; i < LENGTH_OF(missing_syscalls); i++) {
-    only_if(BPF_JEQ, missing_syscalls[i], 1);
-    decide(SECCOMP_RET_ERRNO | ENOSYS);
-  }
+  // A ring would change files without the tracer seeing it. The call fails as on an older kernel, and libuv
+  // then uses the calls above.
+  only_if(BPF_JEQ, IO_URING_SETUP, 1);
+  decide(SECCOMP_RET_ERRNO | ENOSYS);
   only_if(BPF_JEQ, SYS_ioctl, 1 + 2 * LENGTH_OF(clone_requests));
   load_argument(2);
   for (unsigned i = 0; i < LENGTH_OF(clone_requests); i++) {

@@ -127,6 +127,14 @@ static const char *flush_of(enum kind kind) {
   }
 }
 
+// The call fails as on an older kernel, and glibc, Go and Rust then use `openat`.
+static void refuse_if_changing(const struct call *call) {
+  uint64_t flags;
+  uint64_t address = call->arguments[call->syscall->flags];
+  if (!read_memory(call->thread, address, &flags, sizeof flags) || flags & CHANGING_OPEN)
+    set_result(call, -ENOSYS);
+}
+
 static void on_entry(pid_t thread) {
   // Most calls are writes to sockets. They are examined in this buffer, and need no allocation.
   static struct call entry;
@@ -136,10 +144,11 @@ static void on_entry(pid_t thread) {
     if (errno != ESRCH) _exit(1);
     return;
   }
-  entry.flush = flush_of(entry.syscall->kind);
-  if (entry.syscall->kind == UNSUPPORTED)
-    report_unsupported("used asynchronous I/O (io_submit) or 32-bit code");
-  if (entry.syscall->kind == UNSUPPORTED || !locate(&entry)) {
+  enum kind kind = entry.syscall->kind;
+  entry.flush = flush_of(kind);
+  if (kind == UNSUPPORTED) report_unsupported("used asynchronous I/O (io_submit) or 32-bit code");
+  if (kind == OPEN_UNCHANGED) refuse_if_changing(&entry);
+  if (kind == UNSUPPORTED || kind == OPEN_UNCHANGED || !locate(&entry)) {
     ptrace(PTRACE_CONT, thread, 0, 0);
     return;
   }
