@@ -47,9 +47,18 @@ services:
       - ${GRADES:?set a folder for the grades}:/grades
 
   # Submissions run here as processes, each under its own user ID. They can read neither the class folder nor
-  # the grades.
+  # the grades. A container allows no sandbox unless it is privileged, so they can reach its network.
   worker:
     <<: *lab
     command:
-      [node, '--conditions=raft-lab:source', /raft-lab/lab/cli/main.ts, worker, --queue, 'redis://redis:6379']
+      [
+        node,
+        '--conditions=raft-lab:source',
+        /raft-lab/lab/cli/main.ts,
+        grade,
+        --worker,
+        --no-sandbox,
+        --queue,
+        'redis://redis:6379',
+      ]
     volumes: [*checkout]

@@ -29,6 +29,7 @@ import { defaultJobs, runWorker, workerNameOption, type WorkerOptions } from './
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import { numberOption } from './option-values.ts';
+import { addSandboxOptions, sandboxFlags, sandboxSettingsOf } from './sandbox-options.ts';
 
 interface GradeCommandOptions extends WorkerOptions, RubricChoice {
   readonly worker?: true;
@@ -165,9 +166,13 @@ export function defineGrade(command: Command, finish: (exitCode: number) => void
       }
       if (command.getOptionValueSource('name') === 'cli')
         throw usage('--name names a worker. Add --worker, or remove --name.');
+      const [forWorkers] = options.queue === undefined ? [] : sandboxFlags(options);
+      if (forWorkers !== undefined)
+        throw usage(`With --queue, the workers run the submissions. Give ${forWorkers} to them instead.`);
       if (directory === undefined) return command.error("error: missing required argument 'submissions'");
       finish(await (options.list ? listSubmissions : gradeClass)(directory, options));
     });
+  addSandboxOptions(command);
   addMergeCommand(command, finish);
 }
 
@@ -231,6 +236,13 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
           out,
           workers,
           queue,
+          sandbox: sandboxSettingsOf(options, [
+            directory,
+            out,
+            options.skeleton,
+            options.rubric,
+            options.overrides,
+          ]),
           cluster,
           clock,
           regrade,
@@ -259,11 +271,12 @@ async function gradeClass(directory: string, options: GradeCommandOptions): Prom
  * @param workers the number of submissions that one job grades in parallel
  */
 function slurmJobs(
-  { rubric, step, waive, part, skeleton, out, cluster, slurm, slurmOptions: given = '' }: GradeCommandOptions,
+  options: GradeCommandOptions,
   directory: string,
   submissions: number,
   workers: number,
 ): Pick<SlurmOptions, 'jobs' | 'command' | 'options'> {
+  const { rubric, step, waive, part, skeleton, out, cluster, slurm, slurmOptions: given = '' } = options;
   if (!relative(resolve(directory), resolve(out)).startsWith('..'))
     throw usage(
       `${out} is inside ${directory}, where a grading job would treat the output folder as a submission. Choose another --out.`,
@@ -282,7 +295,9 @@ function slurmJobs(
   const sharedFlags = Object.entries(shared).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, value],
   );
-  const words = [...lab, 'grade', resolve(directory), ...sharedFlags].map(shellWord).join(' ');
+  const words = [...lab, 'grade', resolve(directory), ...sharedFlags, ...sandboxFlags(options)]
+    .map(shellWord)
+    .join(' ');
   return {
     jobs: typeof slurm === 'number' ? slurm : Math.min(Math.ceil(submissions / workers), defaultSlurmJobsMax),
     command: (share, shareOut) => `${words} --share ${share} --out ${shareOut}`,

@@ -4,8 +4,9 @@ import { Option } from 'commander';
 import { usage } from '../support/lab-error.ts';
 import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
+import { sandboxSettingsOf, type SandboxOptions } from './sandbox-options.ts';
 
-export interface WorkerOptions {
+export interface WorkerOptions extends SandboxOptions {
   readonly queue?: string;
   readonly jobs?: number;
   readonly name: string;
@@ -25,7 +26,8 @@ export function workerNameOption(): Option {
   );
 }
 
-export async function runWorker({ queue, jobs = defaultJobs, name }: WorkerOptions): Promise<void> {
+export async function runWorker(options: WorkerOptions): Promise<void> {
+  const { queue, jobs = defaultJobs, name } = options;
   if (queue === undefined)
     throw usage("--worker needs the grader's Redis server. Add --queue redis://host:6379.");
   if (jobs > jobsMax)
@@ -35,6 +37,13 @@ export async function runWorker({ queue, jobs = defaultJobs, name }: WorkerOptio
   using interrupt = interruptSignal();
   // Loaded lazily, because the queue client is slow to load.
   const { workForQueue } = await import('../teach/grade/queue/queue-worker.ts');
-  await workForQueue({ url: queue, name, processes: jobs, signal: interrupt.signal, logLine });
+  await workForQueue({
+    url: queue,
+    name,
+    processes: jobs,
+    sandbox: sandboxSettingsOf(options),
+    signal: interrupt.signal,
+    logLine,
+  });
   logLine(`${name} has stopped. Other workers take over its unfinished jobs.`);
 }

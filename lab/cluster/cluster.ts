@@ -32,7 +32,13 @@ export type ClusterKind = 'docker' | 'process' | 'sim';
  * runs from an image, that directory is mounted into the container.
  */
 export type NodeSource =
-  | { readonly kind: 'command'; readonly argv: readonly [string, ...string[]]; readonly directory?: string }
+  | {
+      readonly kind: 'command';
+      readonly argv: readonly [string, ...string[]];
+      readonly directory?: string;
+      /** Set for a submission, which runs in a sandbox. */
+      readonly isUntrusted?: true;
+    }
   | {
       readonly kind: 'image';
       readonly image: string;

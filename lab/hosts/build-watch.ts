@@ -8,8 +8,8 @@ import { redact } from '../support/secrets.ts';
 export interface BuildLimits {
   readonly timeMs: number;
   /**
-   * The memory limit. In a container, it covers all processes together. Outside a container, it limits the
-   * data segment of each process. The address space is not limited, because some runtimes map terabytes.
+   * The memory limit. It covers all processes together, and outside a container also the
+   * data segment of each. The address space is not limited, because some runtimes map terabytes.
    */
   readonly memoryBytes: number;
   readonly processes: number;
@@ -36,6 +36,8 @@ export interface BuildEnd {
   readonly problem: string | undefined;
   /** The last part of the build's output. */
   readonly output: string;
+  /** Set if the build has failed after it tried to reach a network that its sandbox does not have. */
+  readonly lackedNetwork?: true;
 }
 
 const outputKeptCharacters = 16_384;

@@ -41,7 +41,7 @@ export interface BuiltNode {
 export interface ClusterPreferences {
   /** Whether the reference node runs in containers if an engine is available. Processes start faster. */
   readonly prefersContainers?: boolean | undefined;
-  /** Whether the node is a student's submission. The lab then refuses an engine that cannot isolate nodes. */
+  /** Whether the node is a student's submission. It then runs in a sandbox, or on an engine that isolates nodes. */
   readonly isUntrusted?: boolean | undefined;
   /** Receives progress messages while images are prepared. */
   readonly logLine: (line: string) => void;
@@ -111,20 +111,21 @@ async function place(spec: NodeSpec, program: Runnable, preferences: ClusterPref
   if (!isOpen)
     return program.kind === 'image' || program.kind === 'compose' || clusterKindOf(spec) === 'docker'
       ? inContainers(program, preferences)
-      : inProcesses(program);
+      : inProcesses(program, preferences);
   const { requireEngine, whyNoEngine } = await import('./docker/engine.ts');
   const reason = (await whyNoEngine()) ?? (await rootlessLoss(await requireEngine()));
-  if (reason !== undefined) return inProcesses(program, reason);
+  if (reason !== undefined) return inProcesses(program, preferences, reason);
   try {
     return await inContainers(program, preferences);
   } catch (error) {
     if (!(error instanceof LabError && error.code === 'image')) throw error;
-    return inProcesses(program, error.message);
+    return inProcesses(program, preferences, error.message);
   }
 }
 
 async function inProcesses(
   program: Exclude<Runnable, { kind: 'image' | 'compose' }>,
+  { isUntrusted }: ClusterPreferences,
   whyProcesses?: string,
 ): Promise<Placement> {
   if (process.platform === 'win32')
@@ -140,6 +141,7 @@ async function inProcesses(
         kind: 'command',
         argv: await withTypeScriptNode(program.argv, program.directory),
         directory: program.directory,
+        ...(isUntrusted === true && { isUntrusted }),
       },
     };
   const { mutant, variant } = program;

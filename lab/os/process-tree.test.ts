@@ -25,7 +25,6 @@ async function run(script: string): Promise<SpawnedCommand> {
     argv: ['sh', 'script'],
     directory,
     environment: process.env,
-    user: undefined,
   });
   trees.push(spawned.tree);
   return spawned;

@@ -17,16 +17,19 @@ import { join } from 'node:path';
 import { describeAsRoot } from '../hosts/testdata/as-root.ts';
 import { EchoClient } from '../hosts/testdata/echo-client.ts';
 import { eventually } from '../support/testing/eventually.ts';
-import { boundedCommand, giveToSandboxUser, killUser, sandboxUserOf } from './sandbox-user.ts';
+import { giveToSandboxUser, killUser, sandboxUserOf } from './sandbox-user.ts';
 import { createProcessCluster } from '../hosts/process/process-cluster.ts';
 import { livingProcesses, realUserOf } from './proc.ts';
+import { saveSandboxSettings, strictSettings } from './sandbox/sandbox.ts';
 import { optionsOf } from '../hosts/testdata/options.ts';
 
 test('refuses to kill the processes of a real user', async () => {
   await expect(killUser({ uid: 0 })).rejects.toThrow('refused to kill');
 });
 
-describeAsRoot('a sandbox user', () => {
+const unconfined = { ...strictSettings, isConfined: false };
+
+describeAsRoot('a sandbox user, without the rest of the sandbox', () => {
   test('owns the folder, but not the targets of its symlinks', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'raft-lab-user-test-'));
     try {
@@ -59,8 +62,7 @@ describeAsRoot('a sandbox user', () => {
         join(directory, 'hide.sh'),
         `env -i /usr/bin/setsid /bin/sh -c '${respawn}' &\nsleep 600 &\n`,
       );
-      const [shell, ...args] = boundedCommand(['/bin/sh', 'hide.sh']);
-      spawn(shell, args, { cwd: directory, stdio: 'ignore', ...user });
+      spawn('/bin/sh', ['hide.sh'], { cwd: directory, stdio: 'ignore', ...user });
       await eventually(() => readFile(join(directory, 'alive')));
       const running = () => livingProcesses().filter(({ pid }) => realUserOf(pid) === user.uid);
       expect(running().length).toBeGreaterThan(1);
@@ -77,6 +79,7 @@ describeAsRoot('a sandbox user', () => {
       await chmod(directory, 0o711);
       const folder = join(directory, 'copy');
       await copyEchoNode(folder);
+      await saveSandboxSettings(directory, unconfined);
       const hide =
         'env -i setsid sleep 600 & : > "$RAFT_DATA/mine"; echo "$HOME" > home; echo > ../outside; exec ./node echo.mjs';
       const user = await giveToSandboxUser(folder);
@@ -111,6 +114,7 @@ describeAsRoot('a sandbox user', () => {
       await chmod(directory, 0o711);
       const folder = join(directory, 'copy');
       await copyEchoNode(folder);
+      await saveSandboxSettings(directory, unconfined);
       const user = await giveToSandboxUser(folder);
       const open = (name: string) =>
         createProcessCluster({

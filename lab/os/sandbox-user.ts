@@ -5,7 +5,7 @@
  */
 import { randomInt } from 'node:crypto';
 import { chmod, lchown, stat } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { entriesUnder } from '../support/entries-under.ts';
 import { killAll } from './kill-all.ts';
 import { realUserOf } from './proc.ts';
@@ -17,9 +17,6 @@ import { ProcessSearch } from './process-search.ts';
  */
 const firstUser = 2_010_000_000;
 const lastUser = 2_140_000_000;
-
-/** The limit on one user's processes and threads. Five Java virtual machines use about 500. */
-const processesMax = 2_048;
 
 /** A user and group ID, in the form that the options of `spawn` accept. */
 export interface SandboxUser {
@@ -56,29 +53,6 @@ export async function giveToSandboxUser(directory: string): Promise<SandboxUser>
 export async function sandboxUserOf(directory: string): Promise<SandboxUser | undefined> {
   const folder = isRoot() ? await stat(directory).catch(() => undefined) : undefined;
   return folder !== undefined && isSandboxUser(folder.uid) ? { uid: folder.uid, gid: folder.uid } : undefined;
-}
-
-/**
- * Returns the environment for programs that run as `user`. For a sandbox user, `HOME` is set to `directory`,
- * the folder that this user owns.
- */
-export function environmentFor(user: SandboxUser | undefined, directory: string): NodeJS.ProcessEnv {
-  return user === undefined ? process.env : { ...process.env, HOME: resolve(directory) };
-}
-
-/** Like `environmentFor`, without the lab's own variables. */
-export function submissionEnvironment(user: SandboxUser | undefined, directory: string): NodeJS.ProcessEnv {
-  const variables = Object.entries(environmentFor(user, directory));
-  return Object.fromEntries(variables.filter(([name]) => !/^(RAFT_|NODE_OPTIONS$|NODE_CHANNEL_)/.test(name)));
-}
-
-/**
- * Wraps a command in a shell that limits its user's number of processes. The `ulimit` flag is `-u` or `-p`,
- * depending on the shell.
- */
-export function boundedCommand(argv: readonly [string, ...string[]]): readonly [string, ...string[]] {
-  const shell = `ulimit -u ${processesMax} 2>/dev/null || ulimit -p ${processesMax} 2>/dev/null; exec "$@"`;
-  return ['/bin/sh', '-c', shell, 'sh', ...argv];
 }
 
 /** Kills all processes of a sandbox user, and resolves when none is left. */

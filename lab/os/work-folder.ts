@@ -1,5 +1,5 @@
 /** Creates folders for programs, and protects those folders from changes by other users. */
-import { lstat, mkdir } from 'node:fs/promises';
+import { chmod, lstat, mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { usage } from '../support/lab-error.ts';
@@ -12,7 +12,9 @@ import { isRoot } from './sandbox-user.ts';
  * files.
  */
 export async function makeWorkFolder(path: string): Promise<void> {
-  await mkdir(path, { recursive: true, mode: isRoot() ? 0o711 : 0o700 });
+  const mode = isRoot() ? 0o711 : 0o700;
+  // The umask limits the mode of a new folder.
+  if ((await mkdir(path, { recursive: true, mode })) !== undefined) await chmod(path, mode);
 }
 
 /**

@@ -6,12 +6,12 @@ import { readFileSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { Manifest } from '../../formats/manifest.ts';
 import { buildLimits } from '../../hosts/build-watch.ts';
 import { describeWithEngine } from '../../hosts/docker/testing/test-engine.ts';
 import { livingProcesses } from '../../os/proc.ts';
-import { describeAsRoot } from '../../hosts/testdata/as-root.ts';
+import { sandboxFor } from '../../os/sandbox/sandbox.ts';
 import { eventually } from '../../support/testing/eventually.ts';
 import { limitedCommand } from '../../hosts/project/limited-command.ts';
 import { smallRubric } from '../../teach/grade/testdata/small-class.ts';
@@ -38,9 +38,9 @@ beforeEach(async () => {
   const forged = JSON.stringify({ ...points, outcome: { verdict: 'pass', ...noEvidence } });
   await writeFile(join(out, 'forger', 'forged'), `${forged}\n`);
   const forge = 'while :; do cat forged >> ../../journal.jsonl; sleep 0.05; done';
-  // To escape cleanup, the forging process clears its environment and starts a new session. The shell comment
-  // at the end puts the path `out` in the command line, so that this test can find the process.
-  build = `env -i setsid sh -c '${forge} # ${out}' & cat forged >> ../../journal.jsonl; sleep 0.5; : > built`;
+  // To escape cleanup, the forging process clears its environment and the limit that marks it, and starts a new
+  // session. The shell comment at the end puts the path `out` in the command line, so that this test can find the process.
+  build = `env -i setsid bash -c 'ulimit -x 0; ${forge} # ${out}' & cat forged >> ../../journal.jsonl; sleep 0.5; : > built`;
 });
 afterEach(async () => {
   for (const pid of leftRunning()) process.kill(pid, 'SIGKILL');
@@ -100,7 +100,7 @@ async function expectNothing(): Promise<void> {
   expect(warnings).toEqual([]);
 }
 
-describeAsRoot('a forger that root grades with the process cluster', () => {
+describe('a forger in the sandbox', () => {
   test('cannot write to the journal, and is killed', async () => {
     expect(await prepared('process', { command: './nothing-here' })).toMatchObject({ verdict: 'fail' });
     await expectNothing();
@@ -114,13 +114,14 @@ containerCases('a forger in a container', (echoImage) => {
   });
 });
 
-test('a forger that runs as the grading user can write to the journal, but its lines are ignored', async () => {
+test('an unconfined forger can write to the journal, but its lines are ignored', async () => {
   const copy = join(out, 'work', 'forger-d');
   await mkdir(copy, { recursive: true });
   await writeFile(join(copy, 'forged'), await readFile(join(out, 'forger', 'forged')));
   {
     await using journal = await openJournal();
-    expect(await limitedCommand(build, copy, buildLimits, never)).toEqual({
+    const unconfined = { ...(await sandboxFor(copy)), isConfined: false };
+    expect(await limitedCommand(build, unconfined, buildLimits, never)).toEqual({
       problem: undefined,
       output: '',
     });

@@ -27,7 +27,8 @@ async function gradeUpload(upload: string, flags: readonly string[]): Promise<st
       'raft-lab.json selects the reference node or a mutant. Set "command" to start your own node.',
     );
   const lab = [...process.execArgv, siblingModule(import.meta.url, '../main')];
-  const grade = ['grade', upload, '--single', '--jobs', '1', '--out', out, ...flags];
+  // The platform's container allows no namespaces, and has only this submission, which runs as a user of its own.
+  const grade = ['grade', upload, '--single', '--no-sandbox', '--jobs', '1', '--out', out, ...flags];
   const { status, signal } = spawnSync(process.execPath, [...lab, ...grade], { stdio: 'inherit' });
   if (status !== 0 && status !== inconclusiveExitCode)
     throw new Error(`grade ended with ${signal ?? status}`);

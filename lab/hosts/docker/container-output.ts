@@ -1,11 +1,12 @@
-import { constants } from 'node:os';
 import { Writable, type Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
+import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import { retry } from '../../support/retry.ts';
 import type { NodeEnd } from '../supervisor/node-host.ts';
 import { dial, engineStatus } from './engine.ts';
+import { signalOfExitCode } from '../../os/signal-of-exit-code.ts';
 
 /**
  * How long to wait for the last output after the container exits. A stuck stream must not delay reporting the
@@ -73,7 +74,7 @@ async function endOf(container: Docker.Container, recorded: Promise<void>): Prom
 }
 
 export function containerEndOf(code: number, isOutOfMemory: boolean): ContainerEnd {
-  return { code, signal: signalName(code - 128), isOutOfMemory };
+  return { code, signal: signalOfExitCode(code), isOutOfMemory };
 }
 
 /**
@@ -89,8 +90,4 @@ async function exitCodeOf(container: Docker.Container): Promise<number> {
     statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },
   });
   return ((await json(response as Readable)) as { readonly StatusCode: number }).StatusCode;
-}
-
-function signalName(number: number): string | null {
-  return Object.entries(constants.signals).find(([, value]) => value === number)?.[0] ?? null;
 }

@@ -1,9 +1,13 @@
-/** What a process cluster needs besides its nodes. Pooled clusters of one program share it, and others have their own. */
+/**
+ * What a process cluster needs besides its nodes. The clusters of one program share it if they are pooled, or confined: a
+ * submission has dozens of short clusters, whose networks are expensive to create. Any other cluster has its own.
+ */
 import { clearInterval, clearTimeout, setInterval, setTimeout } from 'node:timers';
 import type { ClusterOptions } from '../../cluster/cluster.ts';
 import { ProxyProcess } from '../../network/proxy/proxy-process.ts';
 import { requireThreads } from '../../os/limits/shortage-watch.ts';
 import type { SandboxUser } from '../../os/sandbox-user.ts';
+import type { Sandbox } from '../../os/sandbox/sandbox.ts';
 import { spawnDirectly, type Spawn } from '../../os/spawner/spawn.ts';
 import { SpawnerProcess } from '../../os/spawner/spawner-process.ts';
 import { Dialler } from './namespaces/dialler/dialler.ts';
@@ -23,8 +27,13 @@ const helperThreads = { alone: 16, pooled: 40 };
 const joinable = new Set<Infrastructure>();
 
 export class Infrastructure {
+  /** Starts the nodes and their tools. */
   readonly spawn: Spawn = spawnDirectly;
-  /** Equal for clusters that may share. Undefined if the cluster is not pooled. */
+  /** Whether the nodes must have networks of their own. */
+  readonly isConfined: boolean;
+  /** Starts what may outlast a cluster. */
+  readonly #spawnLasting: Spawn = spawnDirectly;
+  /** Equal for clusters that may share. Undefined if the cluster shares nothing. */
   readonly #poolKey: string | undefined;
   readonly #user: SandboxUser | undefined;
   readonly #resources = new AsyncDisposableStack();
@@ -36,13 +45,16 @@ export class Infrastructure {
   #clusters = 0;
   #idleTimer: NodeJS.Timeout | undefined;
 
-  private constructor(poolKey: string | undefined, user: SandboxUser | undefined) {
+  private constructor(poolKey: string | undefined, isPooled: boolean, sandbox: Sandbox | undefined) {
     requireThreads(helperThreads[poolKey === undefined ? 'alone' : 'pooled'], "starting the lab's helpers");
     this.#poolKey = poolKey;
-    this.#user = user;
+    this.#user = sandbox?.user;
+    this.isConfined = sandbox?.isConfined === true;
     if (poolKey === undefined) return;
     const spawner = this.#resources.use(new SpawnerProcess());
-    this.spawn = spawner.spawn;
+    this.#spawnLasting = spawner.spawn;
+    // The spawner lowers the priority of its children.
+    if (isPooled) this.spawn = spawner.spawn;
     joinable.add(this);
     void spawner.ended.then(() => joinable.delete(this));
   }
@@ -50,18 +62,21 @@ export class Infrastructure {
   /** @param resources the cluster's. Disposing of them ends its use of the infrastructure. */
   static join(
     options: ClusterOptions,
-    user: SandboxUser | undefined,
+    sandbox: Sandbox | undefined,
     resources: AsyncDisposableStack,
   ): Infrastructure {
     const { isPooled = false, source, adapter } = options;
-    const key = isPooled ? JSON.stringify([source, user, adapter?.localhost === true]) : undefined;
+    const isShared = isPooled || sandbox?.isConfined === true;
+    const key = isShared
+      ? JSON.stringify([source, sandbox, isPooled, adapter?.localhost === true])
+      : undefined;
     const joined =
       [...joinable].find((each) => each.#poolKey === key && each.#clusters < clustersMax) ??
-      new Infrastructure(key, user);
+      new Infrastructure(key, isPooled, sandbox);
     joined.#clusters++;
     clearTimeout(joined.#idleTimer);
     // The shared processes do not keep the lab alive, so this timer does while a cluster waits for them.
-    if (isPooled)
+    if (isShared)
       resources.adopt(
         setInterval(() => undefined, idleMs),
         clearInterval,
@@ -71,12 +86,13 @@ export class Infrastructure {
   }
 
   requireOwnHosts(): Promise<void> {
-    return (this.#hostsCheck ??= requireOwnHosts(this.#user, this.spawn));
+    return (this.#hostsCheck ??= requireOwnHosts(this.spawn));
   }
 
   router({ adapter }: ClusterOptions): Promise<NamespaceRouter> {
-    const owner = { user: this.#user, spawn: this.spawn };
-    return (this.#router ??= NamespaceRouter.create(owner, adapter?.localhost === true).then((router) =>
+    const owner = { user: this.#user, spawn: this.#spawnLasting };
+    const usesLocalhost = this.isConfined || adapter?.localhost === true;
+    return (this.#router ??= NamespaceRouter.create(owner, usesLocalhost).then((router) =>
       this.#resources.use(router),
     ));
   }

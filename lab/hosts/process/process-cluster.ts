@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { chmod, chown } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { usage } from '../../support/lab-error.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { sentBytes } from '../../network/sent-bytes.ts';
@@ -12,7 +12,9 @@ import { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { ShortageWatch } from '../../os/limits/shortage-watch.ts';
 import { killMarked } from '../../os/kill-all.ts';
 import { ticksSinceBoot } from '../../os/proc.ts';
-import { environmentFor, sandboxUserOf, runAs } from '../../os/sandbox-user.ts';
+import { guardStrays } from '../../os/sandbox/guard-strays.ts';
+import { isGradedCopy, sandboxFor } from '../../os/sandbox/sandbox.ts';
+import { sandboxEnvironment } from '../../os/sandbox/variables.ts';
 import { makeOutputPipes } from './output-pipe.ts';
 import { processDisks } from './process-disks.ts';
 import { processGroupOf } from '../../os/process-group.ts';
@@ -47,9 +49,12 @@ async function prepare(
       `the process cluster needs a command, but was given the image ${options.source.image}; specify a command, or use the docker cluster`,
     );
   }
-  const { argv, directory = process.cwd() } = options.source;
-  const user = await sandboxUserOf(directory);
-  const infrastructure = Infrastructure.join(options, user, building);
+  const { argv, directory = process.cwd(), isUntrusted = false } = options.source;
+  const sandbox = isUntrusted || (await isGradedCopy(directory)) ? await sandboxFor(directory) : undefined;
+  if (sandbox !== undefined && options.adapter !== undefined)
+    throw usage(`${directory} is the copy of a graded submission, which runs without an adapter.`);
+  const user = sandbox?.user;
+  const infrastructure = Infrastructure.join(options, sandbox, building);
   const { spawn } = infrastructure;
   if (options.adapter !== undefined) await infrastructure.requireOwnHosts();
 
@@ -71,17 +76,16 @@ async function prepare(
   const variable = `RAFT_CLUSTER_TOKEN=${token}`;
   const markedTicks = ticksSinceBoot();
   const releaseMarked = watchdog.guard({ kind: 'environment', variable });
-  // On disposal, unregister the sandbox user from the watchdog. Otherwise the watchdog would kill the nodes
-  // of other clusters that still run as the same user.
-  if (user !== undefined) building.defer(watchdog.guard({ kind: 'user', uid: user.uid }));
   building.defer(() => removeRunDirectory(runDirectory));
-  if (user !== undefined) building.use(runAs(user));
+  building.use(guardStrays(sandbox, watchdog));
   const dataDirectoryOf = (node: NodeId) => dataDirectoryIn(runDirectory, node);
   for (const node of options.nodes) {
     mkdirSync(dataDirectoryOf(node), { recursive: true });
     if (user === undefined) continue;
     await chown(dataDirectoryOf(node), user.uid, user.gid);
     await chmod(dataDirectoryOf(node), 0o700);
+    // The umask may have closed the way there.
+    for (const above of [runDirectory, dirname(dataDirectoryOf(node))]) await chmod(above, 0o711);
   }
   const outputPipes = await makeOutputPipes(runDirectory, runningNodes(options), user, spawn);
 
@@ -94,7 +98,7 @@ async function prepare(
     ...network,
     proxy: proxy === undefined ? undefined : { name: 'built-in' },
     disks: await processDisks(options, runDirectory, user, spawn),
-    inherited: environmentFor(user, directory),
+    inherited: sandbox === undefined ? process.env : sandboxEnvironment(sandbox),
     addressesOf: (id) => ({ ...addressesOf(id), data: dataDirectoryOf(id) }),
     hostOf(hosted) {
       if (whyAssigned !== undefined)
@@ -103,7 +107,7 @@ async function prepare(
         ...hosted,
         command: argv,
         directory,
-        user,
+        sandbox,
         spawn,
         watchdog,
         dataDirectory: dataDirectoryOf(hosted.id),

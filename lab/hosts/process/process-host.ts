@@ -13,7 +13,7 @@ import type { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { diskUseOf } from '../../os/disk-bytes.ts';
 import { listenersOn } from './listeners.ts';
 import type { Namespace } from './namespaces/namespace.ts';
-import type { SandboxUser } from '../../os/sandbox-user.ts';
+import { withGrants, type Sandbox } from '../../os/sandbox/sandbox.ts';
 import type { Spawn } from '../../os/spawner/spawn.ts';
 import { catchesSignal, isStillAlive, signalTo } from '../../os/proc.ts';
 import { ProcessTree, type NodeProcesses } from '../../os/process-tree.ts';
@@ -31,11 +31,8 @@ const pollIntervalMs = 10;
 export interface ProcessHostOptions extends HostedNode {
   readonly command: readonly [string, ...string[]];
   readonly directory: string;
-  /**
-   * The unprivileged sandbox user that runs the node. If undefined, the node runs as the same user as the
-   * lab.
-   */
-  readonly user: SandboxUser | undefined;
+  /** Set if the node is a submission. */
+  readonly sandbox: Sandbox | undefined;
   readonly dataDirectory: string;
   /** Where the node listens for clients, such as `127.0.0.1:7001`. */
   readonly clientAddress: string;
@@ -89,9 +86,10 @@ export function processHost(options: ProcessHostOptions): NodeHost {
 async function writeInitialData({
   initialData,
   dataDirectory,
-  user,
+  sandbox,
   disk,
 }: ProcessHostOptions): Promise<void> {
+  const user = sandbox?.user;
   const entries = await initialData();
   for (const { path, content } of entries) {
     const target = join(dataDirectory, path);
@@ -226,7 +224,7 @@ class ProcessIncarnation implements HostedIncarnation {
 
 /** Builds the node's command. With an adapter, it gets a hosts file in which each node's name leads to that node. */
 function commandOf(options: ProcessHostOptions): Command {
-  const { id, command, launch, hosts, hostsFile, namespace, outputPipe, user, log } = options;
+  const { id, command, launch, hosts, hostsFile, namespace, outputPipe, sandbox, log } = options;
   const { arguments: more, environment, startsInData } = launch();
   if (hosts !== undefined) {
     // Many programs find their own address by resolving the machine's name.
@@ -241,9 +239,15 @@ function commandOf(options: ProcessHostOptions): Command {
   return {
     argv: [...command, ...more],
     directory: startsInData ? options.dataDirectory : options.directory,
-    entry: namespace?.entry(user),
+    entry: namespace?.entry(sandbox?.user),
     environment,
-    user,
+    sandbox:
+      sandbox &&
+      withGrants(sandbox, {
+        writable: [options.dataDirectory],
+        hasPrivateCopy: true,
+        keepsNetwork: namespace !== undefined,
+      }),
     hostsFile: hosts && hostsFile,
     outputPipe,
     spawn: options.spawn,

@@ -36,12 +36,14 @@ export async function createProcessNetwork(
   infrastructure: Infrastructure,
   resources: AsyncDisposableStack,
 ): Promise<ProcessNetwork> {
-  if (!prefersTransparentLinks(options)) return assignedNetwork(options, infrastructure, resources);
+  const { isConfined } = infrastructure;
+  if (!isConfined && !prefersTransparentLinks(options))
+    return assignedNetwork(options, infrastructure, resources);
   let network: NamespaceNetwork;
   try {
     network = resources.use(await createNamespaceNetwork(options, await infrastructure.router(options)));
   } catch (error) {
-    if (needsTransparentLinks(options.adapter ?? {})) throw error;
+    if (isConfined || needsTransparentLinks(options.adapter ?? {})) throw error;
     return { ...(await assignedNetwork(options, infrastructure, resources)), whyAssigned: messageOf(error) };
   }
   return transparentNetwork(options, network, infrastructure, resources);

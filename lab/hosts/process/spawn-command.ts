@@ -11,8 +11,12 @@ import type { Channel } from '../../disks/channel.ts';
 import type { NodeEnd } from '../supervisor/node-host.ts';
 import { namespaceRemedy } from './namespaces/prerequisites.ts';
 import { openOutputPipe } from './output-pipe.ts';
-import { boundedCommand, isRoot, type SandboxUser } from '../../os/sandbox-user.ts';
-import { spawnDirectly, type Spawn, type SpawnRequest } from '../../os/spawner/spawn.ts';
+import { isRoot } from '../../os/sandbox-user.ts';
+import { confine, killedFirst } from '../../os/sandbox/confine.ts';
+import { guardMemory } from '../../os/sandbox/memory-guard/memory-guard.ts';
+import type { Sandbox } from '../../os/sandbox/sandbox.ts';
+import { signalOfExitCode } from '../../os/signal-of-exit-code.ts';
+import { spawnDirectly, type Child, type Spawn, type SpawnRequest } from '../../os/spawner/spawn.ts';
 import { newTag, processesOf, tagCommand, type NodeProcesses, type TreeRoot } from '../../os/process-tree.ts';
 
 type Argv = readonly [string, ...string[]];
@@ -28,17 +32,15 @@ const prepareTimeoutMs = 60_000;
  */
 const lastOutputTimeoutMs = 500;
 const outputKeptCharacters = 1_000;
-/** Without memory, the kernel would kill the largest process, which is often the lab. */
-const killedFirst = '{ echo 1000 > /proc/self/oom_score_adj; } 2>/dev/null';
 
 export interface Command {
   readonly argv: Argv;
   readonly directory: string;
   readonly environment: NodeJS.ProcessEnv;
-  /**
-   * The unprivileged sandbox user that runs the command. If undefined, it runs as the same user as the lab.
-   */
-  readonly user: SandboxUser | undefined;
+  /** Set for the code of a submission. Otherwise the command can do whatever the lab can. */
+  readonly sandbox?: Sandbox | undefined;
+  /** Replaces a sandbox's usual limit on memory. */
+  readonly memoryBytes?: number;
   /** A file that the command sees as `/etc/hosts`. */
   readonly hostsFile?: string | undefined;
   /** A prefix that enters the command's network namespace. */
@@ -95,7 +97,7 @@ export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
     .finally(() => pipe?.[Symbol.dispose]());
   const root = { ...child.group, tag };
   const tree = processesOf(root);
-  const { exited } = child;
+  const exited = command.sandbox?.isConfined === true ? confinedEnd(child, command) : child.exited;
   const closed = Promise.all([child.closed, drained]);
   const finish = async () => {
     await Promise.race([closed, sleep(lastOutputTimeoutMs, undefined, { ref: false })]);
@@ -109,26 +111,42 @@ export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
   throw notPrepared(command, output.trim() || `its launcher exited with ${signal ?? `exit code ${code}`}`);
 }
 
+/** Bubblewrap reports a signal as an exit code. */
+async function confinedEnd({ group, exited }: Child, { memoryBytes }: Command): Promise<NodeEnd> {
+  const exceededLimit = guardMemory(group, memoryBytes);
+  const exit = await exited;
+  const signal = exit.signal ?? signalOfExitCode(exit.code ?? 0);
+  return { code: signal === null ? exit.code : null, signal, limit: exceededLimit() };
+}
+
 /**
  * Checks, before any node starts, that this machine lets the lab give each node its own `/etc/hosts`.
  * @throws LabError `environment`
  */
-export async function requireOwnHosts(user: SandboxUser | undefined, spawn: Spawn): Promise<void> {
+export async function requireOwnHosts(spawn: Spawn): Promise<void> {
   requireLinux('Running processes with an adapter (--adapter)', 'Run the nodes in containers (--image).');
   const probe = { argv: ['/bin/sh', '-c', ':'], directory: '/', hostsFile: '/etc/hosts' } as const;
   await (
-    await spawnCommand({ ...probe, environment: process.env, user, spawn })
+    await spawnCommand({ ...probe, environment: process.env, spawn })
   ).exited;
 }
 
 function requestFor(command: Command, tag: number): SpawnRequest {
-  const { directory, environment, user, outputPipe, recorder } = command;
+  const { directory, environment, sandbox, outputPipe, recorder } = command;
   const output = outputPipe === undefined ? 'pipe' : { path: outputPipe, flags: constants.O_WRONLY };
   const stdio = ['ignore', output, output, 'pipe', ...(recorder?.channel.recorderEnds ?? [])] as const;
-  return { argv: wrap(command, tag), directory, environment, user, stdio, isLowPriority: true };
+  return {
+    argv: wrap(command, tag),
+    directory,
+    environment,
+    user: sandbox?.user,
+    stdio,
+    isLowPriority: true,
+  };
 }
 
-function wrap({ argv, environment, user, hostsFile, entry = [], recorder }: Command, tag: number): Argv {
+function wrap(command: Command, tag: number): string[] {
+  const { argv, directory, environment, sandbox, hostsFile, entry = [], recorder } = command;
   const script = [
     ...(hasLinuxFacilities() ? [tagCommand(tag), killedFirst] : []),
     ...(hostsFile === undefined ? [] : ['mount --bind "$1" /etc/hosts || exit', 'shift']),
@@ -141,24 +159,34 @@ function wrap({ argv, environment, user, hostsFile, entry = [], recorder }: Comm
   // The dash shell drops environment variables with names such as `log.level`, so restore them with `env`.
   const dropped = Object.entries(environment).filter(([name]) => !/^[a-z_]\w*$/i.test(name));
   const restore = dropped.length === 0 ? [] : ['/usr/bin/env', ...dropped.map((entry) => entry.join('='))];
-  // The recorder starts before the shell sets the tag, so its tracer is not part of the node's process tree.
-  // The tracer exits by itself after the node's last process. Its channel is on descriptors 4 and 5.
-  const plain = ['/bin/sh', '-c', script, 'sh'] as const;
-  const shell: Argv =
-    recorder === undefined ? plain : [recorder.program, recorder.directory, '4', '5', ...plain];
+  const shell: Argv = [
+    '/bin/sh',
+    '-c',
+    script,
+    'sh',
+    ...(hostsFile === undefined ? [] : [hostsFile]),
+    ...restore,
+    ...argv,
+  ];
+  // The recorder starts before the shell sets the tag, so its tracer is not part of the node's process tree, nor inside a
+  // sandbox. The tracer exits by itself after the node's last process. Its channel is on descriptors 4 and 5.
+  const recording = recorder === undefined ? [] : [recorder.program, recorder.directory, '4', '5'];
   // Only root may mount. Any other user becomes root in a new user namespace, which allows the mount but does
   // not change that user's file permissions.
-  const asRoot = isRoot() && user === undefined ? [] : ['--map-root-user'];
-  const whole: Argv =
-    hostsFile === undefined
-      ? [...shell, ...restore, ...argv]
-      : // With slave propagation, a disk that the lab unmounts is also unmounted in this namespace.
-        ['unshare', '--mount', '--propagation=slave', ...asRoot, ...shell, hostsFile, ...restore, ...argv];
-  const [program = '', ...args] = [...entry, ...whole];
-  return user === undefined ? [program, ...args] : boundedCommand([program, ...args]);
+  const asRoot = isRoot() ? [] : ['--map-root-user'];
+  // With slave propagation, a disk that the lab unmounts is also unmounted in this namespace.
+  const ownMounts = hostsFile === undefined ? [] : ['unshare', '--mount', '--propagation=slave', ...asRoot];
+  return [
+    ...entry,
+    ...ownMounts,
+    ...recording,
+    ...(sandbox === undefined ? shell : confine(sandbox, shell, directory)),
+  ];
 }
 
-function notPrepared({ hostsFile }: Command, cause: string): LabError {
+function notPrepared({ hostsFile, sandbox }: Command, cause: string): LabError {
+  if (sandbox?.isConfined === true)
+    return new LabError('environment', `The sandbox for a submission did not start: ${cause}`);
   if (hostsFile === undefined)
     return new LabError(
       'environment',

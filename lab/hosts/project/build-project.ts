@@ -7,7 +7,7 @@ import { argvOf, type Project } from '../../cluster/node-spec.ts';
 import type { Manifest } from '../../formats/manifest.ts';
 import type { BuildEnd } from '../build-watch.ts';
 import type { BuiltNode, Runnable } from '../choose-cluster.ts';
-import { sandboxUserOf } from '../../os/sandbox-user.ts';
+import { isGradedCopy } from '../../os/sandbox/sandbox.ts';
 import { LabError, messageOf, usage } from '../../support/lab-error.ts';
 import { makeFolder, makeFoldersWritable } from '../../support/make-folder.ts';
 import { reportProgress, type LogLine } from '../../support/report-progress.ts';
@@ -35,8 +35,8 @@ export async function buildProject(
   const { name, command, dockerfile } = manifest;
   const source = resolve(folder);
   rememberSecretsIn(manifest.build ?? '', 'seen');
-  // The graded copy of a submission is built already, and its code must stay with its sandbox user.
-  const build = (await sandboxUserOf(source)) === undefined ? manifest.build : undefined;
+  // The graded copy of a submission is built already, and its code must stay in its sandbox.
+  const build = (await isGradedCopy(source)) ? undefined : manifest.build;
   const directory = build === undefined || (await isOwnFolder(source)) ? source : await copyOf(source, out);
   const tag = imageOf(hash('sha256', source).slice(0, 16));
   const hasOwnImage = cluster === 'docker' && project.image === undefined && manifest.image !== undefined;

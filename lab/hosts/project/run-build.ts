@@ -1,12 +1,13 @@
 /** Runs the steps of a manifest's build, for the user's own project and for a graded submission. */
-import { spawn } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { BuildWatch, type BuildEnd, type BuildLimits } from '../build-watch.ts';
 import type { BuiltNode } from '../choose-cluster.ts';
 import type { SubmissionImage } from '../docker/images/submission-image.ts';
 import { killGroup, processGroupOf } from '../../os/process-group.ts';
+import type { Sandbox } from '../../os/sandbox/sandbox.ts';
 import { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { captureOutput } from './capture-output.ts';
-import { endOf, limitedCommand } from './limited-command.ts';
+import { limitedCommand, problemOf } from './limited-command.ts';
 
 interface BuildCommand {
   /** A shell command. */
@@ -17,6 +18,8 @@ interface BuildCommand {
   readonly image: string | undefined;
   /** Undefined for the user's own project, which is built as their shell would build it. */
   readonly limits: BuildLimits | undefined;
+  /** Replaces the usual sandbox of `directory`, if the build has limits and runs as a process. */
+  readonly sandbox?: Sandbox | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -24,9 +27,11 @@ const outputLinesMax = 25;
 
 // The modules for containers are imported lazily, because the engine's client is slow to load.
 export async function runBuild(build: BuildCommand): Promise<BuildEnd> {
-  const { line, directory, cluster, limits, signal } = build;
+  const { line, directory, cluster, limits, sandbox, signal } = build;
   if (cluster === 'docker') return (await import('../docker/contained-build.ts')).containedBuild(build);
-  return limits === undefined ? shellCommand(build) : limitedCommand(line, directory, limits, signal);
+  return limits === undefined
+    ? shellCommand(build)
+    : limitedCommand(line, sandbox ?? directory, limits, signal);
 }
 
 export async function buildImage(image: SubmissionImage): Promise<BuildEnd> {
@@ -53,6 +58,13 @@ async function shellCommand({ line, directory, signal }: BuildCommand): Promise<
   release?.();
   await drain();
   return { problem, output: watch.output };
+}
+
+function endOf(child: ChildProcess): Promise<string | undefined> {
+  return new Promise((resolve) => {
+    child.once('error', (error) => resolve(error.message));
+    child.once('exit', (code, signal) => resolve(problemOf({ code, signal })));
+  });
 }
 
 /** Returns the end of the output of a build. */

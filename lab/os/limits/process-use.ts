@@ -58,7 +58,8 @@ export function processUseMeter(): () => ProcessUse[] {
   };
 }
 
-function memoryOf(pid: number): number {
+/** Returns the bytes of a process's resident memory, without mapped files. */
+export function memoryOf(pid: number): number {
   const status = readProc(`${pid}/status`);
   return 1_024 * ((fieldIn(status, 'RssAnon') ?? 0) + (fieldIn(status, 'RssShmem') ?? 0));
 }

@@ -4,8 +4,8 @@
  */
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { isRoot } from '../../os/sandbox-user.ts';
-import { accessibleWorkFolder } from './submission/work-folder.ts';
+import { strictSettings, type SandboxSettings } from '../../os/sandbox/sandbox.ts';
+import { sandboxedWorkFolder } from './submission/work-folder.ts';
 import { beginGrading } from './work/journal.ts';
 import { startLocalPool } from './work/local-pool.ts';
 import { announceSkips } from './announce-skips.ts';
@@ -19,7 +19,7 @@ import { liveOutputs } from './outputs/live-outputs.ts';
 import { reviewedGrade, type ReviewedGrade } from './review/reviewed-grade.ts';
 import type { Submission } from './submission/submission.ts';
 import { clusterOf } from './work/node-under-test.ts';
-import type { GradingClock, GradingCluster } from './work/task.ts';
+import type { GradingClock } from './work/task.ts';
 import type { WorkerPool } from './work/worker-pool.ts';
 
 export interface GradeOptions
@@ -31,6 +31,8 @@ export interface GradeOptions
   readonly workers: number;
   /** The Redis URL, if the jobs run on other machines. */
   readonly queue: string | undefined;
+  /** How submissions run on this machine. The default is the strictest. */
+  readonly sandbox?: SandboxSettings;
 }
 
 /** @throws LabError if the outputs cannot be written, or the reference node fails on this machine */
@@ -43,8 +45,9 @@ export async function grade(options: GradeOptions): Promise<readonly ReviewedGra
   const gradedClass = { cluster, lab: await classVersion(options), clock, rubric, submissions, decisions };
   if (gradedClass.lab !== ownVersion) return await showGrades(gradedClass, options);
   const journal = await beginGrading(cleanup, out, gradedClass, logLine);
-  const runAsOthers = isRoot() && submissions.some((submission) => runsHere(submission, cluster));
-  const copies = runAsOthers ? await accessibleWorkFolder(out, logLine) : join(out, 'work');
+  const copies = submissions.some((submission) => runsHere(submission, options))
+    ? await sandboxedWorkFolder(out, options.sandbox ?? strictSettings, logLine)
+    : join(out, 'work');
   const pool = cleanup.use(await createPool(options));
   const gradeOf = (submission: Submission): ReviewedGrade =>
     reviewedGrade({ ...gradedClass, out }, submission, journal.progressOf(submission));
@@ -98,8 +101,11 @@ async function createPool({
   return createQueuePool(queue, shutdown, logLine);
 }
 
-/** Returns whether the submission's code runs directly on this machine, outside a container. */
-function runsHere({ manifest }: Submission, preferred: GradingCluster): boolean {
-  if ('problem' in manifest || clusterOf(manifest, preferred) !== 'process') return false;
+/** Returns whether the submission's code is built or runs on this machine, outside a container. */
+function runsHere({ manifest }: Submission, { cluster, queue, skeleton }: GradeOptions): boolean {
+  if ('problem' in manifest || queue !== undefined) return false;
+  // The course's tests are always built here.
+  if (manifest.course !== undefined && skeleton !== undefined) return true;
+  if (clusterOf(manifest, cluster) !== 'process') return false;
   return (manifest.command ?? manifest.build ?? manifest.course) !== undefined;
 }

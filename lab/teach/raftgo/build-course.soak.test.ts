@@ -12,6 +12,8 @@ import { describeWith } from '../../support/testing/test-with.ts';
 import { buildCourse } from './build-course.ts';
 import { goCaches } from './go-environment.ts';
 import { describeMapping, readFieldMap, readMapping } from './mapping.ts';
+import { buildLimits } from '../../hosts/build-watch.ts';
+import { buildCourseCode } from '../grade/work/sandboxed-builds.ts';
 import { writeBridgeInto } from './write-bridge.ts';
 
 const sample = join(import.meta.dirname, '../../../examples/mit');
@@ -142,9 +144,9 @@ describeWith('go')('with Go', () => {
       process.env.HOME = '/dev/null';
       const copy = join(home, 'copy');
       await cp(sample, copy, { recursive: true });
-      const line = await writeBridgeInto(copy, '.', { buildsHere: true });
-      const built = spawnSync('sh', ['-c', line], { cwd: copy, env: process.env, encoding: 'utf8' });
-      expect(built).toMatchObject({ status: 0, stderr: '' });
+      const line = await writeBridgeInto(copy, '.');
+      const control = { limits: buildLimits, signal: new AbortController().signal };
+      expect(await buildCourseCode(line, copy, control)).toEqual({ problem: undefined, output: '' });
     });
 
     test('ignores flags stored by go env -w', async () => {

@@ -2,6 +2,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
+import { withGrants } from '../../os/sandbox/sandbox.ts';
 import { Watchdog } from '../../os/watchdog/watchdog.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { shellWord } from '../../support/shell-word.ts';
@@ -29,7 +30,7 @@ export async function goWithOverlay(
   course: CourseFolder,
   overlay: Overlay,
   [command, ...args]: readonly [string, ...string[]],
-  { env, signal, limits }: Omit<GoOptions, 'cwd'>,
+  { env, signal, limits, sandbox }: Omit<GoOptions, 'cwd'>,
 ): Promise<void> {
   const work = await mkdtemp(join(tmpdir(), 'raft-lab-build-'));
   // If the lab is killed, the watchdog stops the compilers and removes their files.
@@ -43,6 +44,7 @@ export async function goWithOverlay(
       env: { ...env, GOTMPDIR: work },
       signal,
       limits,
+      sandbox: sandbox && withGrants(sandbox, { writable: [work] }),
     });
     if (code === 0) return;
     if (missingModules.test(stderr)) throw new LabError('environment', howToGetModules(course, stderr));

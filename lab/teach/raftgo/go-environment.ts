@@ -1,6 +1,7 @@
 /** Distinguishes problems of the Go installation from errors in a student's code. */
 import { access, constants } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
+import { withGrants, type Sandbox } from '../../os/sandbox/sandbox.ts';
 import { ownTemporaryFolder } from '../../os/work-folder.ts';
 import { LabError, messageOf } from '../../support/lab-error.ts';
 import { makeFolder } from '../../support/make-folder.ts';
@@ -28,6 +29,26 @@ export async function goCaches(): Promise<Readonly<Record<string, string>>> {
     throw new LabError('environment', message, { cause });
   });
   return Object.fromEntries(unusable.map((name) => [name, join(folder, name.toLowerCase())]));
+}
+
+/**
+ * Lets a sandbox use the grader's Go caches. It must run only the lab's own `go` commands, which execute no code of the
+ * submission, because such code could read and alter what was compiled for other students.
+ * @throws LabError `environment`
+ */
+export async function withGoCaches(sandbox: Sandbox): Promise<Sandbox> {
+  // Root's caches are closed to a sandbox user.
+  if (sandbox.user !== undefined) return sandbox;
+  const { stdout } = await runGo(['env', 'GOCACHE', 'GOMODCACHE'], { cwd: '/', env: await goCaches() });
+  const [build = '', modules = ''] = stdout.split('\n');
+  // The copy is the home folder, from which Go would take flags such as -toolexec.
+  const variables = {
+    GOCACHE: build,
+    GOMODCACHE: modules,
+    GOENV: 'off',
+    GOTOOLCHAIN: 'local',
+  };
+  return withGrants(sandbox, { writable: [build], readable: [modules], variables });
 }
 
 async function isUsableFolder(folder: string, mode: number): Promise<boolean> {

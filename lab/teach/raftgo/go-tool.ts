@@ -1,6 +1,9 @@
 /** Runs the installed `go` command. */
 import { spawn } from 'node:child_process';
 import type { BuildLimits } from '../../hosts/build-watch.ts';
+import { confine } from '../../os/sandbox/confine.ts';
+import type { Sandbox } from '../../os/sandbox/sandbox.ts';
+import { sandboxEnvironment } from '../../os/sandbox/variables.ts';
 import { LabError } from '../../support/lab-error.ts';
 
 interface GoResult {
@@ -15,6 +18,8 @@ export interface GoOptions {
   readonly signal?: AbortSignal | undefined;
   /** Limits the memory and the CPU time of each compiler. */
   readonly limits?: Pick<BuildLimits, 'memoryBytes' | 'timeMs'> | undefined;
+  /** Set for a submission, whose go.mod and includes could otherwise name any file. */
+  readonly sandbox?: Sandbox | undefined;
 }
 
 const oldestMinor = 16;
@@ -34,19 +39,25 @@ export const staticWithC = ['-tags=netgo,osusergo', '-ldflags=-linkmode=external
  * Runs `go`, and resolves when all its processes have exited. Rejects with a `LabError` if Go is missing or
  * `signal` aborts.
  */
-export function runGo(args: readonly string[], { cwd, env, signal, limits }: GoOptions): Promise<GoResult> {
+export function runGo(args: readonly string[], options: GoOptions): Promise<GoResult> {
+  const { cwd, env, signal, limits, sandbox } = options;
   const limited =
     limits &&
     `ulimit -d ${limits.memoryBytes / 2 ** 10} && ulimit -t ${Math.ceil(limits.timeMs / 1_000)} && exec go "$@"`;
-  const [program, ...first] =
-    limited === undefined ? (['go'] as const) : (['/bin/sh', '-c', limited, 'sh'] as const);
+  const go = limited === undefined ? (['go'] as const) : (['/bin/sh', '-c', limited, 'sh'] as const);
+  const [program, ...first] = sandbox === undefined ? go : confine(sandbox, go, cwd);
   return new Promise((resolve, reject) => {
     // A separate process group lets one signal stop Go and its compilers.
     const child = spawn(program, [...first, ...args], {
       cwd,
       // Set PWD, so that Go does not resolve symlinks in its working directory. Go compares the paths in the
       // `-overlay` file as text, so they would not match a resolved directory.
-      env: { ...process.env, ...goSettings, PWD: cwd, ...env },
+      env: {
+        ...(sandbox === undefined ? process.env : sandboxEnvironment(sandbox)),
+        ...goSettings,
+        PWD: cwd,
+        ...env,
+      },
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true,
     });

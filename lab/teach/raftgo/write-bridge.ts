@@ -7,7 +7,6 @@ import { dirname, join, relative } from 'node:path';
 import { makeFolder } from '../../support/make-folder.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import { readCourseFolder, type CourseFolder } from './course-folder.ts';
-import { goCaches } from './go-environment.ts';
 import { needsC, goSettings, staticWithC } from './go-tool.ts';
 import { overlayFor } from './overlay.ts';
 import { editRuntimeInShell } from './runtime-edits.ts';
@@ -17,7 +16,6 @@ import { wasmBuildFlags, wasmOverlayFor, wasmRuntimeEdits, wasmSettings } from '
 export const courseProgram = 'raft-lab-course';
 
 export interface BridgeOptions {
-  readonly buildsHere?: boolean;
   readonly target?: 'linux' | 'wasm';
   readonly select?: ((raft: CourseFolder) => Promise<CourseFolder | undefined>) | undefined;
 }
@@ -28,16 +26,14 @@ export interface BridgeOptions {
  * @param copy a copy of the student's folder. It must not contain symlinks, so that nothing outside it is
  * read or written
  * @param folder the folder of `raft.go`, relative to the copy
- * @param buildsHere whether the current user runs the command on this machine, rather than in a container
  * @param target `wasm` builds the module for the simulator instead, which needs Go 1.24
  * @param select returns what to build in place of the student's Raft alone
- * @throws LabError `usage` if the folder has no raft.go for a supported course; `environment` if Go does not
- * work here
+ * @throws LabError `usage` if the folder has no raft.go for a supported course
  */
 export async function writeBridgeInto(
   copy: string,
   folder: string,
-  { buildsHere = false, target = 'linux', select }: BridgeOptions = {},
+  { target = 'linux', select }: BridgeOptions = {},
 ): Promise<string> {
   const raft = await readCourseFolder(join(copy, folder), copy);
   const course = (await select?.(raft)) ?? raft;
@@ -57,7 +53,6 @@ export async function writeBridgeInto(
     ...goSettings,
     GOTOOLCHAIN: 'local',
     GOPROXY: 'off',
-    ...(buildsHere && (await goCaches())),
   };
   const root = relative(copy, course.root);
   const out = join(relative(course.root, copy), courseProgram);

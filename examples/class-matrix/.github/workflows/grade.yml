@@ -2,7 +2,7 @@ name: grade
 on: workflow_dispatch
 
 env:
-  # Submissions are untrusted code. Containers keep them away from the signing key and from each other.
+  # A GitHub runner has a container engine. The sandbox for processes would need further packages and settings.
   CLUSTER: docker
 
 jobs:

@@ -1,7 +1,7 @@
 /** The network of one cluster: a namespace for each node, in a subnet of a router. */
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { ClusterOptions } from '../../../cluster/cluster.ts';
-import { ListenerReader, type Listener } from '../../../network/socket-table.ts';
+import { isLoopback, ListenerReader, type Listener } from '../../../network/socket-table.ts';
 import type { NodeIps } from '../../../network/transparent/addresses.ts';
 import type { RoutedNetwork } from '../../../network/transparent/transparent-links.ts';
 import { runningNodes } from '../../supervisor/launch.ts';
@@ -20,7 +20,7 @@ export async function createNamespaceNetwork(
   router: NamespaceRouter,
 ): Promise<NamespaceNetwork> {
   const { nodes } = options;
-  const usesLocalhost = options.adapter?.localhost === true;
+  const dialsLocalhost = options.adapter?.localhost === true;
   const positions = runningNodes(options).map((node) => nodes.indexOf(node));
   const subnet = await router.lease(nodes.length, positions);
   const ips = new Map(nodes.map((node, at) => [node, ipOf(subnet.index, at)]));
@@ -43,19 +43,24 @@ export async function createNamespaceNetwork(
     },
     listenersOf(node) {
       const reader = readers.get(node);
-      const listeners = reader?.read(usesLocalhost ? ['tcp', 'udp'] : ['tcp']) ?? [];
+      const listeners = reader?.read(dialsLocalhost ? ['tcp', 'udp'] : ['tcp']) ?? [];
       router.hasSeenUdp ||= reader?.hasSeenUdp === true;
       return Promise.resolve(listeners);
     },
     needsDatagramCuts: () => options.isPooled !== true || router.hasSeenUdp,
-    shareLocalhost: usesLocalhost ? localhostSharing(ips, ofNode) : undefined,
+    shareLocalhost: router.usesLocalhost ? localhostSharing(ips, ofNode, dialsLocalhost) : undefined,
     [Symbol.dispose]: () => subnet[Symbol.dispose](),
   };
 }
 
+/**
+ * @param dialsLocalhost false for a submission. Its peers dial its own address, but it may listen only at localhost,
+ * which works when its author tests it.
+ */
 function localhostSharing(
   ips: NodeIps,
   ofNode: ReadonlyMap<NodeId, Namespace>,
+  dialsLocalhost: boolean,
 ): RoutedNetwork['shareLocalhost'] {
   const listeners = new Map<NodeId, readonly Listener[]>();
   const applied = new Map<NodeId, string>();
@@ -66,6 +71,7 @@ function localhostSharing(
     applied.set(node, commands);
   }
   return async (owner, fresh) => {
+    if (!dialsLocalhost && !fresh.some(({ host }) => isLoopback(host))) return;
     listeners.set(owner, [...(listeners.get(owner) ?? []), ...fresh]);
     await (turn = turn.then(() => Promise.all([...ofNode].map(update))));
   };

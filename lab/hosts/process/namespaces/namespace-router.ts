@@ -25,17 +25,18 @@ export interface NamespaceSubnet {
 
 export class NamespaceRouter implements AsyncDisposable {
   readonly namespace: Namespace;
+  /** Whether the nodes' namespaces have the rules of `localhost-rules.ts`. */
+  readonly usesLocalhost: boolean;
   /** Whether a node of any cluster has had a UDP socket. */
   hasSeenUdp = false;
   readonly #owner: NamespaceOwner;
-  readonly #usesLocalhost: boolean;
   readonly #subnets: NamespaceSubnet[] = [];
   readonly #free: NamespaceSubnet[] = [];
 
   private constructor(namespace: Namespace, owner: NamespaceOwner, usesLocalhost: boolean) {
     this.namespace = namespace;
     this.#owner = owner;
-    this.#usesLocalhost = usesLocalhost;
+    this.usesLocalhost = usesLocalhost;
   }
 
   /** @throws LabError `environment` if the machine lacks a prerequisite */
@@ -118,7 +119,7 @@ export class NamespaceRouter implements AsyncDisposable {
         address add ${ip} dev eth0
         neighbour add ${routerIp} lladdr ${macs.router} dev eth0
         route add default via ${routerIp} dev eth0 onlink' | ip -batch -`);
-    if (this.#usesLocalhost)
+    if (this.usesLocalhost)
       await node.runScript(`echo 1 > ${settings}/conf/all/route_localnet; nft "$1"`, localhostRules);
   }
 }

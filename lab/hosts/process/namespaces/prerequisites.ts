@@ -9,11 +9,15 @@ const packages = { ip: 'iproute2', nft: 'nftables', unshare: 'util-linux', nsent
 /** SYS_ADMIN alone is not enough: the set-up also needs NET_ADMIN, and a /proc/sys that is not read-only. */
 const containerRemedy = 'Inside a container: start it with "--privileged".';
 
-export const namespaceRemedy = [
-  'Run the nodes in containers (--image), or allow namespaces.',
+export const allowNamespaces = [
   'On Ubuntu 23.10 and newer: "sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0".',
   'If user namespaces are disabled: "sudo sysctl user.max_user_namespaces=15000".',
   containerRemedy,
+].join(' ');
+
+export const namespaceRemedy = [
+  'Run the nodes in containers (--image), or allow namespaces.',
+  allowNamespaces,
   'If unshare is missing: install util-linux (docs/reference/troubleshooting.md).',
 ].join(' ');
 

@@ -12,11 +12,11 @@ import { DelayedError, WaitingError, Worker, type Processor } from 'bullmq';
 import { Redis } from 'ioredis';
 import { describeSkip } from '../../../support/check-outcome.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
-import { isRoot } from '../../../os/sandbox-user.ts';
+import { strictSettings, type SandboxSettings } from '../../../os/sandbox/sandbox.ts';
 import { ownTemporaryFolder } from '../../../os/work-folder.ts';
 import { taskNeedsDiskFaults } from '../disk-fault-items.ts';
 import { clearOldCopies, hasCachedCopy, markCopy, unmarkCopy } from '../submission/copy-cache.ts';
-import { accessibleWorkFolder } from '../submission/work-folder.ts';
+import { sandboxedWorkFolder } from '../submission/work-folder.ts';
 import { startLocalPool } from '../work/local-pool.ts';
 import { clusterFor } from '../work/node-under-test.ts';
 import {
@@ -56,6 +56,8 @@ const closeTimeoutMs = 40_000;
 
 export interface QueueWorkerOptions {
   readonly url: string;
+  /** How submissions run on this machine. The default is the strictest. */
+  readonly sandbox?: SandboxSettings;
   /** A name that is unique among the workers. */
   readonly name: string;
   readonly processes: number;
@@ -68,6 +70,7 @@ export async function workForQueue({
   url,
   name,
   processes,
+  sandbox = strictSettings,
   signal,
   logLine,
 }: QueueWorkerOptions): Promise<void> {
@@ -86,7 +89,7 @@ export async function workForQueue({
   const bundles = createBundleStore(redis, shutdown, (error) =>
     logLine(`Redis: ${messageOf(error)}. The task waits until Redis is available again.`),
   );
-  const copies = await copiesOf(logLine);
+  const copies = await copiesOf(sandbox, logLine);
 
   const announced = new Set<GradingCluster>();
   const lacksDiskFaults = async (cluster: GradingCluster): Promise<boolean> => {
@@ -177,9 +180,9 @@ export async function workForQueue({
  * Returns the folder for built copies. Its path is the same on every machine, because a build may embed
  * absolute paths.
  */
-async function copiesOf(logLine: (line: string) => void): Promise<string> {
+async function copiesOf(sandbox: SandboxSettings, logLine: (line: string) => void): Promise<string> {
   const folder = await ownTemporaryFolder(`raft-lab-copies-${process.getuid?.() ?? 0}`);
-  const copies = isRoot() ? await accessibleWorkFolder(folder, logLine) : folder;
+  const copies = await sandboxedWorkFolder(folder, sandbox, logLine);
   await clearOldCopies(copies);
   return copies;
 }

@@ -1,6 +1,6 @@
 /**
- * When grading as root, each submission runs as a dedicated user (`own-user.ts`). This module checks in
- * advance that such a user can access the folders that a submission needs.
+ * Prepares the folder for the copies of the submissions. When grading as root, each submission runs as a dedicated user
+ * (`sandbox-user.ts`), who must be able to reach it.
  */
 import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
@@ -8,12 +8,32 @@ import { accessSync, constants } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { newSandboxUser } from '../../../os/sandbox-user.ts';
+import { requireSandbox } from '../../../hosts/process/require-sandbox.ts';
+import { isRoot, newSandboxUser } from '../../../os/sandbox-user.ts';
+import { saveSandboxSettings, type SandboxSettings } from '../../../os/sandbox/sandbox.ts';
 import { makeWorkFolder, ownTemporaryFolder } from '../../../os/work-folder.ts';
 import { LabError, messageOf, usage } from '../../../support/lab-error.ts';
+import { requireGradingSystem } from '../work/require-grading-system.ts';
 
 const run = promisify(execFile);
 const printClosed = 'for folder; do cd "$folder" 2>/dev/null || printf "%s\\n" "$folder"; done';
+
+/**
+ * Returns a folder whose copies run with these settings.
+ * @throws LabError `environment` if this machine cannot provide them
+ */
+export async function sandboxedWorkFolder(
+  out: string,
+  settings: SandboxSettings,
+  logLine: (line: string) => void,
+): Promise<string> {
+  requireGradingSystem();
+  const copies = isRoot() ? await accessibleWorkFolder(out, logLine) : resolve(out, 'work');
+  await makeWorkFolder(copies);
+  await saveSandboxSettings(copies, settings);
+  if (settings.isConfined) await requireSandbox(copies);
+  return copies;
+}
 
 /**
  * Returns the folder that holds the copies of submissions. It is normally inside `out`. If other users cannot

@@ -2,6 +2,7 @@
 import { lstat, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BuildEnd, BuildLimits } from '../../../hosts/build-watch.ts';
+import { buildCourseCode } from './sandboxed-builds.ts';
 import { notCompiled } from '../../raftgo/not-simulated.ts';
 import { courseProgram, writeBridgeInto, type BridgeOptions } from '../../raftgo/write-bridge.ts';
 import { loadGoProgram, type GoProgram } from '../../sim/go/go-program.ts';
@@ -9,7 +10,6 @@ import { LabError } from '../../../support/lab-error.ts';
 import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
 import { makeFoldersWritable } from '../../../support/make-folder.ts';
 import { runBuild } from '../../../hosts/project/run-build.ts';
-import { limitedCommand } from '../../../hosts/project/limited-command.ts';
 import type { GradingCluster, TaskFolders } from './task.ts';
 
 /** The module's path in the built copy of a submission. */
@@ -56,11 +56,10 @@ export async function compileModule(build: CourseBuild): Promise<Uint8Array | st
     await copySubmission(source, directory, async (temporary) => {
       await removeLinks(temporary);
       line = await writeBridgeInto(temporary, course, {
-        buildsHere: cluster === 'process',
         target: 'wasm',
         select,
       });
-      if (cluster === 'process') end = await limitedCommand(line, temporary, limits, signal);
+      if (cluster === 'process') end = await buildCourseCode(line, temporary, build);
     });
     end ??= await runBuild({ line, directory, cluster, image, limits, signal });
     if (end.problem !== undefined) return end.output || end.problem;

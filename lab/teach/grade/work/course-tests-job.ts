@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { courseTestsStage } from '../../stages/course-tests-stage.ts';
 import { makeFoldersWritable } from '../../../support/make-folder.ts';
-import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
+import { copySources } from '../submission/copy-submission.ts';
 import { failedOutcome, noEvidence, type JobOutcome } from './job-outcome.ts';
 import { goImage } from './node-under-test.ts';
 import type { Task, TaskFolders } from './task.ts';
@@ -20,7 +20,7 @@ export async function runCourseTests(
   // In the built copy, the bridge has replaced the course's tester.
   const top = `${copy}.tests`;
   try {
-    await copySubmission(source, top, removeLinks);
+    await copySources(source, top);
     const isolation = { top, cluster, image: manifest.buildImage ?? goImage };
     const { evidence, summary } = await courseTestsStage(
       { course: join(top, manifest.course) },

@@ -1,11 +1,11 @@
 /** When grading lets a starter run in virtual time, and with which rights. */
-import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { appendFile, chmod, mkdtempDisposable, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { manifestSchema } from '../../../formats/manifest.ts';
-import { sandboxUserOf } from '../../../os/sandbox-user.ts';
+import { hasInEnvironment, livingProcesses } from '../../../os/proc.ts';
 import { writeSolution } from '../../tutorial/testing/solution.ts';
 import { prepare } from './prepare.ts';
 
@@ -69,21 +69,22 @@ test('a starter whose helper reads the real clock is graded in real time', async
   expect(graded.outcome.whyRealTime).toContain('timer.py:2');
 });
 
-test('a graded guest has the rights of its submission, and leaves no process behind', async () => {
-  const probe = [
+test('a graded guest runs in the sandbox, and leaves no process behind', async () => {
+  const mark = `guest-of-${process.pid}`;
+  // A starter with edited plumbing is graded in real time if its guest exits, as after a failed assertion.
+  const probe = (path: (name: string) => string) => [
     'import os, subprocess',
-    'child = subprocess.Popen(["sleep", "100"], start_new_session=True)',
-    'open("seen", "w").write(f"{os.getuid()} {child.pid}")',
+    `subprocess.Popen(["sleep", "100"], start_new_session=True, env={**os.environ, "LEFT": "${mark}"})`,
+    'assert os.getuid() != 0',
+    `assert not os.path.exists(${JSON.stringify(path('raft.py'))})`,
+    'open("seen", "w").close()',
   ];
   await using graded = await submission(async (path) => {
-    await writeFile(path('probe.py'), probe.join('\n'));
+    await writeFile(path('probe.py'), probe(path).join('\n'));
     await appendFile(path('raft.py'), 'import probe\n');
+    await appendFile(path('plumbing/journal.py'), 'MINE = 1\n');
   });
   expect(graded.outcome.isSimulated).toBe(true);
-  const [uid, pid] = (await readFile(join(graded.copy, 'seen'), 'utf8')).split(' ').map(Number);
-  expect(uid).toBe((await sandboxUserOf(graded.copy))?.uid ?? process.getuid?.());
-  expect(uid).not.toBe(0);
-  expect(spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' }).stdout).not.toMatch(
-    /^[RS]/,
-  );
+  expect(existsSync(join(graded.copy, 'seen'))).toBe(false);
+  expect(livingProcesses().filter(({ pid }) => hasInEnvironment(pid, `LEFT=${mark}`))).toEqual([]);
 });

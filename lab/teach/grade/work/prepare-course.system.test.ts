@@ -36,6 +36,7 @@ const solution = join(import.meta.dirname, '../../../../examples/mit');
 let folder: string;
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'raft-lab-prepare-course-'));
+  await chmod(folder, 0o711);
   await mkdir(join(folder, 'ada/src'), { recursive: true });
   await cp(solution, join(folder, 'ada/src/raft1'), { recursive: true });
 });

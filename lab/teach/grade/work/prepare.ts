@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import type { Manifest } from '../../../formats/manifest.ts';
 import { buildLimits, type BuildEnd } from '../../../hosts/build-watch.ts';
 import { readHelpers } from '../../sources/helper-files.ts';
-import { limitedCommand, whyNotStarted } from '../../../hosts/project/limited-command.ts';
+import { whyNotStarted } from '../../../hosts/project/limited-command.ts';
 import { starterProject, type StarterProject } from '../../sources/plumbing.ts';
 import { buildImage, imageOf, lastLines, runBuild } from '../../../hosts/project/run-build.ts';
 import { starterOf } from '../../sources/starters.ts';
@@ -20,11 +20,13 @@ import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
 import { isSimulatedStarter } from '../submission/submission.ts';
 import { programOnPath } from '../submission/work-folder.ts';
 import { whyEngineFailed, whyNoSpace, whyNotInstalled, whyToolIsMissing } from './build-environment.ts';
+import { buildCourseCode, buildInSandbox, howToGetPackages } from './sandboxed-builds.ts';
 import { buildModule } from './course-module.ts';
 import { whyStarterIsReal } from './graded-testbed.ts';
 import {
   failedOutcome,
   inconclusiveOutcome,
+  machineFault,
   noEvidence,
   type JobOutcome,
   beyondBridge,
@@ -32,9 +34,6 @@ import {
 import { clusterOf, goImage, nodeUnderTest } from './node-under-test.ts';
 import type { Task, TaskFolders } from './task.ts';
 import { prepareService } from './service-jobs.ts';
-
-/** `spawn` errors that indicate a shortage of resources, not a problem with the command. */
-const shortages = /\b(EAGAIN|ENOMEM|EMFILE|ENFILE)$/;
 
 const snapshotMethod = /^func\s*\(\w+ \*Raft\)\s*(?:handle)?Snapshot\(/m;
 
@@ -113,9 +112,11 @@ async function buildCopy(
    * Saves the build output to the log file. Resolves with the job's outcome if the build failed, and with
    * undefined if it succeeded.
    */
-  const failureOf = async ({ problem, output }: BuildEnd, describe: (problem: string) => string) => {
+  const failureOf = async (end: BuildEnd, describe: (problem: string) => string) => {
+    const { problem, output, lackedNetwork } = end;
     await writeFile(logFile, output);
     if (problem === undefined) return undefined;
+    if (lackedNetwork === true) return machineFault(howToGetPackages, lastLines(output));
     const goProblem = course === undefined ? undefined : whyGoFailed(output);
     const toolProblem = cluster === 'process' ? whyToolIsMissing(output, copy) : undefined;
     const machineProblem = goProblem ?? toolProblem ?? (await whyNoSpace([copy, tmpdir()]));
@@ -131,10 +132,9 @@ async function buildCopy(
       await project?.writeInto(temporary);
       if (course === undefined) return;
       await removeLinks(temporary);
-      build = await writeBridgeInto(temporary, course, { buildsHere: cluster === 'process' });
-      // A student's raft.go is built as the grader's own user, so that the build can reuse that user's Go
-      // cache. This is safe because Go runs no student code at build time.
-      if (cluster === 'process') end = await limitedCommand(build, temporary, limits, signal);
+      build = await writeBridgeInto(temporary, course);
+      // Before the copy goes to a sandbox user, so that the build can use the grader's Go cache.
+      if (cluster === 'process') end = await buildCourseCode(build, temporary, { limits, signal });
     });
   } catch (error) {
     if (error instanceof BridgeLimit) return beyondBridge(error);
@@ -143,7 +143,9 @@ async function buildCopy(
   }
   if (build !== undefined) {
     const inImage = manifest.buildImage ?? image ?? (course === undefined ? undefined : goImage);
-    end ??= await runBuild({ line: build, directory: copy, cluster, image: inImage, limits, signal });
+    end ??= await (cluster === 'process'
+      ? buildInSandbox(build, copy, project, { limits, signal })
+      : runBuild({ line: build, directory: copy, cluster, image: inImage, limits, signal }));
     await makeFoldersWritable(copy);
     // The message omits the build command for a student's raft.go, because the lab generated that command and
     // it would not help the student.
@@ -215,8 +217,6 @@ async function tryCommand(task: Task, copy: string): Promise<JobOutcome> {
   if (source.kind === 'image') return { verdict: 'pass', ...noEvidence };
   const problem = await whyNotStarted(source.argv, source.directory ?? copy);
   if (problem === undefined) return { verdict: 'pass', ...noEvidence };
-  if (shortages.test(problem))
-    return inconclusiveOutcome('start', `This machine cannot start another process (${problem}).`);
   const program = programOnPath(source.argv[0]);
   if (program !== undefined)
     return inconclusiveOutcome(

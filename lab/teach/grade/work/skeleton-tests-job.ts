@@ -17,7 +17,7 @@ import { isObstacle, TestPrograms } from '../../stages/course-tests/test-program
 import { describeMissingMember } from '../../../sim/counterexamples/layer.ts';
 import type { StageContext } from '../../../stages/stage.ts';
 import { makeFoldersWritable } from '../../../support/make-folder.ts';
-import { copySubmission, removeLinks, replaceCopy } from '../submission/copy-submission.ts';
+import { copySources, replaceFolder } from '../submission/copy-submission.ts';
 import { noEvidence, type JobCheck, type JobOutcome } from './job-outcome.ts';
 import { goImage } from './node-under-test.ts';
 import type { Task, TaskFolders } from './task.ts';
@@ -35,7 +35,7 @@ export async function runSkeletonTests(
   if ('problem' in manifest || manifest.course === undefined) throw new TypeError('this is not course code');
   const top = `${copy}.tests`;
   try {
-    await copySubmission(source, top, removeLinks);
+    await copySources(source, top);
     const raft = await readCourseFolder(join(top, manifest.course), top);
     const service = task.skeleton.service && (await serviceOn(raft));
     const combined = await combine(task.skeleton, service ?? raft);
@@ -165,7 +165,7 @@ async function runTests(
   { files, data }: Pick<Combination, 'files' | 'data'>,
   { signal, onProgress }: Control,
 ): Promise<Examined> {
-  await replaceCopy(top, async (temporary) => {
+  await replaceFolder(top, async (temporary) => {
     for (const [path, content] of Object.entries({ ...(data && embeddedFiles(data)), ...files })) {
       await mkdir(dirname(join(temporary, path)), { recursive: true });
       await writeFile(join(temporary, path), content);

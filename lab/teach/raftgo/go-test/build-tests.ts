@@ -3,11 +3,12 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BuildLimits } from '../../../hosts/build-watch.ts';
+import { withGrants, type Sandbox } from '../../../os/sandbox/sandbox.ts';
 import { Watchdog } from '../../../os/watchdog/watchdog.ts';
 import { LabError } from '../../../support/lab-error.ts';
 import { importPath, sourcesIn } from '../course-folder.ts';
 import { goWithOverlay } from '../go-build.ts';
-import { goCaches } from '../go-environment.ts';
+import { goCaches, withGoCaches } from '../go-environment.ts';
 import { goVersion } from '../go-tool.ts';
 import { addDataFiles, makeBuildable, type Overlay } from '../overlay.ts';
 import { runtimeOverlay } from '../runtime-edits.ts';
@@ -20,6 +21,8 @@ interface BuildOptions {
   readonly signal?: AbortSignal | undefined;
   /** For code that is not the user's own. The build then also downloads nothing. */
   readonly limits?: BuildLimits | undefined;
+  /** For a submission. */
+  readonly sandbox?: Sandbox | undefined;
 }
 
 /** The first minor version of Go that has `-test.v=test2json`. */
@@ -33,7 +36,7 @@ const markedOutputSince = 20;
 export async function buildTests(
   suite: TestSuite,
   clock: TestProgram['clock'],
-  { signal, limits }: BuildOptions = {},
+  { signal, limits, sandbox }: BuildOptions = {},
 ): Promise<TestProgram & AsyncDisposable> {
   const { course, servers } = suite;
   if (clock === 'virtual' && servers.length > 0)
@@ -65,6 +68,10 @@ export async function buildTests(
   const { path: folder } = cleanup.use(await mkdtempDisposable(join(tmpdir(), 'raft-lab-tests-')));
   watchdog.guard({ kind: 'environment', variable: `${programVariable}=${folder}` });
   watchdog.guard({ kind: 'directory', path: folder });
+  const build = {
+    ...go,
+    sandbox: sandbox && withGrants(await withGoCaches(sandbox), { writable: [folder] }),
+  };
   // With `-trimpath`, Go's cache serves the course's packages for every folder that has them.
   const flags = [
     '-buildvcs=false',
@@ -74,10 +81,10 @@ export async function buildTests(
     '-o',
   ];
   const tests = [join(folder, programFile), importPath(course, suite.folder)];
-  await goWithOverlay(course, overlay, ['test', '-c', '-vet=off', ...flags, ...tests], go);
+  await goWithOverlay(course, overlay, ['test', '-c', '-vet=off', ...flags, ...tests], build);
   for (const name of servers) {
     const server = [join(folder, 'main', name), join(course.source, 'main', `${name}.go`)];
-    await goWithOverlay(course, overlay, ['build', ...flags, ...server], go);
+    await goWithOverlay(course, overlay, ['build', ...flags, ...server], build);
   }
   const owned = cleanup.move();
   return { suite, folder, clock, isPrintSafe, [Symbol.asyncDispose]: () => owned.disposeAsync() };

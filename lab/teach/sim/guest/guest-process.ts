@@ -9,6 +9,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { cpuMeter } from '../../../os/cpu-meter.ts';
+import { confine } from '../../../os/sandbox/confine.ts';
+import { guardMemory } from '../../../os/sandbox/memory-guard/memory-guard.ts';
+import { sandboxEnvironment } from '../../../os/sandbox/variables.ts';
+import { processGroupOf } from '../../../os/process-group.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 import { GuestEnded, type Guest, type GuestCommand } from './guest.ts';
 import { responseMark } from './protocol.ts';
@@ -83,11 +87,13 @@ class GuestProcess {
   constructor({ argv, directory, env, build, sandbox }: GuestCommand) {
     this.build = build;
     const [input, output] = openPipes();
-    this.#child = spawn('/bin/sh', ['-c', supervisor, 'sh', ...argv], {
+    const supervised = ['/bin/sh', '-c', supervisor, 'sh', ...argv] as const;
+    const [program, ...args] = sandbox === undefined ? supervised : confine(sandbox, supervised);
+    this.#child = spawn(program, args, {
       cwd: directory,
       ...sandbox?.user,
       env: {
-        ...(sandbox?.environment ?? process.env),
+        ...(sandbox === undefined ? process.env : sandboxEnvironment(sandbox)),
         PYTHONHASHSEED: '0',
         PYTHONDONTWRITEBYTECODE: '1',
         ...env,
@@ -95,6 +101,7 @@ class GuestProcess {
       stdio: [input.read, output.write, output.write, 'pipe'],
       detached: true,
     });
+    if (sandbox?.isConfined === true && this.pid !== 0) guardMemory(processGroupOf(this.pid));
     // A failed start shows as the end of the output.
     this.#child.on('error', () => undefined).unref();
     (this.#child.stdio[3] as Socket | undefined)?.on('error', () => undefined).unref();

@@ -1,6 +1,6 @@
 /** What the simulator needs from a guest, whether that is a process or runs in this thread. */
 import type { SourceFile } from '../../../formats/source-location.ts';
-import type { SandboxUser } from '../../../os/sandbox-user.ts';
+import type { Sandbox } from '../../../os/sandbox/sandbox.ts';
 
 /** Returns the milliseconds of CPU time since the previous call, if this machine can measure them. */
 export type CpuMeter = () => number | undefined;
@@ -20,8 +20,8 @@ export interface Guest {
 export interface GuestCommand {
   readonly argv: readonly string[];
   readonly directory: string;
-  /** Set for a submission: who runs it, and what it inherits in place of this process's environment. */
-  readonly sandbox?: { readonly user: SandboxUser | undefined; readonly environment: NodeJS.ProcessEnv };
+  /** Set for a submission. */
+  readonly sandbox?: Sandbox;
   readonly env: Readonly<Record<string, string>>;
   /** Differs for each build, so that no process of an earlier one is reused. */
   readonly build: string;

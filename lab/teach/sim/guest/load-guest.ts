@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { argvOf } from '../../../cluster/node-spec.ts';
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
-import { sandboxUserOf } from '../../../os/sandbox-user.ts';
+import { isGradedCopy } from '../../../os/sandbox/sandbox.ts';
 import { messageOf, usage } from '../../../support/lab-error.ts';
 import { prepareGuestProcesses } from './guest-process.ts';
 import type { GuestProgram } from './guest.ts';
@@ -21,7 +21,7 @@ export interface BuiltGuest {
 const processesAhead = 3;
 
 /**
- * Returns undefined if the node has not opted in, or was built for containers. Unless a sandbox user owns the
+ * Returns undefined if the node has not opted in, or was built for containers. Unless grading has made the
  * folder, the guest may run in this process, so grading calls `loadSandboxedGuest` instead.
  * @throws LabError `usage` if a source file cannot be read
  */
@@ -38,7 +38,7 @@ export async function loadGuest(node: BuiltGuest['node']): Promise<BuiltGuest | 
   const { directory } = program;
   const { simulation } = manifest;
   // A replay of a graded run names the submission's copy. The watchdog ends its processes.
-  if ((await sandboxUserOf(directory)) !== undefined)
+  if (await isGradedCopy(directory))
     return { node, program: (await loadSandboxedGuest(directory, simulation)).program };
   const sources = await Promise.all(
     simulation.sources.map(async (path) => {

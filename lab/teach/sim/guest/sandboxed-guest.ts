@@ -4,7 +4,8 @@ import { argvOf } from '../../../cluster/node-spec.ts';
 import type { Manifest } from '../../../formats/manifest.ts';
 import { withTypeScriptNode } from '../../../hosts/process/typescript-command.ts';
 import { killMarked } from '../../../os/kill-all.ts';
-import { boundedCommand, runAs, sandboxUserOf, submissionEnvironment } from '../../../os/sandbox-user.ts';
+import { guardStrays } from '../../../os/sandbox/guard-strays.ts';
+import { sandboxFor, withGrants } from '../../../os/sandbox/sandbox.ts';
 import { Watchdog } from '../../../os/watchdog/watchdog.ts';
 import { readSource } from '../../sources/starters.ts';
 import { usage } from '../../../support/lab-error.ts';
@@ -31,20 +32,15 @@ export async function loadSandboxedGuest(
       return { path, text };
     }),
   );
-  const user = await sandboxUserOf(directory);
-  const command = await withTypeScriptNode(argvOf(simulation.command), directory);
+  const sandbox = withGrants(await sandboxFor(directory), { hasPrivateCopy: true });
+  const argv = await withTypeScriptNode(argvOf(simulation.command), directory);
   const build = randomUUID();
   const mark = `RAFT_LAB_GUEST=${build}`;
   const cleanup = new AsyncDisposableStack();
   const watchdog = cleanup.use(await Watchdog.start());
   watchdog.guard({ kind: 'environment', variable: mark });
   cleanup.defer(() => killMarked(mark));
-  if (user !== undefined) {
-    watchdog.guard({ kind: 'user', uid: user.uid });
-    cleanup.use(runAs(user));
-  }
-  const sandbox = { user, environment: submissionEnvironment(user, directory) };
-  const argv = user === undefined ? command : boundedCommand(command);
+  cleanup.use(guardStrays(sandbox, watchdog));
   return {
     program: { sources, launch: { argv, directory, build, sandbox, env: { RAFT_LAB_GUEST: build } } },
     [Symbol.asyncDispose]: () => cleanup.disposeAsync(),

@@ -91,7 +91,7 @@ describeWith('go')('course code in virtual time', () => {
   test('added prints do not change a run, and neither does building with the shell command', async () => {
     await addPrints(await writeSample('printing'));
     const copy = join(home, 'printing');
-    const command = await writeBridgeInto(copy, 'src/raft1', { buildsHere: true, target: 'wasm' });
+    const command = await writeBridgeInto(copy, 'src/raft1', { target: 'wasm' });
     await promisify(execFile)('sh', ['-c', command], { cwd: copy });
     const printing = loadGoProgram(await readFile(join(copy, courseProgram)));
     expect([program.isPrintSafe, printing.isPrintSafe]).toEqual([true, true]);

@@ -2,6 +2,7 @@
 import { buildLimits } from '../../../hosts/build-watch.ts';
 import type { BuiltNode } from '../../../hosts/choose-cluster.ts';
 import { giveToSandboxUser, isRoot } from '../../../os/sandbox-user.ts';
+import { sandboxFor } from '../../../os/sandbox/sandbox.ts';
 import { CompileError } from '../../raftgo/go-build.ts';
 import { buildTests } from '../../raftgo/go-test/build-tests.ts';
 import { listTests, type GoTestRunOptions, type TestProgram } from '../../raftgo/go-test/run-test.ts';
@@ -12,7 +13,7 @@ import { LabError, usage } from '../../../support/lab-error.ts';
 
 /** For code that is not the user's own. Each test runs like a submission's build. */
 export interface Isolation {
-  /** The copy of the submission. It must contain no symlinks, and is not changed. */
+  /** The copy of the submission. It must belong to the lab's user, and contain no symlinks. It is not changed. */
   readonly top: string;
   readonly cluster: BuiltNode['kind'];
   /** Any image with a shell and awk. */
@@ -36,15 +37,24 @@ export class TestPrograms implements AsyncDisposable {
   /** Under root, the end of an isolated process kills all others of the submission's user. */
   readonly allowsParallelRuns: boolean;
   readonly #suite: TestSuite;
+  readonly #top: string | undefined;
   readonly #cleanup = new AsyncDisposableStack();
   #real: Promise<ListedProgram> | undefined;
 
   constructor(suite: TestSuite, options: TestPrograms['runOptions'], isolation: Isolation | undefined) {
     const sandbox: GoTestRunOptions['sandbox'] =
       isolation &&
-      ((line, directory, signal = options.signal) =>
-        runBuild({ ...isolation, line, directory, limits: sandboxLimits, signal }));
+      (async (line, directory, signal = options.signal) =>
+        runBuild({
+          ...isolation,
+          line,
+          directory,
+          sandbox: await sandboxFor(directory, isolation.top),
+          limits: sandboxLimits,
+          signal,
+        }));
     this.#suite = suite;
+    this.#top = isolation?.top;
     this.allowsParallelRuns = isolation === undefined || (isolation.cluster === 'process' && !isRoot());
     this.runOptions = { ...options, sandbox };
   }
@@ -66,9 +76,11 @@ export class TestPrograms implements AsyncDisposable {
   }
 
   async #build(clock: TestProgram['clock']): Promise<ListedProgram> {
-    const { signal, sandbox } = this.runOptions;
-    const limits = sandbox && buildLimits;
-    const program = this.#cleanup.use(await buildTests(this.#suite, clock, { signal, limits }));
+    const { signal } = this.runOptions;
+    const sandbox = this.#top === undefined ? undefined : await sandboxFor(this.#top);
+    const program = this.#cleanup.use(
+      await buildTests(this.#suite, clock, { signal, limits: sandbox && buildLimits, sandbox }),
+    );
     if (sandbox !== undefined && isRoot()) await giveToSandboxUser(program.folder);
     const listed = await listTests(program, '.', this.runOptions);
     if ('problem' in listed)
