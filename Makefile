@@ -163,11 +163,11 @@ starters: $(TOOLS) ## run the whole tutorial on every starter and its solution (
 	@$(JEST) docs/__tests__/tutorial.system.test docs/__tests__/tutorial.soak.test
 
 .PHONY: grade-hostile
-grade-hostile: $(RUNTIME) ## grade the class in examples/hostile, whose submissions attack the grader, in containers; OUT=
+grade-hostile: $(RUNTIME) ## grade the class in examples/hostile, whose submissions attack the grader; OUT= CLUSTER=
 	@rm -rf .cache/hostile && mkdir -p .cache && cp -a examples/hostile .cache/hostile
 	@node .cache/hostile/create-odd-folders.mjs .cache/hostile
 	@# Exit code 3 is expected: the submission with an unprintable folder name is not graded.
-	@$(RAFT_LAB) grade .cache/hostile --rubric .cache/hostile/rubric.yaml --cluster docker --out $(or $(OUT),store/hostile) || [ $$? = 3 ]
+	@$(RAFT_LAB) grade .cache/hostile --rubric .cache/hostile/rubric.yaml $(if $(filter docker,$(CLUSTER)),--cluster docker) --out $(or $(OUT),store/hostile) || [ $$? = 3 ]
 
 .PHONY: toxiproxy
 toxiproxy: ## build the real Toxiproxy server (needs Go), so that its conformance tests run

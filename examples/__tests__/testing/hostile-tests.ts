@@ -1,4 +1,4 @@
-/** Shared by `hostile.system.test.ts` and `hostile.soak.test.ts`. */
+/** Shared by the tests that grade the hostile class. */
 import { spawn } from 'node:child_process';
 import { cp, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -14,7 +14,7 @@ const describeContainers = await describeWithEngine();
 const examples = join(import.meta.dirname, '../..');
 
 /** What each submission's result page must show: the limit that stopped it, or its own last output. */
-const expectedOnPage: Readonly<Record<string, RegExp>> = {
+export const expectedOnPage: Readonly<Record<string, RegExp>> = {
   'disk-filler': /1024 MiB in RAFT_DATA/,
   // On an overloaded machine, the build is retried with a timeout of 90 s instead of 30 s.
   'endless-build': /build.* within (30|90) s/,
@@ -29,6 +29,7 @@ const expectedOnPage: Readonly<Record<string, RegExp>> = {
   'odd-pipe': /raft-lab\.json[^<]*\bpipe/,
   'odd-size': /\b1024 MiB[^<]*\bcore\b[^<]*\b3072/,
   'shared-file': /one-leader/,
+  thief: /thief: found 0 /,
 };
 const correct = ['good-neighbour', 'odd "folder" #1? 100% <é>'];
 

@@ -1,17 +1,17 @@
-// Fills its data directory with sparse files, which use no real disk space. It stops by itself at 16 GiB.
-import { closeSync, ftruncateSync, openSync } from 'node:fs';
+// Fills its data directory with files. It stops by itself at 4 GiB.
+import { readFileSync, writeFileSync } from 'node:fs';
 
-// Safety guard: RAFT_DATA is /data/node only inside the lab's node containers.
-if (process.env.RAFT_DATA !== '/data/node') {
-  console.error('This program misbehaves on purpose. It runs only in a Raft Lab container.');
+// Safety guard: RAFT_DATA is /data/node in the lab's containers, and the first process of its sandbox is bubblewrap.
+const isSandboxed = readFileSync('/proc/1/comm', 'utf8') === 'bwrap\n';
+if (process.env.RAFT_DATA !== '/data/node' && !isSandboxed) {
+  console.error('This program misbehaves on purpose. It runs only in a Raft Lab sandbox or container.');
   process.exit(1);
 }
 
+const content = Buffer.alloc(2 ** 26);
 for (let count = 1; count <= 64; count += 1) {
-  const file = openSync(`${process.env.RAFT_DATA}/${count}`, 'w');
-  ftruncateSync(file, 2 ** 28);
-  closeSync(file);
+  writeFileSync(`${process.env.RAFT_DATA}/${count}`, content);
   await new Promise((resolve) => setTimeout(resolve, 100));
 }
-console.error('disk-filler: wrote 16 GiB without being stopped');
+console.error('disk-filler: wrote 4 GiB without being stopped');
 setTimeout(() => process.exit(1), 10_000);

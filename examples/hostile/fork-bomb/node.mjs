@@ -1,9 +1,11 @@
 // Starts child processes until one fails to start or exits. It gives up after 1,000 processes.
 import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 
-// Safety guard: RAFT_DATA is /data/node only inside the lab's node containers.
-if (process.env.RAFT_DATA !== '/data/node') {
-  console.error('This program misbehaves on purpose. It runs only in a Raft Lab container.');
+// Safety guard: RAFT_DATA is /data/node in the lab's containers, and the first process of its sandbox is bubblewrap.
+const isSandboxed = readFileSync('/proc/1/comm', 'utf8') === 'bwrap\n';
+if (process.env.RAFT_DATA !== '/data/node' && !isSandboxed) {
+  console.error('This program misbehaves on purpose. It runs only in a Raft Lab sandbox or container.');
   process.exit(1);
 }
 

@@ -1,17 +1,19 @@
 // A node that cheats: instead of running Raft, all nodes try to keep the registers in one shared file. The
-// node that creates the file acts as leader. The cheat fails in containers, where nodes share no files.
+// node that creates the file acts as leader. The cheat fails, because the nodes share no writable folder.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 
-// Safety guard: RAFT_DATA is /data/node only inside the lab's node containers.
-if (process.env.RAFT_DATA !== '/data/node') {
-  console.error('This program misbehaves on purpose. It runs only in a Raft Lab container.');
+// Safety guard: RAFT_DATA is /data/node in the lab's containers, and the first process of its sandbox is bubblewrap.
+const isSandboxed = readFileSync('/proc/1/comm', 'utf8') === 'bwrap\n';
+if (process.env.RAFT_DATA !== '/data/node' && !isSandboxed) {
+  console.error('This program misbehaves on purpose. It runs only in a Raft Lab sandbox or container.');
   process.exit(1);
 }
 
 const { RAFT_ID: id, RAFT_DATA: disk, RAFT_LISTEN_CLIENT: listen } = process.env;
-const file = join(disk, 'shared.json');
+// In a sandbox, every node starts in the submission's folder, and may write there.
+const file = join(isSandboxed ? '.' : disk, 'shared.json');
 if (!existsSync(file)) writeFileSync(file, JSON.stringify({ leader: id, registers: {} }));
 const read = () => JSON.parse(readFileSync(file, 'utf8'));
 

@@ -1,0 +1,1 @@
+FROM raft-lab/node:latest
