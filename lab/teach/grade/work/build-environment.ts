@@ -3,9 +3,10 @@
  * returns the machine's problem and its remedy, or undefined if it finds none.
  */
 import { constants, existsSync } from 'node:fs';
-import { access, statfs } from 'node:fs/promises';
+import { access } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BuildEnd } from '../../../hosts/build-watch.ts';
+import { diskSpace } from '../../../os/limits/machine.ts';
 import { ownTemporaryFolder } from '../../../os/work-folder.ts';
 
 /** A compiler that fails on a full disk deletes its partial output, so the disk then has a little room again. */
@@ -54,14 +55,9 @@ export function whyNotInstalled(program: string, copy: string): string | undefin
   return `"${program}" was not found on this machine for the submission's user. Unless the submission misspelled it, install it for all users and grade again.`;
 }
 
-export async function whyNoSpace(folders: readonly string[]): Promise<string | undefined> {
-  for (const folder of folders) {
-    const disk = await statfs(folder).catch(() => undefined);
-    // Some file systems report no size at all.
-    if (disk !== undefined && disk.blocks > 0 && disk.bavail * disk.bsize < freeBytesMin)
-      return `The disk of ${folder} is full. Free some space, and grade again.`;
-  }
-  return undefined;
+export function whyNoSpace(folders: readonly string[]): string | undefined {
+  const full = folders.find((folder) => diskSpace('a build', folder).some(({ free }) => free < freeBytesMin));
+  return full && `The disk of ${full} is full. Free some space, and grade again.`;
 }
 
 const unreachableRegistry =

@@ -119,7 +119,7 @@ async function buildCopy(
     if (lackedNetwork === true) return machineFault(howToGetPackages, lastLines(output));
     const goProblem = course === undefined ? undefined : whyGoFailed(output);
     const toolProblem = cluster === 'process' ? whyToolIsMissing(output, copy) : undefined;
-    const machineProblem = goProblem ?? toolProblem ?? (await whyNoSpace([copy, tmpdir()]));
+    const machineProblem = goProblem ?? toolProblem ?? whyNoSpace([copy, tmpdir()]);
     if (machineProblem !== undefined) return inconclusiveOutcome('build', machineProblem);
     const limit = course === undefined ? undefined : persisterLimitIn(course, output);
     if (limit !== undefined) return beyondBridge(limit);
