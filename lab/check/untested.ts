@@ -1,6 +1,7 @@
 /** Names what a pass does not cover: the gaps of its runs, and the limits of the lab. */
 import type { LocalReads } from '../formats/history/history.ts';
 import { injectedSteps } from './facts/steps.ts';
+import { hasLeaderReads } from './harms/read-bounds.ts';
 import { survivedIn } from './survived.ts';
 import type { Judgement } from './verdict.ts';
 
@@ -9,6 +10,11 @@ type Bilingual = Readonly<Record<'en' | 'zh', string>>;
 const freshReads: Readonly<Record<LocalReads, Bilingual>> = {
   all: { en: 'whether reads are up to date', zh: '读取是否最新' },
   followers: { en: 'whether reads at followers are up to date', zh: '跟随者上的读取是否最新' },
+};
+
+const freshAtLeader: Bilingual = {
+  en: 'whether reads at the leader are up to date',
+  zh: '领导者上的读取是否最新',
 };
 
 /** What no option adds to a test of real nodes. */
@@ -36,11 +42,17 @@ export function untestedIn({ facts, skipped }: Pick<Judgement, 'facts' | 'skippe
     [swaps.length, { en: 'compare-and-set', zh: '比较并交换' }],
     [damages.length, { en: 'damaged files', zh: '文件损坏' }],
   ] as const;
+  // Only a store can have appends.
+  const lacksAppends =
+    !facts.guarantees.usesLabProtocols &&
+    !operations.some(({ f, outcome }) => f === 'append' && outcome === 'ok');
   const lacksMessages = skipped.some(({ name }) => name === 'messages');
   return [
     ...(localReads === undefined ? [] : [freshReads[localReads]]),
+    ...(localReads === 'followers' && !hasLeaderReads(facts) ? [freshAtLeader] : []),
     ...(lacksMessages ? [{ en: 'messages between nodes', zh: '节点间的消息' }] : []),
     ...counts.flatMap(([count, name]) => (count === 0 ? name : [])),
+    ...(lacksAppends ? [{ en: 'appends', zh: '追加' }] : []),
   ];
 }
 

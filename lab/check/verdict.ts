@@ -30,6 +30,7 @@ import type { Evidence, Property, PropertyOrSkip, PropertyResult } from './prope
 import { quorum } from './properties/quorum.ts';
 import { recovers } from './properties/recovers.ts';
 import { statusInvariantsIfReported } from './properties/status/status-invariants.ts';
+import { withSavedFailure } from './saved-failure.ts';
 import { worstFailures } from './severity.ts';
 import { withShortage } from './shortage.ts';
 import { withoutUnfairTiming } from './unfair-timing.ts';
@@ -152,7 +153,9 @@ export function judge(run: JudgedRun): Judgement {
   const linked = withDamage(facts, bypass === undefined ? checked : withBypass(bypass, checked));
   const { results: selected, ignored } = selectResults(facts, linked, bypass);
   const results =
-    simViolation === undefined ? selected : withSimViolation(simViolation, selected, run.history);
+    simViolation === undefined
+      ? withSavedFailure(facts, selected)
+      : withSimViolation(simViolation, selected, run.history);
   const unselected = linked.filter((result) => result.outcome !== 'skipped' && !selected.includes(result));
   const counts = coverageCounts(facts);
   const hasStopped = hasStoppedAtFailure(facts, results);

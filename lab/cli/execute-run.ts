@@ -17,7 +17,7 @@ import {
 } from '../stages/cluster-stage.ts';
 import { runCopies } from '../stages/pool/run-copies.ts';
 import { exitCodeOf, type StageResult } from '../stages/result.ts';
-import { savedKindOf } from '../stages/shrink/failure-kind.ts';
+import { savedKindOf } from '../formats/plan/scenario/shrunk.ts';
 import { withShrunkFailure } from '../stages/shrink/shrink-on-clusters.ts';
 import { messageOf } from '../support/lab-error.ts';
 import { openExpectedFailures } from './expected-failures.ts';

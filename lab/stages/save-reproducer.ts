@@ -7,7 +7,7 @@ import { nodeRecord, type NodeRecord } from '../results/run-store/node-record.ts
 import { savedTestFile, savedTestText } from '../results/run-store/saved-test.ts';
 import { replayCommand } from '../support/lab-command.ts';
 import { replaceFile } from '../support/replace-file.ts';
-import { savedKindOf } from './shrink/failure-kind.ts';
+import { savedKindOf } from '../formats/plan/scenario/shrunk.ts';
 import { expectedFlag, type StageContext } from './stage.ts';
 import { signedRecord } from '../results/run-store/signed-record.ts';
 

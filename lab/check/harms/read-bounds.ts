@@ -52,6 +52,11 @@ export function declaredBounds(facts: Facts, settled: ReadBounds): ReadBounds {
   return new Map([...settled, ...atLeaders]);
 }
 
+/** Whether `localReads: followers` has left any read of the run that must be current. */
+export function hasLeaderReads(facts: Facts): boolean {
+  return declaredBounds(facts, new Map()).size > 0;
+}
+
 /** A node leads a term only once, so two statuses around the read show that it led throughout. */
 function wasLeader({ pollsByNode }: Facts, read: Operation): boolean {
   const polls = pollsByNode.get(nodeOf(read)) ?? [];

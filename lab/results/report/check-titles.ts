@@ -38,6 +38,7 @@ const titles = new Map(
     'compaction/catch-up': 'catching up by snapshot',
     budget: 'traffic between nodes',
     coverage: 'enough faults and load',
+    'saved-failure': 'the failure that the scenario was saved for',
     'all-data': 'reading all keys back',
     links: "use of the lab's links",
     lab: 'the lab itself',

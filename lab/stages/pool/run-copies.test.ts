@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
-import { savedHeader, withKind } from '../shrink/failure-kind.ts';
+import { savedHeader } from '../../formats/plan/scenario/shrunk.ts';
+import { withKind } from '../shrink/failure-kind.ts';
 import type { PooledRun } from './cluster-pool.ts';
 import { decideCopies } from './run-copies.ts';
 

@@ -4,8 +4,7 @@ import { isLinearizability } from '../../check/properties/linearizable-writes.ts
 import type { PropertyResult } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { failureToExplain } from '../../explain/story/build-story.ts';
-import type { Plan } from '../../formats/plan/plan.ts';
-import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
+import { savedKindOf } from '../../formats/plan/scenario/shrunk.ts';
 
 /** Which of these reports a stall depends only on when it happens. */
 const progressProperties = ['available', 'recovers', 'converges', 'every-voter-counts', 'status-promises'];
@@ -50,17 +49,9 @@ export function hasFailure(judgement: Judgement, kind: string): boolean {
   return properties.some((property) => property.outcome === 'failed' && isOfKind(property, kind));
 }
 
-export const savedHeader = '# Saved from a failed run';
-
 /** Returns the text of a saved scenario, whose first line says how it fails. */
 export function withKind(header: string, kind: string, text: string): string {
   return `${header}: ${kind}\n${text}`;
-}
-
-/** Returns the kind of failure that the plan's only scenario was saved for. */
-export function savedKindOf({ scenarios = [] }: Plan): string | undefined {
-  const [, header = '', kind] = /^(.*?): (.+)/.exec(scenarios[0]?.text ?? '') ?? [];
-  return scenarios.length === 1 && [savedHeader, shrunkHeader].includes(header) ? kind?.trim() : undefined;
 }
 
 /** Returns a note if a saved scenario has failed, but without the failure that it was saved for. */

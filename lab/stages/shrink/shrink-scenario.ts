@@ -3,7 +3,7 @@ import { seededRandom } from '@raft-lab/workloads';
 import { bypassedLinks } from '../../check/judged-by.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { episodeOf } from '../../formats/plan/scenario/plan-scenarios.ts';
-import { shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
+import { savedHeader, shrunkHeader } from '../../formats/plan/scenario/shrunk.ts';
 import type { ShrunkScenario } from '../../results/report/run-info.ts';
 import { FlakyShrinker, type FlakyProblem, type Repeats, type Tested } from '../../search/flaky-shrinker.ts';
 import { race } from '../../search/race.ts';
@@ -23,7 +23,7 @@ import {
 } from './draft.ts';
 import { edited, editsOf, sizeOf, type DraftEdit } from './edits.ts';
 import { witnessOf } from './excerpts.ts';
-import { failureKind, savedHeader, withKind } from './failure-kind.ts';
+import { failureKind, withKind } from './failure-kind.ts';
 import { firstDrafts, wholeDraft } from './first-drafts.ts';
 import { Trials, type ScenarioRunner } from './trials.ts';
 
