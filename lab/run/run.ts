@@ -5,7 +5,7 @@
 import type { LiveViolation } from '@raft-lab/workloads';
 import type { Clock, Cluster, ClusterOptions } from '../cluster/cluster.ts';
 import { withFallbacks, type CreateCustomCluster } from '../cluster/custom-cluster.ts';
-import type { CertainViolation, HistoryEvent } from '../formats/history/history.ts';
+import type { CertainViolation, ChangeStall, HistoryEvent } from '../formats/history/history.ts';
 import type { HistoryTail, StoredHistory } from '../formats/history/read-history.ts';
 import { historyMonitor } from '../formats/history/history-monitor.ts';
 import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
@@ -59,6 +59,8 @@ export interface RunnerSettings extends PhaseSettings {
    * run is inconclusive.
    */
   readonly diskFaultsOptional?: boolean;
+  /** Returns the stall that the check of the adapter has found, if any. Creating the cluster may run that check. */
+  readonly changeStall?: () => ChangeStall | undefined;
   /** Called for every event as it is recorded. */
   readonly onEvent?: (event: HistoryEvent) => void;
   /**
@@ -185,6 +187,12 @@ export async function run(settings: RunnerSettings): Promise<RunOutcome> {
       });
       const { cluster } = context;
       const updateSetup = trackSetup(recorder, cluster, settings);
+      // The verdict is decided. A run that has reached its faults can be saved as a scenario.
+      if (settings.changeStall?.() !== undefined && settings.keepGoing !== true)
+        recorder.onEvent(({ f, value }) => {
+          if (f === 'phase' && value === 'faults')
+            stopWith('the store has stalled after a membership change');
+        });
       if (liveCheck !== undefined)
         await startLiveCheck(context, liveCheck, (found) =>
           stopAt(found, `the property ${found.property} was violated`),
@@ -297,6 +305,7 @@ function recordSetup(
   settings: RunnerSettings,
 ): void {
   const { diskFaultsOptional = false } = settings;
+  const changeStall = settings.changeStall?.();
   const skipsDiskFaults = diskFaultsSkipped !== undefined && plansDiskFaults(settings);
   const value = {
     checksProgress: true as const,
@@ -309,6 +318,7 @@ function recordSetup(
     ...(hasTransparentLinks === true && { hasTransparentLinks }),
     ...recordGuarantees(guarantees),
     ...(onSnapshotInstall && { logsInstalls: true as const }),
+    ...(changeStall && { changeStall }),
     ...(captureSkipped && { captureSkipped }),
     ...(timingSkipped && { timingSkipped }),
     ...(skipsDiskFaults && {

@@ -7,6 +7,7 @@ import { isYamlAdapter } from '../adapters/load-adapter.ts';
 import { unencodedData } from '../adapters/yaml/encoding.ts';
 import { needsWholeRun } from '../check/expected/compare-run.ts';
 import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
+import { savedKindOf } from '../formats/plan/scenario/shrunk.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { describeNode } from '../cluster/node-spec.ts';
 import { isScripted } from '../formats/history/operations.ts';
@@ -23,6 +24,7 @@ import { loadWorkload } from '../run/workload/custom-workload.ts';
 import { labCommand } from '../support/lab-command.ts';
 import { removeLabFiles } from '../support/lab-files.ts';
 import { adapterAdditions } from './adapter-additions.ts';
+import { setupRecordOf } from './adapter-check/setup-record.ts';
 import { withAdapterCheck, type AdapterCheck } from './adapter-check/with-adapter-check.ts';
 import { checkRun } from './check-run.ts';
 import type { CheckedRun } from './run-result.ts';
@@ -30,6 +32,7 @@ import { replayNotes } from './replay-notes.ts';
 import { replayOfFile, saveRunReproducer } from './save-reproducer.ts';
 import type { StageResult } from './result.ts';
 import { readyTimeoutMs, warnAboutCleanup, type StageContext } from './stage.ts';
+import { ensureChangesChecked } from './testbed/setup-cluster.ts';
 import { signedRecord } from '../results/run-store/signed-record.ts';
 
 export interface RunOptions {
@@ -98,6 +101,9 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
     directory,
     plan,
     async start(signal, driver, hooks) {
+      // The saved failure may be a stall in that check, which needs a spare and so a cluster of its own.
+      if (adapterCheck !== 'formation' && savedKindOf(plan) === 'membership')
+        await ensureChangesChecked(node, { ...context, signal });
       const outcome = await runInto(
         directory,
         withAdapterCheck(node, signal, adapterCheck, context.onProgress),
@@ -117,6 +123,7 @@ export async function openRun(node: BuiltNode, context: StageContext, options: R
           checksLive: driver === undefined && context.stopsAtFailure !== false,
           diskFaultsOptional,
           customWorkload,
+          changeStall: () => setupRecordOf(node).stall,
           ...(driver && { conductor: driver }),
           ...(replayed && { pins: replayed.pins }),
           ...hooks,

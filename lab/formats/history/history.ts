@@ -247,6 +247,17 @@ export type ProgressDemand = z.infer<typeof progressDemand>;
 export const localReads = z.enum(['all', 'followers'], 'expected all or followers');
 export type LocalReads = z.infer<typeof localReads>;
 
+/** The store listed the `voters` after a change, but a `majority` of them accepted no write without the others. */
+const changeStall = z.strictObject({
+  voters: z.array(node),
+  majority: z.array(node),
+  /** The last requests and responses, as lines. */
+  exchanges: z.array(z.string()),
+  /** The folder of the nodes' logs. */
+  logs: z.string(),
+});
+export type ChangeStall = z.infer<typeof changeStall>;
+
 const skip = { reason: z.string(), remedy: z.string() };
 export const observerEventSchema = z.discriminatedUnion('f', [
   /**
@@ -280,6 +291,8 @@ export const observerEventSchema = z.discriminatedUnion('f', [
     localReads: localReads.optional(),
     /** Set if the lab counts snapshot installs in the nodes' output. */
     logsInstalls: z.literal(true).optional(),
+    /** Set if the store stalled before the run, in the check of its adapter's membership changes. */
+    changeStall: changeStall.optional(),
     captureSkipped: z.strictObject(skip).optional(),
     /** Set if the simulator slows the nodes down in ways that the plan does not show. */
     timingSkipped: z.strictObject(skip).optional(),

@@ -63,3 +63,16 @@ test.each<[Behaviour, string[], string | undefined]>([
     await checking.catch((error: unknown) => (error instanceof SetupError ? error.problem : error)),
   ).toBe(problem);
 });
+
+test.each<[Behaviour, object | undefined]>([
+  [{}, undefined],
+  [{ add: 'ignores' }, { voters: ['n1', 'n2', 'n4'], majority: ['n1', 'n4'] }],
+])('a store with %j whose list confirms the changes has the stall %j', async (behaviour, expected) => {
+  const members = { list: () => Promise.reject(new Error('only the coordinator lists the members')) };
+  const nodes = [...voters, 'n4'];
+  const { signal } = new AbortController();
+  const stall = await checkMembership(clusterWith(behaviour), { voters, nodes }, signal, undefined, {
+    members,
+  });
+  expect(stall && { voters: stall.voters, majority: stall.majority }).toEqual(expected);
+});

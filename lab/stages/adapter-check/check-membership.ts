@@ -1,11 +1,12 @@
 /** Checks an adapter's membership changes on a healthy cluster, so that a wrong request cannot fail the store. */
+import type { Adapter } from '../../adapters/adapter.ts';
 import type { Cluster, ClusterOptions } from '../../cluster/cluster.ts';
-import type { NodeId } from '../../formats/history/history.ts';
+import type { ChangeStall, NodeId } from '../../formats/history/history.ts';
 import { adapterLimitMs } from '../../formats/history/limits.ts';
 import { isolating } from '../../run/final-reads/isolated-reads.ts';
 import type { StageContext } from '../stage.ts';
 import { AdapterProbe, type ProbeCall } from './probe.ts';
-import type { SetupProblem } from './setup-error.ts';
+import { SetupError, type SetupProblem } from './setup-error.ts';
 
 /** The fewest that keep a majority without one of them. */
 export const changeVotersMin = 3;
@@ -15,6 +16,7 @@ const clientError = 400;
 
 /**
  * Replaces a follower with a spare or, without spares, removes it and adds it again.
+ * @returns the stall, if the store's own list has confirmed the changes and its new voters accept no write
  * @throws SetupError
  */
 export async function checkMembership(
@@ -22,14 +24,14 @@ export async function checkMembership(
   { nodes, voters }: Pick<ClusterOptions, 'nodes' | 'voters'>,
   signal: AbortSignal,
   onProgress?: StageContext['onProgress'],
-  startMs = 0,
-): Promise<void> {
+  { startMs = 0, members }: Pick<Adapter, 'startMs' | 'members'> = {},
+): Promise<Omit<ChangeStall, 'logs'> | undefined> {
   const probe = new AdapterProbe(cluster, voters, adapterLimitMs + startMs, signal, onProgress);
   probe.show("checking the adapter's members: looking for the leader");
   const [leader] = await leadersAmong(probe, voters);
   const removable = voters.filter((node) => cluster.memberLimits?.needed.has(node) !== true);
   const removed = removable.findLast((node) => node !== leader) ?? removable.at(-1);
-  if (removed === undefined) return;
+  if (removed === undefined) return undefined;
   const kept = voters.filter((node) => node !== removed);
   const added = nodes.find((node) => !voters.includes(node)) ?? removed;
   if (added === removed) {
@@ -47,7 +49,19 @@ export async function checkMembership(
     Math.floor(voters.length / 2) + 1,
   );
   const others = kept.filter((node) => !majority.includes(node));
-  await writeWithout(probe, others, majority, 'not-changed');
+  try {
+    await writeWithout(probe, others, majority, 'not-changed');
+    return undefined;
+  } catch (error) {
+    // Without a list, the adapter may have taken an error for a success. With one, a change waits until it is listed.
+    const isStall = members?.list !== undefined && cluster.shortages?.check() === undefined;
+    if (!isStall || !(error instanceof SetupError)) throw error;
+    return {
+      voters: [...kept, added].toSorted(),
+      majority: majority.toSorted(),
+      exchanges: [...error.exchanges],
+    };
+  }
 }
 
 async function writeWithout(

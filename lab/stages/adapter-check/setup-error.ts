@@ -116,6 +116,8 @@ const outputLinesMax = 12;
 
 export class SetupError extends LabError {
   readonly problem: SetupProblem;
+  /** The requests and responses that show the problem, as lines. */
+  readonly exchanges: readonly string[];
 
   constructor(
     problem: SetupProblem,
@@ -131,6 +133,7 @@ export class SetupError extends LabError {
     ];
     super('usage', paragraphs.join('\n\n'));
     this.problem = problem;
+    this.exchanges = describeCalls(calls).flatMap((text) => text.split('\n'));
   }
 }
 

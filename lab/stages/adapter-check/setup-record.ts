@@ -1,5 +1,6 @@
 /** What this process has learned from the set-up of a node's clusters, so that it pays for each check only once. */
 import type { NodeExit } from '../../cluster/cluster.ts';
+import type { ChangeStall } from '../../formats/history/history.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 
 type KnownNode = Pick<BuiltNode, 'spec'>;
@@ -11,6 +12,8 @@ export interface SetupRecord {
   hasCheckedChanges: boolean;
   /** A crash that ended the check of membership changes, until a run has taken it over. */
   crash: NodeExit | undefined;
+  /** A stall that the check of membership changes has found. Every later run reports it. */
+  stall: ChangeStall | undefined;
   /** How long the latest cluster took, from the start of its first node until it had formed. */
   formationMs: number | undefined;
   /** Whether two clusters have run at once. */
@@ -24,6 +27,7 @@ export function setupRecordOf({ spec }: KnownNode): SetupRecord {
     checkedVoters: 0,
     hasCheckedChanges: false,
     crash: undefined,
+    stall: undefined,
     formationMs: undefined,
     isParallel: false,
   };

@@ -19,7 +19,7 @@ export async function needsChangeCheck(node: Pick<BuiltNode, 'spec'>, voters = I
 }
 
 /**
- * Records a pass or a crash for the node.
+ * Records a pass, a stall or a crash for the node.
  * @param start starts the voters, unless they are running
  * @throws SetupError
  */
@@ -45,7 +45,8 @@ export async function tryChanges(
   const check = async (): Promise<void> => {
     await start?.();
     const adapter = node.spec.adapter === undefined ? undefined : await adapterFor(node.spec.adapter);
-    await checkMembership(cluster, options, either, onProgress, adapter?.startMs);
+    const stall = await checkMembership(cluster, options, either, onProgress, adapter);
+    record.stall = stall && { ...stall, logs: options.logDirectory };
   };
   try {
     if (await isDoneBefore(either, check())) record.hasCheckedChanges = true;

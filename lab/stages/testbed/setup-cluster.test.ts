@@ -201,8 +201,8 @@ test.each([true, false])(
       run({ cluster }): Promise<void> {
         void cluster.clock.sleep(10_000);
         const request = { method: 'GET', path: '/registers/x', timeoutMs: 1 } as const;
-        const answer = { status: 200, headers: {}, body: '{"value":null}' };
-        const exchange = { node: 'n1', request, outcome: { kind: 'answer', answer } } as const;
+        const response = { status: 200, headers: {}, body: '{"value":null}' };
+        const exchange = { node: 'n1', request, outcome: { kind: 'answer', answer: response } } as const;
         return new Promise(() => holds('one')(exchange));
       },
     };

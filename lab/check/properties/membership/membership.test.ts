@@ -308,3 +308,16 @@ describe('a removed node', () => {
     expect(leading(2_000)).toMatchObject({ outcome: 'passed' });
   });
 });
+
+test('a stall in the check of the adapter fails a run without changes, unless it is expected', () => {
+  const changeStall = { voters: ['n1', 'n2', 'n4'], majority: ['n1', 'n4'], exchanges: [], logs: 'nodes' };
+  const facts = run()
+    .observe(3, { f: 'setup', value: { hasAdapter: true, changeStall } })
+    .build();
+  expect(membership(facts)).toMatchObject({
+    outcome: 'failed',
+    concern: 'liveness',
+    evidence: [{ signature: 'stall: new voters' }],
+  });
+  expect(membership({ ...facts, accepts: () => true }).outcome).toBe('skipped');
+});

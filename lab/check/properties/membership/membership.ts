@@ -3,18 +3,20 @@
  * not disrupt the cluster (Raft §6).
  */
 import type { Facts } from '../../facts/facts.ts';
-import { allOf, notApplicable, property } from '../../property.ts';
+import { allOf, property } from '../../property.ts';
 import { unlessGuaranteed, withoutChange, withoutChanges } from '../skips.ts';
 import { counted, seconds } from '../../format.ts';
 import { caughtUpJoiners, votersNeverReached } from './joiners.ts';
 import { nonMemberViolations, watchedNs } from './non-members.ts';
 import { wrongConfigurations, committedDespiteRejection } from './change-responses.ts';
+import { stallInAdapterCheck } from './stale-voters.ts';
 import { conclude } from '../../../support/check-outcome.ts';
 import { stallsOf } from '../../progress/stalls.ts';
 
 export const membership = property('membership', 'liveness', (facts) => {
   const unchanged = withoutChanges(facts);
-  if (unchanged !== undefined) return notApplicable(unchanged);
+  const before = stallInAdapterCheck(facts);
+  if (unchanged !== undefined) return { skipped: unchanged, skipCause: 'not-applicable', findings: before };
   const unbound = unlessGuaranteed(facts, 'completesAdminRequests');
   const changes = facts.goals.filter(({ tries }) =>
     tries.some(({ completion }) => completion?.type === 'ok'),
@@ -24,7 +26,7 @@ export const membership = property('membership', 'liveness', (facts) => {
     'refused-stays-refused': unbound ?? committedDespiteRejection(facts),
     'catch-up-before-vote': unbound ?? votersNeverReached(facts),
     completes: {
-      findings: stallsOf(facts, 'membership'),
+      findings: [...before, ...stallsOf(facts, 'membership')],
       ...conclude({ changes }, withoutChange(facts, 'no membership change succeeded')),
     },
     'new-voters-apply': caughtUpJoiners(facts),
