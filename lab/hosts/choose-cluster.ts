@@ -10,6 +10,7 @@ import { adapterFor } from '../adapters/load-adapter.ts';
 import type { CreateCluster, NodeSource } from '../cluster/cluster.ts';
 import { imageFor } from '../cluster/image-for.ts';
 import type { NodeSpec, Program } from '../cluster/node-spec.ts';
+import type { EngineCapacity } from './docker/engine-shortages.ts';
 import { rootlessLoss } from './docker/security-options.ts';
 import { createProcessCluster } from './process/process-cluster.ts';
 import { withTypeScriptNode } from './process/typescript-command.ts';
@@ -27,6 +28,8 @@ export interface BuiltNode {
   readonly source: NodeSource;
   /** A short name, usable in the name of a directory. */
   readonly name: string;
+  /** Set if the containers run on a machine other than the lab's, such as the virtual one of a Mac. */
+  readonly capacity?: EngineCapacity | undefined;
   /** Why the nodes run as processes, although containers were preferred. */
   readonly whyProcesses?: string | undefined;
   /** Why the lab cannot interpret the messages of a student's raft.go, and what to do. Unset if it can. */
@@ -50,7 +53,7 @@ export interface ClusterPreferences {
 
 /** A program that needs no build. */
 export type Runnable = Exclude<Program, { kind: 'course' }>;
-type Placement = Pick<BuiltNode, 'kind' | 'create' | 'source' | 'whyProcesses'>;
+type Placement = Pick<BuiltNode, 'kind' | 'create' | 'source' | 'capacity' | 'whyProcesses'>;
 
 /** Returns where the node runs: as a process, unless it has only an image or the user asked for containers. */
 export function clusterKindOf({ program, cluster }: NodeSpec): BuiltNode['kind'] {
@@ -165,7 +168,8 @@ async function inContainers(
   if (loss !== undefined)
     logLine(`${loss} To get both, use --cluster process, or an engine that runs as root.`);
   const { createDockerCluster } = await import('./docker/docker-cluster.ts');
-  const base = { kind: 'docker', create: createDockerCluster } as const;
+  const { capacityOf } = await import('./docker/engine-shortages.ts');
+  const base = { kind: 'docker', create: createDockerCluster, capacity: await capacityOf(engine) } as const;
   if (program.kind === 'reference') {
     const { prepareReferenceImages } = await import('./docker/images/reference-images.ts');
     const { node: image } = await prepareReferenceImages(engine, logLine);

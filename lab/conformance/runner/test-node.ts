@@ -24,9 +24,10 @@ interface TestNodeOptions extends Pick<SuiteOptions, 'expected' | 'isThorough' |
  */
 const nodesPerCore = { process: 5, docker: 2 };
 
-/** Returns how many nodes can be tested in parallel on this machine. */
-export function nodesAtATime({ kind }: Pick<BuiltNode, 'kind'>): number {
-  return nodesPerCore[kind] * availableParallelism();
+/** Returns how many nodes can be tested in parallel. */
+export function nodesAtATime({ kind, capacity }: Pick<BuiltNode, 'kind' | 'capacity'>): number {
+  const { cores = availableParallelism(), nodesMax = Infinity } = capacity ?? {};
+  return Math.min(nodesPerCore[kind] * cores, nodesMax);
 }
 
 /**

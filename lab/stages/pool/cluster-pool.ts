@@ -73,7 +73,7 @@ export class ClusterPool implements Disposable {
   readonly #drivers: Driver[];
   readonly #coexistence: Coexistence;
   readonly #settings: PoolSettings;
-  readonly #limits = new PoolLimits();
+  readonly #limits: PoolLimits;
   /** The driver that has admitted the next run. */
   #next: Driver | undefined;
   #isLocal: boolean;
@@ -83,6 +83,7 @@ export class ClusterPool implements Disposable {
     this.#settings = settings;
     this.#coexistence = new Coexistence(setupRecordOf(node), formationMsOf(node) !== undefined);
     this.#node = node;
+    this.#limits = new PoolLimits(node.capacity);
     this.#context = context;
     mkdirSync(context.out, { recursive: true });
     this.#folder = mkdtempSync(join(context.out, '.running-'));

@@ -1,5 +1,5 @@
 /** A driver runs the clients, faults and observers of several clusters on one event loop. */
-import { availableParallelism, cpus } from 'node:os';
+import { cpus } from 'node:os';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { thisMachine } from '../../os/limits/machine.ts';
@@ -56,7 +56,8 @@ interface Member {
  * Ports limit processes, and an engine's address pools limit containers. The pool cannot see that the
  * engine is busy, so the cores limit those too.
  */
-const clustersMax = { process: 64, docker: Math.min(8, availableParallelism() + 1) };
+const clustersMaxOf = (kind: BuiltNode['kind'], cores: number): number =>
+  kind === 'process' ? 64 : Math.min(8, Math.ceil(cores) + 1);
 /** A healthy cluster meets most progress checks sooner. */
 const suspectAfterMs = 2_000;
 /** Small beside the limit for a stall. */
@@ -75,7 +76,8 @@ export class LocalDriver implements Driver {
   constructor(node: BuiltNode, context: DriverContext) {
     this.#node = node;
     this.#context = context;
-    this.#admission = new Admission(context.clustersMax ?? clustersMax[node.kind], thisMachine().cores);
+    const { cores } = node.capacity ?? thisMachine();
+    this.#admission = new Admission(context.clustersMax ?? clustersMaxOf(node.kind, cores), cores);
   }
 
   get isSaturated(): boolean {

@@ -26,6 +26,7 @@ function simulate(store: Store, totals: Partial<typeof ample>, { cores = 2, prob
       return { resource, name: resource, total, free: total - usedOf(resource) };
     });
   using pool = new PoolLimits(
+    undefined,
     () => ({
       limits: limits(),
       openFiles: 24 + usedOf('files'),
@@ -107,3 +108,17 @@ test.each([
   const busy = simulate(() => ({ cores: 0.15 }), {}, { cores, probeSeconds: 20 });
   expect(busy).toMatchObject({ last, limitedBy: undefined });
 });
+
+test.each([
+  [2, 1],
+  [8, 2],
+])(
+  'an engine with room for %i nodes runs %i clusters, however large this machine is',
+  (nodesMax, clusters) => {
+    const idle = () => ({ limits: [], openFiles: 0, dataBytes: [], processes: [] });
+    using pool = new PoolLimits({ cores: 2, nodesMax, name: 'the engine' }, idle, 64);
+    const leases: Lease[] = [];
+    while (leases.length < 10 && pool.admits()) leases.push(pool.lease({ nodes, voters: nodes }));
+    expect([leases.length, pool.limitedBy]).toEqual([clusters, 'the engine']);
+  },
+);

@@ -1,7 +1,9 @@
 /** Keeps a pool within its `Budget`: takes the readings, and cancels the youngest cluster before a limit is reached. */
 import type { Plan } from '../../formats/plan/plan.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { thisMachine, type Limit } from '../../os/limits/machine.ts';
 import { processUseMeter } from '../../os/limits/process-use.ts';
+import { sum } from '../../support/sum.ts';
 import { Budget, type BudgetedCluster } from './budget.ts';
 import { DataMeter } from './data-meter.ts';
 import type { UseSample } from './node-cost.ts';
@@ -28,6 +30,7 @@ const releaseMs = 2_000;
 export class PoolLimits implements Disposable {
   readonly #budget: Budget;
   readonly #read: Read;
+  readonly #capacity: BuiltNode['capacity'];
   readonly #timer = setInterval(() => this.#check(), intervalMs).unref();
   /** The oldest first. */
   readonly #tenants = new Set<Tenant>();
@@ -35,19 +38,26 @@ export class PoolLimits implements Disposable {
   #revokedMs = -Infinity;
   /** The size of the next cluster is not known, so the largest so far stands in for it. */
   #nodesMax = 0;
+  #hasFilledEngine = false;
 
-  constructor(read = machineReader(), cores = thisMachine().cores) {
+  constructor(capacity: BuiltNode['capacity'], read = machineReader(), cores = thisMachine().cores) {
+    this.#capacity = capacity;
     this.#read = read;
     this.#budget = new Budget(cores);
     this.#check();
   }
 
   get limitedBy(): string | undefined {
-    return this.#budget.limitedBy;
+    return this.#hasFilledEngine ? this.#capacity?.name : this.#budget.limitedBy;
   }
 
   admits(): boolean {
-    return this.#tenants.size === 0 || this.#budget.admits(budgeted([...this.#tenants]), this.#nodesMax);
+    const running = budgeted([...this.#tenants]);
+    if (running.length === 0) return true;
+    const wanted = sum(running.map(({ nodes }) => nodes)) + this.#nodesMax;
+    const fits = wanted <= (this.#capacity?.nodesMax ?? Infinity);
+    this.#hasFilledEngine ||= !fits;
+    return fits && this.#budget.admits(running, this.#nodesMax);
   }
 
   lease(plan: Pick<Plan, 'nodes' | 'voters'>): Lease {
@@ -65,7 +75,7 @@ export class PoolLimits implements Disposable {
 
   #check(): void {
     const [{ limits, ...use }, nowMs, tenants] = [this.#read(), performance.now(), [...this.#tenants]];
-    const nodes = tenants.reduce((sum, tenant) => sum + tenant.nodes, 0);
+    const nodes = sum(tenants.map((tenant) => tenant.nodes));
     this.#budget.see({ ...use, nodes, ms: Math.max(1, nowMs - this.#readMs) }, limits);
     this.#readMs = nowMs;
     const staying = tenants.filter(({ revoke }) => !revoke.signal.aborted);
