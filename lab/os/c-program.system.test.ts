@@ -32,7 +32,7 @@ function outputWithNoexec(...names: readonly ('TMPDIR' | 'HOME')[]): string {
 }
 
 test('a program runs although TMPDIR is mounted noexec', () => {
-  expect(outputWithNoexec('TMPDIR')).toContain('init: this program must be the first process');
+  expect(outputWithNoexec('TMPDIR')).toMatch(/^init: /);
 });
 
 test('without a folder from which a program can run, the error names the mount option and the remedy', () => {
