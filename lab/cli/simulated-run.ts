@@ -6,6 +6,7 @@ import type { NodeSpec } from '../cluster/node-spec.ts';
 import type { Plan } from '../formats/plan/plan.ts';
 import { readStoredPlan } from '../formats/plan/read-plan-file.ts';
 import { simulatedRunStage, type SimulatedRunOptions, type Simulation } from '../sim/stages/simulated-run.ts';
+import { requireHistoryFits } from '../stages/history-fits.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildVirtualTestbed } from '../prepare/build-testbed.ts';
 import { parseJson } from '../support/parse-json.ts';
@@ -52,6 +53,7 @@ export async function reportSimulatedRun(
   plan: Plan,
   { json, ...options }: ReportOptions,
 ): Promise<number> {
+  requireHistoryFits(plan);
   const stage = await simulatedRunStage(
     { simulator, store: fileStore(node) },
     { ...context, onProgress },

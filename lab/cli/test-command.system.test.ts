@@ -1,6 +1,7 @@
 /** `test --thorough` and `test --manual`. */
 import { expect, test } from '@jest/globals';
 import type { Results } from '../results/report/results.ts';
+import { phaseLabels } from '../run/progress.ts';
 import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { inconclusiveExitCode } from './exit-codes.ts';
 import { brief, folder, interruptAt, raftLab, singleNodeCommand } from './testdata/command-line.ts';
@@ -42,5 +43,13 @@ test.each([
   expect(await raftLab(['test', ...args])).toMatchObject({
     exitCode: 64,
     stderr: expect.stringMatching(message),
+  });
+});
+
+test('a run that could not be checked in memory does not start', async () => {
+  const args = ['test', '--cmd', singleNodeCommand, ...brief('--time', '24h', '--rate', '10000')];
+  expect(await raftLab(args, await folder(), interruptAt(phaseLabels.faults))).toMatchObject({
+    exitCode: 64,
+    stderr: expect.stringContaining('--max-old-space-size='),
   });
 });

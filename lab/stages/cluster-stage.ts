@@ -27,6 +27,7 @@ import { adapterAdditions } from './adapter-additions.ts';
 import { setupRecordOf } from './adapter-check/setup-record.ts';
 import { withAdapterCheck, type AdapterCheck } from './adapter-check/with-adapter-check.ts';
 import { checkRun } from './check-run.ts';
+import { requireHistoryFits } from './history-fits.ts';
 import type { CheckedRun } from './run-result.ts';
 import { replayNotes } from './replay-notes.ts';
 import { replayOfFile, saveRunReproducer } from './save-reproducer.ts';
@@ -91,6 +92,7 @@ export async function clusterStage(
 export async function openRun(node: BuiltNode, context: StageContext, options: RunOptions): Promise<OpenRun> {
   const { firstPort, replayed, isPooled, diskFaultsOptional = false } = options;
   const plan = isYamlAdapter(node.spec.adapter) ? withOnlyData(options.plan, unencodedData) : options.plan;
+  requireHistoryFits(plan);
   const customWorkload = await loadWorkload(plan.workload, options.workload);
   const { adapterCheck = adapterCheckFor(plan) } = options;
   const record = signedRecord(nodeRecord(node), context.out);

@@ -42,7 +42,7 @@ export interface HistoryTail {
 /** The file is read in chunks of this size, because a string in Node is limited to 512 MiB. */
 const chunkBytes = 16 * 2 ** 20;
 /** Bytes of memory needed to check and render a history, per byte of its file. */
-const memoryPerByte = 9;
+export const memoryPerByte = 9;
 /**
  * The maximum length of a line. It is generous: the longest valid lines hold a few KiB of a node's output.
  */
