@@ -1,17 +1,28 @@
 /** Repeats a local read for as long as a lag or a cache may explain its value. */
+import type { NodeId } from '../../formats/history/history.ts';
 import { storeStallMs } from '../../formats/history/limits.ts';
-import type { ExaminedNodes } from './examined-nodes.ts';
 import { jsonObjectOf, responseOf, type Exchange } from './exchange.ts';
 import { holds, meets, type ResponseExpectation } from './expectations.ts';
 import { Mismatch } from './mismatch.ts';
+import type { Records } from './records.ts';
 import { read, write, type ApiRequest } from './requests.ts';
+
+/** The part of `ExaminedNodes` that these reads use. */
+interface ReadNodes {
+  readonly records: Records;
+  readonly leaderMs: number;
+  freshKey(): string;
+  send(node: NodeId, request: ApiRequest): Promise<Exchange>;
+  sendToLeader(request: ApiRequest): Promise<Exchange>;
+  eventually(limitMs: number, poll: () => Promise<boolean>): Promise<boolean | undefined>;
+}
 
 /**
  * Returns a response that meets the expectation, or that no longer has an excuse.
  * @throws Mismatch if the node does not catch up
  */
 export async function settledLocalRead(
-  nodes: ExaminedNodes,
+  nodes: ReadNodes,
   request: ApiRequest,
   expected: ResponseExpectation,
 ): Promise<Exchange> {
@@ -44,7 +55,7 @@ export async function settledLocalRead(
 }
 
 /** A node that is behind returns no value, or one that a write of this check may have given the key. */
-function mayBeLate({ records }: ExaminedNodes, response: Exchange): boolean {
+function mayBeLate({ records }: ReadNodes, response: Exchange): boolean {
   const value = jsonObjectOf(response)?.value ?? null;
   return (
     !isServed(response) ||
