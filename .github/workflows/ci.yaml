@@ -16,10 +16,11 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/toolchains
-      # The runner's GCC is too old for C23. .ci/run also uses micromamba, for the programs that Ubuntu lacks.
+      # The runner's GCC is too old for C23, and its bubblewrap for the sandbox.
+      # .ci/run also uses micromamba, for the programs that Ubuntu lacks.
       - id: gcc
         uses: mamba-org/setup-micromamba@v3
-        with: { environment-name: gcc, create-args: gcc=16, init-shell: none }
+        with: { environment-name: gcc, create-args: gcc=16 bubblewrap, init-shell: none }
       - run: echo "$PREFIX/bin" >> "$GITHUB_PATH"
         env:
           PREFIX: ${{ steps.gcc.outputs.environment-path }}
@@ -27,7 +28,7 @@ jobs:
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # Some tests run under other accounts, which must reach the checkout, Rust and GCC.
       - run: chmod o+x "$HOME"
-      # Root installs bubblewrap, etcd, Redis, Slurm and a browser, and mounts loop disks.
+      # Root installs etcd, Redis, Slurm and a browser, and mounts loop disks.
       - run: sudo --preserve-env=CI env "PATH=$PATH" .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'nightly' || '' }}
       # The code for macOS. Root owns what the previous step has installed.
       - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'

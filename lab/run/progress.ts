@@ -118,6 +118,7 @@ export class Progress {
         this.alarms.push(event.value.message);
         return;
       case 'progress-check':
+      case 'read-again':
       case 'replication':
       case 'setup':
       case 'bad-status':

@@ -119,5 +119,11 @@ function currentPatterns(): NonNullable<typeof patterns> {
   });
 }
 
-// Nodes and builds inherit the lab's variables. A browser has none.
-if ('process' in globalThis) rememberVariables(process.env);
+/** Forgets all secrets but those in the lab's own variables, which nodes and builds inherit. A browser has none. */
+export function resetSecrets(): void {
+  for (const values of Object.values(known)) values.clear();
+  patterns = undefined;
+  if ('process' in globalThis) rememberVariables(process.env);
+}
+
+resetSecrets();

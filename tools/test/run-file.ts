@@ -12,6 +12,7 @@ import { createEmptyTestResult, type AssertionResult, type TestResult } from '@j
 import * as circus from 'jest-circus';
 import { formatResultsErrors } from 'jest-message-util';
 import type { Config } from 'jest-runner';
+import { resetSecrets } from '../../lab/support/secrets.ts';
 import { withCpuTime } from './cpu-time.ts';
 import { hasTag } from './tiers.ts';
 
@@ -51,6 +52,8 @@ async function runShared(
 ): Promise<TestResult> {
   const { testNamePattern: pattern, testTimeout, maxConcurrency } = globalConfig;
   circus.resetState();
+  // An earlier file's password could be a word in this one's messages.
+  resetSecrets();
   const testNamePattern = pattern === undefined ? null : new RegExp(pattern, 'i');
   const state = Object.assign(circus.getState(), { testNamePattern, testTimeout, maxConcurrency });
   using undo = new DisposableStack();

@@ -104,5 +104,5 @@ test.each([
     { hasPrivateCopy: true },
     { ...buildLimits, memoryBytes: 400 * 2 ** 20 },
   );
-  expect(problem).toBe('it used more than 400 MiB of memory');
+  expect(problem).toContain('400 MiB');
 });

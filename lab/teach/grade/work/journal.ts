@@ -294,7 +294,7 @@ export class Journal implements AsyncDisposable {
     if (!(await this.#file.wasModified()) || this.#isUserWarned) return;
     this.#isUserWarned = true;
     this.#logLine(
-      `Another process, probably a submission, wrote to ${this.#path} during grading. Its lines are ignored. Grade this class in containers (--cluster docker).`,
+      `Another process, probably a submission, wrote to ${this.#path} during grading. Its lines are ignored. Grade this class without --no-sandbox, or in containers (--cluster docker).`,
     );
   }
 }

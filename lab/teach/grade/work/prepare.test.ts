@@ -3,6 +3,7 @@ import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { saveSandboxSettings, strictSettings } from '../../../os/sandbox/sandbox.ts';
 import { ensureHome, whyEngineFailed } from './build-environment.ts';
 import { prepare } from './prepare.ts';
 
@@ -15,6 +16,8 @@ async function prepared(how: { readonly command?: string; readonly build?: strin
   // When grading as root, the submission's dedicated user needs access to its copy.
   await chmod(folder, 0o711);
   await mkdir(folders.source);
+  // These tests also run on systems without the sandbox.
+  await saveSandboxSettings(join(folder, 'work'), { ...strictSettings, isConfined: false });
   await writeFile(join(folders.source, 'own-node'), '');
   const submission = { id: 'ada', digest: '', manifest: { name: 'Ada', command: './own-node', ...how } };
   const task = { kind: 'prepare', log: 'build.log', submission, cluster: 'process', buildSeconds } as const;

@@ -16,6 +16,7 @@ import { writeBridgeInto } from '../../raftgo/write-bridge.ts';
 import { describeOverload, despiteOverload, startLoadMeter } from '../../../stages/overload.ts';
 import { LabError } from '../../../support/lab-error.ts';
 import { makeFolder, makeFoldersWritable } from '../../../support/make-folder.ts';
+import { redactArguments } from '../../../support/secrets.ts';
 import { copySubmission, removeLinks } from '../submission/copy-submission.ts';
 import { isSimulatedStarter } from '../submission/submission.ts';
 import { programOnPath } from '../submission/work-folder.ts';
@@ -221,12 +222,12 @@ async function tryCommand(task: Task, copy: string): Promise<JobOutcome> {
   if (program !== undefined)
     return inconclusiveOutcome(
       'start',
-      `The submission's user cannot start ${program} (${problem}): install it for all users.`,
+      `Submissions cannot start ${program} (${problem}): install it for all users, in a folder that the sandbox shows (docs/teach/large-classes.md#what-a-submission-sees).`,
     );
   const notInstalled = whyNotInstalled(source.argv[0], copy);
   if (notInstalled !== undefined) return inconclusiveOutcome('start', notInstalled);
   return failedOutcome(
     'start',
-    `Its command cannot be started: ${problem}, running ${source.argv.join(' ')}`,
+    `Its command cannot be started: ${problem}, running ${redactArguments(source.argv).join(' ')}`,
   );
 }
