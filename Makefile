@@ -2,7 +2,7 @@
 
 # With a plain path here, the make of macOS starts simple commands itself, and ignores the PATH below.
 SHELL := /usr/bin/env bash
-# Everything runs on the Node version that lab/cli/pinned-node.json pins, not on the system's Node.
+# Everything runs on the Node that tools/install-node.mjs has linked.
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 # A run that make started stops and cleans up when make exits, even if make is killed.
 export RAFT_LAB_STOP_WITH_PARENT := 1
@@ -15,7 +15,9 @@ RUNTIME := node_modules/.installed-runtime
 BROWSER := node_modules/.installed-browser
 TOOLS := node_modules/.installed
 RAFT_LAB := ./raft-lab
-RUN_TS := node --conditions=raft-lab:source
+# Node stops ignoring SIGHUP. So if make runs under nohup, a long command gets this prefix.
+NOHUP := $(shell { sh -c 'kill -HUP $$$$'; } 2>/dev/null && echo node tools/nohup.cjs)
+RUN_TS := $(NOHUP) node --conditions=raft-lab:source
 JEST := node --min-semi-space-size=32 --experimental-vm-modules --disable-warning=ExperimentalWarning --conditions=raft-lab:source node_modules/jest/bin/jest.js
 # Runs the test files of some tiers. tools/test/filter.ts reads the variables.
 run-tiers = TIERS='$(1)' $(JEST) $(if $(FAILED)$(CHANGED)$(RESUME),--passWithNoTests) $(TESTS)
@@ -49,7 +51,7 @@ jepsen: ## test the reference node under faults; CLUSTER= NODES= TIME= SEED= NEM
 # Runs beside the first install.
 .PHONY: fetch-images
 fetch-images:
-	@node tools/fetch-images.mjs
+	@$(NOHUP) node tools/fetch-images.mjs
 
 .PHONY: test
 test: $(TOOLS) ## run the short tests; TESTS= FAILED=1 CHANGED=1 RESUME=1
@@ -218,31 +220,34 @@ package-branch: pack ## add a commit to the branch package, which installs the l
 offered: $(TOOLS) ## add new public names to compat/offered.txt; names are never removed from it
 	@$(RUN_TS) compat/extend.ts
 
-MANIFESTS := package-lock.json package.json lab/cli/pinned-node.json $(wildcard */package.json tools/*/package.json)
+# A stamp contains this checksum, and is out of date if it has another one.
+INSTALL_ID := $(shell tools/install-id.sh)
+.PHONY: $(shell grep -sLxF '$(INSTALL_ID)' $(RUNTIME) $(BROWSER) $(TOOLS))
 # A fresh checkout installs exactly the lock file (npm ci). An existing one installs only the changes, and
 # keeps the packages of the workspaces that are not named.
-NPM_INSTALL = npm $(if $(wildcard node_modules),install --no-save,ci) --workspaces --include-workspace-root --no-audit --no-fund --loglevel=error
+NPM_INSTALL = $(NOHUP) npm $(if $(wildcard node_modules),install --no-save,ci) --workspaces --include-workspace-root --no-audit --no-fund --loglevel=error
 # While this file names a running make, ./raft-lab waits instead of starting a second install.
 INSTALLING := .installing
 
+# An install that ends early leaves no stamp. Without the link, it runs on the system's Node.
+BEGIN_INSTALL = echo $$PPID > $(INSTALLING) && rm -f $@ node_modules/.bin/node
+end-install = for stamp in $(1); do rm -f $$stamp && echo '$(INSTALL_ID)' > $$stamp || exit; done; rm -f $(INSTALLING)
+
 # Jest is left out, unless it is installed already.
-$(RUNTIME): $(MANIFESTS)
-	@echo $$PPID > $(INSTALLING)
+$(RUNTIME):
+	@$(BEGIN_INSTALL)
 	$(NPM_INSTALL) --workspace tools/runtime --$(if $(wildcard $(TOOLS)),include,omit)=dev
-	@node tools/install-node.mjs
-	@touch $@
-	@rm -f $(INSTALLING)
+	@$(NOHUP) node tools/install-node.mjs
+	@$(call end-install,$@)
 
 # Without the root, whose development dependencies include Jest.
-$(BROWSER): $(RUNTIME)
+$(BROWSER): | $(RUNTIME)
 	@echo $$PPID > $(INSTALLING)
-	npm install --no-save --workspaces --workspace tools/browser --include=dev --no-audit --no-fund --loglevel=error
-	@touch $@
-	@rm -f $(INSTALLING)
+	$(NOHUP) npm install --no-save --workspaces --workspace tools/browser --include=dev --no-audit --no-fund --loglevel=error
+	@$(call end-install,$@)
 
-$(TOOLS): $(MANIFESTS)
-	@echo $$PPID > $(INSTALLING)
+$(TOOLS):
+	@$(BEGIN_INSTALL)
 	$(NPM_INSTALL) --include=dev
-	@node tools/install-node.mjs
-	@touch $(RUNTIME) $(BROWSER) $@
-	@rm -f $(INSTALLING)
+	@$(NOHUP) node tools/install-node.mjs
+	@$(call end-install,$(RUNTIME) $(BROWSER) $@)

@@ -36,8 +36,6 @@ runs:
         path: ${{ steps.locate.outputs.packages }}
         key: ${{ steps.locate.outputs.cache-key }}
     - shell: bash
-      env:
-        CACHE_HIT: ${{ steps.restore.outputs.cache-hit }}
       run: '"$GITHUB_ACTION_PATH/tools/action.sh" install'
     # Saved before the lab runs, because actions/cache would save nothing after a failed job.
     - if: steps.restore.outputs.cache-hit != 'true'

@@ -29,8 +29,6 @@ locate() {
 }
 
 install() {
-  # The cache key covers the lock file, so a restored install is current although its stamp files are older.
-  if [[ ${CACHE_HIT:-} == true ]]; then touch "$root"/node_modules/.installed*; fi
   make --silent --directory "$root" node_modules/.installed-runtime
 }
 

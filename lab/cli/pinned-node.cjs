@@ -12,18 +12,29 @@ const pinnedNodes = require('./pinned-node.json');
 
 const oldestNode = 26;
 const isNodeSupported = Number.parseInt(process.versions.node, 10) >= oldestNode;
+const platform = `${process.platform}-${process.arch}`;
+const pinned = pinnedNodes[platform];
+
+/** Whether the running Node.js is the pinned release, or a later one with the same major version. */
+function isNodeAsNewAsPinned() {
+  if (pinned === undefined) return false;
+  const [running, wanted] = [process.versions.node, pinned.release.split('@')[1]];
+  const isSameMajor = running.split('.')[0] === wanted.split('.')[0];
+  return isSameMajor && running.localeCompare(wanted, 'en', { numeric: true }) >= 0;
+}
 
 /**
  * Returns the folder that contains the pinned `node`. If none of the `caches` has it, it is downloaded into the
  * first one that is writable.
  */
 function pinnedNodeFolder(caches) {
-  const platform = `${process.platform}-${process.arch}`;
-  const pinned = pinnedNodes[platform];
   if (pinned === undefined) throw new Error(`There is none for ${platform}.`);
   const folders = caches.map((cache) => join(cache, pinned.release));
   const downloaded = folders.find((folder) => fs.existsSync(join(folder, 'node')));
-  if (downloaded !== undefined) return downloaded;
+  if (downloaded !== undefined) {
+    requireRunnable(join(downloaded, 'node'));
+    return downloaded;
+  }
   const folder = folders.find(canCreate);
   if (folder === undefined) throw new Error(`It cannot write to ${folders.join(' or ')}.`);
   process.stderr.write(`raft-lab: downloading ${pinned.release} with npm into ${folder}\n`);
@@ -57,21 +68,29 @@ function download({ release, integrity }, folder) {
       stdio: 'pipe',
     });
     const node = join(temporary, 'package/bin/node');
-    if (spawnSync(node, ['--version']).status !== 0)
-      throw new Error(`${release} does not run on this system.`);
+    requireRunnable(node);
     fs.renameSync(node, join(folder, 'node'));
   } finally {
     fs.rmSync(temporary, { recursive: true, force: true });
   }
 }
 
+function requireRunnable(node) {
+  const { status, signal, stderr, error } = spawnSync(node, ['--version'], { encoding: 'utf8' });
+  if (status === 0) return;
+  const cause = error?.message ?? (stderr.trim() || `it exited with ${signal ?? `code ${status}`}`);
+  throw new Error(`${pinned.release} does not run on this system: ${cause}`);
+}
+
 /** Returns the message for an error of `pinnedNodeFolder` when the running Node.js is too old. */
-function describeFailedDownload(error) {
+function describeFailedDownload({ message }) {
   return [
-    `Node ${oldestNode} or newer is required, but this is ${process.version}, and the lab could not download one.`,
-    error.message.trim(),
-    `Install Node ${oldestNode} or newer (https://nodejs.org; on Alpine: apk add nodejs).`,
+    `Node ${oldestNode} or newer is required, but this is ${process.version}, and the lab could not get one.`,
+    message.trim(),
+    message.includes('libatomic')
+      ? `Node ${oldestNode} needs that library. Install the package libatomic1 (Debian, Ubuntu) or libatomic (Fedora, RHEL).`
+      : `Install Node ${oldestNode} or newer (https://nodejs.org; on Alpine: apk add nodejs).`,
   ].join('\n');
 }
 
-module.exports = { describeFailedDownload, isNodeSupported, pinnedNodeFolder };
+module.exports = { describeFailedDownload, isNodeAsNewAsPinned, isNodeSupported, pinnedNodeFolder };

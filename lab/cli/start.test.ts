@@ -132,3 +132,12 @@ test.each([
   rmSync(join(folder, 'logged-in'));
   expect(await exited).toEqual([7, null]);
 });
+
+test('a Node that lacks a library is explained, both when it is downloaded and later', () => {
+  const broken = 'echo "error while loading shared libraries: libatomic.so.1" >&2; exit 127';
+  const explained = { status: 4, stderr: expect.stringMatching(/libatomic\.so\.1[^]*libatomic1/) };
+  publishNode(broken);
+  expect(start('old', 'start.cjs')).toMatchObject(explained);
+  writeScript('lab/.cache/fake-node@24.0.0/node', broken);
+  expect(start('old', 'start.cjs')).toMatchObject(explained);
+});

@@ -34,7 +34,7 @@ describeInstalled();
 
 test('installing only the runtime removes no tools', () => {
   const commands = succeed('make --dry-run --always-make node_modules/.installed-runtime', { cwd: root });
-  const install = commands.split('\n').find((line) => line.startsWith('npm '));
+  const install = commands.split('\n').find((line) => line.includes('npm '));
   const output = succeed(`${install} --dry-run --json`, { cwd: root });
   // npm lists the planned changes as text before the JSON.
   expect(JSON.parse(output.slice(output.indexOf('{')))).toMatchObject({ remove: [] });

@@ -17,13 +17,11 @@ export class OrdinaryUser implements Disposable {
 
   constructor() {
     mkdirSync(this.checkout);
-    // Copy with tar, which keeps the modification times, so that `make` does not reinstall the dependencies.
     const copy = 'git ls-files -z -co --exclude-standard | tar -c --null -T - | tar -x -C "$0"';
     this.#prepare(copy);
     if (isRoot()) execFileSync('chown', ['-R', `${nobody}:${nobody}`, this.home]);
-    // Hard links save copying half a gigabyte. They keep their owner, so only the stamps of `make` are copied.
-    this.#prepare(`cp -al node_modules "$0" 2>/dev/null || cp -a node_modules "$0"
-      cp -p --remove-destination node_modules/.installed* "$0/node_modules"`);
+    // Hard links save copying half a gigabyte.
+    this.#prepare('cp -al node_modules "$0" 2>/dev/null || cp -a node_modules "$0"');
     if (isRoot())
       this.#prepare(
         `find "$0/node_modules" '(' -type d -o -links 1 ')' -exec chown -h ${nobody}:${nobody} {} +`,
