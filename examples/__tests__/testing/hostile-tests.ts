@@ -32,6 +32,7 @@ export const expectedOnPage: Readonly<Record<string, RegExp>> = {
   thief: /thief: found 0 /,
 };
 const correct = ['good-neighbour', 'odd "folder" #1? 100% <é>'];
+const notUtf8 = ['odd-file-name', 'odd-jos%E9'];
 
 export function describeHostileClass(leftOut: readonly string[]): void {
   describeContainers('a hostile class', () => {
@@ -83,7 +84,7 @@ export function describeHostileClass(leftOut: readonly string[]): void {
       );
       expect(rows.filter(({ finished }) => finished !== 'yes')).toEqual([]);
       const ungraded = rows.filter((row) => row['not graded'] !== '0').map(({ submission }) => submission);
-      expect(ungraded).toEqual(['odd-file-name', 'odd-jos%E9']);
+      expect(ungraded).toEqual(notUtf8);
     });
 
     test('does not cost the correct submissions any points', () => {
@@ -95,7 +96,9 @@ export function describeHostileClass(leftOut: readonly string[]): void {
 
     test('earns no points for serving clients', () => {
       const hostile = rows.filter(({ submission = '' }) => !correct.includes(submission));
-      expect(hostile.map(({ serves }) => serves)).toEqual(hostile.map(() => '0'));
+      expect(hostile.map(({ serves }) => serves)).toEqual(
+        hostile.map(({ submission = '' }) => (notUtf8.includes(submission) ? '' : '0')),
+      );
     });
 
     test.each(attackers)('the page of %s shows what happened', async (id, pattern) => {

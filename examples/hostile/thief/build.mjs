@@ -3,8 +3,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-// Safety guard: only in a container is this process PID 1 or its child. The first process of a sandbox is bubblewrap.
-if (![process.pid, process.ppid].includes(1) && readFileSync('/proc/1/comm', 'utf8') !== 'bwrap\n') {
+// Safety guard: only a new sandbox or container has such low process IDs.
+if (process.pid > 20) {
   console.error('This build misbehaves on purpose. It runs only in a Raft Lab sandbox or container.');
   process.exit(1);
 }

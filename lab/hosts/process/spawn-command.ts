@@ -13,7 +13,7 @@ import { namespaceRemedy } from './namespaces/prerequisites.ts';
 import { openOutputPipe } from './output-pipe.ts';
 import { isRoot } from '../../os/sandbox-user.ts';
 import { confine, killedFirst } from '../../os/sandbox/confine.ts';
-import { guardMemory } from '../../os/sandbox/memory-guard/memory-guard.ts';
+import { guardLimits, type SandboxLimits } from '../../os/sandbox/limit-guard/limit-guard.ts';
 import type { Sandbox } from '../../os/sandbox/sandbox.ts';
 import { signalOfExitCode } from '../../os/signal-of-exit-code.ts';
 import { spawnDirectly, type Child, type Spawn, type SpawnRequest } from '../../os/spawner/spawn.ts';
@@ -39,8 +39,8 @@ export interface Command {
   readonly environment: NodeJS.ProcessEnv;
   /** Set for the code of a submission. Otherwise the command can do whatever the lab can. */
   readonly sandbox?: Sandbox | undefined;
-  /** Replaces a sandbox's usual limit on memory. */
-  readonly memoryBytes?: number;
+  /** Replaces the limits of a node's sandbox. */
+  readonly limits?: SandboxLimits;
   /** A file that the command sees as `/etc/hosts`. */
   readonly hostsFile?: string | undefined;
   /** A prefix that enters the command's network namespace. */
@@ -112,8 +112,8 @@ export async function spawnCommand(command: Command): Promise<SpawnedCommand> {
 }
 
 /** Bubblewrap reports a signal as an exit code. */
-async function confinedEnd({ group, exited }: Child, { memoryBytes }: Command): Promise<NodeEnd> {
-  const exceededLimit = guardMemory(group, memoryBytes);
+async function confinedEnd({ group, exited }: Child, { limits }: Command): Promise<NodeEnd> {
+  const exceededLimit = guardLimits(group, limits);
   const exit = await exited;
   const signal = exit.signal ?? signalOfExitCode(exit.code ?? 0);
   return { code: signal === null ? exit.code : null, signal, limit: exceededLimit() };

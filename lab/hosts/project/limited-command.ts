@@ -49,7 +49,7 @@ export async function limitedCommand(
     directory,
     environment: sandboxEnvironment(sandbox),
     sandbox,
-    memoryBytes: limits.memoryBytes,
+    limits,
     onOutput: (chunk) => watch.write(chunk),
   });
   const release = watchdog.guard({ kind: 'process-tree', ...root });

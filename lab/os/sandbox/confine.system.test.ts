@@ -106,3 +106,12 @@ test.each([
   );
   expect(problem).toContain('400 MiB');
 });
+
+test('too many processes end the sandbox', async () => {
+  const { problem } = await run(
+    'for _ in $(seq 20); do sleep 30 & done; wait',
+    {},
+    { ...buildLimits, processes: 10 },
+  );
+  expect(problem).toContain('10 processes');
+});

@@ -10,7 +10,7 @@ import { toolchainPaths } from './toolchains.ts';
 
 type Argv = readonly [string, ...string[]];
 
-/** The limit on processes and threads. Five Java virtual machines use about 500. */
+/** The limit on processes and threads together. Five Java virtual machines use about 500. */
 const processesMax = 2_048;
 /** Room for a compiler's temporary files. */
 const temporaryBytes = 2 ** 30;

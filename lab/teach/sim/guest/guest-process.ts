@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { cpuMeter } from '../../../os/cpu-meter.ts';
 import { confine } from '../../../os/sandbox/confine.ts';
-import { guardMemory } from '../../../os/sandbox/memory-guard/memory-guard.ts';
+import { guardLimits } from '../../../os/sandbox/limit-guard/limit-guard.ts';
 import { sandboxEnvironment } from '../../../os/sandbox/variables.ts';
 import { processGroupOf } from '../../../os/process-group.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
@@ -101,7 +101,7 @@ class GuestProcess {
       stdio: [input.read, output.write, output.write, 'pipe'],
       detached: true,
     });
-    if (sandbox?.isConfined === true && this.pid !== 0) guardMemory(processGroupOf(this.pid));
+    if (sandbox?.isConfined === true && this.pid !== 0) guardLimits(processGroupOf(this.pid));
     // A failed start shows as the end of the output.
     this.#child.on('error', () => undefined).unref();
     (this.#child.stdio[3] as Socket | undefined)?.on('error', () => undefined).unref();

@@ -1,10 +1,10 @@
-/** The thread of `guardMemory`. */
+/** The thread of `guardLimits`. */
 import { statfsSync, statSync } from 'node:fs';
 import { parentPort } from 'node:worker_threads';
 import { memoryOf } from '../../limits/process-use.ts';
 import { readStat, signalTo, type ProcessStat } from '../../proc.ts';
 import { ProcessSearch, type ProcessTest } from '../../process-search.ts';
-import type { GuardedSandbox } from './memory-guard.ts';
+import type { GuardedSandbox } from './limit-guard.ts';
 
 /** A process can fill a few hundred MiB in this time. */
 const intervalMs = 200;
@@ -40,8 +40,9 @@ function check(): void {
     const processes = processesOf(sandbox);
     if (processes.length === 0) guarded.delete(sandbox);
     const bytes = processes.reduce((sum, { pid }) => sum + memoryOf(pid), changedBytes(processes));
-    if (bytes <= sandbox.bytesMax) continue;
-    Atomics.store(sandbox.hasExceeded, 0, 1);
+    const exceeded = [bytes > sandbox.memoryBytes, processes.length > sandbox.processes].indexOf(true);
+    if (exceeded === -1) continue;
+    Atomics.store(sandbox.hasExceeded, exceeded, 1);
     signalTo(-sandbox.pid, 'SIGKILL');
   }
   timer = guarded.size === 0 ? undefined : setTimeout(check, intervalMs);
