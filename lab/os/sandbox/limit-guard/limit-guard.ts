@@ -18,12 +18,12 @@ export interface GuardedSandbox extends ProcessGroup, SandboxLimits {
   readonly hasExceeded: Uint8Array;
 }
 
-const nodeLimits: SandboxLimits = {
+const nodeLimits = (): SandboxLimits => ({
   // A Java virtual machine starts with a heap of a 64th of the machine's memory.
   memoryBytes: Math.max(2 * 2 ** 30, totalmem() / 32),
   // Busy processes take the CPU from the nodes of other students.
   processes: 64,
-};
+});
 
 let thread: Worker | undefined;
 
@@ -33,7 +33,7 @@ let thread: Worker | undefined;
  */
 export function guardLimits(
   group: ProcessGroup,
-  { memoryBytes, processes } = nodeLimits,
+  { memoryBytes, processes } = nodeLimits(),
 ): () => string | undefined {
   const file = siblingModule(import.meta.url, 'main');
   thread ??= new Worker(file, { execArgv: threadArguments(file) });

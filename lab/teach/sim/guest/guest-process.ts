@@ -9,9 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { cpuMeter } from '../../../os/cpu-meter.ts';
-import { confine } from '../../../os/sandbox/confine.ts';
 import { guardLimits } from '../../../os/sandbox/limit-guard/limit-guard.ts';
-import { sandboxEnvironment } from '../../../os/sandbox/variables.ts';
 import { processGroupOf } from '../../../os/process-group.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 import { GuestEnded, type Guest, type GuestCommand } from './guest.ts';
@@ -87,13 +85,12 @@ class GuestProcess {
   constructor({ argv, directory, env, build, sandbox }: GuestCommand) {
     this.build = build;
     const [input, output] = openPipes();
-    const supervised = ['/bin/sh', '-c', supervisor, 'sh', ...argv] as const;
-    const [program, ...args] = sandbox === undefined ? supervised : confine(sandbox, supervised);
-    this.#child = spawn(program, args, {
+    const [shell, ...args] = sandbox?.shell ?? ['/bin/sh'];
+    this.#child = spawn(shell, [...args, '-c', supervisor, 'sh', ...argv], {
       cwd: directory,
       ...sandbox?.user,
       env: {
-        ...(sandbox === undefined ? process.env : sandboxEnvironment(sandbox)),
+        ...(sandbox?.environment ?? process.env),
         PYTHONHASHSEED: '0',
         PYTHONDONTWRITEBYTECODE: '1',
         ...env,

@@ -20,8 +20,11 @@ export interface Guest {
 export interface GuestCommand {
   readonly argv: readonly string[];
   readonly directory: string;
-  /** Set for a submission. */
-  readonly sandbox?: Sandbox;
+  /** Set for a submission. `shell` starts a shell in its sandbox, and `environment` replaces this process's. */
+  readonly sandbox?: Pick<Sandbox, 'user' | 'isConfined'> & {
+    readonly shell: readonly [string, ...string[]];
+    readonly environment: NodeJS.ProcessEnv;
+  };
   readonly env: Readonly<Record<string, string>>;
   /** Differs for each build, so that no process of an earlier one is reused. */
   readonly build: string;

@@ -4,8 +4,10 @@ import { argvOf } from '../../../cluster/node-spec.ts';
 import type { Manifest } from '../../../formats/manifest.ts';
 import { withTypeScriptNode } from '../../../hosts/process/typescript-command.ts';
 import { killMarked } from '../../../os/kill-all.ts';
+import { confine } from '../../../os/sandbox/confine.ts';
 import { guardStrays } from '../../../os/sandbox/guard-strays.ts';
 import { sandboxFor, withGrants } from '../../../os/sandbox/sandbox.ts';
+import { sandboxEnvironment } from '../../../os/sandbox/variables.ts';
 import { Watchdog } from '../../../os/watchdog/watchdog.ts';
 import { readSource } from '../../sources/starters.ts';
 import { usage } from '../../../support/lab-error.ts';
@@ -41,8 +43,13 @@ export async function loadSandboxedGuest(
   watchdog.guard({ kind: 'environment', variable: mark });
   cleanup.defer(() => killMarked(mark));
   cleanup.use(guardStrays(sandbox, watchdog));
+  const entry = {
+    ...sandbox,
+    shell: confine(sandbox, ['/bin/sh']),
+    environment: sandboxEnvironment(sandbox),
+  };
   return {
-    program: { sources, launch: { argv, directory, build, sandbox, env: { RAFT_LAB_GUEST: build } } },
+    program: { sources, launch: { argv, directory, build, sandbox: entry, env: { RAFT_LAB_GUEST: build } } },
     [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
   };
 }
