@@ -115,3 +115,15 @@ test('too many processes end the sandbox', async () => {
   );
   expect(problem).toContain('10 processes');
 });
+
+test("a relative folder in the grader's PATH does not let a submission replace the sandbox", async () => {
+  write('work/ben/bwrap', '#!/bin/sh\necho replaced; echo prepared >&3\n');
+  process.env.PATH = `:.:${path}`;
+  process.env.LD_LIBRARY_PATH = '/usr/lib:';
+  try {
+    expect((await run('echo "$LD_LIBRARY_PATH"')).output).toBe('/usr/lib\n');
+  } finally {
+    delete process.env.LD_LIBRARY_PATH;
+    rmSync(join(copy, 'bwrap'));
+  }
+});

@@ -4,8 +4,8 @@
  * parent folder is shown only if a file there proves that the whole folder is one toolchain.
  */
 import { existsSync, lstatSync, readdirSync, readlinkSync, realpathSync } from 'node:fs';
-import { basename, delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
-import { toolchainVariables } from './variables.ts';
+import { basename, dirname, join, resolve } from 'node:path';
+import { toolchainFolders } from './variables.ts';
 
 const systemPrograms = ['/usr/bin', '/usr/sbin', '/bin', '/sbin'];
 const systemFolders = [
@@ -37,8 +37,8 @@ let latest: { readonly key: string; readonly paths: readonly string[] } | undefi
 
 /** Some of the paths may not exist. */
 export function toolchainPaths(): readonly string[] {
-  const path = foldersIn(process.env.PATH ?? '');
-  const named = Object.values(toolchainVariables()).flatMap(foldersIn);
+  const { PATH: path = [], ...others } = toolchainFolders();
+  const named = Object.values(others).flat();
   const key = JSON.stringify([path, named]);
   if (latest?.key === key) return latest.paths;
   const settings = namesIn('/etc').filter((name) => systemSettings.test(name));
@@ -81,13 +81,6 @@ function targetsOf(link: string, linksLeft = linksMax): string[] {
   } catch {
     return [];
   }
-}
-
-function foldersIn(list: string): string[] {
-  return list
-    .split(delimiter)
-    .filter(isAbsolute)
-    .map((folder) => resolve(folder));
 }
 
 function namesIn(folder: string): string[] {

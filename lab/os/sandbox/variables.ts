@@ -1,6 +1,6 @@
 /** The environment variables that a submission gets. It inherits no others. */
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, isAbsolute, join, resolve } from 'node:path';
 import type { Grants, Sandbox } from './sandbox.ts';
 
 /** Each names folders of toolchains, which the sandbox then shows. */
@@ -14,7 +14,7 @@ const folderVariables = [
   'LIBRARY_PATH',
   'CPATH',
 ];
-const plainVariables = ['PATH', 'LANG', 'LC_ALL', 'LC_CTYPE', 'TZ', 'RUSTUP_TOOLCHAIN', 'PYENV_VERSION'];
+const plainVariables = ['LANG', 'LC_ALL', 'LC_CTYPE', 'TZ', 'RUSTUP_TOOLCHAIN', 'PYENV_VERSION'];
 
 /** Each names the certificates that a download trusts. */
 const certificateVariables = ['SSL_CERT_FILE', 'SSL_CERT_DIR', 'NODE_EXTRA_CA_CERTS', 'PIP_CERT'];
@@ -28,7 +28,9 @@ const downloadVariables = [
 export function sandboxEnvironment({ directory, isConfined, variables }: Sandbox): Record<string, string> {
   return {
     ...inherited(plainVariables),
-    ...toolchainVariables(),
+    ...Object.fromEntries(
+      Object.entries(toolchainFolders()).map(([name, folders]) => [name, folders.join(delimiter)]),
+    ),
     // A confined command has a /tmp of its own.
     ...(!isConfined && inherited(['TMPDIR'])),
     HOME: directory,
@@ -40,9 +42,19 @@ export function sandboxEnvironment({ directory, isConfined, variables }: Sandbox
   };
 }
 
-/** Rustup looks for its toolchains in the home folder, and a submission has another. */
-export function toolchainVariables(): Record<string, string> {
-  return { RUSTUP_HOME: join(homedir(), '.rustup'), ...inherited(folderVariables) };
+/**
+ * Returns the folders that `PATH` and the toolchains' variables name. A relative or empty entry is left out: the
+ * sandbox is started in the copy, and would itself take programs and libraries from there.
+ */
+export function toolchainFolders(): Readonly<Record<string, readonly string[]>> {
+  // Rustup looks for its toolchains in the home folder, and a submission has another.
+  const lists = { RUSTUP_HOME: join(homedir(), '.rustup'), ...inherited(['PATH', ...folderVariables]) };
+  return Object.fromEntries(
+    Object.entries(lists).flatMap(([name, list]) => {
+      const folders = list.split(delimiter).filter((folder) => isAbsolute(folder));
+      return folders.length === 0 ? [] : [[name, folders.map((folder) => resolve(folder))]];
+    }),
+  );
 }
 
 /** Returns what a build needs to download packages as the grader would. */

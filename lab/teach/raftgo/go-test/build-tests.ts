@@ -43,7 +43,7 @@ export async function buildTests(
     throw new LabError('environment', 'The tester starts each server as a process.');
   const offline = limits && { GOTOOLCHAIN: 'local', GOPROXY: 'off' };
   const env = { ...(await goCaches()), GOOS: '', GOARCH: '', ...offline };
-  const go = { cwd: course.root, env, signal, limits };
+  const go = { cwd: course.root, env, signal, limits, sandbox: sandbox && (await withGoCaches(sandbox)) };
   if ((await goVersion(go)) < markedOutputSince)
     throw new LabError('environment', `The lab needs Go 1.${markedOutputSince} or newer to run these tests.`);
   const overlay: Overlay = new Map();
@@ -70,7 +70,7 @@ export async function buildTests(
   watchdog.guard({ kind: 'directory', path: folder });
   const build = {
     ...go,
-    sandbox: sandbox && withGrants(await withGoCaches(sandbox), { writable: [folder] }),
+    sandbox: go.sandbox && withGrants(go.sandbox, { writable: [folder] }),
   };
   // With `-trimpath`, Go's cache serves the course's packages for every folder that has them.
   const flags = [
