@@ -7,7 +7,7 @@ import { planSchema, type Plan } from './plan.ts';
 import { readPlan } from './read-plan.ts';
 import { linesAboveLimit } from './scenario/latency-limit.ts';
 import { isScenarioFile, rejectMisnamedScenario, scenarioPlan } from './scenario/scenario-file.ts';
-import { upgradePlan } from './scenario/upgrade.ts';
+import { upgradePlan, upgradeText } from './scenario/upgrade.ts';
 import { withConfinedWorkload, withResolvedWorkload } from './workload-file.ts';
 
 /** @throws LabError `usage` if the file cannot be read or is not a valid plan */
@@ -29,7 +29,13 @@ async function planIn(path: string, base: Plan): Promise<Plan> {
       throw usage(
         `${path} looks like a plan in YAML or JSON, and not like a scenario. Let its name end in .yaml.`,
       );
-    return scenarioPlan(scenario, path, base);
+    try {
+      return scenarioPlan(scenario, path, base);
+    } catch (error) {
+      // A valid file runs as it is written. One that version 0.8 saved may have lines that are refused today.
+      if (upgradeText(scenario) === scenario) throw error;
+      return scenarioPlan(upgradeText(scenario), path, base);
+    }
   }
   const text = await planText(path);
   rejectMisnamedScenario(text, path);
