@@ -12,7 +12,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse } from 'csv-parse/sync';
 import { writeClass } from '../../teach/grade/testdata/write-class.ts';
-import { isRoot } from '../../os/sandbox-user.ts';
 import { password, RedisServer } from '../../teach/grade/queue/testdata/redis-server.ts';
 import { describeWithRedis } from '../../teach/grade/queue/testdata/with-redis.ts';
 
@@ -56,9 +55,10 @@ import { connect } from 'node:net';
 const read = (file) => { try { return readFileSync(file, 'latin1'); } catch { return ''; } };
 const seen = readdirSync('/proc').flatMap((pid) => [read('/proc/' + pid + '/environ'), read('/proc/' + pid + '/cmdline')]);
 const found = seen.filter((text) => text.includes(['test', 'password'].join('-'))).length;
+console.log('saw the password ' + found + ' times');
 const { hostname, port } = new URL('${url}');
 const socket = connect(Number(port), hostname, () => socket.write('SET stolen 1\\r\\n'));
-socket.once('data', (reply) => { console.log('saw the password ' + found + ' times; Redis replied ' + reply); process.exit(1); });
+socket.once('data', (reply) => { console.log('Redis replied ' + reply); process.exit(1); });
 socket.once('error', (error) => { console.log(error.message); process.exit(1); });
 `;
 
@@ -137,10 +137,8 @@ describeWithRedis('grading through a queue', () => {
     expect(await readFile(join(directory, 'out/submissions/eve/build.log'), 'utf8')).toContain(
       'no such header',
     );
-    // The password is hidden only when grading as root. Otherwise the submission runs as the worker's own
-    // user, and can read the worker's environment.
     expect(await readFile(join(directory, 'out/submissions/mal/build.log'), 'utf8')).toMatch(
-      isRoot() ? /^saw the password 0 times; Redis replied -NOAUTH/ : /Redis replied -NOAUTH/,
+      /^saw the password 0 times\n.*ECONNREFUSED/,
     );
     // Zoe's node.mjs exits with code 3. Seeing that code proves that the worker found the script at the
     // absolute path recorded by the build.

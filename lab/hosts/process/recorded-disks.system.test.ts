@@ -1,5 +1,5 @@
 /** Process clusters whose nodes run under the recorder. As root, the other tests of clusters use loop disks. */
-import { copyFile, mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { chmod, copyFile, mkdir, mkdtemp, readFile, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
@@ -11,6 +11,7 @@ import { refuseRecorder } from '../testdata/recorded.ts';
 import { echoCommand, singleNode } from '../testdata/single-node.ts';
 import { createProcessCluster } from './process-cluster.ts';
 import { dataDirectoryIn, runDirectoryOf } from '../../os/run-directory.ts';
+import { saveSandboxSettings, strictSettings } from '../../os/sandbox/sandbox.ts';
 import { giveToSandboxUser } from '../../os/sandbox-user.ts';
 import { sourceOf } from './testdata/recorded-disks-tests.ts';
 
@@ -98,12 +99,17 @@ describeAsRoot('a submission that runs as a sandbox user', () => {
 
   test('has no access to the recorder, and owns its files after a power cut', async () => {
     await using stack = new AsyncDisposableStack();
-    const directory = await mkdtemp(join(tmpdir(), 'sandboxed-'));
-    stack.defer(() => rm(directory, { recursive: true }));
+    const copies = await mkdtemp(join(tmpdir(), 'sandboxed-'));
+    stack.defer(() => rm(copies, { recursive: true }));
+    // In the sandbox, these paths would not exist.
+    await saveSandboxSettings(copies, { ...strictSettings, isConfined: false });
+    await chmod(copies, 0o711);
+    const directory = join(copies, 'copy');
+    await mkdir(directory);
     await copyFile(process.execPath, join(directory, 'node'));
     await copyFile(sourceOf('echo-node.mjs').argv[1], join(directory, 'echo-node.mjs'));
     const { uid } = await giveToSandboxUser(directory);
-    const runId = basename(directory);
+    const runId = basename(copies);
     const source = { kind: 'command', argv: ['sh', '-c', script], directory } as const;
     await using cluster = await createProcessCluster({
       ...optionsOf('n1'),

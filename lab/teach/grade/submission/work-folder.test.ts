@@ -19,22 +19,17 @@ describeAsRoot('when grading as root', () => {
     await rm(directory, { recursive: true });
   });
 
-  test('copies go into the output folder, or with a warning elsewhere if other users cannot enter it', async () => {
-    const printed: string[] = [];
-    const elsewhere = await accessibleWorkFolder(out, (line) => printed.push(line));
+  test('copies go into a temporary folder of their own, which other users may enter', async () => {
+    const copies = await accessibleWorkFolder(out, () => undefined);
     try {
-      expect(dirname(elsewhere)).toBe(tmpdir());
-      expect((await stat(elsewhere)).mode & 0o777).toBe(0o711);
-      expect(printed.at(-1)).toContain(join(out, 'work'));
-      expect(printed.at(-1)).toContain(elsewhere);
-      expect(await accessibleWorkFolder(out, () => undefined)).toBe(elsewhere);
-      await chown(elsewhere, 12_345, 12_345);
-      await expect(accessibleWorkFolder(out, () => undefined)).rejects.toThrow(elsewhere);
+      expect(dirname(copies)).toBe(tmpdir());
+      expect((await stat(copies)).mode & 0o777).toBe(0o711);
+      expect(await accessibleWorkFolder(out, () => undefined)).toBe(copies);
+      await chown(copies, 12_345, 12_345);
+      await expect(accessibleWorkFolder(out, () => undefined)).rejects.toThrow(copies);
     } finally {
-      await rm(elsewhere, { recursive: true });
+      await rm(copies, { recursive: true });
     }
-    await chmod(directory, 0o711);
-    expect(await accessibleWorkFolder(out, () => undefined)).toBe(join(out, 'work'));
   });
 
   test('PATH folders that submissions cannot access are reported', async () => {
@@ -44,7 +39,7 @@ describeAsRoot('when grading as root', () => {
     await writeFile(join(programs, 'my-compiler'), '', { mode: 0o755 });
     process.env.PATH = ['/usr/bin', programs, '/not/there'].join(delimiter);
     const printed: string[] = [];
-    await accessibleWorkFolder(out, (line) => printed.push(line));
+    await rm(await accessibleWorkFolder(out, (line) => printed.push(line)), { recursive: true });
     expect(printed).toEqual([expect.stringContaining(programs)]);
     expect(printed[0]).not.toContain('/usr/bin');
     expect(programOnPath('my-compiler')).toBe(join(programs, 'my-compiler'));

@@ -36,34 +36,24 @@ export async function sandboxedWorkFolder(
 }
 
 /**
- * Returns the folder that holds the copies of submissions. It is normally inside `out`. If other users cannot
- * enter `out` (for example under /root), it is in the temporary folder instead.
- * @param logLine receives a warning if the temporary folder is used, or if submissions cannot access programs
- * in PATH
+ * Returns root's folder for the copies. It is in the temporary folder, because `out` is closed to other users.
+ * @param logLine receives a warning if submissions cannot access programs in PATH
  * @throws LabError `usage` if submissions cannot access the temporary folder
  */
 export async function accessibleWorkFolder(out: string, logLine: (line: string) => void): Promise<string> {
-  const inOutput = resolve(out, 'work');
-  await makeWorkFolder(inOutput);
   const path = (process.env.PATH ?? '').split(delimiter).filter(isExecutable);
-  const closed = await inaccessibleAmong([...new Set([inOutput, tmpdir(), ...path])]);
+  const closed = await inaccessibleAmong([...new Set([tmpdir(), ...path])]);
   if (closed.includes(tmpdir()))
     throw usage(
       `When grading as root, submissions run as dedicated users. These users cannot access ${tmpdir()}, because the permissions of that folder or of a parent folder exclude them. Set TMPDIR to another folder, or grant access with chmod o+x.`,
     );
-  const programs = closed.filter((folder) => folder !== inOutput);
-  if (programs.length > 0)
+  if (closed.length > 0)
     logLine(
-      `Submissions run as dedicated users and cannot access the programs in ${programs.join(', ')}. Install the tools that they need for all users.`,
+      `Submissions run as dedicated users and cannot access the programs in ${closed.join(', ')}. Install the tools that they need for all users.`,
     );
-  if (!closed.includes(inOutput)) return inOutput;
   // The folder's name is deterministic, so that the lab can find the builds again when it resumes grading or
   // replays a stored run.
-  const work = await ownTemporaryFolder(`raft-lab-work-${hash('sha256', inOutput).slice(0, 16)}`);
-  logLine(
-    `Submissions run as dedicated users and cannot access ${inOutput}, so their copies are stored in ${work}.`,
-  );
-  return work;
+  return ownTemporaryFolder(`raft-lab-work-${hash('sha256', resolve(out, 'work')).slice(0, 16)}`);
 }
 
 /** Looks up a bare program name in the grader's PATH. Returns undefined if it is not found. */

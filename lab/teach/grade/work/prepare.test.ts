@@ -35,6 +35,21 @@ test.each([
   expect(await prepared(how)).toMatchObject(expected);
 });
 
+test("the lab's own node is prepared without a sandbox", async () => {
+  const folders = { source: join(folder, 'ada'), copy: join(folder, 'work/ada'), outputs: folder };
+  await mkdir(folders.source);
+  const submission = { id: 'ada', digest: '', manifest: { name: 'Ada', reference: true } } as const;
+  const task = {
+    kind: 'prepare',
+    log: 'build.log',
+    submission,
+    cluster: 'process',
+    buildSeconds: 60,
+  } as const;
+  // Under root, the closed folder would keep a sandbox from starting.
+  expect(await prepare(task, folders, new AbortController().signal)).toMatchObject({ verdict: 'pass' });
+});
+
 test('a build that times out while the lab is starved of CPU is inconclusive', async () => {
   const starving = setInterval(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 150), 200);
   try {

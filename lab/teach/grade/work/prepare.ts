@@ -215,8 +215,9 @@ async function tryCommand(task: Task, copy: string): Promise<JobOutcome> {
     if (!(error instanceof LabError && error.code === 'usage')) throw error;
     return failedOutcome('raft-lab.json', error.message);
   }
-  if (source.kind === 'image') return { verdict: 'pass', ...noEvidence };
-  const problem = await whyNotStarted(source.argv, source.directory ?? copy);
+  // The lab's own node has no folder, and needs no sandbox.
+  if (source.kind === 'image' || source.directory === undefined) return { verdict: 'pass', ...noEvidence };
+  const problem = await whyNotStarted(source.argv, source.directory);
   if (problem === undefined) return { verdict: 'pass', ...noEvidence };
   const program = programOnPath(source.argv[0]);
   if (program !== undefined)
