@@ -104,3 +104,16 @@ test.each([true, false])(
     expect(await readdir(out.path, { recursive: true })).toEqual([run, `${run}/results.json`]);
   },
 );
+
+const junitOf = (tests: number, skipped: number) =>
+  `<?xml version="1.0"?>\n<testsuites name="raft-lab" tests="${tests}" failures="0" errors="0" skipped="${skipped}">`;
+
+test.each([
+  [{ 'junit.xml': junitOf(2, 1) }, 0],
+  [{ 'junit.xml': junitOf(1, 1) }, 1],
+  [{ 'junit.xml': junitOf(2, 1), 'summary.md': '## UNDECIDED: a node\n' }, 2],
+])('reports without a failure are removed only if they are a pass: %j', async (files, left) => {
+  await using out = await folderWith(files);
+  await removeOldPasses(out.path);
+  expect(await filesIn(out.path)).toHaveLength(left);
+});

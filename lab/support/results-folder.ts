@@ -1,7 +1,7 @@
 /** The entries of a results folder that each call writes again. A dated folder is new, and so replaces nothing. */
 import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { contentsOf, datedName, headOf, isRunLink, removeLabFiles } from './lab-files.ts';
+import { contentsOf, datedName, headOf, isRunLink, removeLabFiles, signatures } from './lab-files.ts';
 
 export const latestLink = 'latest';
 
@@ -57,15 +57,18 @@ const reports = [
   'api.json',
 ];
 
-const passes = {
-  'summary.md': /^## PASS: /,
-  'junit.xml': /<testsuites name="raft-lab[^>]* failures="0" errors="0"/,
-  'verify.html': /<title>pass/,
-};
+/** The first of these files that the lab has written decides. JUnit is last, because it cannot say that a call was undecided. */
+const passes = [
+  ['summary.md', signatures.summary, /^## PASS: /],
+  ['verify.html', signatures.page, /<title>pass/],
+  ['junit.xml', signatures.junit, /<testsuites [^>]*tests="(\d+)" failures="0" errors="0"(?! skipped="\1")/],
+] as const;
 
 async function reportsPass(folder: string): Promise<boolean> {
-  for (const [name, pass] of Object.entries(passes))
-    if (pass.test((await headOf(join(folder, name))) ?? '')) return true;
+  for (const [name, own, pass] of passes) {
+    const head = (await headOf(join(folder, name))) ?? '';
+    if (own.test(head)) return pass.test(head);
+  }
   return false;
 }
 
