@@ -11,6 +11,7 @@ import { interruptLines, passLines } from '../results/report/outcome-screen.ts';
 import { withPythonNote } from '../stages/python-note.ts';
 import { exitCodeOf, isUnmet, outcomeOf } from '../stages/result.ts';
 import type { EndedStage, StageSource, VerifyOutcome } from '../stages/run-stages.ts';
+import { propertyPrefix } from '../stages/search/tally.ts';
 import { formatLine, notTestedLines, stageLine } from '../stages/stage-lines.ts';
 import { verdictToJson, verifyFile } from '../stages/stage-reports.ts';
 import type { Stage, StageContext } from '../stages/stage.ts';
@@ -62,9 +63,15 @@ export async function showStages(
   const { exitCode, stages, screen, stopped } = verdict;
   const rerun = typeof presentation.rerun === 'string' ? presentation.rerun : presentation.rerun();
   const report: Row = ['report', join(context.out, verifyFile)];
-  // What a single reported run has skipped says nothing about its stage, and is in that run's report.
+  // What a single reported run has skipped says nothing about its stage. Like the properties of a search, it is in the report.
+  const listed = stages
+    .filter(({ seed }) => seed === undefined)
+    .map((stage) => ({
+      ...stage,
+      checks: stage.checks.filter(({ name }) => !name.startsWith(propertyPrefix)),
+    }));
   if (listsSkipsAtFailure && screen !== undefined && stopped === undefined)
-    for (const line of notTestedLines(stages.filter(({ seed }) => seed === undefined))) print(line);
+    for (const line of notTestedLines(listed)) print(line);
   if (json) {
     const needsFix = exitCode === 1 || exitCode === 2 || screen?.verdict === 'unfinished';
     const again: Row = [needsFix ? 'after a fix' : 'rerun', rerun];
