@@ -216,10 +216,6 @@ checker-branch: pack ## add a commit to the branch porcupine-ts, which installs 
 package-branch: pack ## add a commit to the branch package, which installs the lab without a build; push it together with main
 	@tools/package-branch.sh raft-lab package
 
-.PHONY: offered
-offered: $(TOOLS) ## add new public names to compat/offered.txt; names are never removed from it
-	@$(RUN_TS) compat/extend.ts
-
 # A stamp contains this checksum, and is out of date if it has another one.
 INSTALL_ID := $(shell tools/install-id.sh)
 .PHONY: $(shell grep -sLxF '$(INSTALL_ID)' $(RUNTIME) $(BROWSER) $(TOOLS))

@@ -4,6 +4,7 @@
  * combinations of variants, each for one round. Each round's result is saved, so that `--resume` can continue after an interruption.
  */
 import { spawn } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { nodeSpec } from '../../lab/cluster/node-spec.ts';
@@ -21,7 +22,6 @@ import { replaceFile } from '../../lab/support/replace-file.ts';
 import { randomVariants } from '../../lab/support/variants.ts';
 import { interruptSignal } from '../../lab/cli/interrupt.ts';
 import { logLine } from '../../lab/cli/log-line.ts';
-import { readResults } from '../../lab/cli/former/read-results.ts';
 import { home } from '../support/session.ts';
 
 interface Round {
@@ -92,7 +92,8 @@ if (nodes.length === 0)
 
 using interrupt = interruptSignal();
 const isInterrupted = (): boolean => interrupt.signal.aborted;
-const allRounds: Round[] = values.resume ? await readResults(file, []) : [];
+const allRounds: Round[] =
+  values.resume && existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Round[]) : [];
 // Each round tests every node once, so that there are results for all nodes even after an interruption.
 for (let round = 1; round <= Math.max(1, 3 * rounds); round += 1)
   for (const node of nodes) {

@@ -1,4 +1,4 @@
-/** Checks that the docs show only listed commands, and that their options and make targets exist. */
+/** Checks that the docs show only commands, options and make targets that exist. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -12,11 +12,9 @@ import { runElsewhere } from './testing/walkthroughs.ts';
 
 const program = await everyCommand();
 const names = commands.map(({ name }) => name);
-const hidden = commands.filter((command) => command.hidden).map(({ name }) => name);
 
 /** The changelog and the upgrade steps describe earlier versions, and the checker has its own command line. */
 const pages = everyPage().filter((page) => !/^\.\.\/(?:CHANGELOG|checker\/)|^project\/upgrading/.test(page));
-const formerCommands = /^## Former commands\n(?:(?!#).*\n)*/m;
 
 const fenced = pages
   .flatMap(fencesIn)
@@ -26,14 +24,9 @@ const fenced = pages
       .filter((line) => fence.language !== 'console' || line.startsWith('$ '))
       .map((code) => ({ page: fence.file, code })),
   );
-const inline = pages.flatMap((page) =>
-  inlineCodeIn(readPage(page).replace(formerCommands, '')).map((code) => ({ page, code })),
-);
+const inline = pages.flatMap((page) => inlineCodeIn(readPage(page)).map((code) => ({ page, code })));
 
-/** On their own, these words name a field or a value in a stored file. */
-const alsoFields = ['rules', 'sim'];
-const startsWithCommand = (code: string): boolean =>
-  names.includes(code.split(' ')[0] ?? '') && !alsoFields.includes(code);
+const startsWithCommand = (code: string): boolean => names.includes(code.split(' ')[0] ?? '');
 
 /** Returns the commands of the lab in a line, with their flags. Prose and the Action omit the program's name. */
 function callsIn(code: string): { name: string; flags: string[] }[] {
@@ -66,10 +59,9 @@ test('code blocks call raft-lab by its path', () => {
   expect(inClone.filter(({ code }) => /^(?:\$ )?raft-lab /.test(code))).toEqual([]);
 });
 
-test('the pages show every listed command, and no other', () => {
-  const listed = names.filter((name) => !hidden.includes(name));
-  expect(calls.filter(({ name }) => !listed.includes(name))).toEqual([]);
-  expect(new Set(calls.map(({ name }) => name))).toEqual(new Set(listed));
+test('the pages show every command, and no other', () => {
+  expect(calls.filter(({ name }) => !names.includes(name))).toEqual([]);
+  expect(new Set(calls.map(({ name }) => name))).toEqual(new Set(names));
 });
 
 test("every flag is in its command's help", () => {
@@ -119,14 +111,6 @@ test.each(['test --nemesis gremlins', 'test --nodes 0', 'replay', 'serve a b'])(
     expect(await usageError(args)).toBeDefined();
   },
 );
-
-test('one table names every former command, and only flags that exist', () => {
-  const mapped = inlineCodeIn(formerCommands.exec(readPage('reference/verify.md'))?.[0] ?? '').flatMap(
-    callsIn,
-  );
-  expect(mapped.map(({ name }) => name)).toEqual(expect.arrayContaining(hidden));
-  expect(mapped.filter(({ name, flags }) => !flags.every((flag) => hasFlag(name, flag)))).toEqual([]);
-});
 
 test('every make target exists', () => {
   const makefile = readPage('../Makefile') + readPage('../bench/targets.mk');

@@ -14,14 +14,12 @@ interface CommandEntry {
   /** The command's line in the top-level help. */
   readonly summary: string;
   readonly description: string;
-  /** Set for a command's former name, which still works but is not listed in the help. */
-  readonly hidden?: true;
   /** Set if the command tests a node, and writes into a results folder. */
   readonly storesResults?: boolean;
   readonly load: () => Promise<Define>;
 }
 
-const listed: readonly CommandEntry[] = [
+export const commands: readonly CommandEntry[] = [
   {
     name: 'verify',
     storesResults: true,
@@ -84,64 +82,6 @@ const listed: readonly CommandEntry[] = [
       'open a browser with the playground, a simulated cluster with guided tours, or with the tutorial',
     load: async () => (await import('./playground-command.ts')).definePlayground,
   },
-];
-
-/** The former commands, which keep their flags and their JSON formats. */
-const aliases = [
-  {
-    name: 'doctor',
-    now: 'verify --stage api',
-    load: async () => (await import('./former/doctor-command.ts')).defineDoctor,
-  },
-  {
-    name: 'rules',
-    now: 'verify --stage conformance,crash-points',
-    load: async () => (await import('./former/rules-command.ts')).defineRules,
-  },
-  {
-    name: 'sim',
-    usage: '[options] [folder]',
-    now: 'verify --stage search',
-    load: async () => (await import('./former/sim-command.ts')).defineSim,
-  },
-  {
-    name: 'drill',
-    now: 'verify --rubric',
-    load: async () => (await import('./former/drill-command.ts')).defineDrill,
-  },
-  {
-    name: 'play',
-    now: 'test --manual',
-    load: async () => (await import('./former/play-command.ts')).definePlay,
-  },
-  {
-    name: 'shrink',
-    usage: '[options] <run>',
-    now: 'replay --shrink',
-    load: async () => (await import('./former/shrink-command.ts')).defineShrink,
-  },
-  {
-    name: 'again',
-    usage: '[options] <files...>',
-    now: 'replay',
-    load: async () => (await import('./replay-command.ts')).defineReplay,
-  },
-  {
-    name: 'worker',
-    now: 'grade --worker',
-    load: async () => (await import('./former/worker-command.ts')).defineWorker,
-  },
-];
-
-export const commands: readonly CommandEntry[] = [
-  ...listed,
-  ...aliases.map(({ now, ...alias }): CommandEntry => ({
-    ...alias,
-    hidden: true,
-    storesResults: !/ --(?:shrink|worker)$/.test(now),
-    summary: '',
-    description: `a former name of "${now}"`,
-  })),
 ];
 
 /** Returns the program with the options of all commands loaded, for tools that list or validate flags. */

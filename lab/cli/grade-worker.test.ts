@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { Command } from 'commander';
-import { defineWorker } from './former/worker-command.ts';
 import { defineGrade } from './grade-command.ts';
 
 const workForQueue = jest.fn();
@@ -12,13 +11,12 @@ afterEach(() => void jest.restoreAllMocks());
 async function run(line: string): Promise<void> {
   const program = new Command().exitOverride().configureOutput({ writeErr: () => undefined });
   defineGrade(program.command('grade'), () => undefined);
-  defineWorker(program.command('worker'));
   await program.parseAsync(line.split(' '), { from: 'user' });
 }
 
-test.each(['grade --worker', 'worker'])('%s starts a worker', async (command) => {
-  await run(`${command} --queue URL --name one`);
-  await run(`${command} --queue URL -j 5`);
+test('grade --worker starts a worker', async () => {
+  await run('grade --worker --queue URL --name one');
+  await run('grade --worker --queue URL -j 5');
   expect(workForQueue.mock.calls).toMatchObject([
     [{ url: 'URL', name: 'one', processes: 2 }],
     [{ name: expect.stringContaining(`-${process.pid}`), processes: 5 }],

@@ -1,4 +1,4 @@
-/** `grade --worker`, and its alias `worker`. */
+/** `grade --worker`: grades the jobs of a queue. */
 import { hostname } from 'node:os';
 import { Option } from 'commander';
 import { usage } from '../support/lab-error.ts';
@@ -17,7 +17,7 @@ export interface WorkerOptions extends SandboxOptions {
  * (docs/teach/large-classes.md).
  */
 export const defaultJobs = 2;
-export const jobsMax = 64;
+const jobsMax = 64;
 
 export function workerNameOption(): Option {
   return new Option('--name <name>', 'a unique name for this worker, shown in the class report').default(

@@ -13,7 +13,7 @@ test('--help lists the commands and the exit codes', async () => {
   expect(exitCode).toBe(0);
 });
 
-test.each(commands.filter(({ hidden }) => hidden !== true).map(({ name }) => name))(
+test.each(commands.map(({ name }) => name))(
   'the help of %s fits 80 columns, and its examples use only documented flags',
   async (command) => {
     let stdout = '';

@@ -1,13 +1,11 @@
 /** Prints the screen with which a command ends. */
 import { join, relative } from 'node:path';
 import { Option } from 'commander';
-import { describeNode, type NodeSpec } from '../cluster/node-spec.ts';
 import { briefScreen, failureLinesMax } from '../results/report/brief-screen.ts';
 import type { FailureScreen, Row } from '../results/report/failure-screen.ts';
 import { outcomeLines, type OutcomeScreen } from '../results/report/outcome-screen.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
 import type { TerminalOptions } from '../results/report/terminal-style.ts';
-import { labCommand } from '../support/lab-command.ts';
 import { labRoot } from '../support/lab-root.ts';
 import { printLast } from './last-screen.ts';
 import { logLine, printLine } from './log-line.ts';
@@ -48,20 +46,13 @@ function withDocsPath(row: Row): Row {
   return [label, near.length < path.length ? near : path, ...rank];
 }
 
-/** Names the node after a pass. If that is the lab's own, the line also shows how to test another. */
-export function testedLine(spec: NodeSpec, command: string): string {
-  const advice =
-    spec.program.kind === 'reference' ? `. To test yours: ${labCommand} ${command} --cmd './my-node'` : '';
-  return `Tested: ${describeNode(spec)}${advice}`;
-}
-
 export function terminalOptions(): TerminalOptions {
   const { columns, isTTY } = process.stdout;
   // `hasColors` respects NO_COLOR.
   return isTTY ? { colour: process.stdout.hasColors(), ...(columns > 0 && { columns }) } : {};
 }
 
-export interface CaseOptions {
+interface CaseOptions {
   readonly verbose: boolean;
   /** Whether the line goes to standard error, because standard output may hold JSON. */
   readonly json?: boolean;

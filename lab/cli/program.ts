@@ -26,8 +26,8 @@ export async function buildProgram(
     .showHelpAfterError(`(see ${labCommand} --help)`)
     .addHelpText('after', exitCodes);
   const called = argv.find((word) => commands.some(({ name }) => name === word));
-  for (const { name, usage = '[options]', summary, description, hidden = false, load } of commands) {
-    const command = program.command(name, { hidden }).usage(usage).description(description);
+  for (const { name, usage = '[options]', summary, description, load } of commands) {
+    const command = program.command(name).usage(usage).description(description);
     command.summary(summary);
     command.addHelpText('after', examplesOf(name)).showHelpAfterError(`(see ${labCommand} ${name} --help)`);
     if (name === called) (await load())(command, finish);

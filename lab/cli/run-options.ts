@@ -2,7 +2,6 @@
 import type { Command } from 'commander';
 import { adapterNames } from '../adapters/built-in-adapters.ts';
 import type { NodeOptions } from '../cluster/node-spec.ts';
-import { addFlagAlias } from './flag-alias.ts';
 import { environmentEntry, numberOption } from './option-values.ts';
 
 export interface RunFlags extends NodeOptions {
@@ -59,8 +58,7 @@ export function addAdapterOption(command: Command): Command {
     '--adapter <system>',
     `for a node with its own API: ${adapterNames.join(', ')}, a YAML file (docs/reference/yaml-adapter.md), or a module (docs/reference/adapter.md)`,
   );
-  command.option('--compose <file>', 'with --adapter: start the nodes from this Compose file');
-  return addFlagAlias(command, '--adapter', '--speaks');
+  return command.option('--compose <file>', 'with --adapter: start the nodes from this Compose file');
 }
 
 export function addOutOption(command: Command): Command {

@@ -1,4 +1,4 @@
-/** `raft-lab replay --shrink`, and its hidden alias `shrink`. */
+/** `raft-lab replay --shrink`. */
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { reportedJudgement, withExpectedFailures } from '../check/expected/compare-run.ts';

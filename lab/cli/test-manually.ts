@@ -1,4 +1,4 @@
-/** `raft-lab test --manual`, and its hidden alias `play`. */
+/** `raft-lab test --manual`: a cluster whose faults the user injects in a browser. */
 import { planOptionsForAdapter } from '../adapters/load-adapter.ts';
 import { randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { manualPlan } from '../formats/plan/generate/manual-plan.ts';
@@ -10,14 +10,14 @@ import { usage } from '../support/lab-error.ts';
 import { executeRun } from './execute-run.ts';
 import type { RunFlags } from './run-options.ts';
 
-export interface ManualOptions extends RunFlags {
+interface ManualOptions extends RunFlags {
   readonly nodes?: number;
   readonly workload?: string;
   readonly rate: number | undefined;
 }
 
-export const manualDefaults = { nodes: 5, rate: 20 };
-export const manualLimits = { nodes: 9, rate: 1_000 };
+const manualDefaults = { nodes: 5, rate: 20 };
+const manualLimits = { nodes: 9, rate: 1_000 };
 
 export async function testManually(options: ManualOptions): Promise<number> {
   const { nodes, rate = manualDefaults.rate } = options;

@@ -1,18 +1,13 @@
 /** A file that takes the place of a reproducer if a failure needs a whole cluster. It names the folder of a run. */
 import { stat } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import { documentMebibytesMax } from '../../formats/plan/located-document.ts';
 import { parseJson } from '../../support/parse-json.ts';
 import { readText } from '../../support/read-text.ts';
-import { replaceFile } from '../../support/replace-file.ts';
 
 const format = 'raft-lab run';
 const schema = z.object({ format: z.literal(format), run: z.string() });
-
-export function writeRunReference(file: string, directory: string): Promise<void> {
-  return replaceFile(file, `${JSON.stringify({ format, run: relative(dirname(file), directory) })}\n`);
-}
 
 /** Returns the folder of the run, or undefined if `file` is anything other than such a reference. */
 export async function referencedRun(file: string): Promise<string | undefined> {

@@ -8,7 +8,6 @@ import { readNodeRecord } from '../../results/run-store/node-record.ts';
 import { countExpected, exitCodeOf, skippedChecks } from '../result.ts';
 import type { StageContext } from '../stage.ts';
 import { buildTestbed } from '../../prepare/build-testbed.ts';
-import { campaignStage } from '../../sim/stages/campaign-stage.ts';
 import { searchStage } from './search-stage.ts';
 import { addRun, concludeSearch, emptyTally, type SearchResult } from './tally.ts';
 
@@ -78,15 +77,4 @@ test('a failed seed is stored with its node, and is still reported if the failur
   const accepted = await searchStage(built, { ...context, expected }, { firstSeed: failed.seed, ms: 0 });
   expect(accepted.comparison?.expected[0]?.seen).toContain(`seed ${failed.seed}:`);
   expect(countExpected(accepted)).toBeGreaterThan(0);
-});
-
-test('a campaign sums the counters of its runs, and is inconclusive if any stays at zero', async () => {
-  const options = { nodes: 5, durationMs: 12_000, rate: 40, firstSeed: 1, seeds: 3, workers: 1 };
-  const stage = await campaignStage({ kind: 'reference' }, context, options);
-  const { result } = stage.evidence;
-  expect(result).toMatchObject({ runs: 3, failed: 0, undecided: 0, failures: [] });
-  expect(result.counters.operationsAnswered).toBeGreaterThan(300);
-  // Three short runs cannot cover every kind of event.
-  expect(result.neverSeen).not.toEqual([]);
-  expect(exitCodeOf(stage)).toBe(3);
 });

@@ -6,7 +6,6 @@ import { markdownTable, type MarkdownBlock } from '../../../../lab/legacy/measur
 import { capitalized, code, prose } from './text.ts';
 
 export async function commandsPage(): Promise<MarkdownBlock[]> {
-  const listed = commands.filter(({ hidden }) => hidden !== true);
   const blocks: MarkdownBlock[] = [
     '# Commands',
     'Most work needs two commands. `verify` looks for a bug, and `replay` repeats a failure from the file that the failure names, its [reproducer](reproducers.md):',
@@ -19,11 +18,11 @@ export async function commandsPage(): Promise<MarkdownBlock[]> {
     'In a clone of the lab, the program is `./raft-lab`. In a project that has [installed the package](../start/install.md), it is `npx raft-lab`. This page has the same options as `--help`, and all commands use the same [exit codes](results.md#exit-codes).',
     markdownTable(
       ['command', 'use it to'],
-      listed.map(({ name, summary }) => [`[${code(name)}](#raft-lab-${name})`, summary]),
+      commands.map(({ name, summary }) => [`[${code(name)}](#raft-lab-${name})`, summary]),
     ),
     'If you repeat a flag that takes a list, such as `--only`, all of its values count. Any other flag that gets two different values is a usage error.',
   ];
-  for (const { name } of listed) {
+  for (const { name } of commands) {
     const program = await buildProgram([name], () => undefined);
     for (const command of program.commands)
       if (command.name() === name) blocks.push(...section(command, name));
