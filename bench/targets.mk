@@ -1,36 +1,34 @@
 # The targets that measure the lab. The Makefile includes this file, so run them from the repository's root.
 
-# The number of runs per mutant in `make sim-mutants`, `make power` and `make mine`.
-MUTANT_SEEDS ?= 2000
-POWER_SEEDS ?= 5
-MINE_SEEDS ?= 10
+# Passes the variables that are set to a script.
+seeds = $(if $(1),--seeds $(1)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED))
+resume = $(if $(RESUME),--resume)
 
 ##@ Detection rates and false positives
 
+.PHONY: sim
+sim: $(RUNTIME) ## run seeds on the reference node in the simulator, and check its internal state; SEEDS= FIRST_SEED= MUTANT=
+	@$(RUN_TS) bench/mutants/simulate.ts $(call seeds,$(SEEDS)) $(if $(MUTANT),--mutant $(MUTANT))
+
 .PHONY: sim-mutants
 sim-mutants: $(RUNTIME) ## run each mutant in the simulator until it is caught, and write bench/results/mutants.md; MUTANT_SEEDS= RESUME=1
-	@$(RAFT_LAB) sim --mutants --seeds $(MUTANT_SEEDS) --table bench/results/mutants.md --figures bench/results/mutants.json $(if $(RESUME),--resume)
+	@$(RUN_TS) bench/mutants/first-seeds.ts $(if $(MUTANT_SEEDS),--seeds $(MUTANT_SEEDS)) $(resume)
 
 .PHONY: power
 power: $(RUNTIME) ## measure which mutants a default black-box run catches, and write bench/results/power.md; POWER_SEEDS= FIRST_SEED= RESUME=1
-	@$(RAFT_LAB) sim --power --seeds $(POWER_SEEDS) --first-seed $(or $(FIRST_SEED),2001) --table bench/results/power.md $(if $(RESUME),--resume)
+	@$(RUN_TS) bench/mutants/power.ts $(call seeds,$(POWER_SEEDS)) $(resume)
 
 .PHONY: rules-power
 rules-power: $(RUNTIME) ## run the conformance tests against every mutant, and write bench/results/rules-power.md
-	@$(RAFT_LAB) sim --rules --table bench/results/rules-power.md --figures bench/results/rules-power.json
+	@$(RUN_TS) bench/mutants/conformance.ts
 
 .PHONY: variants
-variants: $(RUNTIME) ## check in virtual time that the conformance tests and the search fail no combination of variants; COMBINATIONS= SAMPLE= FIRST_SEED= RESUME=1
-	@$(RAFT_LAB) sim --variants --seeds $(or $(COMBINATIONS),2000) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(RESUME),--resume)
+variants: $(RUNTIME) ## check in virtual time that the conformance tests and the search fail no combination of variants; COMBINATIONS= SAMPLE= ONLY= VARIANT= FIRST_SEED= RESUME=1
+	@$(RUN_TS) bench/variants/run.ts $(call seeds,$(COMBINATIONS)) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(ONLY),--only $(ONLY)) $(if $(VARIANT),--variant $(VARIANT)) $(resume)
 
-.PHONY: correct-nodes right-nodes
+.PHONY: correct-nodes
 correct-nodes: $(RUNTIME) ## check that the conformance tests never fail a correct node, with and without CPU load; ROUNDS= ONLY= CORRECT= COMBINATIONS= SAMPLE= FIRST_SEED= RESUME=1
 	@$(RUN_TS) bench/soundness/correct-nodes.ts --rounds $(or $(ROUNDS),10) $(if $(ONLY),--only $(ONLY)) $(if $(CORRECT),--nodes $(CORRECT)) $(if $(COMBINATIONS),--combinations $(COMBINATIONS)) $(if $(SAMPLE),--sample $(SAMPLE)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(RESUME),--resume)
-right-nodes: correct-nodes ## # former name; ROUNDS= RESUME=1
-
-.PHONY: mine
-mine: $(RUNTIME) ## search for faults that make a mutant's bug visible to clients, and save them as plans; MUTANT= MINE_SEEDS= FIRST_SEED=
-	@$(RAFT_LAB) sim --mine --time 12 --seeds $(MINE_SEEDS) $(if $(MUTANT),--mutant $(MUTANT)) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED))
 
 .PHONY: fuzz-checker
 fuzz-checker: $(RUNTIME) ## compare the checker's engines, brute force and Porcupine (needs Go); COUNT= short and LONG= long histories; MODEL= selects one model
@@ -78,19 +76,13 @@ bench-browser: $(TOOLS) ## time each lab from an edit to its failure in the tuto
 bench-verify: $(RUNTIME) ## time verify at an earlier commit and at HEAD; BASE= ROUNDS= PARTS=failure,pass,python,mutants OPTIONS=
 	$(RUN_TS) bench/speed/verify.ts $(if $(BASE),--base $(BASE)) $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(PARTS),--parts $(PARTS)) -- $(OPTIONS)
 
-.PHONY: bench-command bench-install bench-sim
+.PHONY: bench-command
 bench-command: $(RUNTIME) ## time a shell command at an earlier commit and at HEAD; COMMAND= BASE= ROUNDS=
 	$(RUN_TS) bench/speed/command.ts $(or $(BASE),HEAD~) $(or $(ROUNDS),3) '$(subst ','\'',$(COMMAND))'
-bench-install bench-sim: BASE ?= b3c47a54
-bench-install: COMMAND = rm -rf node_modules && ./raft-lab --help
-bench-install: bench-command ## # former benchmark; BASE= ROUNDS=
-bench-sim: COMMAND = make sim SEEDS=$(or $(ROUND_SEEDS),300) FIRST_SEED=10001
-bench-sim: bench-command ## # former benchmark; BASE= ROUNDS= ROUND_SEEDS=
 
-.PHONY: bench-reproducers bench-small-tests
+.PHONY: bench-reproducers
 bench-reproducers: $(RUNTIME) ## shrink failed runs of mutants, and replay each reproducer ten times; resumes where it stopped
 	$(RUN_TS) bench/detection/reproducers.ts
-bench-small-tests: bench-reproducers ## # former name
 
 .PHONY: bench-seed-search
 bench-seed-search: $(RUNTIME) ## search ten times for each rare bug of examples/mit (needs Go); resumes where it stopped
@@ -111,15 +103,3 @@ bench-explanations: $(TOOLS) ## score the rules, links and marks of failures; OP
 .PHONY: bench-stores
 bench-stores: $(RUNTIME) ## run a default verify on released stores, and print its verdict, work, time and memory; STORES= OPTIONS= CACHE= OUT= LAB= INSTALL_ONLY=1
 	$(RUN_TS) bench/stores/run.ts $(if $(STORES),--stores $(STORES)) $(if $(CACHE),--cache $(CACHE)) $(if $(OUT),--out $(OUT)) $(if $(LAB),--lab $(LAB)) $(if $(INSTALL_ONLY),--install-only) -- $(OPTIONS)
-
-# The target of a deleted benchmark runs it in the last release that had it.
-FORMER_BENCHMARKS := containers disks links scenarios storage-bugs student-bugs tutorial-mutation
-FORMER_RELEASE := 4b30e0a2
-FORMER_CHECKOUT := .cache/release-$(FORMER_RELEASE)
-.PHONY: $(addprefix bench-,$(FORMER_BENCHMARKS))
-$(addprefix bench-,$(FORMER_BENCHMARKS)):
-	@echo 'make $@ measures release $(FORMER_RELEASE), not this checkout. "make bench" lists the current benchmarks.' >&2
-	@git cat-file -e $(FORMER_RELEASE) 2> /dev/null || { echo 'This clone lacks that commit. Run: git fetch --unshallow' >&2; exit 1; }
-	@[ -d $(FORMER_CHECKOUT) ] || git clone --quiet --no-checkout . $(FORMER_CHECKOUT)
-	@git -C $(FORMER_CHECKOUT) checkout --quiet $(FORMER_RELEASE)
-	@make --no-print-directory -C $(FORMER_CHECKOUT) $@

@@ -14,7 +14,7 @@ import { renderSuiteResult } from '../../lab/conformance/report/render-results.t
 import { NodeNotTestable } from '../../lab/conformance/runner/node-not-testable.ts';
 import { failedCases } from '../../lab/conformance/runner/suite-result.ts';
 import { buildNode } from '../../lab/prepare/build-node.ts';
-import { casesOf } from '../../lab/sim/campaign/variant-campaign.ts';
+import { casesOf } from '../variants/variant-campaign.ts';
 import { requireFakePeers, runCases } from '../../lab/conformance/stages/run-cases.ts';
 import { testbedOf } from '../../lab/stages/testbed/testbed-of.ts';
 import { usage } from '../../lab/support/lab-error.ts';

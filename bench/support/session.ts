@@ -37,6 +37,17 @@ export function refuse(message: string): never {
   return process.exit(64);
 }
 
+/** Parses the value of a flag. */
+export function wholeNumber(text: string): number {
+  return /^\d+$/.test(text) ? Number(text) : refuse(`Expected a whole number, but got "${text}".`);
+}
+
+/** Writes a file of bench/results. */
+export function publish(name: string, text: string): void {
+  writeFileSync(join(home, 'bench/results', name), text);
+  console.log(`Wrote bench/results/${name}`);
+}
+
 export function writeResults(file: string, results: object): void {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, `${JSON.stringify(results, null, 1)}\n`);

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { basename, dirname, relative } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { markdownPage } from '../../lab/legacy/measure/markdown-table.ts';
+import { markdownPage } from '../../bench/support/markdown-table.ts';
 import { anchorOf } from '../../lab/support/anchor.ts';
 import { expectGolden } from '../../lab/support/testing/golden.ts';
 import { testUnless } from '../../lab/support/testing/test-with.ts';

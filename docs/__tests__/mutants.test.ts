@@ -1,7 +1,7 @@
 /** Checks that bench/results/mutants.json lists every mutant. `mutants.soak.test.ts` reruns them. */
 import { describe, expect, test } from '@jest/globals';
 import { mutants } from '../../lab/support/mutants.ts';
-import { outOfReach } from '../../lab/legacy/measure/out-of-reach.ts';
+import { outOfReach } from '../../bench/mutants/out-of-reach.ts';
 import { misses, rows } from './testing/mutants-page.ts';
 
 describe('mutants.json', () => {

@@ -1,6 +1,6 @@
 /** Keeps the generated pages of the reference current. `make golden` rewrites them. */
 import { test } from '@jest/globals';
-import { markdownPage } from '../../lab/legacy/measure/markdown-table.ts';
+import { markdownPage } from '../../bench/support/markdown-table.ts';
 import { expectGolden } from '../../lab/support/testing/golden.ts';
 import { commandsPage } from './testing/reference/commands.ts';
 import { rulesPage } from './testing/reference/rules.ts';

@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { mutantNamed, mutants } from '../../lab/support/mutants.ts';
 import { allCases as all } from '../../lab/conformance/cases/all-cases.ts';
-import { whyMissed, type ConformancePower } from '../../lab/legacy/measure/conformance-power.ts';
+import { whyMissed, type FailingCases } from '../../bench/mutants/conformance-table.ts';
 import { runCasesInVirtualTime } from '../../lab/sim/conformance.ts';
 
 const file = new URL('../../bench/results/rules-power.json', import.meta.url);
-const recorded = JSON.parse(readFileSync(file, 'utf8')) as ConformancePower['cases'];
+const recorded = JSON.parse(readFileSync(file, 'utf8')) as FailingCases;
 const rows = Object.entries(recorded).map(([mutant, testCase]) => ({ mutant, testCase }));
 
 describe('rules-power.json', () => {

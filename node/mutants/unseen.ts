@@ -1,6 +1,6 @@
 /**
  * Held-out mutants for a blind test. They were written without knowledge of how the lab identifies the
- * violated rule, so the lab was not tuned to them. `bench/results/mutants.md` reports the results.
+ * violated rule, so the lab was not tuned to them.
  */
 import type { Effects, Input } from '../core/effects.ts';
 import type { Entry } from '../core/entry.ts';

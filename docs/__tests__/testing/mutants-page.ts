@@ -1,8 +1,8 @@
 /** Reads the seeds that `make sim-mutants` has recorded, and reruns their simulations. */
 import { readFileSync } from 'node:fs';
 import { mutantNamed } from '../../../lab/support/mutants.ts';
-import type { CatchingSeeds } from '../../../lab/legacy/measure/mutant-table.ts';
-import { outOfReach } from '../../../lab/legacy/measure/out-of-reach.ts';
+import type { CatchingSeeds } from '../../../bench/mutants/mutant-table.ts';
+import { outOfReach } from '../../../bench/mutants/out-of-reach.ts';
 import { simDefaults } from '../../../lab/sim/sim-plan.ts';
 import { simulate } from '../../../lab/sim/sim-run.ts';
 

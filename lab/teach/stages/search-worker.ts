@@ -1,5 +1,5 @@
 /** The worker thread of a search of a student's code. It receives only the program, and rebuilds its simulator. */
-import { serveTasks } from '../../sim/campaign/serve-tasks.ts';
+import { serveTasks } from '../../sim/stages/serve-tasks.ts';
 import { seedResult, type SearchTask } from '../../sim/simulator/seed-result.ts';
 import { isGuest } from '../sim/guest/guest.ts';
 import type { SimulatedProgram } from '../sim/program/simulated-program.ts';

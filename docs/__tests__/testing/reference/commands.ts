@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { commands } from '../../../../lab/cli/commands.ts';
 import { examples } from '../../../../lab/cli/help.ts';
 import { buildProgram } from '../../../../lab/cli/program.ts';
-import { markdownTable, type MarkdownBlock } from '../../../../lab/legacy/measure/markdown-table.ts';
+import { markdownTable, type MarkdownBlock } from '../../../../bench/support/markdown-table.ts';
 import { capitalized, code, prose } from './text.ts';
 
 export async function commandsPage(): Promise<MarkdownBlock[]> {

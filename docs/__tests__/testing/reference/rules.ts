@@ -1,7 +1,7 @@
 import { raftRuleNames, raftRules, type RaftRuleName } from '../../../../lab/check/rules/rules.ts';
 import { allCases } from '../../../../lab/conformance/cases/all-cases.ts';
 import { reportsInMarkdown, reportsOfRule } from '../../../../lab/check/rules/bug-reports.ts';
-import type { MarkdownBlock } from '../../../../lab/legacy/measure/markdown-table.ts';
+import type { MarkdownBlock } from '../../../../bench/support/markdown-table.ts';
 import { steps } from '../tutorial.ts';
 import { factList, linksTo, partTitles, prose } from './text.ts';
 

@@ -7,7 +7,7 @@ import {
 import { allAbilities, type ScenarioSource } from '../../../../lab/formats/plan/generate/scenarios/source.ts';
 import { stateScenarios } from '../../../../lab/formats/plan/generate/scenarios/states.ts';
 import { titleOf } from '../../../../lab/formats/plan/scenario/planned-scenario.ts';
-import { markdownTable, type MarkdownBlock } from '../../../../lab/legacy/measure/markdown-table.ts';
+import { markdownTable, type MarkdownBlock } from '../../../../bench/support/markdown-table.ts';
 import {
   expectedIn,
   handwrittenScenarios,

@@ -2,7 +2,7 @@ import { catalogue } from '../../../../lab/conformance/api/catalogue.ts';
 import { allCases, extendedCases, knownCases } from '../../../../lab/conformance/cases/all-cases.ts';
 import type { HandwrittenCase } from '../../../../lab/conformance/harness/test-case.ts';
 import { reportsInMarkdown } from '../../../../lab/check/rules/bug-reports.ts';
-import { markdownTable, type MarkdownBlock } from '../../../../lab/legacy/measure/markdown-table.ts';
+import { markdownTable, type MarkdownBlock } from '../../../../bench/support/markdown-table.ts';
 import { code, linksTo, partTitles, prose } from './text.ts';
 
 export function testCasesPage(): MarkdownBlock[] {

@@ -1,18 +1,24 @@
 /** Generates bench/results/mutants.md, which shows the mutants that the simulator catches, and how soon. */
-import type { NamedMutant } from '../../support/mutants.ts';
-import { markdownPage, markdownTable, type MarkdownBlock } from './markdown-table.ts';
-import type { MutantBank } from './mutant-bank.ts';
+import type { FirstFinding } from '../../lab/sim/sim-run.ts';
+import type { NamedMutant } from '../../lab/support/mutants.ts';
+import { markdownPage, markdownTable } from '../support/markdown-table.ts';
 import { outOfReach } from './out-of-reach.ts';
 
-/**
- * @param mutants the mutants to list, in the order of the table's rows
- * @param appendix Markdown blocks to add at the end of the page
- */
-export function mutantTable(
-  mutants: readonly NamedMutant[],
-  bank: MutantBank,
-  appendix: readonly MarkdownBlock[],
-): string {
+/** The result of running a mutant, or the reference node, with one seed after another until a run fails. */
+export interface Search {
+  /** Null if no run failed. */
+  readonly caught: (FirstFinding & { readonly seed: number }) | null;
+  readonly runs: number;
+}
+
+export interface MutantBank {
+  readonly mutants: readonly (Search & { readonly mutant: string })[];
+  /** The control: the reference node, on every seed up to the highest one that a mutant needed. */
+  readonly reference: Search;
+}
+
+/** @param mutants the mutants to list, in the order of the table's rows */
+export function mutantTable(mutants: readonly NamedMutant[], bank: MutantBank): string {
   const caught = [];
   const missed = [];
   for (const { name, does, source } of mutants) {
@@ -28,7 +34,6 @@ export function mutantTable(
       ]);
     } else missed.push([`\`${name}\``, does, runs, runs === 0 ? 'not run' : (outOfReach[name] ?? 'unknown')]);
   }
-  const { reference } = bank;
   const notCaught = markdownTable(['mutant', 'what it does', 'seeds tried', 'likely reason'], missed);
   return markdownPage(
     '# Mutants in the simulator',
@@ -41,10 +46,9 @@ export function mutantTable(
       'Any change to the random choices of the simulator changes the seeds and times. The tests therefore require only that each mutant is caught',
       'within 200 seeds of the listed one, unless it is known to be caught rarely.',
     ],
-    `${caught.length} of ${mutants.length} mutants are caught.${reference === null ? '' : ` ${describeControl(reference)}`}`,
+    `${caught.length} of ${mutants.length} mutants are caught. ${describeControl(bank.reference)}`,
     markdownTable(['mutant', 'what it does', 'source', 'caught by', 'seed', 'seconds'], caught),
     ...(missed.length === 0 ? [] : ['## Not caught', notCaught]),
-    ...appendix,
   );
 }
 
@@ -57,7 +61,7 @@ export function catchingSeeds({ mutants }: MutantBank): CatchingSeeds {
   );
 }
 
-function describeControl({ caught, runs }: NonNullable<MutantBank['reference']>): string {
+function describeControl({ caught, runs }: Search): string {
   return caught === null
     ? `The unmodified reference node passes with every seed from 1 to ${runs}.`
     : `The reference node must never fail, but it fails with seed ${caught.seed}: ${caught.message}.`;

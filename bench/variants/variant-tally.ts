@@ -1,7 +1,5 @@
-/** The combined results of a campaign over variants: the content of `store/sim-variants.json`. */
-import { flag, labCommand } from '../../support/lab-command.ts';
+/** The combined results of a campaign over variants. */
 import type { Accusation, CaseOutcome, CombinationResult } from './check-combination.ts';
-import type { CampaignOptions } from './workers.ts';
 
 /** The flags that narrow a campaign. */
 export interface CampaignFilter {
@@ -46,7 +44,7 @@ export function addResult(
     const counts = (tally.byCase[testCase] ??= {
       passed: 0,
       failed: 0,
-      hint: 0,
+      advice: 0,
       skipped: 0,
       inconclusive: 0,
     });
@@ -64,14 +62,10 @@ export function addResult(
   return added;
 }
 
-/** Returns 1 for an accusation, and 3 if the campaign was interrupted or checked nothing on some combination. */
-export function exitCodeOfTally(
-  { accusations, seeds, uncheckedSeeds }: VariantTally,
-  wanted: Pick<CampaignOptions, 'firstSeed' | 'seeds'>,
-): 0 | 1 | 3 {
+/** Returns 1 for an accusation, and 3 if nothing was checked on some combination. */
+export function exitCodeOfTally({ accusations, seeds, uncheckedSeeds }: VariantTally): 0 | 1 | 3 {
   if (accusations.length > 0) return 1;
-  const finished = seeds.filter((seed) => seed >= wanted.firstSeed && seed < wanted.firstSeed + wanted.seeds);
-  return finished.length < wanted.seeds || uncheckedSeeds.length > 0 ? 3 : 0;
+  return seeds.length === 0 || uncheckedSeeds.length > 0 ? 3 : 0;
 }
 
 /** Describes an accusation, with the command that replays it. */
@@ -79,14 +73,16 @@ export function describeAccusation(
   { testCase, rule, seen, seed, variants, failsAlone }: Accusation,
   selection: CampaignFilter,
 ): string {
-  const replay = [
-    `${labCommand} sim --variants --first-seed ${seed} --seeds 1`,
+  const variables = {
+    FIRST_SEED: seed,
+    COMBINATIONS: 1,
     // If the test case fails without any variant, the seed's own combination replays it.
-    ...flag('--variant', variants.length > 0 ? variants.join(',') : selection.variant),
-    ...(failsAlone ? flag('--only', testCase) : flag('--sample', selection.sample?.toString())),
-  ];
+    VARIANT: variants.length > 0 ? variants.join(',') : selection.variant,
+    ...(failsAlone ? { ONLY: testCase } : { SAMPLE: selection.sample }),
+  };
+  const replay = Object.entries(variables).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));
   const node = variants.length > 0 ? variants.join(', ') : 'the reference node';
-  return `${testCase} accuses ${node} (${rule}): ${seen}\n  ${replay.join(' ')}`;
+  return `${testCase} accuses ${node} (${rule}): ${seen}\n  make variants ${replay.join(' ')}`;
 }
 
 export function describeTally(tally: VariantTally): string {
@@ -97,7 +93,7 @@ export function describeTally(tally: VariantTally): string {
   return [
     ...accusations.map((accusation) => describeAccusation(accusation, selection)),
     `${seeds.length} combinations, ${accusedSeeds.length} accused.`,
-    `Test cases: ${total('passed')} passed, ${total('failed')} failed, ${total('hint')} with advice, ${total('skipped')} skipped, ${total('inconclusive')} inconclusive.`,
+    `Test cases: ${total('passed')} passed, ${total('failed')} failed, ${total('advice')} with advice, ${total('skipped')} skipped, ${total('inconclusive')} inconclusive.`,
     ...(rarest === undefined
       ? []
       : [

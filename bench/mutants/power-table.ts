@@ -1,24 +1,10 @@
-/**
- * Measures how often a black-box run with default settings catches each mutant. The reference node is run as
- * a control, and must never fail.
- */
-import {
-  hasFailed,
-  logMutantResult,
-  mutantsOf,
-  withConsecutiveSeeds,
-  Workers,
-  type CampaignOptions,
-  type FinishedRun,
-  type ResultFile,
-  type RunRequest,
-} from '../../sim/campaign/workers.ts';
-import type { FirstFinding } from '../../sim/sim-run.ts';
-import type { NamedMutant } from '../../support/mutants.ts';
-import { markdownPage, markdownTable } from './markdown-table.ts';
+/** Generates bench/results/power.md, which shows how often a default run catches each mutant. */
+import type { FirstFinding } from '../../lab/sim/sim-run.ts';
+import type { NamedMutant } from '../../lab/support/mutants.ts';
+import { markdownPage, markdownTable } from '../support/markdown-table.ts';
 import { unobservableMutants } from './out-of-reach.ts';
 
-/** One run of a mutant, or of the reference node if `mutant` is null. Stored in `sim-power.json`. */
+/** One run of a mutant, or of the reference node if `mutant` is null. */
 export interface PowerRun {
   readonly mutant: string | null;
   readonly seed: number;
@@ -35,56 +21,6 @@ export interface Power {
   readonly mutant: string | null;
   /** In ascending order of seed. */
   readonly runs: readonly PowerRun[];
-}
-
-/**
- * Runs every mutant with one seed after another, until a run catches it. Runs that are already in the result file are skipped. If the measurement
- * is interrupted, returns only the mutants whose runs have all finished.
- */
-export async function measurePower(
-  runs: CampaignOptions,
-  file: ResultFile<readonly PowerRun[]>,
-): Promise<readonly Power[]> {
-  const { firstSeed, seeds } = runs;
-  const nodes = [...mutantsOf(runs).map(({ name }) => name), null];
-  const results = [...file.earlier];
-  const tasksOf = (mutant: string | null) => {
-    const task = {
-      seed: firstSeed,
-      mutant: mutant ?? undefined,
-      blackBox: true,
-      traced: true,
-      isDefaultRun: true,
-    };
-    if (mutant === null) return [...withConsecutiveSeeds(task, seeds)];
-    // A run that finds nothing costs the most.
-    const tasks = [...withConsecutiveSeeds(task, mutant in unobservableMutants ? 1 : seeds)];
-    const last = tasks.findIndex((each) => resultOf(each)?.finding !== null);
-    return last < 0 ? tasks : tasks.slice(0, last + 1);
-  };
-  const resultOf = ({ seed, mutant }: RunRequest) =>
-    results.find((run) => run.seed === seed && run.mutant === (mutant ?? null));
-  const left = (): RunRequest[] =>
-    nodes
-      .flatMap(tasksOf)
-      .filter((task) => resultOf(task) === undefined)
-      .toSorted((a, b) => a.seed - b.seed);
-  await using workers = new Workers(runs, left().length);
-  const keep = async (run: FinishedRun): Promise<void> => {
-    const { seed, mutant = null } = run.task;
-    const finding = hasFailed(run) ? (run.finding ?? null) : null;
-    const isTold = !hasFailed(run) && run.cause !== undefined;
-    const needsCapture = run.failedProperties.join() === 'messages';
-    results.push({ mutant, seed, finding, isTold, needsCapture });
-    const how = finding?.property ?? (isTold ? 'not caught, but visible in the traces' : 'not caught');
-    logMutantResult(runs, mutant ?? 'reference node', `seed ${seed}: ${how}`);
-    await file.keep(results);
-  };
-  while (left().length > 0 && !runs.signal.aborted) await workers.run(left(), keep);
-  return nodes.flatMap((mutant) => {
-    const completed = tasksOf(mutant).map(resultOf);
-    return completed.every((run) => run !== undefined) ? { mutant, runs: completed } : [];
-  });
 }
 
 /**
@@ -167,13 +103,13 @@ export function powerTable(
   );
 }
 
-export function findingsOf({ runs }: Pick<Power, 'runs'>): readonly FirstFinding[] {
+function findingsOf({ runs }: Pick<Power, 'runs'>): readonly FirstFinding[] {
   return runs.flatMap(({ finding }) => finding ?? []);
 }
 
 type Row = Pick<Power, 'runs'>;
 
-const isCaught = ({ finding }: PowerRun): boolean => finding !== null;
+export const isCaught = ({ finding }: PowerRun): boolean => finding !== null;
 
 /** Returns the number of rows, and the shares of them with a catch in the first run and in any run. */
 function sharesOf(rows: readonly Row[], counts = isCaught): string[] {
@@ -194,21 +130,4 @@ function medianSeconds(rows: readonly Row[]): string {
     .map(({ atSeconds }) => atSeconds)
     .toSorted((a, b) => a - b);
   return times[Math.floor(times.length / 2)]?.toFixed(1) ?? '';
-}
-
-/**
- * Returns the measurements as JSON. For each mutant and seed, the JSON has the number of seconds until a
- * default run caught the mutant, or null if the run missed it, with and without message capture.
- */
-export function powerFigures(powers: readonly Power[]): string {
-  const lines = powers.flatMap(({ mutant, runs }) => {
-    const after = ({ finding }: PowerRun): string =>
-      finding === null ? 'null' : `${Math.ceil(finding.atSeconds)}`;
-    const captured = runs.map(after).join(', ');
-    const uncaptured = runs.map((run) => (run.needsCapture === true ? 'null' : after(run))).join(', ');
-    return mutant === null
-      ? []
-      : [`  "${mutant}": { "captured": [${captured}], "uncaptured": [${uncaptured}] }`];
-  });
-  return `{\n${lines.join(',\n')}\n}\n`;
 }

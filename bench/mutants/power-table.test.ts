@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { mutants, type NamedMutant } from '../../support/mutants.ts';
-import { expectGolden } from '../../support/testing/golden.ts';
+import { mutants, type NamedMutant } from '../../lab/support/mutants.ts';
+import { expectGolden } from '../../lab/support/testing/golden.ts';
 import { unobservableMutants } from './out-of-reach.ts';
-import { powerFigures, powerTable, type Power, type PowerRun } from './power.ts';
+import { powerTable, type Power, type PowerRun } from './power-table.ts';
 
 const mutant = (name: string): NamedMutant => ({
   name,
@@ -66,13 +66,6 @@ test('counts the mutants that lose old data separately', () => {
     ['1', '0 %', '0 %'],
     ['1', '0 %', '100 %'],
   ]);
-});
-
-test('writes the seconds until each catch as JSON', () => {
-  expect(JSON.parse(powerFigures(powers))).toEqual({
-    one: { captured: [null, null, 31], uncaptured: [null, null, null] },
-    'leads-alone': { captured: [null, null, null], uncaptured: [null, null, null] },
-  });
 });
 
 test('every mutant in `unobservableMutants` exists', () => {

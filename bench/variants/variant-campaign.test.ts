@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
-import { mutantNamed } from '../../support/mutants.ts';
-import { withVariants } from '../reference/changed-node.ts';
+import { casesWithoutCrashPoints } from '../../lab/conformance/cases/all-cases.ts';
+import { mutantNamed } from '../../lab/support/mutants.ts';
+import { withVariants } from '../../lab/sim/reference/changed-node.ts';
 import { checkCombination, searchCaseName } from './check-combination.ts';
 import { casesOf, runVariantCampaign } from './variant-campaign.ts';
 import { addResult, describeAccusation, emptyTally, exitCodeOfTally } from './variant-tally.ts';
@@ -17,32 +17,21 @@ test('an accusation is reduced to the variants that cause it, and is reported on
   expect(result.accusations).toMatchObject([{ testCase: 'one-vote', variants: culprits, failsAlone: true }]);
 
   const tally = emptyTally({});
-  const [replay] = addResult(tally, result).map((each) =>
-    describeAccusation(each, {}).split(' sim ').at(-1)?.split(' '),
-  );
-  expect(replay).toEqual([
-    '--variants',
-    '--first-seed',
-    '1',
-    '--seeds',
-    '1',
-    '--variant',
-    "'no-no-op,waits-for-disk'",
-    '--only',
-    'one-vote',
+  expect(addResult(tally, result).map((each) => describeAccusation(each, {}).split('\n  ')[1])).toEqual([
+    'make variants FIRST_SEED=1 COMBINATIONS=1 VARIANT=no-no-op,waits-for-disk ONLY=one-vote',
   ]);
   expect(
     addResult(tally, await checkCombination({ ...task, seed: 2, known: tally.accusations }, nodeWith)),
   ).toEqual([]);
   expect(tally.accusedSeeds).toEqual([1, 2]);
-  expect(exitCodeOfTally(tally, { firstSeed: 1, seeds: 2 })).toBe(1);
+  expect(exitCodeOfTally(tally)).toBe(1);
 });
 
-test('a campaign is inconclusive if it was interrupted, or checked nothing on a combination', () => {
+test('a campaign is inconclusive if it checked nothing on a combination', () => {
   const tally = emptyTally({});
+  expect(exitCodeOfTally(tally)).toBe(3);
   addResult(tally, { seed: 1, outcomes: [['a', 'passed']], accusations: [] });
-  expect(exitCodeOfTally(tally, { firstSeed: 1, seeds: 1 })).toBe(0);
-  expect(exitCodeOfTally(tally, { firstSeed: 1, seeds: 2 })).toBe(3);
+  expect(exitCodeOfTally(tally)).toBe(0);
   addResult(tally, {
     seed: 2,
     outcomes: [
@@ -51,7 +40,7 @@ test('a campaign is inconclusive if it was interrupted, or checked nothing on a 
     ],
     accusations: [],
   });
-  expect(exitCodeOfTally(tally, { firstSeed: 1, seeds: 2 })).toBe(3);
+  expect(exitCodeOfTally(tally)).toBe(3);
 });
 
 test('consecutive samples cover every test case, and each includes the search', () => {
@@ -64,23 +53,13 @@ test('consecutive samples cover every test case, and each includes the search', 
 });
 
 test('an unknown test case, or earlier results of other flags, is a usage error', async () => {
-  const runs = {
-    nodes: 5,
-    durationMs: 1,
-    rate: 1,
-    firstSeed: 1,
-    seeds: 1,
-    mutant: undefined,
-    workers: 1,
-    signal: new AbortController().signal,
-    logLine: () => undefined,
-  };
-  const keep = (): Promise<void> => Promise.resolve();
-  await expect(runVariantCampaign(runs, { only: 'one-vot' }, { earlier: null, keep })).rejects.toMatchObject({
+  const runs = { firstSeed: 1, seeds: 1 };
+  const save = () => undefined;
+  await expect(runVariantCampaign(runs, { only: 'one-vot' }, { earlier: undefined, save })).rejects.toMatchObject({
     code: 'usage',
   });
   await expect(
-    runVariantCampaign(runs, {}, { earlier: emptyTally({ sample: 5 }), keep }),
+    runVariantCampaign(runs, {}, { earlier: emptyTally({ sample: 5 }), save }),
   ).rejects.toMatchObject({ code: 'usage' });
 });
 

@@ -1,17 +1,13 @@
-/**
- * Runs the conformance suite against every mutant in virtual time, and generates bench/results/rules-power.md, which
- * lists the mutants that the suite catches.
- */
-import type { NamedMutant } from '../../support/mutants.ts';
-import { failedCases } from '../../conformance/runner/suite-result.ts';
-import { allCases } from '../../conformance/cases/all-cases.ts';
-import { reportsInMarkdown, reportsOfRule } from '../../check/rules/bug-reports.ts';
-import { raftRuleNames, raftRules, describeRule } from '../../check/rules/rules.ts';
-import { runCasesInVirtualTime } from '../../sim/conformance.ts';
-import { markdownPage, markdownTable, type MarkdownBlock } from './markdown-table.ts';
+/** Runs the test cases against a mutant in virtual time, and generates bench/results/rules-power.md. */
+import type { NamedMutant } from '../../lab/support/mutants.ts';
+import { failedCases } from '../../lab/conformance/runner/suite-result.ts';
+import { allCases } from '../../lab/conformance/cases/all-cases.ts';
+import { reportsInMarkdown, reportsOfRule } from '../../lab/check/rules/bug-reports.ts';
+import { raftRuleNames, raftRules, describeRule } from '../../lab/check/rules/rules.ts';
+import { runCasesInVirtualTime } from '../../lab/sim/conformance.ts';
+import { markdownPage, markdownTable, type MarkdownBlock } from '../support/markdown-table.ts';
 import { unobservableMutants } from './out-of-reach.ts';
-import { mutantsOf, logMutantResult, type CampaignOptions } from '../../sim/campaign/workers.ts';
-import { findingsOf } from '../../conformance/runner/findings.ts';
+import { findingsOf } from '../../lab/conformance/runner/findings.ts';
 
 const seed = 1;
 
@@ -69,33 +65,10 @@ export function whyMissed(mutant: string): string | undefined {
 
 type Row = Awaited<ReturnType<typeof testMutant>>;
 
-export interface ConformancePower {
-  readonly page: string;
-  /** The content of bench/results/rules-power.json: the first test case that each mutant fails, or null. */
-  readonly cases: Record<string, string | null>;
-}
+/** The content of bench/results/rules-power.json: the first test case that each mutant fails, or null. */
+export type FailingCases = Record<string, string | null>;
 
-/** Runs the conformance suite against each mutant. Returns undefined if the run was interrupted. */
-export async function conformancePower(runs: CampaignOptions): Promise<ConformancePower | undefined> {
-  const rows: Row[] = [];
-  for (const mutant of mutantsOf(runs)) {
-    if (runs.signal.aborted) return undefined;
-    const row = await testMutant(mutant);
-    rows.push(row);
-    const [first] = row.failures;
-    logMutantResult(
-      runs,
-      mutant.name,
-      first === undefined ? 'not found' : `${first.rule} (${first.testCase.name})`,
-    );
-  }
-  const cases = rows.map(
-    ({ mutant, failures }) => [mutant.name, failures[0]?.testCase.name ?? null] as const,
-  );
-  return { page: pageOf(rows), cases: Object.fromEntries(cases) };
-}
-
-async function testMutant(mutant: NamedMutant) {
+export async function testMutant(mutant: NamedMutant) {
   const results = await runCasesInVirtualTime({ seed, mutant });
   const confirmed = [];
   for (const failure of failedCases(results)) {
@@ -116,7 +89,7 @@ async function testMutant(mutant: NamedMutant) {
   };
 }
 
-function pageOf(rows: readonly Row[]): string {
+export function pageOf(rows: readonly Row[]): string {
   const found = rows.filter(({ failures }) => failures.length > 0);
   const missed = rows.filter(({ failures }) => failures.length === 0);
   const unsafe = found.filter(({ failures }) =>

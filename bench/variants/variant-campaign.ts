@@ -1,10 +1,12 @@
 /** Runs the conformance tests and the search against many random combinations of variants (`docs/evidence/variants.md`). */
-import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
-import { stepsCaseName } from '../../check/expected/expected-failures.ts';
-import { usage } from '../../support/lab-error.ts';
-import { similarNames } from '../../support/similar-names.ts';
-import { randomVariants, variantsNamed } from '../../support/variants.ts';
-import { searchCaseName, type CombinationTask } from './check-combination.ts';
+import { casesWithoutCrashPoints } from '../../lab/conformance/cases/all-cases.ts';
+import { usage } from '../../lab/support/lab-error.ts';
+import { siblingModule } from '../../lab/support/sibling-module.ts';
+import { similarNames } from '../../lab/support/similar-names.ts';
+import { randomVariants, variantsNamed } from '../../lab/support/variants.ts';
+import type { Checkpoint } from '../support/checkpoint.ts';
+import { OnThreads } from '../support/on-threads.ts';
+import { searchCaseName, type CombinationResult, type CombinationTask } from './check-combination.ts';
 import {
   addResult,
   describeAccusation,
@@ -12,32 +14,29 @@ import {
   type CampaignFilter,
   type VariantTally,
 } from './variant-tally.ts';
-import { Workers, type CampaignOptions, type ResultFile } from './workers.ts';
 
 /** The results are saved, and progress is printed, after this many combinations. */
 const saveEvery = 20;
 
 /** @throws LabError `usage` for an unknown test case, or if the earlier results are of another selection */
 export async function runVariantCampaign(
-  runs: CampaignOptions,
-  { sample, only }: Omit<CampaignFilter, 'variant'>,
-  file: ResultFile<VariantTally | null>,
+  { firstSeed, seeds }: { readonly firstSeed: number; readonly seeds: number },
+  selection: CampaignFilter,
+  checkpoint: Checkpoint<VariantTally>,
 ): Promise<VariantTally> {
-  const { firstSeed, seeds, variant, logLine } = runs;
-  const selection = { variant, sample, only };
+  const { variant, only } = selection;
   if (
     only !== undefined &&
-    only !== stepsCaseName &&
     only !== searchCaseName &&
     !casesWithoutCrashPoints.some(({ name }) => name === only)
   )
     throw usage(
       `Unknown test case "${only}". Similar names: ${similarNames(only, casesWithoutCrashPoints).join(', ')}.`,
     );
-  const tally = file.earlier ?? emptyTally(selection);
+  const tally = checkpoint.earlier ?? emptyTally(selection);
   if (JSON.stringify(tally.selection) !== JSON.stringify(selection))
     throw usage(
-      `The earlier results are for ${JSON.stringify(tally.selection)}. Repeat those flags, or omit --resume.`,
+      `The earlier results are for ${JSON.stringify(tally.selection)}. Repeat those variables, or omit RESUME.`,
     );
   const done = new Set(tally.seeds);
   function* tasks(): Generator<CombinationTask> {
@@ -47,14 +46,14 @@ export async function runVariantCampaign(
       yield { seed, variants, cases: casesOf(seed, selection), known: tally.accusations };
     }
   }
-  await using workers = new Workers(runs, seeds);
-  for await (const result of workers.checkCombinations(tasks())) {
-    for (const accusation of addResult(tally, result)) logLine(describeAccusation(accusation, selection));
+  await using threads = new OnThreads<CombinationTask, CombinationResult>(siblingModule(import.meta.url, 'combination-thread'));
+  for await (const result of threads.each(tasks())) {
+    for (const accusation of addResult(tally, result)) console.log(describeAccusation(accusation, selection));
     if (tally.seeds.length % saveEvery !== 0) continue;
-    logLine(`${tally.seeds.length} combinations, ${tally.accusedSeeds.length} accused`);
-    await file.keep(tally);
+    console.log(`${tally.seeds.length} combinations, ${tally.accusedSeeds.length} accused`);
+    checkpoint.save(tally);
   }
-  await file.keep(tally);
+  checkpoint.save(tally);
   return tally;
 }
 
@@ -63,8 +62,7 @@ export function casesOf(
   seed: number,
   { sample = Infinity, only }: Omit<CampaignFilter, 'variant'>,
 ): readonly string[] {
-  // The search has replaced the generated steps, whose name is released.
-  if (only !== undefined) return [only === stepsCaseName ? searchCaseName : only];
+  if (only !== undefined) return [only];
   const { length } = casesWithoutCrashPoints;
   const first = sample >= length ? 0 : (seed * sample) % length;
   const sampled = casesWithoutCrashPoints.filter((_, at) => (at - first + length) % length < sample);

@@ -1,4 +1,4 @@
-/** Markdown helpers for the generated measurement pages in `docs/`. */
+/** Markdown helpers for generated pages. */
 type Row = readonly (string | number | undefined)[];
 
 /** A heading, paragraph or table, given as one line or a list of lines. */

@@ -2,7 +2,7 @@ const needsMoreData = 'it needs more data than the two to five short registers o
 const needsUnusualData = 'these runs have only plain keys and values';
 
 /**
- * Mutants that the simulator never or rarely catches, with the reason. `sim --mutants` fails if it misses a
+ * Mutants that the simulator never or rarely catches, with the reason. `make sim-mutants` fails if it misses a
  * mutant that is not listed here. Each listed mutant is covered by a scripted test in
  * `node/core/rules.test.ts` or `node/mutants/retention.test.ts`.
  */

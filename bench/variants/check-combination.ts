@@ -2,27 +2,27 @@
  * Runs conformance test cases and one seed of the search against one combination of variants, in virtual time. The
  * node is correct, so every failure is a false accusation. Each is reduced to the variants that cause it.
  */
-import type { CheckResult, Outcome } from '../../check/check-result.ts';
-import { allCases } from '../../conformance/cases/all-cases.ts';
-import type { CheckName } from '../../conformance/harness/outcome.ts';
-import { NodeNotTestable } from '../../conformance/runner/node-not-testable.ts';
-import { runSuite } from '../../conformance/runner/run-suite.ts';
-import type { TestResult } from '../../conformance/runner/test-result.ts';
-import { TestRunner } from '../../conformance/runner/test-runner.ts';
-import { asOneCheck } from '../../stages/selection/one-check.ts';
-import { violationOf } from '../simulator/shrink-plan.ts';
-import { searchPlan } from '../../formats/plan/generate/plan-shape.ts';
-import { failureToExplain } from '../../explain/story/build-story.ts';
-import { shrinkList } from '../../search/shrinker.ts';
-import { withVariants } from '../reference/changed-node.ts';
-import { simulatedSingleNode } from '../conformance.ts';
-import { searchSetup } from '../sim-plan.ts';
-import { simulateReference } from '../sim-run.ts';
-import { referencePlanLimits } from '../simulator/reference-simulator.ts';
-import type { ChangedNode } from '../reference/world.ts';
+import type { CheckResult, Outcome } from '../../lab/check/check-result.ts';
+import { allCases } from '../../lab/conformance/cases/all-cases.ts';
+import type { CheckName } from '../../lab/conformance/harness/outcome.ts';
+import { NodeNotTestable } from '../../lab/conformance/runner/node-not-testable.ts';
+import { runSuite } from '../../lab/conformance/runner/run-suite.ts';
+import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
+import { TestRunner } from '../../lab/conformance/runner/test-runner.ts';
+import { asOneCheck } from '../../lab/stages/selection/one-check.ts';
+import { violationOf } from '../../lab/sim/simulator/shrink-plan.ts';
+import { searchPlan } from '../../lab/formats/plan/generate/plan-shape.ts';
+import { failureToExplain } from '../../lab/explain/story/build-story.ts';
+import { shrinkList } from '../../lab/search/shrinker.ts';
+import { withVariants } from '../../lab/sim/reference/changed-node.ts';
+import { simulatedSingleNode } from '../../lab/sim/conformance.ts';
+import { searchSetup } from '../../lab/sim/sim-plan.ts';
+import { simulateReference } from '../../lab/sim/sim-run.ts';
+import { referencePlanLimits } from '../../lab/sim/simulator/reference-simulator.ts';
+import type { ChangedNode } from '../../lab/sim/reference/world.ts';
 
 /** The name under which a seed of the search is listed among the test cases. */
-export const searchCaseName = 'simulation';
+export const searchCaseName = 'search';
 
 export interface CombinationTask {
   readonly seed: number;
@@ -44,8 +44,8 @@ export interface Accusation {
   readonly failsAlone: boolean;
 }
 
-/** `sim-variants.json` calls advice a hint. It is no accusation. */
-export type CaseOutcome = Outcome | 'hint';
+/** Advice is no accusation. */
+export type CaseOutcome = Outcome | 'advice';
 
 export interface CombinationResult {
   readonly seed: number;
@@ -74,7 +74,7 @@ export async function checkCombination(
   }
   return {
     seed: trial.seed,
-    outcomes: results.map(({ name, outcome }) => [name, outcome === 'advice' ? 'hint' : outcome]),
+    outcomes: results.map(({ name, outcome }) => [name, outcome]),
     accusations,
   };
 }

@@ -1,6 +1,6 @@
 import { parentPort } from 'node:worker_threads';
 
-/** Makes this thread one of the `Workers`. It posts the result of each task that it receives. */
+/** Makes this thread one of the `Threads`. It posts the result of each task that it receives. */
 export function serveTasks(run: (task: never) => Promise<unknown>): void {
   const port = parentPort;
   if (port === null)

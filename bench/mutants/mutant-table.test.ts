@@ -1,12 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { expectGolden } from '../../support/testing/golden.ts';
-import { mutants, type NamedMutant } from '../../support/mutants.ts';
+import { expectGolden } from '../../lab/support/testing/golden.ts';
+import { mutants, type NamedMutant } from '../../lab/support/mutants.ts';
 import { outOfReach } from './out-of-reach.ts';
 import { mutantTable } from './mutant-table.ts';
 
-const page = join(import.meta.dirname, '../../../bench/results/mutants.md');
+const page = join(import.meta.dirname, '../results/mutants.md');
 
 test('lists the seed of each caught mutant, and the reason for each missed one', () => {
   const mutant = (name: string): NamedMutant => ({
@@ -25,14 +25,13 @@ test('lists the seed of each caught mutant, and the reason for each missed one',
       ],
       reference: { caught: null, runs: 12 },
     },
-    [],
   );
   expectGolden(text, new URL('testdata/mutants.golden.txt', import.meta.url));
 });
 
 test('reports the seed and the message if the reference node fails', () => {
   const caught = { seed: 3, property: 'alive', message: 'n1 crashed', atSeconds: 1 };
-  const text = mutantTable([], { mutants: [], reference: { caught, runs: 3 } }, []);
+  const text = mutantTable([], { mutants: [], reference: { caught, runs: 3 } });
   expect(text).toContain(caught.message);
   expectGolden(text, new URL('testdata/reference-fails.golden.txt', import.meta.url));
 });
