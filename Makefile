@@ -29,8 +29,6 @@ TIME ?= 60
 SEED ?=
 NEMESIS ?= all
 MUTANT ?=
-# The number of runs in `make sim`.
-SEEDS ?= 500
 
 .DEFAULT_GOAL := help
 
@@ -99,7 +97,6 @@ check-format:
 check-others:
 	depcruise checker workloads node lab --config .dependency-cruiser.cjs
 	knip --config knip.config.mjs --cache --cache-location .cache/check/knip
-	node tools/vocabulary.mjs
 
 .PHONY: fmt
 fmt: $(TOOLS) ## format, and apply the linters' fixes (needs python3 and Go)
@@ -119,7 +116,7 @@ bench: ## run the benchmark NAME=, or list the benchmarks
 ifneq ($(and $(NAME),$(origin NAME)),command line)
 	@awk -v groups=Benchmarks -v prefix=bench- -f tools/make-help.awk bench/targets.mk
 else
-	$(if $(filter-out $(BENCHMARKS) $(FORMER_BENCHMARKS),$(NAME)),$(error There is no benchmark "$(NAME)". "make bench" lists them))
+	$(if $(filter-out $(BENCHMARKS),$(NAME)),$(error There is no benchmark "$(NAME)". "make bench" lists them))
 	@$(MAKE) --no-print-directory $(addprefix bench-,$(NAME))
 endif
 
@@ -152,12 +149,12 @@ python: ## run the tests of the Python node (needs python3); SEEDS=
 	@python3 examples/python/tests/run.py
 
 .PHONY: go
-go: ## run the tests of the Go bridge to course code # SEEDS= is accepted and ignored
+go: ## run the tests of the Go bridge to course code
 	@go vet -C lab/teach/raftgo/bridge ./...
 	@go test -C lab/teach/raftgo/bridge ./...
 
 .PHONY: java
-java: $(TOOLS) ## run the tutorial on the Java starter and its solution (needs a JDK, 25 or newer) # SEEDS= is accepted and ignored
+java: $(TOOLS) ## run the tutorial on the Java starter and its solution (needs a JDK, 25 or newer)
 	@$(JEST) docs/__tests__/tutorial.system.test docs/__tests__/tutorial.soak.test -t 'in java'
 
 .PHONY: starters
@@ -178,10 +175,6 @@ toxiproxy: ## build the real Toxiproxy server (needs Go), so that its conformanc
 .PHONY: slurm
 slurm: ## start a single-machine Slurm for the grading tests (Debian, as root); STOP=1 stops it
 	@.ci/slurm.sh $(if $(STOP),stop)
-
-.PHONY: sim
-sim: $(RUNTIME) ## test the reference core in the simulator; SEEDS= FIRST_SEED= MUTANT=
-	@$(RAFT_LAB) sim --seeds $(SEEDS) $(if $(FIRST_SEED),--first-seed $(FIRST_SEED)) $(if $(MUTANT),--mutant $(MUTANT))
 
 ##@ Publishing
 

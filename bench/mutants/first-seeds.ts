@@ -45,7 +45,10 @@ for (const { name } of mutants) {
   const { caught, runs } = earlier ?? (await firstFailure(name, seedsMax));
   searches.push({ mutant: name, caught, runs });
   if (earlier === undefined) checkpoint.save(searches);
-  console.log(name.padEnd(32), caught ? `seed ${caught.seed}, ${caught.property}` : `not caught in ${runs} runs`);
+  console.log(
+    name.padEnd(32),
+    caught ? `seed ${caught.seed}, ${caught.property}` : `not caught in ${runs} runs`,
+  );
 }
 const highestSeed = Math.max(...searches.map(({ caught }) => caught?.seed ?? 0));
 const bank = { mutants: searches, reference: await firstFailure(undefined, highestSeed) };
@@ -53,6 +56,7 @@ publish('mutants.json', `${JSON.stringify(catchingSeeds(bank), null, 2)}\n`);
 publish('mutants.md', mutantTable(mutants, bank));
 
 const lost = searches.filter(({ mutant, caught }) => caught === null && !(mutant in outOfReach));
-for (const { mutant } of lost) console.error(`${mutant} was not caught, and out-of-reach.ts does not say why.`);
+for (const { mutant } of lost)
+  console.error(`${mutant} was not caught, and out-of-reach.ts does not say why.`);
 if (bank.reference.caught) console.error(`The reference node fails with seed ${bank.reference.caught.seed}.`);
 process.exitCode = lost.length > 0 || bank.reference.caught ? 1 : 0;

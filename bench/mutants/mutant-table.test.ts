@@ -16,16 +16,13 @@ test('lists the seed of each caught mutant, and the reason for each missed one',
     source: 'a | b',
   });
   const caught = { seed: 12, property: 'log-matching', message: 'two logs differ', atSeconds: 1.26 };
-  const text = mutantTable(
-    [mutant('one'), mutant('two'), mutant('three')],
-    {
-      mutants: [
-        { mutant: 'two', caught: null, runs: 2_000 },
-        { mutant: 'one', caught, runs: 13 },
-      ],
-      reference: { caught: null, runs: 12 },
-    },
-  );
+  const text = mutantTable([mutant('one'), mutant('two'), mutant('three')], {
+    mutants: [
+      { mutant: 'two', caught: null, runs: 2_000 },
+      { mutant: 'one', caught, runs: 13 },
+    ],
+    reference: { caught: null, runs: 12 },
+  });
   expectGolden(text, new URL('testdata/mutants.golden.txt', import.meta.url));
 });
 

@@ -41,7 +41,9 @@ for (let seed = firstSeed; seed < endSeed; seed += 1) {
   const tasks = nodes
     .filter((mutant) => isOwed(mutant, seed))
     .map((mutant) => ({ ...defaultRun, seed, mutant: mutant ?? undefined }));
-  for await (const { mutant = null, verdict, finding = null, hasCause, failedProperties } of threads.each(tasks)) {
+  for await (const { mutant = null, verdict, finding = null, hasCause, failedProperties } of threads.each(
+    tasks,
+  )) {
     const run = {
       mutant,
       seed,
@@ -51,7 +53,10 @@ for (let seed = firstSeed; seed < endSeed; seed += 1) {
     };
     results.push(run);
     checkpoint.save(results);
-    console.log((mutant ?? 'reference node').padEnd(32), `seed ${seed}: ${run.finding?.property ?? 'not caught'}`);
+    console.log(
+      (mutant ?? 'reference node').padEnd(32),
+      `seed ${seed}: ${run.finding?.property ?? 'not caught'}`,
+    );
   }
 }
 const powers = nodes.map((mutant) => ({ mutant, runs: runsOf(mutant) }));

@@ -39,6 +39,7 @@ for await (const { seed, verdict, finding, counts } of threads.each(tasks)) {
 }
 const neverSeen = counterNames.filter((name) => totals[name] === 0);
 console.log(totals, runs);
-if (neverSeen.length > 0) console.log(`No run had these situations: ${neverSeen.join(', ')}. Try more seeds.`);
+if (neverSeen.length > 0)
+  console.log(`No run had these situations: ${neverSeen.join(', ')}. Try more seeds.`);
 if (runs.failed > 0) process.exitCode = 1;
 else if (runs.inconclusive > 0 || neverSeen.length > 0) process.exitCode = 3;

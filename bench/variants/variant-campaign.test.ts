@@ -55,7 +55,9 @@ test('consecutive samples cover every test case, and each includes the search', 
 test('an unknown test case, or earlier results of other flags, is a usage error', async () => {
   const runs = { firstSeed: 1, seeds: 1 };
   const save = () => undefined;
-  await expect(runVariantCampaign(runs, { only: 'one-vot' }, { earlier: undefined, save })).rejects.toMatchObject({
+  await expect(
+    runVariantCampaign(runs, { only: 'one-vot' }, { earlier: undefined, save }),
+  ).rejects.toMatchObject({
     code: 'usage',
   });
   await expect(

@@ -46,7 +46,9 @@ export async function runVariantCampaign(
       yield { seed, variants, cases: casesOf(seed, selection), known: tally.accusations };
     }
   }
-  await using threads = new OnThreads<CombinationTask, CombinationResult>(siblingModule(import.meta.url, 'combination-thread'));
+  await using threads = new OnThreads<CombinationTask, CombinationResult>(
+    siblingModule(import.meta.url, 'combination-thread'),
+  );
   for await (const result of threads.each(tasks())) {
     for (const accusation of addResult(tally, result)) console.log(describeAccusation(accusation, selection));
     if (tally.seeds.length % saveEvery !== 0) continue;

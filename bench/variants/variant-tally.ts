@@ -80,7 +80,9 @@ export function describeAccusation(
     VARIANT: variants.length > 0 ? variants.join(',') : selection.variant,
     ...(failsAlone ? { ONLY: testCase } : { SAMPLE: selection.sample }),
   };
-  const replay = Object.entries(variables).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));
+  const replay = Object.entries(variables).flatMap(([name, value]) =>
+    value === undefined ? [] : `${name}=${value}`,
+  );
   const node = variants.length > 0 ? variants.join(', ') : 'the reference node';
   return `${testCase} accuses ${node} (${rule}): ${seen}\n  make variants ${replay.join(' ')}`;
 }
