@@ -107,15 +107,14 @@ run() {
   esac
 
   reports="$(mktemp -d "$RUNNER_TEMP/raft-lab.XXXXXX")"
-  # Released workflows may still run the former command `rules`.
-  if [[ ${arguments[0]} =~ ^(verify|test|rules)$ ]]; then
+  if [[ ${arguments[0]} =~ ^(verify|test)$ ]]; then
     local argument
     for argument in "${arguments[@]}"; do
       [[ $argument != --out && $argument != --out=* ]] ||
         usage_error 'Remove --out from the input "run". The output "reports" names the folder with the reports.'
     done
     arguments+=(--out "$reports")
-  # Released workflows may give `replay` their own --out, and with --shrink that flag names a file.
+  # `replay` may have an --out of its own, which with --shrink names a file.
   elif [[ ${arguments[0]} == replay && ! " ${arguments[*]} " =~ \ --(out[\ =]|shrink\ ) ]]; then
     arguments+=(--out "$reports")
   fi

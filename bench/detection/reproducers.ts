@@ -73,9 +73,9 @@ const correctNodes: readonly NodeOptions[] = [
 /** The result for one mutant. If the mutant's run did not fail, only `name` is set. */
 interface Result {
   readonly name: string;
-  /** The duration of the whole `shrink` command. */
+  /** The duration of the whole `replay --shrink` command. */
   readonly shrinkSeconds?: number;
-  /** What `shrink` printed, if it wrote no reproducer. */
+  /** What `replay --shrink` printed, if it wrote no reproducer. */
   readonly noReproducer?: string;
   readonly reproducer?: Awaited<ReturnType<typeof measureReproducer>>;
 }
@@ -131,12 +131,13 @@ async function measure(name: string): Promise<Result> {
   rmSync(file, { force: true });
   const startMs = performance.now();
   const stderr = raftLab(
-    'shrink',
+    'replay',
+    '--shrink',
     join(store, 'latest'),
     ...node,
     '--out',
     file,
-    '--time-limit',
+    '--for',
     options['time-limit'],
   );
   const shrinkSeconds = Math.round((performance.now() - startMs) / 100) / 10;

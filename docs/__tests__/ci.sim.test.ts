@@ -11,7 +11,7 @@ interface GitLabFile {
 
 test.each([
   ['the stages', 'test --reference --plan a.scenario'],
-  ['a run', 'sim --seed 1 --time 1'],
+  ['a run', 'test --reference --cluster process --nodes 1 --nemesis none --time 1'],
 ])("GitLab's sample finds the JUnit report of %s", async (_, command) => {
   const sample = fencesIn('test/ci.md').find(({ text }) => text.startsWith('raft:'));
   const { junit } = (parse(sample?.text ?? '') as GitLabFile).raft.artifacts.reports;

@@ -115,7 +115,6 @@ test('verify stores its files with the reports, and its summary has the failure'
   expect(readdirSync(outputs.reports ?? '').toSorted()).toEqual([
     expect.stringMatching(/-verify$/),
     'api',
-    'drill-mistakes',
     'junit.xml',
     'last-failures',
     'output.txt',

@@ -42,7 +42,7 @@ testWith('etcd')('etcd passes a partition through the gRPC client', async () => 
 
 testWith('etcd')('a client that cannot start is a set-up error with its standard error', () => {
   writeFileSync(join(out, 'grpc.py'), 'raise ImportError("a broken installation")\n');
-  expect(runLab(['doctor'], out)).toMatchObject({
+  expect(runLab(['verify', '--stage', 'api'], out)).toMatchObject({
     status: 64,
     stderr: expect.stringContaining('a broken installation'),
   });

@@ -1,20 +1,13 @@
 /** The sample service on hashicorp/raft, and what CI tests on other nodes, repeated on etcd. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, writeFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, writeFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
+import { storedCases, verifyCases } from '../../lab/conformance/testdata/stored-cases.ts';
 import type { Comparison } from '../../lab/check/expected/expected-failures.ts';
 import { retryIf, retryTest } from '../../lab/support/testing/retry-test.ts';
 import { testWith } from '../../lab/support/testing/test-with.ts';
-import {
-  root,
-  ownApi,
-  store,
-  attemptsMax,
-  build,
-  testEtcdConformance,
-  type StoredResult,
-} from './testing/own-api-tests.ts';
+import { root, ownApi, store, attemptsMax, build, testEtcdConformance } from './testing/own-api-tests.ts';
 
 function runLab(...args: readonly string[]) {
   return spawnSync(join(root, 'raft-lab'), ['test', '--cluster', 'process', '--out', store, ...args], {
@@ -45,36 +38,25 @@ function propertiesWith(verdict: string, json: string): string[] {
 const accept = ['--expected-failures', 'expected-failures.yaml'];
 
 /** Returns the exit code of the lab, and its comparison with the example's expected failures. */
-function compared(command: string, service: string, ...more: readonly string[]) {
-  const args = [
-    command,
-    '--adapter',
-    './adapter.ts',
-    '--cmd',
-    service,
-    '--out',
-    store,
-    '--json',
-    ...accept,
-    ...more,
-  ];
-  const { status, stdout } = spawnSync(join(root, 'raft-lab'), args, {
-    cwd: ownApi,
-    encoding: 'utf8',
-    maxBuffer: Infinity,
-  });
-  const { expectedFailures, answers = [] } = JSON.parse(stdout) as {
+function compared(command: readonly string[], service: string, report: string) {
+  const out = mkdtempSync(join(store, 'out-'));
+  const args = [...command, '--adapter', './adapter.ts', '--cmd', service, '--out', out, ...accept];
+  const { status } = spawnSync(join(root, 'raft-lab'), args, { cwd: ownApi, stdio: 'ignore' });
+  const { expectedFailures } = JSON.parse(readFileSync(join(out, report), 'utf8')) as {
     readonly expectedFailures: Comparison;
-    readonly answers?: readonly StoredResult[];
   };
-  const passed = answers.filter(({ outcome }) => outcome === 'kept').length;
+  const cases = storedCases(out);
   return {
     status,
     ...expectedFailures,
-    passed,
-    wasOverloaded: answers.some(({ wasBusy }) => wasBusy === true),
+    passed: cases.filter(({ outcome }) => outcome === 'kept').length,
+    wasOverloaded: cases.some(({ wasBusy }) => wasBusy === true),
   };
 }
+
+const comparedCases = (service: string, ...more: readonly string[]) =>
+  compared(verifyCases(...more), service, 'conformance/rules.json');
+const comparedRun = (service: string) => compared(['test', ...shortRun], service, 'latest/results.json');
 
 const shortRun = [
   '--cluster',
@@ -91,13 +73,13 @@ const shortRun = [
 testWith('go')('the sample service has only the expected failures of its library', async () => {
   const service = join(store, 'service');
   build(ownApi, service);
-  const suite = compared('rules', service);
+  const suite = comparedCases(service);
   // On an overloaded machine, the library can lose its lease, which makes a test case inconclusive.
   expect(suite).toMatchObject({ status: suite.wasOverloaded ? inconclusive : 0, unexpected: [] });
   expect(suite.expected.length).toBeGreaterThan(0);
   expect(suite.passed).toBeGreaterThan(100);
   const run = await retryTest(attemptsMax, () => {
-    const result = compared('test', service, ...shortRun);
+    const result = comparedRun(service);
     retryIf(result.status === inconclusive, 'inconclusive');
     return result;
   });
@@ -119,11 +101,11 @@ testWith('go')('the expected failures do not hide a bug in the service', () => {
   writeFileSync(join(source, 'api.go'), api.replace(throughLog, local));
   const service = join(store, 'buggy-service');
   build(source, service);
-  expect(compared('rules', service, '--only', 'reads-need-round')).toMatchObject({
+  expect(comparedCases(service, '--only', 'reads-need-round')).toMatchObject({
     status: 1,
     unexpected: expect.arrayContaining([expect.objectContaining({ rule: 'reads-need-round' })]),
   });
-  expect(compared('test', service, ...shortRun)).toMatchObject({
+  expect(comparedRun(service)).toMatchObject({
     status: 1,
     unexpected: expect.arrayContaining([expect.objectContaining({ property: 'linearizable' })]),
   });

@@ -50,10 +50,10 @@ describe('a correct solution', () => {
 
   testWithGo('whose messages cannot be mapped earns its points in cluster runs', async () => {
     const folder = await writeSolution(join(directory, 'unreadable'), { quirk: 'unreadable' });
-    expect((await raftLab('rules', '--course', folder)).stderr).toMatch(
+    expect((await raftLab('verify', '--course', folder, '--only', 'one-vote')).stderr).toMatch(
       /^\s*AppendEntriesArgs\.Epoch: TODO # term,/m,
     );
-    expect(await raftLab('drill', '--course', folder, '--part', '3A')).toMatchObject({ code: 0 });
+    expect(await raftLab('verify', '--course', folder, '--part', '3A')).toMatchObject({ code: 0 });
   });
 });
 

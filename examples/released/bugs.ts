@@ -55,7 +55,7 @@ export interface BugWithProgram extends Bug {
   readonly program: string;
 }
 
-/** A bug that `raft-lab rules` reproduces. */
+/** A bug that a test case reproduces. */
 export interface BugWithTestCase extends Bug {
   readonly testCase: string;
 }

@@ -108,7 +108,7 @@ function test(bug: BugWithPlan, version: 'buggy' | 'fixed'): Outcome {
 }
 
 function runTestCase(bug: BugWithTestCase, version: 'buggy' | 'fixed'): Outcome {
-  const status = runLab(['rules', '--only', bug.testCase], bug, version);
+  const status = runLab(['verify', '--only', bug.testCase], bug, version);
   if (status === 1) return { verdict: 'fail', evidence: 'The file operations are listed above.' };
   return { verdict: status === 0 ? 'pass' : 'error', evidence: undefined };
 }

@@ -9,7 +9,7 @@ import { folder, main, raftLab } from './testdata/command-line.ts';
 const file = 'expected-failures.yaml';
 const accept = ['--expected-failures', file];
 
-test('grade and drill ignore a file of expected failures in a submission', async () => {
+test('grade and verify --rubric ignore a file of expected failures in a submission', async () => {
   const cwd = await folder();
   const [mutant, name] = ['votes-for-any-log', 'newer-last-term-wins'];
   const item = { name: 'votes', points: 1, says: 'Votes.', rules: [name] };
@@ -22,13 +22,13 @@ test('grade and drill ignore a file of expected failures in a submission', async
   const submission = join(cwd, 'class/ada');
   await writeFile(join(submission, file), JSON.stringify([{ case: name, reason: 'Hard to fix.' }]));
   const node = ['--mutant', mutant, '--cluster', 'process', '--out', '../../store'];
-  expect(await raftLab(['rules', ...node, '--only', name, ...accept], submission)).toMatchObject({
+  expect(await raftLab(['verify', ...node, '--only', name, ...accept], submission)).toMatchObject({
     exitCode: 0,
   });
 
-  const drill = ['drill', ...node, '--rubric', '../../rubric.yaml'];
-  expect(await raftLab(drill, submission)).toMatchObject({ exitCode: 1 });
-  expect(await raftLab([...drill, ...accept], submission)).toMatchObject({ exitCode: 64 });
+  const byRubric = ['verify', ...node, '--rubric', '../../rubric.yaml'];
+  expect(await raftLab(byRubric, submission)).toMatchObject({ exitCode: 1 });
+  expect(await raftLab([...byRubric, ...accept], submission)).toMatchObject({ exitCode: 64 });
   const grade = ['grade', 'class', '--rubric', 'rubric.yaml', '--cluster', 'process'];
   const env = { ...process.env, XDG_STATE_HOME: cwd };
   spawnSync(process.execPath, ['--conditions=raft-lab:source', main, ...grade], { cwd, env });

@@ -17,18 +17,18 @@ const entriesIn = async (cwd: string) => (await readExpectedFailures(join(cwd, f
 const oneVote = { case: 'one-vote', rule: 'one-vote-a-term' };
 const attemptsMax = 3;
 
-test('rules writes the file and accepts its failure, and verify removes the entry after the fix', async () => {
+test('verify writes the file, accepts its failure, and removes the entry after the fix', async () => {
   const cwd = await folder();
-  const rules = (...more: string[]) => raftLab(['rules', '--only', 'one-vote', ...more], cwd);
+  const verify = (...more: string[]) => raftLab(['verify', '--only', 'one-vote', ...more], cwd);
   const mutant = ['--mutant', 'votes-twice'];
-  expect(await rules(...mutant, ...accept)).toMatchObject({ exitCode: 64 });
-  expect(await rules(...mutant, ...update)).toMatchObject({ exitCode: 0 });
+  expect(await verify(...mutant, ...accept)).toMatchObject({ exitCode: 64 });
+  expect(await verify(...mutant, ...update)).toMatchObject({ exitCode: 0 });
   expect(await entriesIn(cwd)).toMatchObject([oneVote]);
 
-  const accepted = await rules(...mutant, ...accept);
+  const accepted = await verify(...mutant, ...accept);
   expect(accepted).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('TODO') });
   for (const name of ['rules.html', 'rules.json', 'junit.xml', 'summary.md'])
-    expect(await readFile(join(cwd, 'store/rules', name), 'utf8')).toContain('TODO');
+    expect(await readFile(join(cwd, 'store/conformance', name), 'utf8')).toContain('TODO');
 
   await writeReproducer(join(cwd, 'bug.json'), reproducerOfCase('one-vote', 'two votes', undefined));
   expect(await raftLab(['replay', 'bug.json', ...mutant, ...accept], cwd)).toMatchObject({ exitCode: 0 });
@@ -36,7 +36,7 @@ test('rules writes the file and accepts its failure, and verify removes the entr
   expect((await replayReproducer(join(cwd, 'bug.json'), settings)).outcome).toBe('passed');
   expect((await runConformanceTests({ ...settings, only: 'one-vote' })).outcome).toBe('passed');
 
-  expect(await raftLab(['verify', '--reference', '--only', 'one-vote', ...update], cwd)).toMatchObject({
+  expect(await verify('--reference', ...update)).toMatchObject({
     exitCode: 0,
   });
   expect(await entriesIn(cwd)).toEqual([]);

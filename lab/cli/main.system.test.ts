@@ -45,7 +45,11 @@ describe('usage', () => {
       ['test', '--cmd', singleNodeCommand, '--out', '/proc/x/y'],
       /\/proc\/x\/y.*\/proc\b(?!\/)/,
     ],
-    ['an unwritable folder for results', ['sim', '--out', '/proc/x/y'], /\/proc\/x\/y.*\/proc\b(?!\/)/],
+    [
+      'an unwritable folder for results',
+      ['verify', '--reference', '--out', '/proc/x/y'],
+      /\/proc\/x\/y.*\/proc\b(?!\/)/,
+    ],
     ['an unknown cluster', ['test', '--cluster', 'cloud'], /cloud.*auto, docker, process/],
     ['an unknown mutant', ['test', '--mutant', 'stale-read'], /"stale-read".*stale-reads, /],
     [
@@ -65,11 +69,11 @@ describe('usage', () => {
     ['a missing store', ['serve', 'nowhere'], /nowhere/],
     [
       'an unknown part',
-      ['drill', '--part', 'elections'],
+      ['verify', '--reference', '--part', 'elections'],
       /"elections".*--part.*contract, election, replication, /,
     ],
     ['an unknown stage', ['verify', '--stage', 'election'], /"election".*api, conformance, .*--part/],
-    ['a missing program', ['doctor', '--cmd', './nowhere'], /"\.\/nowhere"/],
+    ['a missing program', ['verify', '--stage', 'api', '--cmd', './nowhere'], /"\.\/nowhere"/],
   ])('%s is rejected with exit code 64', async (_name, args, data) => {
     const { exitCode, stderr } = await rejected(args, directory);
     expect(stderr).toMatch(data);
@@ -117,13 +121,11 @@ describe('usage', () => {
   });
 });
 
-test('doctor names the node, explains its first failure, and gives a command that repeats it', async () => {
+test('verify names the node, explains its first failure, and gives a command that repeats it', async () => {
   const command = `${process.execPath} -e ""`;
-  const { exitCode, stdout } = await raftLab(['doctor', '--cmd', command]);
+  const { exitCode, stdout } = await raftLab(['verify', '--stage', 'api', '--cmd', command]);
   expect(stdout.split('\n')[0]).toContain(command);
-  // A pipe gets a line for each check, and the totals. Most checks are skipped, because no node started.
-  const skipped = stdout.match(/^skip [\w-]+$/gm)?.length;
-  expect(stdout).toMatch(new RegExp(`\\b${skipped}\\sskipped\n\nFAIL\\sstarts:`));
+  expect(stdout).toMatch(/^FAIL\sstarts:/m);
   expect(stdout).toContain(' replay store/api/reproducer.json\n');
   expect(exitCode).toBe(1);
 });
@@ -131,9 +133,9 @@ test('doctor names the node, explains its first failure, and gives a command tha
 test('a failed test case prints the command that replays it on the same node', async () => {
   const cwd = await folder();
   const node = ['--mutant', 'votes-twice', '--env', 'GOGC=50'];
-  const { exitCode, stdout } = await raftLab(['rules', '--only', 'one-vote', ...node], cwd);
-  expect(stdout).toContain(' replay store/rules/one-vote.json\n');
-  expect(JSON.parse(await readFile(join(cwd, 'store/rules/one-vote.json'), 'utf8'))).toMatchObject({
+  const { exitCode, stdout } = await raftLab(['verify', '--only', 'one-vote', ...node], cwd);
+  expect(stdout).toContain(' replay store/conformance/one-vote.json\n');
+  expect(JSON.parse(await readFile(join(cwd, 'store/conformance/one-vote.json'), 'utf8'))).toMatchObject({
     node: { node: { mutant: 'votes-twice' }, env: { GOGC: '50' } },
   });
   expect(exitCode).toBe(1);

@@ -23,7 +23,7 @@ test('every flag for a duration takes 30, 30s and 5m', async () => {
   const found: string[] = [];
   for (const { name } of commands)
     for (const [text, ms] of Object.entries({ 30: 30_000, '30s': 30_000, '5m': 300_000 })) {
-      // An option remembers its first value, and a former name shares it, so each needs a new program.
+      // An option remembers its first value, so each needs a new program.
       for (const at of (await durationOptions(name)).keys()) {
         const option = (await durationOptions(name))[at];
         const flag = `${name} ${option?.long}`;
@@ -31,7 +31,7 @@ test('every flag for a duration takes 30, 30s and 5m', async () => {
         expect([flag, option?.parseArg?.<unknown>(text, undefined)]).toEqual([flag, ms]);
       }
     }
-  expect(found).toEqual(expect.arrayContaining(['test --time', 'verify --for', 'sim --time', 'rules --for']));
+  expect(found).toEqual(expect.arrayContaining(['test --time', 'verify --for', 'replay --for']));
 });
 
 test.each(['0', '0s', '1m30', '-1', '30ms', 'm', '', '25h'])(

@@ -30,12 +30,12 @@ test.each([
 });
 
 test.each([
-  ['test --adapter etcd --speaks nats', '--speaks'],
+  ['test --adapter etcd --adapter nats', '--adapter'],
   ['test --env A=1 --env A=2', '--env'],
   ['test --nemesis kill --nemesis none', 'none cannot be combined'],
   ['test --nemesis all --nemesis kill', 'all cannot be combined'],
   ['test --nemesis kill,none', 'none cannot be combined'],
-  ['rules --only 5.2 --only 5.4', 'takes one value'],
+  ['verify --seed 5 --seed 4', 'takes one value'],
   ['verify --cluster docker --cluster process', '--cluster'],
 ])('%s is a usage error', async (line, flag) => {
   const [name = '', ...words] = line.split(' ');

@@ -9,16 +9,13 @@ const collectsItself = ({ variadic, long }: Option): boolean => variadic || long
 
 /** Joins the values of a repeated flag that takes a list. Any other flag may only repeat its value. */
 export function keepRepeatedFlags(command: Command): void {
-  // A flag and its former name share an attribute.
-  const given = new Map<string, string>();
   for (const option of command.options.filter((each) => !collectsItself(each))) {
     const parse = option.parseArg?.bind(option) ?? ((text: string): unknown => text);
+    let given: string | undefined;
     if (option.required || option.optional)
       option.argParser((text, previous: unknown) => {
-        const before = given.get(option.attributeName());
-        const value = before === undefined || before === text ? text : joined(option, before, text);
-        given.set(option.attributeName(), value);
-        return parse(value, previous);
+        given = given === undefined || given === text ? text : joined(option, given, text);
+        return parse(given, previous);
       });
   }
   for (const subcommand of command.commands) keepRepeatedFlags(subcommand);

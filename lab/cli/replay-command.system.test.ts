@@ -42,20 +42,16 @@ test.each([
   });
 });
 
-test.each(['missing.json', 'empty.json', 'bug.json'])(
-  'replay and again reject %s without a node in the same way',
-  async (file) => {
-    const replay = await rejected(['replay', file], directory);
-    expect(replay).toMatchObject({ exitCode: 64, stderr: expect.stringContaining(file) });
-    expect(await rejected(['again', file], directory)).toEqual(replay);
-  },
-);
+test.each(['missing.json', 'empty.json', 'bug.json'])('replay rejects %s without a node', async (file) => {
+  const replay = await rejected(['replay', file], directory);
+  expect(replay).toMatchObject({ exitCode: 64, stderr: expect.stringContaining(file) });
+});
 
-test.each(['replay', 'again'])('%s fails for each reproducer whose bug the node has', async (command) => {
-  const flags = ['--mutant', 'forgets-log', '--times', '1', '--junit', `${command}.xml`];
-  const { exitCode, stdout } = await raftLab([command, 'bug.json', 'bug.json', ...flags]);
+test('replay fails for each reproducer whose bug the node has', async () => {
+  const flags = ['--mutant', 'forgets-log', '--times', '1', '--junit', 'replay.xml'];
+  const { exitCode, stdout } = await raftLab(['replay', 'bug.json', 'bug.json', ...flags]);
   expect(stdout.match(/^bug\.json: failed$/gm)).toHaveLength(2);
   expect(stdout.match(/^FAIL /gm)).toHaveLength(1);
-  expect(await readFile(join(directory, `${command}.xml`), 'utf8')).toContain('failures="2"');
+  expect(await readFile(join(directory, 'replay.xml'), 'utf8')).toContain('failures="2"');
   expect(exitCode).toBe(1);
 });

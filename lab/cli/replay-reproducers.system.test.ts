@@ -78,11 +78,11 @@ test('rejects an unwritable output path before any node starts', async () => {
   const failed = { name: 'one-vote', outcome: 'broken', isAdvice: false };
   await writeFile(join(cwd, 'rules.json'), JSON.stringify({ answers: [failed] }));
   for (const args of [
-    ['rules', '--out', 'file'],
+    ['verify', '--out', 'file'],
     ['replay', 'test.json', '--junit', 'file/junit.xml'],
     ['replay', 'test.json', '--junit', 'out'],
-    ['shrink', '.', '--out', 'out'],
-    ['shrink', '.', '--out', 'rules.json'],
+    ['replay', '--shrink', '.', '--out', 'out'],
+    ['replay', '--shrink', '.', '--out', 'rules.json'],
   ])
     expect(await rejected([...args, '--cmd', 'no-such-program'], cwd)).toMatchObject({
       exitCode: 64,
@@ -94,7 +94,7 @@ test('rejects an unwritable output path before any node starts', async () => {
 test('overwrites earlier results even if the node does not start', async () => {
   const cwd = await folder();
   await writeFile(join(cwd, 'junit.xml'), '<?xml version="1.0"?>\n<testsuites name="raft-lab rules">');
-  const { exitCode } = await raftLab(['rules', '--only', 'one-vote', '--cmd', 'false', '--out', '.'], cwd);
+  const { exitCode } = await raftLab(['verify', '--only', 'one-vote', '--cmd', 'false', '--out', '.'], cwd);
   expect(exitCode).toBe(1);
   expect(await readFile(join(cwd, 'junit.xml'), 'utf8')).toContain('failures="1"');
 });

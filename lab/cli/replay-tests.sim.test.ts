@@ -24,7 +24,10 @@ const passed = { exitCode: 0, stdout: expect.stringMatching(/^PASS [^]*not teste
 
 test('a simulated run', async () => {
   const cwd = await folder();
-  const file = await keepReproducer(['sim', '--mutant', 'forgets-log', '--seed', '1'], cwd);
+  const file = await keepReproducer(
+    ['verify', '--mutant', 'forgets-log', '--stage', 'search', '--no-shrink'],
+    cwd,
+  );
   expect(await raftLab(['replay', file], cwd)).toMatchObject({ exitCode: 1 });
   expect(await raftLab(['replay', file, '--reference'], cwd)).toMatchObject(passed);
 });

@@ -22,7 +22,7 @@ export function addFolderArgument(command: Command): Command {
   );
 }
 
-/** @param verb the first word of the flags' help texts, such as `test` or `drill` */
+/** @param verb the first word of the flags' help texts, such as `test` */
 export function addNodeOptions(command: Command, verb: string): Command {
   return command
     .option('--cmd <command>', `${verb} this command line as the node, started in this folder`)

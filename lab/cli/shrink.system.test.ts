@@ -6,18 +6,20 @@ import { readReproducer } from '../conformance/reproducer/reproducer.ts';
 import { retryIf, retryTest } from '../support/testing/retry-test.ts';
 import { brief, folder, interruptAt, latest, raftLab } from './testdata/command-line.ts';
 
-test('shrink confirms a failed test case against the node that `rules` recorded', async () => {
+test('--shrink confirms a failed test case against the node that verify recorded', async () => {
   const cwd = await folder();
   const only = ['--only', 'one-vote', '--cluster', 'process'];
-  expect(await raftLab(['rules', ...only, '--mutant', 'votes-twice'], cwd)).toMatchObject({ exitCode: 1 });
-  const file = join(cwd, 'store/rules/rules.json');
-  expect(await raftLab(['replay', '--shrink', 'store/rules'], cwd)).toMatchObject({ exitCode: 0 });
+  expect(await raftLab(['verify', ...only, '--mutant', 'votes-twice'], cwd)).toMatchObject({ exitCode: 1 });
+  const file = join(cwd, 'store/conformance/rules.json');
+  expect(await raftLab(['replay', '--shrink', 'store/conformance'], cwd)).toMatchObject({ exitCode: 0 });
   const { node } = await readReproducer(join(cwd, 'my-bug.json'));
   expect(node?.node).toEqual({ kind: 'reference', mutant: 'votes-twice' });
 
   // Simulate a fix, by changing the recorded node to a mutant that does not have this bug.
   await writeFile(file, (await readFile(file, 'utf8')).replace('votes-twice', 'stale-reads'));
-  expect(await raftLab(['shrink', 'store/rules', '--out', 'fixed.json'], cwd)).toMatchObject({
+  expect(
+    await raftLab(['replay', '--shrink', 'store/conformance', '--out', 'fixed.json'], cwd),
+  ).toMatchObject({
     exitCode: 3,
   });
   await expect(readFile(join(cwd, 'fixed.json'))).rejects.toThrow('ENOENT');

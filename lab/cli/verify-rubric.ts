@@ -19,14 +19,13 @@ import { withTeachingStep } from '../teach/tutorial/teaching-step.ts';
 import { printerFor } from './log-line.ts';
 import { showStages } from './show-stages.ts';
 
-export interface RubricOptions {
+interface RubricOptions {
   readonly part?: string;
   /** If set, the call resumes after the items that have passed. */
   readonly rubric?: string;
   readonly fromStart: boolean;
   readonly out?: string;
   readonly json: boolean;
-  readonly prefersContainers?: boolean;
 }
 
 export async function verifyRubric(
@@ -34,12 +33,12 @@ export async function verifyRubric(
   context: StageContext,
   options: RubricOptions,
 ): Promise<number> {
-  const { fromStart, json, prefersContainers = false } = options;
+  const { fromStart, json } = options;
   const rubric = await rubricFor(spec, options.rubric);
   const only = partsNamed(options.part, rubric);
   const progress = await progressOf(spec, context.out, options);
   const isResuming = only === undefined && progress?.outcomes.size !== 0;
-  const testbed = await buildTestbed(spec, { ...context, prefersContainers });
+  const testbed = await buildTestbed(spec, context);
   const noDiskFaults = await announceSkips(partsLeft(rubric, { only, progress }), testbed, json);
   const parts = partStages(testbed, rubric, { only, progress, noDiskFaults });
   const ofItems = fromStart ? parts : await withSavedReproducers(testbed, context.out, parts);

@@ -15,7 +15,7 @@ test('wraps a labelled line at the terminal width, and aligns the rest with its 
 });
 
 test('does not wrap commands, or output to a file', () => {
-  const command = `  ${labCommand} drill --cmd './my-node --with many --words'`;
+  const command = `  ${labCommand} verify --cmd './my-node --with many --words'`;
   expect(wrapLines(command, narrow)).toBe(command);
   const long = 'word '.repeat(20);
   expect(wrapLines(long, { isTTY: false, columns: 30 })).toBe(long);

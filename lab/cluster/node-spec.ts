@@ -239,7 +239,7 @@ export function unrecordedArguments(spec: NodeSpec): string[] {
   ];
 }
 
-/** Returns the command line that runs a command of the lab, such as `rules`, on this node. */
+/** Returns the command line that runs a command of the lab, such as `verify`, on this node. */
 export function commandFor(name: string, spec: NodeSpec, ...flags: readonly string[]): string {
   return [labCommand, name, ...nodeArguments(spec), ...flags].join(' ');
 }

@@ -1,18 +1,12 @@
-/** `verify` and `drill` keep a reproducer for each bug of a node, until that bug is fixed. */
-import { mkdir, mkdtemp, mkdtempDisposable, readFile, rm } from 'node:fs/promises';
+/** `verify` keeps a reproducer for each bug of a node, until that bug is fixed. */
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { writeReproducer, readReproducer } from '../conformance/reproducer/reproducer.ts';
 import { reproducerOfCase } from '../conformance/shrink/shrink-run.ts';
 import { nodeRecord } from '../results/run-store/node-record.ts';
-import { replaceFile } from '../support/replace-file.ts';
-import {
-  deleteSavedFailure,
-  linkFormerFolder,
-  savedReproducerFile,
-  savedReproducersOf,
-} from './saved-failures.ts';
+import { deleteSavedFailure, savedReproducerFile, savedReproducersOf } from './saved-failures.ts';
 import { commandNode } from './testdata/nodes.ts';
 
 test('a failed test case is saved only for the node and the stage that failed', async () => {
@@ -36,13 +30,4 @@ test('a failed test case is saved only for the node and the stage that failed', 
   await deleteSavedFailure({ file });
   expect(await savedReproducersOf(store, mine, names)).toEqual([]);
   await rm(store, { recursive: true });
-});
-
-test.each(['last-failures', 'drill-mistakes'])('a failure in %s has its released path too', async (name) => {
-  await using out = await mkdtempDisposable(join(tmpdir(), 'raft-lab-reproducers-'));
-  await mkdir(join(out.path, name));
-  await replaceFile(savedReproducerFile(out.path, 'api'), 'saved');
-  await linkFormerFolder(out.path);
-  expect(savedReproducerFile(out.path, 'api')).toBe(join(out.path, name, 'api.json'));
-  expect(await readFile(join(out.path, 'drill-mistakes/api.json'), 'utf8')).toBe('saved');
 });

@@ -2,8 +2,8 @@
  * Stores the failures that `raft-lab verify` has found. Every later call tries these first,
  * until the bugs are fixed.
  */
-import { existsSync, lstatSync } from 'node:fs';
-import { readFile, rm, symlink } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { imageOf } from '../hosts/project/run-build.ts';
@@ -14,23 +14,10 @@ import { replaceFile } from '../support/replace-file.ts';
 import { readText } from '../support/read-text.ts';
 
 const folderName = 'last-failures';
-const formerName = 'drill-mistakes';
-
-/** The folder of an earlier release stays in use, because its reports name the files in it. */
-function folderIn(out: string): string {
-  const former = join(out, formerName);
-  return existsSync(former) && lstatSync(former).isDirectory() ? former : join(out, folderName);
-}
-
-/** Lets scripts find the failures under their released path. The link may exist, or the file system have none. */
-export async function linkFormerFolder(out: string): Promise<void> {
-  if (existsSync(join(out, folderName)))
-    await symlink(folderName, join(out, formerName)).catch(() => undefined);
-}
 
 /** @param name the name of a stage, or `part-item` for an item of a rubric */
 export function savedReproducerFile(out: string, name: string): string {
-  return join(folderIn(out), `${name}.json`);
+  return join(out, folderName, `${name}.json`);
 }
 
 const reproducerOwner = z.object({ node: nodeRecordSchema.optional() });
@@ -77,7 +64,7 @@ const rerunSchema = z.object({
 export type Rerun = z.infer<typeof rerunSchema>;
 
 const rerunFile = (out: string, stage: string): string =>
-  join(folderIn(out), `${storedStageName(stage)}.rerun`);
+  join(out, folderName, `${storedStageName(stage)}.rerun`);
 
 export function saveRerun(out: string, stage: string, rerun: Rerun): Promise<void> {
   return replaceFile(rerunFile(out, stage), `${JSON.stringify(rerun)}\n`);

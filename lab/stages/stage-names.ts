@@ -11,11 +11,9 @@ export const stageNames = [
   'cluster',
 ] as const;
 export type StageName = (typeof stageNames)[number];
-/** `simulation` is the former name of `search`. */
-export type AcceptedStageName = StageName | 'simulation';
 
 export function stageNamed(text: string): StageName {
-  const name = text.trim() === 'simulation' ? 'search' : stageNames.find((known) => known === text.trim());
+  const name = stageNames.find((known) => known === text.trim());
   if (name !== undefined) return name;
   throw usage(
     `Unknown stage "${text}". --stage takes ${stageNames.join(', ')}. For a part of a rubric, use --part.`,

@@ -8,7 +8,6 @@ import { withPythonNote } from './python-note.ts';
 import { EvidenceCopies } from './report/evidence-copies.ts';
 import { writeVerifyReport } from './report/write-verify-report.ts';
 import { runStages, type StageObserver, type StageSource, type VerifyOutcome } from './run-stages.ts';
-import { linkFormerFolder } from './saved-failures.ts';
 import {
   findingsFile,
   removeStageReports,
@@ -64,7 +63,6 @@ export async function verifyStages(
   const stopped = shown?.headline === ended.screen?.headline ? ended.stopped : undefined;
   const verdict = { ...ended, screen, stopped };
   await writeCiReports(out, description, verdict);
-  await linkFormerFolder(out);
   await writeVerifyReport(out, description, verdict, copies);
   return verdict;
 }

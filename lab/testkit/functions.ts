@@ -64,7 +64,7 @@ export const replayReproducer = guard('replayReproducer', replay, {
   example: `'bug.json', ${exampleSettings}`,
 });
 
-const stages = z.preprocess((value) => [value].flat(), z.array(z.enum([...stageNames, 'simulation'])).min(1));
+const stages = z.preprocess((value) => [value].flat(), z.array(z.enum(stageNames)).min(1));
 
 export const verify = guard('verify', allStages, {
   parameters: {

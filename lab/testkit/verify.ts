@@ -9,7 +9,7 @@ import { outcomeOf } from '../stages/result.ts';
 import type { StageGroups, VerifyOutcome } from '../stages/run-stages.ts';
 import { stageLine } from '../stages/stage-lines.ts';
 import { verifyFile } from '../stages/stage-reports.ts';
-import { stageNamed, type AcceptedStageName } from '../stages/stage-names.ts';
+import { stageNamed, type StageName } from '../stages/stage-names.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';
 import type { LocalTestbed } from '../stages/testbed/testbed.ts';
 import { passScreen } from '../stages/verdict-screen.ts';
@@ -24,7 +24,7 @@ import type { Simulator } from '../sim/index.ts';
 
 export interface VerifySettings extends Omit<NodeSettings, 'seed' | 'keepGoing'> {
   /** Runs only these stages. If one of them is skipped, the result is inconclusive. */
-  readonly stage?: AcceptedStageName | readonly AcceptedStageName[];
+  readonly stage?: StageName | readonly StageName[];
   /** For an unfinished node: tests only these parts of the rubric, such as `election,replication`. */
   readonly part?: string;
   /** Tries every crash point, and searches for three minutes. */

@@ -42,7 +42,7 @@ export const runElsewhere: Readonly<Record<string, RegExp>> = {
   'examples/__tests__/own-api.soak.test.ts': / --adapter |^go build /,
   'lab/cli/__tests__/installed.soak.test.ts':
     /^npm install --save-dev "\$LAB" |^npx jest$|raft-lab playground\b/,
-  'lab/cli/former/go-test.soak.test.ts': / --stage course-tests /,
+  'lab/teach/stages/course-tests-stage.soak.test.ts': / --stage course-tests /,
   'lab/cli/__tests__/ordinary-user-jepsen.system.test.ts': /^make jepsen$/,
   'lab/cli/__tests__/queue.soak.test.ts': / --queue |_REDIS_PASSWORD=/,
   'lab/cli/__tests__/serve.system.test.ts': /raft-lab serve$/,

@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect } from '@jest/globals';
+import { storedCases, verifyCases } from '../../../lab/conformance/testdata/stored-cases.ts';
 import { retryIf, retryTest } from '../../../lab/support/testing/retry-test.ts';
 import { testWith } from '../../../lab/support/testing/test-with.ts';
 import type { bugs } from '../../mit/bugs.ts';
@@ -52,15 +53,9 @@ export function runUntil(code: number, ...args: readonly string[]): Promise<Exit
   });
 }
 
-interface CaseResult {
-  readonly outcome: string;
-  readonly isAdvice?: boolean;
-  readonly skipCause?: string;
-}
-
 export async function runSuite(folder: string, ...args: readonly string[]) {
-  const { code, stdout } = await raftLab('rules', '--course', folder, '--json', ...args);
-  return { code, results: (JSON.parse(stdout) as { readonly answers: readonly CaseResult[] }).answers };
+  const { code, out } = await raftLab(...verifyCases('--course', folder, ...args));
+  return { code, results: storedCases(out) };
 }
 
 export function testSkeleton(

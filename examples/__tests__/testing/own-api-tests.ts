@@ -1,9 +1,10 @@
 /** Shared by `own-api.system.test.ts` and `own-api.soak.test.ts`. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect } from '@jest/globals';
+import { storedCases, verifyCases, type StoredCase } from '../../../lab/conformance/testdata/stored-cases.ts';
 import { goSettings } from '../../../lab/teach/raftgo/go-tool.ts';
 import { selectDisks } from '../../../lab/hosts/testdata/select-disks.ts';
 import { retryIf, retryTest } from '../../../lab/support/testing/retry-test.ts';
@@ -25,34 +26,23 @@ export function build(source: string, program: string): void {
   expect(built).toMatchObject({ status: 0 });
 }
 
-export interface StoredResult {
-  readonly name: string;
-  readonly rule: string;
-  readonly outcome: string;
-  readonly seen?: string;
-  readonly isAdvice?: boolean;
-  readonly wasBusy?: boolean;
-}
-
 /** Runs the conformance tests, and returns a function that selects their results by outcome. */
 function runSuite(
   adapter: string,
   cmd: string,
   ...more: readonly string[]
-): (outcome: string) => StoredResult[] {
-  const out = join(store, 'rules');
-  const args = ['rules', '--adapter', adapter, '--cmd', cmd, '--out', out, ...more];
+): (outcome: string) => StoredCase[] {
+  const out = join(store, 'cases');
+  const args = verifyCases('--adapter', adapter, '--cmd', cmd, '--out', out, ...more);
   const { stdout } = spawnSync(join(root, 'raft-lab'), args, {
     cwd: ownApi,
     encoding: 'utf8',
     env: process.env,
   });
-  const json = JSON.parse(readFileSync(join(out, 'rules.json'), 'utf8')) as {
-    readonly answers: readonly StoredResult[];
-  };
+  const results = storedCases(out);
   rmSync(out, { recursive: true });
-  const withOutcome = (outcome: string) => json.answers.filter((result) => result.outcome === outcome);
-  if (json.answers.length === 0) throw new Error(stdout);
+  const withOutcome = (outcome: string) => results.filter((result) => result.outcome === outcome);
+  if (results.length === 0) throw new Error(stdout);
   return withOutcome;
 }
 

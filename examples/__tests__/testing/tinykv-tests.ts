@@ -1,9 +1,11 @@
 /** Shared by `tinykv.soak.test.ts` and `quirks.soak.test.ts`. */
 import { spawnSync } from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { storedCases, verifyCases } from '../../../lab/conformance/testdata/stored-cases.ts';
 import { testWithWasm } from '../../../lab/teach/raftgo/testing/test-with-wasm.ts';
 import { testWith } from '../../../lab/support/testing/test-with.ts';
 
@@ -32,17 +34,12 @@ export async function changed(name: string, from: string, to: string): Promise<s
   return folder;
 }
 
-/** Runs `raft-lab rules`, and returns its exit code and the result of each test case. */
+/** Runs the test cases, and returns the exit code and the result of each test case. */
 export function runSuite(folder: string, ...args: readonly string[]) {
-  const command = ['rules', '--course', folder, '--json', '--out', join(out, 'rules'), ...args];
-  const { status, stdout } = spawnSync(join(course, '../../raft-lab'), command, {
-    encoding: 'utf8',
-    maxBuffer: Infinity,
-  });
-  const json = JSON.parse(stdout) as {
-    readonly answers: readonly { readonly outcome: string; readonly isAdvice?: boolean }[];
-  };
-  return { status, results: json.answers };
+  const store = mkdtempSync(join(out, 'store-'));
+  const command = verifyCases('--course', folder, '--out', store, ...args);
+  const { status } = spawnSync(join(course, '../../raft-lab'), command, { stdio: 'ignore' });
+  return { status, results: storedCases(store) };
 }
 
 export function testConformance(selection: readonly string[], passedMin: number): void {

@@ -36,10 +36,10 @@ containerCases('in a container', (echoImage) => {
 
   const inImage = ['--cmd', 'python3 node.py', '--image', image];
 
-  test('drills the Python starter in place, and leaves no extra files', () => {
+  test('verifies the Python starter in place, and leaves no extra files', () => {
     raftLab(['new', 'python', 'mine']);
     const cwd = join(directory, 'mine');
-    const { stdout } = raftLab(['drill', ...inImage], { cwd });
+    const { stdout } = raftLab(['verify', '--rubric', 'default', ...inImage], { cwd });
     expect(stdout).toContain(`python3 node.py in ${image}`);
     expect(stdout).toContain('one-leader');
     expect(stdout).toContain('./raft-lab replay store/api/reproducer.json');

@@ -45,8 +45,8 @@ test('a program that does not exist is a usage error, and no verdict', async () 
   const cwd = await folder();
   for (const line of [
     'verify',
-    'doctor',
-    `rules --only ${testCase}`,
+    'verify --stage api',
+    `verify --only ${testCase}`,
     `test --plan ${plan}`,
     `replay ${reproducer}`,
   ])

@@ -64,8 +64,8 @@ test('grade awards no points for persistence, and a second call runs nothing', a
   expect(lab('grade', 'class', '-j', '1').stderr).not.toContain('Calibrating');
 });
 
-test('drill stops at the persistence part, or skips it and continues', () => {
-  const { status, stdout, stderr } = lab('drill', '--mutant', 'never-flushes', '--json');
+test('verify --rubric stops at the persistence part, or skips it and continues', () => {
+  const { status, stdout, stderr } = lab('verify', '--mutant', 'never-flushes', '--json');
   expect(announced.test(stderr)).toBe(!hasDisks);
   const skipped = [{ items: { vote: 'skipped', dark: 'skipped' } }, { items: { once: 'passed' } }];
   expect(JSON.parse(stdout)).toMatchObject({ stages: hasDisks ? [{ items: { vote: 'failed' } }] : skipped });

@@ -25,11 +25,11 @@ test('the lab quotes the exception with its line, and keeps the prints of the la
   await writeFile(file, before + handler + bug + after + 'print("n1 starts")\n');
   const line = before.split('\n').length + 3;
 
-  const { stdout, exitCode } = await raftLab(['rules', '--only', 'one-vote'], cwd);
+  const { stdout, exitCode } = await raftLab(['verify', '--only', 'one-vote'], cwd);
 
   expect(exitCode).toBe(1);
   expect(stdout).toMatch(new RegExp(String.raw`KeyError: 'candidateId'.*\n.*raft\.py:${line}\b`));
-  const output = await readFile(join(cwd, 'store/rules/nodes/one-vote.log'), 'utf8');
+  const output = await readFile(join(cwd, 'store/conformance/nodes/one-vote.log'), 'utf8');
   expect(output).toContain('a debug print');
   expect(output.match(/n1 starts/g)).toHaveLength(1);
 });

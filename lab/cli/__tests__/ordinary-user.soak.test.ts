@@ -6,12 +6,12 @@ import { parse } from 'csv-parse/sync';
 import { allCases } from '../../conformance/cases/all-cases.ts';
 import { writeClass } from '../../teach/grade/testdata/write-class.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
-import { rules, user } from '../testdata/ordinary-user-tests.ts';
+import { runCases, user } from '../testdata/ordinary-user-tests.ts';
 
-test('rules skips no test case of the reference node', async () => {
+test('verify skips no test case of the reference node', async () => {
   // On an overloaded machine, a test case can be skipped because its situation never arose.
   await retryTest(2, async () => {
-    const { answers } = await rules('');
+    const { answers } = await runCases(['--reference']);
     expect(answers).toHaveLength(allCases.length);
     expect(answers.filter(({ outcome }) => outcome === 'broken')).toEqual([]);
     const skipped = answers.filter(({ outcome }) => outcome === 'not-asked');

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { referenceCommand } from '../../hosts/reference-node.ts';
 import { inconclusiveExitCode } from '../exit-codes.ts';
-import { user, rules } from '../testdata/ordinary-user-tests.ts';
+import { user, runCases } from '../testdata/ordinary-user-tests.ts';
 
 const diskSkip = expect.objectContaining({
   reason: expect.stringContaining('power'),
@@ -15,7 +15,7 @@ const diskSkip = expect.objectContaining({
 });
 
 // This test comes first, because the recorder must not have been built yet.
-test('without a C compiler, rules skips the test cases that need a power cut, and passes others', async () => {
+test('without a C compiler, verify skips the test cases that need a power cut, and passes others', async () => {
   const links =
     'mkdir ~/bin && ln -s /usr/bin/* ~/bin && ln -sf /usr/local/bin/* ~/bin && rm -f ~/bin/cc ~/bin/gcc ~/bin/clang';
   expect(await user.run(links)).toMatchObject({ exitCode: 0 });
@@ -23,18 +23,20 @@ test('without a C compiler, rules skips the test cases that need a power cut, an
     reason: expect.stringContaining('compiler'),
     remedy: expect.stringContaining('compiler'),
   };
-  expect(await rules('--mutant never-flushes --only vote-survives-restart', 'PATH=~/bin')).toMatchObject({
+  expect(
+    await runCases(['--mutant', 'never-flushes', '--only', 'vote-survives-restart'], 'PATH=~/bin'),
+  ).toMatchObject({
     exitCode: 3,
     answers: [{ outcome: 'not-asked', skipped }],
   });
-  expect(await rules('--mutant never-flushes --only one-vote', 'PATH=~/bin')).toMatchObject({
+  expect(await runCases(['--mutant', 'never-flushes', '--only', 'one-vote'], 'PATH=~/bin')).toMatchObject({
     exitCode: 0,
     answers: [{ outcome: 'kept' }],
   });
 });
 
-test('rules fails a node that never flushes', async () => {
-  expect(await rules('--mutant never-flushes --only log-survives-restart')).toMatchObject({
+test('verify fails a node that never flushes', async () => {
+  expect(await runCases(['--mutant', 'never-flushes', '--only', 'log-survives-restart'])).toMatchObject({
     exitCode: 1,
     answers: [{ outcome: 'broken' }],
   });
@@ -71,7 +73,7 @@ test('a node whose file operations the recorder cannot follow neither passes nor
   );
   const script = `touch "$RAFT_DATA/../moved" && mv "$RAFT_DATA/../moved" "$RAFT_DATA" && exec ${node} ${words.join(' ')}`;
   writeFileSync(join(user.checkout, 'moves-a-file.sh'), script);
-  expect(await rules("--cmd 'sh moves-a-file.sh' --only log-survives-restart")).toMatchObject({
+  expect(await runCases(['--cmd', 'sh moves-a-file.sh', '--only', 'log-survives-restart'])).toMatchObject({
     exitCode: 3,
     answers: [{ outcome: 'not-asked', skipped: diskSkip }],
   });

@@ -20,7 +20,7 @@ describeInBrowser('a cluster that is controlled from its web page', () => {
 
   beforeAll(async () => {
     store = await mkdtemp(join(tmpdir(), 'raft-lab-play-'));
-    const args = ['play', '--cluster', 'process', '--nodes', '3', '--out', store];
+    const args = ['test', '--manual', '--cluster', 'process', '--nodes', '3', '--out', store];
     lab = spawn(process.execPath, ['--conditions=raft-lab:source', main, ...args], {
       stdio: ['ignore', 'ignore', 'pipe'],
     });

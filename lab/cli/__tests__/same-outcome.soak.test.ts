@@ -17,8 +17,7 @@ test('a starter', async () => {
   const line = lineOf(await lab.read('node/raft.py'), 'self.voted_for = request["from"]');
   await expectSameOutcome(lab, { folder: lab.node }, line, [
     ['verify', '--step', '1.2'],
-    ['sim', '--rules', '--only', 'one-vote'],
-    ['drill', '--rubric', 'rubric.yaml', '--from-start'],
+    ['verify', '--rubric', 'rubric.yaml', '--from-start'],
   ]);
   // The tutorial's page has the same testbed as this.
   const onPage = await firstUnmet(
@@ -116,7 +115,4 @@ test('grading a lab runs its search', async () => {
   expect(score).toBeLessThan(5);
   expect(feedback).toContain(`raft.py:${line}`);
   expect(replays).toEqual([1]);
-  // The node persists nothing yet, so a kill would fail it for another reason.
-  const search = ['sim', 'node', '--seeds', '1', '--nemesis', 'partition', '--no-shrink'];
-  expect((await raftLab(search, lab.cwd)).stdout).toContain(`raft.py:${line}`);
 });

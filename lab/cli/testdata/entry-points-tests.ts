@@ -117,15 +117,15 @@ const inTest =
 const entryPoints: Record<string, EntryPoint> = {
   verify: command('verify NODE'),
   'verify --stage': command('verify NODE --stage crash-points'),
-  doctor: command('doctor NODE'),
-  rules: command(`rules NODE --only ${testCase}`),
+  'verify --stage api': command('verify NODE --stage api'),
+  'verify --only': command(`verify NODE --only ${testCase}`),
   test: command(`test NODE --plan ${plan} --no-shrink`),
   [inFolder]: async (node, cwd) => {
     const seen = await shell(`cd ${node} && lab test --plan ${plan} --no-shrink --out ${cwd}/store`, cwd);
     return { ...seen, output: seen.output.replace(/^( +replay +)/m, `$1cd ${node} && `) };
   },
   replay: (node, cwd) => shell(`cd ${node} && lab replay ${reproducer} --out ${cwd}/store`, cwd),
-  drill: command(`drill NODE --rubric ${rubric}`),
+  'verify --rubric': command(`verify NODE --rubric ${rubric}`),
   'verify --part': command('verify NODE --part persistence'),
   'verify()': inTest((settings) => called(testkit.verify({ ...settings, stage: 'crash-points' }))),
   runConformanceTests: inTest((settings) =>

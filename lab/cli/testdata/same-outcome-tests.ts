@@ -24,16 +24,11 @@ export async function expectSameOutcome(
 ): Promise<void> {
   const expected = { exitCode: 1, rule, severity: 'data', line };
   const naming = 'folder' in node ? [node.folder] : ['--mutant', node.mutant];
-  const commands = [
-    ['verify', '--only', testCase],
-    ['rules', '--only', testCase],
-    ['verify', '--rubric', 'rubric.yaml'],
-    ...more,
-  ];
+  const commands = [['verify', '--only', testCase], ['verify', '--rubric', 'rubric.yaml'], ...more];
   for (const command of commands)
     expect([command, await lab.run(...command, ...naming)]).toEqual([command, expected]);
 
-  const replayed = await raftLab(['replay', 'store/drill-mistakes/conformance.json'], lab.cwd);
+  const replayed = await raftLab(['replay', 'store/last-failures/conformance.json'], lab.cwd);
   expect(replayed).toMatchObject({
     exitCode: 1,
     stdout: expect.stringContaining(line === undefined ? 'FAIL' : `:${line}`),

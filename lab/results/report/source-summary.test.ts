@@ -29,7 +29,7 @@ const source: SourceStory = {
 };
 
 function summaryOf(extra: Partial<RunInfo>, judgement = failed): string {
-  const info = { ...smallRunInfo, replay: 'raft-lab sim --course src --seed 7', ...extra };
+  const info = { ...smallRunInfo, replay: 'raft-lab replay store/failed.scenario', ...extra };
   const failure = runFailure(judgement, info);
   if (failure !== undefined) return `${renderFailure(failure)}\n`;
   return renderSummary(judgement, renderResults(judgement, info), info, {});

@@ -63,7 +63,7 @@ export const nodeRecordSchema = z.strictObject({
   speaks: z.string().optional(),
   /**
    * Set if the node ran in the simulator. `cluster` then applies only to commands that start real
-   * nodes, such as `shrink`.
+   * nodes, such as `replay --shrink`.
    */
   simulated: z
     .strictObject({

@@ -11,7 +11,6 @@ import { usage } from '../../support/lab-error.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import {
   concludeTests,
-  describeProblem,
   describeRuns,
   replayFlags,
   type CourseTestsEvidence,
@@ -48,8 +47,6 @@ interface CourseTestsOptions extends Pick<GoTestRunOptions, 'stalls' | 'output'>
   /** Whether it is an error if the tests are missing or do not build. Otherwise the stage is skipped. */
   readonly mustRun?: boolean;
   readonly needsRealTime?: boolean;
-  /** Receives each new kind of problem at once, before it is confirmed. */
-  readonly onProblem?: ((description: string) => void) | undefined;
 }
 
 /**
@@ -140,7 +137,6 @@ async function runTests(
     onRun,
     signal: searchTime.signal,
     isDone: (soFar, seed) => hasFailed(soFar) || (seed > firstSeed && performance.now() >= endMs),
-    onProblem: (problem) => options.onProblem?.(describeProblem(problem, program.clock)),
   });
 
   using controlTime = timeLimit(signal, timeMs ?? budget.controlMs);

@@ -1,18 +1,10 @@
 /** Shared by `crash.system.test.ts` and `crash.soak.test.ts`. */
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { inconclusiveExitCode } from '../../../cli/exit-codes.ts';
 import { folder, raftLab } from '../../../cli/testdata/command-line.ts';
 import { retryIf, retryTest } from '../../../support/testing/retry-test.ts';
-
-interface StoredResult {
-  readonly outcome: string;
-  readonly rule: string;
-  readonly isAdvice: boolean;
-  readonly examined?: Record<string, number>;
-  readonly crash?: { readonly calls: readonly string[] };
-}
+import { storedCases } from '../../testdata/stored-cases.ts';
 
 export const withBug = (bug: string): string =>
   `python3 ${join(import.meta.dirname, 'faulty_storage.py')} ${bug}`;
@@ -20,12 +12,11 @@ export const correct = withBug('Storage');
 /** A stall of the lab makes a failure inconclusive. */
 export const attemptsMax = 3;
 
-export async function rules(command: string, testCase: string, ...more: readonly string[]) {
+export async function runCase(command: string, testCase: string, ...more: readonly string[]) {
   const cwd = await folder();
-  const { exitCode, stdout } = await raftLab(['rules', '--cmd', command, '--only', testCase, ...more], cwd);
+  const { exitCode, stdout } = await raftLab(['verify', '--cmd', command, '--only', testCase, ...more], cwd);
   retryIf(exitCode === inconclusiveExitCode, `inconclusive\n${stdout}`);
-  const json = await readFile(join(cwd, 'store/rules/rules.json'), 'utf8');
-  const [result] = (JSON.parse(json) as { readonly answers: readonly StoredResult[] }).answers;
+  const [result] = storedCases(join(cwd, 'store'));
   return { cwd, exitCode, stdout, result };
 }
 
@@ -41,7 +32,7 @@ export const bugs: [bug: string, testCase: string, call: RegExp][] = [
 export function testBugs(rows: typeof bugs): void {
   test.each(rows)('%s fails %s', (bug, testCase, call) =>
     retryTest(attemptsMax, async () => {
-      expect(await rules(withBug(bug), testCase)).toMatchObject({
+      expect(await runCase(withBug(bug), testCase)).toMatchObject({
         exitCode: 1,
         result: {
           rule: 'crash-consistency',

@@ -37,8 +37,6 @@ interface Search extends GoTestRunOptions {
   readonly firstSeed: number;
   readonly seeds: number;
   readonly workers: number;
-  /** Called for the first run of each new kind of problem. */
-  readonly onProblem?: ((problem: FailedSeeds) => void) | undefined;
   readonly onRun?: (tally: Tally) => void;
   /** Called before each run. Once it returns true, the search only waits for the runs that have begun. */
   readonly isDone?: (tally: Tally, seed: number) => boolean;
@@ -85,9 +83,7 @@ export async function searchSeeds(program: TestProgram, search: Search): Promise
       (other) => other.test === test && withoutNumbers(other.reason) === kind,
     );
     if (known === undefined) {
-      const problem = { test, ...end, seeds: [seed] };
-      tally.problems.push(problem);
-      search.onProblem?.(problem);
+      tally.problems.push({ test, ...end, seeds: [seed] });
       continue;
     }
     const position = known.seeds.findLastIndex((other) => other < seed) + 1;

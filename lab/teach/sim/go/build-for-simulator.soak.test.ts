@@ -46,7 +46,10 @@ describeWith('go')('with Go', () => {
   });
 
   test('code that starts only as a process is found in its folder, and is not blamed', async () => {
-    const { exitCode, stderr } = await raftLab(['sim', '--env', 'NEEDS=pipe'], course);
+    const { exitCode, stderr } = await raftLab(
+      ['verify', '--stage', 'search', '--env', 'NEEDS=pipe'],
+      course,
+    );
     expect({ exitCode, stderr }).toEqual({ exitCode: 4, stderr: expect.stringMatching(/simulator[^]*pipe/) });
   });
 
@@ -59,7 +62,9 @@ describeWith('go')('with Go', () => {
     const home = await folder();
     const flags = ['--env', 'NEEDS=impossible', '--seed', '1', '--no-shrink'];
     const failure = { exitCode: 1, stdout: expect.stringContaining('no machine has it') };
-    expect(await raftLab(['sim', '--course', course, ...flags], home)).toMatchObject(failure);
+    expect(await raftLab(['verify', '--stage', 'search', '--course', course, ...flags], home)).toMatchObject(
+      failure,
+    );
     const { replay } = JSON.parse(await latest(home, 'results.json')) as { replay: string };
     expect(await raftLab(replay.split(' ').slice(1), home)).toMatchObject(failure);
     expect(await raftLab(['replay', 'store/latest'], home)).toMatchObject(failure);
