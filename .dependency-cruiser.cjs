@@ -62,9 +62,7 @@ const entryPointsOfParts = [
   '^lab/cli/(list-cases|replay-reproducers|shrink|shrink-to-scenario|simulated-run)\\.ts$',
   '^lab/testkit/(replay-reproducer|run-conformance-tests)\\.ts$',
 ];
-/** `assertRecoversWithin` is synchronous, so it cannot load its time limit from `legacy/` on demand. */
-const synchronous = '^lab/testkit/history-checks\\.ts$';
-const coreEntryPoints = { path: entryPoints, pathNot: [...entryPointsOfParts, synchronous, '\\.test\\.ts$'] };
+const coreEntryPoints = { path: entryPoints, pathNot: [...entryPointsOfParts, '\\.test\\.ts$'] };
 
 function importsOnlyDownwards(parent, folders) {
   return folders.slice(0, -1).map((folder, index) => ({

@@ -4,12 +4,11 @@ import { readHistory } from '../lab/formats/history/read-history.ts';
 import { readStoredPlan } from '../lab/formats/plan/read-plan-file.ts';
 import type { Results } from '../lab/results/report/results.ts';
 import { checkRun } from '../lab/stages/check-run.ts';
-import { withFormerLimits } from '../lab/legacy/time-limits/former-limits.ts';
 
 /** Checks a stored run as `raft-lab check` does, and writes the reports into its folder. */
 export async function recheckRun(folder: string): Promise<Results> {
   const plan = await readStoredPlan(join(folder, 'plan.json'));
   const { events: history } = await readHistory(join(folder, 'history.jsonl'));
-  const { evidence } = await checkRun(withFormerLimits({ plan, history }), await storedInfo(folder, history));
+  const { evidence } = await checkRun({ plan, history }, await storedInfo(folder, history));
   return JSON.parse(JSON.stringify(evidence.results)) as Results;
 }

@@ -26,10 +26,11 @@ import { membership } from './properties/membership/membership.ts';
 import { exitCodeOfChecks, type ExitCode } from './exit-code.ts';
 import type { Comparison } from './expected/expected-failures.ts';
 import { factsOf, type Facts, type Run } from './facts/facts.ts';
-import type { Evidence, Property, PropertyOrSkip, PropertyResult } from './property.ts';
+import type { Evidence, Property, PropertyResult } from './property.ts';
 import { quorum } from './properties/quorum.ts';
 import { recovers } from './properties/recovers.ts';
 import { statusInvariantsIfReported } from './properties/status/status-invariants.ts';
+import { orRecorded } from './recorded-result.ts';
 import { withSavedFailure } from './saved-failure.ts';
 import { worstFailures } from './severity.ts';
 import { withShortage } from './shortage.ts';
@@ -129,13 +130,8 @@ export function describeProperty(name: string): string {
   return (properties[name] ?? workloadProperties[name])?.[1] ?? optionalProperties[name] ?? '';
 }
 
-export interface JudgedRun extends Run {
-  /** Replaces the result of a property, for a run that was recorded under other rules. */
-  readonly amend?: (result: PropertyOrSkip, facts: Facts) => PropertyOrSkip;
-}
-
 /** Checks a run. This is a pure function: the same run always gets the same judgement. */
-export function judge(run: JudgedRun): Judgement {
+export function judge(run: Run): Judgement {
   const facts = factsOf(run);
   const simViolation = simViolationOf(run);
   const timed = withoutUnfairTiming(
@@ -145,8 +141,7 @@ export function judge(run: JudgedRun): Judgement {
       ...Object.values(workloadProperties).filter(([, , applies]) => applies(facts)),
     ]
       .filter(([property]) => property !== converges || checksConvergence(facts))
-      .map(([property]) => property(facts))
-      .map((result) => run.amend?.(result, facts) ?? result),
+      .map(([property]) => orRecorded(property(facts), facts)),
   );
   const checked = withShortage(facts, timed);
   const bypass = findBypass(facts);

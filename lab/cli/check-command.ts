@@ -12,7 +12,6 @@ import { logLine } from './log-line.ts';
 import { printRun, storedInfo } from './report.ts';
 import { openExpectedFailures } from './expected-failures.ts';
 import { addExpectedFailuresOptions, type ExpectedFailuresOptions } from './run-options.ts';
-import { setupOf } from '../formats/history/setup.ts';
 
 /**
  * True if `--model` was passed to check another tool's history. The arguments are then forwarded to
@@ -51,11 +50,8 @@ export function defineCheck(command: Command, finish: (exitCode: number) => void
       const { events, note, rest } = await readHistory(join(directory, 'history.jsonl'));
       const info = await storedInfo(directory, events);
       const notes = [...(info.notes ?? []), ...(note === undefined ? [] : [note])];
-      const run = { plan, history: events, rest };
       const checked = await checkRun(
-        setupOf(events).checksProgress === true
-          ? run
-          : (await import('../legacy/index.ts')).withFormerLimits(run),
+        { plan, history: events, rest },
         { ...info, notes, hasScenarioFile: existsSync(join(directory, failedScenarioFile)) },
         { expected, logLine },
       );

@@ -40,7 +40,6 @@ import { interruptSignal } from './interrupt.ts';
 import { logLine } from './log-line.ts';
 import { printFailure } from './print-failure.ts';
 import * as z from 'zod';
-import { withFormerLimits } from '../legacy/time-limits/former-limits.ts';
 import { shrinkToScenario } from './shrink-to-scenario.ts';
 import { shrinkDefaults } from './reproducer-options.ts';
 import { signedRecord } from '../results/run-store/signed-record.ts';
@@ -69,7 +68,7 @@ async function shrinkStoredRun(run: string, options: ShrinkOptions): Promise<num
   // Leave out the failures that the run's report lists as expected, so that the reproducer shows a new one.
   const stored = (await readStoredResults(folder))?.expectedFailures ?? undefined;
   const expected = stored && { file: stored.file, entries: stored.expected };
-  const judgement = await judgeStored(withFormerLimits({ plan, history }), folder);
+  const judgement = await judgeStored({ plan, history }, folder);
   const failed = failedRun(reportedJudgement(withExpectedFailures(judgement, expected)));
   const { out, timeLimit: ms } = options;
   const copy = isScenarioFile(out) ? out : undefined;

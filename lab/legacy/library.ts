@@ -4,7 +4,6 @@ import { releasedJudgement, type ReleasedJudgement } from '../check/released.ts'
 import { judge as judgeRun } from '../check/verdict.ts';
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { run as execute, type RunOutcome, type RunnerSettings } from '../run/run.ts';
-import { withFormerLimits } from './time-limits/former-limits.ts';
 
 export interface RunSettings extends RunnerSettings {
   /** @deprecated Use `stopsAtStall`, which this turns on. */
@@ -20,5 +19,5 @@ export function run(settings: RunSettings): Promise<RunOutcome> {
 
 /** Checks a run. This is a pure function: the same run always gets the same judgement. */
 export function judge(recorded: Run): ReleasedJudgement {
-  return releasedJudgement(judgeRun(withFormerLimits(recorded)));
+  return releasedJudgement(judgeRun(recorded));
 }

@@ -7,9 +7,9 @@ import {
   type PropertyOutcome,
   type PropertyResult,
 } from '../check/property.ts';
-import { recoversFrom } from '../legacy/time-limits/recovers.ts';
 import { twoLeaders } from '../check/properties/status/one-leader.ts';
 import { isScripted } from '../formats/history/operations.ts';
+import { recoversFrom } from './recovery/recovers-from.ts';
 import { describeRun, propertyIn, type RunHistory } from './run-history.ts';
 
 /** The result of a check. `toString` returns the message for a test that expected another outcome. */

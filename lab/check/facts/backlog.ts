@@ -44,7 +44,7 @@ function probedFollower(facts: Facts, nodes: readonly NodeId[], { fromNs, toNs }
 }
 
 /** Whether one leader's requests to one follower were rejected at a lower index from `sinceNs` on than before. */
-export function hasBackedUp(exchanges: readonly RpcExchange[], sinceNs: number): boolean {
+function hasBackedUp(exchanges: readonly RpcExchange[], sinceNs: number): boolean {
   const lowest = (some: readonly RpcExchange[]): number =>
     some.reduce((index, exchange) => Math.min(index, rejectedAt(exchange) ?? Infinity), Infinity);
   return lowest(exchanges) < lowest(exchanges.filter(({ timeNs }) => timeNs < sinceNs));

@@ -51,12 +51,29 @@ export interface Run extends HasSimViolation {
   readonly rest?: HistoryTail | undefined;
   /** The files of the run that exist but could not be read, each with the reason. */
   readonly unread?: readonly string[] | undefined;
+  /** Results that were recorded with the run, and that its history cannot give again. */
+  readonly recordedResults?: readonly RecordedResult[] | undefined;
   /** Selects the failures that the user has accepted. The properties leave them out. An update accepts all, unless `only` is set. */
   readonly accepts?: (
     property: string,
     evidence: { readonly summary: string; readonly rule?: RaftRuleName },
     only?: 'listed',
   ) => boolean;
+}
+
+export interface RecordedResult {
+  readonly name: string;
+  readonly verdict: 'pass' | 'fail' | 'undecided';
+  readonly concern: 'safety' | 'liveness' | 'lab' | 'coverage';
+  readonly evidence: readonly {
+    readonly summary: string;
+    readonly events: readonly number[];
+    readonly details?: readonly string[];
+    readonly rule?: RaftRuleName;
+    readonly signature?: string;
+    readonly overloaded?: true;
+  }[];
+  readonly examined?: Readonly<Record<string, number>>;
 }
 
 export interface Facts extends Run, Delays, RunSetup {

@@ -44,7 +44,7 @@ export interface Component {
   readonly cuts: readonly (readonly [NodeId, NodeId])[];
 }
 
-export function servingMajority(period: Conditions, guarantees: Guarantees): Majority | undefined {
+function servingMajority(period: Conditions, guarantees: Guarantees): Majority | undefined {
   const component = majorityComponent(period, guarantees);
   if (component === undefined || component.cuts.length > 0) return undefined;
   const voters = possibleVoters(period.possible);

@@ -34,7 +34,7 @@ export function explainNoLeader(view: CheckView): Explanation {
 }
 
 /** Returns the statuses of each term that began during the check. */
-export function newTerms({ facts, check, span }: CheckView): Poll[][] {
+function newTerms({ facts, check, span }: CheckView): Poll[][] {
   const polls = facts.polls.filter(
     ({ node, askedNs }) => check.voters.includes(node) && askedNs >= span.fromNs && askedNs < span.toNs,
   );

@@ -90,7 +90,7 @@ function diagnoseFollower(
   return { rule: 'followers-catch-up', node: leader, details };
 }
 
-export function sentByLeader({ check: { leader, term }, exchanges }: CheckView): RpcExchange[] {
+function sentByLeader({ check: { leader, term }, exchanges }: CheckView): RpcExchange[] {
   return exchanges().filter(
     ({ from, request }) => from === leader && request.term === term && endOf(request) >= 0,
   );

@@ -62,7 +62,7 @@ export function isViolation({ outcome, goal }: ProgressCheck, guarantees: Guaran
   return outcome === 'stalled' && (goal !== 'change' || guarantees.completesAdminRequests);
 }
 
-export const storeMayRefuse =
+const storeMayRefuse =
   'However, a store may reject a change, or the repetition of one. Give the adapter a member list, or let it accept that response.';
 
 function explain({ timer, goal, leaders, leader, hasTerms }: ProgressCheck, view: CheckView): Explanation {

@@ -2,8 +2,6 @@ import { describe, expect, test } from '@jest/globals';
 import { compaction } from './compaction.ts';
 import { cutBetween, RunBuilder } from '../testdata/run-builder.ts';
 import { expectWording, mentioning, summaryOf } from '../testdata/evidence.ts';
-import { byFormerLimits } from '../../legacy/time-limits/former-limits.ts';
-import type { Facts } from '../facts/facts.ts';
 import { contractGuarantees } from '../../formats/history/guarantees.ts';
 
 const reporting = (appliedIndex: number, snapshotIndex: number | undefined) =>
@@ -39,19 +37,18 @@ test('is inconclusive if the status has no snapshotIndex', () => {
   expect(compaction(reporting(5, undefined))).toMatchObject({ outcome: 'inconclusive' });
 });
 
-/** Checks a run without progress checks, as earlier releases stored them. */
-const inStoredRun = (facts: Facts) => byFormerLimits(compaction(facts), facts);
-
 describe('a lagging node', () => {
   const nodes = ['n1', 'n2', 'n3'];
   const fault = { kind: 'fall-behind', target: 'n3', cut: 'close' } as const;
   const snapshot = { features: ['snapshot'] };
+  const uncounted = expect.objectContaining({ name: 'compaction/catch-up' });
 
   /**
    * Builds a run in which n3 is partitioned. Its log ends at index `end`, and the other nodes have compacted
    * their logs up to index 500. After the heal at 2 s, n3 reports `applied` as its applied index.
    */
-  function healed(end: number, applied: number, until = 9_000): RunBuilder {
+  function healed(end: number, applied: number): RunBuilder {
+    const until = 9_000;
     const run = new RunBuilder().phase(0, 'start').allUp(1).phase(100, 'faults');
     run.step(200, 2_000, 's', fault, { nodes: ['n3'], rules: cutBetween(['n3'], ['n1', 'n2']) });
     for (const node of nodes)
@@ -71,33 +68,21 @@ describe('a lagging node', () => {
     return run.phase(until, 'heal');
   }
 
-  test('fails if it never catches up', () => {
-    const result = inStoredRun(healed(300, 300).build());
-    expect(result).toMatchObject({ outcome: 'failed', concern: 'liveness' });
-    expect(summaryOf(result)).toMatch(mentioning('n3', 300, 500));
-  });
-
   test('passes if it catches up, and is named in the evidence', () => {
-    expect(inStoredRun(healed(300, 510).build())).toMatchObject({
+    expect(compaction(healed(300, 510).build())).toMatchObject({
       outcome: 'passed',
       evidence: [{ summary: expect.stringMatching(mentioning('n3')) }],
     });
   });
 
-  test('is checked although a node that has left the voters never compacted', () => {
-    const run = healed(300, 300).status(1_950, 'n2', { ...snapshot, role: 'idle', snapshotIndex: 0 });
-    expect(inStoredRun(run.build())).toMatchObject({ outcome: 'failed' });
+  test('is not counted if it never catches up, or needed no snapshot', () => {
+    for (const run of [healed(300, 300), healed(600, 610)])
+      expect(compaction(run.build())).toHaveProperty('skipped', expect.arrayContaining([uncounted]));
   });
 
-  test('need not catch up if time was too short, it needed no snapshot, or it was removed', () => {
-    expect(inStoredRun(healed(300, 300, 5_000).build())).toMatchObject({ outcome: 'passed' });
-    expect(inStoredRun(healed(600, 300).build())).toMatchObject({ outcome: 'passed' });
-    const removed = healed(300, 300).change(2_500, 2_600, { from: nodes, to: ['n1', 'n2'] });
-    expect(inStoredRun(removed.build())).toMatchObject({ outcome: 'passed' });
-  });
-
-  test('is inconclusive if the lab stalled after the heal', () => {
-    expect(inStoredRun(healed(300, 300).lag(5_000, 400).build())).toMatchObject({ outcome: 'inconclusive' });
+  test('is counted although a node that has left the voters never compacted', () => {
+    const run = healed(300, 510).status(1_950, 'n2', { ...snapshot, role: 'idle', snapshotIndex: 0 });
+    expect(compaction(run.build())).toHaveProperty('examined.catch-ups', 1);
   });
 });
 

@@ -139,7 +139,7 @@ interface LaggingNode {
  * Finds the nodes that needed a snapshot when a `fall-behind` fault was healed. It compares the last status
  * of each node before the heal. Nodes that do not report log indexes are ignored.
  */
-export function laggingNodes(facts: Facts): LaggingNode[] {
+function laggingNodes(facts: Facts): LaggingNode[] {
   return facts.history.flatMap((event) => {
     if (event.f !== 'fall-behind' || event.value.stage !== 'ends') return [];
     const { index, time: healedNs } = event;
@@ -157,11 +157,11 @@ export function laggingNodes(facts: Facts): LaggingNode[] {
   });
 }
 
-export function hasCaughtUp(facts: Facts, { node, healedNs, compacted }: LaggingNode): boolean {
+function hasCaughtUp(facts: Facts, { node, healedNs, compacted }: LaggingNode): boolean {
   const polls = pollsSince(facts, node, healedNs);
   return polls.some(({ status }) => (status.appliedIndex ?? 0) >= compacted);
 }
 
-export function pollsSince({ pollsByNode }: Facts, node: NodeId, sinceNs: number): readonly Poll[] {
+function pollsSince({ pollsByNode }: Facts, node: NodeId, sinceNs: number): readonly Poll[] {
   return pollsByNode.get(node)?.filter(({ askedNs }) => askedNs >= sinceNs) ?? [];
 }

@@ -4,7 +4,7 @@
  * property `linearizable` checks their values.
  */
 import { registerKeys } from '@raft-lab/workloads';
-import { isScripted, ownKeyPrefix, type Operation } from '../../formats/history/operations.ts';
+import { isScripted, ownKeyPrefix } from '../../formats/history/operations.ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { isQuorum, mustServe, needsDamaged, possibleVoters } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
@@ -30,26 +30,13 @@ interface Round extends Span {
   readonly cut: readonly NodeId[];
 }
 
-/** A round in which a majority, `rest`, did not serve some keys. */
-export interface UnreadRound {
-  readonly round: Round;
-  readonly reads: readonly Operation[];
-  readonly unread: readonly string[];
-  readonly rest: readonly NodeId[];
-  readonly seen: string;
-}
-
-type ExplainUnread = (facts: Facts, unread: UnreadRound) => PropertyFinding[];
-
 export const everyVoterCounts = property('every-voter-counts', 'liveness', (facts) => {
   const [stall, ...others] = stallsOf(facts, 'every-voter-counts');
   if (stall !== undefined) return [stall, ...others];
-  return checkFinalReads(facts, (_, { seen, round }) => [
-    inconclusive('liveness', `${seen}, but the lab could not confirm a stall.`, [round.index]),
-  ]);
+  return checkFinalReads(facts);
 });
 
-export function checkFinalReads(facts: Facts, explain: ExplainUnread): PropertyOutcome {
+function checkFinalReads(facts: Facts): PropertyOutcome {
   const { finalVoters: voters } = facts;
   if ((voters.length - 1) * 2 <= voters.length)
     return notApplicable({
@@ -69,7 +56,7 @@ export function checkFinalReads(facts: Facts, explain: ExplainUnread): PropertyO
   const uncut = voters.filter((voter) => !damaged.has(voter) && !isolated.includes(voter));
   // A round that does not end well is the reason why the later voters were never isolated.
   const findings = [
-    ...rounds.flatMap((round) => checkRound(facts, round, keys, explain)),
+    ...rounds.flatMap((round) => checkRound(facts, round, keys)),
     ...uncut.map((voter) =>
       inconclusive(
         'liveness',
@@ -103,12 +90,7 @@ function roundsOf({ history, phases, endNs }: Facts): Round[] {
     .filter(({ cut }) => cut.length > 0);
 }
 
-function checkRound(
-  facts: Facts,
-  round: Round,
-  keys: readonly string[],
-  explain: ExplainUnread,
-): PropertyFinding[] {
+function checkRound(facts: Facts, round: Round, keys: readonly string[]): PropertyFinding[] {
   const { lives, finalConfigurations } = facts;
   const { index, cut, fromNs, toNs } = round;
   const reads = facts.operations.filter(
@@ -134,5 +116,5 @@ function checkRound(
     return inconclusiveBecause(`only ${listed(rest)} kept running throughout, which is not a majority`);
   if (!mustServe(finalConfigurations, rest, facts.guarantees))
     return inconclusiveBecause('a majority needs a node whose addition or removal is unfinished');
-  return explain(facts, { round, reads, unread, rest, seen });
+  return inconclusiveBecause('the lab could not confirm a stall');
 }

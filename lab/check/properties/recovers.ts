@@ -22,7 +22,7 @@ export const recovers = requiredProperty('recovers', 'liveness', (facts) => {
   return [inconclusive('liveness', summary, [recover.index])];
 });
 
-export const unhealed = inconclusive(
+const unhealed = inconclusive(
   'liveness',
   'The run ended before all faults were healed, so recovery could not be checked.',
 );

@@ -5,7 +5,6 @@ import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge } from '../../check/verdict.ts';
 import { buildStory } from '../../explain/story/build-story.ts';
 import { timeOf } from '../../explain/story/text.ts';
-import { withFormerLimits } from '../../legacy/time-limits/former-limits.ts';
 import { briefScreen, failureLinesMax } from './brief-screen.ts';
 import { renderFailure } from './render-failure.ts';
 import { runFailure } from './run-failure.ts';
@@ -54,7 +53,7 @@ function runWith(before: Faults, between: Faults, after: Faults, reader: string)
   const proof = between.map(inject);
   run.read(null, { process: 1, node: reader, from: (ms += 1_000), to: ms + 10 });
   after.forEach(inject);
-  return { judgement: judge(withFormerLimits(run.phase(ms + 1_000, 'stop').build())), proof };
+  return { judgement: judge(run.phase(ms + 1_000, 'stop').build()), proof };
 }
 
 test('the screen and the chart have every fault between the two requests, and no other', async () => {

@@ -3,7 +3,6 @@ import { expect, test } from '@jest/globals';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge } from '../../check/verdict.ts';
 import { nodeChange } from '../../explain/story/step-text.ts';
-import { withFormerLimits } from '../../legacy/time-limits/former-limits.ts';
 import { exceptionRows, runOutput } from './node-output.ts';
 import { runFailure } from './run-failure.ts';
 import { smallRunInfo } from './testdata/small-run.ts';
@@ -17,7 +16,7 @@ const panic = (ms: number): string =>
   );
 
 function screenOf(run: RunBuilder, logs: Readonly<Record<string, string>> = {}) {
-  const judgement = judge(withFormerLimits(run.phase(60_000, 'stop').build()));
+  const judgement = judge(run.phase(60_000, 'stop').build());
   return runFailure(
     { ...judgement, facts: { ...judgement.facts, logs: new Map(Object.entries(logs)) } },
     smallRunInfo,
@@ -106,7 +105,7 @@ test.each([
     [2_010, 'over'],
   ] as const)
     run.stage(at, 'disk', stage, fault, { nodes: ['n1'] });
-  const judgement = judge(withFormerLimits(run.phase(60_000, 'stop').build()));
+  const judgement = judge(run.phase(60_000, 'stop').build());
   const facts = { ...judgement.facts, logs: new Map([['n1', panic(ms)]]) };
   expect(exceptionRows(runOutput({ ...judgement, facts }, smallRunInfo)).length > 0).toBe(isQuoted);
 });
@@ -157,14 +156,28 @@ test('shows the kill of the node that acknowledged a lost write, and the pause o
   );
 });
 
+/** Adds a progress check after the heal, in which no write gets a response. */
+function stalled(run: RunBuilder): RunBuilder {
+  for (const [ms, stage] of [
+    [1_050, 'begins'],
+    [50_000, 'ends'],
+  ] as const)
+    run.observe(ms, { f: 'progress-check', value: { stage, property: 'recovers', requests: ['write'] } });
+  for (let ms = 1_100; ms < 50_000; ms += 250)
+    for (const [at, node] of [...nodes, 'n4'].slice(0, run.plan.nodes.length).entries())
+      run
+        .status(ms, node, {})
+        .write('two', { process: 4 * ms + at, node, from: ms, to: ms + 200, outcome: 'info' });
+  return run;
+}
+
 test('shows the kill of a single node after which the cluster served nothing', () => {
   const run = started()
     .write('one', { process: 0, from: 100, to: 110 })
     .life(200, 'n1', 'down', 1)
     .life(300, 'n1', 'up', 2)
-    .phase(1_000, 'recover')
-    .write('two', { process: 0, from: 1_100, to: 9_000, outcome: 'info' });
-  expect(textsOf(run)).toContainEqual(killed('n1'));
+    .phase(1_000, 'recover');
+  expect(textsOf(stalled(run))).toContainEqual(killed('n1'));
 });
 
 test('a fault that is slow to inject and to heal is shown from its start to its end', () => {
@@ -200,10 +213,9 @@ test('a stall of a store shows the pending addition, and not the spare that it n
     .phase(2, 'faults')
     .change(50, 60, { from: nodes, to: [...nodes, 'n4'], outcome: 'info' })
     .write('one', { process: 0, from: 100, to: 110 })
-    .phase(1_000, 'recover')
-    .write('two', { process: 0, from: 1_100, to: 9_000, outcome: 'info' });
+    .phase(1_000, 'recover');
   for (const node of ['n1', 'n4']) run.life(200, node, 'down', 1).life(300, node, 'up', 2);
-  const judgement = judge(withFormerLimits(run.phase(60_000, 'stop').build()));
+  const judgement = judge(stalled(run).phase(60_000, 'stop').build());
   const facts = { ...judgement.facts, guarantees: { ...judgement.facts.guarantees, runsAsNonMember: false } };
   expect(runFailure({ ...judgement, facts }, smallRunInfo)?.steps?.map(({ text }) => text)).toEqual([
     expect.stringMatching(/n4.*voters.*unknown/),
@@ -223,7 +235,7 @@ const missAfterSnapshot = (): RunBuilder =>
 test('an inferred rule stays in the results, but the screen does not name it', () => {
   const { headline, facts } = screenOf(missAfterSnapshot()) ?? {};
   expect(JSON.stringify({ headline, facts })).not.toContain('snapshot');
-  expect(judge(withFormerLimits(missAfterSnapshot().build())).cause?.rule).toBe('snapshots-are-whole');
+  expect(judge(missAfterSnapshot().build()).cause?.rule).toBe('snapshots-are-whole');
 });
 
 test('a screen follows the first key that failed, without the rule of another', () => {

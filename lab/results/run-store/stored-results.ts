@@ -15,6 +15,15 @@ import { raftRuleNames } from '../../check/rules/rules.ts';
 
 const invariants = [...raftRuleNames, 'core'] as const;
 
+const evidenceSchema = z.object({
+  summary: z.string(),
+  events: z.array(z.int()),
+  details: z.array(z.string()).exactOptional(),
+  rule: z.enum(raftRuleNames).exactOptional(),
+  signature: z.string().exactOptional(),
+  overloaded: z.literal(true).exactOptional(),
+});
+
 const storedResults = z.looseObject({
   run: z.string(),
   cluster: z.enum(['docker', 'process', 'sim']),
@@ -49,10 +58,13 @@ const storedResults = z.looseObject({
     .array(
       z.object({
         name: z.string(),
-        evidence: z.array(z.object({ summary: z.string(), events: z.array(z.int()) })),
+        verdict: z.enum(['pass', 'fail', 'undecided']),
+        concern: z.enum(['safety', 'liveness', 'lab', 'coverage']),
+        evidence: z.array(evidenceSchema),
+        examined: z.record(z.string(), z.number()).exactOptional(),
       }),
     )
-    .default([]),
+    .optional(),
 });
 export type StoredResults = z.infer<typeof storedResults>;
 
@@ -83,7 +95,7 @@ export function simulatorViolationIn(
   if (results?.cluster !== 'sim') return undefined;
   if (results.simViolation !== undefined) return results.simViolation;
   // Version 0.1 stored the violation only as the evidence of a property.
-  for (const { name, evidence } of results.properties) {
+  for (const { name, evidence } of results.properties ?? []) {
     const violated = invariants.find((invariant) => invariant === name);
     const [shown] = evidence;
     const end = history[shown?.events[0] ?? -1];

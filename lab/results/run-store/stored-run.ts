@@ -9,6 +9,7 @@ import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { messagesFile, readMessages, type MessageLine } from '../../formats/history/messages.ts';
 import { hasFreeFormLines } from '../../formats/history/free-form-lines.ts';
 import { readTrace, type TraceEvent } from '../../formats/history/trace.ts';
+import { storedLiveness } from '../../formats/migrate/liveness.ts';
 import { messageOf } from '../../support/lab-error.ts';
 import { ifPresent } from './if-present.ts';
 import { simulatorViolationIn, readStoredResults } from './stored-results.ts';
@@ -60,5 +61,7 @@ async function readRecords(directory: string, history: readonly HistoryEvent[]) 
     if (problem !== undefined) unread.push(`nodes/${problem}`);
   }
   const results = await readStoredResults(directory);
-  return { traces, logs, messages, simViolation: simulatorViolationIn(results, history), unread };
+  const simViolation = simulatorViolationIn(results, history);
+  const recordedResults = storedLiveness(history, results?.properties);
+  return { traces, logs, messages, simViolation, recordedResults, unread };
 }

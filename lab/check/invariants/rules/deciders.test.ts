@@ -19,7 +19,7 @@ const construction = new RegExp(
  * - the properties, which name a rule only as a hint for the diagnosis.
  */
 const allowed =
-  /^(check\/invariants\/rules|conformance\/(cases|crash|harness\/must)|check\/(properties|progress)|legacy\/time-limits)\//;
+  /^(check\/invariants\/rules|conformance\/(cases|crash|harness\/must)|check\/(properties|progress))\//;
 
 const rulesConstructedIn = (text: string): readonly (string | undefined)[] =>
   [...text.matchAll(construction)].map(([, rule]) => rule);

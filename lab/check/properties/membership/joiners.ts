@@ -55,7 +55,7 @@ function requestsNode(event: HistoryEvent, node: NodeId): boolean {
 }
 
 /** Returns when each new voter joined, and the highest commit index that had been reported by then. */
-export function joinsIn({ committed, polls }: Facts): { node: NodeId; atNs: number; committed: number }[] {
+function joinsIn({ committed, polls }: Facts): { node: NodeId; atNs: number; committed: number }[] {
   const committedAt = (atNs: number): number =>
     polls.reduce(
       (highest, { answeredNs, status }) =>

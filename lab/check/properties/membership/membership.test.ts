@@ -3,8 +3,6 @@ import type { MessageLine } from '../../../formats/history/messages.ts';
 import { RunBuilder } from '../../testdata/run-builder.ts';
 import { membership } from './membership.ts';
 import { expectWording, mentioning, summaryOf } from '../../testdata/evidence.ts';
-import { byFormerLimits } from '../../../legacy/time-limits/former-limits.ts';
-import type { Facts } from '../../facts/facts.ts';
 
 const five = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const four = ['n1', 'n2', 'n3', 'n4'];
@@ -44,9 +42,6 @@ test('passes if a change succeeds, and counts the changes', () => {
     evidence: [{ summary: expect.stringContaining('1 × remove') }],
   });
 });
-
-/** Checks a run without progress checks, as earlier releases stored them. */
-const inStoredRun = (facts: Facts) => byFormerLimits(membership(facts), facts);
 
 describe('a successful change', () => {
   test.each([
@@ -90,45 +85,6 @@ describe('a rejected change', () => {
   });
 });
 
-describe('a change that never succeeds', () => {
-  const tries = (built: RunBuilder, to: number, wanted = four) => {
-    for (let ms = 200; ms < to; ms += 500)
-      built.change(ms, ms + 100, {
-        from: five,
-        to: wanted,
-        outcome: 'fail',
-        error: '409 change-in-progress',
-        goal: 1,
-      });
-    return built;
-  };
-
-  test('fails if no fault was active', () => {
-    const result = inStoredRun(tries(run(), 7_000).build());
-    expect(result).toMatchObject({ outcome: 'failed', concern: 'liveness' });
-    expect(JSON.stringify(result)).toContain('14 × n1: 409 change-in-progress');
-  });
-
-  test('is skipped if time was too short, a fault was active, or a node was down', () => {
-    expect(inStoredRun(tries(run(), 4_000).build())).toHaveProperty('outcome', 'skipped');
-    const faulty = run().step(3_000, 4_000, 's', isolated);
-    expect(inStoredRun(tries(faulty, 7_000).build())).toHaveProperty('outcome', 'skipped');
-    const down = run().life(3_000, 'n5', 'down', 1);
-    expect(inStoredRun(tries(down, 7_000).build())).toHaveProperty('outcome', 'skipped');
-  });
-
-  test('allows a new voter 30 seconds to catch up', () => {
-    expect(inStoredRun(tries(run(), 29_000, nodes).build())).toHaveProperty('outcome', 'skipped');
-    expect(inStoredRun(tries(run(), 31_000, nodes).build())).toMatchObject({ outcome: 'failed' });
-  });
-
-  test('is inconclusive if the lab stalled', () => {
-    expect(inStoredRun(tries(run(), 7_000).lag(3_000, 300).build())).toMatchObject({
-      outcome: 'inconclusive',
-    });
-  });
-});
-
 describe('a new voter', () => {
   const joined = (applied: (ms: number) => number) => {
     const built = run()
@@ -138,23 +94,12 @@ describe('a new voter', () => {
     return reporting(built, ['n6'], 400, 6_000, (ms) => ({ appliedIndex: applied(ms) })).phase(6_000, 'heal');
   };
 
-  test('fails if it never applies the entries committed before it joined', () => {
-    const result = inStoredRun(joined(() => 49).build());
-    expect(result).toMatchObject({ outcome: 'failed', concern: 'liveness' });
-    expect(summaryOf(result)).toMatch(mentioning('n6', '0.300 s'));
-  });
-
-  test('passes if it applies them, or if faults left it too little time', () => {
-    expect(inStoredRun(joined((ms) => (ms > 3_000 ? 50 : 0)).build())).toMatchObject({ outcome: 'passed' });
-    expect(
-      inStoredRun(
-        joined(() => 49)
-          .step(2_000, 3_000, 's', isolated)
-          .build(),
-      ),
-    ).toMatchObject({
-      outcome: 'passed',
-    });
+  test('counts once it has applied the entries committed before it joined', () => {
+    expect(membership(joined((ms) => (ms > 3_000 ? 50 : 0)).build())).toHaveProperty(
+      'examined.new voters',
+      1,
+    );
+    expect(membership(joined(() => 49).build())).not.toHaveProperty('examined.new voters');
   });
 });
 

@@ -10,23 +10,13 @@ import { seconds } from '../../format.ts';
 import { stallsOf } from '../../progress/stalls.ts';
 import type { Poll } from '../../facts/polls.ts';
 
-/** A voter whose last status is behind the highest commit index. */
-export interface Lag {
-  readonly last: Poll;
-  readonly highest: Poll;
-  readonly description: string;
-  readonly events: number[];
-}
-
 export function behindCommit(facts: Facts): Check {
   const stalls = facts.phases.has('recover') ? stallsOf(facts, 'status-promises') : [];
-  const check = laggingVoters(facts, ({ description, events }) =>
-    inconclusive('liveness', `${description}, but the lab could not confirm a stall.`, events),
-  );
+  const check = laggingVoters(facts);
   return stalls.length > 0 ? { ...check, findings: stalls } : check;
 }
 
-export function laggingVoters(facts: Facts, findingOf: (lag: Lag) => Check['findings'][number]): Check {
+function laggingVoters(facts: Facts): Check {
   const { polls, pollsByNode, phases, finalVoters } = facts;
   const recover = phases.get('recover');
   if (recover === undefined)
@@ -52,7 +42,7 @@ export function laggingVoters(facts: Facts, findingOf: (lag: Lag) => Check['find
     }
     const events = [highest.index, last.index].toSorted((a, b) => a - b);
     const description = `${voter} had applied only up to index ${last.status.appliedIndex} at ${seconds(last.answeredNs)}, while ${highest.node} had reported commitIndex ${commitIndex} at ${seconds(highest.answeredNs)}`;
-    return [findingOf({ last, highest, description, events })];
+    return [inconclusive('liveness', `${description}, but the lab could not confirm a stall.`, events)];
   });
   const uncompared = polls.some(({ status }) => status.appliedIndex !== undefined)
     ? {

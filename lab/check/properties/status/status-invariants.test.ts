@@ -6,7 +6,6 @@ import { linesOf, MonitorScript } from '../../invariants/messages/testing/transc
 import { RunBuilder } from '../../testdata/run-builder.ts';
 import { statusInvariants } from './status-invariants.ts';
 import { mentioning, summaryOf } from '../../testdata/evidence.ts';
-import { byFormerLimits } from '../../../legacy/time-limits/former-limits.ts';
 
 const leads = (term: number) => ({ role: 'leader' as const, term });
 
@@ -48,9 +47,6 @@ test.each([
   expect(reasons({ ...run.build(), guarantees: raftGuarantees })).toHaveLength(count);
   expect(reasons(run.build())).toHaveLength(1);
 });
-
-/** Checks a run without progress checks, as earlier releases stored them. */
-const inStoredRun = (facts: Facts) => byFormerLimits(statusInvariants(facts), facts);
 
 describe('one leader per term', () => {
   const base = () => new RunBuilder().allUp(1);
@@ -279,22 +275,12 @@ describe('every voter applies the highest commit index', () => {
     expect(statusInvariants(run.build())).toMatchObject({ outcome: 'passed' });
   });
 
-  test('fails a voter that stays behind', () => {
+  test('is inconclusive if a voter stays behind without a confirmed stall', () => {
     const run = base()
       .phase(170, 'final-reads')
       .status(5_200, 'n3', { appliedIndex: 49 })
       .phase(6_000, 'stop');
-    expect(inStoredRun(run.build())).toMatchObject({ outcome: 'failed', concern: 'liveness' });
-  });
-
-  test('is inconclusive if the voter had too little time, or if the lab stalled', () => {
-    const short = base()
-      .phase(170, 'final-reads')
-      .status(4_000, 'n3', { appliedIndex: 49 })
-      .phase(4_100, 'stop');
-    expect(inStoredRun(short.build())).toMatchObject({ outcome: 'inconclusive' });
-    const lagged = base().lag(3_000, 200).phase(170, 'final-reads').status(6_000, 'n3', { appliedIndex: 49 });
-    expect(inStoredRun(lagged.build())).toMatchObject({ outcome: 'inconclusive' });
+    expect(statusInvariants(run.build())).toMatchObject({ outcome: 'inconclusive', concern: 'liveness' });
   });
 
   test('does not require an isolated voter to apply entries committed during the final reads', () => {

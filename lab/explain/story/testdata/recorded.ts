@@ -8,7 +8,6 @@ import { historyEventSchema } from '../../../formats/history/history.ts';
 import { planSchema } from '../../../formats/plan/plan.ts';
 import { judgeStored } from '../../../results/run-store/stored-run.ts';
 import type { Judgement } from '../../../check/verdict.ts';
-import { withFormerLimits } from '../../../legacy/time-limits/former-limits.ts';
 
 export function recorded(name: string): Promise<Judgement> {
   const directory = join(import.meta.dirname, name);
@@ -17,8 +16,5 @@ export function recorded(name: string): Promise<Judgement> {
     .trimEnd()
     .split('\n')
     .map((line) => historyEventSchema.parse(JSON.parse(line)));
-  return judgeStored(
-    withFormerLimits({ plan: planSchema.parse(JSON.parse(read('plan.json'))), history }),
-    directory,
-  );
+  return judgeStored({ plan: planSchema.parse(JSON.parse(read('plan.json'))), history }, directory);
 }

@@ -1,22 +1,12 @@
-/**
- * Checks that there is a leader and a successful write soon after the last fault is healed. The time limit
- * starts when all nodes respond to `GET /status` again.
- */
+/** The time limit of `assertRecoversWithin`. The user chooses it, so a late write fails without a progress check. */
 import { hasWritten } from '../../formats/history/operations.ts';
 import { describeResult, lastLineOf } from '../../check/describe-operation.ts';
 import { lostElections } from '../../check/diagnosis/lost-elections.ts';
 import { lacksTerms, votersAt, type Facts } from '../../check/facts/facts.ts';
-import { inconclusive, requiredProperty, type PropertyOutcome } from '../../check/property.ts';
+import { inconclusive, type PropertyOutcome } from '../../check/property.ts';
 import { counted, nsPerMs, seconds } from '../../check/format.ts';
-import { lateUnlessProgressing, recoveryLimitMs } from './slow-progress.ts';
-import { checkLeaderReported, describeStart, unhealed } from '../../check/properties/recovers.ts';
-
-export const recovers = requiredProperty('recovers', 'liveness', (facts) => {
-  const recover = facts.phases.get('recover');
-  if (recover !== undefined)
-    return recoversFrom(facts, recover.fromNs, recover.index, recoveryLimitMs(facts));
-  return [unhealed];
-});
+import { lateUnlessProgressing } from './slow-progress.ts';
+import { checkLeaderReported, describeStart } from '../../check/properties/recovers.ts';
 
 /**
  * Checks that the cluster recovers within `withinMs` of a heal.

@@ -1,9 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
-import { recovers } from './recovers.ts';
+import { requiredProperty } from '../../check/property.ts';
 import { RunBuilder } from '../../check/testdata/run-builder.ts';
 import { expectWording, mentioning, summaryOf } from '../../check/testdata/evidence.ts';
+import { recoversFrom } from './recovers-from.ts';
 
 const healed = 10_000;
+const recovers = requiredProperty('recovers', 'liveness', (facts) =>
+  recoversFrom(facts, healed * 1e6, facts.phases.get('recover')?.index ?? 0, 5_000),
+);
 const withoutFaults = () => new RunBuilder().allUp(1).phase(10, 'faults');
 const ended = (run: RunBuilder) => run.phase(9_000, 'heal').phase(healed, 'recover');
 const base = () =>
@@ -76,15 +80,14 @@ describe('recovers', () => {
     expect(after(7_100)).toContain('"failed"');
   });
 
-  test('is inconclusive if the lab stalled, sent no write, stopped early, or never healed', () => {
+  test('is inconclusive if the lab stalled, sent no write, or stopped early', () => {
     const late = base().write('a', call(0, healed + 100, healed + 7_200));
     const lagged = late.lag(healed + 3_000, 150).phase(healed + 8_000, 'stop');
     const untried = base().phase(healed + 6_000, 'stop');
     const early = base()
       .write('a', { ...call(0, healed + 100, healed + 2_100), outcome: 'info' })
       .phase(healed + 3_000, 'stop');
-    const neverHealed = new RunBuilder().allUp(1).phase(10, 'faults').phase(90, 'stop');
-    for (const run of [lagged, untried, early, neverHealed])
+    for (const run of [lagged, untried, early])
       expect(recovers(run.build())).toMatchObject({ outcome: 'inconclusive' });
   });
 
