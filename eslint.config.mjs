@@ -34,7 +34,16 @@ const ownTimeout = {
 };
 
 export default tseslint.config(
-  { ignores: ['**/dist/', '**/node_modules/', 'store/', '.cache/', 'examples/runners/', 'compat/testdata/'] },
+  {
+    ignores: [
+      '**/dist/',
+      '**/node_modules/',
+      'store/',
+      '.cache/',
+      'examples/runners/',
+      'lab/formats/migrate/testdata/',
+    ],
+  },
   ...tseslint.configs.strict,
   ...tseslint.configs.stylistic,
   {

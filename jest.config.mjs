@@ -36,7 +36,7 @@ export default {
     '<rootDir>/examples/own-api/',
     '<rootDir>/examples/runners/',
   ],
-  modulePathIgnorePatterns: ['/dist/', '<rootDir>/store/', '<rootDir>/compat/testdata/'],
+  modulePathIgnorePatterns: ['/dist/', '<rootDir>/store/', '<rootDir>/lab/formats/migrate/testdata/'],
   // Only there to stop a hung test: a test must not time out because the machine is busy.
   testTimeout: 1_800_000,
   // A worker with a low priority needs more than the default half second to exit. `environment.mjs` finds

@@ -43,7 +43,7 @@ export default {
         'lab/**/testdata/*.{ts,mjs}',
       ],
       // These projects have their own dependencies.
-      ignore: ['examples/runners/**', 'compat/testdata/**'],
+      ignore: ['examples/runners/**', 'lab/formats/migrate/testdata/**'],
       // Only the packages in `node` and `workloads` import these. They are declared here too, because those
       // packages are published as part of the lab.
       ignoreDependencies: ['pino', 'pure-rand'],

@@ -14,7 +14,12 @@ const presets = [...tseslint.configs.strictTypeCheckedOnly, ...tseslint.configs.
 export default defineConfig({
   plugins: ['typescript'],
   categories: { correctness: 'off' },
-  ignorePatterns: ['**/*.{js,mjs,cjs}', 'examples/class/', 'examples/runners/', 'compat/testdata/'],
+  ignorePatterns: [
+    '**/*.{js,mjs,cjs}',
+    'examples/class/',
+    'examples/runners/',
+    'lab/formats/migrate/testdata/',
+  ],
   rules: {
     ...Object.fromEntries(presets),
     'typescript/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],

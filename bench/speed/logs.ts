@@ -16,7 +16,7 @@ const timeRatioMax = 12;
 const repeats = 3;
 const nodes = ['n1', 'n2', 'n3'];
 /** The stored run to check. It is a failed run, because only then does the report quote the node logs. */
-const storedRun = join(home, 'compat/testdata/6d462f2c/runs/sim-stale-read');
+const storedRun = join(home, 'lab/formats/migrate/testdata/6d462f2c/runs/sim-stale-read');
 const directory = temporaryDirectory('raft-lab-bench-logs');
 
 function cpuSeconds(logOf: (bytes: number, node: string) => string, bytes: number): number {

@@ -19,7 +19,7 @@ const sources = execFileSync('git', ['ls-files', '--cached', '--others', '--excl
   .filter(
     (file) =>
       /(?:\.(?:ts|mjs|sh|yaml)|Makefile|raft-lab|\.ci\/run)$/.test(file) &&
-      !/\.test\.ts$|^compat\/testdata\/|^docs\/\.vitepress\//.test(file),
+      !/\.test\.ts$|^lab\/formats\/migrate\/testdata\/|^docs\/\.vitepress\//.test(file),
   )
   .map(read)
   .join('\n');

@@ -41,7 +41,7 @@ test('a project is built again, or started as it was if its manifest is gone', a
 });
 
 test('a simulated run of an earlier release is about the mutant in its results', async () => {
-  const old = join(import.meta.dirname, '../../compat/testdata/d14cd4e/runs/sim-stale-read');
+  const old = join(import.meta.dirname, '../formats/migrate/testdata/d14cd4e/runs/sim-stale-read');
   expect(await recordOfRun(old)).toMatchObject({
     node: { mutant: 'early-ack' },
     simulated: { invariants: true },

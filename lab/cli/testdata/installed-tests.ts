@@ -57,7 +57,9 @@ export function describeInstalled(): void {
     let installOutput: string;
     beforeAll(() => {
       mkdirSync(checkerProject, { recursive: true });
-      cpSync(join(root, 'compat/testdata/b3c47a54/example-ci'), releasedExample, { recursive: true });
+      cpSync(join(root, 'lab/formats/migrate/testdata/b3c47a54/example-ci'), releasedExample, {
+        recursive: true,
+      });
       // Without Python, node-gyp cannot compile the optional native code. The lab must work all the same.
       const user = { env: { LAB: lab, NODE_GYP_FORCE_PYTHON: 'false' } };
       installOutput = succeed(printed('sh'), { ...user, cwd: project });

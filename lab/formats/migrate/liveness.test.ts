@@ -2,9 +2,9 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { recheckRun } from '../../../compat/recheck-run.ts';
+import { recheckRun } from './testing/recheck-run.ts';
 
-const samples = join(import.meta.dirname, '../../../compat/testdata');
+const samples = join(import.meta.dirname, 'testdata');
 
 let copy: string;
 beforeEach(async () => (copy = await mkdtemp(join(tmpdir(), 'raft-lab-liveness-'))));

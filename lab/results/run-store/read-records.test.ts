@@ -7,7 +7,7 @@ import { readStoredPlan } from '../../formats/plan/read-plan-file.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { judgeStored } from './stored-run.ts';
 
-const run = join(import.meta.dirname, '../../../compat/testdata/6d462f2c/runs/reference-messages');
+const run = join(import.meta.dirname, '../../formats/migrate/testdata/6d462f2c/runs/reference-messages');
 let copy: string;
 beforeEach(async () => {
   copy = await mkdtemp(join(tmpdir(), 'raft-lab-records-'));

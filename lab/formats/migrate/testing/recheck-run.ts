@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import { storedInfo } from '../lab/cli/report.ts';
-import { readHistory } from '../lab/formats/history/read-history.ts';
-import { readStoredPlan } from '../lab/formats/plan/read-plan-file.ts';
-import type { Results } from '../lab/results/report/results.ts';
-import { checkRun } from '../lab/stages/check-run.ts';
+import { storedInfo } from '../../../cli/report.ts';
+import { readHistory } from '../../history/read-history.ts';
+import { readStoredPlan } from '../../plan/read-plan-file.ts';
+import type { Results } from '../../../results/report/results.ts';
+import { checkRun } from '../../../stages/check-run.ts';
 
 /** Checks a stored run as `raft-lab check` does, and writes the reports into its folder. */
 export async function recheckRun(folder: string): Promise<Results> {

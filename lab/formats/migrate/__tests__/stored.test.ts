@@ -5,29 +5,29 @@ import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { testOnLinux } from '../lab/support/testing/test-with.ts';
-import { run as checkHistory } from '../checker/cli/run.ts';
-import { adapterFor } from '../lab/adapters/load-adapter.ts';
-import { raftLab } from '../lab/cli/testdata/command-line.ts';
-import { readExpectedFailures } from '../lab/prepare/read-expected-failures.ts';
-import { grade } from '../lab/teach/grade/grade.ts';
-import { formerDigest } from '../lab/teach/grade/rubric/former-digest.ts';
-import { readRubric } from '../lab/teach/grade/rubric/read-rubric.ts';
-import { findSubmissions } from '../lab/teach/grade/submission/find-submissions.ts';
-import { jobContents } from '../lab/teach/grade/work/journal.ts';
-import { keyVariable } from '../lab/teach/grade/work/journal-key.ts';
-import { generatePlan } from '../lab/formats/plan/generate/generate-plan.ts';
-import type { Plan } from '../lab/formats/plan/plan.ts';
-import { readStoredPlan } from '../lab/formats/plan/read-plan-file.ts';
-import { plannedFaults } from '../lab/formats/plan/scenario/plan-scenarios.ts';
-import { readPlan } from '../lab/formats/plan/read-plan.ts';
-import type { Results } from '../lab/results/report/results.ts';
-import { verifyRecord } from '../lab/results/run-store/stored-verify.ts';
-import { readProgress } from '../lab/stages/progress.ts';
-import { waivedIn } from '../lab/teach/tutorial/waivers.ts';
-import { recheckRun } from './recheck-run.ts';
+import { testOnLinux } from '../../../support/testing/test-with.ts';
+import { run as checkHistory } from '../../../../checker/cli/run.ts';
+import { adapterFor } from '../../../adapters/load-adapter.ts';
+import { raftLab } from '../../../cli/testdata/command-line.ts';
+import { readExpectedFailures } from '../../../prepare/read-expected-failures.ts';
+import { grade } from '../../../teach/grade/grade.ts';
+import { formerDigest } from '../../../teach/grade/rubric/former-digest.ts';
+import { readRubric } from '../../../teach/grade/rubric/read-rubric.ts';
+import { findSubmissions } from '../../../teach/grade/submission/find-submissions.ts';
+import { jobContents } from '../../../teach/grade/work/journal.ts';
+import { keyVariable } from '../../../teach/grade/work/journal-key.ts';
+import { generatePlan } from '../../plan/generate/generate-plan.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { readStoredPlan } from '../../plan/read-plan-file.ts';
+import { plannedFaults } from '../../plan/scenario/plan-scenarios.ts';
+import { readPlan } from '../../plan/read-plan.ts';
+import type { Results } from '../../../results/report/results.ts';
+import { verifyRecord } from '../../../results/run-store/stored-verify.ts';
+import { readProgress } from '../../../stages/progress.ts';
+import { waivedIn } from '../../../teach/tutorial/waivers.ts';
+import { recheckRun } from '../testing/recheck-run.ts';
 
-const stored = join(import.meta.dirname, 'testdata');
+const stored = join(import.meta.dirname, '../testdata');
 const first = join(stored, '7d7b012');
 const second = join(stored, 'd14cd4e');
 const third = join(stored, '6d462f2c');
@@ -96,9 +96,9 @@ describe('rubrics', () => {
   });
 
   test.each([
-    ['testdata/class-rubric.yaml', 'e6246552e71b1c33'],
-    ['testdata/7d7b012/own-sections.yaml', 'adb24f0ab82a9922'],
-    ['../lab/teach/grade/rubrics/default.yaml', '1b1d7e7496689998'],
+    ['../testdata/class-rubric.yaml', 'e6246552e71b1c33'],
+    ['../testdata/7d7b012/own-sections.yaml', 'adb24f0ab82a9922'],
+    ['../../../teach/grade/rubrics/default.yaml', '1b1d7e7496689998'],
   ])('%s keeps the digest by which unsigned journals identify it', async (file, digest) => {
     expect(formerDigest(await readRubric(join(import.meta.dirname, file)))).toBe(digest);
   });

@@ -5,12 +5,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { selectCases } from '../lab/conformance/cases/all-cases.ts';
+import { selectCases } from '../../../conformance/cases/all-cases.ts';
 
-// Commit 6d462f2c is the first release that had conformance test cases. For later releases, offered.txt
-// records which test cases each rule selects.
+// Commit 6d462f2c is the first release that had conformance test cases.
 const casesByRule = JSON.parse(
-  readFileSync(join(import.meta.dirname, 'testdata/6d462f2c/cases-by-rule.json'), 'utf8'),
+  readFileSync(join(import.meta.dirname, '../testdata/6d462f2c/cases-by-rule.json'), 'utf8'),
 ) as Record<string, string[]>;
 
 test('each rule selects every test case that it selected in 6d462f2c', () => {

@@ -2,17 +2,17 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { folder, raftLab } from '../lab/cli/testdata/command-line.ts';
-import type { Plan } from '../lab/formats/plan/plan.ts';
-import { readPlanFile } from '../lab/formats/plan/read-plan-file.ts';
-import { plannedFaults } from '../lab/formats/plan/scenario/plan-scenarios.ts';
-import { partsOf } from '../lab/scenario/effects.ts';
-import { changedNode } from '../lab/sim/reference/changed-node.ts';
-import { generateSimRun, simDefaults } from '../lab/sim/sim-plan.ts';
-import { simulateReference } from '../lab/sim/sim-run.ts';
+import { folder, raftLab } from '../../../cli/testdata/command-line.ts';
+import type { Plan } from '../../plan/plan.ts';
+import { readPlanFile } from '../../plan/read-plan-file.ts';
+import { plannedFaults } from '../../plan/scenario/plan-scenarios.ts';
+import { partsOf } from '../../../scenario/effects.ts';
+import { changedNode } from '../../../sim/reference/changed-node.ts';
+import { generateSimRun, simDefaults } from '../../../sim/sim-plan.ts';
+import { simulateReference } from '../../../sim/sim-run.ts';
 
-const stored = (path: string): string => join(import.meta.dirname, 'testdata/77fd8581', path);
-const later = (path: string): string => join(import.meta.dirname, 'testdata/4b30e0a2', path);
+const stored = (path: string): string => join(import.meta.dirname, '../testdata/77fd8581', path);
+const later = (path: string): string => join(import.meta.dirname, '../testdata/4b30e0a2', path);
 const setup = generateSimRun({ ...simDefaults, seed: 1, isDefaultRun: true });
 
 test.each([
