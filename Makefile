@@ -33,7 +33,7 @@ MUTANT ?=
 .DEFAULT_GOAL := help
 
 # A target's help text follows "## ". A further " # " starts a comment, which the help omits.
-# A target with only such a comment is a former name, and is not listed. "##@ " starts a group.
+# A target with only such a comment is not listed. "##@ " starts a group.
 .PHONY: help
 help: ## # lists the everyday targets, or all with ALL=1
 	@awk -v groups='$(if $(ALL),.,Start here|Development)' -f tools/make-help.awk $(MAKEFILE_LIST)

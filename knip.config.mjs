@@ -25,7 +25,6 @@ export default {
         `{bench,compat,docker,docs,examples,lab}/${tests}`,
         'bench/**/*.ts',
         'docs/pictures/make-pictures.ts',
-        'compat/first-release-node.ts',
         'docs/.vitepress/{config,make-parts,theme/index}.ts',
         'examples/ci/{jest.config.mjs,tests/*.test.ts}',
         'examples/hostile/**/*.mjs',

@@ -42,7 +42,5 @@ export default defineConfig({
         'typescript/no-floating-promises': ['error', { allowForKnownSafeCalls: ['test', 'it', 'describe'] }],
       },
     },
-    // These tests use deprecated names on purpose, as programs written for earlier releases do.
-    { files: ['compat/programs.test.ts'], rules: { 'typescript/no-deprecated': 'off' } },
   ],
 });

@@ -79,16 +79,7 @@ export { type Budget, defaultBudget, type StopSignal } from './search/budget.ts'
 export { timeLimit } from './time-limit.ts';
 export {
   type Annotation,
-  type DescribedVisualization,
-  /** @deprecated Use `DescribedVisualization`. */
-  type DescribedVisualization as DescribedDrawing,
   type Visualization,
-  /** @deprecated Use `Visualization`. */
-  type Visualization as Drawing,
   type VisualizationOptions,
-  /** @deprecated Use `VisualizationOptions`. */
-  type VisualizationOptions as DrawingOptions,
   visualizeHistory,
-  /** @deprecated Use `visualizeHistory`. */
-  visualizeHistory as drawHistory,
 } from './visualize/visualize-history.ts';

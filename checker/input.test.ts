@@ -34,15 +34,6 @@ describe('a malformed output', () => {
     const check = () => checkOperations(model as Model<string, never, never>, [one(input, output)]);
     expectError(check, 'bad-output', JSON.stringify(input), name);
   });
-
-  test('is also detected by the deprecated isAnswer, which overrides isValidOutput', () => {
-    const history = [one({ f: 'get', key }, { value: null })];
-    expect(checkOperations(kv(), history).verdict).toBe('linearizable');
-    expectError(
-      () => checkOperations(Object.assign({}, kv(), { isAnswer: () => false }), history),
-      'bad-output',
-    );
-  });
 });
 
 test.each([

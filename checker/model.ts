@@ -25,8 +25,6 @@ export interface Model<State extends ModelState = ModelState, Input = unknown, O
   readonly knows?: readonly string[];
   /** Whether an output has the right shape for this input. A history with a malformed output is rejected. */
   readonly isValidOutput?: (input: Input, output: Output) => boolean;
-  /** @deprecated Use `isValidOutput`. If both are set, `isAnswer` is used. */
-  readonly isAnswer?: (input: Input, output: Output) => boolean;
   /** Returns the initial state. */
   readonly init: () => State;
   /**

@@ -11,8 +11,6 @@ interface ValidatedModel {
   readonly name: string;
   readonly knows?: readonly string[];
   readonly isValidOutput?: (input: never, output: never) => boolean;
-  /** The deprecated name of `isValidOutput`. */
-  readonly isAnswer?: (input: never, output: never) => boolean;
   readonly partition?: KeyOf;
 }
 
@@ -30,7 +28,7 @@ interface Survey {
 /** @throws HistoryError if an operation is invalid for the model, or two operations share an id. */
 export function validateOperations(model: ValidatedModel, operations: readonly Operation[]): Survey {
   const { partition: keyOf, knows } = model;
-  const isValidOutput = outputValidatorOf(model);
+  const { isValidOutput } = model;
   let [latestCall, highestId] = [-Infinity, -Infinity];
   let [isByCall, isAscending, hasOneKey] = [true, true, true];
   let firstKey: string | undefined;
@@ -104,14 +102,6 @@ function isKnown(knows: ValidatedModel['knows'], input: unknown): boolean {
 }
 
 /**
- * Returns the model's function for validating outputs. The deprecated `isAnswer` takes precedence, so that
- * older code such as `{ ...kv(), isAnswer }` still overrides the built-in function.
- */
-function outputValidatorOf({ isAnswer, isValidOutput }: ValidatedModel): ValidatedModel['isValidOutput'] {
-  return isAnswer ?? isValidOutput;
-}
-
-/**
  * Whether the output has the shape that the model expects. Without this check, an output with a missing field
  * would be reported as a linearizability violation.
  */
@@ -157,7 +147,7 @@ function validationError(model: ValidatedModel, operation: Operation, where: str
     const { code, message } = unknownInput(model, input);
     return new HistoryError(code, `${where}: ${message}`);
   }
-  if (!hasValidOutput(outputValidatorOf(model), operation)) {
+  if (!hasValidOutput(model.isValidOutput, operation)) {
     return new HistoryError(
       'bad-output',
       `${where} has the output ${formatValue(output)}, which is not a valid response to ${formatValue(input)} in the model ${model.name}: record the actual response, or record the operation as info.`,

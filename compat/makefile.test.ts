@@ -27,14 +27,6 @@ test('make bench lists every benchmark, and NAME= runs its target with the same 
   expect(make('--dry-run', 'bench', 'NAME=node', 'QUICK=1').stdout).toContain('bench/node/run.ts --quick');
 });
 
-test.each(['bench NAME=links', 'bench-tutorial-mutation'])(
-  'make %s runs that deleted benchmark in a release',
-  (words) => {
-    const target = words.replace(' NAME=', '-');
-    expect(make('--dry-run', ...words.split(' ')).stdout).toContain(`-C .cache/release-4b30e0a2 ${target}`);
-  },
-);
-
 test.each(['bench NAME=chequer', 'bench-chequer'])('make %s is an error that names the typo', (words) => {
   expect(make(...words.split(' '))).toMatchObject({
     status: 2,

@@ -1,3 +1,3 @@
-/** The public API of the reference node: its components, and a function that runs them as a process. */
-export { type OwnComposition as Composition, referenceComposition } from './runtime/composition.ts';
+/** The components of the reference node, and a function that runs them as a process. */
+export { referenceComposition } from './runtime/composition.ts';
 export { runNode } from './runtime/run.ts';

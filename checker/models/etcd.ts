@@ -1,5 +1,4 @@
 /** A model of the etcd API: ranges, transactions, leases and compactions, with their revisions. */
-import { withDeprecatedNames } from '../deprecated-names.ts';
 import { formatValue } from '../format-value.ts';
 import type { Model } from '../model.ts';
 import { contradict } from './etcd/contradict.ts';
@@ -15,7 +14,7 @@ import { between } from './etcd/sorted-map.ts';
  * transactions and revisions span all keys.
  */
 export function etcd(): Model<EtcdState, EtcdInput, EtcdOutput> {
-  return withDeprecatedNames({
+  return {
     name: 'etcd',
     knows: ['range', 'txn', 'leaseGrant', 'leaseRevoke', 'compact', 'defragment'],
     isValidOutput,
@@ -31,7 +30,7 @@ export function etcd(): Model<EtcdState, EtcdInput, EtcdOutput> {
     describeOperation,
     describeState: ({ revision, keys }) =>
       `revision ${revision}: ${formatValue(Object.fromEntries([...between(keys)].map(([key, { value }]) => [key, value])))}`,
-  });
+  };
 }
 
 function step(state: EtcdState, input: EtcdInput, output: EtcdOutput | undefined): EtcdState | undefined {

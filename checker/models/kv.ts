@@ -1,5 +1,4 @@
 /** A key-value store of strings with get, put, append and delete. Each key is checked separately. */
-import { withDeprecatedNames } from '../deprecated-names.ts';
 import { formatValue } from '../format-value.ts';
 import type { Model } from '../model.ts';
 import { foreseeText } from './foresee-text.ts';
@@ -22,7 +21,7 @@ export interface KvOptions {
 }
 
 export function kv({ absent = null }: KvOptions = {}): Model<string | null, KvInput, KvOutput> {
-  return withDeprecatedNames({
+  return {
     name: 'kv',
     knows: ['get', 'put', 'append', 'delete'],
     isValidOutput: (input, output) => input.f !== 'get' || isText(output.value),
@@ -48,7 +47,7 @@ export function kv({ absent = null }: KvOptions = {}): Model<string | null, KvIn
         : input.f === 'delete'
           ? 'delete'
           : `${input.f} ${formatValue(input.value)}`,
-  });
+  };
 }
 
 /**

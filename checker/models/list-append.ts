@@ -1,5 +1,4 @@
 /** Append-only lists, one per key. A read returns the whole list. */
-import { withDeprecatedNames } from '../deprecated-names.ts';
 import { formatValue } from '../format-value.ts';
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
@@ -29,7 +28,7 @@ export interface Appended {
 }
 
 export function listAppend(): Model<Appended | null, ListAppendInput, ListAppendOutput> {
-  return withDeprecatedNames({
+  return {
     name: 'list-append',
     knows: ['append', 'read'],
     isValidOutput: (input, output) => input.f !== 'read' || Array.isArray(output.value),
@@ -48,7 +47,7 @@ export function listAppend(): Model<Appended | null, ListAppendInput, ListAppend
         ? `append ${formatValue(input.value)}`
         : `read → ${output === undefined ? '?' : formatValue(output.value)}`,
     describeState: (state) => formatValue(elements(state)),
-  });
+  };
 }
 
 /**

@@ -1,5 +1,4 @@
 /** Several registers that transactions read and write atomically. The history is not partitioned by key. */
-import { withDeprecatedNames } from '../deprecated-names.ts';
 import { formatValue } from '../format-value.ts';
 import { type RegisterValue, sameValue } from '../blocks/register-view.ts';
 import type { Model } from '../model.ts';
@@ -37,7 +36,7 @@ export function multiRegister<Value extends RegisterValue = string>({
     readOnly: (input) => input.value.every(([f]) => f === 'r'),
     describeOperation: (input, output) => formatValue(output?.value ?? input.value),
   } satisfies Partial<Model<never, MultiRegisterInput<Value>, MultiRegisterOutput<Value>>>;
-  return withDeprecatedNames({
+  return {
     ...common,
     init: () => atFirst,
     step: (state, input, output) => {
@@ -58,7 +57,7 @@ export function multiRegister<Value extends RegisterValue = string>({
       equal: (a, b) => (a as Registers<Value>).equals(b as Registers<Value>),
       hash: (state) => (state as Registers<Value>).hash,
     },
-  });
+  };
 }
 
 /** Whether the reads in a transaction's response match the state. True if the transaction has no response. */

@@ -1,5 +1,4 @@
 /** Priority queues, one per key. The smallest number is extracted first. */
-import { withDeprecatedNames } from '../deprecated-names.ts';
 import { containerModel } from '../containers/container.ts';
 import { priorityQueueRules } from '../containers/decide-priority-queue.ts';
 import type { Model } from '../model.ts';
@@ -18,7 +17,7 @@ export interface PriorityQueueOutput {
 
 /** Returns the priority queue model. Its state is the queued numbers in ascending order. */
 export function priorityQueue(): Model<readonly number[], PriorityQueueInput, PriorityQueueOutput> {
-  return withDeprecatedNames({
+  return {
     ...containerModel(priorityQueueRules),
     name: 'priority-queue',
     knows: ['insert', 'extract'],
@@ -30,5 +29,5 @@ export function priorityQueue(): Model<readonly number[], PriorityQueueInput, Pr
       const [smallest = null] = state;
       return output === undefined || output.value === smallest ? state.slice(1) : undefined;
     },
-  });
+  };
 }

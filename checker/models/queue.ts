@@ -1,5 +1,4 @@
 /** First-in-first-out queues, one for each key. */
-import { withDeprecatedNames } from '../deprecated-names.ts';
 import { containerModel } from '../containers/container.ts';
 import { queueRules } from '../containers/decide-queue.ts';
 import { pairUp } from '../containers/pair-up.ts';
@@ -22,7 +21,7 @@ export interface QueueOutput {
 
 export function queue(): Model<readonly ListValue[], QueueInput, QueueOutput> {
   const container = containerModel(queueRules);
-  return withDeprecatedNames({
+  return {
     ...container,
     name: 'queue',
     knows: ['enqueue', 'dequeue', 'peek', 'size'],
@@ -30,7 +29,7 @@ export function queue(): Model<readonly ListValue[], QueueInput, QueueOutput> {
     decide: (operations) => container.decide(operations) ?? pairUp(operations),
     compact: counted as Model<ModelState, QueueInput, QueueOutput>,
     step,
-  });
+  };
 }
 
 function step(

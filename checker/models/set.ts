@@ -1,7 +1,6 @@
 /**
  * One set per key. The operations are `add`, `remove`, `contains`, and `read`, which returns all elements.
  */
-import { withDeprecatedNames } from '../deprecated-names.ts';
 import { decideSet } from '../containers/decide-set.ts';
 import { formatValue } from '../format-value.ts';
 import type { Model } from '../model.ts';
@@ -18,7 +17,7 @@ export interface SetOutput {
 }
 
 export function set(): Model<ReadonlySet<ListValue>, SetInput, SetOutput> {
-  return withDeprecatedNames({
+  return {
     name: 'set',
     knows: ['add', 'remove', 'contains', 'read'],
     isValidOutput: (input, output) => {
@@ -48,7 +47,7 @@ export function set(): Model<ReadonlySet<ListValue>, SetInput, SetOutput> {
       const response = input.f === 'contains' ? ` → ${output?.contains ?? '?'}` : '';
       return `${input.f} ${formatValue(input.value)}${response}`;
     },
-  });
+  };
 }
 
 function without(state: ReadonlySet<ListValue>, element: ListValue): ReadonlySet<ListValue> {

@@ -1,5 +1,4 @@
 /** Last-in-first-out stacks, one for each key. */
-import { withDeprecatedNames } from '../deprecated-names.ts';
 import { containerModel } from '../containers/container.ts';
 import { stackRules } from '../containers/decide-stack.ts';
 import type { Model } from '../model.ts';
@@ -17,7 +16,7 @@ export interface StackOutput {
 }
 
 export function stack(): Model<readonly ListValue[], StackInput, StackOutput> {
-  return withDeprecatedNames({
+  return {
     ...containerModel(stackRules),
     name: 'stack',
     knows: ['push', 'pop', 'peek'],
@@ -28,5 +27,5 @@ export function stack(): Model<readonly ListValue[], StackInput, StackOutput> {
       if (output !== undefined && output.value !== top) return undefined;
       return input.f === 'pop' ? state.slice(0, -1) : state;
     },
-  });
+  };
 }

@@ -49,32 +49,6 @@ describe('the visualization', () => {
     });
   });
 
-  test('without a model shows one view with the caller’s descriptions and no states', () => {
-    const describe = ({ input, output }: (typeof history)[number]): string =>
-      `${input.key}: ${model.describeOperation?.(input, output)}`;
-    expect(dataOf(visualizeHistory({ history, result, describe }))).toMatchObject({
-      keys: [
-        {
-          key: '',
-          verdict: 'illegal',
-          anomaly: 'stale read',
-          operations: [
-            [3, 0, 0, 1, 0, 'a: read → null'],
-            [4, 1, 0, 1, 0, `x: write ${JSON.stringify(hostile)}`],
-            [5, 2, 2, null, 1, 'x: write "b"'],
-            [6, 3, 3, 4, 0, 'x: read → null'],
-          ],
-          core: [1, 3],
-          order: [],
-        },
-      ],
-    });
-    const alone = history.slice(1);
-    const html = visualizeHistory({ history: alone, result: checkOperationsVerbose(model, alone), describe });
-    expect(dataOf(html)).toMatchObject({ keys: [{ key: 'x', core: [0, 2], order: [0], until: 4 }] });
-    expect(html).not.toContain('"states":');
-  });
-
   test('stores each state as a difference from the previous one', () => {
     const put = (value: string, call: number): Operation<QueueInput, QueueOutput> => ({
       id: call,

@@ -43,17 +43,6 @@ export interface Visualization<State extends ModelState, Input, Output> extends 
   readonly result: CheckResult | VerboseResult;
 }
 
-/**
- * Options for visualizing a history without a model. The page then shows all keys together, and no states.
- */
-export interface DescribedVisualization<Input, Output> extends VisualizationOptions {
-  readonly model?: undefined;
-  readonly history: readonly Operation<Input, Output>[];
-  readonly result: CheckResult | VerboseResult;
-  /** Returns the label of an operation, such as `write "a"`. */
-  readonly describe: (operation: Operation<Input, Output>) => string;
-}
-
 /** What the page's script reads. */
 export interface PageData {
   readonly isTimed: boolean;
@@ -66,16 +55,13 @@ const verdicts: readonly Verdict[] = ['illegal', 'undecided', 'linearizable'];
 
 /** Returns the HTML page. @throws HistoryError if the history is invalid for the model. */
 export function visualizeHistory<State extends ModelState, Input, Output>(
-  visualization: Visualization<State, Input, Output> | DescribedVisualization<Input, Output>,
+  visualization: Visualization<State, Input, Output>,
 ): string {
   const { title = 'History', history, result, time, annotations = [] } = visualization;
   const wording = visualization.wording ?? (time && inSeconds(history, time));
   const toAxis = (position: number) =>
     time === undefined || !Number.isFinite(position) ? position : time(position);
-  const keys =
-    visualization.model === undefined
-      ? [describedKey(visualization, toAxis, wording)]
-      : keysOf(visualization, toAxis, wording);
+  const keys = keysOf(visualization, toAxis, wording);
   const data: PageData = {
     isTimed: time !== undefined,
     keys,
@@ -123,32 +109,6 @@ function keysOf<State extends ModelState, Input, Output>(
   return result.partitions
     .toSorted((a, b) => verdicts.indexOf(a.verdict) - verdicts.indexOf(b.verdict))
     .map((each) => keyData(model, [each.key, operationsOf.get(each.key) ?? []], each, toAxis, wording));
-}
-
-/**
- * Builds the page data when there is no model: all keys together, labelled by `describe`, and without states.
- */
-function describedKey<Input, Output>(
-  { history, result: { verdict, partitions }, describe }: DescribedVisualization<Input, Output>,
-  toAxis: (position: number) => number,
-  wording?: Wording,
-) {
-  const [only, ...others] = partitions;
-  const violation = partitions.find((each) => each.violation !== undefined)?.violation;
-  // The linearizations of several keys cannot be shown as one, so they are omitted.
-  const whole: VerbosePartition =
-    only !== undefined && others.length === 0
-      ? only
-      : { key: '', verdict, engine: 'search', ...(violation && { violation }) };
-  const model: Model = {
-    name: 'described',
-    init: () => null,
-    step: (state) => state,
-    describeOperation: String,
-  };
-  const described = history.map((each) => ({ ...each, input: describe(each), output: undefined }));
-  const [[, operations] = ['', []]] = splitByKey(model, described);
-  return { ...keyData(model, [whole.key, operations], whole, toAxis, wording), states: undefined };
 }
 
 /** Returns a `Wording` that prints times in seconds, so that explanations match the time axis. */

@@ -4,11 +4,9 @@ import { colourVariables } from '../../lab/explain/diagram/palette.ts';
 import { logo } from '../../lab/results/report/html-page.ts';
 import { anchorOf } from '../../lab/support/anchor.ts';
 import { anyPrefix, base, withRuntimeBase } from './any-prefix.ts';
-import { formerPages } from './former-pages.ts';
 import { rewriteRepositoryLinks, writeFilePages } from './links.ts';
 import { chineseNavigation, englishNavigation } from './navigation.ts';
 import { pageOnSite, pagesFolder, playground, tutorial } from './paths.ts';
-import { writeRedirects } from './redirects.ts';
 import { search } from './search.ts';
 import { themePictures } from './themed-pictures.ts';
 
@@ -42,7 +40,6 @@ const config = defineConfig({
     ['style', {}, `:root{${colourVariables(0)}}:root.dark{${colourVariables(1)}}`],
   ],
   srcDir: pagesFolder,
-  srcExclude: Object.keys(formerPages).map((page) => `docs/${page}`),
   rewrites: pageOnSite,
   cacheDir: '../.cache/vitepress',
   vite: { ...anyPrefix, publicDir: '../files', build: { target: 'es2022' } },
@@ -56,10 +53,7 @@ const config = defineConfig({
     frontmatter: { ...frontmatter, ...pageSettings.find(([pages]) => pages.test(relativePath))?.[1] },
   }),
   transformHtml: (html, file, { siteConfig }) => withRuntimeBase(html, file, siteConfig),
-  async buildEnd(site) {
-    await writeFilePages(site);
-    await writeRedirects(site);
-  },
+  buildEnd: writeFilePages,
   locales: {
     root: { label: 'English', lang: 'en' },
     'docs/zh': { label: '中文', lang: 'zh', themeConfig: zh },

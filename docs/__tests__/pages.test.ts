@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { formerPages } from '../.vitepress/former-pages.ts';
 import { isCurrent, linksIn } from './testing/markdown.ts';
 
 const home = join(import.meta.dirname, '../..');
@@ -35,15 +34,15 @@ test('the tables of contents, and so the sidebars, list every page', () => {
     ...linksIn('reference/README.md').map((link) => join('reference', link)),
   ];
   const pages = globSync('**/*.md', { cwd: join(home, 'docs') }).filter(
-    (page) => !/^(?:zh\/|adr\/|README|home)/.test(page) && !(page in formerPages),
+    (page) => !/^(?:zh\/|adr\/|README|home)/.test(page),
   );
   expect(pages.filter((page) => !listed.includes(page))).toEqual([]);
 });
 
 test('the source code names only current pages and headings', () => {
   // Other paths are in the `docs` of another package.
-  const named = unique(sources.match(/(?<=\bdocs\/)[\w/-]+\.md(?:#[\w-]+)?/g) ?? []).filter(
-    (link) => link.includes('/') || link.replace(/#.*/, '') in formerPages,
+  const named = unique(sources.match(/(?<=\bdocs\/)[\w/-]+\.md(?:#[\w-]+)?/g) ?? []).filter((link) =>
+    link.includes('/'),
   );
   expect(named).toContain('reference/contract.md');
   expect(named.filter((link) => !isCurrent(link))).toEqual([]);

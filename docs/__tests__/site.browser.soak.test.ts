@@ -116,16 +116,6 @@ describeInBrowser('the site', () => {
     },
   );
 
-  test.each([
-    ['contract.html#reading', 'reference/contract.html#reading'],
-    ['evidence.html#survivors', 'evidence/limits.html#mutants-that-survived'],
-    ['zh/course/', 'zh/learn/'],
-  ])('the former address %s leads to %s', async (former, expected) => {
-    await page.goto(`${home}docs/${former}`, { waitUntil: 'commit' });
-    await page.locator('.vp-doc').waitFor();
-    expect(page.url().replace('index.html', '')).toBe(`${home}docs/${expected}`);
-  });
-
   test('the cluster on the home page elects a leader, and a click crashes a node', async () => {
     await open(home);
     const cluster = page.frameLocator('iframe');

@@ -1,8 +1,6 @@
 /** The results of a run in the form that `results.json`, the library and the testkit have released. */
 import type { Examined, Skip } from '../support/check-outcome.ts';
-import type { Omittable } from '../support/omittable.ts';
 import { isFailure, type CheckResult } from './check-result.ts';
-import type { Facts } from './facts/facts.ts';
 import type { Concern, Evidence, PropertyResult, SkippedCheck } from './property.ts';
 import type { Judgement } from './verdict.ts';
 
@@ -40,13 +38,6 @@ export interface ReleasedJudgement extends Omit<Judgement, Replaced> {
   /** Set together with `comparison`: the judgement of the same run without the expected failures. */
   readonly remaining?: ReleasedJudgement;
 }
-
-/** A program that builds a `Judgement` itself may leave out `ignored` and `facts.guarantees`. */
-export type ExportedJudgement = Omit<ReleasedJudgement, 'ignored' | 'facts' | 'remaining'> &
-  Omittable<'ignored', ReleasedJudgement['ignored']> & {
-    readonly facts: Omit<Facts, 'guarantees'>;
-    readonly remaining?: ExportedJudgement;
-  };
 
 export function releasedJudgement({ remaining, ...judgement }: Judgement): ReleasedJudgement {
   return {

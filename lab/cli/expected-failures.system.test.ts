@@ -26,7 +26,7 @@ test('verify writes the file, accepts its failure, and removes the entry after t
   expect(await entriesIn(cwd)).toMatchObject([oneVote]);
 
   const accepted = await verify(...mutant, ...accept);
-  expect(accepted).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('TODO') });
+  expect(accepted).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('1 expected failure') });
   for (const name of ['rules.html', 'rules.json', 'junit.xml', 'summary.md'])
     expect(await readFile(join(cwd, 'store/conformance', name), 'utf8')).toContain('TODO');
 

@@ -9,23 +9,3 @@ expect.extend(matchers);
 watchJestTimeouts();
 
 export * from '../testkit/index.ts';
-
-// Former names of the exports, kept so that tests written for an earlier release still work.
-export {
-  /** @deprecated Use `runConformanceTests`. */
-  runConformanceTests as askRules,
-  /** @deprecated Use `ConformanceResults`. */
-  type ConformanceResults as RuleAnswers,
-  /** @deprecated Use `ConformanceSettings`. */
-  type ConformanceSettings as RulesSettings,
-} from '../testkit/index.ts';
-export {
-  /** @deprecated Use `replayReproducer`. */
-  replayReproducer as playSmallTest,
-  /** @deprecated Use `ReproducerResult`. */
-  type ReproducerResult as SmallTestResult,
-} from '../testkit/index.ts';
-export type {
-  /** @deprecated Use `ActiveFault`. */
-  ActiveFault as InForce,
-} from '../run/manual-driver.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { CustomCluster } from '../cluster/custom-cluster.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { LabError } from '../support/lab-error.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { run, type RunnerSettings } from './run.ts';
@@ -49,7 +49,7 @@ test('a cluster is given the exact origin of the history’s clock', async () =>
 
 test('Ctrl-C does not wait for a cluster that is still being created, but removes it afterwards', async () => {
   const interrupt = new AbortController();
-  const making = Promise.withResolvers<CustomCluster>();
+  const making = Promise.withResolvers<Cluster>();
   let isRemoved = false;
   const { interrupted, removed } = await run({
     ...settings,
@@ -60,13 +60,13 @@ test('Ctrl-C does not wait for a cluster that is still being created, but remove
     signal: interrupt.signal,
   });
   expect({ interrupted, isRemoved }).toEqual({ interrupted: true, isRemoved: false });
-  const cluster: Partial<CustomCluster> = {
+  const cluster: Partial<Cluster> = {
     [Symbol.asyncDispose]: () => {
       isRemoved = true;
       return Promise.resolve();
     },
   };
-  making.resolve(cluster as CustomCluster);
+  making.resolve(cluster as Cluster);
   await removed;
   expect(isRemoved).toBe(true);
 });

@@ -3,8 +3,7 @@
  * faults, waits for recovery, and reads all keys. The verdict is computed elsewhere, from the history alone.
  */
 import type { LiveViolation } from '@raft-lab/workloads';
-import type { Clock, Cluster, ClusterOptions } from '../cluster/cluster.ts';
-import { withFallbacks, type CreateCustomCluster } from '../cluster/custom-cluster.ts';
+import type { Clock, Cluster, CreateCluster, ClusterOptions } from '../cluster/cluster.ts';
 import type { CertainViolation, ChangeStall, HistoryEvent } from '../formats/history/history.ts';
 import type { HistoryTail, StoredHistory } from '../formats/history/read-history.ts';
 import { historyMonitor } from '../formats/history/history-monitor.ts';
@@ -26,7 +25,7 @@ import { contractGuarantees, recordGuarantees } from '../formats/history/guarant
 
 export interface RunnerSettings extends PhaseSettings {
   readonly plan: Plan;
-  readonly createCluster: CreateCustomCluster;
+  readonly createCluster: CreateCluster;
   /** The cluster options that the plan does not determine. */
   readonly clusterOptions: Omit<
     ClusterOptions,
@@ -178,7 +177,7 @@ export async function run(settings: RunnerSettings): Promise<RunOutcome> {
       });
       context = new RunContext({
         plan,
-        cluster: withFallbacks(own),
+        cluster: own,
         recorder,
         signal,
         stopWith,
@@ -211,7 +210,7 @@ export async function run(settings: RunnerSettings): Promise<RunOutcome> {
       });
     } else {
       removed = creating.then(
-        (own) => withFallbacks(own)[Symbol.asyncDispose](),
+        (own) => own[Symbol.asyncDispose](),
         () => undefined,
       );
     }

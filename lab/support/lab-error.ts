@@ -15,8 +15,7 @@ export type LabErrorCode =
   | 'environment'
   | 'interrupted';
 
-/** `mendedBy` is the deprecated spelling of `fixedBy`. */
-type LabErrorOptions = ErrorOptions & Partial<Record<'fixedBy' | 'mendedBy', LabError['fixedBy']>>;
+type LabErrorOptions = ErrorOptions & Partial<Pick<LabError, 'fixedBy'>>;
 
 export class LabError extends Error {
   override readonly name = 'LabError';
@@ -29,12 +28,7 @@ export class LabError extends Error {
   constructor(code: LabErrorCode, message: string, options: LabErrorOptions = {}) {
     super(redact(message), options);
     this.code = code;
-    this.fixedBy = options.fixedBy ?? options.mendedBy ?? {};
-  }
-
-  /** @deprecated Use `fixedBy`. */
-  get mendedBy(): LabError['fixedBy'] {
-    return this.fixedBy;
+    this.fixedBy = options.fixedBy ?? {};
   }
 }
 

@@ -1,7 +1,6 @@
 /** Reads a text file that the user supplied, in any supported encoding. */
 import { readFile, stat } from 'node:fs/promises';
 import { decodeText, TextError } from 'porcupine-ts';
-import { currentPath } from './former-paths.ts';
 import { LabError, messageOf, usage } from './lab-error.ts';
 
 const mebibyte = 2 ** 20;
@@ -11,7 +10,7 @@ const mebibyte = 2 ** 20;
  * @throws LabError `usage` if the file is unreadable, too large, or in an unsupported encoding
  */
 export async function readText(path: string, what: string, mebibytesMax: number): Promise<string> {
-  const bytes = await readWithin(currentPath(path), mebibytesMax * mebibyte).catch((cause: unknown) => {
+  const bytes = await readWithin(path, mebibytesMax * mebibyte).catch((cause: unknown) => {
     throw new LabError('usage', `cannot read ${what} ${path}: ${messageOf(cause)}`, { cause });
   });
   try {

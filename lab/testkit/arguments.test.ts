@@ -108,7 +108,7 @@ describe('with a running cluster,', () => {
     ['injectFault', [{ ...latency, target: 'n9' }], /n9/],
     ['injectFault', [{ kind: 'powercut', target: 'n1' }], /'power-cut'/],
     ['injectFault', [{ kind: 'packet-loss' }], /TCP/],
-    ['inflict', [], /fault/],
+    ['injectFault', [], /fault/],
     ['heal', ['n1'], /surplus/],
     ['restart', [['n1']], /node/],
     ['resume', ['n9'], /n9/],
@@ -215,7 +215,7 @@ test.each<unknown>([
   { mutant: undefined, adapter: undefined },
   { command: undefined, mutant: 'early-ack' },
   { command: undefined, image: 'node:1' },
-  { command: ['node', ''], env: process.env, speaks: 'etcd' },
+  { command: ['node', ''], env: process.env, adapter: 'etcd' },
 ])('the settings of a released version are valid (%#)', (settings) => {
   expect(nodeSettings(specialFields).safeParse(settings).error).toBeUndefined();
 });

@@ -23,11 +23,6 @@ abstract class CaseResults {
     return outcome === 'passed' && exitCodeOf(this.#stage) === 0 ? 'passed' : 'inconclusive';
   }
 
-  /** @deprecated Use `outcome`. */
-  get verdict(): 'kept' | 'broken' | 'undecided' {
-    return ({ passed: 'kept', failed: 'broken', inconclusive: 'undecided' } as const)[this.outcome];
-  }
-
   toString(): string {
     return this.#report;
   }

@@ -63,7 +63,6 @@ export function clusterSignatures(nodes: readonly NodeId[]) {
       example: "'remove', 'leader'",
     },
     injectFault: ofFault,
-    inflict: ofFault,
     heal: noArguments,
     restart: ofNodeOrAll,
     resume: ofNodeOrAll,

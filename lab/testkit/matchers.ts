@@ -32,10 +32,6 @@ export interface RunMatchers<R> {
   toPassConformanceTests(): R;
   /** Asserts that `replayReproducer` did not reproduce the bug on the node. */
   toPassReproducer(): R;
-  /** @deprecated Use `toPassConformanceTests`. */
-  toAnswerEveryRule(): R;
-  /** @deprecated Use `toPassReproducer`. */
-  toPassSmallTest(): R;
 }
 
 interface MatcherContext {
@@ -93,6 +89,4 @@ export const matchers: Readonly<Record<keyof RunMatchers<unknown>, Matcher>> = {
   toPassScenario: resultMatcher('toPassScenario', 'runScenario', ScenarioResult),
   toPassConformanceTests,
   toPassReproducer,
-  toAnswerEveryRule: toPassConformanceTests,
-  toPassSmallTest: toPassReproducer,
 };

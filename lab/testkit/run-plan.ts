@@ -8,7 +8,7 @@ import { decisiveCopy, openRun } from './open-run.ts';
 import { watchTimers } from './real-timers.ts';
 import { ReportNotice } from './report-notice.ts';
 import type { RunHistory } from './run-history.ts';
-import { adapterOf, defaultNodesOf, type NodeSettings } from './settings.ts';
+import { defaultNodesOf, type NodeSettings } from './settings.ts';
 import { outOfTime, requireTime } from './test-time.ts';
 
 export interface PlanSettings extends NodeSettings {
@@ -31,7 +31,7 @@ const durationMsDefault = 10_000;
  */
 export async function runPlan(file: string, settings: PlanSettings = {}): Promise<RunHistory> {
   const { nodes = await defaultNodesOf(settings), rate = rateDefault, seed = randomSeed() } = settings;
-  const suited = await planOptionsForAdapter(adapterOf(settings));
+  const suited = await planOptionsForAdapter(settings.adapter);
   const base = generatePlan({ seed, nodes, durationMs: durationMsDefault, kinds: [], rate, ...suited });
   const plan = await readPlanFile(file, base);
   if (settings.workload !== undefined) plan.workload = selectWorkload(plan.workload, settings.workload);

@@ -37,7 +37,6 @@ const clusterFields = {
   mutant: z.string(),
   variant: z.string(),
   adapter,
-  speaks: adapter,
   env: plainObject.pipe(z.object({}).catchall(z.string().optional())),
   seed: planSchema.shape.seed,
   out: z.string(),

@@ -48,8 +48,6 @@ export interface NodeSettings {
    * adapter itself (docs/reference/adapter.md).
    */
   readonly adapter?: string | Adapter;
-  /** @deprecated Use `adapter`. */
-  readonly speaks?: string | Adapter;
   /** Extra environment variables for every node. */
   readonly env?: Readonly<Record<string, string>>;
   /** The seed of the requests and of random fault targets. Random by default. */
@@ -64,13 +62,6 @@ export interface NodeSettings {
   readonly expectedFailures?: string;
 }
 
-/** Returns the `adapter` setting, falling back to the deprecated name of that setting. */
-export function adapterOf(
-  settings: Partial<Record<'adapter' | 'speaks', string | Adapter>>,
-): NodeSpec['adapter'] {
-  return settings.adapter ?? settings.speaks;
-}
-
 const asSetting: SpellOption = (option) => (option === 'cmd' ? 'command' : option);
 
 /** @throws LabError `usage` if the settings contradict each other */
@@ -78,7 +69,7 @@ export function specFrom(settings: NodeSettings, isRequired = false): Promise<No
   const { cluster, folder, command: cmd, course, hint, image, reference, mutant, variant, env } = settings;
   const options = { cluster, folder, cmd, course, hint, image, reference, mutant, variant, env };
   return findNode(
-    { ...options, compose: settings.compose, adapter: adapterOf(settings) },
+    { ...options, compose: settings.compose, adapter: settings.adapter },
     { isRequired, spell: asSetting },
   );
 }
@@ -86,7 +77,7 @@ export function specFrom(settings: NodeSettings, isRequired = false): Promise<No
 const nodesDefault = 3;
 
 export async function defaultNodesOf(settings: NodeSettings): Promise<number> {
-  return adapterOf(settings) === undefined
+  return settings.adapter === undefined
     ? nodesDefault
     : defaultSizeOf(await specFrom(settings), nodesDefault);
 }

@@ -2,7 +2,7 @@ import { randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { planOptionsForAdapter } from '../adapters/load-adapter.ts';
 import { openRun } from './open-run.ts';
 import { manualPlan } from '../formats/plan/generate/manual-plan.ts';
-import { adapterOf, defaultNodesOf, type NodeSettings } from './settings.ts';
+import { defaultNodesOf, type NodeSettings } from './settings.ts';
 import { TestCluster } from './test-cluster.ts';
 import { TestRun } from './test-run.ts';
 import { usage } from '../support/lab-error.ts';
@@ -40,7 +40,7 @@ export async function startClusterWith(
   settings: ClusterSettings,
 ): Promise<TestCluster> {
   const { nodes = await defaultNodesOf(settings), spares = 0, seed = randomSeed() } = settings;
-  const suited = await planOptionsForAdapter(adapterOf(settings));
+  const suited = await planOptionsForAdapter(settings.adapter);
   const plan = manualPlan({ seed, nodes, spares, rate: rateDefault, ...suited });
   const run = new TestRun(plan, await open(settings, plan));
   await run.started();

@@ -211,11 +211,6 @@ export class TestCluster implements AsyncDisposable {
     return this.#inject(fault);
   }
 
-  /** @deprecated Use `injectFault`. */
-  inflict(fault: Fault): Promise<ActiveFault> {
-    return this.injectFault(fault);
-  }
-
   /** Lifts every network fault: partitions, latency, lost responses and so on. */
   async heal(): Promise<void> {
     await this.#lift(({ fault }) => affectsLinks(fault));

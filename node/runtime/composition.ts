@@ -31,9 +31,6 @@ export interface Composition {
   readonly atDeadline: AtDeadline;
 }
 
-/** The components that a user replaces in the node. Omitted components default to the reference node's. */
-export type OwnComposition = Partial<Composition>;
-
 export const referenceComposition: Composition = {
   createRaft: (options) => new Raft(options),
   rules: raftRules,

@@ -6,7 +6,7 @@ import { pino } from 'pino';
 import { InvariantViolation } from '../core/assert.ts';
 import { readSettings, type Settings, SettingsError } from '../settings.ts';
 import { StorageError } from '../storage/storage.ts';
-import { referenceComposition, type OwnComposition } from './composition.ts';
+import type { Composition } from './composition.ts';
 import { startNode } from './start-node.ts';
 import { traced, type TraceLine } from './trace.ts';
 
@@ -24,8 +24,7 @@ const handOverLimitMs = 1_500;
 const handOverPollMs = 5;
 
 /** Runs a node with the given components until SIGTERM or SIGINT, then exits the process. */
-export async function runNode(own: OwnComposition): Promise<never> {
-  const composition = { ...referenceComposition, ...own };
+export async function runNode(composition: Composition): Promise<never> {
   let settings: Settings;
   try {
     settings = readSettings(process.env);

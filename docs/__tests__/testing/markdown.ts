@@ -2,7 +2,6 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { anchorOf } from '../../../lab/support/anchor.ts';
-import { formerPages } from '../../.vitepress/former-pages.ts';
 
 /**
  * A fenced code block. `marks` are the words that follow the language on its opening line, such as `run` or
@@ -77,11 +76,10 @@ export const headingsIn = (file: string): string[] =>
 
 export const anchorsIn = (file: string): ReadonlySet<string> => new Set(headingsIn(file).map(anchorOf));
 
-/** Returns whether a link, relative to `docs/`, leads to a file and heading without being forwarded. */
+/** Returns whether a link, relative to `docs/`, leads to a file and heading. */
 export function isCurrent(link: string): boolean {
   const [file = '', anchor] = link.split('#');
-  if (file.replace('../docs/', '') in formerPages || !existsSync(new URL(`../../${file}`, import.meta.url)))
-    return false;
+  if (!existsSync(new URL(`../../${file}`, import.meta.url))) return false;
   return anchor === undefined || anchorsIn(file).has(anchor);
 }
 

@@ -12,7 +12,6 @@ import { flag } from '../../support/lab-command.ts';
 import { usage } from '../../support/lab-error.ts';
 import { labRoot } from '../../support/lab-root.ts';
 import { ownFiles } from '../../support/own-files.ts';
-import { currentPath } from '../../support/former-paths.ts';
 import { readText } from '../../support/read-text.ts';
 import { siblingModule } from '../../support/sibling-module.ts';
 import { languages, requiredVersions, requireLanguage } from './starter.ts';
@@ -121,7 +120,7 @@ async function packRubric(file: string): Promise<Packed> {
   // A YAML alias makes an item appear twice.
   for (const item of new Set(rubric.parts.flatMap(({ items = [] }) => items))) {
     if (item.plan === undefined) continue;
-    const plan = currentPath(resolve(dirname(file), item.plan));
+    const plan = resolve(dirname(file), item.plan);
     if ((await readSelectedPlan(plan)).workload.file !== undefined)
       throw usage(
         `The plan ${plan} has its own workload, whose code cannot be packed. Use a built-in workload.`,

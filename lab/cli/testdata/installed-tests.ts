@@ -112,10 +112,10 @@ export function describeInstalled(): void {
     test('the exports have type declarations', () => {
       writeFileSync(
         join(checkerProject, 'types.mts'),
-        `import { generatePlan, type Plan } from 'raft-lab';
+        `import { adapterFor, type Adapter } from 'raft-lab';
       import { startCluster, type TestCluster } from 'raft-lab/jest';
       import { checkOperations, register, type CheckResult } from 'porcupine-ts';
-      export const plan: Plan = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 10 });
+      export const adapter: Promise<Adapter> = adapterFor('etcd');
       export const cluster: Promise<TestCluster> = startCluster({ nodes: 3 });
       export const result: CheckResult = checkOperations(register({ initial: '' }), []);
       // @ts-expect-error: without types, this would compile.
@@ -143,14 +143,14 @@ export function describeInstalled(): void {
       writeFileSync(
         join(project, 'types.ts'),
         `import { expect } from '@jest/globals';
-      import { generatePlan } from 'raft-lab';
+      import { adapterFor } from 'raft-lab';
       import { runWorkload } from 'raft-lab/jest';
       import { startCluster } from 'raft-lab/testkit';
       export async function check(): Promise<void> {
         expect(await runWorkload(await startCluster())).toBeLinearizable();
       }
       // @ts-expect-error: without types, this would compile.
-      generatePlan(1);`,
+      adapterFor(1);`,
       );
       const options = `--noEmit --strict --esModuleInterop --module ${module} --target es2022 --types node`;
       expect(run(`npx --yes --package typescript@5 tsc ${options} types.ts`, { cwd: project })).toEqual({

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { GenericContainer, LABEL_TESTCONTAINERS_SESSION_ID, type StartedTestContainer } from 'testcontainers';
-import { createDockerCluster } from '../../index.ts';
+import { createDockerCluster } from './docker-cluster.ts';
 import { connectToxiproxy } from '../../network/toxiproxy-client.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { optionsOf } from '../testdata/options.ts';

@@ -230,11 +230,6 @@ export class SupervisedCluster implements Cluster {
     return this.#member(node).endpoints[via];
   }
 
-  /** @deprecated Use `endpoint`. */
-  door(node: NodeId, via: AccessPath): AddressedEndpoint {
-    return this.endpoint(node, via);
-  }
-
   get diskFaultsSkipped(): Cluster['diskFaultsSkipped'] {
     this.#control.checkRecords(
       [...this.#disks.disks.values()].filter((disk) => disk instanceof RecordedDisk),
@@ -244,11 +239,6 @@ export class SupervisedCluster implements Cluster {
 
   get recordingSkipped(): Cluster['recordingSkipped'] {
     return this.#control.findings.skip;
-  }
-
-  /** @deprecated Use `diskFaultsSkipped`. */
-  get steadyPower(): string | undefined {
-    return this.diskFaultsSkipped?.reason;
   }
 
   recording(node: NodeId): DiskRecording | undefined {

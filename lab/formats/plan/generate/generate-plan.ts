@@ -48,13 +48,7 @@ export interface PlanOptions {
   /** Set for a store with an adapter. */
   readonly abilities?: Abilities;
   /** The kinds of fault that take a store so long that it gets them only in a default run, or if they are required. */
-  readonly storeRounds?: {
-    readonly kinds: readonly FaultKind[];
-    /** @deprecated Use `abilities`. */
-    readonly hasSpares?: boolean;
-    /** @deprecated Use `abilities`. */
-    readonly lists?: boolean;
-  };
+  readonly storeRounds?: { readonly kinds: readonly FaultKind[] };
 }
 
 export type Times = Pick<Plan, 'heartbeatMs' | 'electionMs'>;

@@ -29,8 +29,7 @@ export function linkTo(linked: LinkTarget): string {
 /** Returns undefined if the fragment is not a valid playground link. */
 export function parseLink(hash: string): LinkTarget | undefined {
   const fields = Object.fromEntries(new URLSearchParams(hash.replace(/^#/, '')));
-  // Links in reports from earlier releases use `scene=` instead of `scenario=`.
-  const { made, scenario = fields.scene, at, mutant, seed } = fields;
+  const { made, scenario, at, mutant, seed } = fields;
   if (made !== undefined) return linkedSchema.safeParse(parseJson(made)).data;
   return linkedSchema.safeParse(
     scenario === undefined
