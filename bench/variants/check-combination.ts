@@ -2,7 +2,7 @@
  * Runs conformance test cases and one seed of the search against one combination of variants, in virtual time. The
  * node is correct, so every failure is a false accusation. Each is reduced to the variants that cause it.
  */
-import type { CheckResult, Outcome } from '../../lab/check/check-result.ts';
+import { failedCheck, type CheckResult, type Outcome } from '../../lab/check/check-result.ts';
 import { allCases } from '../../lab/conformance/cases/all-cases.ts';
 import type { CheckName } from '../../lab/conformance/harness/outcome.ts';
 import { NodeNotTestable } from '../../lab/conformance/runner/node-not-testable.ts';
@@ -111,10 +111,7 @@ async function runCases(
     if (!(error instanceof NodeNotTestable)) throw error;
     // To refuse to test a correct node is an accusation too.
     const testCase = cases.find((name) => results.every((result) => result.name !== name)) ?? searchCaseName;
-    return [
-      ...results,
-      { name: testCase, outcome: 'failed', concern: 'liveness', rule: 'not-testable', seen: error.message },
-    ];
+    return [...results, { ...failedCheck(testCase, 'liveness', error.message), rule: 'not-testable' }];
   }
   return [...results, ...(cases.includes(searchCaseName) ? [await runSearch(seed, mutant)] : [])];
 }

@@ -1,26 +1,41 @@
 /**
  * The result of a check of any kind: a property of a run, an API check, a test case, a scenario, a search or a course's
- * test. Each producer adds its own evidence to these fields. Exit codes, JUnit and the lists of checks read only them.
+ * test. A result carries its evidence. Exit codes, screens, pages, JUnit and JSON are written from it.
  */
 import { conclude, type Examined, type Skip } from '../support/check-outcome.ts';
-import type { HarmName } from './harms/harm.ts';
+import type { Evidence } from './evidence.ts';
 
-interface Passed {
+/**
+ * The category of a property, which determines the exit code if it fails: 1 for `safety`, 2 for `liveness`, 3
+ * for `coverage` and 4 for `lab`.
+ */
+export type Concern = 'safety' | 'liveness' | 'lab' | 'coverage';
+
+interface Observations {
+  /** What the check observed. */
+  readonly evidence?: readonly Evidence[];
+  /** The sub-checks that had nothing to examine. The outcome does not cover them. */
+  readonly skipped?: readonly CheckResult<'skipped'>[];
+}
+
+interface Passed extends Observations {
   readonly outcome: 'passed';
+  /** Set for a property of a run. */
+  readonly concern?: Concern;
   readonly examined: Examined;
   /** What the node did that is legal, but probably unintended. */
   readonly advice?: string;
 }
 
-export interface Failure {
+export interface Failure extends Observations {
   readonly outcome: 'failed';
   readonly concern: 'safety' | 'liveness';
   /** What the node did, in one sentence. */
   readonly seen: string;
+  /** What proves the failure. Reports explain the first piece. */
+  readonly evidence: readonly Evidence[];
   /** The name under which the failure is filed. */
   readonly rule?: string | undefined;
-  readonly harm?: HarmName;
-  /** The evidence as lines of text. */
   readonly details?: readonly string[];
   /** Set if the user's file of expected failures lists the failure. The failure then does not change the exit code. */
   readonly isExpected?: boolean;
@@ -46,15 +61,17 @@ export type SkipCause =
   | 'no-evidence'
   | 'earlier-failure';
 
-interface Skipped extends Skip {
+interface Skipped extends Skip, Observations {
   readonly outcome: 'skipped';
   readonly cause: SkipCause;
   /** Set if the user asked for this check. The result is then no pass. */
   readonly isRequired?: boolean;
 }
 
-interface Inconclusive {
+interface Inconclusive extends Observations {
   readonly outcome: 'inconclusive';
+  /** Set for a property of a run. */
+  readonly concern?: Concern;
   /** `lab` is an error in the lab or its environment. `node` means that the node did too little for a verdict. */
   readonly cause: 'lab' | 'overload' | 'node';
   readonly reason: string;
@@ -73,6 +90,16 @@ export function skippedCheck(
   { reason, remedy }: Skip,
 ): CheckResult<'skipped'> {
   return { name, outcome: 'skipped', cause, reason, remedy };
+}
+
+/** Returns a failure whose only evidence is one sentence, and the events that prove it. */
+export function failedCheck(
+  name: string,
+  concern: Failure['concern'],
+  seen: string,
+  events: readonly number[] = [],
+): CheckResult<'failed'> {
+  return { name, outcome: 'failed', concern, seen, evidence: [{ summary: seen, events }] };
 }
 
 const nothingExamined: Skip = { reason: 'nothing was examined', remedy: 'Run the test again.' };

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { concludeCheck, type CheckResult } from '../check/check-result.ts';
+import { concludeCheck, failedCheck, type CheckResult } from '../check/check-result.ts';
 import type { Comparison } from '../check/expected/expected-failures.ts';
 import { describeNode, type NodeOptions, type NodeSpec } from '../cluster/node-spec.ts';
 import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
@@ -113,12 +113,7 @@ function checkOfExit(name: string, exitCode: number): CheckResult {
       cause: exitCode === 3 ? 'node' : 'lab',
       reason: 'the replay had no verdict',
     };
-  return {
-    name,
-    outcome: 'failed',
-    concern: exitCode === 1 ? 'safety' : 'liveness',
-    seen: 'The replay failed.',
-  };
+  return failedCheck(name, exitCode === 1 ? 'safety' : 'liveness', 'The replay failed.');
 }
 
 async function openJunit(junit: string | undefined, files: readonly string[]): Promise<void> {

@@ -2,7 +2,7 @@ import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
-import { concludeCheck } from '../check/check-result.ts';
+import { concludeCheck, failedCheck } from '../check/check-result.ts';
 import type { Severity } from '../check/rules/impacts.ts';
 import { survivedIn } from '../check/survived.ts';
 import { untestedIn } from '../check/untested.ts';
@@ -30,7 +30,7 @@ function failing(name: string, severity: Severity, evidence = `<evidence of ${na
     replay: `raft-lab replay ${name}.json`,
     links: [],
   };
-  const checks = [{ name, outcome: 'failed', concern: 'safety', seen: '' } as const];
+  const checks = [failedCheck(name, 'safety', '')];
   const findings = [{ name, severity, consequence: `<${name} is listed>`, screen }];
   return {
     name,

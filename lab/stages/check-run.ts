@@ -83,7 +83,7 @@ export function runReport(stage: StageResult<CheckedRun>): readonly [VerifyOutco
   const endedEarly = judgement.verdict === 'fail' && !judgement.facts.phases.has('recover');
   const checks = stage.checks.map((check): CheckResult => {
     if (check.outcome === 'failed' && check.isExpected === true)
-      return { ...check, name: `${check.name}/${check.harm ?? check.rule ?? 'expected'}` };
+      return { ...check, name: `${check.name}/${check.evidence[0]?.harm ?? check.rule ?? 'expected'}` };
     if (!endedEarly || check.outcome !== 'inconclusive' || check.cause === 'lab') return check;
     return { ...check, outcome: 'skipped', cause: 'earlier-failure', remedy: 'Fix the failure first.' };
   });

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { concludeCheck, skippedCheck, type CheckResult } from '../check/check-result.ts';
+import { concludeCheck, failedCheck, skippedCheck, type CheckResult } from '../check/check-result.ts';
 import { outcomeLines, passLines } from '../results/report/outcome-screen.ts';
 import { renderFailure, screenLines } from '../results/report/render-failure.ts';
 import { LabError, usage } from '../support/lab-error.ts';
@@ -26,7 +26,7 @@ const having = (summary: string, ...checks: CheckResult[]): StageResult => ({
   evidence: undefined,
 });
 const passed = having('3 checks passed', concludeCheck('starts', { runs: 1 }));
-const failure = { name: 'recovers', outcome: 'failed', concern: 'liveness', seen: 'no leader' } as const;
+const failure = failedCheck('recovers', 'liveness', 'no leader');
 const stuck = { ...having('stuck', failure), screen: { headline: 'No leader.', links: [] } };
 const unsafe = having('unsafe', { ...failure, concern: 'safety' });
 const skipped = skippedStage('skipped', 'feature', { reason: 'the node has no rpc', remedy: 'Add rpc.' });

@@ -1,5 +1,6 @@
 /** Renders the checks of stages as JUnit XML, with one suite for each stage. */
 import type { CheckResult } from '../check/check-result.ts';
+import { evidenceLines } from '../check/evidence.ts';
 import { comparisonLines } from '../results/report/comparison.ts';
 import { junitXml, type JunitCase, type JunitSuite } from '../results/report/junit-xml.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
@@ -79,7 +80,7 @@ function junitCase(check: CheckResult, stage: EndedStage, format: JunitFormat): 
             outcome: 'failure',
             type: (format.namesRules === true ? check.rule : undefined) ?? check.concern,
             message: check.seen,
-            text: failureText(name, check.details ?? [], stage),
+            text: failureText(name, evidenceLines(check.evidence), stage),
           };
     case 'skipped':
       return {

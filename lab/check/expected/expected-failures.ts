@@ -126,7 +126,8 @@ export function acceptedCheck(
   { property: name = '', rule, harm, seen }: ObservedFailure,
   concern: Failure['concern'] = 'safety',
 ): CheckResult<'failed'> {
-  return { name, outcome: 'failed', concern, rule, ...(harm && { harm }), seen, isExpected: true };
+  const evidence = [{ summary: seen, events: [], ...(harm && { harm }) }];
+  return { name, outcome: 'failed', concern, rule, seen, evidence, isExpected: true };
 }
 
 /** The name of every test case that is made from a reproducer's steps. */

@@ -14,6 +14,7 @@ const failed = {
   ...info,
   outcome: 'failed',
   concern: 'safety',
+  evidence: [],
   expected: '',
   seen: 'none',
   exchanges: [],

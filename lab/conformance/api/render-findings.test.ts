@@ -41,6 +41,7 @@ const failed: CheckFinding = {
   name: 'three',
   outcome: 'failed',
   concern: 'safety',
+  evidence: [],
   expected: '200 {}',
   seen: 'no response within 5000 ms',
   exchanges: [exchange],
@@ -80,7 +81,14 @@ test('findings as JSON include all fields and the exit code', () => {
     exitCode: 1,
     findings: [
       { ...passed, name: undefined, check: 'one', outcome: 'pass' },
-      { ...failed, name: undefined, concern: undefined, check: 'three', outcome: 'fail' },
+      {
+        ...failed,
+        name: undefined,
+        concern: undefined,
+        evidence: undefined,
+        check: 'three',
+        outcome: 'fail',
+      },
     ],
   });
   expect(asJson([labFailed])).toMatchObject({

@@ -76,6 +76,7 @@ export function findingsToJson(findings: readonly CheckFinding[], exitCode: Exit
   const unreleased = {
     name: undefined,
     concern: undefined,
+    evidence: undefined,
     recording: undefined,
     provenRule: undefined,
     peerMessages: undefined,

@@ -211,6 +211,7 @@ function failed(check: ApiCheck, { expected, seen, exchanges, overrides }: Misma
     concern: 'safety',
     expected,
     seen,
+    evidence: [{ summary: seen, events: exchanges.map((_, at) => at) }],
     exchanges,
     hint: check.hint,
     ...overrides,

@@ -46,7 +46,9 @@ test('a failure and the history have the store’s own requests, responses and e
     await exchangeWithStore('n1', endpoint, read),
   ];
   const texts = { name: '', says: '', link: '', expected: '', seen: '', hint: '' };
-  expect(failureOf({ ...texts, outcome: 'failed', concern: 'safety', exchanges }).calls).toEqual([
+  expect(
+    failureOf({ ...texts, outcome: 'failed', concern: 'safety', evidence: [], exchanges }).calls,
+  ).toEqual([
     { request: 'n1 POST /a?token=*** one', outcome: '204' },
     { request: 'n1 read a', outcome: 'NOT_LEADER password=***' },
   ]);

@@ -33,6 +33,7 @@ const failed: TestResult = {
   ms: 1,
   outcome: 'failed',
   concern: 'safety',
+  evidence: [],
   isTimingIndependent: true,
   stepsRun: 1,
 };

@@ -81,7 +81,7 @@ test('the page opens with the section of a failure, lists the failure first, and
   const name = 'repeated-request-once';
   const results = allPassed.map((result): TestResult =>
     result.testCase.name === name
-      ? { ...result, ...violation, outcome: 'failed', concern: 'safety' }
+      ? { ...result, ...violation, outcome: 'failed', concern: 'safety', evidence: [] }
       : result,
   );
   const page = resultsPage(results, 'a node');
@@ -139,6 +139,7 @@ test('the wording of the terminal output', () => {
     ...violation,
     outcome: 'failed',
     concern: 'safety',
+    evidence: [],
     isTimingIndependent: true,
     stepsRun: 1,
   } as const;

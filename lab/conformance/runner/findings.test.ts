@@ -13,6 +13,7 @@ function failure(name: string, details: Partial<FailedResult> = {}): FailedResul
     testCase,
     outcome: 'failed',
     concern: 'safety',
+    evidence: [],
     rule: testCase.rule,
     ...texts,
     ...run,

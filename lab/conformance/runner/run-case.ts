@@ -2,6 +2,7 @@
  * Repeats a test case until its result is reliable. `lab/support/overload.ts` decides whether an overloaded
  * machine, rather than the node, explains a result.
  */
+import { failedCheck } from '../../check/check-result.ts';
 import { ViolationError } from '../../check/invariants/violation.ts';
 import { confirm, loadCouldExplain, type Attempt } from '../../support/overload.ts';
 import { Harness, type HarnessOptions } from '../harness/harness.ts';
@@ -140,18 +141,16 @@ export function failIfRequired<Rule extends CheckName>(result: TestResult<Rule>)
     return result;
   const { name, testCase, ms, transcript, output, crash, precondition, requiredBy } = result;
   return {
-    name,
+    ...failedCheck(name, 'liveness', stuckHeadline(result)),
     testCase,
     ms,
     transcript,
     output,
     // What an advisory test case waits for is a part of its own expectation.
     outcome: testCase.isAdvice === true ? 'advice' : 'failed',
-    concern: 'liveness',
     rule: requiredBy,
     provenRule: result.provenRule,
     expected: precondition,
-    seen: stuckHeadline(result),
     isTimingIndependent: false,
     isTimeout: true,
     stepsRun: 1,

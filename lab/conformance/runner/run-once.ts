@@ -194,6 +194,7 @@ function failure<Rule extends CheckName>(
     provenRule: proven,
     expected: statesWithheldRule ? expectedOfLog : (violation.expected ?? 'no violation'),
     seen: violation.message,
+    evidence: [{ summary: violation.message, events: [] }],
     // A failure that names no Raft rule, such as a crash, always needs a second run to confirm it. It is
     // reported under the rule that the test case targets, but may be unrelated to that rule.
     isTimingIndependent: named !== undefined && violation.isTimingIndependent === true,

@@ -19,6 +19,7 @@ const failed = (stepsRun: number, rule: CheckName = 'log-remembered'): Result =>
   ...common,
   outcome: 'failed',
   concern: 'safety',
+  evidence: [],
   rule,
   stepsRun,
   expected: '',

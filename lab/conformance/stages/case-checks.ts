@@ -1,5 +1,5 @@
 /** The checks and findings of a stage that runs test cases or reproducers. */
-import { lacksFeature, type CheckResult } from '../../check/check-result.ts';
+import { failedCheck, lacksFeature, type CheckResult } from '../../check/check-result.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -24,13 +24,15 @@ export function checkOfCase(
   if (result.outcome === 'skipped' && lacksFeature(result))
     return { ...result, ...featureSkip(node, result) };
   if (result.outcome !== 'failed') return asCheck(result);
+  const summary = `${titleOf(result)} Expected ${result.expected}; ${result.seen}`;
   const details = [
-    `${titleOf(result)} Expected ${result.expected}; ${result.seen}`,
     ...locationRows(result).map((row) => row.join(' ')),
     ...(result.crash?.calls ?? []),
     ...renderTranscript(result.transcript),
   ];
-  return { ...result, details, isExpected: failsAsExpected(expected, result) };
+  const [first, ...others] = result.evidence;
+  const evidence = [{ events: [], ...first, summary, details }, ...others];
+  return { ...result, evidence, isExpected: failsAsExpected(expected, result) };
 }
 
 export function findingOfCases(
@@ -73,15 +75,12 @@ export function resultNotRun<Rule extends CheckName>(
 ): TestResult<Rule> {
   if (!isFailure) return resultWithoutRun(testCase, preconditionNotMet('n1 runs', seen, wasOverloaded));
   return {
-    name: testCase.name,
+    ...failedCheck(testCase.name, 'safety', seen),
     testCase,
     ms: 0,
     transcript: [],
-    outcome: 'failed',
-    concern: 'safety',
     rule: testCase.rule,
     expected: 'n1 to start',
-    seen,
     output,
     isCrash: true,
     isTimingIndependent: true,

@@ -1,5 +1,5 @@
 /** Runs tests on a program, and shrinks the first run with each kind of harm in each topic. Nothing here is timed. */
-import { concludeCheck, skippedCheck, type CheckResult } from '../../check/check-result.ts';
+import { concludeCheck, failedCheck, skippedCheck, type CheckResult } from '../../check/check-result.ts';
 import type { Scenario } from '../../scenario/scenario.ts';
 import { hasSnapshots, isAfter, isServiceTopic, upToTopic } from '../../scenario/topics.ts';
 import { searchLoop } from '../../search/search-loop.ts';
@@ -152,13 +152,7 @@ export async function trialOf(
 
 export function resultOfHarm(name: string, counterexample: Counterexample): CounterexampleResult {
   const { kind, seen } = counterexample.harm;
-  return {
-    name,
-    outcome: 'failed',
-    concern: kind === 'no-progress' ? 'liveness' : 'safety',
-    seen,
-    counterexample,
-  };
+  return { ...failedCheck(name, kind === 'no-progress' ? 'liveness' : 'safety', seen), counterexample };
 }
 
 export function resultWithoutHarm(

@@ -77,7 +77,7 @@ export async function explained(
   await removeLabFiles(join(context.out, folderOf(result.name)));
   if (result.outcome !== 'failed') return result;
   const finding = await reportCounterexample(testbed, context, result.name, result.counterexample);
-  return { ...result, details: finding.events, finding };
+  return { ...result, evidence: [{ summary: result.seen, events: [], details: finding.events }], finding };
 }
 
 async function reportCounterexample(

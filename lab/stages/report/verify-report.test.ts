@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readFile, rename, rm, symlink, writeFile } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { concludeCheck } from '../../check/check-result.ts';
+import { concludeCheck, failedCheck } from '../../check/check-result.ts';
 import { judge } from '../../check/verdict.ts';
 import { markdownText } from '../../results/report/markdown.ts';
 import { outcomeLines, passLines } from '../../results/report/outcome-screen.ts';
@@ -71,7 +71,7 @@ const failing = (evidence: string) => async (): Promise<StageResult> => {
   const findings = [{ name: 'a', severity: 'data', consequence: '', screen } as const];
   return {
     ...passed,
-    checks: [{ name: 'a', outcome: 'failed', concern: 'safety', seen: '' }],
+    checks: [failedCheck('a', 'safety', '')],
     screen,
     findings,
   };

@@ -3,7 +3,7 @@ import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { concludeCheck } from '../../check/check-result.ts';
+import { concludeCheck, failedCheck } from '../../check/check-result.ts';
 import { inconclusiveStage, skippedStage } from '../../stages/result.ts';
 import { runStages } from '../../stages/run-stages.ts';
 import type { CheckpointResult } from './checkpoint.ts';
@@ -17,7 +17,7 @@ const results = {
   passes: (name) => ({ checks: [concludeCheck(name, { runs: 1 })], summary: '', evidence: undefined }),
   fails: (name) => ({
     ...inconclusiveStage(name, 'node', ''),
-    checks: [{ name, outcome: 'failed', concern: 'safety', seen: '' }],
+    checks: [failedCheck(name, 'safety', '')],
   }),
   stuck: (name) => inconclusiveStage(name, 'node', ''),
   unlisted: (name) => ({ ...inconclusiveStage(name, 'node', ''), lacks: 'feature' }),

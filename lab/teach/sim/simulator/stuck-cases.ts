@@ -1,4 +1,5 @@
 /** The results of test cases that course code could not finish, because it hung or exceeded a limit. */
+import { failedCheck } from '../../../check/check-result.ts';
 import { realNode } from '../../../conformance/harness/settings.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
 import {
@@ -41,12 +42,10 @@ export function failIfHung(
   ];
   if (action === undefined) return undefined;
   return {
-    ...{ name, testCase, ms, transcript, output },
-    outcome: 'failed',
-    concern: 'liveness',
+    ...failedCheck(name, 'liveness', `at ${nameOf(action.at)} n1 ${action.did}`),
+    ...{ testCase, ms, transcript, output },
     rule: testCase.rule,
     expected: 'n1 to keep responding',
-    seen: `at ${nameOf(action.at)} n1 ${action.did}`,
     isTimeout: true,
     isTimingIndependent: true,
     stepsRun: 1,

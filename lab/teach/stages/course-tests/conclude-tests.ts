@@ -1,6 +1,6 @@
 /** Turns a search of the course's tests into checks, a summary and a failure screen. */
 import { basename } from 'node:path';
-import { concludeCheck, type CheckResult } from '../../../check/check-result.ts';
+import { concludeCheck, failedCheck, type CheckResult } from '../../../check/check-result.ts';
 import { groupFailures } from '../../../check/rules/group-failures.ts';
 import { commandFor, type NodeSpec } from '../../../cluster/node-spec.ts';
 import { severityRow, type FailureScreen } from '../../../results/report/failure-screen.ts';
@@ -152,7 +152,7 @@ function checkOf(name: string, problems: readonly ReportedProblem[], search: End
   const problem = problems.find(({ test }) => test === name);
   if (problem?.outcome === 'failed') {
     const concern = problem.kind === 'safety' ? 'safety' : 'liveness';
-    return { name, outcome: 'failed', concern, seen: problem.reason };
+    return failedCheck(name, concern, problem.reason);
   }
   if (problem !== undefined)
     return { ...skipped, reason: fullReason(problem), remedy: `To see that run: ${problem.replay}` };

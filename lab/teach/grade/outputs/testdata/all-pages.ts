@@ -77,6 +77,7 @@ function conformancePages(text: string): Pages {
       testCase: { ...testCase, name: name + text, says: text },
       outcome: 'failed',
       concern: 'safety',
+      evidence: [],
       rule: 'one-vote-a-term',
       expected: text,
       seen: text,

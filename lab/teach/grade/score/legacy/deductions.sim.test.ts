@@ -37,6 +37,7 @@ function failed(
       ms: 1,
       outcome: 'failed',
       concern: 'safety',
+      evidence: [],
       rule: testCase.rule,
       ...evidence,
       ...more,
