@@ -39,7 +39,7 @@ fuzz-checker: $(RUNTIME) ## compare the checker's engines, brute force and Porcu
 ##@ Benchmarks
 
 .PHONY: bench-checker
-bench-checker: $(RUNTIME) ## benchmark the checker against others (needs Go and g++), into bench/results; QUICK=1 is a smoke test
+bench-checker: $(RUNTIME) ## benchmark the checker against others (needs Go), into bench/results; QUICK=1 is a smoke test
 	$(RUN_TS) bench/checker/run.ts $(if $(QUICK),--seeds 1 --scale 0.05 --seconds 2 --out .cache/bench-checker)
 
 .PHONY: bench-node
@@ -47,49 +47,29 @@ bench-node: $(RUNTIME) ## benchmark the reference node against etcd (Debian's et
 	$(RUN_TS) bench/node/run.ts $(if $(QUICK),--quick)
 
 .PHONY: bench-course bench-course-determinism
-bench-course: $(RUNTIME) ## measure the speed of course code in virtual time (needs Go 1.24); FOLDERS= lists the solutions; OPTIONS=
+bench-course: $(RUNTIME) ## measure the speed of course code in virtual time (needs Go); FOLDERS= lists the solutions; OPTIONS=
 	$(RUN_TS) bench/speed/course-speed.ts $(OPTIONS) $(or $(FOLDERS),examples/mit)
 bench-course-determinism: $(RUNTIME) ## check that 100 seeds of course code repeat, also beside a busy loop and with prints added; OPTIONS=
 	$(RUN_TS) bench/soundness/course-determinism.ts $(OPTIONS)
-
-.PHONY: bench-logs
-bench-logs: $(RUNTIME) ## measure how the time to check a run grows with its nodes' logs; fails if 10 times the size takes over 12 times as long
-	$(RUN_TS) bench/speed/logs.ts
-
-.PHONY: bench-long-runs
-bench-long-runs: $(RUNTIME) ## measure how the time and memory to check a run grow with its length; fails if 10 times the length costs over 12 times as much
-	$(RUN_TS) bench/speed/long-runs.ts
 
 .PHONY: bench-starter-seeds
 bench-starter-seeds: $(RUNTIME) ## run seeds on each starter's solution in virtual time, and repeat some in a second process; OPTIONS=
 	$(RUN_TS) bench/soundness/starter-seeds.ts $(OPTIONS)
 
-.PHONY: bench-search-speed
-bench-search-speed: $(RUNTIME) ## compare a starter's seeds per CPU second with an earlier commit or checkout (needs Linux); BASE= OPTIONS=
-	$(RUN_TS) bench/speed/search-speed.ts $(if $(BASE),--base $(BASE)) $(OPTIONS)
-
 .PHONY: bench-browser
 bench-browser: $(TOOLS) ## time each lab from an edit to its failure in the tutorial's page (needs Chromium); fails above 1.5 s for TypeScript or 3 s for Python; ROUNDS= OPTIONS=
 	$(RUN_TS) bench/speed/browser.ts $(ROUNDS) $(OPTIONS)
 
-.PHONY: bench-verify
-bench-verify: $(RUNTIME) ## time verify at an earlier commit and at HEAD; BASE= ROUNDS= PARTS=failure,pass,python,mutants OPTIONS=
-	$(RUN_TS) bench/speed/verify.ts $(if $(BASE),--base $(BASE)) $(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(PARTS),--parts $(PARTS)) -- $(OPTIONS)
-
 .PHONY: bench-command
 bench-command: $(RUNTIME) ## time a shell command at an earlier commit and at HEAD; COMMAND= BASE= ROUNDS=
 	$(RUN_TS) bench/speed/command.ts $(or $(BASE),HEAD~) $(or $(ROUNDS),3) '$(subst ','\'',$(COMMAND))'
-
-.PHONY: bench-reproducers
-bench-reproducers: $(RUNTIME) ## shrink failed runs of mutants, and replay each reproducer ten times; resumes where it stopped
-	$(RUN_TS) bench/detection/reproducers.ts
 
 .PHONY: bench-seed-search
 bench-seed-search: $(RUNTIME) ## search ten times for each rare bug of examples/mit (needs Go); resumes where it stopped
 	$(RUN_TS) bench/detection/seed-search.ts
 
 .PHONY: bench-mutation
-bench-mutation: $(TOOLS) ## count the mechanical mutants that verify kills (needs Go 1.24); resumes where it stopped; HALF= SUBJECT= IDS= STAGES= BASE= OPTIONS=
+bench-mutation: $(TOOLS) ## count the mechanical mutants that verify kills (needs Go); resumes where it stopped; HALF= SUBJECT= IDS= STAGES= BASE= OPTIONS=
 	$(RUN_TS) bench/mutation/run.ts $(if $(HALF),--half $(HALF)) $(if $(SUBJECT),--subject $(SUBJECT)) $(if $(IDS),--ids $(IDS)) $(if $(STAGES),--stages $(STAGES)) $(if $(BASE),--base $(BASE)) $(OPTIONS)
 
 .PHONY: bench-yaml-power

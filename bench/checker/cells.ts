@@ -14,7 +14,7 @@ import type { ObjectName } from './objects.ts';
 import { porcupineCells } from './porcupine-data.ts';
 
 /** The checkers to compare with. `etcd` is Porcupine with the model from etcd's robustness tests. */
-export type Peer = 'porcupine' | 'etcd' | 'fastlin' | 'fptlin';
+export type Peer = 'porcupine' | 'etcd';
 
 export interface Cell extends Pick<Shape, 'clients' | 'infoPercent'> {
   readonly object: ObjectName;
@@ -158,18 +158,6 @@ export const families: Readonly<Record<string, Family>> = {
       ({ wrongAtPercent: at }) => (at === undefined ? 'right' : `a key missing at ${at} %`),
     ),
     peer: 'etcd',
-  },
-  V: {
-    ...generatedFamily('different values, compared with fastlin', [
-      { of: distinct, operations: [1_000, 10_000, 100_000], clients: 5 },
-    ]),
-    peer: 'fastlin',
-  },
-  W: {
-    ...generatedFamily('a queue of three values, compared with fptlin', [
-      { of: 'repeatedQueue', operations: [1_000, 5_000], clients: 4, wrongAtPercent: withAndWithoutFault },
-    ]),
-    peer: 'fptlin',
   },
   // `recorded/README.md` says how each store was run.
   X: {

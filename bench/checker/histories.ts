@@ -46,17 +46,6 @@ export const histories = {
     (draw, shape) => simulate(draw, { ...shape, key: inTurn(shape.operations / 2) }),
   ],
   queue: ['queue', containerHistory('enqueue', 'dequeue', (held) => held.shift())],
-  /** A queue of only three different numbers, so that values repeat. */
-  repeatedQueue: [
-    'queue',
-    containerHistory(
-      'enqueue',
-      'dequeue',
-      (held) => held.shift(),
-      (_, draw) => 1 + draw(3),
-      (taken) => 1 + (taken % 3),
-    ),
-  ],
   stack: ['stack', containerHistory('push', 'pop', (held) => held.pop())],
   ownStack: ['ownStack', containerHistory('push', 'pop', (held) => held.pop())],
   // The inserted numbers are multiples of one prime modulo another, which makes them distinct and unordered.
@@ -136,14 +125,12 @@ function spread(draw: Draw, shape: Shape, keys: number): RegisterOperation[] {
  * that few elements accumulate.
  * @param takeFrom removes one of the stored numbers, which are ordered oldest first.
  * @param valueOf returns the nth number to insert.
- * @param wrong returns an incorrect response for a removed number; by default, a number inserted earlier.
  */
 function containerHistory(
   put: string,
   take: string,
   takeFrom: (held: number[]) => number | undefined,
-  valueOf: (nth: number, draw: Draw) => number = (nth) => nth,
-  wrong = (taken: number) => taken - 10,
+  valueOf: (nth: number) => number = (nth) => nth,
 ) {
   return (draw: Draw, shape: Shape): History => {
     const held: number[] = [];
@@ -152,7 +139,7 @@ function containerHistory(
       draw,
       shape,
       {
-        next: () => (chance(draw, 40) ? { f: put, key, value: valueOf(++puts, draw) } : { f: take, key }),
+        next: () => (chance(draw, 40) ? { f: put, key, value: valueOf(++puts) } : { f: take, key }),
         apply: ({ value }) => {
           if (value === undefined) return { value: takeFrom(held) ?? null };
           held.push(value);
@@ -160,8 +147,9 @@ function containerHistory(
         },
       },
     );
+    // The incorrect response is a number that was inserted earlier.
     return withIncorrectResponse(history, shape, ({ value }) =>
-      value != null && wrong(value) > 0 ? { value: wrong(value) } : undefined,
+      value != null && value > 10 ? { value: value - 10 } : undefined,
     );
   };
 }

@@ -80,7 +80,7 @@ export function page(summary: ReturnType<typeof summarize>, machine: object): st
   return [
     '# The checker compared with others',
     '',
-    'Written by `make bench-checker`, which builds [Porcupine](https://github.com/anishathalye/porcupine), and for families V and W [fastlin](https://github.com/solarrabbit99/fastlin) and [fptlin](https://github.com/solarrabbit99/fptlin). `FASTLIN` and `FPTLIN` may point to existing copies of their sources. A ratio is their best time divided by our best time, each after warming up in a fresh process. There is none if one of the two is undecided.',
+    'Written by `make bench-checker`, which builds [Porcupine](https://github.com/anishathalye/porcupine). A ratio is their best time divided by our best time, each after warming up in a fresh process. There is none if one of the two is undecided.',
     'Growth is the exponent of time over length. Memory is the peak of the process after one check, the history and the runtime included.',
     '',
     `Last measured on: ${JSON.stringify(machine)}. A run of some families keeps the rows of the others.`,

@@ -4,8 +4,7 @@
  *
  *     node --conditions=raft-lab:source bench/checker/run.ts [--seeds 3] [--scale 1] [--seconds 10] [--tries 1] [--families ABC] [--out DIRECTORY]
  *
- * Requires Go 1.27 for Porcupine and etcd's model, and git and g++ for fastlin and fptlin
- * (set `FASTLIN=FOLDER` and `FPTLIN=FOLDER` to use existing sources). `--scale` multiplies the history length:
+ * Requires Go 1.27 for Porcupine and etcd's model. `--scale` multiplies the history length:
  * 0.05 gives a quick trial. `--seconds` lowers the time limit of the other checkers. `--tries 3` takes the
  * fastest of three processes per checker, for a busy machine. Writes checker.json and checker.md, and keeps
  * the existing rows of families that were not run.
@@ -16,7 +15,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
 import { home, machine, run, temporaryDirectory, writeResults } from '../support/session.ts';
-import { type Cell, families, type Peer } from './cells.ts';
+import { type Cell, families } from './cells.ts';
 import { lineOf } from './history-file.ts';
 import { forBothSides } from './objects.ts';
 import { describeRow, page, type Row, summarize } from './report.ts';
@@ -34,29 +33,6 @@ const { values } = parseArgs({
 const scale = Number(values.scale);
 const peerMegabytes = 6_000;
 const directory = temporaryDirectory('bench-checker');
-
-/** The C++ checkers, which are built from source at these commits. */
-const commits = {
-  fastlin: 'cabc1d10eecf618d848376c853d49cfb45df7a19',
-  fptlin: '271f0e2fe3dbb96282fa73afc6327fc3c99c93d9',
-} as const;
-
-/** Builds another checker's executable as the file `directory/PEER`. */
-function build(peer: Peer): void {
-  const program = join(directory, peer);
-  if (peer === 'porcupine' || peer === 'etcd') {
-    run('go', ['build', '-C', `bench/peers/${peer}`, '-o', program, '.']);
-    return;
-  }
-  let folder = process.env[peer.toUpperCase()];
-  if (folder === undefined) {
-    folder = `${program}-source`;
-    run('git', ['clone', '--quiet', `https://github.com/solarrabbit99/${peer}`, folder]);
-    run('git', ['-C', folder, 'checkout', '--quiet', commits[peer]]);
-  }
-  const adapter = `bench/peers/containers/${peer}.cpp`;
-  run('g++', ['-O3', '-std=c++23', '-I', join(folder, 'include'), adapter, '-o', program]);
-}
 
 /** Runs the command `--tries` times, and returns the fastest result. */
 function best<Measurement>(
@@ -115,7 +91,8 @@ function report(rows: readonly Row[], about: object): void {
 
 const about = { ...machine, go: run('go', ['version']).trim().split(' ')[2], loadBefore: loadavg()[0] };
 const chosen = Object.entries(families).filter(([family]) => values.families.includes(family));
-for (const peer of new Set(chosen.map(([, { peer = 'porcupine' }]) => peer))) build(peer);
+for (const peer of new Set(chosen.map(([, { peer = 'porcupine' }]) => peer)))
+  run('go', ['build', '-C', `bench/peers/${peer}`, '-o', join(directory, peer), '.']);
 const cells = chosen.flatMap(([family, its]) =>
   its.cells().map((cell) => ({ family, cell, rows: [] as Row[] })),
 );

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../lab/support/lab-error.ts';
-import { countOf, print } from '../support/commits.ts';
-import { home, machine, refuse, run, writeResults } from '../support/session.ts';
+import { print } from '../support/commits.ts';
+import { countOf, home, machine, refuse, run, writeResults } from '../support/session.ts';
 import { parseLabels, totalsOf, type Trial } from './score.ts';
 import { referenceMutants, studentMutants } from './subjects.ts';
 

@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util';
 import { simDefaults } from '../../lab/sim/sim-plan.ts';
 import { mutants } from '../../lab/support/mutants.ts';
 import { openCheckpoint } from '../support/checkpoint.ts';
-import { publish, wholeNumber } from '../support/session.ts';
+import { countOf, publish } from '../support/session.ts';
 import { catchingSeeds, mutantTable, type MutantBank, type Search } from './mutant-table.ts';
 import { outOfReach } from './out-of-reach.ts';
 import { seedThreads, withConsecutiveSeeds } from './seed-summary.ts';
@@ -17,7 +17,7 @@ const outOfReachSeedsMax = 200;
 const { values } = parseArgs({
   options: { seeds: { type: 'string', default: '2000' }, resume: { type: 'boolean', default: false } },
 });
-const seeds = wholeNumber(values.seeds);
+const seeds = countOf('--seeds', values.seeds);
 const checkpoint = openCheckpoint<MutantBank['mutants']>('mutants', values.resume);
 await using threads = seedThreads();
 

@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util';
 import { simDefaults } from '../../lab/sim/sim-plan.ts';
 import { mutants } from '../../lab/support/mutants.ts';
 import { openCheckpoint } from '../support/checkpoint.ts';
-import { publish, wholeNumber } from '../support/session.ts';
+import { countOf, publish } from '../support/session.ts';
 import { unobservableMutants } from './out-of-reach.ts';
 import { isCaught, powerTable, type PowerRun } from './power-table.ts';
 import { seedThreads } from './seed-summary.ts';
@@ -21,8 +21,8 @@ const { values } = parseArgs({
     resume: { type: 'boolean', default: false },
   },
 });
-const firstSeed = wholeNumber(values['first-seed']);
-const endSeed = firstSeed + wholeNumber(values.seeds);
+const firstSeed = countOf('--first-seed', values['first-seed']);
+const endSeed = firstSeed + countOf('--seeds', values.seeds);
 const checkpoint = openCheckpoint<readonly PowerRun[]>('power', values.resume);
 const results = checkpoint.earlier?.filter(({ seed }) => seed >= firstSeed && seed < endSeed) ?? [];
 const runsOf = (mutant: string | null): PowerRun[] => results.filter((run) => run.mutant === mutant);

@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util';
 import { simDefaults } from '../../lab/sim/sim-plan.ts';
 import { addCounts, counterNames, zeroCounts } from '../../lab/sim/world/counters.ts';
 import { mutantNamed } from '../../lab/support/mutants.ts';
-import { wholeNumber } from '../support/session.ts';
+import { countOf } from '../support/session.ts';
 import { seedThreads, withConsecutiveSeeds } from './seed-summary.ts';
 
 /** A run with fewer operations tests too little. */
@@ -20,8 +20,8 @@ const { values } = parseArgs({
   },
 });
 const mutant = values.mutant && mutantNamed(values.mutant).name;
-const first = { ...simDefaults, mutant, seed: wholeNumber(values['first-seed']) };
-const tasks = withConsecutiveSeeds(first, wholeNumber(values.seeds));
+const first = { ...simDefaults, mutant, seed: countOf('--first-seed', values['first-seed']) };
+const tasks = withConsecutiveSeeds(first, countOf('--seeds', values.seeds));
 
 const totals = zeroCounts();
 const runs = { passed: 0, failed: 0, inconclusive: 0 };

@@ -2,7 +2,8 @@
  * `make bench-command`: times a shell command at an earlier commit and at HEAD. Exits with code 1 if the command
  * fails. The arguments are the earlier commit, the number of rounds, and the command.
  */
-import { Comparison, countOf, printMedians } from '../support/commits.ts';
+import { Comparison, printMedians } from '../support/commits.ts';
+import { countOf } from '../support/session.ts';
 
 const [base = '', rounds = '', command = ''] = process.argv.slice(2);
 if (command === '') {

@@ -82,10 +82,3 @@ export function printMedians(name: string, pairs: readonly Pair[]): void {
   const ratio = median(pairs.map(({ base, head }) => head.seconds / base.seconds)).toFixed(2);
   print(`${name}, median of ${pairs.length}: ${seconds('base')} s → ${seconds('head')} s, ratio ${ratio}`);
 }
-
-/** Parses a flag's count, and exits with a usage error if it is none. */
-export function countOf(flag: string, text: string): number {
-  if (/^[1-9]\d*$/.test(text)) return Number(text);
-  process.stderr.write(`${flag} must be a positive whole number, but is "${text}".\n`);
-  return process.exit(64);
-}

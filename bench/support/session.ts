@@ -37,9 +37,11 @@ export function refuse(message: string): never {
   return process.exit(64);
 }
 
-/** Parses the value of a flag. */
-export function wholeNumber(text: string): number {
-  return /^\d+$/.test(text) ? Number(text) : refuse(`Expected a whole number, but got "${text}".`);
+/** Parses a flag's count, and exits with a usage error if it is none. */
+export function countOf(flag: string, text: string): number {
+  return /^[1-9]\d*$/.test(text)
+    ? Number(text)
+    : refuse(`${flag} must be a positive whole number, but is "${text}".`);
 }
 
 /** Writes a file of bench/results. */

@@ -48,13 +48,8 @@ function roleOfDescendant(pid: number): ProcessRole {
 /**
  * Resolves when the command has exited.
  * @param sampleMs a short interval misses less of the nodes' CPU time, but takes some from them
- * @param onSample gets the living processes of each sample
  */
-export async function usageOf(
-  command: ChildProcess,
-  sampleMs = 250,
-  onSample?: (roles: ReadonlyMap<number, ProcessRole>) => void,
-): Promise<Usage> {
+export async function usageOf(command: ChildProcess, sampleMs = 250): Promise<Usage> {
   /** By pid and start time. */
   const seen = new Map<string, { readonly role: ProcessRole; readonly ms: number }>();
   const peakKiB = { lab: 0, node: 0, both: 0 };
@@ -80,7 +75,6 @@ export async function usageOf(
     descendantsMs = Math.max(descendantsMs, now.descendantsMs);
     for (const part of ['lab', 'node'] as const) peakKiB[part] = Math.max(peakKiB[part], now[part]);
     peakKiB.both = Math.max(peakKiB.both, now.lab + now.node);
-    onSample?.(roles);
     await sleep(sampleMs);
   }
 
@@ -92,14 +86,10 @@ export async function usageOf(
   return { cpuMs: { lab: sum(cpuMsByRole.values()) - node, node }, cpuMsByRole, peakKiB };
 }
 
-/** Returns one line for each name, with the most CPU time first. */
-export function describeTimes(cpuMs: Iterable<readonly [name: string, ms: number]>): string {
-  return [...cpuMs]
+/** Returns one line for each kind of process, with the most CPU time first. */
+export function describeProcesses({ cpuMs, cpuMsByRole }: Usage): string {
+  return [['the whole lab', cpuMs.lab] as const, ...cpuMsByRole]
     .toSorted(([, a], [, b]) => b - a)
     .map(([name, ms]) => `${(ms / 1_000).toFixed(1).padStart(8)} s  ${name}`)
     .join('\n');
-}
-
-export function describeProcesses({ cpuMs, cpuMsByRole }: Usage): string {
-  return describeTimes([['the whole lab', cpuMs.lab], ...cpuMsByRole]);
 }

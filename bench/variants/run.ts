@@ -4,7 +4,7 @@
  */
 import { parseArgs } from 'node:util';
 import { openCheckpoint } from '../support/checkpoint.ts';
-import { wholeNumber } from '../support/session.ts';
+import { countOf } from '../support/session.ts';
 import { runVariantCampaign } from './variant-campaign.ts';
 import { describeTally, exitCodeOfTally } from './variant-tally.ts';
 
@@ -20,8 +20,8 @@ const { values } = parseArgs({
 });
 const { variant, sample, only } = values;
 const tally = await runVariantCampaign(
-  { firstSeed: wholeNumber(values['first-seed']), seeds: wholeNumber(values.seeds) },
-  { variant, sample: sample === undefined ? undefined : wholeNumber(sample), only },
+  { firstSeed: countOf('--first-seed', values['first-seed']), seeds: countOf('--seeds', values.seeds) },
+  { variant, sample: sample === undefined ? undefined : countOf('--sample', sample), only },
   openCheckpoint('variants', values.resume),
 );
 process.stdout.write(describeTally(tally));

@@ -1,7 +1,4 @@
-/**
- * Generates node logs of any size whose contents are hard to parse in linear time. Used by tests and by `make
- * bench-logs`.
- */
+/** Generates node logs of any size whose contents are hard to parse in linear time. */
 import { stacksMark } from '../stacks.ts';
 
 const stamped = (text: string): string => `    1.000 s  ${text}\n`;
