@@ -48,14 +48,12 @@ export async function clockedTestbed(spec: NodeSpec, file: string): Promise<Test
 export async function runClockedFile(
   { file, scenario, testbed }: ClockedFile,
   { out, json }: RunFlags,
-  onInterrupt?: () => void,
+  signal: AbortSignal,
 ): Promise<VerifyOutcome> {
   const { scenarioFileStage } = await import('../sim/index.ts');
   const { showStages } = await import('./show-stages.ts');
   const { node } = testbed;
-  using interrupt = interruptSignal('stopping');
-  interrupt.signal.addEventListener('abort', () => onInterrupt?.());
-  const context = { out: await openResultsFolder(out), signal: interrupt.signal, logLine };
+  const context = { out: await openResultsFolder(out), signal, logLine };
   const rerun = commandFor(`replay ${shellWord(file)}`, node.spec);
   const stage: Stage = {
     name: 'scenario',

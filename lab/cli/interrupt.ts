@@ -22,15 +22,19 @@ function watchForHangup(): AbortSignal {
   return controller.signal;
 }
 
+interface Interrupt extends Disposable {
+  readonly signal: AbortSignal;
+  /** Until the result is disposed of, SIGINT and SIGTERM end the process at once. */
+  suspend(): Disposable;
+}
+
 /**
  * Returns an AbortSignal that aborts on the first SIGINT or SIGTERM, or on a hangup. The run can then heal its
  * faults, stop and be checked. On a second SIGINT or SIGTERM the process exits immediately, and a watchdog process
  * removes the cluster.
  * @param action what the command does after the first signal, for the message
  */
-export function interruptSignal(
-  action = 'healing and stopping',
-): Disposable & { readonly signal: AbortSignal } {
+export function interruptSignal(action = 'healing and stopping'): Interrupt {
   const controller = new AbortController();
   const stop = (cause: string): void => {
     if (controller.signal.aborted) return;
@@ -45,13 +49,20 @@ export function interruptSignal(
   };
   const hungUp = (hangup ??= watchForHangup());
   const onHangup = (): void => stop(String(hungUp.reason));
-  for (const name of requests) process.on(name, onRequest);
+  const listen = (method: 'on' | 'off'): void => {
+    for (const name of requests) process[method](name, onRequest);
+  };
+  listen('on');
   if (hungUp.aborted) controller.abort(hungUp.reason);
   hungUp.addEventListener('abort', onHangup);
   return {
     signal: controller.signal,
+    suspend() {
+      listen('off');
+      return { [Symbol.dispose]: () => listen('on') };
+    },
     [Symbol.dispose]() {
-      for (const name of requests) process.off(name, onRequest);
+      listen('off');
       hungUp.removeEventListener('abort', onHangup);
     },
   };

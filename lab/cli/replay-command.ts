@@ -2,8 +2,6 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { Option, type Command } from 'commander';
 import { referencedRun } from '../results/run-store/run-reference.ts';
-import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan.ts';
-import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import { copiesOf } from '../formats/plan/scenario/copies.ts';
 import { failedScenarioFile } from '../results/report/failed-scenario.ts';
 import {
@@ -14,12 +12,13 @@ import {
 } from '../results/run-store/saved-test.ts';
 import { isScenarioFile } from '../formats/plan/scenario/scenario-file.ts';
 import { readNodeRecord } from '../results/run-store/node-record.ts';
-import { defaultRun, planRequest } from '../stages/random-runs.ts';
+import { basePlan, runOfFile } from '../stages/cluster/plan-run.ts';
 import { recordedNode, recordOfRun } from '../prepare/recorded-node.ts';
 import { usage } from '../support/lab-error.ts';
 import { readText } from '../support/read-text.ts';
 import { clockedTestbed, readClocked, runClockedFile } from './clocked-files.ts';
-import { executeRun } from './execute-run.ts';
+import { executeRun } from './cluster-front.ts';
+import { interruptSignal } from './interrupt.ts';
 import {
   addExpectedFailuresOptions,
   type ExpectedFailuresOptions,
@@ -145,8 +144,9 @@ async function replayScenario(file: string, options: ReplayOptions): Promise<num
   const scenario = await readClocked(file);
   if (scenario !== undefined) {
     const node = await recordedNode(file, await readNodeRecord(dirname(file)), options, logLine);
-    return (await runClockedFile({ file, scenario, testbed: await clockedTestbed(node, file) }, options))
-      .exitCode;
+    const testbed = await clockedTestbed(node, file);
+    using interrupt = interruptSignal('stopping');
+    return (await runClockedFile({ file, scenario, testbed }, options, interrupt.signal)).exitCode;
   }
   if (isInRun(file, failedScenarioFile))
     return replayRun(dirname(file), options, await readText(file, 'the scenario', 1));
@@ -156,12 +156,7 @@ async function replayScenario(file: string, options: ReplayOptions): Promise<num
     options,
     logLine,
   );
-  const { options: wanted } = await planRequest(spec, {
-    ...defaultRun,
-    nodes: undefined,
-    seed: randomSeed(),
-  });
-  return executeRun(spec, { ...options, plan: await readPlanFile(file, generatePlan(wanted)) });
+  return executeRun(spec, options, await runOfFile(file, await basePlan(spec)));
 }
 
 async function shrinkFolder(command: Command, paths: Paths, options: ReplayOptions): Promise<number> {

@@ -17,7 +17,7 @@ import { hasReplayableFaults, pinsOf, type Pins } from '../run/nemesis/pins.ts';
 import { namesNode, nodeOfRun, recordedNode, recordedNotice, recordOfRun } from '../prepare/recorded-node.ts';
 import { planOfFailedScenario } from '../stages/shrink/failed-scenario-plan.ts';
 import { usage } from '../support/lab-error.ts';
-import { executeRun } from './execute-run.ts';
+import { executeRun } from './cluster-front.ts';
 import { openExpectedFailures } from './expected-failures.ts';
 import type { ExpectedFailuresOptions, RunFlags } from './run-options.ts';
 
@@ -32,7 +32,7 @@ export async function replaySavedRun(
   if (node !== undefined && !namesNode(options)) logLine(recordedNotice(file, spec));
   return (
     (await replayIfSimulated(spec, node, options, plan)) ??
-    executeRun(spec, { ...options, plan, diskFaultsOptional: true })
+    executeRun(spec, options, { plan, diskFaultsOptional: true })
   );
 }
 
@@ -56,14 +56,14 @@ export async function replayRun(path: string, options: ReplayOptions, scenario?:
     if (exitCode !== undefined) return exitCode;
   }
   if (shrunk !== undefined)
-    return executeRun(await nodeOfRun(run, record, options, logLine), {
-      ...options,
-      plan: shrunk,
-      shrink: false,
-    });
+    return executeRun(
+      await nodeOfRun(run, record, options, logLine),
+      { ...options, shrink: false },
+      { plan: shrunk },
+    );
   const { plan, pins, diskFaultsOptional } = await readRecorded(run);
   const spec = await nodeOfRun(run, record, options, logLine);
-  return executeRun(spec, { ...options, plan, diskFaultsOptional, replayed: pins && { run, pins } });
+  return executeRun(spec, options, { plan, diskFaultsOptional, replayed: pins && { run, pins } });
 }
 
 /**

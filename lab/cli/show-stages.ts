@@ -8,6 +8,7 @@ import {
   type Row,
 } from '../results/report/failure-screen.ts';
 import { interruptLines, passLines } from '../results/report/outcome-screen.ts';
+import type { RunWatcher } from '../stages/cluster/run-watcher.ts';
 import { withPythonNote } from '../stages/python-note.ts';
 import { exitCodeOf, isUnmet, outcomeOf } from '../stages/result.ts';
 import type { EndedStage, StageSource, VerifyOutcome } from '../stages/run-stages.ts';
@@ -21,6 +22,7 @@ import { estimatePrinter } from './estimates.ts';
 import { logLine, printerFor, printLine } from './log-line.ts';
 import { failureText, logFailure, printOutcome, printFailure, terminalOptions } from './print-failure.ts';
 import { progressLine } from './progress-line.ts';
+import { framesOf } from './screen.ts';
 import { reportBuilt } from './watch/watch.ts';
 
 interface Presentation {
@@ -108,11 +110,20 @@ async function withProgress(
   let first: FailureScreen | undefined;
   let preview: string[] | undefined;
   const running = new Map<Stage, { readonly beganMs: number; readonly summary: string }>();
+  let frame: (() => string | undefined) | undefined;
+  const runWatcher: RunWatcher = {
+    onStart(run) {
+      const frames = framesOf(run);
+      // Until the nodes are up, the stage's line says what the set-up waits for.
+      if (process.stderr.isTTY) frame = () => (run.progress.phase === 'start' ? undefined : frames());
+      return { [Symbol.dispose]: () => (frame = undefined) };
+    },
+  };
   const describe = (): string => {
     const lines = [...running].map(([{ name }, { beganMs, summary }]) =>
       formatLine({ name, summary, ms: performance.now() - beganMs }, 'running', terminalOptions()),
     );
-    return [...(preview ?? []), ...lines].join('\n');
+    return frame?.() ?? [...(preview ?? []), ...lines].join('\n');
   };
   const showEarly = (screen: FailureScreen | undefined): void => {
     if (screen === undefined) return;
@@ -130,18 +141,23 @@ async function withProgress(
     }
   };
   using _ = progressLine(describe, context.signal);
-  return await verifyStages(built, groups, context, {
-    onProgress(stage, summary) {
-      const startsVirtualStage = stage.isVirtual === true && !running.has(stage);
-      running.set(stage, { beganMs: running.get(stage)?.beganMs ?? performance.now(), summary });
-      if (startsVirtualStage && !json) showEarly(screenSoFar === undefined ? first : screenSoFar());
+  return await verifyStages(
+    built,
+    groups,
+    { ...context, runWatcher },
+    {
+      onProgress(stage, summary) {
+        const startsVirtualStage = stage.isVirtual === true && !running.has(stage);
+        running.set(stage, { beganMs: running.get(stage)?.beganMs ?? performance.now(), summary });
+        if (startsVirtualStage && !json) showEarly(screenSoFar === undefined ? first : screenSoFar());
+      },
+      onStop: (stage) => void running.delete(stage),
+      onEnd(_stage, result) {
+        if (result === undefined) return;
+        first ??= result.findings?.[0]?.screen;
+        if (context.signal.aborted ? isUnmet(result) : hasLine(built, result))
+          print(stageLine(result, terminalOptions()));
+      },
     },
-    onStop: (stage) => void running.delete(stage),
-    onEnd(_stage, result) {
-      if (result === undefined) return;
-      first ??= result.findings?.[0]?.screen;
-      if (context.signal.aborted ? isUnmet(result) : hasLine(built, result))
-        print(stageLine(result, terminalOptions()));
-    },
-  });
+  );
 }

@@ -7,7 +7,7 @@ import { changedNode } from '../sim/reference/changed-node.ts';
 import { generateSimRun, simDefaults } from '../sim/sim-plan.ts';
 import { simulateReference } from '../sim/sim-run.ts';
 import { checkRun } from '../stages/check-run.ts';
-import { separateFolder, testPlans, type PlanFile } from './test-plans.ts';
+import { separateFolder, testPlans } from './test-plans.ts';
 import { directory, folder, raftLab } from './testdata/command-line.ts';
 
 const setup = generateSimRun({ ...simDefaults, seed: 1, isDefaultRun: true });
@@ -33,20 +33,22 @@ function verdictOfPage(out: string): string | undefined {
   return /<title>(\w+)/.exec(readFileSync(join(out, 'verify.html'), 'utf8'))?.[1];
 }
 
-async function runAll(files: readonly PlanFile[], isInterrupted = false) {
+async function runAll(files: typeof plans, isInterrupted = false) {
   const [out, runs, lines] = [await folder(), [] as string[], [] as string[]];
+  const interrupt = new AbortController();
   const exitCode = await testPlans(files, {
     node: 'a node',
     out,
+    signal: interrupt.signal,
     logLine: (line) => void lines.push(...line.split('\n')),
-    async run({ plan }, onInterrupt) {
+    async run({ plan }) {
       const { history, messages } = await simulateReference(changedNode({ mutant: 'forgets-log' }), {
         ...setup,
         plan,
       });
       const info = { runId: 'run', cluster: 'sim', node: 'a node', command: 'raft-lab' } as const;
       runs.push(await folder());
-      if (isInterrupted) onInterrupt();
+      if (isInterrupted) interrupt.abort();
       const place = { directory: runs.at(-1) ?? '', durationsMs: { start: 0, run: 0 } };
       return checkRun({ plan, history, messages }, { ...info, ...place });
     },

@@ -2,7 +2,6 @@
 import { statSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import type { Plan } from '../formats/plan/plan.ts';
 import { totalMs } from '../results/report/run-info.ts';
 import { EvidenceCopies } from '../stages/report/evidence-copies.ts';
 import { writeVerifyReport } from '../stages/report/write-verify-report.ts';
@@ -14,18 +13,15 @@ import { verdictWords } from '../stages/stage-lines.ts';
 import { removeStageReports, summaryFile, verifyFile, writeCiReports } from '../stages/stage-reports.ts';
 import { usage } from '../support/lab-error.ts';
 
-export interface PlanFile {
-  readonly file: string;
-  readonly plan: Plan;
-}
-
 interface PlanRunner<File> {
   /** The description of the node under test. */
   readonly node: string;
   /** Gets `junit.xml`, `summary.md` and `verify.html` for all files. */
   readonly out: string;
+  /** No file starts after it has aborted. */
+  readonly signal: AbortSignal;
   logLine(line: string): void;
-  run(planFile: File, onInterrupt: () => void): Promise<StageResult<CheckedRun> | VerifyOutcome>;
+  run(planFile: File): Promise<StageResult<CheckedRun> | VerifyOutcome>;
 }
 
 const namesNode = (path: string): boolean =>
@@ -47,12 +43,11 @@ export function separateFolder(
  * Runs every file, also after a failure, until the user interrupts.
  * @returns the worst exit code
  */
-export async function testPlans<File extends Pick<PlanFile, 'file'>>(
+export async function testPlans<File extends { readonly file: string }>(
   plans: readonly File[],
   runner: PlanRunner<File>,
 ): Promise<number> {
   const stages = plans.map(({ file }) => notRun(file));
-  const stop = new AbortController();
   // The reports are current after each run, so those of a killed job name the files that did not run.
   const writeReports = async (): Promise<void> => {
     // A file with separate clocks has written a page with only its own verdict.
@@ -63,9 +58,9 @@ export async function testPlans<File extends Pick<PlanFile, 'file'>>(
   await removeStageReports(runner.out);
   await writeReports();
   for (const [at, planFile] of plans.entries()) {
-    if (stop.signal.aborted) break;
+    if (runner.signal.aborted) break;
     runner.logLine(`${at === 0 ? '' : '\n'}Plan ${at + 1} of ${plans.length}: ${planFile.file}`);
-    const stage = ended(planFile.file, await runner.run(planFile, () => stop.abort()));
+    const stage = ended(planFile.file, await runner.run(planFile));
     stages[at] = stage;
     copies.add(stage);
     if (outcomeOf(stage) === 'failed') runner.logLine(`${stage.name} failed: ${stage.screen?.headline}`);
@@ -77,7 +72,7 @@ export async function testPlans<File extends Pick<PlanFile, 'file'>>(
     `${verdictWords[exitCodeOf(stage)].padEnd(9)}  ${stage.name.padEnd(width)}  ${stage.summary}`;
   const passed = stages.filter((stage) => exitCodeOf(stage) === 0).length;
   runner.logLine(
-    stop.signal.aborted
+    runner.signal.aborted
       ? `${passed} of ${plans.length} files had passed: ${join(runner.out, summaryFile)}`
       : ['', ...stages.map(lineOf)].join('\n'),
   );

@@ -7,15 +7,14 @@ import { requireSize } from '../hosts/cluster-size.ts';
 import { nodeArguments, type Program } from '../cluster/node-spec.ts';
 import { generatePlan } from '../formats/plan/generate/generate-plan.ts';
 import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
-import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
 import { contradictions } from '../formats/plan/read-plan.ts';
 import { findNode } from '../prepare/find-node.ts';
 import { nodeRecord, nodeRecordSchema } from '../results/run-store/node-record.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
 import type { BuiltNode } from '../hosts/choose-cluster.ts';
-import { openRun } from '../stages/cluster-stage.ts';
+import { openRun } from '../stages/open-run.ts';
 import type { StageContext } from '../stages/stage.ts';
-import { planRequest } from '../stages/random-runs.ts';
+import { basePlan, generatedRun } from '../stages/cluster/plan-run.ts';
 import { recordedNode } from './recorded-node.ts';
 import { signedRecord } from '../results/run-store/signed-record.ts';
 
@@ -56,8 +55,7 @@ test.each([
   ['port: [1, 2, 3, 4]\ndurability: none', 4, []],
 ])('the plan for %j has %d nodes and the crashes %j', async (yaml, size, crashes) => {
   const spec = await findNode({ adapter: storeFile('command: kv', yaml) });
-  const { options } = await planRequest(spec, { seed: 1, durationMs: 10_000, rate: 1 });
-  const plan = generatePlan(options);
+  const plan = await basePlan(spec, { seed: 1, durationMs: 10_000, rate: 1 });
   expect(plan.nodes).toHaveLength(size);
   expect(
     ['kill', 'power-cut'].filter((kind) => plannedFaults(plan).some((fault) => fault.kind === kind)),
@@ -70,8 +68,7 @@ test.each([
   ['members: { remove: PUT / }\nnodes: 3', false, ['installed-snapshot', 'joined', 'even-voters', 'leaving']],
 ])('the default plan for %j has spares: %s, and the states %j', async (yaml, hasSpares, states) => {
   const spec = await findNode({ adapter: storeFile('command: kv', yaml) });
-  const { options } = await planRequest(spec, { seed: 1, durationMs: 60_000, rate: 1 });
-  const { plan } = requestedPlan(options, { hasNemesisOption: false, hasTimeOption: true });
+  const { plan } = await generatedRun(spec, { seed: 1, durationMs: 60_000, rate: 1 });
 
   expect(contradictions(plan)).toEqual([]);
   expect(plan.nodes.length > 3).toBe(hasSpares);

@@ -11,7 +11,7 @@ import type { BuiltNode } from '../hosts/choose-cluster.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import { LabError } from '../support/lab-error.ts';
 import { apiStage } from '../conformance/api/api-stage.ts';
-import { clusterStage } from './cluster-stage.ts';
+import { clusterStage } from './cluster/cluster-stage.ts';
 import { conformanceStage } from '../conformance/stages/conformance-stage.ts';
 import { exitCodeOf, type StageResult } from './result.ts';
 import type { StageContext } from './stage.ts';

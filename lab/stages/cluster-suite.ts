@@ -1,6 +1,8 @@
 /** The core's own suite: a search of episodes, and a long run on real nodes. It applies to every node. */
 import { guaranteesOfSpec } from '../cluster/node-spec.ts';
-import { randomRunsStage } from './random-runs.ts';
+import { clusterStage, unlessInterrupted } from './cluster/cluster-stage.ts';
+import { generatedRun } from './cluster/plan-run.ts';
+import { steadyPlan } from './cluster/steady-plan.ts';
 import type { StageResult } from './result.ts';
 import { searchStage } from './search/search-stage.ts';
 import type { StageContext } from './stage.ts';
@@ -25,15 +27,22 @@ function search(
   return searchStage(testbed, context, { ms, firstSeed, stalls, isOptional, hasCore: true, precedesRun });
 }
 
-function longRun(
-  { testbed, request }: SuiteCall,
+async function longRun(
+  { testbed: { node }, request }: SuiteCall,
   context: StageContext,
   seed?: number,
 ): Promise<StageResult> {
   // A node of the lab's contract keeps the whole plan, many of whose scenarios need its messages under load.
   const isShort =
-    !guaranteesOfSpec(testbed.node.spec).usesLabProtocols &&
+    !guaranteesOfSpec(node.spec).usesLabProtocols &&
     request.stages?.includes('search') !== false &&
     context.isThorough !== true;
-  return randomRunsStage(testbed, context, seed, isShort);
+  const run = await generatedRun(node.spec, { seed });
+  const result = await clusterStage(node, context, {
+    ...run,
+    plan: isShort ? steadyPlan(run.plan) : run.plan,
+    watcher: context.runWatcher,
+    shrinksFailure: true,
+  });
+  return unlessInterrupted(result, context);
 }

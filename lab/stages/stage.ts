@@ -8,6 +8,7 @@ import type { Skip } from '../support/check-outcome.ts';
 import { flag } from '../support/lab-command.ts';
 import { firstCause, LabError, messageOf } from '../support/lab-error.ts';
 import type { LogLine } from '../support/report-progress.ts';
+import type { RunWatcher } from './cluster/run-watcher.ts';
 import type { Finding, StageResult } from './result.ts';
 
 export interface StageContext {
@@ -33,6 +34,8 @@ export interface StageContext {
   readonly logLine?: LogLine | undefined;
   /** Receives the text for the stage's line while it runs. */
   readonly onProgress?: ((text: string) => void) | undefined;
+  /** Follows the run of the stage `cluster`. */
+  readonly runWatcher?: RunWatcher | undefined;
   /** Receives the failure of a real run before it is shrunk, which takes minutes. */
   readonly onFailureFound?: ((screen: FailureScreen) => void) | undefined;
   /** Called when a cluster of the set-up has formed, with the time since the start of its first node. */

@@ -5,8 +5,7 @@ import type { Plan } from '../formats/plan/plan.ts';
 import { buildNode } from '../prepare/build-node.ts';
 import type { RunDriver } from '../run/phases/inputs.ts';
 import type { RunOutcome } from '../run/run.ts';
-import { openRun as openStage, type ClusterEvidence, type RunOptions } from '../stages/cluster-stage.ts';
-import { runCopies } from '../stages/pool/run-copies.ts';
+import { openRun as openStage, type ClusterEvidence, type RunOptions } from '../stages/open-run.ts';
 import { printComparison } from './print-comparison.ts';
 import { RunHistory } from './run-history.ts';
 import { runningTest } from './running-test.ts';
@@ -25,7 +24,7 @@ export async function openRun(
   plan: Plan,
   workload?: RunOptions['workload'],
 ): Promise<TestkitRun> {
-  const run = await openStage(...(await prepare(settings, plan, workload, new AbortController().signal)));
+  const run = await openStage(...(await prepareRun(settings, plan, workload, new AbortController().signal)));
   return {
     directory: run.directory,
     start: (signal, driver) => run.start(signal, driver),
@@ -33,13 +32,8 @@ export async function openRun(
   };
 }
 
-/** Runs the copies of a scenario, and returns the one that decides the verdict. */
-export async function decisiveCopy(...args: Parameters<typeof prepare>): Promise<RunHistory> {
-  const { evidence } = await runCopies(...(await prepare(...args)));
-  return historyOf(evidence, evidence.whole.facts.plan);
-}
-
-async function prepare(
+/** Builds the node, and returns the arguments of the stage `cluster`. */
+export async function prepareRun(
   settings: NodeSettings,
   plan: Plan,
   workload: RunOptions['workload'],
@@ -53,7 +47,7 @@ async function prepare(
   return [node, context, { plan, workload, name: nameOfTest(), keepGoing: settings.keepGoing }];
 }
 
-function historyOf({ whole, info, outcome }: ClusterEvidence, plan: Plan): RunHistory {
+export function historyOf({ whole, info, outcome }: ClusterEvidence, plan: Plan): RunHistory {
   printComparison(whole.comparison);
   return new RunHistory({ plan, history: outcome.history }, whole, info);
 }

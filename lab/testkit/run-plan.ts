@@ -2,9 +2,9 @@ import type { Workload } from '@raft-lab/workloads';
 import { planOptionsForAdapter } from '../adapters/load-adapter.ts';
 import { generatePlan, randomSeed } from '../formats/plan/generate/generate-plan.ts';
 import { readPlanFile } from '../formats/plan/read-plan-file.ts';
-import { copiesOf } from '../formats/plan/scenario/copies.ts';
 import { selectWorkload } from '../run/workload/custom-workload.ts';
-import { decisiveCopy, openRun } from './open-run.ts';
+import { clusterStage } from '../stages/cluster/cluster-stage.ts';
+import { historyOf, prepareRun } from './open-run.ts';
 import { watchTimers } from './real-timers.ts';
 import { ReportNotice } from './report-notice.ts';
 import type { RunHistory } from './run-history.ts';
@@ -37,28 +37,22 @@ export async function runPlan(file: string, settings: PlanSettings = {}): Promis
   if (settings.workload !== undefined) plan.workload = selectWorkload(plan.workload, settings.workload);
   requireTime(plan.durationMs);
   using time = outOfTime();
-  const opened = copiesOf(plan) > 1 ? undefined : await openRun(settings, plan, settings.workload);
+  const [node, context, run] = await prepareRun(settings, plan, settings.workload, time.signal);
   const notice = new ReportNotice();
   notice.watchTest();
   // Times that were measured with fake timers must not get a verdict.
   const faked = new AbortController();
   using _watch = watchTimers((error) => faked.abort(error));
-  const finished = (async () => {
-    if (opened === undefined) {
-      const copy = await decisiveCopy(settings, plan, settings.workload, time.signal).finally(() =>
-        faked.signal.throwIfAborted(),
-      );
-      notice.written(copy.report, true);
-      return copy;
-    }
-    const outcome = await opened.start(time.signal);
-    await outcome.removed.catch(() => undefined);
+  const onCheck = (): undefined => {
     faked.signal.throwIfAborted();
-    const history = await opened.finish(outcome, plan);
-    notice.written(history.report, true);
-    await outcome.removed;
-    return history;
-  })();
+  };
+  const finished = clusterStage(node, context, { ...run, watcher: { onCheck } })
+    .finally(() => faked.signal.throwIfAborted())
+    .then(({ evidence }) => {
+      const history = historyOf(evidence, evidence.whole.facts.plan);
+      notice.written(history.report, true);
+      return history;
+    });
   // Without `await`, the function would return at once and dispose of `time` before the run ends.
   return await Promise.race([finished, time.expired]);
 }

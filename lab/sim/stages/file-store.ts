@@ -6,7 +6,7 @@ import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
 import type { RunMode, SimulatedRun } from '../simulator/simulator.ts';
 import { labCommand } from '../../support/lab-command.ts';
 import { checkRun } from '../../stages/check-run.ts';
-import { createFolder } from '../../stages/cluster-stage.ts';
+import { createFolder } from '../../stages/open-run.ts';
 import type { StageResult } from '../../stages/result.ts';
 import type { CheckedRun } from '../../stages/run-result.ts';
 import { withReplayCommand } from '../../stages/shrink/replay-command.ts';

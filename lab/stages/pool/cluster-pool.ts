@@ -11,7 +11,7 @@ import { thisMachine } from '../../os/limits/machine.ts';
 import { judgeStored } from '../../results/run-store/stored-run.ts';
 import type { RunOutcome } from '../../run/run.ts';
 import { formationMsOf, setupRecordOf } from '../adapter-check/setup-record.ts';
-import { openRun, type ClusterEvidence, type OpenRun, type RunOptions } from '../cluster-stage.ts';
+import { openRun, type ClusterEvidence, type OpenRun, type RunOptions } from '../open-run.ts';
 import type { StageResult } from '../result.ts';
 import type { StageContext } from '../stage.ts';
 import { Coexistence, type Tenant } from './coexistence.ts';

@@ -4,7 +4,7 @@ import type { HistoryEvent } from '../../formats/history/history.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { thisMachine } from '../../os/limits/machine.ts';
 import type { RunOutcome } from '../../run/run.ts';
-import { openRun, type OpenRun, type RunHooks, type RunOptions } from '../cluster-stage.ts';
+import { openRun, type OpenRun, type RunHooks, type RunOptions } from '../open-run.ts';
 import type { StageContext } from '../stage.ts';
 import { Admission } from './admission.ts';
 import { LineTimer, type AbandonedWait } from './line-timer.ts';

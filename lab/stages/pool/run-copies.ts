@@ -7,7 +7,7 @@ import { savedKindOf } from '../../formats/plan/scenario/shrunk.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { searchLoop, whileAvailable, type Slot } from '../../search/search-loop.ts';
 import { LabError } from '../../support/lab-error.ts';
-import { clusterStage, type ClusterEvidence, type RunOptions } from '../cluster-stage.ts';
+import { openRun, type ClusterEvidence, type RunOptions } from '../open-run.ts';
 import type { StageResult } from '../result.ts';
 import { hasFailure } from '../shrink/failure-kind.ts';
 import type { StageContext } from '../stage.ts';
@@ -70,8 +70,10 @@ export async function runCopies(
   const counts = `Of ${copiesOf(plan)} copies of the scenario, ${ended} ended and ${passed} passed.${others}`;
   const notes = [`${counts} ${describeOutages(outages)}`.trim()];
   // After Ctrl-C, an ordinary run ends at once, and is inconclusive.
-  if (context.signal.aborted && !hasFailed)
-    return await clusterStage(node, context, { ...options, plan, name, notes });
+  if (context.signal.aborted && !hasFailed) {
+    const run = await openRun(node, context, { ...options, plan, name, notes });
+    return await run.finish(await run.start(context.signal));
+  }
   if (decisive !== undefined) return await decisive.report({ name, notes });
   const cause = pool.limitedBy ?? "the machine's load";
   throw new LabError('environment', `${counts} The other clusters did not form. Check ${cause}.`);

@@ -14,7 +14,7 @@ import { faultKinds, faultTraits, storageKinds, type Plan } from '../../formats/
 import { clusterKindOf } from '../../hosts/choose-cluster.ts';
 import { fixedSizeOf } from '../../hosts/cluster-size.ts';
 import { startsInOrder } from '../../hosts/supervisor/ordered-start.ts';
-import { defaultRun, planRequest } from '../random-runs.ts';
+import { defaultRun, planRequest } from '../cluster/plan-request.ts';
 import type { RareEpisode } from './rare-states.ts';
 
 const adapterRemedy =
@@ -61,7 +61,7 @@ export async function clusterPlans(
   },
   shape: PlanShape = {},
 ): Promise<ClusterPlans> {
-  const { options, leftOut } = await planRequest(spec, { ...defaultRun, seed: 0 });
+  const { options, leftOut } = await planRequest(spec, { seed: 0, nodes: defaultRun.nodes });
   const skips = new Map<string, Omit<SkippedCheck, 'name'>>();
   for (const [kind, { feature }] of Object.entries(faultTraits))
     if (feature !== null && !probe.features.has(feature))

@@ -7,7 +7,7 @@ import type { NodeSpec } from '../../cluster/node-spec.ts';
 import { defaultTimes } from '../../formats/plan/generate/generate-plan.ts';
 import { thisMachine } from '../../os/limits/machine.ts';
 import type { ClusterPool } from '../pool/cluster-pool.ts';
-import { steadyLoadMs } from '../steady-plan.ts';
+import { steadyLoadMs } from '../cluster/steady-plan.ts';
 import { episodesMin, type Agenda } from './agenda.ts';
 import { Pace } from './pace.ts';
 import type { SearchTime } from './search-time.ts';

@@ -1,5 +1,5 @@
 import type { Plan } from '../../formats/plan/plan.ts';
-import type { RunOptions } from '../cluster-stage.ts';
+import type { RunOptions } from '../open-run.ts';
 
 /** What a test is for, if that changes where it runs or what counts. */
 export interface Purpose {

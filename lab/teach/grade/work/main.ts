@@ -3,7 +3,7 @@
  * history or a crash does not affect other submissions. It exits when its parent does.
  */
 import { basename, dirname } from 'node:path';
-import { clusterStage } from '../../../stages/cluster-stage.ts';
+import { clusterStage } from '../../../stages/cluster/cluster-stage.ts';
 import { replayCommand } from '../../../support/lab-command.ts';
 import { LabError, messageOf } from '../../../support/lab-error.ts';
 import { ensureHome } from './build-environment.ts';

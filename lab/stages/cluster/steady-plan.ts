@@ -1,8 +1,8 @@
 /** Shortens the default plan to what episodes lack: steady load, and more data than any of them writes. */
-import { withoutFaults } from '../formats/plan/generate/fixed-scenarios.ts';
-import { builtIn } from '../formats/plan/generate/scenarios/source.ts';
-import type { Plan } from '../formats/plan/plan.ts';
-import { quietPhaseName, type PlannedScenario } from '../formats/plan/scenario/planned-scenario.ts';
+import { withoutFaults } from '../../formats/plan/generate/fixed-scenarios.ts';
+import { builtIn } from '../../formats/plan/generate/scenarios/source.ts';
+import type { Plan } from '../../formats/plan/plan.ts';
+import { quietPhaseName, type PlannedScenario } from '../../formats/plan/scenario/planned-scenario.ts';
 
 /** A third of the default run, because the episodes have tried the other faults. */
 export const steadyLoadMs = 20_000;

@@ -1,16 +1,14 @@
 import { expect, test } from '@jest/globals';
-import type { NodeSpec } from '../cluster/node-spec.ts';
-import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
-import { storageKinds, type FaultKind, type Plan } from '../formats/plan/plan.ts';
-import { contradictions } from '../formats/plan/read-plan.ts';
-import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
-import { defaultRun, planRequest } from './random-runs.ts';
+import type { NodeSpec } from '../../cluster/node-spec.ts';
+import { storageKinds, type FaultKind, type Plan } from '../../formats/plan/plan.ts';
+import { contradictions } from '../../formats/plan/read-plan.ts';
+import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
+import { generatedRun } from './plan-run.ts';
 
 async function planOf(adapter?: string, kinds?: FaultKind[], nodes = 5, seed = 1): Promise<Plan> {
   const program = { kind: 'command', argv: ['store'], directory: '.' } as const;
   const spec: NodeSpec = { program, cluster: 'process', env: {}, adapter };
-  const { options } = await planRequest(spec, { ...defaultRun, nodes, seed, kinds });
-  return requestedPlan(options, { hasNemesisOption: kinds !== undefined, hasTimeOption: true }).plan;
+  return (await generatedRun(spec, { durationMs: 60_000, nodes, seed, kinds })).plan;
 }
 
 test.each<[string | undefined, FaultKind[] | undefined, FaultKind[]]>([

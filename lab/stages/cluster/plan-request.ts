@@ -1,34 +1,27 @@
-/** Generates the plans of `raft-lab test`, and runs the default one as the last stage of `verify`. */
+/** Adapts the options of a generated plan to what the node can do. */
 import {
   adapterFor,
   hasMaintenance,
   isYamlAdapter,
   planOptionsForAdapter,
   unsupportedFaultsOf,
-} from '../adapters/load-adapter.ts';
-import { allowsAnyChange, hasLearners } from '../adapters/membership/steps.ts';
-import { isReadable } from '../adapters/protocols/known-protocols.ts';
-import type { CheckResult } from '../check/check-result.ts';
-import type { NodeSpec } from '../cluster/node-spec.ts';
-import { randomSeed, type PlanOptions } from '../formats/plan/generate/generate-plan.ts';
-import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
-import { allAbilities, type Abilities } from '../formats/plan/generate/scenarios/source.ts';
-import { generatedKinds, type FaultKind } from '../formats/plan/plan.ts';
-import { allowsSpares, defaultSizeOf } from '../hosts/cluster-size.ts';
-import type { Skip } from '../support/check-outcome.ts';
-import { labCommand } from '../support/lab-command.ts';
-import { usage } from '../support/lab-error.ts';
-import type { StageResult } from './result.ts';
-import type { StageContext } from './stage.ts';
-import { steadyPlan } from './steady-plan.ts';
-import type { Testbed } from './testbed/testbed.ts';
-import { planStage } from './selection/plan-stage.ts';
+} from '../../adapters/load-adapter.ts';
+import { allowsAnyChange, hasLearners } from '../../adapters/membership/steps.ts';
+import { isReadable } from '../../adapters/protocols/known-protocols.ts';
+import type { NodeSpec } from '../../cluster/node-spec.ts';
+import { randomSeed, type PlanOptions } from '../../formats/plan/generate/generate-plan.ts';
+import { allAbilities, type Abilities } from '../../formats/plan/generate/scenarios/source.ts';
+import { generatedKinds, type FaultKind } from '../../formats/plan/plan.ts';
+import { allowsSpares, defaultSizeOf } from '../../hosts/cluster-size.ts';
+import type { Skip } from '../../support/check-outcome.ts';
+import { labCommand } from '../../support/lab-command.ts';
+import { usage } from '../../support/lab-error.ts';
 
 /** Five nodes tolerate two faults at once, and a minute leaves room for scenarios. The rate is more than two cores reach. */
 export const defaultRun = { nodes: 5, durationMs: 60_000, rate: 400 };
 
 /** Faults that a default plan leaves out. */
-interface Omission extends Skip {
+export interface Omission extends Skip {
   readonly kinds: readonly FaultKind[];
 }
 
@@ -37,18 +30,30 @@ const withoutMaintenance: Omit<Omission, 'remedy'> = {
   reason: 'it needs an adapter with the method maintain (docs/reference/damage.md)',
 };
 
-export interface PlanRequest {
+interface PlanRequest {
   readonly options: PlanOptions;
   readonly leftOut: readonly Omission[];
 }
 
-interface WantedPlan extends Omit<PlanOptions, 'kinds' | 'nodes'> {
-  readonly kinds?: readonly FaultKind[] | undefined;
+/** What the user has chosen. The rest is that of `defaultRun`, with a random seed. */
+export interface WantedPlan {
+  readonly seed?: number | undefined;
   readonly nodes?: number | undefined;
+  readonly durationMs?: number | undefined;
+  readonly rate?: number | undefined;
+  readonly concurrency?: number | undefined;
+  /** By default, all faults that the node should survive. */
+  readonly kinds?: readonly FaultKind[] | undefined;
 }
 
-/** Adapts the options of a plan to the node. Without `kinds`, the plan has all faults that the node should survive. */
+/** @throws LabError `usage` if the node cannot have one of the wanted faults */
 export async function planRequest(spec: NodeSpec, wanted: WantedPlan): Promise<PlanRequest> {
+  const {
+    seed = randomSeed(),
+    durationMs = defaultRun.durationMs,
+    rate = defaultRun.rate,
+    concurrency,
+  } = wanted;
   const nodes = wanted.nodes ?? (await defaultSizeOf(spec, defaultRun.nodes));
   const store = await storeLimitsOf(spec);
   const impossible = [...(await impossibleFaults(spec)), ...unfitScenarios(store, nodes)];
@@ -64,7 +69,8 @@ export async function planRequest(spec: NodeSpec, wanted: WantedPlan): Promise<P
   const all = wanted.kinds ?? usual;
   const kinds = all.filter((kind) => !store.kinds.includes(kind));
   const storeRounds = { kinds: all.filter((kind) => store.kinds.includes(kind)) };
-  const options = { ...wanted, nodes, kinds, ...(await planOptionsForAdapter(spec.adapter)) };
+  const load = { rate, ...(concurrency !== undefined && { concurrency }) };
+  const options = { seed, nodes, durationMs, kinds, ...load, ...(await planOptionsForAdapter(spec.adapter)) };
   return {
     options: { ...options, abilities: store.abilities, ...(storeRounds.kinds.length > 0 && { storeRounds }) },
     leftOut,
@@ -128,28 +134,4 @@ async function impossibleFaults(spec: NodeSpec): Promise<Omission[]> {
   const kinds = operations.filter(([, name]) => adapter?.[name] === undefined).map(([kind]) => kind);
   const remedy = `That is optional (docs/reference/${isYamlAdapter(spec.adapter) ? 'yaml-adapter' : 'adapter'}.md).`;
   return kinds.length === 0 ? [] : [{ kinds, reason: 'the adapter has no such operation', remedy }];
-}
-
-export async function randomRunsStage(
-  testbed: Testbed,
-  context: StageContext,
-  seed = randomSeed(),
-  isShort = false,
-): Promise<StageResult> {
-  const { options, leftOut } = await planRequest(testbed.node.spec, {
-    ...defaultRun,
-    nodes: undefined,
-    seed,
-  });
-  const { plan } = requestedPlan(options, { hasNemesisOption: false, hasTimeOption: false });
-  const result = await planStage(
-    testbed,
-    context,
-    { plan: isShort ? steadyPlan(plan) : plan, diskFaultsOptional: true },
-    { isEndToEnd: true, shrinksFailure: true },
-  );
-  const skips = leftOut.flatMap(({ kinds, ...skip }) =>
-    kinds.map((name): CheckResult => ({ name, outcome: 'skipped', cause: 'feature', ...skip })),
-  );
-  return { ...result, checks: [...skips, ...result.checks] };
 }

@@ -1,4 +1,4 @@
-/** The stage `cluster`: runs a plan on a whole cluster, stores the run, and checks it. */
+/** One run on one real cluster: its folder, its execution and its check. */
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -79,15 +79,6 @@ export interface OpenRun {
 
 /** Only ends a hang. It must exceed a busy container engine's removal of a cluster. */
 const removalTimeoutMs = 30_000;
-
-export async function clusterStage(
-  node: BuiltNode,
-  context: StageContext,
-  { onEvent, ...options }: RunOptions & Pick<RunHooks, 'onEvent'>,
-): Promise<StageResult<ClusterEvidence>> {
-  const run = await openRun(node, context, options);
-  return run.finish(await run.start(context.signal, undefined, onEvent && { onEvent }));
-}
 
 export async function openRun(node: BuiltNode, context: StageContext, options: RunOptions): Promise<OpenRun> {
   const { firstPort, replayed, isPooled, diskFaultsOptional = false } = options;

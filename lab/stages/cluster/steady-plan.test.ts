@@ -1,14 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { nodeSpec } from '../cluster/node-spec.ts';
-import { requestedPlan } from '../formats/plan/generate/requested-plan.ts';
-import { requireValidPlan } from '../formats/plan/read-plan.ts';
-import { plannedFaults } from '../formats/plan/scenario/plan-scenarios.ts';
-import { defaultRun, planRequest } from './random-runs.ts';
+import { nodeSpec } from '../../cluster/node-spec.ts';
+import { requireValidPlan } from '../../formats/plan/read-plan.ts';
+import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
+import { generatedRun } from './plan-run.ts';
 import { steadyPlan } from './steady-plan.ts';
 
 test('the short plan keeps the load, and the faults that move all the data', async () => {
-  const { options } = await planRequest(nodeSpec({}), { ...defaultRun, seed: 1 });
-  const { plan } = requestedPlan(options, { hasNemesisOption: false, hasTimeOption: false });
+  const { plan } = await generatedRun(nodeSpec({}), { seed: 1 });
   const short = steadyPlan(plan);
   requireValidPlan(short);
   expect(short.workload).toEqual(plan.workload);
