@@ -1,10 +1,10 @@
 /**
  * Compiles the package into `dist/`, or into the folder given as first argument. Further arguments go to tsc.
  * The output is ES modules with type declarations, a CommonJS bundle for `require`, and a bundle of the CLI.
- * Bundling cuts the CLI's start-up time by a third.
+ * Bundling cuts the CLI's start-up time by a third, and takes in its one library, so the package has no dependencies.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -18,12 +18,14 @@ const argv = [compiler, '-p', join(home, 'tsconfig.build.json'), '--outDir', out
 const { status } = spawnSync(process.execPath, argv, { stdio: 'inherit' });
 if (status !== 0) process.exit(status ?? 1);
 
+const bundledLicense = new URL('LICENSE', import.meta.resolve('@exodus/bytes/encoding-lite.js'));
 const bundle = { bundle: true, platform: 'node', target: 'node26', logLevel: 'warning', absWorkingDir: home };
 await build({
   ...bundle,
   entryPoints: ['cli/main.ts'],
   format: 'esm',
   allowOverwrite: true,
+  footer: { js: `/* Contains code of @exodus/bytes.\n\n${readFileSync(bundledLicense, 'utf8')}*/` },
   outfile: join(out, 'cli/main.js'),
 });
 const required = join(out, 'required');

@@ -13,7 +13,6 @@ export { checkColumns, type ColumnsOptions } from './columns/check-columns.ts';
 export { ColumnsBuilder, toColumns } from './columns/columns-builder.ts';
 export type { RegisterColumns } from './columns/register-columns.ts';
 export { type CallEvent, type OperationEvent, type ReturnEvent, toOperations } from './events.ts';
-export { decodeText, TextError } from './formats/decode-text.ts';
 export { parseEtcd, type Recording } from './formats/etcd.ts';
 export { eventsOf, type HistoryEvent, pairEvents, type RecordedCall } from './formats/event.ts';
 export { formatEdn, formatJsonLines } from './formats/format.ts';

@@ -13,7 +13,7 @@ export class UsageError extends Error {
 
 export const usage = `porcupine-ts check FILE --model MODEL [options]
 
-Decides whether a recorded history is linearizable. FILE may be gzip; - is standard input.
+Decides whether a recorded history is linearizable. FILE.gz is unpacked; - is standard input.
 
   --model MODEL    ${Object.keys(catalogue).join(', ')}
   --format FORMAT  jsonl, edn, txt for Jepsen's history.txt and its log, or html for a Porcupine visualization;

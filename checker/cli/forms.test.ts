@@ -356,7 +356,7 @@ WARN jepsen.db slow\nINFO [jepsen worker 1] jepsen.util 1\t:invoke\t:read\tnil\n
   }); // prettier-ignore
 
   test.each<[string, string | Uint8Array, RegExp]>([
-    ['an old code page', Buffer.from(calls(['write', 'ü', 'ü']), 'latin1'), /^standard input: line 1 .*UTF-8/],
+    ['an old code page', Buffer.from(calls(['write', 'ü', 'ü']), 'latin1'), /^standard input is not UTF-8/],
     ['values nested too deep', calls(['write', 1, 1]).replace('1}', `${'['.repeat(9000)}${']'.repeat(9000)}}`), /^Line 1: .* 200/],
     ['a broken line', `${written}{"process":\n${written}`, /^Line 3: .*JSON/],
     ['a broken event in EDN', '{:process 0\n{:process 1}\n', /^Line 1: .*EDN/],

@@ -1,6 +1,4 @@
 /** Reads the operations of a history from files. */
-import { createReadStream } from 'node:fs';
-import { decodeChunks } from '../formats/decode-text.ts';
 import { EtcdReader } from '../formats/etcd.ts';
 import { Pairing, type Translator } from '../formats/event.ts';
 import { EventReader, formatOf, describeIgnored } from '../formats/event-reader.ts';
@@ -8,10 +6,7 @@ import { RecordingOrder } from '../formats/recording-order.ts';
 import { HistoryError, type Operation } from '../operation.ts';
 import type { Arguments } from './arguments.ts';
 import { withKeyedHint } from './keyed-hint.ts';
-import { type Chunks, unpacked } from './unpack.ts';
-
-/** Size of the chunks in which files are read. Larger chunks are no faster. */
-const chunkBytes = 1 << 22;
+import { type Chunks, textChunksOf } from './read-text.ts';
 
 /** A parsed history, with the timestamps and client names that explanations use. */
 export interface ReadHistory {
@@ -32,14 +27,6 @@ export interface ReadHistory {
   readonly inOtherOrder?: () => readonly Operation[] | undefined;
   /** Returns the history in timestamp order, if the timestamps contradict the line order. */
   readonly inTimeOrder?: () => readonly Operation[] | undefined;
-}
-
-/** Streams the decoded text of a file or of standard input. */
-function textChunksOf(file: string, standardInput: Chunks): AsyncGenerator<string> {
-  const name = file === '-' ? 'standard input' : file;
-  const chunks =
-    file === '-' ? standardInput : (createReadStream(file, { highWaterMark: chunkBytes }) as Chunks);
-  return decodeChunks(unpacked(chunks, name), name);
 }
 
 /** Reads a history of events and translates them into a model's inputs and outputs. */

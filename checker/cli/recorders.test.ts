@@ -1,9 +1,8 @@
 /**
- * Tests the CLI on histories recorded by other tools, which may use other names for the time field, put keys
- * inside values, or compress the file.
+ * Tests the CLI on histories recorded by other tools, which may use other names for the time field, or put keys
+ * inside values.
  */
 import { Readable } from 'node:stream';
-import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from '@jest/globals';
 import { run } from './run.ts';
 import { goldenFile } from '../testing/golden.ts';
@@ -139,42 +138,5 @@ describe('keys in the values', () => {
     expect(await check('cas-register --keyed', operation(0, 'cas', ['x', 1, 2, 3]))).toEqual(
       ended(64, /\[key \[old new\]\]/),
     );
-  });
-});
-
-describe('a compressed history', () => {
-  const [write, read] = [operation(0, 'write', 1), operation(1, 'read', null)];
-  const packed = gzipSync(write + read);
-  const tar = Buffer.alloc(1_024);
-  tar.write('history.jsonl');
-  tar.write('ustar', 257);
-
-  test('is read from gzip: whole, byte by byte, in two members, and as UTF-16', async () => {
-    const forms = [
-      [packed],
-      [...packed].map((byte) => Uint8Array.of(byte)),
-      [gzipSync(write), gzipSync(read)],
-      [gzipSync(Buffer.from(`\uFEFF${write}${read}`, 'utf16le'))],
-    ];
-    for (const chunks of forms) expect(await check('register', ...chunks)).toEqual({ code: 1, warnings: '' });
-  });
-
-  test.each<[string, Uint8Array[], RegExp]>([
-    ['cut off', [packed.subarray(0, -12)], /gzip.*damaged/],
-    ['followed by plain lines', [Buffer.concat([gzipSync(write), Buffer.from(read)])], /gzip.*damaged/],
-    [
-      'followed by a chunk of plain lines',
-      [gzipSync(write + ' '.repeat(9_000), { level: 0 }), Buffer.from(read)],
-      /gzip.*damaged/,
-    ],
-    ['a bomb', Array<Uint8Array>(1_000).fill(gzipSync(Buffer.alloc(2 ** 23, ' '))), /200 times/],
-    ['a tar archive', [tar], /tar -xf/],
-    ['a tar archive in gzip', [gzipSync(tar)], /tar -xf/],
-    ['zip', [Buffer.from('504b03041400', 'hex')], /unzip/],
-    ['zstd', [Buffer.from('28b52ffd2400', 'hex')], /unzstd/],
-    ['xz', [Buffer.from('fd377a585a00', 'hex')], /unxz/],
-    ['bzip2', [Buffer.from('BZh91AY&SY')], /bunzip2/],
-  ])('is rejected if it is %s', async (_name, chunks, why) => {
-    expect(await check('register', ...chunks)).toEqual(ended(64, why));
   });
 });

@@ -2,7 +2,6 @@
 import { writeFile } from 'node:fs/promises';
 import { checkOperations, checkOperationsVerbose, type CheckOptions } from '../check.ts';
 import { catalogue, type CatalogueEntry } from '../formats/catalogue.ts';
-import { TextError } from '../formats/decode-text.ts';
 import { HistoryError } from '../operation.ts';
 import type { CheckResult, Verdict, Wording } from '../result.ts';
 import { timeLimit } from '../time-limit.ts';
@@ -11,7 +10,7 @@ import { type Arguments, parseArguments, usage, UsageError } from './arguments.t
 import { readHistory, type ReadHistory, readRequests } from './read-history.ts';
 import { hintsOn, timeOrderHint } from './hints.ts';
 import { asChecked, asJson, asText, wordingOf } from './result-text.ts';
-import type { Chunks } from './unpack.ts';
+import type { Chunks } from './read-text.ts';
 
 export interface Streams {
   readonly standardInput: Chunks;
@@ -46,7 +45,7 @@ export async function run(argv: readonly string[], streams: Streams): Promise<nu
       streams.complain(
         `${error.message}\nThe history must be a file that can be read, such as store/latest/history.edn, or - for standard input.\n`,
       );
-    } else if (error instanceof HistoryError || error instanceof TextError) {
+    } else if (error instanceof HistoryError) {
       streams.complain(`${error.message}\n`);
     } else {
       streams.complain(failure(error));

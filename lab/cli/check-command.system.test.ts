@@ -12,13 +12,6 @@ const history = gzipSync(
 test.concurrent.each([
   ['reads a gzipped history', ['history.edn.gz'], ['history.edn.gz', '--model', 'register'], 1, 'illegal'],
   ['asks the user to unpack an archive', ['run.tar.gz'], ['run.tar.gz'], 64, 'Unpack'],
-  [
-    'refuses to check a run while one of its files is compressed',
-    ['run/plan.json', 'run/history.jsonl', 'run/nodes/messages.jsonl.gz'],
-    ['run'],
-    64,
-    'run/nodes/messages.jsonl.gz',
-  ],
 ])('%s', async (_name, files, args, code, expected) => {
   const cwd = await folder();
   for (const file of files) {

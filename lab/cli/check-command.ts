@@ -1,5 +1,5 @@
-import { existsSync, readdirSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Command } from 'commander';
 import { readHistory } from '../formats/history/read-history.ts';
 import { failedScenarioFile } from '../results/report/failed-scenario.ts';
@@ -44,7 +44,6 @@ export function defineCheck(command: Command, finish: (exitCode: number) => void
       }
       const expected = await openExpectedFailures(options);
       const directory = path.replace(/[/\\]history\.jsonl(\.gz)?$/, '');
-      refusePacked(directory);
       refuseForeign(directory);
       const plan = await readStoredPlan(join(directory, 'plan.json'));
       const { events, note, rest } = await readHistory(join(directory, 'history.jsonl'));
@@ -59,36 +58,6 @@ export function defineCheck(command: Command, finish: (exitCode: number) => void
     });
 }
 
-const packedName = /\.(gz|tgz|zip|zst|xz|bz2|lz4|7z|tar)$/i;
-/** Matches a gzipped history file. It need not be unpacked, because `--model` can read it directly. */
-const gzippedHistory = /(?<!\.tar)\.gz$/i;
-
-/**
- * Throws if the stored run, or one of its files, is compressed. The checker needs a plain folder, in which it
- * reads the run's files and writes the reports.
- */
-function refusePacked(run: string): void {
-  if (
-    packedName.test(run) &&
-    !gzippedHistory.test(run) &&
-    statSync(run, { throwIfNoEntry: false })?.isFile() === true
-  )
-    throw usage(`${run} is an archive. Unpack it, then check the run's folder, or a history with --model.`);
-  const packed = [run, join(run, 'nodes')].flatMap((folder) => {
-    const names = existsSync(folder) && statSync(folder).isDirectory() ? readdirSync(folder) : [];
-    const isRecord = (name: string) => /^(plan\.json|.+\.(jsonl|log))$/.test(name) && !names.includes(name);
-    return names
-      .filter((name) => packedName.test(name) && isRecord(name.replace(packedName, '')))
-      .map((name) => join(folder, name));
-  });
-  const isRun =
-    existsSync(join(run, 'plan.json')) || packed.some((path) => basename(path).startsWith('plan.json'));
-  if (isRun && packed.length > 0)
-    throw usage(
-      `The run has compressed files. Unpack them, for example with gunzip, and check again: ${packed.map(shellWord).join(' ')}`,
-    );
-}
-
 /**
  * Throws a usage error that suggests `--model` if `run` is another tool's history. This mix-up is easy,
  * because Jepsen and Maelstrom also write to `store/latest`.
@@ -101,6 +70,6 @@ function refuseForeign(run: string): void {
     .find((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
   if (history === undefined || existsSync(join(run, 'plan.json'))) return;
   throw usage(
-    `${run} is not a Raft Lab run. To check an external history, specify its model: ${labCommand} check ${shellWord(history)} --model register`,
+    `${run} is not a Raft Lab run. Unpack a run that is compressed. To check an external history, specify its model: ${labCommand} check ${shellWord(history)} --model register`,
   );
 }

@@ -57,8 +57,8 @@ describe('reading a history', () => {
     expect(() => parseHistory(`${changed.join('\n')}\n`)).toThrow(message);
   });
 
-  test('accepts a byte order mark, blank lines, and CRLF or CR line endings', () => {
-    expect(parseHistory(`\uFEFF${lines.join('\r\n\r\n')}\r\n\r\n`)).toEqual({ events: history });
+  test('accepts blank lines, and CRLF or CR line endings', () => {
+    expect(parseHistory(`${lines.join('\r\n\r\n')}\r\n\r\n`)).toEqual({ events: history });
     expect(parseHistory(lines.join('\r'))).toEqual({ events: history });
   });
 
@@ -153,9 +153,11 @@ describe('reading a history', () => {
       await writeFile(file, torn);
       expect(await readHistory(file)).toMatchObject({ events: history, note: expect.any(String) });
       await writeFile(file, whole.replaceAll('"a"', '"ä"'), 'latin1');
-      await expect(readHistory(file)).rejects.toThrow(/history\.jsonl.*line \d.*UTF-8/);
-      await writeFile(file, `\uFEFF${whole}`, 'utf16le');
-      expect((await readHistory(file)).events).toEqual(history);
+      await expect(readHistory(file)).rejects.toThrow(/history\.jsonl.*UTF-8/);
+      for (const encoding of ['utf8', 'utf16le'] as const) {
+        await writeFile(file, `\uFEFF${whole}`, encoding);
+        expect((await readHistory(file)).events).toEqual(history);
+      }
       await writeFile(file, 'null\n');
       await expect(readHistory(file)).rejects.toBeInstanceOf(LabError);
     } finally {

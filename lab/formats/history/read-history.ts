@@ -6,11 +6,10 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { getHeapStatistics } from 'node:v8';
 import type { LiveViolation } from '@raft-lab/workloads';
-import { decodeText, TextError } from 'porcupine-ts';
 import type { z } from 'zod';
 import { LabError } from '../../support/lab-error.ts';
 import { parseJson } from '../../support/parse-json.ts';
-import { readText } from '../../support/read-text.ts';
+import { notText, textDecoderFor } from '../../support/text-decoder.ts';
 import {
   clientEventSchema,
   nemesisEventSchema,
@@ -46,9 +45,9 @@ export const memoryPerByte = 9;
 /**
  * The maximum length of a line. It is generous: the longest valid lines hold a few KiB of a node's output.
  */
-const lineBytesMax = 64 * 2 ** 20;
-const newline = 0x0a;
-const carriageReturn = 0x0d;
+const lineLengthMax = 64 * 2 ** 20;
+/** A carriage return at the end of a chunk may be the first half of a line ending. */
+const lineEnding = /\r?\n|\r(?!$)/;
 
 /**
  * @param memoryBytes the memory available for the history. If the history needs more, its later events are
@@ -61,31 +60,29 @@ export async function readHistory(
 ): Promise<StoredHistory> {
   const parser = new HistoryParser(file);
   let bytesLeft = memoryBytes / memoryPerByte;
-  let rest: Buffer = Buffer.alloc(0);
+  let decoder: ReturnType<typeof textDecoderFor> | undefined;
   try {
     const { size } = await stat(file);
     if (size > bytesLeft) parser.checkWhileParsing(size * memoryPerByte);
-    for await (const chunk of createReadStream(file, { highWaterMark: chunkBytes })) {
-      const bytes = Buffer.concat([rest, chunk as Buffer]);
-      if (parser.isAtStart && isUtf16(bytes))
-        return parseHistory(await readText(file, 'the history', 512), file);
-      const end = bytes.lastIndexOf(newline) + 1;
-      parser.parseLines(bytes.subarray(0, end));
-      bytesLeft -= end;
+    for await (const bytes of createReadStream(file, {
+      highWaterMark: chunkBytes,
+    }) as AsyncIterable<Buffer>) {
+      decoder ??= textDecoderFor(bytes);
+      parser.add(decoder.decode(bytes, { stream: true }));
+      bytesLeft -= bytes.length;
       if (bytesLeft < 0) parser.stopLoading();
-      rest = bytes.subarray(end);
-      if (rest.length > lineBytesMax)
-        throw parser.errorAt('the line', `it is longer than ${lineBytesMax / 2 ** 20} MiB`);
     }
   } catch (cause) {
     if (cause instanceof LabError) throw cause;
+    if ((cause as NodeJS.ErrnoException).code === 'ERR_ENCODING_INVALID_ENCODED_DATA')
+      throw new LabError('store', notText(file), { cause });
     throw new LabError(
       'usage',
-      `Expected a history at ${file}, which cannot be read (${String(cause)}). Pass the directory of a run, such as store/latest.`,
+      `Expected a history at ${file}, which cannot be read (${String(cause)}). Pass the directory of a run, such as store/latest, with its files unpacked.`,
       { cause },
     );
   }
-  return parser.end(rest);
+  return parser.end();
 }
 
 /**
@@ -102,29 +99,21 @@ export async function readWholeHistory(file: string, memoryBytes?: number): Prom
 }
 
 /**
- * Detects a UTF-16 byte order mark. PowerShell writes UTF-16, which must be decoded before it is split into
- * lines.
- */
-function isUtf16([first, second]: Buffer): boolean {
-  return (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);
-}
-
-/**
  * @param name the file name for error messages
  * @throws LabError `store`, naming the line and the field
  */
 export function parseHistory(text: string, name = 'history.jsonl'): StoredHistory {
   const parser = new HistoryParser(name);
-  const bytes = Buffer.from(text);
-  const end = bytes.lastIndexOf(newline) + 1;
-  parser.parseLines(bytes.subarray(0, end));
-  return parser.end(bytes.subarray(end));
+  parser.add(text);
+  return parser.end();
 }
 
 class HistoryParser {
   readonly #name: string;
   readonly #events: HistoryEvent[] = [];
   #lines = 0;
+  /** The text after the last line ending. At the end, it is an incomplete line if the writer was interrupted. */
+  #lastLine = '';
   #count = 0;
   #isLoading = true;
   #streamingCheck: { readonly monitor: HistoryMonitor; readonly bytesNeeded: number } | undefined;
@@ -146,34 +135,26 @@ class HistoryParser {
     this.#isLoading = this.#streamingCheck === undefined;
   }
 
-  get isAtStart(): boolean {
-    return this.#lines === 0;
-  }
-
-  /** @param bytes complete lines, including their line endings */
-  parseLines(bytes: Buffer): void {
-    for (const line of this.#decoded(bytes)
-      .split(/\r\n?|\n/)
-      .slice(0, -1)) {
+  /** Parses the lines that this text completes. */
+  add(text: string): void {
+    const lines = (this.#lastLine + text).split(lineEnding);
+    this.#lastLine = lines.pop() ?? '';
+    for (const line of lines) {
       // An editor may have added blank lines. Skipping them is safe, since the event indices reveal a missing
       // line.
       if (line.trim() !== '') {
         const json = parseJson(line);
-        if (json === undefined) throw this.errorAt('the line', 'expected one JSON object');
+        if (json === undefined) throw this.#errorAt('the line', 'expected one JSON object');
         this.#take(json);
       }
       this.#lines += 1;
     }
+    if (this.#lastLine.length > lineLengthMax)
+      throw this.#errorAt('the line', `it is longer than ${lineLengthMax / 2 ** 20} MiB`);
   }
 
-  /**
-   * @param tail the bytes after the last newline, which are an incomplete line if the writer was interrupted
-   */
-  end(tail: Buffer): StoredHistory {
-    // If the file has CR line endings, it contains no newline, so `tail` holds all of its lines.
-    const whole = tail.lastIndexOf(carriageReturn) + 1;
-    if (whole > 0) this.parseLines(tail.subarray(0, whole));
-    const lastLine = tail.subarray(whole).toString();
+  end(): StoredHistory {
+    const lastLine = this.#lastLine;
     const json = parseJson(lastLine);
     if (json !== undefined) this.#take(json);
     const history = { events: this.#events, ...this.#rest() };
@@ -183,7 +164,7 @@ class HistoryParser {
   }
 
   /** Returns an error that reports the current line as invalid. */
-  errorAt(where: string, what: string): LabError {
+  #errorAt(where: string, what: string): LabError {
     return new LabError(
       'store',
       `${this.#name}, line ${this.#lines + 1}, ${where}: ${what}. The file is corrupt; restore it, or run the test again.`,
@@ -197,15 +178,6 @@ class HistoryParser {
     return { rest: { events, violation: this.#violation, mebibytesNeeded } };
   }
 
-  #decoded(bytes: Buffer): string {
-    const name = this.#lines === 0 ? this.#name : `${this.#name}, after line ${this.#lines}`;
-    try {
-      return decodeText(bytes, name);
-    } catch (error) {
-      throw error instanceof TextError ? new LabError('store', error.message) : error;
-    }
-  }
-
   #take(json: unknown): void {
     const event = this.#validate(json);
     this.#count += 1;
@@ -217,16 +189,16 @@ class HistoryParser {
     const result = schemaFor(json)?.safeParse(json);
     if (result === undefined) {
       const processes = 'a number with f read, write, cas or append, or "nemesis", "operator" or "observer"';
-      throw this.errorAt('field process', `expected ${processes}`);
+      throw this.#errorAt('field process', `expected ${processes}`);
     }
     if (!result.success) {
       const issue = result.error.issues[0];
       const path = issue?.path.join('.') ?? '';
-      throw this.errorAt(path === '' ? 'the object' : `field ${path}`, issue?.message ?? 'is invalid');
+      throw this.#errorAt(path === '' ? 'the object' : `field ${path}`, issue?.message ?? 'is invalid');
     }
     const { index } = result.data;
     if (index === this.#count) return result.data;
-    throw this.errorAt(
+    throw this.#errorAt(
       'field index',
       `expected ${this.#count}, since events are numbered from 0 in order, but found ${index}`,
     );

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { decodeText, TextError } from 'porcupine-ts';
 import { LocatedDocument } from '../../formats/plan/located-document.ts';
 import { problemLines } from '../../support/file-error.ts';
 import type { FolderEntry } from '../../support/read-folder.ts';
+import { notText, textDecoderFor } from '../../support/text-decoder.ts';
 import { manifestSchema, type Manifest } from '../../formats/manifest.ts';
 
 /** Maximum size of a manifest. A typical one has only two fields. */
@@ -19,12 +19,12 @@ export async function readManifest(
     return {
       problem: `${path} has ${bytes} bytes, but the limit is ${manifestBytesMax}. Its fields are described in docs/reference/grading.md.`,
     };
+  const content = await readFile(join(directory, path));
   let text;
   try {
-    text = decodeText(await readFile(join(directory, path)), path);
-  } catch (error) {
-    if (error instanceof TextError) return { problem: error.message };
-    throw error;
+    text = textDecoderFor(content).decode(content);
+  } catch {
+    return { problem: notText(path) };
   }
   const parsed = new LocatedDocument(text).parse(manifestSchema);
   return 'data' in parsed ? parsed.data : { problem: problemLines(path, parsed.problems) };

@@ -1,4 +1,4 @@
-import { appendFile, cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { appendFile, cp, mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
@@ -37,6 +37,13 @@ test.each(Object.values(records))('an unreadable %s makes the run inconclusive',
   expect(verdict).toBe('undecided');
   const { evidence } = properties.find(({ name }) => name === 'lab') ?? {};
   expect(evidence).toMatchObject([{ summary: expect.stringMatching(new RegExp(`${record}.*EISDIR`)) }]);
+});
+
+test('a compressed record makes the run inconclusive, and is named', async () => {
+  await rename(join(copy, records.messages), join(copy, `${records.messages}.gz`));
+  const { verdict, properties } = await judged();
+  expect(verdict).toBe('undecided');
+  expect(JSON.stringify(properties.find(({ name }) => name === 'lab'))).toContain('messages.jsonl.gz');
 });
 
 test('a corrupt message file is checked up to the corrupt line, and the run does not pass', async () => {

@@ -40,6 +40,11 @@ async function readRecords(directory: string, history: readonly HistoryEvent[]) 
     }
   };
   const files = (await within('nodes', readdir(folder))) ?? [];
+  for (const file of files) {
+    const original = /^(.+\.(?:jsonl|log))\.\w+$/.exec(file)?.[1];
+    if (original !== undefined && !files.includes(original))
+      unread.push(`nodes/${file} cannot be read: unpack it to ${original}`);
+  }
   const textOf = (file: string): Promise<string | undefined> =>
     within(`nodes/${file}`, readFile(join(folder, file), 'utf8'));
   const traces = new Map<NodeId, readonly TraceEvent[]>();
