@@ -1,7 +1,8 @@
 /** Runs the `VirtualTask` in its argument, and prints the result. It is a process because a mutant may never return. */
 import { readFileSync } from 'node:fs';
 import { casesWithoutCrashPoints } from '../../lab/conformance/cases/all-cases.ts';
-import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
+import { caseKind } from '../../lab/conformance/runner/expected-results.ts';
+import { runChecks } from '../../lab/stages/checks/run-checks.ts';
 import { violationOf } from '../../lab/sim/simulator/shrink-plan.ts';
 import { loadGoProgram } from '../../lab/teach/sim/go/go-program.ts';
 import { simulate } from '../../lab/sim/sim-run.ts';
@@ -23,12 +24,15 @@ function outcomeOf(verdict: string | undefined): Outcome['outcome'] {
 }
 
 async function conformance(): Promise<Outcome> {
-  const results: TestResult[] = [];
-  for await (const result of simulator.testCases(casesWithoutCrashPoints, { signal })) {
-    if (result.outcome === 'failed')
-      return { outcome: 'killed', detail: `${result.testCase.name}: ${result.rule}` };
-    results.push(result);
-  }
+  const checks = casesWithoutCrashPoints;
+  const results = await runChecks(
+    caseKind,
+    checks,
+    () => [{ checks, run: simulator.openCases({ signal }) }],
+    { stopsAtFailure: true },
+  );
+  const failed = results.find((result) => result.outcome === 'failed');
+  if (failed !== undefined) return { outcome: 'killed', detail: `${failed.name}: ${failed.rule}` };
   const count = (outcome: string): number => results.filter((result) => result.outcome === outcome).length;
   return {
     outcome: count('inconclusive') === 0 && count('passed') > 0 ? 'passed' : 'inconclusive',

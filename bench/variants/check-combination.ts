@@ -6,7 +6,7 @@ import { failedCheck, type CheckResult, type Outcome } from '../../lab/check/che
 import { allCases } from '../../lab/conformance/cases/all-cases.ts';
 import type { CheckName } from '../../lab/conformance/harness/outcome.ts';
 import { NodeNotTestable } from '../../lab/conformance/runner/node-not-testable.ts';
-import { runSuite } from '../../lab/conformance/runner/run-suite.ts';
+import { runCasesOn } from '../../lab/conformance/runner/case-batches.ts';
 import type { TestResult } from '../../lab/conformance/runner/test-result.ts';
 import { TestRunner } from '../../lab/conformance/runner/test-runner.ts';
 import { asOneCheck } from '../../lab/stages/selection/one-check.ts';
@@ -105,7 +105,7 @@ async function runCases(
   try {
     if (handwritten.length > 0) {
       await using runner = new TestRunner(target);
-      for await (const result of runSuite(runner, handwritten)) results.push(result);
+      await runCasesOn(runner, handwritten, { onResult: (result) => results.push(result) });
     }
   } catch (error) {
     if (!(error instanceof NodeNotTestable)) throw error;

@@ -16,7 +16,7 @@ import type { BuiltNode } from '../../lab/hosts/choose-cluster.ts';
 import { buildCourseWasm } from '../../lab/teach/raftgo/build-wasm.ts';
 import { describeWithWasm } from '../../lab/teach/raftgo/testing/test-with-wasm.ts';
 import { locateCaseFailure } from '../../lab/teach/sim/simulator/locate-case.ts';
-import { testProgram } from '../../lab/teach/sim/simulator/program-cases.ts';
+import { programCases } from '../../lab/teach/sim/simulator/program-cases.ts';
 import { loadGoProgram, type GoProgram } from '../../lab/teach/sim/go/go-program.ts';
 import { simulateProgram } from '../../lab/teach/sim/program/simulate-program.ts';
 import { coursePlanLimits, goSimulator } from '../../lab/teach/sim/simulator/go-simulator.ts';
@@ -42,8 +42,10 @@ describeWithWasm()('a solution', () => {
     locate?: typeof locateCaseFailure,
   ): Promise<TestResult> {
     const cases = allCases.filter(({ name }) => name === caseName);
-    for await (const result of testProgram(programWith(names), cases, new AbortController().signal, locate))
-      return { ...result, transcript: [] };
+    const [result] = await Promise.all(
+      cases.map(programCases(programWith(names), new AbortController().signal, locate)),
+    );
+    if (result !== undefined) return { ...result, transcript: [] };
     throw new Error(`${caseName} has no result`);
   }
 
@@ -214,12 +216,11 @@ describeWithWasm()('a solution', () => {
     sample: string,
     max: { testCase: number; suite: number },
   ): Promise<TestResult[]> {
-    const [program, results] = [programWith(sample), [] as TestResult[]];
+    const program = programWith(sample);
     const cases = allCases.filter(({ name }) => name === 'one-vote');
     const [{ signal }, work] = [new AbortController(), new SuiteWork(program, max)];
-    for await (const result of testProgram(program, cases, signal, locateCaseFailure, undefined, work))
-      results.push(result);
-    return results;
+    const run = programCases(program, signal, locateCaseFailure, undefined, work);
+    return (await Promise.all(cases.map(run))).filter((result) => result !== undefined);
   }
 
   test.each([

@@ -11,7 +11,7 @@ import { buildCourseWasm } from '../../lab/teach/raftgo/build-wasm.ts';
 import { loadGoProgram, type GoProgram } from '../../lab/teach/sim/go/go-program.ts';
 import { simulateProgram } from '../../lab/teach/sim/program/simulate-program.ts';
 import { coursePlanLimits } from '../../lab/teach/sim/simulator/go-simulator.ts';
-import { testProgram } from '../../lab/teach/sim/simulator/program-cases.ts';
+import { programCases } from '../../lab/teach/sim/simulator/program-cases.ts';
 import { describeWithGo, seedsMax } from '../__tests__/testing/rare-bugs.ts';
 import { writeSolution } from './write-solution.ts';
 
@@ -23,8 +23,8 @@ const load = async (course: string) => loadGoProgram(await buildCourseWasm(cours
 async function outcomeOf(program: GoProgram, name: string): Promise<string | undefined> {
   const cases = allCases.filter((testCase) => testCase.name === name);
   const { signal } = new AbortController();
-  for await (const result of testProgram(program, cases, signal)) return result.outcome;
-  return undefined;
+  const [result] = await Promise.all(cases.map(programCases(program, signal)));
+  return result?.outcome;
 }
 
 describeWithGo('snapshots are sent and installed', () => {

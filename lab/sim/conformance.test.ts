@@ -1,7 +1,7 @@
 /** One sweep of all test cases over the reference node. */
 import { writeFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { caseDurations } from '../conformance/runner/case-queue.ts';
+import { caseDurations } from '../conformance/runner/case-order.ts';
 import { exitCodeOfCases } from '../conformance/runner/suite-result.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { selectCases, knownCases } from '../conformance/cases/all-cases.ts';

@@ -6,9 +6,10 @@ import type { Mutant } from '@raft-lab/node/mutants/mutant.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { allCases } from '../conformance/cases/all-cases.ts';
 import type { TestCase } from '../conformance/harness/test-case.ts';
-import { runSuite, type SuiteOptions } from '../conformance/runner/run-suite.ts';
+import { runCasesOn, type CaseBatchOptions } from '../conformance/runner/case-batches.ts';
 import type { TestResult } from '../conformance/runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../conformance/runner/test-runner.ts';
+import type { RunOptions } from '../stages/checks/run-checks.ts';
 import { realConditions } from './world/conditions.ts';
 import { ReferenceCluster } from './reference/reference-cluster.ts';
 
@@ -19,7 +20,8 @@ interface SimulatedNode {
   readonly wrapCluster?: ((cluster: Cluster) => Cluster) | undefined;
 }
 
-interface VirtualSuiteOptions extends SimulatedNode, SuiteOptions, Omit<TestTarget, 'open'> {
+interface VirtualSuiteOptions
+  extends SimulatedNode, CaseBatchOptions, RunOptions<TestResult>, Omit<TestTarget, 'open'> {
   /** All test cases by default. */
   readonly cases?: readonly TestCase[];
 }
@@ -40,7 +42,5 @@ export function simulatedSingleNode({ seed, mutant, wrapCluster }: SimulatedNode
 export async function runCasesInVirtualTime(options: VirtualSuiteOptions): Promise<readonly TestResult[]> {
   const { cases = allCases, labSyncsWrites, stalls } = options;
   await using runner = new TestRunner({ open: simulatedSingleNode(options), labSyncsWrites, stalls });
-  const results: TestResult[] = [];
-  for await (const result of runSuite(runner, cases, options)) results.push(result);
-  return results;
+  return await runCasesOn(runner, cases, options);
 }

@@ -70,10 +70,10 @@ const calibratedFactorMax = 4;
 export const jobAttemptsMax = 3;
 
 /**
- * How many times a replay is attempted if stalls of the lab's process keep making it inconclusive. Retrying
+ * How many times a test case is attempted if stalls of the lab's process keep making it inconclusive. Retrying
  * is worthwhile, because these attempts end quickly and have probably triggered the bug.
  */
-export const stalledReplayAttemptsMax = 5;
+export const stalledAttemptsMax = 5;
 
 /**
  * How many times the shrinker attempts a replay if it keeps timing out on an overloaded machine. The number is low,
@@ -85,13 +85,13 @@ export const timedOutReplayAttemptsMax = 2;
 export const pauseAttemptsMax = 5;
 
 /**
- * The retry schedules of `confirm`. Each array has one entry per attempt: the factor by which that attempt
+ * The schedules for repeating what load may have spoiled. Each array has one entry per attempt: the factor by which that attempt
  * multiplies its time limits.
  */
-const repeatSchedules = {
+export const repeatSchedules = {
   /** For short tests. Load comes in bursts, so one of five attempts is likely to run on an idle machine. */
   'same-limits': [1, 1, 1, 1, 1],
-  /** For slow steps such as a build, where five attempts would take too long. */
+  /** For slow steps such as a build or the API checks, where five attempts would take too long. */
   'longer-limits': [1, limitFactorMax],
   /** For a test that runs in parallel with others. The caller repeats it later, alone. */
   never: [1],
@@ -191,6 +191,14 @@ export function loadCouldExplain({ kind, load }: TimingFailure): boolean {
   }
 }
 
+/**
+ * Like `loadCouldExplain`, for an attempt whose time limits were multiplied by `limitFactor`. The longest limits already
+ * allow for CPU waits. Otherwise a faulty node could avoid a failure by keeping all CPUs busy.
+ */
+export function isSpoiled({ kind, load }: TimingFailure, limitFactor: number): boolean {
+  return loadCouldExplain({ kind, load: limitFactor === limitFactorMax ? { ...load, cpuWaitMs: 0 } : load });
+}
+
 export interface Attempt<Result> {
   readonly result: Result;
   /**
@@ -218,12 +226,7 @@ export async function confirm<Result>(
 ): Promise<Confirmation<Result>> {
   const run = async (limitFactor: number): Promise<Confirmation<Result>> => {
     const { result, timingFailures } = await attempt(limitFactor);
-    // Ignore CPU waits if this attempt had the longest time limits, which already allow for them. Otherwise a
-    // faulty node could avoid a failure by keeping all CPUs busy.
-    const isInconclusive = timingFailures.some(({ kind, load }) =>
-      loadCouldExplain({ kind, load: limitFactor === limitFactorMax ? { ...load, cpuWaitMs: 0 } : load }),
-    );
-    return { result, isInconclusive };
+    return { result, isInconclusive: timingFailures.some((failure) => isSpoiled(failure, limitFactor)) };
   };
   const [firstFactor, ...laterFactors] = repeatSchedules[repeat];
   let confirmation = await run(firstFactor);

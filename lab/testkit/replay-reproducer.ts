@@ -2,7 +2,7 @@
 import { describeNode } from '../cluster/node-spec.ts';
 import { renderReplay, renderSteps } from '../conformance/report/render-reproducer.ts';
 import { readReproducer } from '../conformance/reproducer/reproducer.ts';
-import { compareReplays } from '../conformance/runner/expected-results.ts';
+import { compareSuite } from '../conformance/runner/expected-results.ts';
 import { replayStage } from '../conformance/stages/replay-stage.ts';
 import { countExpected } from '../stages/result.ts';
 import { printComparison } from './print-comparison.ts';
@@ -23,7 +23,7 @@ export async function replayReproducer(
     const stage = await replayStage(testbed, context, { file, reproducer });
     requireTestable(stage, stage.evidence);
     const { result } = stage.evidence;
-    printComparison(compareReplays(context.expected, [result]));
+    printComparison(compareSuite(context.expected, [result]));
     const outcome = renderReplay(result, result.ms, countExpected(stage) > 0);
     const plain = [renderSteps(reproducer), outcome, `      tested ${describeNode(testbed.node.spec)}`].join(
       '\n',

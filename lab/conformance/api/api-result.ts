@@ -3,7 +3,8 @@ import { lacksFeature, type CheckResult } from '../../check/check-result.ts';
 import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 import { apiFailure } from './api-failure.ts';
 import { nodesElectLeader } from './checks/start.ts';
-import { compareFindings, isExpectedFinding } from './expected-findings.ts';
+import { compareResults, isAccepted } from '../../stages/checks/check-kind.ts';
+import { apiKind } from './shared-cluster.ts';
 import type { CheckFinding } from './finding.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { withNodeOutput, type NodeOutput } from '../../results/report/node-output.ts';
@@ -24,10 +25,13 @@ export function apiResult(
   options: ApiResultOptions,
 ): Omit<StageResult, 'evidence'> {
   const { expected } = options;
-  const unexpected = findings.filter((finding) => !isExpectedFinding(expected, finding));
+  const unexpected = findings.filter((finding) => !isAccepted(apiKind, expected, finding));
   const result = explain(apiChecks(node, findings, expected), unexpected, output, options);
   if (expected === undefined) return result;
-  return { ...result, comparison: { ...compareFindings(expected, findings), exitCode: exitCodeOf(result) } };
+  return {
+    ...result,
+    comparison: { ...compareResults(apiKind, expected, findings), exitCode: exitCodeOf(result) },
+  };
 }
 
 /** Decides how each finding counts. A check that the node or the lab's bridge kept from running leaves the verdict open. */
@@ -39,7 +43,7 @@ export function apiChecks(
   const hasFailure = findings.some(({ outcome }) => outcome === 'failed');
   return findings.map((finding) => {
     if (finding.outcome !== 'skipped')
-      return isExpectedFinding(expected, finding) ? { ...finding, isExpected: true } : finding;
+      return isAccepted(apiKind, expected, finding) ? { ...finding, isExpected: true } : finding;
     if (finding.cause === 'unmapped') return { ...finding, outcome: 'inconclusive', cause: 'lab' };
     if (finding.cause === 'earlier-failure' && !hasFailure)
       return { ...finding, outcome: 'inconclusive', cause: 'node' };
@@ -66,7 +70,7 @@ function explain(
     };
   }
   const open = checks.filter((check) => check.outcome === 'inconclusive');
-  const first = open.find(({ cause }) => cause === 'lab') ?? open[0];
+  const first = open.find(({ cause }) => cause !== 'node') ?? open[0];
   if (first === undefined)
     return {
       checks,
@@ -75,7 +79,7 @@ function explain(
   const stage = inconclusiveStage(
     'api',
     first.cause,
-    `The API check ${first.name} did not run: ${first.reason}.`,
+    first.cause === 'overload' ? first.reason : `The API check ${first.name} did not run: ${first.reason}.`,
   );
   return {
     ...stage,

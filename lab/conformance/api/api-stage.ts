@@ -2,13 +2,12 @@
 import { guaranteesOfSpec, type NodeSpec } from '../../cluster/node-spec.ts';
 import { catalogue, checksOfSystems } from './catalogue.ts';
 import type { ApiCheck } from './check.ts';
-import { isExpectedFinding } from './expected-findings.ts';
+import { isNewFailure } from '../../stages/checks/check-kind.ts';
+import { apiKind } from './shared-cluster.ts';
 import { showsFailure } from '../../results/report/failure-screen.ts';
-import { withNodeOutput, type NodeOutput } from '../../results/report/node-output.ts';
 import { apiResult } from './api-result.ts';
 import type { ApiEvidence, ApiOptions, ApiSimulator } from './examination.ts';
-import { describeOverload } from '../../stages/overload.ts';
-import { asRequired, inconclusiveStage, type StageResult } from '../../stages/result.ts';
+import { asRequired, type StageResult } from '../../stages/result.ts';
 import type { Purpose } from '../../stages/selection/selected-plan.ts';
 import { expectedFlag, interrupted, withNode, type StageContext } from '../../stages/stage.ts';
 import { requireHost, verifyCommand, type Testbed } from '../../stages/testbed/testbed.ts';
@@ -28,19 +27,14 @@ export async function apiStage(
   const { checks = applicableChecks(node.spec) } = options;
   const beganMs = performance.now();
   const files = testbed.isInMemory === true ? undefined : await import('./api-files.ts');
-  const { wasOverloaded, ...evidence } = await examine(testbed, context, { ...options, checks });
+  const evidence = await examine(testbed, context, { ...options, checks });
   const { findings, output } = evidence;
   const { expected, signal } = context;
-  if (
-    signal.aborted &&
-    findings.every((finding) => finding.outcome !== 'failed' || isExpectedFinding(expected, finding))
-  )
+  if (signal.aborted && !findings.some((finding) => isNewFailure(apiKind, expected, finding)))
     throw interrupted('before all API checks had run');
   const tests = selectingFlag(node.spec, checks);
   const command = verifyCommand(testbed, tests, ...expectedFlag(context));
-  const { screen, ...rest } = wasOverloaded
-    ? overloaded(output)
-    : apiResult(node, findings, output, { ...options, command, expected });
+  const { screen, ...rest } = apiResult(node, findings, output, { ...options, command, expected });
   const hasFailed = screen !== undefined && showsFailure(screen);
   const replay = hasFailed ? await files?.saveApiReproducer(node, context, tests) : screen?.replay;
   const result = { ...rest, screen: screen && withNode({ ...screen, replay }, node), evidence };
@@ -73,20 +67,14 @@ async function examine(
   testbed: Testbed<ApiSimulator>,
   context: StageContext,
   options: ApiOptions & Purpose,
-): Promise<ApiEvidence & { readonly wasOverloaded?: true }> {
+): Promise<ApiEvidence> {
   const host = requireHost(testbed, { ...options, kind: 'api' });
   if (host.clock === 'real')
-    return (await import('./examine-cluster.ts')).examineCluster(host.node, context, options);
+    return (await import('./cluster-fixture.ts')).runOnRealNodes(host.node, context, options);
   if (host.simulator.examine === undefined) throw new TypeError('this node has no API in virtual time');
   const { logs, ...evidence } = await host.simulator.examine(options.checks, context.signal);
   if (testbed.isInMemory === true) return { ...evidence, output: { logs } };
   return { ...evidence, output: await (await import('./api-files.ts')).saveApiLogs(context, logs) };
-}
-
-/** A node that raises an exception also runs out of time, so its output is shown here too. */
-function overloaded(output: NodeOutput): Omit<StageResult, 'evidence'> {
-  const stage = inconclusiveStage('api', 'overload', describeOverload('an API check ran out of time'));
-  return { ...stage, screen: withNodeOutput(stage.screen, output) };
 }
 
 /** A check may depend on the requests of earlier ones, so a replay runs the same checks. */

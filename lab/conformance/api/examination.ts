@@ -11,11 +11,11 @@ export interface ApiOptions {
   readonly isCoursework?: boolean;
   /** Whether a later stage changes the membership. Real nodes then check the adapter's changes on the same cluster. */
   readonly checksChanges?: boolean;
-  readonly onFinding?: (finding: CheckFinding) => void;
+  /** Called once the nodes are known to start. */
+  readonly onStarted?: () => void;
 }
 
 export interface ApiEvidence {
-  /** Only the exits if the machine was overloaded in every attempt. */
   readonly findings: readonly CheckFinding[];
   /** The features that all nodes list in their status. */
   readonly features: readonly Feature[];

@@ -44,9 +44,7 @@ function open({ testbed, request, names, started }: SuiteCall<ApiSimulator>): Op
         {
           isCoursework: isCoursework(spec),
           checksChanges: later.includes('search') || later.includes('cluster'),
-          onFinding({ outcome }) {
-            if (outcome === 'passed') onStart();
-          },
+          onStarted: onStart,
         },
       ).finally(onStart);
       return { ...result, screen: result.screen && withEncodingNote(result.screen, spec) };

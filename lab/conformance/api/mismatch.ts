@@ -36,7 +36,7 @@ export class Mismatch extends Error {
 /** Thrown by a check that can neither pass nor fail. The message is the reason. `lab` is an error in the lab. */
 export class SkipError extends Error {
   override readonly name = 'SkipError';
-  readonly skipCause: Exclude<SkipCause, 'not-applicable' | 'disk-faults'> | 'lab';
+  readonly skipCause: Exclude<SkipCause, 'not-applicable' | 'disk-faults'> | 'lab' | 'overload';
   /** Replaces the usual remedy for the cause. */
   readonly remedy: string | undefined;
 

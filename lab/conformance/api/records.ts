@@ -63,6 +63,11 @@ export class Records {
     return this.#checkExchanges.slice(-latestMax);
   }
 
+  /** The last status of each node that has reported one. */
+  get latestStatuses(): readonly Exchange[] {
+    return [...this.#latest.values()].map(({ exchange }) => exchange);
+  }
+
   /** Whether a write of the current check has an unknown outcome, and may therefore take effect at any time. */
   get hasPendingWrite(): boolean {
     return this.#checkExchanges.some(

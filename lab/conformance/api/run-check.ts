@@ -79,6 +79,7 @@ const remedies: Readonly<Record<SkipError['skipCause'], string>> = {
   'no-evidence': nothingToFix,
   unmapped: 'This is a limit of the lab (docs/test/course-code.md).',
   lab: 'This is not a problem with the node. Run the checks again.',
+  overload: 'This is not a problem with the node.',
 };
 
 export function skippedFinding(
@@ -86,7 +87,7 @@ export function skippedFinding(
   { skipCause: cause, message, remedy }: SkipError,
 ): UntriedCheck {
   const outcome =
-    cause === 'lab'
+    cause === 'lab' || cause === 'overload'
       ? ({ outcome: 'inconclusive', cause } as const)
       : ({ outcome: 'skipped', cause } as const);
   return { ...checkInfo(check), ...outcome, reason: message, remedy: remedy ?? remedies[cause] };

@@ -1,20 +1,24 @@
 /** A refusal, a timeout or an election must not fail a check of the stage `api` unless it persists. */
 import { expect, test } from '@jest/globals';
 import { EndpointError, viaAdapter, type EndpointRequest } from '../../adapters/endpoint.ts';
-import { catalogue } from './catalogue.ts';
+import { checksNamed } from './catalogue.ts';
 import { nodesElectLeader, nodesStart } from './checks/start.ts';
-import { examine } from './examine.ts';
+import { SharedCluster } from './shared-cluster.ts';
 import { ok, problem, refusing, rewriteResponses, status } from './testdata/faults.ts';
 import { FaultyCluster, type Fault, type Reply } from './testdata/faulty-cluster.ts';
 import { raftGuarantees } from '../../formats/history/guarantees.ts';
 
 const store = { hasAdapter: true, guarantees: raftGuarantees };
 
+function runAlone(cluster: FaultyCluster, name: string): ReturnType<SharedCluster['run']> {
+  const [check] = checksNamed([name]);
+  if (check === undefined) throw new Error(`there is no check ${name}`);
+  return new SharedCluster(cluster).run(check);
+}
+
 async function outcomeOf(check: string, fault: Fault, isStore = false): Promise<string | undefined> {
   await using cluster = Object.assign(new FaultyCluster(fault), isStore && store);
-  const checks = catalogue.filter(({ name }) => name === check);
-  for await (const { outcome } of examine(cluster, { checks })) return outcome;
-  return undefined;
+  return (await runAlone(cluster, check))?.outcome;
 }
 
 /** Applies `reply` to the first matching request only. */
@@ -153,28 +157,25 @@ test('a request is not repeated after a node has exited', async () => {
   expect([await outcomeOf('keys-allowed', { reply }), writes]).toEqual(['failed', 1]);
 });
 
-const twoChecks = { checks: [nodesStart, nodesElectLeader] };
-
 test('an exit between two checks fails the second', async () => {
   await using cluster = new FaultyCluster();
-  const findings = examine(cluster, twoChecks);
-  await findings.next();
+  const shared = new SharedCluster(cluster);
+  await shared.run(nodesStart);
   await cluster.exit('n2').catch(() => undefined);
-  expect((await findings.next()).value).toMatchObject({ outcome: 'failed', hasExited: true });
+  expect(await shared.run(nodesElectLeader)).toMatchObject({ outcome: 'failed', hasExited: true });
 });
 
 test('no check of a store begins after five minutes', async () => {
   await using cluster = Object.assign(new FaultyCluster(), store);
-  const findings = examine(cluster, twoChecks);
-  await findings.next();
+  const shared = new SharedCluster(cluster);
+  await shared.run(nodesStart);
   await cluster.clock.sleep(301_000);
-  expect((await findings.next()).value).toMatchObject({ outcome: 'skipped', cause: 'earlier-failure' });
+  expect(await shared.run(nodesElectLeader)).toMatchObject({ outcome: 'skipped', cause: 'earlier-failure' });
 });
 
 test('two nodes need not go on without one of them', async () => {
   await using cluster = Object.assign(new FaultyCluster(), { nodes: ['n1', 'n2'] });
-  const checks = catalogue.filter(({ name }) => name === 'majority-goes-on');
-  expect((await examine(cluster, { checks }).next()).value).toMatchObject({
+  expect(await runAlone(cluster, 'majority-goes-on')).toMatchObject({
     outcome: 'skipped',
     cause: 'no-evidence',
   });

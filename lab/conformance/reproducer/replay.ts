@@ -2,13 +2,14 @@
 import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { usage } from '../../support/lab-error.ts';
-import { stalledReplayAttemptsMax } from '../../support/overload.ts';
+import { isNewFailure, type Named } from '../../stages/checks/check-kind.ts';
+import { runChecks } from '../../stages/checks/run-checks.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { failsAsExpected, runPastExpected } from '../runner/expected-results.ts';
+import { caseKind } from '../runner/expected-results.ts';
 import { NodeLauncher } from '../runner/node-launcher.ts';
-import { wasSpoiledByStall } from '../runner/run-case.ts';
-import { isDeviation, type TestResult } from '../runner/test-result.ts';
+import { runPastStalls } from '../runner/run-case.ts';
+import { interruptedResult, isDeviation, type TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
 import { stepsCase } from '../steps/steps-case.ts';
 import { crashPointOf, isHandwritten, missingFeature, type ReproducerScript } from '../steps/steps.ts';
@@ -61,28 +62,26 @@ export async function replayOn(
 ): Promise<TestResult<CheckName>> {
   const testCase = testCaseOf(scenario);
   await using runner = new TestRunner(target);
-  const failed = new AbortController();
-  const stop = AbortSignal.any([failed.signal, ...(signal === undefined ? [] : [signal])]);
-  const isNew = (result: TestResult<CheckName>): boolean =>
-    result.outcome === 'failed' && !failsAsExpected(expected, result);
-  const options = { signal: stop, confirms: isHandwritten(scenario), crashPoint: crashPointOf(scenario) };
-  const run = (): Promise<TestResult<CheckName>> =>
-    runPastExpected(expected, () => runner.run(testCase, options));
-  const results = await Promise.all(
-    Array.from({ length: isHandwritten(scenario) ? 1 : times }, async () => {
-      let result = await run();
-      for (let attempts = 1; attempts < stalledReplayAttemptsMax && wasSpoiledByStall(result); attempts += 1)
-        result = await run();
-      if (isNew(result)) failed.abort();
-      return result;
-    }),
+  const options = { expected, confirms: isHandwritten(scenario), crashPoint: crashPointOf(scenario) };
+  const copies = Array.from({ length: isHandwritten(scenario) ? 1 : times }, () => ({ name: testCase.name }));
+  const results = await runChecks<Named, TestResult<CheckName>>(
+    caseKind,
+    copies,
+    (_, stop) => [
+      {
+        checks: copies,
+        lanes: copies.length,
+        run: () => runPastStalls(() => runner.run(testCase, { ...options, signal: stop })),
+      },
+    ],
+    { signal, expected, stopsAtFailure: true },
   );
   const worst =
-    results.find(isNew) ??
+    results.find((result) => isNewFailure(caseKind, expected, result)) ??
     results.find(isDeviation) ??
     results.find(({ outcome }) => outcome !== 'passed') ??
-    results[0];
-  if (worst === undefined) throw new RangeError('a reproducer must be replayed at least once');
+    results[0] ??
+    interruptedResult(testCase);
   if (worst.outcome !== 'skipped' || worst.cause !== 'feature') return worst;
   const { features } = await runner.profileFor(testCase);
   const index = scenario.steps.findIndex((step) => missingFeature(step, features) !== undefined);

@@ -1,8 +1,6 @@
 /** Compares the results of test cases with the user's expected failures. */
 import {
-  compareFailures,
   describeId,
-  isExpected,
   isRuleOnly,
   type Comparison,
   type ExpectedFailure,
@@ -10,10 +8,11 @@ import {
   type ObservedFailure,
   stepsCaseName,
 } from '../../check/expected/expected-failures.ts';
-import { allCases, knownCases } from '../cases/all-cases.ts';
+import { compareResults, isAccepted, type CheckKind } from '../../stages/checks/check-kind.ts';
+import { allCases } from '../cases/all-cases.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { findingsOf, type CaseGroup } from './findings.ts';
-import { exitCodeOfCases, failedCases } from './suite-result.ts';
+import { exitCodeOfCases } from './suite-result.ts';
 import type { FailedResult, TestResult } from './test-result.ts';
 
 function failureOf({ testCase, rule, seen, isCrash, ownResult }: FailedResult<CheckName>): ObservedFailure {
@@ -23,8 +22,18 @@ function failureOf({ testCase, rule, seen, isCrash, ownResult }: FailedResult<Ch
   return { case: testCase.name, rule: violated, seen, ...(isCutShort && { isCutShort }) };
 }
 
+export const caseKind: CheckKind<TestResult<CheckName>> = {
+  noun: 'test case',
+  failureOf: (result) => (result.outcome === 'failed' ? failureOf(result) : undefined),
+  checksOf(entry: ExpectedFailure) {
+    if (isRuleOnly(entry)) return allCases.filter(({ rule }) => rule === entry.rule).map(({ name }) => name);
+    // A reproducer of steps that passes shows nothing about an entry, because the entry may stand for other steps.
+    return entry.case === undefined || entry.case === stepsCaseName ? [] : [entry.case];
+  },
+};
+
 export function failsAsExpected(list: ExpectedFailures | undefined, result: TestResult<CheckName>): boolean {
-  return result.outcome === 'failed' && isExpected(list, failureOf(result));
+  return isAccepted(caseKind, list, result);
 }
 
 /** Returns the expected failure that a result counts as, if there is one. */
@@ -78,51 +87,11 @@ export async function runPastExpected<Rule extends CheckName>(
   return first;
 }
 
-/** Compares the results of the conformance suite with the expected failures. */
+/** Compares the results of test cases or reproducers with the expected failures. */
 export function compareSuite(
   list: ExpectedFailures | undefined,
-  results: readonly TestResult[],
-): Comparison | undefined {
-  return list && compare(list, results, failedCases(results));
-}
-
-function compare(
-  list: ExpectedFailures,
-  results: readonly TestResult<CheckName>[],
-  failed: readonly FailedResult<CheckName>[],
-): Comparison {
-  return {
-    ...compareFailures(list, failed.map(failureOf), (entry) => hasPassed(entry, results)),
-    exitCode: exitCodeOfCases(results, (result) => failsAsExpected(list, result)),
-  };
-}
-
-/**
- * Compares the results of reproducers with the expected failures. A reproducer of steps that passes shows
- * nothing about an entry, because the entry may stand for other steps.
- */
-export function compareReplays(
-  list: ExpectedFailures | undefined,
   results: readonly TestResult<CheckName>[],
 ): Comparison | undefined {
-  return (
-    list &&
-    compare(
-      list,
-      results,
-      results.filter((result) => result.outcome === 'failed'),
-    )
-  );
-}
-
-/** Returns whether the entry's test case passed or, for an entry with only a rule, every test case of that rule. */
-function hasPassed(entry: ExpectedFailure, results: readonly TestResult<CheckName>[]): boolean {
-  if ((entry.property ?? entry.api) !== undefined) return false;
-  const cases =
-    entry.case === undefined
-      ? allCases.filter(({ rule }) => rule === entry.rule)
-      : knownCases.filter(({ name }) => name === entry.case);
-  const isPassed = (name: string): boolean =>
-    results.some(({ testCase, outcome }) => testCase.name === name && outcome === 'passed');
-  return cases.length > 0 && cases.every(({ name }) => isPassed(name));
+  const exitCode = exitCodeOfCases(results, (result) => failsAsExpected(list, result));
+  return list && { ...compareResults(caseKind, list, results), exitCode };
 }

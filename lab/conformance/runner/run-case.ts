@@ -4,7 +4,7 @@
  */
 import { failedCheck } from '../../check/check-result.ts';
 import { ViolationError } from '../../check/invariants/violation.ts';
-import { confirm, loadCouldExplain, type Attempt } from '../../support/overload.ts';
+import { confirm, loadCouldExplain, stalledAttemptsMax, type Attempt } from '../../support/overload.ts';
 import { Harness, type HarnessOptions } from '../harness/harness.ts';
 import { Inconclusive, isNoResponse, type CheckName } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -72,6 +72,17 @@ export async function runCase<Rule extends CheckName>(
 /** Returns whether the test case saw a violation that had to be discarded because the lab stalled. */
 export function wasSpoiledByStall(result: TestResult<CheckName>): boolean {
   return result.outcome === 'inconclusive' && result.wasSpoiledByStall === true;
+}
+
+/** Repeats a test case at once while stalls of the lab spoil the violation that it sees. */
+export async function runPastStalls<Rule extends CheckName>(
+  run: () => Promise<TestResult<Rule>>,
+  mayRepeat = (): boolean => true,
+): Promise<TestResult<Rule>> {
+  for (let attempts = 1; ; attempts += 1) {
+    const result = await run();
+    if (attempts === stalledAttemptsMax || !wasSpoiledByStall(result) || !mayRepeat()) return result;
+  }
 }
 
 /** Whether the test case was skipped only because its situation did not arise in this attempt. */

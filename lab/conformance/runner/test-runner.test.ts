@@ -63,7 +63,7 @@ test.each<[string, Attempt[], object]>([
   const results = await runCasesInVirtualTime({
     seed: 1,
     cases: [scripted(attempts, stalls)],
-    atATime: 2,
+    lanes: 2,
     stalls,
   });
   expect(results).toMatchObject([expected]);

@@ -1,13 +1,16 @@
 /**
  * Runs every kind of test case: handwritten ones, scenarios from reproducer files, and generated scenarios.
  */
+import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
+import { killOnAbort } from '../../cluster/kill-on-abort.ts';
 import type { Skip } from '../../support/check-outcome.ts';
 import type { HarnessOptions } from '../harness/harness.ts';
 import { unmappedMessage, withoutFeatures, type CheckName } from '../harness/outcome.ts';
 import type { NodeHabits } from '../harness/profile.ts';
-import { defaultHarnessSettings } from '../harness/settings.ts';
+import { defaultHarnessSettings, realNode } from '../harness/settings.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { CaseClusterPool, type OpenCluster } from './cluster-pool.ts';
+import { runPastExpected } from './expected-results.ts';
 import { HabitProbes, needsRerun, withOwnTimeouts } from './habit-probes.ts';
 import { earlySnapshotEntries, NodeProfiles, type ProbedProfile } from './node-profiles.ts';
 import { hasTimedOut, type RepeatOptions } from './run-case.ts';
@@ -29,6 +32,8 @@ export interface TestTarget extends Pick<HarnessOptions, 'labSyncsWrites' | 'sta
 export interface TestRunOptions extends RepeatOptions, CrashOptions {
   /** Aborts the test case. Its result is then inconclusive. */
   readonly signal?: AbortSignal | undefined;
+  /** The failures that the user has accepted. The test case is repeated if one of them cuts it short. */
+  readonly expected?: ExpectedFailures | undefined;
 }
 
 /**
@@ -55,9 +60,20 @@ export class TestRunner implements AsyncDisposable {
    * Runs a test case on a node with an empty disk.
    * @throws NodeNotTestable if the initial probe, which learns the node's features and log entries, fails
    */
-  async run<Rule extends CheckName>(
+  run<Rule extends CheckName>(
     testCase: TestCase<Rule>,
-    { signal: own, ...repeat }: TestRunOptions = {},
+    { expected, ...options }: TestRunOptions = {},
+  ): Promise<TestResult<Rule>> {
+    const onSuspicion: TestRunOptions['onSuspicion'] = (failure) => {
+      if (this.isUnfinished) this.prepareToExplain(failure);
+      options.onSuspicion?.(failure);
+    };
+    return runPastExpected(expected, () => this.#runWithHabits(testCase, { ...options, onSuspicion }));
+  }
+
+  async #runWithHabits<Rule extends CheckName>(
+    testCase: TestCase<Rule>,
+    { signal: own, ...repeat }: TestRunOptions,
   ): Promise<TestResult<Rule>> {
     const signal = AbortSignal.any([this.#clusters.signal, own ?? this.#clusters.signal]);
     const profile = await unlessAborted(() => this.profileFor(testCase), signal);
@@ -107,7 +123,7 @@ export class TestRunner implements AsyncDisposable {
         crashPlan === undefined
           ? runInEachOrder(testCase, options, repeat)
           : new CrashCaseRun(testCase, crashPlan, options, repeat).result();
-      return running.catch((error: unknown) => {
+      return killOnAbort(cluster, [realNode], signal, running).catch((error: unknown) => {
         if (signal?.aborted !== true) throw error;
         return interruptedResult(testCase);
       });

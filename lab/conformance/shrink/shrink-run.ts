@@ -7,7 +7,7 @@ import type { CheckName } from '../harness/outcome.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import { scenarioOfCase, createReproducer, type Reproducer } from '../reproducer/reproducer.ts';
 import { NodeLauncher } from '../runner/node-launcher.ts';
-import { nodesAtATime } from '../runner/test-node.ts';
+import { nodesAtATime } from '../runner/node-fixture.ts';
 import { TestRunner } from '../runner/test-runner.ts';
 import { candidatesOf, type ReproducerCandidate } from './candidates.ts';
 import type { FailedRun, Unshrinkable } from './failed-run.ts';

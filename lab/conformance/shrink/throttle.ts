@@ -3,7 +3,7 @@
  * process. After a stall, the lab cannot be sure in which order messages arrived, so a replay whose result
  * depends on that order is inconclusive.
  */
-import { stalledReplayAttemptsMax, timedOutReplayAttemptsMax } from '../../support/overload.ts';
+import { stalledAttemptsMax, timedOutReplayAttemptsMax } from '../../support/overload.ts';
 import { wasSpoiledByStall } from '../runner/run-case.ts';
 import type { SearchOptions } from './search.ts';
 
@@ -57,7 +57,7 @@ export function throttled(replay: Replay, concurrency: number, busyMs = 3_000): 
     for (let attempts = 1; ; attempts += 1) {
       const result = await attempt(...call);
       if (result.outcome !== 'inconclusive' || result.cause !== 'overload') return result;
-      if (attempts >= (wasSpoiledByStall(result) ? stalledReplayAttemptsMax : timedOutReplayAttemptsMax))
+      if (attempts >= (wasSpoiledByStall(result) ? stalledAttemptsMax : timedOutReplayAttemptsMax))
         return result;
     }
   };

@@ -1,20 +1,24 @@
+import type { ExpectedFailures } from '../../check/expected/expected-failures.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import type { UnfinishedNode } from '../runner/node-profiles.ts';
-import type { SuiteOptions } from '../runner/run-suite.ts';
 import type { TestResult } from '../runner/test-result.ts';
 
 /** What the test cases need of a simulator. */
 export interface CaseSimulator {
   /** Set if the node has no server or files of its own, so that a real cluster would test no more of its code. */
   readonly replacesCluster?: true;
-  /**
-   * A result depends only on the node and the test case, so a test case gives the same transcript alone as in a suite.
-   * @throws NodeNotTestable if the node does not start or respond
-   */
-  testCases(cases: readonly TestCase[], options: SimulatedCaseOptions): AsyncIterable<TestResult>;
+  openCases(options: SimulatedCaseOptions): RunSimulatedCase;
 }
 
-export interface SimulatedCaseOptions extends Pick<SuiteOptions, 'expected'> {
+/**
+ * A result depends only on the node and the test case, so a test case gives the same transcript alone as in a suite.
+ * Resolves with undefined if it is interrupted.
+ * @throws NodeNotTestable if the node does not start or respond
+ */
+export type RunSimulatedCase = (testCase: TestCase) => Promise<TestResult | undefined>;
+
+export interface SimulatedCaseOptions {
   readonly signal: AbortSignal;
+  readonly expected?: ExpectedFailures | undefined;
   readonly unfinished?: UnfinishedNode | undefined;
 }

@@ -3,18 +3,17 @@ import { NodeStartError } from '../../cluster/cluster.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { NodeNotTestable, NoPeerProtocol } from '../runner/node-not-testable.ts';
 import { mayYetGiveEvidence } from '../runner/run-case.ts';
-import { endsSuite } from '../runner/run-suite.ts';
+import { caseKind } from '../runner/expected-results.ts';
 import { isUnmetCase, type TestResult } from '../runner/test-result.ts';
 import type { Feature } from '../../formats/plan/features.ts';
-import { countOf } from '../../support/count-of.ts';
+import { runChecks, type Fixture } from '../../stages/checks/run-checks.ts';
 import { LabError } from '../../support/lab-error.ts';
 import type { CaseRun } from './evidence.ts';
 import type { Purpose } from '../../stages/selection/selected-plan.ts';
 import { readyTimeoutMs, toleratingCleanup, type StageContext } from '../../stages/stage.ts';
-import type { Host, Test } from '../../stages/testbed/host.ts';
-import { isHost, requireHost, simulatorIn, type Testbed } from '../../stages/testbed/testbed.ts';
-import type { CaseSimulator } from './case-simulator.ts';
-import type { UnfinishedNode } from '../runner/node-profiles.ts';
+import type { Test } from '../../stages/testbed/host.ts';
+import { isHost, requireHost, type Testbed } from '../../stages/testbed/testbed.ts';
+import type { CaseSimulator, RunSimulatedCase } from './case-simulator.ts';
 
 export interface CaseRunOptions extends Purpose {
   /** The features that the node lists. A checkpoint needs them, because an unfinished node cannot be probed. */
@@ -28,54 +27,64 @@ export async function runCases(
   cases: readonly TestCase[],
   options: CaseRunOptions = {},
 ): Promise<CaseRun> {
-  const { signal, onProgress } = context;
   const beganMs = performance.now();
-  const results: TestResult[] = [];
-  const simulated = new Set<string>();
+  // The results before an obstacle count too.
+  const found = new Map<string, TestResult>();
+  const onResult = (own: TestResult): void => {
+    const result: TestResult = {
+      ...own,
+      ...(testbed.node.labSyncsWrites === true && { isCourseCode: true }),
+      ...(options.isCheckpoint === true && own.outcome === 'advice' && { isRequired: true }),
+    };
+    found.set(result.name, result);
+    options.onResult?.(result);
+  };
+  let leftToRealNodes: readonly TestCase[] = [];
   let obstacle: CaseRun['obstacle'] = testbed.noFakePeers;
   try {
-    for await (const [host, found] of obstacle ? [] : decidedResults(testbed, context, cases, options)) {
-      const result: TestResult = {
-        ...found,
-        ...(testbed.node.labSyncsWrites === true && { isCourseCode: true }),
-        ...(options.isCheckpoint === true && found.outcome === 'advice' && { isRequired: true }),
-      };
-      if (host.clock === 'virtual') simulated.add(result.name);
-      results.push(result);
-      options.onResult?.(result);
-      onProgress?.(`${results.length} of ${countOf(cases.length, 'test case')}`);
-    }
+    const fixture = hostsFixture(testbed, context, options, (left) => (leftToRealNodes = left));
+    if (obstacle === undefined) await runChecks(caseKind, cases, fixture, { ...context, onResult });
   } catch (error) {
     obstacle = obstacleOf(error);
-    if (obstacle === undefined && !(error instanceof LabError && signal.aborted)) throw error;
+    if (obstacle === undefined && !(error instanceof LabError && context.signal.aborted)) throw error;
   }
+  const results = cases.flatMap(({ name }) => found.get(name) ?? []);
+  const simulated = new Set(found.keys()).difference(new Set(leftToRealNodes.map(({ name }) => name)));
   return { results, simulated, obstacle, ms: performance.now() - beganMs };
 }
 
 /** What the simulator leaves open joins the test cases that need real nodes, so that they share one pool. */
-async function* decidedResults(
+function hostsFixture(
   testbed: Testbed<CaseSimulator>,
   context: StageContext,
-  cases: readonly TestCase[],
   { features = [], ...purpose }: CaseRunOptions,
-): AsyncGenerator<[Host, TestResult]> {
+  onRealNodes: (cases: readonly TestCase[]) => void,
+): Fixture<TestCase, TestResult> {
+  const { virtual, real } = testbed;
+  const { expected, isThorough } = context;
   const unfinished =
     purpose.isCheckpoint === true && testbed.canSkipProbe === true ? { features } : undefined;
-  const hosts = [testbed.virtual, testbed.real].filter(isHost);
-  const left = new Map(cases.map((testCase) => [testCase.name, testCase]));
-  let hasEnded = false;
-  for (const [at, host] of hosts.entries()) {
-    const own = [...left.values()].filter(
-      (testCase) => requireHost(testbed, testOf(testCase, purpose), hosts.slice(0, at)) === host,
-    );
-    if (own.length === 0 || hasEnded || context.signal.aborted) continue;
-    const results = testCasesOn(host, context, own, unfinished);
-    for await (const result of host === hosts.at(-1) ? results : onlyDecided(results, testbed, purpose)) {
-      left.delete(result.name);
-      hasEnded ||= endsSuite(result, context);
-      yield [host, result];
+  return async function* (open, signal) {
+    const openCases = (): TestCase[] => open().map(({ check }) => check);
+    const checks = openCases().filter((each) => requireHost(testbed, testOf(each, purpose)) === virtual);
+    if (isHost(virtual) && checks.length > 0) {
+      const { simulator } = virtual;
+      const run = simulator.openCases({ signal, expected, unfinished });
+      yield {
+        checks,
+        runsToEnd: true,
+        run: isHost(real) && simulator.replacesCluster !== true ? unlessNotStarting(run) : run,
+        isProvisional: (result) => isHost(real) && !isDecided(result, purpose),
+      };
     }
-  }
+    const left = openCases();
+    if (!isHost(real) || left.length === 0) return;
+    for (const each of left) requireHost(testbed, testOf(each, purpose), isHost(virtual) ? [virtual] : []);
+    onRealNodes(left);
+    const { nodeFixture } = await import('../runner/node-fixture.ts');
+    const options = { expected, isThorough, unfinished, readyTimeoutMs: readyTimeoutMs(context) };
+    yield* nodeFixture(toleratingCleanup(real.node, context), options)(open, signal);
+  };
 }
 
 /** A test case with crash points needs the node's real files. */
@@ -83,36 +92,20 @@ export function testOf({ crashPlan }: TestCase, purpose: Purpose = {}): Test {
   return { ...purpose, kind: 'case', isEndToEnd: purpose.isEndToEnd === true || crashPlan !== undefined };
 }
 
-/** @throws NodeNotTestable if the node does not start or respond */
-async function* testCasesOn(
-  host: Host<CaseSimulator>,
-  context: StageContext,
-  cases: readonly TestCase[],
-  unfinished: UnfinishedNode | undefined,
-): AsyncGenerator<TestResult> {
-  const { signal, expected } = context;
-  if (host.clock === 'virtual') yield* host.simulator.testCases(cases, { signal, expected, unfinished });
-  else {
-    const { testNode } = await import('../runner/test-node.ts');
-    const options = { ...context, cases, unfinished, readyTimeoutMs: readyTimeoutMs(context) };
-    yield* testNode(toleratingCleanup(host.node, context), options);
-  }
-}
-
-/** Leaves out the test cases that need a real disk, and all if a node with a server of its own does not start. */
-async function* onlyDecided(
-  results: AsyncIterable<TestResult>,
-  testbed: Testbed<CaseSimulator>,
-  purpose: Purpose,
-): AsyncGenerator<TestResult> {
-  try {
-    for await (const result of results) if (isDecided(result, purpose)) yield result;
-  } catch (error) {
-    const needsRealNode =
-      error instanceof NoPeerProtocol ||
-      (error instanceof NodeNotTestable && (error.wasOverloaded || error.cause instanceof NodeStartError));
-    if (!needsRealNode || simulatorIn(testbed)?.replacesCluster === true) throw error;
-  }
+/** Gives no more results once a node with a server of its own has not started in the simulator. */
+function unlessNotStarting(run: RunSimulatedCase): RunSimulatedCase {
+  let needsRealNode = false;
+  return async (testCase) => {
+    try {
+      return needsRealNode ? undefined : await run(testCase);
+    } catch (error) {
+      needsRealNode =
+        error instanceof NoPeerProtocol ||
+        (error instanceof NodeNotTestable && (error.wasOverloaded || error.cause instanceof NodeStartError));
+      if (!needsRealNode) throw error;
+      return undefined;
+    }
+  };
 }
 
 /** A checkpoint runs on each save, so it never waits in real time for evidence that virtual time did not give. */

@@ -5,9 +5,10 @@ import { expect, test } from '@jest/globals';
 import { nodeSpec } from '../../cluster/node-spec.ts';
 import { buildNode } from '../../prepare/build-node.ts';
 import { allCases } from '../cases/all-cases.ts';
-import type { TestResult } from '../runner/test-result.ts';
 import { failedCases } from '../runner/suite-result.ts';
-import { testNode } from '../runner/test-node.ts';
+import { runChecks } from '../../stages/checks/run-checks.ts';
+import { caseKind } from '../runner/expected-results.ts';
+import { nodeFixture } from '../runner/node-fixture.ts';
 import { renderSuiteResult } from '../report/render-results.ts';
 
 /** More than this share of the test cases must pass. The others need a feature that this node does not have. */
@@ -24,8 +25,7 @@ export function testVariants(...rows: [variant: string, cases: typeof allCases][
     async (variant, cases) => {
       const command = `python3 ${join(import.meta.dirname, 'other-design.py')} ${variant}`;
       const node = await buildNode(nodeSpec({ cluster: 'process', cmd: command }));
-      const results: TestResult[] = [];
-      for await (const result of testNode(node, { cases })) results.push(result);
+      const results = await runChecks(caseKind, cases, nodeFixture(node));
       expect(failedCases(results).map((result) => renderSuiteResult([result], 'raft-lab'))).toEqual([]);
       expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThan(
         passedShareMin * cases.length,

@@ -4,7 +4,7 @@ import type { Endpoint } from '../../adapters/endpoint.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { checksNamed, checksOfSystems } from '../../conformance/api/catalogue.ts';
 import type { ApiCheck } from '../../conformance/api/check.ts';
-import { examine } from '../../conformance/api/examine.ts';
+import { runOnCluster } from '../../conformance/api/shared-cluster.ts';
 import type { CheckFinding } from '../../conformance/api/finding.ts';
 import type { LocalReads } from '../../formats/history/history.ts';
 import { adapterLimitMs } from '../../formats/history/limits.ts';
@@ -70,10 +70,11 @@ test('a store without a miss is read only once', async () => {
 
 const clusterOptions = { ...base, ...examinedCluster, conditions: realConditions, checksInvariants: false };
 
-async function findingsOf(cluster: ReferenceCluster, checks: readonly ApiCheck[]): Promise<CheckFinding[]> {
-  const findings: CheckFinding[] = [];
-  for await (const finding of examine(cluster, { checks })) findings.push(finding);
-  return findings;
+async function findingsOf(
+  cluster: ReferenceCluster,
+  checks: readonly ApiCheck[],
+): Promise<readonly CheckFinding[]> {
+  return (await runOnCluster(cluster, { checks })).findings;
 }
 
 test('the API checks pass a cache', async () => {

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import type { Endpoint, EndpointRequest } from '../../adapters/endpoint.ts';
 import { judge } from '../../check/verdict.ts';
 import { checksOfSystems } from '../../conformance/api/catalogue.ts';
-import { examine } from '../../conformance/api/examine.ts';
+import { runOnCluster } from '../../conformance/api/shared-cluster.ts';
 import { examinedCluster } from '../../stages/testbed/examined-cluster.ts';
 import type { LocalReads } from '../../formats/history/history.ts';
 import { generatePlan } from '../../formats/plan/generate/generate-plan.ts';
@@ -130,9 +130,8 @@ test.each([
   const options = { ...base, ...examinedCluster, conditions: realConditions, checksInvariants: false };
   await using cluster = new ReferenceCluster({ ...options, mutant: localReaders.all });
   asStore(cluster, { localReads });
-  const failed: string[] = [];
-  for await (const { outcome, name } of examine(cluster, { checks: checksOfSystems }))
-    if (outcome === 'failed') failed.push(name);
+  const { findings } = await runOnCluster(cluster, { checks: checksOfSystems });
+  const failed = findings.filter(({ outcome }) => outcome === 'failed').map(({ name }) => name);
   expect(failed.filter((check) => localReads !== undefined || check.startsWith('follower-reads'))).toEqual(
     expected,
   );

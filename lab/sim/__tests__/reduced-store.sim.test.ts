@@ -5,13 +5,12 @@ import { unmetRequirements } from '../../check/properties/coverage.ts';
 import { quorum } from '../../check/properties/quorum.ts';
 import { judge, type Judgement } from '../../check/verdict.ts';
 import { checksOfSystems } from '../../conformance/api/catalogue.ts';
-import { examine } from '../../conformance/api/examine.ts';
+import { runOnCluster } from '../../conformance/api/shared-cluster.ts';
 import { examinedCluster } from '../../stages/testbed/examined-cluster.ts';
 import { generatePlan, type Times } from '../../formats/plan/generate/generate-plan.ts';
 import { generatedKinds, type Plan } from '../../formats/plan/plan.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
 import { run } from '../../run/run.ts';
-import type { CheckFinding } from '../../conformance/api/finding.ts';
 import { exitCodeOfFindings } from '../../stages/testdata/exit-codes.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { ReducedStore, type StoreTraits } from '../testdata/reduced-store.ts';
@@ -101,8 +100,7 @@ describe.each(Object.entries(stores))('a store with %s', (_, store) => {
 
   test('passes the API checks', async () => {
     await using cluster = new ReducedStore({ ...examinedCluster, seed: 1, ...world, ...store.times }, store);
-    const findings: CheckFinding[] = [];
-    for await (const finding of examine(cluster, { checks: checksOfSystems })) findings.push(finding);
+    const { findings } = await runOnCluster(cluster, { checks: checksOfSystems });
     expect(findings.filter(({ outcome }) => outcome === 'failed')).toEqual([]);
     expect(exitCodeOfFindings(findings)).toBe(0);
     expect(Object.fromEntries(findings.map(({ name, outcome }) => [name, outcome]))).toMatchObject({

@@ -1,6 +1,7 @@
 /** The reference node, a mutant or a variant in virtual time. */
 import { forkSeed, seededRandom } from '@raft-lab/workloads';
 import { withExpectedFailures } from '../../check/expected/compare-run.ts';
+import type { ProbedProfile } from '../../conformance/runner/node-profiles.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import { simulatedLimits, type PlanLimits } from '../../formats/plan/generate/plan-shape.ts';
 import type { UnjudgedInfo } from '../../results/run-store/stored-run.ts';
@@ -13,7 +14,7 @@ import { MessageTranslator } from '../reference/message-translator.ts';
 import { generateSimRun, searchSetup, simDefaults } from '../sim-plan.ts';
 import { simulateReference, type SimOutcome } from '../sim-run.ts';
 import { generateConditions } from '../world/conditions.ts';
-import { runInTurn, runWithProfile } from './separate-cases.ts';
+import { runWithProfile } from './separate-cases.ts';
 import type { Reference, SimulationRequest, Simulator } from './simulator.ts';
 
 /** @throws LabError `usage` for an unknown mutant or variant */
@@ -36,13 +37,16 @@ export function referenceSimulator(program: Reference): Simulator {
     },
     runClocked: (...run) =>
       runClocked({ createProcess: (id, ...rest) => new ReferenceProcess(id, mutant, ...rest) }, ...run),
-    async *testCases(cases, options) {
-      await using probing = new TestRunner({ open });
-      const profile = await probing.profiles.standard(true);
-      yield* runInTurn(cases, options.signal, async (testCase) => {
+    openCases(options) {
+      let profile: ProbedProfile | undefined;
+      return async (testCase) => {
+        if (profile === undefined) {
+          await using probing = new TestRunner({ open });
+          profile = await probing.profiles.standard(true);
+        }
         await using runner = new TestRunner({ open });
         return await runWithProfile(runner, profile, testCase, options);
-      });
+      };
     },
   };
 }

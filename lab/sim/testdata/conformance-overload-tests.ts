@@ -4,7 +4,7 @@ import { seededRandom } from '@raft-lab/workloads';
 import type { PeerEvents } from '../../adapters/peers/peer-simulator.ts';
 import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
 import { renderSuiteResult } from '../../conformance/report/render-results.ts';
-import { runSuite } from '../../conformance/runner/run-suite.ts';
+import { runCasesOn } from '../../conformance/runner/case-batches.ts';
 import { isDeviation } from '../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import { ReferenceCluster } from '../reference/reference-cluster.ts';
@@ -63,8 +63,7 @@ export function testOverload(seeds: readonly number[]): void {
         return Promise.resolve(cluster);
       },
     });
-    const results = [];
-    for await (const result of runSuite(runner, casesWithoutCrashPoints)) results.push(result);
+    const results = await runCasesOn(runner, casesWithoutCrashPoints);
     const failed = results.filter(isDeviation);
     expect(failed.map((result) => renderSuiteResult([result], 'raft-lab'))).toEqual([]);
     expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThanOrEqual(passedMin);

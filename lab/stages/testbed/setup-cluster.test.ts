@@ -14,7 +14,7 @@ import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { formationMsOf } from '../adapter-check/setup-record.ts';
 import { isAdapterChecked, withAdapterCheck } from '../adapter-check/with-adapter-check.ts';
 import type { StageContext } from '../stage.ts';
-import { examineCluster } from '../../conformance/api/examine-cluster.ts';
+import { runOnRealNodes } from '../../conformance/api/cluster-fixture.ts';
 import { ensureChangesChecked, setupClusterOptions } from './setup-cluster.ts';
 import { raftGuarantees } from '../../formats/history/guarantees.ts';
 
@@ -81,7 +81,7 @@ function fakeStore(onChange: (exit: (exit: NodeExit) => void) => boolean = () =>
 }
 
 const examine = (node: BuiltNode, checksChanges: boolean, more: Partial<StageContext> = {}) =>
-  examineCluster(node, { ...context, ...more }, { checks: [nodesStart], checksChanges });
+  runOnRealNodes(node, { ...context, ...more }, { checks: [nodesStart], checksChanges });
 
 /** Forms the cluster of a run that changes the membership, and returns the exits that the run sees. */
 async function formRun(node: BuiltNode, size = 3): Promise<NodeExit[]> {
@@ -185,7 +185,7 @@ test.each([
       },
     };
     const shown: string[] = [];
-    await examineCluster(node, { ...context, onProgress: (text) => shown.push(text) }, { checks: [slow] });
+    await runOnRealNodes(node, { ...context, onProgress: (text) => shown.push(text) }, { checks: [slow] });
     expect(counts.clusters).toBe(clusters);
     expect(shown.some((text) => /again.*slow-check/.test(text))).toBe(clusters > 1);
   },
@@ -206,7 +206,7 @@ test.each([true, false])(
         return new Promise(() => holds('one')(exchange));
       },
     };
-    const { findings } = await examineCluster(node, { ...context, stopsAtFailure }, { checks: [lost] });
+    const { findings } = await runOnRealNodes(node, { ...context, stopsAtFailure }, { checks: [lost] });
     expect([counts.clusters, findings]).toMatchObject([1, [{ outcome: 'failed' }]]);
   },
 );

@@ -6,7 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test as jestTest } from '@jest/globals';
 import { createProcessCluster } from '../../../hosts/process/process-cluster.ts';
 import { catalogue } from '../catalogue.ts';
-import { examine, examinedEnvironment } from '../examine.ts';
+import { examinedEnvironment } from '../cluster-fixture.ts';
+import { runOnCluster } from '../shared-cluster.ts';
 import type { FailedCheck, CheckFinding } from '../finding.ts';
 import type { DoctorLimits } from '../limits.ts';
 
@@ -26,7 +27,7 @@ export async function findingsOf(
   argv: readonly string[],
   readyTimeoutMs: number,
   limits: Partial<DoctorLimits> = {},
-): Promise<CheckFinding[]> {
+): Promise<readonly CheckFinding[]> {
   runs += 1;
   await using cluster = await createProcessCluster({
     runId: `doctor-test-${process.pid}-${runs}`,
@@ -40,8 +41,7 @@ export async function findingsOf(
     snapshotEntries: 100,
     readyTimeoutMs,
   });
-  const findings: CheckFinding[] = [];
-  for await (const finding of examine(cluster, { limits })) findings.push(finding);
+  const { findings } = await runOnCluster(cluster, { limits });
   expect(findings.map(({ name }) => name)).toEqual(catalogue.map(({ name }) => name));
   return findings;
 }

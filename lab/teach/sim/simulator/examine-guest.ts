@@ -1,9 +1,8 @@
 /** The checks of a guest that need a few running nodes, but no plan. */
 import type { ApiCheck } from '../../../conformance/api/check.ts';
-import { examine, examinedFeatures } from '../../../conformance/api/examine.ts';
+import { runOnCluster } from '../../../conformance/api/shared-cluster.ts';
 import { examinedCluster } from '../../../stages/testbed/examined-cluster.ts';
-import type { CheckFinding } from '../../../conformance/api/finding.ts';
-import { courseworkLeaderMs, defaultLimits } from '../../../conformance/api/limits.ts';
+import { courseworkLeaderMs } from '../../../conformance/api/limits.ts';
 import type { GuestProgram } from '../guest/guest.ts';
 import { realConditions } from '../../../sim/world/conditions.ts';
 import { ProgramCluster } from '../program/program-cluster.ts';
@@ -36,23 +35,15 @@ export async function examineGuest(
 ): Promise<ExaminedGuest> {
   requireNoForbiddenCall(program);
   await using cluster = openCluster(program, recordsStacks);
-  const findings: CheckFinding[] = [];
   const exceeded = new AbortController();
-  let running = checks.at(-1);
-  void cluster.exceededLimit.then(() => {
-    running = checks[findings.length] ?? running;
-    exceeded.abort();
-  });
-  const options = {
+  void cluster.exceededLimit.then(() => exceeded.abort());
+  const { findings, features } = await runOnCluster(cluster, {
     checks,
     limits: { leaderMs: courseworkLeaderMs, ...(recordsStacks && { callMs: tracedCallMs }) },
     signal: AbortSignal.any([signal, exceeded.signal]),
-  };
-  for await (const finding of examine(cluster, options)) {
-    findings.push(finding);
-    if (finding.outcome === 'failed') break;
-  }
-  const { features } = await examinedFeatures(cluster, defaultLimits.callMs);
+    stopsAtFailure: true,
+  });
+  const running = checks[findings.length] ?? checks.at(-1);
   const replay = async () =>
     (await examineGuest(program, checks, signal, { recordsStacks: true })).trace.events;
   const test = { name: `the API check ${running?.name}`, progress: `which expects: ${running?.says}` };

@@ -10,7 +10,7 @@ import { runClocked } from '../../../sim/clocked/run-clocked.ts';
 import type { JudgedProgramRun } from '../../../explain/marks/identify-failure.ts';
 import { locateCaseFailure } from './locate-case.ts';
 import { ProgramNode } from '../program/program-node.ts';
-import { testProgram } from './program-cases.ts';
+import { programCases } from './program-cases.ts';
 import type { GoProgram } from '../go/go-program.ts';
 import type { Simulator } from '../../../sim/simulator/simulator.ts';
 import { traceableRun } from './traceable-run.ts';
@@ -65,7 +65,7 @@ export function goSimulator(program: GoProgram, origin?: Origin): Simulator {
         },
         ...run,
       ),
-    testCases: (cases, { signal }) => testProgram(program, cases, signal, locateCaseFailure),
+    openCases: ({ signal }) => programCases(program, signal, locateCaseFailure),
   };
 }
 

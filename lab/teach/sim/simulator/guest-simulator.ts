@@ -8,7 +8,7 @@ import { describeUnboundCallback, describeUnreadField } from '../guest/source-hi
 import { ProgramNode } from '../program/program-node.ts';
 import { examineAndLocate } from './locate-api.ts';
 import { locateCaseFailure } from './locate-case.ts';
-import { testProgram } from './program-cases.ts';
+import { programCases } from './program-cases.ts';
 import { requireDeterministic } from './examine-guest.ts';
 import { nondeterminism, requireWithinLimits } from '../program/guest-errors.ts';
 import { simulateProgram } from '../program/simulate-program.ts';
@@ -41,8 +41,8 @@ export function guestSimulator(
     run: (request) => traceableRun(program, request),
     runClocked: (...run) =>
       runClocked({ createProcess: (id, ...rest) => new ProgramNode(id, program, ...rest) }, ...run),
-    testCases: (cases, { signal, unfinished }) =>
-      testProgram(program, cases, signal, findsLines ? locateCaseFailure : undefined, unfinished),
+    openCases: ({ signal, unfinished }) =>
+      programCases(program, signal, findsLines ? locateCaseFailure : undefined, unfinished),
     examine: (checks, signal) => examineAndLocate(program, checks, signal),
     async requireValid(run, request, digest = run.digest) {
       const traced = { ...runOptionsOf(request), recordsStacks: true };

@@ -1,13 +1,14 @@
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
 import { readSteps } from '../../tutorial/steps.ts';
 import { buildGuest, writeSolution } from '../../tutorial/testing/solution.ts';
 import { GuestEnded, type Guest } from '../guest/guest.ts';
 import { openGuest } from '../guest/open-guest.ts';
-import { testProgram } from './program-cases.ts';
+import { caseKind } from '../../../conformance/runner/expected-results.ts';
+import { runChecks } from '../../../stages/checks/run-checks.ts';
+import { programCases } from './program-cases.ts';
 import { SimulationError } from '../../../sim/simulator/simulation-error.ts';
 
 test('a guest gets stuck only twice: in its test case, and in the replay that records it', async () => {
@@ -29,7 +30,7 @@ test('a guest gets stuck only twice: in its test case, and in the replay that re
   };
   const { signal } = new AbortController();
   const { cases = [] } = (await readSteps()).find(({ id }) => id === '1.2') ?? {};
-  const results = testProgram({ ...program, launch }, cases, signal, undefined, { features: ['rpc'] });
-  await expect(Readable.from(results).toArray()).rejects.toThrow(SimulationError);
+  const run = programCases({ ...program, launch }, signal, undefined, { features: ['rpc'] });
+  await expect(runChecks(caseKind, cases, () => [{ checks: cases, run }])).rejects.toThrow(SimulationError);
   expect(timeouts).toBe(2);
 });

@@ -10,6 +10,7 @@ import {
 import { withShortStall } from '../../../conformance/runner/short-stall.ts';
 import { isUnmetCase, type TestResult, type UnmetResult } from '../../../conformance/runner/test-result.ts';
 import { needsSnapshot, resultIfNotRunnable } from '../../../conformance/runner/test-runner.ts';
+import type { RunSimulatedCase } from '../../../conformance/stages/case-simulator.ts';
 import { isGuest } from '../guest/guest.ts';
 import type { SourceTrace } from '../../../formats/recording/program-run.ts';
 import { locate } from '../../../explain/marks/locate.ts';
@@ -17,7 +18,6 @@ import { requireNoForbiddenCall } from '../program/guest-errors.ts';
 import type { SimulatedProgram } from '../program/simulated-program.ts';
 import { runAlone, withNewRunner, type Ended, type RunCase } from './case-runner.ts';
 import { locateCase, located, traceOf, traceOfProbe, type Locate } from './replay-case.ts';
-import { runInTurn } from '../../../sim/simulator/separate-cases.ts';
 import { beyondLimit, failIfHung, prolonged } from './stuck-cases.ts';
 import { SuiteWork, workMaxOf } from './suite-work.ts';
 
@@ -25,22 +25,18 @@ import { SuiteWork, workMaxOf } from './suite-work.ts';
 const guestProfiles = new WeakMap<SimulatedProgram, Map<boolean, Ended<ProbedProfile>>>();
 
 /**
- * Yields the result of each test case. A result depends only on the program and the test case, so a test case
- * that is run alone gives the same transcript as in a suite. But once course code has spent the suite's budget of
- * work, the remaining test cases are inconclusive.
+ * Returns the function that runs one test case of a suite. Once course code has spent the suite's budget of work, the
+ * remaining test cases are inconclusive. The function throws `SimulationError` if the code stops the simulator.
  * @param byNames finds the line of a failure if its recording cannot. Without it, no failure is replayed.
- * @param starter set in a checkpoint of the tutorial
- * @throws NodeNotTestable if the node does not start or respond
- * @throws SimulationError
+ * @param unfinished set in a checkpoint of the tutorial
  */
-export async function* testProgram(
+export function programCases(
   program: SimulatedProgram,
-  cases: readonly TestCase[],
   signal: AbortSignal,
   byNames?: Locate,
   unfinished?: UnfinishedNode,
   work = new SuiteWork(program, workMaxOf(program, unfinished !== undefined)),
-): AsyncGenerator<TestResult> {
+): RunSimulatedCase {
   const options = { program, unfinished, work };
   /** By whether the probe has a snapshot. */
   const probeTraces = new Map<boolean, SourceTrace>();
@@ -57,10 +53,10 @@ export async function* testProgram(
     profiles.set(withSnapshot, profile);
     return profile;
   };
-  yield* runInTurn(cases, signal, async (testCase) => {
+  return async (testCase) => {
     const probe = await profileFor(testCase).catch(throwWithReplay);
     return 'limit' in probe ? beyondLimit(program, testCase, probe.limit) : resultOf(testCase, probe.result);
-  });
+  };
 
   async function throwWithReplay(error: unknown): Promise<never> {
     if (error instanceof NodeNotTestable && byNames !== undefined)

@@ -10,7 +10,9 @@ import { fieldsAfter } from '../../../../formats/recording/fields.ts';
 import { labRoot } from '../../../../support/lab-root.ts';
 import { readSteps } from '../../../tutorial/steps.ts';
 import { buildGuest, edited, writeSolution } from '../../../tutorial/testing/solution.ts';
-import { testProgram } from '../../simulator/program-cases.ts';
+import { caseKind } from '../../../../conformance/runner/expected-results.ts';
+import { runChecks } from '../../../../stages/checks/run-checks.ts';
+import { programCases } from '../../simulator/program-cases.ts';
 import { simulateProgram } from '../../program/simulate-program.ts';
 import { guestPlanLimits } from '../../simulator/guest-simulator.ts';
 import { openGuestProcess } from '../guest-process.ts';
@@ -153,10 +155,9 @@ const starters: readonly Starter[] = [
 
 async function outcomesOf(program: GuestProgram, names: readonly string[]): Promise<string[]> {
   const cases = (await readSteps()).flatMap((step) => step.cases).filter(({ name }) => names.includes(name));
-  const outcomes: string[] = [];
-  for await (const { outcome } of testProgram(program, cases, new AbortController().signal))
-    outcomes.push(outcome);
-  return outcomes;
+  const run = programCases(program, new AbortController().signal);
+  const results = await runChecks(caseKind, cases, () => [{ checks: cases, run }]);
+  return results.map(({ outcome }) => outcome);
 }
 
 /** The repetition is recorded. Returns the fields of the first leader. */

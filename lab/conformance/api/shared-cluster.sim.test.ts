@@ -9,17 +9,15 @@ import { catalogue } from './catalogue.ts';
 import type { ApiCheck } from './check.ts';
 import { connectionChecks } from './checks/connections.ts';
 import { followerChecks } from './checks/followers.ts';
-import { examine, type ExamineOptions } from './examine.ts';
+import { runOnCluster } from './shared-cluster.ts';
 import { isUntried, type CheckFinding } from './finding.ts';
 import { plantedFaults, problem, refusing } from './testdata/faults.ts';
 import { FaultyCluster } from './testdata/faulty-cluster.ts';
 import { allowedVariants } from './testdata/allowed-variants.ts';
 import { raftGuarantees } from '../../formats/history/guarantees.ts';
 
-async function findingsOf(cluster: FaultyCluster, options?: ExamineOptions): Promise<CheckFinding[]> {
-  const findings: CheckFinding[] = [];
-  for await (const finding of examine(cluster, options)) findings.push(finding);
-  return findings;
+async function findingsOf(...args: Parameters<typeof runOnCluster>): Promise<readonly CheckFinding[]> {
+  return (await runOnCluster(...args)).findings;
 }
 
 /**
@@ -32,7 +30,7 @@ const isApplicable = ({ name }: CheckFinding): boolean => !notApplicable.include
 const passedIn = (findings: readonly CheckFinding[]): string[] =>
   findings.flatMap(({ outcome, name }) => (outcome === 'passed' ? name : []));
 
-describe('the doctor passes a node that', () => {
+describe('the API checks pass a node that', () => {
   test.each(Object.entries({ 'is the reference node': {}, ...allowedVariants }))(
     '%s',
     async (_name, variant) => {
@@ -209,14 +207,11 @@ describe('an examination', () => {
   test('can be interrupted', async () => {
     await using cluster = new FaultyCluster();
     const interrupt = new AbortController();
-    const findings: CheckFinding[] = [];
-    for await (const finding of examine(cluster, { signal: interrupt.signal })) {
-      findings.push(finding);
-      if (findings.length === 3) interrupt.abort();
-    }
-    expect(findings.slice(0, 3).map(({ outcome }) => outcome)).toEqual(['passed', 'passed', 'passed']);
-    expect(new Set(findings.slice(3).map(({ outcome }) => outcome))).toEqual(new Set(['inconclusive']));
-    expect(findings).toHaveLength(catalogue.length);
+    const onResult = ({ name }: CheckFinding): void => {
+      if (name === catalogue[2]?.name) interrupt.abort();
+    };
+    const findings = await findingsOf(cluster, { signal: interrupt.signal, onResult });
+    expect(findings.map(({ outcome }) => outcome)).toEqual(['passed', 'passed', 'passed']);
   });
 
   test('an interrupt ends the running check, and does not blame the killed nodes', async () => {
@@ -237,8 +232,7 @@ describe('an examination', () => {
         });
       },
     };
-    const first = await examine(cluster, { checks: [waiting], signal: interrupt.signal }).next();
-    expect(first).toMatchObject({ value: { outcome: 'inconclusive', cause: 'lab' } });
+    expect(await findingsOf(cluster, { checks: [waiting], signal: interrupt.signal })).toEqual([]);
     expect({ polls, running: cluster.running.size }).toEqual({ polls: 1, running: 0 });
   });
 });

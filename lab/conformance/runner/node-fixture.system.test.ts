@@ -7,7 +7,9 @@ import { hasLoopDevices } from '../../hosts/testdata/loop-devices.ts';
 import { refuseRecorder } from '../../hosts/testdata/recorded.ts';
 import { selectDisks } from '../../hosts/testdata/select-disks.ts';
 import { selectCases } from '../cases/all-cases.ts';
-import { testNode } from './test-node.ts';
+import { runChecks } from '../../stages/checks/run-checks.ts';
+import { caseKind } from './expected-results.ts';
+import { nodeFixture } from './node-fixture.ts';
 import type { TestResult } from './test-result.ts';
 
 /** Runs a test case with a power cut on the reference node or a mutant, which starts after a shell script. */
@@ -15,10 +17,7 @@ async function resultsAfter(script: string, mutant?: string): Promise<TestResult
   const argv = referenceCommand(process.execPath, await referenceNodeDirectory(), mutant);
   const cmd = ['sh', '-c', `${script}\nexec "$@"`, 'sh', ...argv] as const;
   const node = await buildNode(nodeSpec({ cluster: 'process', cmd }));
-  const results: TestResult[] = [];
-  for await (const result of testNode(node, { cases: selectCases('log-survives-restart') }))
-    results.push(result);
-  return results;
+  return runChecks(caseKind, selectCases('log-survives-restart'), nodeFixture(node));
 }
 
 (hasLoopDevices() ? test : test.skip).each([

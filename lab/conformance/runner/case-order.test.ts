@@ -1,14 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { allCases } from '../cases/all-cases.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { caseDurations, CaseQueue } from './case-queue.ts';
+import { caseDurations, orderCases } from './case-order.ts';
 
-/** Lets the lanes take turns until the queue is empty. */
+/** Lets the lanes take turns until no test case is left. */
 function takeAll(lanes: number): TestCase[] {
-  const queue = new CaseQueue(allCases, lanes);
-  const taken = allCases.flatMap((_, turn) => queue.take(turn % lanes) ?? []);
-  expect(queue.take(0)).toBeUndefined();
-  return taken;
+  const { checks, takesLast } = orderCases(allCases, lanes);
+  const left = [...checks];
+  return checks.flatMap((_, turn) => (takesLast(turn % lanes, left) ? left.pop() : left.shift()) ?? []);
 }
 
 const secondsOf = ({ name }: TestCase): number => caseDurations[name] ?? Infinity;

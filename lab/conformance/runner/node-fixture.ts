@@ -1,19 +1,16 @@
-/** Runs the conformance suite against a real node, in a process or a container. */
+/** The fixture of the test cases in real time: a node among fake peers, in a process or a container. */
 import { availableParallelism } from 'node:os';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import { isRoot } from '../../os/sandbox-user.ts';
-import { allCases } from '../cases/all-cases.ts';
+import type { Fixture } from '../../stages/checks/run-checks.ts';
 import type { TestCase } from '../harness/test-case.ts';
+import { caseBatches, type CaseBatch, type CaseBatchOptions, type OpenCases } from './case-batches.ts';
 import { NodeLauncher } from './node-launcher.ts';
 import { unprobedProfile, type UnfinishedNode } from './node-profiles.ts';
-import { endsSuite, runSuite, type SuiteOptions } from './run-suite.ts';
 import type { TestResult } from './test-result.ts';
 import { TestRunner } from './test-runner.ts';
 
-interface TestNodeOptions extends Pick<SuiteOptions, 'expected' | 'isThorough' | 'stopsAtFailure'> {
-  /** All test cases by default. */
-  readonly cases?: readonly TestCase[] | undefined;
-  readonly signal?: AbortSignal | undefined;
+interface NodeFixtureOptions extends Pick<CaseBatchOptions, 'expected' | 'isThorough'> {
   readonly unfinished?: UnfinishedNode | undefined;
   readonly readyTimeoutMs?: number;
 }
@@ -31,20 +28,20 @@ export function nodesAtATime({ kind, capacity }: Pick<BuiltNode, 'kind' | 'capac
 }
 
 /**
- * Yields the result of each test case as soon as it is final. If the node does not work with the
- * recorder, root repeats those test cases on loop devices. So a node cannot avoid a power cut that way.
- * @throws NodeNotTestable if the node does not start or respond
+ * If the node does not work with the recorder, root repeats those test cases on loop devices. So a node cannot avoid a
+ * power cut that way. The fixture throws `NodeNotTestable` if the node does not start or respond.
  */
-export async function* testNode(node: BuiltNode, options: TestNodeOptions = {}): AsyncGenerator<TestResult> {
-  const cases: TestCase[] = [];
-  for await (const result of runCases(node, options)) {
-    if (isRoot() && needsLoopDisk(result)) cases.push(result.testCase);
-    else yield result;
-    if (endsSuite(result, options)) return;
-  }
-  if (cases.length === 0) return;
-  const create: BuiltNode['create'] = (cluster) => node.create({ ...cluster, prefersLoopDisks: true });
-  yield* runCases({ ...node, create }, { ...options, cases });
+export function nodeFixture(
+  node: BuiltNode,
+  options: NodeFixtureOptions = {},
+): Fixture<TestCase, TestResult> {
+  return async function* (open, signal) {
+    const needsOtherNodes = (result: TestResult): boolean => isRoot() && needsLoopDisk(result);
+    yield* batchesOn(node, open, { ...options, signal, needsOtherNodes });
+    if (signal.aborted || open().length === 0) return;
+    const create: BuiltNode['create'] = (cluster) => node.create({ ...cluster, prefersLoopDisks: true });
+    yield* batchesOn({ ...node, create }, open, { ...options, signal });
+  };
 }
 
 /** A crash-point test case cannot run on a loop device, because it needs the record. */
@@ -53,13 +50,14 @@ function needsLoopDisk(result: TestResult): boolean {
   return isUnrecorded && result.testCase.crashPlan === undefined;
 }
 
-async function* runCases(
+async function* batchesOn(
   node: BuiltNode,
-  { cases = allCases, readyTimeoutMs, unfinished, ...options }: TestNodeOptions,
-): AsyncGenerator<TestResult> {
+  open: OpenCases,
+  { readyTimeoutMs, unfinished, ...options }: NodeFixtureOptions & CaseBatchOptions,
+): AsyncGenerator<CaseBatch> {
   await using launcher = await NodeLauncher.prepare(node, readyTimeoutMs);
   await using runner = new TestRunner(launcher, { isUnfinished: unfinished !== undefined });
-  if (unfinished !== undefined && cases.every(({ withoutWrites }) => withoutWrites))
+  if (unfinished !== undefined && open().every(({ check }) => check.withoutWrites))
     runner.profiles.adoptStandard(unprobedProfile(unfinished));
-  yield* runSuite(runner, cases, { ...options, atATime: nodesAtATime(node) });
+  yield* caseBatches(runner, open, { ...options, lanes: nodesAtATime(node) });
 }

@@ -1,4 +1,5 @@
 /** Decides which test case runs next. The order affects only how soon a suite fails or ends. */
+import type { Batch } from '../../stages/checks/run-checks.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import listedDurations from './case-durations.json' with { type: 'json' };
 
@@ -14,7 +15,7 @@ const unlistedSeconds = 8;
 const secondsOf = ({ name }: TestCase): number => caseDurations[name] ?? unlistedSeconds;
 
 /**
- * Hands out test cases to the lanes that run them.
+ * Orders test cases for the lanes that run them.
  *
  * 1. The first test case is not moved. In the full suite, it checks that the node can commit writes at all, so
  *    its failure explains many later results.
@@ -25,25 +26,20 @@ const secondsOf = ({ name }: TestCase): number => caseDurations[name] ?? unliste
  * Test cases of similar length are grouped by their settings, so that a lane can mostly keep its cluster. A
  * single lane takes equally long in any order, so its test cases are only grouped.
  */
-export class CaseQueue {
-  readonly #first: TestCase[];
-  /** Longest first. */
-  readonly #rest: TestCase[];
-
-  constructor(cases: readonly TestCase[], lanes: number) {
-    const first = new Set([...cases.slice(0, 1), ...(lanes > 1 ? cheapestOfEachRule(cases) : [])]);
-    const magnitudeOf = (testCase: TestCase): number =>
-      lanes > 1 ? Math.round(Math.log2(secondsOf(testCase))) : 0;
-    this.#first = [...first];
-    this.#rest = cases
-      .filter((testCase) => !first.has(testCase))
-      .toSorted((a, b) => magnitudeOf(b) - magnitudeOf(a) || settingsOf(a).localeCompare(settingsOf(b)));
-  }
-
-  /** @param lane counted from 0 */
-  take(lane: number): TestCase | undefined {
-    return this.#first.shift() ?? (lane % 3 === 2 ? this.#rest.pop() : this.#rest.shift());
-  }
+export function orderCases(
+  cases: readonly TestCase[],
+  lanes: number,
+): Required<Pick<Batch<TestCase, unknown>, 'checks' | 'takesLast'>> {
+  const first = new Set([...cases.slice(0, 1), ...(lanes > 1 ? cheapestOfEachRule(cases) : [])]);
+  const magnitudeOf = (testCase: TestCase): number =>
+    lanes > 1 ? Math.round(Math.log2(secondsOf(testCase))) : 0;
+  const longestFirst = cases
+    .filter((testCase) => !first.has(testCase))
+    .toSorted((a, b) => magnitudeOf(b) - magnitudeOf(a) || settingsOf(a).localeCompare(settingsOf(b)));
+  return {
+    checks: [...first, ...longestFirst],
+    takesLast: (lane, left) => lane % 3 === 2 && left.length <= longestFirst.length,
+  };
 }
 
 /** Keeps the order of the rules, which puts causes before their consequences. Advice cannot fail a node. */

@@ -1,11 +1,9 @@
 /** How a suite ends early. The node is simulated. */
 import { expect, test } from '@jest/globals';
-import { runCasesInVirtualTime, simulatedSingleNode } from '../../sim/conformance.ts';
+import { runCasesInVirtualTime } from '../../sim/conformance.ts';
 import type { Harness } from '../harness/harness.ts';
 import { violation } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { runSuite } from './run-suite.ts';
-import { TestRunner } from './test-runner.ts';
 
 const about = { rule: 'one-vote-a-term', source: 'Raft §5', says: '' } as const;
 const votedTwice = (): Error =>
@@ -43,13 +41,13 @@ async function runSuspect(attempts: readonly ('fails' | 'passes' | 'stalls')[], 
     },
   });
   const cases = [suspect, ...['a', 'b', 'c', 'd'].map(other)];
-  const results = await runCasesInVirtualTime({ seed: 1, cases, atATime: 2, stalls, stopsAtFailure: true });
+  const results = await runCasesInVirtualTime({ seed: 1, cases, lanes: 2, stalls, stopsAtFailure: true });
   return { results: results.map(({ testCase, outcome }) => `${testCase.name} ${outcome}`), started, others };
 }
 
 test('no test case starts while a failure is confirmed, or after it', async () => {
   const { results, started, others } = await runSuspect(['fails', 'fails']);
-  expect(results.at(-1)).toBe('suspect failed');
+  expect(results[0]).toBe('suspect failed');
   expect({ started, others }).toEqual({ started: [1, 1], others: 1 });
 });
 
@@ -61,7 +59,7 @@ test('the suite goes on if the failure is not confirmed', async () => {
 
 test('a violation during a stall is repeated before the other test cases', async () => {
   const { results, started } = await runSuspect(['stalls', 'fails', 'fails']);
-  expect(results.at(-1)).toBe('suspect failed');
+  expect(results[0]).toBe('suspect failed');
   expect(started).toEqual([1, 1, 1]);
 });
 
@@ -71,7 +69,7 @@ test('advice neither pauses nor ends the suite', async () => {
   expect(started[1]).toBeGreaterThan(1);
 });
 
-test('leaving a suite ends a test case that waits for something other than the harness', async () => {
+test('aborting a suite ends a test case that waits for something other than the harness', async () => {
   const isWaiting = Promise.withResolvers<undefined>();
   const hasLeft = Promise.withResolvers<undefined>();
   let hasOutlasted = false;
@@ -87,12 +85,12 @@ test('leaving a suite ends a test case that waits for something other than the h
     { ...about, name: 'quick', run: () => isWaiting.promise },
     { ...about, name: 'waiting', run: waitsForNode },
   ];
-  {
-    await using runner = new TestRunner({ open: simulatedSingleNode({ seed: 1 }) });
-    const suite = runSuite(runner, cases, { atATime: 2 });
-    expect(await suite.next()).toMatchObject({ value: { testCase: { name: 'quick' } } });
-    await suite.return(undefined);
+  const left = new AbortController();
+  const onResult = (): void => {
+    left.abort();
     hasLeft.resolve(undefined);
-  }
+  };
+  const results = await runCasesInVirtualTime({ seed: 1, cases, lanes: 2, signal: left.signal, onResult });
+  expect(results).toMatchObject([{ name: 'quick' }]);
   expect(hasOutlasted).toBe(false);
 });

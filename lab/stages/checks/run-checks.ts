@@ -1,0 +1,133 @@
+/**
+ * Runs named checks: API checks, test cases and reproducers, in real and in virtual time. The kinds differ only in
+ * their fixture, which has the nodes and runs one check on them.
+ */
+import { countOf } from '../../support/count-of.ts';
+import type { StageContext } from '../stage.ts';
+import { isNewFailure, type CheckKind, type Named, type NamedResult } from './check-kind.ts';
+
+/** Checks that run on the same nodes, under the same conditions. */
+export interface Batch<Check, Result> {
+  /** In the order in which they start. A result of an earlier batch is dropped, unless it is a failure. */
+  readonly checks: readonly Check[];
+  /** How many checks run at a time. By default, one. */
+  readonly lanes?: number;
+  /** Whether a lane takes its checks from the end of the list. Lanes are counted from 0. */
+  readonly takesLast?: (lane: number, left: readonly Check[]) => boolean;
+  /** Set if the checks are so cheap that a failure does not end the batch. */
+  readonly runsToEnd?: true;
+  /** Set if each check builds on the earlier ones, so that one without a final result ends the batch. */
+  readonly isSequence?: true;
+  /** Precedes the progress: why the checks are repeated. */
+  readonly note?: string | undefined;
+  /**
+   * Must end soon after the fixture's signal aborts. Resolves with undefined if the check has no result.
+   * @param suspect takes a failure that is yet to be confirmed. If that would end the run, it returns true, and no
+   * other check starts before this one has ended.
+   */
+  run(check: Check, suspect: (failure: Result) => boolean): Promise<Result | undefined>;
+  /** Whether a result is left to a later batch, for example because the machine may have spoiled it. */
+  readonly isProvisional?: (result: Result) => boolean;
+}
+
+/** A check without a final result. */
+export interface OpenCheck<Check, Result> {
+  readonly check: Check;
+  readonly provisional: Result | undefined;
+}
+
+/**
+ * Yields batches, each after the previous one has run, and releases their nodes when it ends.
+ * @param open returns the checks that have no final result yet
+ * @param signal aborts if the run ends early
+ */
+export type Fixture<Check, Result> = (
+  open: () => readonly OpenCheck<Check, Result>[],
+  signal: AbortSignal,
+) => AsyncIterable<Batch<Check, Result>> | Iterable<Batch<Check, Result>>;
+
+export interface RunOptions<Result> extends Pick<StageContext, 'expected' | 'stopsAtFailure' | 'onProgress'> {
+  readonly signal?: AbortSignal | undefined;
+  /** Receives each result as soon as it is final. */
+  readonly onResult?: ((result: Result) => void) | undefined;
+}
+
+/** Resolves with the final results, in the order of `checks`. A run that is aborted or stops at a failure has fewer. */
+export async function runChecks<Check extends Named, Result extends NamedResult>(
+  kind: CheckKind<NoInfer<Result>>,
+  checks: readonly Check[],
+  fixture: Fixture<Check, Result>,
+  { signal: caller, expected, stopsAtFailure, onProgress, onResult }: RunOptions<Result> = {},
+): Promise<Result[]> {
+  const final = new Map<Check, Result>();
+  const provisional = new Map<Check, Result>();
+  const ended = new AbortController();
+  const signal = AbortSignal.any([ended.signal, caller ?? ended.signal]);
+  const endsRun = (result: Result): boolean =>
+    stopsAtFailure === true && isNewFailure(kind, expected, result);
+  const open = (): OpenCheck<Check, Result>[] =>
+    checks
+      .filter((check) => !final.has(check))
+      .map((check) => ({ check, provisional: provisional.get(check) }));
+
+  for await (const batch of fixture(open, signal)) {
+    await runBatch(batch);
+    if (signal.aborted || final.values().some(endsRun)) break;
+  }
+  return checks.flatMap((check) => final.get(check) ?? []);
+
+  async function runBatch(batch: Batch<Check, Result>): Promise<void> {
+    const { lanes = 1, note = '' } = batch;
+    const left = [...batch.checks];
+    for (const check of left) if (final.get(check)?.outcome !== 'failed') final.delete(check);
+    /** One promise for each check whose failure is being confirmed. */
+    const suspicions = new Set<Promise<undefined>>();
+    const showProgress = (now = ''): void =>
+      onProgress?.(`${note}${final.size} of ${countOf(checks.length, kind.noun)}${now}`);
+
+    const settle = (check: Check, result: Result | undefined): void => {
+      if (result === undefined || batch.isProvisional?.(result) === true) {
+        if (result !== undefined) provisional.set(check, result);
+        if (batch.isSequence) left.length = 0;
+      } else if (!final.has(check)) {
+        final.set(check, result);
+        onResult?.(result);
+        showProgress();
+        if (endsRun(result) && !batch.runsToEnd) ended.abort();
+      }
+    };
+
+    const runLane = async (lane: number): Promise<void> => {
+      for (;;) {
+        while (suspicions.size > 0) await Promise.all(suspicions);
+        const check = batch.takesLast?.(lane, left) === true ? left.pop() : left.shift();
+        if (check === undefined || isOver()) return;
+        if (lanes === 1) showProgress(`; now ${check.name}`);
+        const confirmed = Promise.withResolvers<undefined>();
+        const suspect = (failure: Result): boolean => {
+          if (endsRun(failure)) suspicions.add(confirmed.promise);
+          return endsRun(failure);
+        };
+        try {
+          const result = await batch.run(check, suspect);
+          if (!isOver()) settle(check, result);
+        } catch (error) {
+          // An aborted check may fail in any way, because its nodes are killed.
+          if (isOver()) return;
+          ended.abort();
+          throw error;
+        } finally {
+          suspicions.delete(confirmed.promise);
+          confirmed.resolve(undefined);
+        }
+      }
+    };
+
+    const ends = await Promise.allSettled(Array.from({ length: lanes }, (_, lane) => runLane(lane)));
+    for (const end of ends) if (end.status === 'rejected') throw end.reason;
+  }
+
+  function isOver(): boolean {
+    return signal.aborted;
+  }
+}
