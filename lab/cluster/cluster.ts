@@ -315,7 +315,7 @@ export interface Cluster extends AsyncDisposable {
   measureNodesCpu?(): (() => number) | undefined;
   /**
    * Replaces all peers of `node` with fake peers, as described in `docs/reference/rpc.md`. The real peers must not be
-   * running. A custom cluster may omit this function, but then cannot run the conformance tests.
+   * running. A cluster without this function cannot run the conformance tests.
    */
   readonly playPeers?: ((node: NodeId, events: PeerEvents) => Promise<PeerSimulator>) | undefined;
   /** What the nodes have sent to each other so far. Only a simulated cluster keeps that in memory. */

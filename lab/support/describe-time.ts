@@ -1,6 +1,6 @@
-/** Rounds an estimate for a message: `40 s`, `2.5 min` or `12 min`. */
+/** Rounds an estimate for a message: `40 sec`, `2 min, 30 sec` or `12 min`. */
 export function describeTime(ms: number): string {
-  const minutes = ms / 60_000;
-  if (minutes < 1.5) return `${Math.max(5, 5 * Math.round(ms / 5_000))} s`;
-  return `${minutes < 5 ? Math.round(2 * minutes) / 2 : Math.round(minutes)} min`;
+  const stepSeconds = ms < 90_000 ? 5 : ms < 300_000 ? 30 : 60;
+  const seconds = stepSeconds * Math.max(1, Math.round(ms / 1_000 / stepSeconds));
+  return new Intl.DurationFormat('en').format({ minutes: Math.floor(seconds / 60), seconds: seconds % 60 });
 }

@@ -1,4 +1,4 @@
-import { mkdir, mkdtempDisposable, readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -34,4 +34,14 @@ test('a replacement touches no other file', async () => {
   await writeFile(`${file}.new`, 'a draft');
   await replaceFile(file, '[]');
   expect(await readFile(`${file}.new`, 'utf8')).toBe('a draft');
+});
+
+test("a link is replaced instead of its target, and a private file does not take the old file's mode", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-replace-'));
+  const [file, target] = [join(folder.path, 'key'), join(folder.path, 'notes')];
+  await writeFile(target, 'mine', { mode: 0o644 });
+  await symlink(target, file);
+  await replaceFile(file, 'secret', '', 0o600);
+  expect(await readFile(target, 'utf8')).toBe('mine');
+  expect((await stat(file)).mode & 0o777).toBe(0o600);
 });

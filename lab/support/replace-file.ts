@@ -10,6 +10,7 @@ const latest = new Map<string, Promise<void>>();
 /**
  * Replaces a file atomically, and creates its folder if needed. On failure, rejects with a
  * `LabError('store')` whose message contains the file's path, the cause, its remedy and `further`.
+ * A link at `file` is replaced. `write-file-atomic` would write through it, to a file that is not the lab's.
  */
 export async function replaceFile(file: string, text: string, further = '', mode = 0o666): Promise<void> {
   const replace = async (): Promise<void> => {

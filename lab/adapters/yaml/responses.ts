@@ -13,11 +13,13 @@ export const isCompleted = (status: number): boolean => isSuccess(status) && sta
  * @param parsed the result of an ordinary parser, which is used if the body has no such integer
  */
 export function exactJson(body: string, parsed?: unknown): unknown {
-  const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"?|[-\d][\d.eE+-]*/g;
   // Trimming also removes a byte-order mark.
   const text = body.trim();
-  if (!/\d{16}/.test(text)) return parsed ?? parseJson(text);
-  return parseJson(text.replaceAll(tokens, (token) => (/^-?\d{16,}$/.test(token) ? `"${token}"` : token)));
+  return /\d{16}/.test(text) ? parseJson(text, keepLongInteger) : (parsed ?? parseJson(text));
+}
+
+function keepLongInteger(_key: string, value: unknown, { source = '' }: { source?: string } = {}): unknown {
+  return /^-?\d{16,}$/.test(source) ? source : value;
 }
 
 /** Returns undefined unless the text has the form `/pattern/flags`. */

@@ -1,6 +1,7 @@
 /** Tells the volumes that belong to one node, which a power cut can hit, from those that services share. */
 import { usage } from '../../support/lab-error.ts';
-import { isWithin, type ServiceMount } from './storage.ts';
+import { isWithin } from '../../support/is-within.ts';
+import type { ServiceMount } from './storage.ts';
 
 export type VolumeMount = Extract<ServiceMount, { kind: 'volume' }>;
 

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { dirname, join, posix, relative } from 'node:path';
+import { isWithin } from '../../support/is-within.ts';
 import { messageOf, usage } from '../../support/lab-error.ts';
 import {
   entriesOf,
@@ -37,11 +38,6 @@ export type ServiceMount = { readonly target: string } & (
 );
 
 type Mount = ServiceModel['volumes'][number];
-
-/** Whether `path` is `folder` or inside it. */
-export function isWithin(path: string, folder: string): boolean {
-  return `${path}/`.startsWith(`${folder}/`);
-}
 
 /**
  * @param imageVolumes the paths of the `VOLUME` instructions of the service's image

@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stacksMark } from '../../formats/history/stacks.ts';
-import { LabError, messageOf, usage } from '../../support/lab-error.ts';
+import { LabError, messageOf } from '../../support/lab-error.ts';
 import { whyNoLinux } from '../../support/linux-facilities.ts';
 import { RecordedDisk } from '../../disks/recorded-disk.ts';
 import { IncompleteRecord } from '../../disks/recording.ts';
@@ -20,7 +20,7 @@ import { ProcessTree, type NodeProcesses } from '../../os/process-tree.ts';
 import { processExec } from './process-exec.ts';
 import { portOf, requireControl } from './require-control.ts';
 import { spawnCommand, type Command, type SpawnedCommand } from './spawn-command.ts';
-import { whyNotEnterable, whyNotRunnable } from './why-not-runnable.ts';
+import { cannotRun, requireDirectory } from './cannot-run.ts';
 import { storedFiles } from './stored-files.ts';
 import type { HostedNode } from '../supervisor/member.ts';
 
@@ -59,8 +59,7 @@ export function processHost(options: ProcessHostOptions): NodeHost {
       isEmpty = false;
       const command = commandOf(options);
       started = command;
-      const problem = await whyNotEnterable(command.directory);
-      if (problem !== undefined) throw cannotRun(command, problem);
+      await requireDirectory(command);
       const recorder = recorded && { ...recorded.options, channel: await recorded.beginIncarnation() };
       const spawned = await spawnCommand({ ...command, recorder });
       session = spawned.root.pid;
@@ -184,11 +183,7 @@ class ProcessIncarnation implements HostedIncarnation {
       const { disk, id } = this.#options;
       if (isOwnEnd && disk instanceof RecordedDisk && (await disk.hasRecorderDied()))
         throw new IncompleteRecord(`the recorder was killed, and ${id} with it`);
-      if (wasExecuted && (this.#node.hasServed || !isOwnEnd)) return end;
-      const problem = await whyNotRunnable(command.argv, command.directory, command.environment.PATH);
-      if (problem === undefined && wasExecuted) return end;
-      const printed = wasExecuted && output !== '' ? `\nIt printed:\n${output}` : '';
-      return { ...end, failure: cannotRun(command, `${problem ?? output}${printed}`) };
+      return wasExecuted ? end : { ...end, failure: cannotRun(command, output) };
     } catch (cause) {
       const failure =
         cause instanceof LabError ? cause : new LabError('environment', messageOf(cause), { cause });
@@ -253,10 +248,6 @@ function commandOf(options: ProcessHostOptions): Command {
     spawn: options.spawn,
     onOutput: (chunk) => log.write(chunk),
   };
-}
-
-function cannotRun({ argv: [program], directory }: Command, problem: string): LabError {
-  return usage(`cannot run ${JSON.stringify(program)} in ${directory}: ${problem}`);
 }
 
 async function waitWhile(condition: () => boolean, limitMs = Infinity): Promise<void> {

@@ -1,8 +1,9 @@
-import { chmod, readFile, stat, writeFile } from 'node:fs/promises';
+import { chmod, open, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { entriesUnder } from '../../support/entries-under.ts';
-import { headOf, lineEndingsMatterUntil } from './why-not-runnable.ts';
 
+/** Enough for a shebang line. */
+const headBytes = 4_096;
 const program = /^(?:\x7FELF|(?:\xEF\xBB\xBF)?#![ \t]*\/)/;
 
 /**
@@ -26,4 +27,20 @@ export async function repairPrograms(copy: string): Promise<void> {
     const end = lineEndingsMatterUntil(text);
     await writeFile(file, text.slice(0, end).replaceAll('\r\n', '\n') + text.slice(end), 'latin1');
   }
+}
+
+/** Returns the first bytes of a file as Latin-1. */
+async function headOf(file: string): Promise<string> {
+  await using handle = await open(file);
+  const { buffer, bytesRead } = await handle.read(Buffer.alloc(headBytes));
+  return buffer.toString('latin1', 0, bytesRead);
+}
+
+/**
+ * Returns how many leading characters of a script must have LF line endings. For a shell script, that is the
+ * whole script. Other interpreters accept CR LF, so for them it is only the shebang line.
+ */
+function lineEndingsMatterUntil(script: string): number {
+  const [shebang = ''] = /^#!.*\r?\n/.exec(script) ?? [];
+  return shebang === '' || /[/ \t](?:a|ba|da|k|z)?sh\s/.test(shebang) ? script.length : shebang.length;
 }

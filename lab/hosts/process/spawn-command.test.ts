@@ -10,20 +10,15 @@ describe('a command that cannot start', () => {
   test('is a usage error that names the cause', async () => {
     await using node = await singleNode(['./run']);
     const file = join(node.directory, 'run');
-    const script = (content: string | Buffer) => () => writeFile(file, content, { mode: 0o755 });
+    const script = (content: string) => () => writeFile(file, content, { mode: 0o755 });
     const cases: readonly (readonly [() => Promise<unknown>, RegExp])[] = [
-      [() => Promise.resolve(), /no such file/],
-      [() => mkdir(file), /a directory/],
-      [() => writeFile(file, '#!/bin/sh\n'), /chmod \+x \.\/run/],
-      [script('#!/bin/sh\r\nexit 3\r\n'), /CR LF/],
-      [script('#!/usr/bin/env sh\r\nexit 3\r\n'), /CR LF/],
-      [script('#!/bin/sh\ncd /\r\nexit 3\r\n'), /CR LF/],
-      [script('\uFEFF#!/usr/bin/env python3\nprint(\n'), /BOM/],
-      [script(Buffer.from('\uFEFF#!/bin/sh\n', 'utf16le')), /UTF-16/],
-      [script('#!/opt/none/python\n'), /interpreter \/opt\/none\/python/],
-      [script('#!/usr/bin/env no-such-python\n'), /interpreter no-such-python/],
-      [script('MZ\0'), /for Windows/],
-      [() => rm(node.directory, { recursive: true }), /working directory .* does not exist/],
+      [() => Promise.resolve(), /\.\/run: (?:not found|No such file)[^]*its path/],
+      [() => mkdir(file), /Permission denied|a directory/],
+      [() => writeFile(file, '#!/bin/sh\n'), /Permission denied[^]*execute permission/],
+      [script('#!/bin/sh\r\nexit 3\r\n'), /LF line endings/],
+      [script('#!/opt/none/python\n'), /installed interpreter/],
+      [script('\x7FELF\0'), /build for this system/],
+      [() => rm(node.directory, { recursive: true }), /working directory: ENOENT/],
     ];
     for (const [arrange, cause] of cases) {
       await rm(file, { recursive: true, force: true });
@@ -35,30 +30,12 @@ describe('a command that cannot start', () => {
     }
   });
 
-  testOnLinux('reading a program in ELF')('because it was built for another system names that', async () => {
-    await using node = await singleNode(['./run']);
-    const binary = await readFile('/bin/sh');
-    const cases = [
-      [18, '\x2B\0', /built for another/],
-      [0, '\xCF\xFA\xED\xFE', /macOS/],
-      [binary.indexOf('/ld-') + 4, 'none', /loader \/.*ld-none/],
-    ] as const;
-    for (const [at, bytes, cause] of cases) {
-      const changed = Buffer.from(binary).fill(bytes, at, at + bytes.length, 'latin1');
-      await writeFile(join(node.directory, 'run'), changed, { mode: 0o755 });
-      await expect(node.cluster.start('n1')).rejects.toMatchObject({
-        code: 'usage',
-        message: expect.stringMatching(cause),
-      });
-    }
-  });
-
-  test.each([
-    [['sh', '-e', 'run'], /CR LF/],
-    [['run'], /write \.\/run/],
-  ] as const)('%j', async (argv, cause) => {
-    await using node = await singleNode(argv, { run: 'cd /\r\n' });
-    await expect(node.cluster.start('n1')).rejects.toThrow(cause);
+  test('because `env` reads a carriage return exits, and its output shows that', async () => {
+    await using node = await singleNode(['./run'], { run: '#!/usr/bin/env sh\r\nexit 3\r\n' });
+    await expect(node.cluster.start('n1')).rejects.toMatchObject({
+      reason: 'exited',
+      output: expect.stringMatching(/sh(?:\\r|\r).*No such file/),
+    });
   });
 
   test('is not confused with a program that itself exits with 127', async () => {

@@ -1,7 +1,6 @@
 /** Runs a submission's build in its sandbox with resource limits, and checks that the node's command can be started. */
 import { BuildWatch, buildLimits, type BuildEnd, type BuildLimits } from '../build-watch.ts';
 import { spawnCommand } from '../process/spawn-command.ts';
-import { whyNotRunnable } from '../process/why-not-runnable.ts';
 import type { NodeEnd } from '../supervisor/node-host.ts';
 import { diskUseOf } from '../../os/disk-bytes.ts';
 import { ProcessTree } from '../../os/process-tree.ts';
@@ -73,10 +72,11 @@ export async function whyNotStarted(
   argv: readonly [string, ...string[]],
   directory: string,
 ): Promise<string | undefined> {
-  const problem = await whyNotRunnable(argv, directory, process.env.PATH);
-  if (problem !== undefined) return problem;
   // The submission has other rights than the grader, and sees fewer files.
-  const probe = `${argv[0].includes('/') ? 'test -x' : 'command -v --'} ${shellWord(argv[0])}`;
+  const program = shellWord(argv[0]);
+  const probe = argv[0].includes('/')
+    ? `test -f ${program} && test -x ${program}`
+    : `command -v -- ${program}`;
   const found = await limitedCommand(probe, directory, buildLimits, new AbortController().signal);
-  return found.problem && 'the submission cannot see or execute that program';
+  return found.problem && 'there is no such program that the submission may execute';
 }

@@ -5,7 +5,8 @@ import { dirname, join, relative } from 'node:path';
 import type Docker from 'dockerode';
 import { messageOf, usage } from '../../../support/lab-error.ts';
 import { entriesOf } from '../../compose/folder-contents.ts';
-import { isWithin, type FreshVolume } from '../../compose/storage.ts';
+import { isWithin } from '../../../support/is-within.ts';
+import type { FreshVolume } from '../../compose/storage.ts';
 import { isRootless, securityOptionsOf } from '../security-options.ts';
 import type { TarAttributes, TarMember } from '../tar.ts';
 

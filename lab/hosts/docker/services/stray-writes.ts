@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { usage } from '../../../support/lab-error.ts';
 import { volumeMountsOf, type VolumeMount } from '../../compose/data-volumes.ts';
-import { isWithin } from '../../compose/storage.ts';
+import { isWithin } from '../../../support/is-within.ts';
 import { engineStatus } from '../engine.ts';
 import { filesInTar } from '../tar.ts';
 import type { StoringService } from './service-disks.ts';
