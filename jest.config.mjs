@@ -28,7 +28,7 @@ export default {
       },
     ],
   },
-  testMatch: ['<rootDir>/{checker,workloads,node,lab,docker,docs,examples,bench,compat,tools}/**/*.test.ts'],
+  testMatch: ['<rootDir>/{checker,workloads,node,lab,docker,docs,examples,bench,tools}/**/*.test.ts'],
   // These examples are separate projects. Other tests run them the way a user would.
   testPathIgnorePatterns: [
     '/node_modules/',

@@ -22,7 +22,7 @@ export default {
         '*.config.mjs',
         'oxlint.config.ts',
         '.dependency-cruiser.cjs',
-        `{bench,compat,docker,docs,examples,lab}/${tests}`,
+        `{bench,docker,docs,examples,lab}/${tests}`,
         'bench/**/*.ts',
         'docs/pictures/make-pictures.ts',
         'docs/.vitepress/{config,make-parts,theme/index}.ts',

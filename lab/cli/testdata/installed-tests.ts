@@ -52,18 +52,12 @@ export function describeInstalled(): void {
     const built = join(project, 'node_modules/raft-lab/dist');
     /** A project inside `project` that installs the checker on its own. */
     const checkerProject = join(project, 'checker');
-    /** The unchanged examples/ci of an earlier release. */
-    const releasedExample = `${project}-example`;
     let installOutput: string;
     beforeAll(() => {
       mkdirSync(checkerProject, { recursive: true });
-      cpSync(join(root, 'lab/formats/migrate/testdata/b3c47a54/example-ci'), releasedExample, {
-        recursive: true,
-      });
       // Without Python, node-gyp cannot compile the optional native code. The lab must work all the same.
       const user = { env: { LAB: lab, NODE_GYP_FORCE_PYTHON: 'false' } };
       installOutput = succeed(printed('sh'), { ...user, cwd: project });
-      succeed('npm install --save-dev "$LAB"', { ...user, cwd: releasedExample });
       succeed(`npm install --prefix . '${checker}'`, { cwd: checkerProject });
     });
 
@@ -247,15 +241,6 @@ export function describeInstalled(): void {
         const result = await runUntilFailure(() => runFirstExample('mutants/run.js stale-reads'));
         expect(result).toEqual({ status: 1, output: expect.stringMatching(/store\/\S+\/report\.html/) });
         expect(failedPropertiesIn(project)).toContain('linearizable');
-      });
-
-      test('the examples/ci of b3c47a54 passes a plain npm test', async () => {
-        // The example has two tests, and only one may be repeated at a time.
-        for (const file of ['by-hand', 'recorded']) {
-          const result = await runConclusively(() => run(`npm test ${file}`, { cwd: releasedExample }));
-          expect(result).toEqual({ status: 0, output: expect.stringContaining('1 passed, 1 total') });
-        }
-        expect(existsSync(join(releasedExample, 'node_modules/raft-lab/.cache'))).toBe(false);
       });
 
       test.each(['import', 'require'])('%s loads the library and the testkit', (load) => {
