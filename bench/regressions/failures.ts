@@ -1,5 +1,5 @@
 /** Reads what went wrong in a run from its `results.json`, in a form that every release of the lab has. */
-import type { Evidence } from '../../lab/check/property.ts';
+import type { Evidence } from '../../lab/check/evidence.ts';
 
 type Observed = { readonly property?: string | undefined } & {
   readonly [Field in 'harm' | 'rule' | 'signature']?: Evidence[Field] | undefined;

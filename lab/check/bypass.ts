@@ -7,12 +7,13 @@
 import type { NodeId } from '../formats/history/history.ts';
 import { valueToWrite, type Operation } from '../formats/history/operations.ts';
 import { isFailure, skippedCheck } from './check-result.ts';
+import type { Evidence } from './evidence.ts';
 import { peerBytesSent } from './properties/budget.ts';
 import { lastLineOf, nodeOf, requestTargets } from './describe-operation.ts';
 import { lacksTerms, type Facts } from './facts/facts.ts';
 import type { Poll } from './facts/polls.ts';
 import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from './facts/connectivity.ts';
-import { resultOfFinding, withEvidence, type Evidence, type PropertyOrSkip } from './property.ts';
+import { resultOfFinding, withEvidence, type PropertyOrSkip } from './property.ts';
 import { listed, seconds } from './format.ts';
 
 export const bypassed = {

@@ -36,7 +36,6 @@ export interface Failure extends Observations {
   readonly evidence: readonly Evidence[];
   /** The name under which the failure is filed. */
   readonly rule?: string | undefined;
-  readonly details?: readonly string[];
   /** Set if the user's file of expected failures lists the failure. The failure then does not change the exit code. */
   readonly isExpected?: boolean;
 }

@@ -1,9 +1,10 @@
 /** Labels the failures that follow file damage. Raft assumes stable storage, so they violate none of its rules. */
 import type { HistoryEvent } from '../formats/history/history.ts';
 import { timesOf } from './diagnosis/can-explain.ts';
+import type { Evidence } from './evidence.ts';
 import type { Facts } from './facts/facts.ts';
 import { seconds } from './format.ts';
-import { withEvidence, type Evidence, type PropertyOrSkip } from './property.ts';
+import { withEvidence, type PropertyOrSkip } from './property.ts';
 
 type DamageEvent = Extract<HistoryEvent, { f: 'damaged' }>;
 

@@ -1,4 +1,5 @@
 /** Applies the field `judgedBy` of a plan: the properties that decide the verdict of an unfinished node. */
+import type { Evidence } from './evidence.ts';
 import type { Facts } from './facts/facts.ts';
 import {
   isLinearizability,
@@ -9,7 +10,6 @@ import {
   inconclusive,
   resultOfFinding,
   violation,
-  type Evidence,
   type PropertyOrSkip,
   type PropertyResult,
 } from './property.ts';

@@ -30,7 +30,6 @@ describe('the most severe findings of a property determine its verdict and evide
       outcome: 'failed',
       concern: 'safety',
       seen: 'wrong',
-      details: ['wrong'],
       evidence: [evidence('wrong')],
     });
     expect(judged(unknown, stuck)).toMatchObject({ outcome: 'failed', concern: 'liveness', evidence: [{}] });

@@ -2,47 +2,15 @@
  * The types and helpers for properties. A property is one check of a whole run, such as linearizability, and
  * has its own file in `properties/`.
  */
-import type { Anomaly } from 'porcupine-ts';
 import { conclude, describeSkip, type CheckOutcome, type Skip } from '../support/check-outcome.ts';
 import { exceededLimit, spinningMs } from '../formats/history/delays.ts';
-import type { Status } from '../formats/history/history.ts';
-import { isFailure, skippedCheck, type CheckResult, type SkipCause } from './check-result.ts';
+import { isFailure, skippedCheck, type CheckResult, type Concern, type SkipCause } from './check-result.ts';
+import type { Evidence } from './evidence.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
-import type { HarmName } from './harms/harm.ts';
 import { worstFirst, type Impact } from './rules/impacts.ts';
-import { raftRules, type RaftRuleName } from './rules/rules.ts';
-import type { HasDetails } from './violation-formats.ts';
+import { raftRules } from './rules/rules.ts';
 import { nsPerMs, seconds } from './format.ts';
-
-export interface Evidence extends HasDetails {
-  /** The expected and the actual behaviour, in one or two sentences that a student can act on. */
-  readonly summary: string;
-  /** The indexes of the relevant history events, in order. */
-  readonly events: readonly number[];
-  /** The fields that prove the violation in the statuses among these events. By default, `appliedIndex`. */
-  readonly fields?: readonly (keyof Status)[];
-  /** Further lines of detail, for example a node's last output. */
-  readonly details?: readonly string[];
-  /** The violated Raft rule, if no other cause could explain the evidence. */
-  readonly rule?: RaftRuleName;
-  /** Set if the evidence shows another impact than is usual for the rule. */
-  readonly impact?: Impact;
-  /** Tells one crash or stall from another. It is the same in every run with that failure. */
-  readonly signature?: string;
-  /** The kind of violation, if a history is not linearizable. */
-  readonly anomaly?: Anomaly;
-  /** What such a history proves. */
-  readonly harm?: HarmName;
-  /** The result is inconclusive because the machine was overloaded. */
-  readonly overloaded?: true;
-}
-
-/**
- * The category of a property, which determines the exit code if it fails: 1 for `safety`, 2 for `liveness`, 3
- * for `coverage` and 4 for `lab`.
- */
-export type Concern = 'safety' | 'liveness' | 'lab' | 'coverage';
 
 /** A property, a sub-check (`property/check`) or a coverage requirement that was not checked. */
 export interface SkippedCheck extends Skip {
@@ -54,14 +22,9 @@ export function isSubCheck({ name }: Pick<SkippedCheck, 'name'>): boolean {
   return name.includes('/');
 }
 
-/** The result of a property that was checked. */
-export type PropertyResult = CheckResult<'passed' | 'failed' | 'inconclusive'> & {
-  readonly concern: Concern;
-  /** The evidence for the outcome. It can be empty if the property passed. */
-  readonly evidence: readonly Evidence[];
-  /** The sub-checks that had nothing to examine. The outcome does not cover them. */
-  readonly skipped?: readonly CheckResult<'skipped'>[];
-};
+/** A property that was checked always has a concern and evidence. The evidence of a pass can be empty. */
+export type PropertyResult = CheckResult<'passed' | 'failed' | 'inconclusive'> &
+  Required<Pick<CheckResult<'passed'>, 'concern' | 'evidence'>>;
 
 /** A skipped property does not change the verdict of the run, and every report lists it. */
 export type PropertyOrSkip = PropertyResult | CheckResult<'skipped'>;
@@ -170,14 +133,9 @@ function unmet(
   evidence: readonly Evidence[],
 ): PropertyResult {
   const own = { name, evidence, ...(skipped && { skipped }) };
-  const { summary: seen = verdict, harm } = evidence[0] ?? {};
-  if (verdict === 'fail' && (concern === 'safety' || concern === 'liveness')) {
-    const details = evidence.flatMap(({ summary, details: lines = [] }) => [
-      summary,
-      ...lines.map((line) => `  ${line}`),
-    ]);
-    return { ...own, outcome: 'failed', concern, seen, details, ...(harm && { harm }) };
-  }
+  const seen = evidence[0]?.summary ?? verdict;
+  if (verdict === 'fail' && (concern === 'safety' || concern === 'liveness'))
+    return { ...own, outcome: 'failed', concern, seen };
   const otherCause = evidence.some((each) => each.overloaded === true) ? 'overload' : 'node';
   const cause = verdict === 'fail' && concern === 'lab' ? 'lab' : otherCause;
   return { ...own, outcome: 'inconclusive', concern, cause, reason: seen };

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { nothingToFix } from '../support/check-outcome.ts';
-import type { Concern } from './property.ts';
+import type { Concern } from './check-result.ts';
 import { resultOf } from './testdata/results.ts';
 import { cutBetween, RunBuilder } from './testdata/run-builder.ts';
 import { judge, overall } from './verdict.ts';

@@ -1,6 +1,7 @@
 /** Checks all properties of a run, and derives the overall verdict and the exit code. */
 import { nothingToFix } from '../support/check-outcome.ts';
 import { skippedCheck, type CheckResult } from './check-result.ts';
+import type { Evidence } from './evidence.ts';
 import { alive } from './properties/alive.ts';
 import { allData } from './properties/all-data.ts';
 import { workload } from './properties/workload.ts';
@@ -26,7 +27,7 @@ import { membership } from './properties/membership/membership.ts';
 import { exitCodeOfChecks, type ExitCode } from './exit-code.ts';
 import type { Comparison } from './expected/expected-failures.ts';
 import { factsOf, type Facts, type Run } from './facts/facts.ts';
-import type { Evidence, Property, PropertyResult } from './property.ts';
+import type { Property, PropertyResult } from './property.ts';
 import { quorum } from './properties/quorum.ts';
 import { recovers } from './properties/recovers.ts';
 import { statusInvariantsIfReported } from './properties/status/status-invariants.ts';

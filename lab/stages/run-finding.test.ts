@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Concern } from '../check/property.ts';
+import type { Concern } from '../check/check-result.ts';
 import { resultOf } from '../check/testdata/results.ts';
 import { judge } from '../check/verdict.ts';
 import { formatCause } from '../check/violation-formats.ts';

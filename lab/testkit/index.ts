@@ -21,7 +21,7 @@ export { matchers, type RunMatchers } from './matchers.ts';
 export type { HistoryEvent, Status } from '../formats/history/history.ts';
 export { LabError, type LabErrorCode } from '../support/lab-error.ts';
 export type { Fault, Plan } from '../formats/plan/plan.ts';
-export type { ReleasedProperty as PropertyResult } from '../check/released.ts';
+export type { PropertyJson as PropertyResult } from '../results/report/check-json.ts';
 export type { ConformanceResults, ReproducerResult } from './case-results.ts';
 export type { ConformanceSettings } from './run-conformance-tests.ts';
 export type { ActiveFault } from '../run/manual-driver.ts';

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { isFailure } from '../check/check-result.ts';
 import { describeWithEngine } from '../hosts/docker/testing/test-engine.ts';
 import { assertLinearizable, scenarios, startCluster, type NodeSettings } from './index.ts';
 import { out, testScenarios } from './testdata/real-clusters-tests.ts';
@@ -55,7 +56,7 @@ test.each(['flip', 'truncate', 'wipe'] as const)('the reference node tolerates a
   await cluster.restart();
   const { judgement } = await cluster.history();
   expect([...judgement.facts.damaged]).toEqual(nodes);
-  expect(judgement.properties.filter(({ verdict }) => verdict === 'fail')).toEqual([]);
+  expect(judgement.properties.filter(isFailure)).toEqual([]);
 });
 
 (await describeWithEngine())('in containers', () => {

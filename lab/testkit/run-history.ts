@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import * as z from 'zod';
-import { releasedJudgement, type ReleasedJudgement, type ReleasedProperty } from '../check/released.ts';
+import { propertyToJson, skipToJson, type PropertyJson } from '../results/report/check-json.ts';
 import type { FailureScreen } from '../results/report/failure-screen.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
 import { failureToExplain } from '../explain/story/build-story.ts';
@@ -22,22 +22,18 @@ import {
 import { noArguments } from './check-arguments.ts';
 import { guardMethods } from './guard.ts';
 
-/** The field `judgement` has the released form, so the lab's own form is kept beside each run. */
-const judgements = new WeakMap<RunHistory, Judgement>();
-
 /** A finished run: its history, its verdict and its folder. */
 export class RunHistory implements Run {
   readonly plan: Plan;
   /** The lines of `history.jsonl`. */
   readonly history: readonly HistoryEvent[];
-  readonly judgement: ReleasedJudgement;
+  readonly judgement: Judgement;
   readonly info: RunInfo;
 
   constructor({ plan, history }: Run, judgement: Judgement, info: RunInfo) {
     this.plan = plan;
     this.history = history;
-    this.judgement = releasedJudgement(judgement);
-    judgements.set(this, judgement);
+    this.judgement = judgement;
     this.info = info;
     guardMethods<RunHistory>(this, {
       property: {
@@ -56,7 +52,7 @@ export class RunHistory implements Run {
 
   /** The faults, properties and sub-checks that the verdict does not cover, each with a reason and a remedy. */
   get skipped(): readonly SkippedCheck[] {
-    return this.judgement.skipped;
+    return this.judgement.skipped.map(skipToJson);
   }
 
   /** The run's folder, with its plan, its history and its reports. */
@@ -70,24 +66,18 @@ export class RunHistory implements Run {
 
   /** Returns this run as the assertions see it: without the failures that the setting `expectedFailures` accepts. */
   withoutExpectedFailures(): RunHistory {
-    const judgement = judgementOf(this);
-    return new RunHistory(this, judgement.remaining ?? judgement, this.info);
+    return new RunHistory(this, this.judgement.remaining ?? this.judgement, this.info);
   }
 
   /** Returns the result of one property by its name in docs/reference/results.md, or undefined if it was skipped. */
-  property(name: string): ReleasedProperty | undefined {
-    return this.judgement.properties.find((property) => property.name === name);
+  property(name: string): PropertyJson | undefined {
+    const result = propertyIn(this, name);
+    return result && propertyToJson(result);
   }
 }
 
-export function judgementOf(run: RunHistory): Judgement {
-  const judgement = judgements.get(run);
-  if (judgement === undefined) throw new TypeError('this history does not come from a run');
-  return judgement;
-}
-
 export function propertyIn(run: RunHistory, name: string): PropertyResult | undefined {
-  return judgementOf(run).properties.find((property) => property.name === name);
+  return run.judgement.properties.find((property) => property.name === name);
 }
 
 /** A CI log may be all that the reader has, so a message gets more lines than a terminal's screen. */
@@ -99,8 +89,7 @@ export function renderScreen(screen: FailureScreen): string {
 
 /** Explains the given properties of a run, as the command line does if they did not pass. */
 export function describeRun(run: RunHistory, properties: readonly PropertyResult[]): string {
-  const { info, report } = run;
-  const judgement = judgementOf(run);
+  const { info, report, judgement } = run;
   const open = properties.filter(({ outcome }) => outcome !== 'passed');
   if (open.length === 0) return `Tested: ${testedOf(info)}\nReport: ${report}`;
   // A crash may explain why the cluster did not respond.

@@ -4,7 +4,7 @@ import { withoutFeature } from '../check/properties/skips.ts';
 import { PreconditionError } from '../run/precondition-error.ts';
 import { RunOver } from '../run/run-over.ts';
 import { describeSkip, type Skip } from '../support/check-outcome.ts';
-import { describeRun, judgementOf, type RunHistory } from './run-history.ts';
+import { describeRun, type RunHistory } from './run-history.ts';
 import { runPlan } from './run-plan.ts';
 import type { ScriptedScenario } from './scenario.ts';
 import type { NodeSettings } from './settings.ts';
@@ -67,7 +67,7 @@ export async function runScenarioOn(
 
 function resultOf(name: string, history: RunHistory, unreached?: Error): ScenarioResult {
   const judged = history.withoutExpectedFailures();
-  const { properties } = judgementOf(judged);
+  const { properties } = judged.judgement;
   if (judged.verdict === 'fail') {
     const failed = properties.filter(isFailure);
     return new ScenarioResult('failed', `${name} failed.\n\n${describeRun(judged, failed)}`, history);

@@ -10,7 +10,7 @@ import { StartError } from './guard.ts';
 import type { TestkitRun } from './open-run.ts';
 import { checkTimers, endWithRealTimers, watchTimers } from './real-timers.ts';
 import { ReportNotice } from './report-notice.ts';
-import { describeRun, judgementOf, type RunHistory } from './run-history.ts';
+import { describeRun, type RunHistory } from './run-history.ts';
 import { outOfTime } from './test-time.ts';
 import { warnOnce } from './warn-once.ts';
 
@@ -78,7 +78,7 @@ export class TestRun {
     if (outcome.failure !== undefined) throw outcome.failure;
     const history = await this.#check(this.plan, true);
     throw new StartError(
-      `The cluster did not start.\n\n${describeRun(history, judgementOf(history).properties)}`,
+      `The cluster did not start.\n\n${describeRun(history, history.judgement.properties)}`,
     );
   }
 
@@ -97,7 +97,7 @@ export class TestRun {
       const history = await this.history();
       const { stoppedBy, endedSince, failure } = await this.#outcome;
       if ((stoppedBy ?? endedSince ?? failure) === undefined) throw error;
-      const { properties } = judgementOf(history);
+      const { properties } = history.judgement;
       const failed = properties.filter(isFailure);
       const evidence = describeRun(history, failed.length > 0 ? failed : properties);
       throw new RunOver(error.why, `The evidence:\n\n${evidence}`);
@@ -154,7 +154,7 @@ export class TestRun {
     if (this.#checked !== undefined || !this.#hasStarted) return;
     try {
       const history = (await this.#check(this.#executedPlan(), false)).withoutExpectedFailures();
-      const failed = judgementOf(history).properties.filter(isFailure);
+      const failed = history.judgement.properties.filter(isFailure);
       if (failed.length > 0)
         warnOnce(
           `the test did not ask for the history, which has a failure.\n\n${describeRun(history, failed)}`,

@@ -1,6 +1,7 @@
 /** Decides whether a violated rule may be shown as the cause of a failed property. */
+import type { Evidence } from '../evidence.ts';
 import type { Facts } from '../facts/facts.ts';
-import type { Evidence, PropertyResult } from '../property.ts';
+import type { PropertyResult } from '../property.ts';
 import { raftRules, type RaftRuleName, type Rule } from '../rules/rules.ts';
 import { detailsOf } from '../violation-formats.ts';
 

@@ -2,12 +2,13 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Status } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
+import type { Evidence } from '../evidence.ts';
 import { factsOf, type Facts } from '../facts/facts.ts';
 import { resultOf } from '../testdata/results.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { judge } from '../verdict.ts';
 import { timed, tracesOf } from '../invariants/traces/testdata/traces.ts';
-import type { Evidence, PropertyResult } from '../property.ts';
+import type { PropertyResult } from '../property.ts';
 import { withDetails } from '../violation-formats.ts';
 import { causeOf } from './cause.ts';
 

@@ -1,8 +1,9 @@
 /** Finds the cause of a failure: the Raft rule that was violated first. */
 import { isFailure } from '../check-result.ts';
+import type { Evidence } from '../evidence.ts';
 import type { Facts } from '../facts/facts.ts';
 import { raftRuleNames } from '../rules/rules.ts';
-import type { Evidence, PropertyResult } from '../property.ts';
+import type { PropertyResult } from '../property.ts';
 import {
   formatDetails,
   detailsOf,

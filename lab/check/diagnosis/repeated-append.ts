@@ -2,9 +2,10 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import type { AppendEntries } from '../../formats/history/rpc.ts';
+import type { Evidence } from '../evidence.ts';
 import type { Facts } from '../facts/facts.ts';
 import { seconds } from '../format.ts';
-import { withEvidence, type Evidence, type PropertyResult } from '../property.ts';
+import { withEvidence, type PropertyResult } from '../property.ts';
 import { timesOf } from './can-explain.ts';
 
 /** Rejected appends with one term and `prevLogIndex`. `id`, `atNs` and `request` are those of the last one. */

@@ -2,8 +2,9 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import { promptPollGapMs } from '../../support/overload.ts';
 import { lostElections } from '../diagnosis/lost-elections.ts';
+import type { Evidence } from '../evidence.ts';
 import { listed, nsPerMs, seconds } from '../format.ts';
-import { overloaded, type Evidence, type PropertyFinding } from '../property.ts';
+import { overloaded, type PropertyFinding } from '../property.ts';
 import type { CheckView } from './check-view.ts';
 import { evidenceOf, type Diagnosis, type Explanation } from './stall-evidence.ts';
 import type { Poll } from '../facts/polls.ts';

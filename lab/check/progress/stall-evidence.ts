@@ -1,7 +1,7 @@
 /** Words the evidence for a stall. */
 import type { NodeId } from '../../formats/history/history.ts';
+import type { Evidence } from '../evidence.ts';
 import { listed, seconds } from '../format.ts';
-import type { Evidence } from '../property.ts';
 import type { RaftRuleName } from '../rules/rules.ts';
 import { lastPartialPoll, type CheckView } from './check-view.ts';
 import { appliedIn } from './progress-state.ts';

@@ -1,8 +1,9 @@
 /** Turns the progress checks of a run into the findings of the properties that they were made for. */
 import type { ProgressDemand } from '../../formats/history/history.ts';
 import type { Guarantees } from '../../formats/history/guarantees.ts';
+import type { Evidence } from '../evidence.ts';
 import type { Facts } from '../facts/facts.ts';
-import { inconclusive, overloaded, withSpinning, type Evidence, type PropertyFinding } from '../property.ts';
+import { inconclusive, overloaded, withSpinning, type PropertyFinding } from '../property.ts';
 import { viewOf, type CheckView } from './check-view.ts';
 import { evidenceOf, namedMajority, type Explanation } from './stall-evidence.ts';
 import { explainNoLeader, explainUnstableLeader } from './explain-elections.ts';

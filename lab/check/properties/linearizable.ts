@@ -8,6 +8,7 @@ import { conclude, type Skip } from '../../support/check-outcome.ts';
 import { hasWritten, isClientEvent, type Operation } from '../../formats/history/operations.ts';
 import { describeDataLoss } from '../diagnosis/data-loss.ts';
 import { lastLineOf } from '../describe-operation.ts';
+import type { Evidence } from '../evidence.ts';
 import { lacksTerms, type Facts } from '../facts/facts.ts';
 import { legible } from '../format.ts';
 import { checkKey, findHarms, type KeyBounds } from '../harms/find-harms.ts';
@@ -15,14 +16,7 @@ import { textOfHarm, evidenceOf, type ViolationText, type OperationsById } from 
 import { harmNames } from '../harms/harm.ts';
 import { pastListed } from '../harms/past-listed.ts';
 import { declaredBounds, settledReads, withBounds } from '../harms/read-bounds.ts';
-import {
-  evidenceMax,
-  inconclusive,
-  requiredProperty,
-  violation,
-  type Evidence,
-  type PropertyOutcome,
-} from '../property.ts';
+import { evidenceMax, inconclusive, requiredProperty, violation, type PropertyOutcome } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
 
 export const linearizable = requiredProperty('linearizable', 'safety', (facts) =>

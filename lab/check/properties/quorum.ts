@@ -21,6 +21,7 @@ import type { ChangeEvent, Membership, NodeId } from '../../formats/history/hist
 import { hasWritten, type Operation } from '../../formats/history/operations.ts';
 import { unrefutedBypass } from '../bypass.ts';
 import { describeOperation, nodeOf, requestTargets } from '../describe-operation.ts';
+import type { Evidence } from '../evidence.ts';
 import type { ChangeAttempt } from '../facts/changes.ts';
 import { lacksTerms, type Facts } from '../facts/facts.ts';
 import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from '../facts/connectivity.ts';
@@ -33,7 +34,6 @@ import {
   property,
   violation,
   type Check,
-  type Evidence,
   type PropertyFinding,
 } from '../property.ts';
 import { voterSetUnknown, withoutChange } from './skips.ts';

@@ -1,12 +1,7 @@
 import { conclude } from '../../support/check-outcome.ts';
-import {
-  requiredProperty,
-  resultOfFinding,
-  withEvidence,
-  type Concern,
-  type Evidence,
-  type PropertyResult,
-} from '../property.ts';
+import type { Concern } from '../check-result.ts';
+import type { Evidence } from '../evidence.ts';
+import { requiredProperty, resultOfFinding, withEvidence, type PropertyResult } from '../property.ts';
 import { RunBuilder } from './run-builder.ts';
 
 /** Returns a result with the given evidence, if it is no pass. A passing result counts one examined operation. */

@@ -8,7 +8,7 @@ import { beforeAll, describe, expect, test } from '@jest/globals';
 import { writeReproducer } from '../../conformance/reproducer/reproducer.ts';
 import { reproducerOfCase } from '../../conformance/shrink/shrink-run.ts';
 import * as testkit from '../../testkit/index.ts';
-import { describeRun, judgementOf } from '../../testkit/run-history.ts';
+import { describeRun } from '../../testkit/run-history.ts';
 import { directory, folder, main } from './command-line.ts';
 
 export const testCase = 'log-survives-restart';
@@ -98,7 +98,7 @@ async function called(call: Promise<{ readonly outcome: string; toString(): stri
 async function planned(settings: testkit.NodeSettings): Promise<Seen> {
   const run = await testkit.runPlan(plan, settings);
   const verdict = { pass: 'passed', fail: 'failed' }[run.verdict as string] ?? run.verdict;
-  return { verdict, output: describeRun(run, run.verdict === 'pass' ? [] : judgementOf(run).properties) };
+  return { verdict, output: describeRun(run, run.verdict === 'pass' ? [] : run.judgement.properties) };
 }
 
 type EntryPoint = (node: string, cwd: string) => Promise<Seen>;

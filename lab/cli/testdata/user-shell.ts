@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import type { ReleasedProperty } from '../../check/released.ts';
+import type { PropertyJson } from '../../results/report/check-json.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 
 const attemptsMax = 3;
@@ -84,6 +84,6 @@ export function runUntilFailure(runTests: () => Result): Promise<Result> {
 /** Returns the names of the properties that failed in the project's latest run. Throws if there is no run. */
 export function failedPropertiesIn(project: string): string[] {
   const results = readFileSync(join(project, 'store/latest/results.json'), 'utf8');
-  const { properties } = JSON.parse(results) as { properties: readonly ReleasedProperty[] };
+  const { properties } = JSON.parse(results) as { properties: readonly PropertyJson[] };
   return properties.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name);
 }

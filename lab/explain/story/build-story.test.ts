@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { join } from 'node:path';
 import { randomText, seededRandom } from '@raft-lab/workloads';
+import type { Evidence } from '../../check/evidence.ts';
 import { resultOf } from '../../check/testdata/results.ts';
 import type { LinkRule } from '../../formats/history/history.ts';
 import { contractGuarantees } from '../../formats/history/guarantees.ts';
@@ -8,7 +9,7 @@ import type { Fault } from '../../formats/plan/plan.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { response, stall, type StepText } from './step-text.ts';
 import { stacksMark } from '../../formats/history/stacks.ts';
-import { evidenceMax, requiredProperty, violation, type Evidence } from '../../check/property.ts';
+import { evidenceMax, requiredProperty, violation } from '../../check/property.ts';
 import { lateRepair, lostWrite, noLeader, type Impact } from '../../check/rules/impacts.ts';
 import { cutBetween, RunBuilder } from '../../check/testdata/run-builder.ts';
 import { judge, type Judgement } from '../../check/verdict.ts';

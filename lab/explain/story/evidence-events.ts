@@ -1,8 +1,9 @@
 /** Turns the evidence of a failed property into the events that its story must have. */
 import * as wording from './step-text.ts';
 import { nodeOf } from '../../check/describe-operation.ts';
+import type { Evidence } from '../../check/evidence.ts';
 import type { Operation } from '../../formats/history/operations.ts';
-import type { Evidence, PropertyResult } from '../../check/property.ts';
+import type { PropertyResult } from '../../check/property.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import { type LocatedViolation, explainViolation } from './locate-violation.ts';

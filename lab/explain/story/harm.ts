@@ -1,6 +1,6 @@
 /** The headline of a failed run: what went wrong, in plain words and without a cause. */
+import type { Evidence } from '../../check/evidence.ts';
 import type { Operation } from '../../formats/history/operations.ts';
-import type { Evidence } from '../../check/property.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import { type Text, names } from './text.ts';
 import { damageBefore, intolerance } from '../../check/damage.ts';

@@ -1,7 +1,8 @@
 /** Chooses the one piece of evidence that an explanation follows, and the rule that may be named beside it. */
 import { timesOf } from '../../check/diagnosis/can-explain.ts';
+import type { Evidence } from '../../check/evidence.ts';
 import type { Facts } from '../../check/facts/facts.ts';
-import type { Evidence, PropertyResult } from '../../check/property.ts';
+import type { PropertyResult } from '../../check/property.ts';
 import { raftRules } from '../../check/rules/rules.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { detailsOf, formatCause, type Cause } from '../../check/violation-formats.ts';

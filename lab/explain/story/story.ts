@@ -2,11 +2,11 @@
  * A story explains a failure in a few steps. It is plain data, rendered by the report, the terminal and the
  * Jest matchers.
  */
+import type { Evidence } from '../../check/evidence.ts';
 import type { Moment, NodeLifecycle } from '../diagram/moment.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Fields } from '../../formats/recording/recording.ts';
 import type { Span } from '../../check/facts/periods.ts';
-import type { Evidence } from '../../check/property.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import type { StepText } from './step-text.ts';
 import type { Text } from './text.ts';

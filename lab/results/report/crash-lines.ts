@@ -1,5 +1,5 @@
 /** Selects the few lines of a node's output that are evidence. All other output belongs in the report. */
-import type { Evidence } from '../../check/property.ts';
+import type { Evidence } from '../../check/evidence.ts';
 import { parseExitOutput } from '../../formats/history/exit-output.ts';
 import { findException } from '../../formats/history/find-exception.ts';
 import { quotedLine } from '../../formats/history/free-form-lines.ts';

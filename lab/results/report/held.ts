@@ -2,8 +2,9 @@
  * Says in plain words what held in a run. A sentence is built from the counts of what its property examined, so a
  * sub-check that was skipped adds no claim.
  */
+import type { Concern } from '../../check/check-result.ts';
 import { listed } from '../../check/format.ts';
-import type { Concern, PropertyResult } from '../../check/property.ts';
+import type { PropertyResult } from '../../check/property.ts';
 import { describeExamined } from '../../support/check-outcome.ts';
 import { markdownText } from './markdown.ts';
 

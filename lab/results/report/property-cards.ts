@@ -3,11 +3,12 @@
  * evidence. A passed one gets a sentence.
  */
 import { isFailure } from '../../check/check-result.ts';
+import type { Evidence } from '../../check/evidence.ts';
 import { describeExamined } from '../../support/check-outcome.ts';
 import { joined, markup, nothing, stacked, type Markup } from '../../support/escape.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import type { Facts } from '../../check/facts/facts.ts';
-import type { Evidence, PropertyResult } from '../../check/property.ts';
+import type { PropertyResult } from '../../check/property.ts';
 import { describeProperty, type Judgement } from '../../check/verdict.ts';
 import { listed, seconds } from '../../check/format.ts';
 import { heldGroups, type HeldGroup } from './held.ts';

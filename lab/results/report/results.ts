@@ -4,7 +4,6 @@
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import { scenarioOutcomes } from '../../check/facts/scenarios.ts';
 import { powerEstimate } from '../../check/notes/power-estimate.ts';
-import { releasedJudgement } from '../../check/released.ts';
 import { responseTimesDuringFaults } from '../../check/starvation.ts';
 import { survivedIn } from '../../check/survived.ts';
 import type { Judgement } from '../../check/verdict.ts';
@@ -12,6 +11,7 @@ import { simViolationOf } from '../../check/violation-formats.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { sourceStory } from '../../explain/story/source-story.ts';
+import { propertyToJson, skippedPropertyToJson, skipToJson } from './check-json.ts';
 import { runHeadline } from './headline.ts';
 import type { RunInfo } from './run-info.ts';
 
@@ -25,7 +25,6 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
   const working = phases.get('faults');
   const workedSeconds = working === undefined ? 0 : (working.toNs - working.fromNs) / 1e9;
   const succeeded = responseTimesDuringFaults(judgement.facts);
-  const { properties, notJudged, skipped } = releasedJudgement(judgement);
   const { notes = [] } = info;
   const estimate = notes.length === 0 ? undefined : powerEstimate(judgement.facts);
   return {
@@ -45,12 +44,12 @@ export function renderResults(judgement: Judgement, info: RunInfo) {
     nodes: plan.voters.length,
     node: info.node,
     operations: { ok: count('ok'), fail: count('fail'), info: count('info'), total: operations.length },
-    properties,
+    properties: judgement.properties.map(propertyToJson),
     /** The Raft rule that was probably violated first, or null if none was identified. */
     cause: summarizeCause(judgement),
-    notJudged: notJudged.map(({ name, notJudged: reason, remedy, kind }) => ({ name, reason, remedy, kind })),
+    notJudged: judgement.notJudged.map(skippedPropertyToJson),
     /** Everything that was not checked: faults, properties and sub-checks. */
-    skipped,
+    skipped: judgement.skipped.map(skipToJson),
     coverage: judgement.coverage,
     ...(plan.scenarios && { scenarios: scenarioOutcomes(judgement.facts) }),
     /** The faults and events that the nodes went through. */

@@ -1,10 +1,11 @@
 /** Describes a failed run for the terminal. */
 import { isFailure } from '../../check/check-result.ts';
+import type { Evidence } from '../../check/evidence.ts';
 import { reportedJudgement } from '../../check/expected/compare-run.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import { declareLocalReads } from '../../check/harms/harm.ts';
 import { isLinearizability } from '../../check/properties/linearizable-writes.ts';
-import { isSubCheck, type Evidence } from '../../check/property.ts';
+import { isSubCheck } from '../../check/property.ts';
 import type { Judgement } from '../../check/verdict.ts';
 import { buildStory, failureToExplain } from '../../explain/story/build-story.ts';
 import { describeLocation, leadRows } from '../../explain/story/source-story.ts';

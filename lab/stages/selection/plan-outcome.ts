@@ -1,8 +1,14 @@
 /** Decides whether a run has tested what its plan is for. `verify` and `grade` both follow this. */
-import { concludeCheck, isFailure, skippedCheck, type CheckResult } from '../../check/check-result.ts';
+import {
+  concludeCheck,
+  isFailure,
+  skippedCheck,
+  type CheckResult,
+  type Concern,
+} from '../../check/check-result.ts';
 import { judgesByAll, labProperties } from '../../check/judged-by.ts';
 import { isUnmet } from '../../check/properties/coverage.ts';
-import type { Concern, PropertyResult } from '../../check/property.ts';
+import type { PropertyResult } from '../../check/property.ts';
 import { propertyNames, workloadPropertyNames, type Judgement } from '../../check/verdict.ts';
 import { loadDuring } from '../../formats/history/delays.ts';
 import { unsupportedDesign } from '../../formats/history/limits.ts';

@@ -1,18 +1,12 @@
 /** Checks that a non-member (a removed node, or one not yet added) neither disrupts nor leads the cluster. */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
+import type { Evidence } from '../../evidence.ts';
 import type { StableInterval } from '../../facts/fault-free.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { Poll } from '../../facts/polls.ts';
 import { delaysWithin } from '../../../formats/history/delays.ts';
-import {
-  inconclusive,
-  late,
-  overloaded,
-  type Check,
-  type Evidence,
-  type PropertyFinding,
-} from '../../property.ts';
+import { inconclusive, late, overloaded, type Check, type PropertyFinding } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { nsPerMs, seconds } from '../../format.ts';
 import { deposedLeaders, wasInContact } from './deposed-leaders.ts';
