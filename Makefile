@@ -20,7 +20,7 @@ NOHUP := $(shell { sh -c 'kill -HUP $$$$'; } 2>/dev/null && echo node tools/nohu
 RUN_TS := $(NOHUP) node --conditions=raft-lab:source
 JEST := node --min-semi-space-size=32 --experimental-vm-modules --disable-warning=ExperimentalWarning --conditions=raft-lab:source node_modules/jest/bin/jest.js
 # Runs the test files of some tiers. tools/test/filter.ts reads the variables.
-run-tiers = TIERS='$(1)' $(JEST) $(if $(FAILED)$(CHANGED)$(RESUME),--passWithNoTests) $(TESTS)
+run-tiers = TIERS='$(1)' RAFT_LAB_ALL_ROWS='$(ALL)' $(JEST) $(if $(FAILED)$(CHANGED)$(RESUME),--passWithNoTests) $(TESTS)
 
 # Variables of `make jepsen`.
 CLUSTER ?= auto
@@ -106,7 +106,7 @@ fmt: $(TOOLS) ## format, and apply the linters' fixes (needs python3 and Go)
 	tools/lint.sh --fix
 
 .PHONY: test-long
-test-long: $(TOOLS) ## run the simulation and system tests; TESTS= and so on
+test-long: $(TOOLS) ## run the simulation and system tests; ALL=1 runs every row, and fresh seeds; TESTS= and so on
 	@$(call run-tiers,sim system)
 
 .PHONY: bench
@@ -130,15 +130,11 @@ clean: ## remove dependencies, build output and stored runs; grades and your own
 
 ##@ More tests
 
-.PHONY: test-sim test-system test-soak test-nightly
+.PHONY: test-sim test-system
 test-sim: $(TOOLS) ## run the tests that compute for long, mostly in virtual time; TESTS= FAILED=1 CHANGED=1 RESUME=1
 	@$(call run-tiers,sim)
 test-system: $(TOOLS) ## run the tests with real clusters, stores and browsers; variables as above
 	@$(call run-tiers,system)
-test-soak: $(TOOLS) ## run fresh seeds, peripheral systems and installations, which CI leaves out; variables as above, and FIRST_SEED=
-	@$(call run-tiers,soak)
-test-nightly: $(TOOLS) ## run all four tiers; TESTS= and the other variables as above
-	@$(call run-tiers,short sim system soak)
 
 .PHONY: golden
 golden: $(TOOLS) ## rewrite the golden files; review every changed line before you commit
@@ -155,11 +151,11 @@ go: ## run the tests of the Go bridge to course code
 
 .PHONY: java
 java: $(TOOLS) ## run the tutorial on the Java starter and its solution (needs a JDK, 25 or newer)
-	@$(JEST) docs/__tests__/tutorial.system.test docs/__tests__/tutorial.soak.test -t 'in java'
+	@RAFT_LAB_ALL_ROWS=1 $(JEST) docs/__tests__/tutorial.system.test -t 'in java'
 
 .PHONY: starters
 starters: $(TOOLS) ## run the whole tutorial on every starter and its solution (needs Go, Rust, a JDK, python3)
-	@$(JEST) docs/__tests__/tutorial.system.test docs/__tests__/tutorial.soak.test
+	@RAFT_LAB_ALL_ROWS=1 $(JEST) docs/__tests__/tutorial.system.test
 
 .PHONY: grade-hostile
 grade-hostile: $(RUNTIME) ## grade the class in examples/hostile, whose submissions attack the grader; OUT= CLUSTER=

@@ -89,7 +89,7 @@ lint_go() {
   # Go compiles its standard library once for each combination of settings. These are the ones of the lab's own builds.
   export CGO_ENABLED=0
   for module in "${files[@]}"; do
-    # This benchmark driver needs much of etcd, which takes minutes to compile. Its soak test vets it.
+    # This benchmark driver needs much of etcd, which takes minutes to compile. `make bench NAME=checker` builds it.
     [[ $module != bench/peers/etcd/go.mod ]] || continue
     run go vet -C "$(dirname "$module")" -trimpath ./...
   done

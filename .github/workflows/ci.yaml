@@ -2,8 +2,6 @@ name: ci
 on:
   push: { branches: [main] }
   pull_request:
-  # The nightly run adds the soak tests. Start it by hand before a release.
-  schedule: [{ cron: '17 2 * * *' }]
   workflow_dispatch:
 permissions: { contents: read }
 concurrency:
@@ -12,7 +10,7 @@ concurrency:
 jobs:
   check-and-test:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 350 || 60 }}
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/toolchains
@@ -29,10 +27,9 @@ jobs:
       # Some tests run under other accounts, which must reach the checkout, Rust and GCC.
       - run: chmod o+x "$HOME"
       # Root installs etcd, Redis, Slurm and a browser, and mounts loop disks.
-      - run: sudo --preserve-env=CI env "PATH=$PATH" .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'nightly' || '' }}
+      - run: sudo --preserve-env=CI env "PATH=$PATH" .ci/run
       # The code for macOS. Root owns what the previous step has installed.
-      - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: sudo --preserve-env=CI env "PATH=$PATH" RAFT_LAB_LINUX=off make test
+      - run: sudo --preserve-env=CI env "PATH=$PATH" RAFT_LAB_LINUX=off make test
   # This job runs without root, as the runner's user.
   jepsen:
     runs-on: ubuntu-24.04

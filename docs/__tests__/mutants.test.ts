@@ -1,4 +1,4 @@
-/** Checks that bench/results/mutants.json lists every mutant. `mutants.soak.test.ts` reruns them. */
+/** Checks that bench/results/mutants.json lists every mutant. `mutants.sim.test.ts` reruns them. */
 import { describe, expect, test } from '@jest/globals';
 import { mutants } from '../../lab/support/mutants.ts';
 import { outOfReach } from '../../bench/mutants/out-of-reach.ts';

@@ -3,6 +3,7 @@
  * @exclusive
  */
 import { describeHostileClass } from './testing/hostile-tests.ts';
+import { runsAll } from '../../lab/support/testing/sampled.ts';
 
 /**
  * The submissions that take minutes to grade. In CI, the tests of the cluster and of runs cover what stops
@@ -18,4 +19,4 @@ const slowAttackers = [
   'shared-file',
 ];
 
-describeHostileClass(slowAttackers);
+describeHostileClass(runsAll ? [] : slowAttackers);

@@ -6,10 +6,11 @@ import { isFailure } from '../check/check-result.ts';
 import { describeWithEngine } from '../hosts/docker/testing/test-engine.ts';
 import { assertLinearizable, scenarios, startCluster, type NodeSettings } from './index.ts';
 import { out, testScenarios } from './testdata/real-clusters-tests.ts';
+import { sampled } from '../support/testing/sampled.ts';
 
 const describeEtcd = spawnSync('etcd', ['--version']).status === 0 ? describe : describe.skip;
 
-testScenarios(Object.values(scenarios).slice(0, 1));
+testScenarios(sampled(Object.values(scenarios)));
 
 /** Uses every call that depends on the kind of cluster or on the adapter. Returns the run's folder. */
 async function runScript(settings: NodeSettings, statusPath: string): Promise<string> {

@@ -7,7 +7,7 @@ import { tierOf, tiers } from './tiers.ts';
 function filter(files: readonly string[]): { readonly filtered: string[] } {
   const { TIERS = 'short', FAILED, RESUME, CHANGED } = process.env;
   // Some tests start make or Jest themselves.
-  for (const name of ['TIERS', 'FAILED', 'RESUME', 'CHANGED', 'TESTS', 'MAKEFLAGS'])
+  for (const name of ['TIERS', 'FAILED', 'RESUME', 'CHANGED', 'TESTS', 'ALL', 'MAKEFLAGS'])
     Reflect.deleteProperty(process.env, name);
   const wanted = tiers.filter(
     (tier) => TIERS.split(' ').includes(tier) || process.argv.some((word) => word.includes(`.${tier}.test`)),
@@ -22,7 +22,7 @@ function filter(files: readonly string[]): { readonly filtered: string[] } {
   }
   if (inTiers.length === 0 && files.length > 0)
     process.stderr.write(
-      'The matching test files are in other tiers. Give their whole names, or use make test-nightly.\n',
+      'The matching test files are in other tiers. Give their whole names, or use make test-long.\n',
     );
   if (reasons.length === 0) return { filtered: inTiers };
   const filtered = inTiers.filter((file) => reasons.some((applies) => applies(file)));

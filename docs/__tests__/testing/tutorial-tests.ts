@@ -26,8 +26,7 @@ import { commandsIn, fencesIn } from './markdown.ts';
 const timeoutMs = 1_800_000;
 export const attemptsMax = 3;
 
-/** The steps that CI runs. */
-export const sampled: Readonly<Record<string, readonly string[]>> = {
+export const usualSteps: Readonly<Record<string, readonly string[]>> = {
   python: ['1.1', '1.4', '3.2'],
   typescript: ['1.1', '5.1'],
 };

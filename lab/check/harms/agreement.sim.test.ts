@@ -1,3 +1,9 @@
 import { testAgreement } from './testdata/agreement-tests.ts';
+import { seeds } from '../../support/testing/sampled.ts';
 
-testAgreement(Array.from({ length: 5_000 }, (_, at) => at + 1));
+testAgreement(
+  seeds(
+    Array.from({ length: 5_000 }, (_, at) => at + 1),
+    100_000,
+  ),
+);

@@ -1,4 +1,4 @@
-/** Grades a variation of the sample solution for MIT's course. The soak test has others, also in real time. */
+/** Grades a variation of the sample solution for MIT's course. */
 import { readFile } from 'node:fs/promises';
 import { expect, test } from '@jest/globals';
 import { writeSolution } from '../../../examples/mit/write-solution.ts';

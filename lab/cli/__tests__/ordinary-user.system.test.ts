@@ -2,12 +2,14 @@
  * Runs the lab's commands as a non-root user. Power cuts then use the recorder, and must
  * expose a node that never flushes. Without the recorder, a check that needs a power cut must not pass.
  */
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { parse } from 'csv-parse/sync';
 import { referenceCommand } from '../../hosts/reference-node.ts';
 import { inconclusiveExitCode } from '../exit-codes.ts';
 import { user, runCases } from '../testdata/ordinary-user-tests.ts';
+import { writeClass } from '../../teach/grade/testdata/write-class.ts';
 
 const diskSkip = expect.objectContaining({
   reason: expect.stringContaining('power'),
@@ -76,5 +78,41 @@ test('a node whose file operations the recorder cannot follow neither passes nor
   expect(await runCases(['--cmd', 'sh moves-a-file.sh', '--only', 'log-survives-restart'])).toMatchObject({
     exitCode: 3,
     answers: [{ outcome: 'not-asked', skipped: diskSkip }],
+  });
+});
+
+const read = (file: string): string => readFileSync(join(user.checkout, file), 'utf8');
+
+const rubric = `version: 1
+title: Disks
+parts:
+  - name: persistence
+    says: Flushes.
+    judgedBy: [alive, linearizable]
+    items:
+      - { name: vote, points: 2, says: Persists its vote., rules: [vote-survives-restart] }
+      - { name: log, points: 3, says: Persists its log., plan: lab/teach/grade/rubric/default/power-cut.yaml, seeds: [1] }
+  - name: elections
+    says: Votes.
+    items:
+      - { name: once, points: 1, says: Votes once., rules: [one-vote] }
+`;
+
+async function grade(variables = '') {
+  const { exitCode } = await user.run(
+    `${variables} ./raft-lab grade class --rubric rubric.yaml --clock real --out grades -j 1`,
+  );
+  return { exitCode, rows: parse(read(`grades/grades.csv`), { columns: true }) };
+}
+
+test('grade fails items that need a power cut, but leaves them ungraded without disks', async () => {
+  await writeClass(user.checkout, { a: { name: 'A', mutant: 'never-flushes' } }, rubric);
+  expect(await grade('RAFT_LAB_DISKS=none')).toMatchObject({
+    exitCode: 3,
+    rows: [{ score: '', maximum: '6', persistence: '', elections: '1' }],
+  });
+  expect(await grade()).toMatchObject({
+    exitCode: 0,
+    rows: [{ score: '1', maximum: '6', persistence: '0', elections: '1' }],
   });
 });

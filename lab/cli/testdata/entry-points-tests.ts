@@ -10,6 +10,7 @@ import { reproducerOfCase } from '../../conformance/shrink/shrink-run.ts';
 import * as testkit from '../../testkit/index.ts';
 import { describeRun } from '../../testkit/run-history.ts';
 import { directory, folder, main } from './command-line.ts';
+import { sampled } from '../../support/testing/sampled.ts';
 
 export const testCase = 'log-survives-restart';
 export const classFolder = join(directory, 'class');
@@ -18,26 +19,26 @@ export const [plan, rubric, reproducer] = ['restart.yaml', 'rubric.yaml', 'repro
 ) as [string, string, string];
 
 const inFolder = 'test, in the folder of the node';
-/** In CI, each node gets only its `sampled` entry points. The others have tests of their own. */
+/** Without `ALL=1`, each node gets only its `usual` entry points. The others have tests of their own. */
 export const nodes = [
   {
     id: 'correct',
     verdict: 'passed',
     manifest: { reference: true },
-    sampled: ['replay'],
+    usual: ['replay'],
   },
   {
     id: 'faulty',
     verdict: 'failed',
     manifest: { mutant: 'forgets-log' },
-    sampled: ['test'],
+    usual: ['test'],
   },
   {
     id: 'broken',
     verdict: 'failed',
     manifest: { command: 'python3 node.py' },
     quotes: 'node.py:2',
-    sampled: ['verify --stage', 'verify()'],
+    usual: ['verify --stage', 'verify()'],
   },
 ];
 
@@ -136,9 +137,9 @@ const entryPoints: Record<string, EntryPoint> = {
   runScenario: inTest((settings) => called(testkit.runScenario(testkit.scenarios.restartAll, settings))),
 };
 
-export function testEntryPoints(isSelected: (name: string, sampled: readonly string[]) => boolean): void {
-  describe.each(nodes)('the $id node has $verdict', ({ id, verdict, quotes, sampled }) => {
-    test.each(Object.entries(entryPoints).filter(([name]) => isSelected(name, sampled)))(
+export function testEntryPoints(): void {
+  describe.each(nodes)('the $id node has $verdict', ({ id, verdict, quotes, usual }) => {
+    test.each(sampled(Object.entries(entryPoints), ([name]) => usual.includes(name)))(
       '%s',
       async (_name, entryPoint) => {
         const cwd = await folder();

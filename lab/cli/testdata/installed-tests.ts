@@ -1,7 +1,7 @@
 /** The tests that `installed.soak.test.ts` runs on each installation. */
-import { beforeAll, describe, expect, test } from '@jest/globals';
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { fencesIn } from '../../../docs/__tests__/testing/markdown.ts';
 import { writeService } from '../../../examples/mit/services/write-service.ts';
 import { describeLayer } from '../../sim/counterexamples/layer.ts';
@@ -20,6 +20,7 @@ import {
   userEnvironment,
 } from './user-shell.ts';
 import { expectPlayground } from './visit-playground.ts';
+import { sampled } from '../../support/testing/sampled.ts';
 
 const attemptsMax = 3;
 
@@ -47,7 +48,7 @@ const sources = [
 ];
 
 export function describeInstalled(): void {
-  describe.each(sources)('installed from $source', ({ source, lab, checker }) => {
+  describe.each(sampled(sources))('installed from $source', ({ source, lab, checker }) => {
     const project = join(directory, source.replaceAll(' ', '-'));
     const built = join(project, 'node_modules/raft-lab/dist');
     /** A project inside `project` that installs the checker on its own. */

@@ -6,8 +6,9 @@ import { inconclusiveExitCode } from '../../cli/exit-codes.ts';
 import { raftLab } from '../../cli/testdata/command-line.ts';
 import { retryIf, retryTest } from '../../support/testing/retry-test.ts';
 import { withBug, correct, attemptsMax, runCase, bugs, testBugs } from './testdata/crash-tests.ts';
+import { sampled } from '../../support/testing/sampled.ts';
 
-testBugs(bugs.slice(2, 3));
+testBugs(sampled(bugs, (_, at) => at === 2));
 
 test('a failure is shown with its calls, and its reproducer fails until the bug is fixed', () =>
   retryTest(attemptsMax, async () => {
@@ -37,4 +38,11 @@ test('a state that ext4 does not leave gives only advice', () =>
       exitCode: 0,
       result: { outcome: 'broken', isAdvice: true },
     });
+  }));
+
+test('--thorough tries every crash state', () =>
+  retryTest(attemptsMax, async () => {
+    const { result } = await runCase(correct, 'crash-in-truncation', '--thorough');
+    expect(result?.examined?.crashStates).toBeGreaterThan(2);
+    expect(result?.examined?.crashStatesTried).toBe(result?.examined?.crashStates);
   }));

@@ -14,6 +14,10 @@ import { dataDirectoryIn, runDirectoryOf } from '../../os/run-directory.ts';
 import { saveSandboxSettings, strictSettings } from '../../os/sandbox/sandbox.ts';
 import { giveToSandboxUser } from '../../os/sandbox-user.ts';
 import { sourceOf } from './testdata/recorded-disks-tests.ts';
+import { leftoversOf } from '../testdata/leftovers.ts';
+import { testAdapterSupport } from '../testing/adapters.conformance.ts';
+import { describeCluster } from '../testing/cluster.conformance.ts';
+import { runsAll } from '../../support/testing/sampled.ts';
 
 test('the death of the recorder is a failure of the lab, not an exit of the node', async () => {
   const script = `grep TracerPid /proc/$$/status | tr -dc 0-9 >tracer; exec ${echoCommand}`;
@@ -132,3 +136,15 @@ describeAsRoot('a submission that runs as a sandbox user', () => {
     expect(await readFile(join(directory, 'accessible'), 'utf8')).toBe('');
   });
 });
+
+// `process-cluster.system.test.ts` always runs these tests, but as root on loop disks.
+if (runsAll) {
+  describeCluster('recorded', {
+    create: createProcessCluster,
+    source: sourceOf('echo-node.mjs'),
+    leftovers: (runId) => Promise.resolve(leftoversOf(runId)),
+    hasPowerCuts: true,
+  });
+
+  testAdapterSupport(createProcessCluster, sourceOf('dialling-node.mjs'), true);
+}

@@ -19,10 +19,11 @@ import {
   runWithDefect,
   describeUselessNodes,
 } from '../testdata/conformance-evidence-tests.ts';
+import { sampled } from '../../support/testing/sampled.ts';
 
 const named = (...names: readonly string[]): TestCase[] => names.flatMap((name) => selectCases(name));
 
-describeUselessNodes(casesWithoutCrashPoints.filter((_, at) => at % 4 === 0));
+describeUselessNodes(sampled(casesWithoutCrashPoints, (_, at) => at % 4 === 0));
 
 test.each<[string, Defect, readonly string[]]>([
   [

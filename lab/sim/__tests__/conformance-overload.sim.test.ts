@@ -3,5 +3,6 @@
  * timers, the network and the disk.
  */
 import { testOverload } from '../testdata/conformance-overload-tests.ts';
+import { seeds } from '../../support/testing/sampled.ts';
 
-testOverload([1]);
+testOverload(seeds([1], 20));

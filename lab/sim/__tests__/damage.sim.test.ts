@@ -13,6 +13,7 @@ import { simClusterOptions } from '../world/cluster-options.ts';
 import { realConditions as conditions } from '../world/conditions.ts';
 import { ReferenceCluster } from '../reference/reference-cluster.ts';
 import { options, simulated, testSurvival } from '../testdata/damage-tests.ts';
+import { seeds } from '../../support/testing/sampled.ts';
 
 const base = generatePlan(options);
 const wipe: CorruptFault = { kind: 'corrupt', target: 'n2', how: 'wipe' };
@@ -95,4 +96,4 @@ test('a wrong value is blamed on the damage only if it follows the damage', asyn
   expect(after).toMatchObject({ headline: { en: intolerance }, rule: undefined });
 });
 
-testSurvival([1, 2]);
+testSurvival(seeds([1, 2], 100));

@@ -16,6 +16,7 @@ import { testLocalReaders } from '../testdata/local-reads-tests.ts';
 import { localReaders, simulateStore } from '../testdata/local-reads.ts';
 import { realConditions } from '../world/conditions.ts';
 import { asStore } from '../testdata/as-store.ts';
+import { seeds } from '../../support/testing/sampled.ts';
 
 const base = generatePlan({ seed: 1, nodes: 3, durationMs: 1_000, kinds: [], rate: 20 });
 const planOf = (text: string) => scenarioPlan(text, 'a.scenario', base);
@@ -30,7 +31,12 @@ function failures({ properties }: ReturnType<typeof judge>): string[] {
     .map(({ name, evidence: [first] }) => `${name}: ${first?.harm ?? first?.signature ?? first?.summary}`);
 }
 
-testLocalReaders(Array.from({ length: 50 }, (_, at) => at + 1));
+testLocalReaders(
+  seeds(
+    Array.from({ length: 50 }, (_, at) => at + 1),
+    500,
+  ),
+);
 
 test('a stale read fails without the declaration, and the pass with it says what it allowed', async () => {
   const undeclared = await simulateStore(localReaders.all, isolatedFollower);

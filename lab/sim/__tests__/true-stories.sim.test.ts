@@ -6,9 +6,15 @@ import { buildStory } from '../../explain/story/build-story.ts';
 import { contradictions } from '../../explain/story/testdata/contradictions.ts';
 import { untranslated } from '../../explain/story/text.ts';
 import { testStories } from '../testdata/true-stories-tests.ts';
+import { seeds } from '../../support/testing/sampled.ts';
 
 // Every third kind of run. With seed 15, a node exits while it restarts.
-testStories(Array.from({ length: 12 }, (_, at) => 3 * at));
+testStories(
+  seeds(
+    Array.from({ length: 12 }, (_, at) => 3 * at),
+    72,
+  ),
+);
 
 test.each([
   ['omits a heal', (text: string) => text.replace(/ until [\d.]+ s/, '')],

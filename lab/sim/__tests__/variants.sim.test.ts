@@ -11,6 +11,7 @@ import { readPlan } from '../../formats/plan/read-plan.ts';
 import { generateSimRun, searchSetup } from '../sim-plan.ts';
 import { simulate, simulateReference } from '../sim-run.ts';
 import { combined, testCombinations } from '../testdata/variants-tests.ts';
+import { seeds } from '../../support/testing/sampled.ts';
 
 const short = { nodes: 3, durationMs: 6_000, rate: 30 };
 /** The number of seeds to try. It is generous, because some variants differ only in rare situations. */
@@ -64,7 +65,7 @@ test.each(variants.map(({ name }) => name).filter((name) => !testedDirectly.incl
   },
 );
 
-testCombinations([1], [21]);
+testCombinations(seeds([1], 20), seeds([21], 12));
 
 test('a heartbeat with the term of a snapshot does not accuse its leader of a lost entry', async () => {
   const node = withVariants(['heartbeats-beside-snapshot', 'snapshots-often']);

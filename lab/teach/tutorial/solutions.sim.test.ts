@@ -1,10 +1,11 @@
 /** Runs the checkpoints on the solution of each step, in virtual time. */
 import { steps, testCheckpoints, halfDone, testEarlierSearch } from './testdata/solutions-tests.ts';
+import { sampled, runsAll } from '../../support/testing/sampled.ts';
 
-testCheckpoints('typescript', steps);
+testCheckpoints('typescript', steps, { repeatsEarlier: runsAll });
 testCheckpoints(
   'python',
-  steps.filter(({ endsLab }) => endsLab),
+  sampled(steps, ({ endsLab }) => endsLab),
+  { repeatsEarlier: runsAll },
 );
-
-testEarlierSearch(halfDone.filter(({ id }) => id === '2.1' || id === '5.2'));
+testEarlierSearch(sampled(halfDone, ({ id }) => id === '2.1' || id === '5.2'));

@@ -4,7 +4,7 @@ import { folder, raftLab } from '../../cli/testdata/command-line.ts';
 import { writeSolution } from './testing/solution.ts';
 import { describeBugs } from './testdata/virtual-time-tests.ts';
 
-describeBugs({ python: 1, typescript: 1 });
+describeBugs();
 
 test('verify passes the end of lab 1 for a node in the middle of lab 2', async () => {
   const cwd = await folder();

@@ -13,11 +13,16 @@ import { gradeWith, lossesOf } from '../testdata/built-in-grade.ts';
 import { runRulesJob } from '../work/rules-job.ts';
 import { rubric, testGrades } from './testdata/detection-tests.ts';
 import { testbedOf } from '../../../stages/testbed/testbed-of.ts';
+import { mutantImplementations } from '../../../sim/reference/mutant-implementations.ts';
+import { sampled } from '../../../support/testing/sampled.ts';
 
 /** This mutant fails test cases of several rules and parts. */
 const widespread = 'early-ack';
 
-testGrades([widespread], variants.slice(0, 1));
+testGrades(
+  sampled([...mutantImplementations.keys()], (name) => name === widespread),
+  sampled(variants),
+);
 
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 if (!hasPython) process.stderr.write('SKIPPED: grading nodes with unsafe recovery needs python3.\n');

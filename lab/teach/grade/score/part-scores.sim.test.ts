@@ -18,6 +18,7 @@ import {
   failedRun,
   describeRubrics,
 } from './testdata/part-scores-tests.ts';
+import { seeds } from '../../../support/testing/sampled.ts';
 
 const losses = (rubric: Rubric, results: Results) => lossesOf(gradeWith(rubric, results));
 const untried = (name: string, cause: string): JobCheck => ({
@@ -26,7 +27,7 @@ const untried = (name: string, cause: string): JobCheck => ({
   cause,
 });
 
-describeRubrics([1]);
+describeRubrics(seeds([1], 4));
 
 test('a failure caps the part of its rule, and a crash that of its test', () => {
   const failure = failing('other-history-discarded', 'data', 'truncates-conflicts-only');

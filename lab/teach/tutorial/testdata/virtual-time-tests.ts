@@ -6,6 +6,7 @@ import { searchPlan } from '../../../formats/plan/generate/plan-shape.ts';
 import { simulateProgram } from '../../sim/program/simulate-program.ts';
 import { guestPlanLimits } from '../../sim/simulator/guest-simulator.ts';
 import { buildGuest, edited, writeSolution } from '../testing/solution.ts';
+import { sampled } from '../../../support/testing/sampled.ts';
 
 interface Shown {
   readonly exitCode: number;
@@ -41,7 +42,7 @@ const languages = {
 };
 
 /** @param rowsMax limits the bugs of each kind that are tried in a language */
-export function describeBugs(rowsMax: Readonly<Record<string, number>>): void {
+export function describeBugs(): void {
   describe.each(Object.entries(languages))('in %s', (language, lines) => {
     /** Adds a line to the start of an election. */
     async function verifyWith(mistake: keyof typeof lines): Promise<Shown & { readonly line: number }> {
@@ -58,18 +59,15 @@ export function describeBugs(rowsMax: Readonly<Record<string, number>>): void {
       ['random', /not deterministic/],
       ['sleep', /sleep|setTimeout/],
     ] as const;
-    test.each(named.slice(0, rowsMax[language]))(
-      '%s is no violation, and has its line',
-      async (mistake, headline) => {
-        const { line, ...shown } = await verifyWith(mistake);
-        const failure = {
-          verdict: 'unfinished',
-          headline: expect.stringMatching(headline),
-          location: { line },
-        };
-        expect(shown).toMatchObject({ exitCode: 3, findings: [], failure });
-      },
-    );
+    test.each(sampled(named))('%s is no violation, and has its line', async (mistake, headline) => {
+      const { line, ...shown } = await verifyWith(mistake);
+      const failure = {
+        verdict: 'unfinished',
+        headline: expect.stringMatching(headline),
+        location: { line },
+      };
+      expect(shown).toMatchObject({ exitCode: 3, findings: [], failure });
+    });
 
     const others = [
       ['print', { exitCode: 0 }],
@@ -77,7 +75,7 @@ export function describeBugs(rowsMax: Readonly<Record<string, number>>): void {
       ['mark', { exitCode: 3, failure: { headline: expect.stringMatching(/U\+001E/) } }],
       ['exit', { failure: { headline: expect.stringMatching(/Error: '?term/) } }],
     ] as const;
-    test.each(others.slice(0, rowsMax[language]))('%s ends as expected', async (mistake, expected) => {
+    test.each(sampled(others))('%s ends as expected', async (mistake, expected) => {
       expect(await verifyWith(mistake)).toMatchObject(expected);
     });
 

@@ -17,6 +17,7 @@ import { simulateProgram } from '../../program/simulate-program.ts';
 import { guestPlanLimits } from '../../simulator/guest-simulator.ts';
 import { openGuestProcess } from '../guest-process.ts';
 import type { GuestProgram } from '../guest.ts';
+import { sampled } from '../../../../support/testing/sampled.ts';
 
 type Edit = readonly [from: string, to: string];
 
@@ -261,7 +262,7 @@ export function describeStarters(withBugs: readonly string[]): void {
           expect(printsOf(program, 1, trace)).toEqual([count, ...chosen]);
       });
 
-      test.each(['loop', 'wait', 'sleep', 'panic'] as const)('names the line of a %s', async (kind) => {
+      test.each(sampled(['panic', 'loop', 'wait', 'sleep']))('names the line of a %s', async (kind) => {
         const withBug = `${election}\n${bugs[kind]}`;
         // Go needs the import, which fits on the line of another.
         const edit: Edit =

@@ -18,6 +18,8 @@ import {
   leadersOf,
   testRandomActions,
 } from './testdata/remote-experiment-tests.ts';
+import { readSteps } from '../../../tutorial/steps.ts';
+import { sampled, runsAll } from '../../../../support/testing/sampled.ts';
 
 const starter = await readFile(join(labRoot, 'examples/starters/typescript/raft.ts'), 'utf8');
 
@@ -179,4 +181,8 @@ test('votes that the monitor cannot read are reported, and do not accuse the lea
   expect(experiment.alerts.rule).toBeUndefined();
 });
 
-testRandomActions(['1.1', '2.3', '6.5'], 1);
+const stepIds = (await readSteps()).map(({ id }) => id);
+testRandomActions(
+  sampled(stepIds, (id) => ['1.1', '2.3', '6.5'].includes(id)),
+  runsAll ? 4 : 1,
+);

@@ -1,7 +1,0 @@
-/**
- * Each bug in each language.
- * @background
- */
-import { describeBugs } from './testdata/virtual-time-tests.ts';
-
-describeBugs({});
