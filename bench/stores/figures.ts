@@ -8,12 +8,6 @@ interface Work {
   readonly setupMs: number;
 }
 
-/** An estimate of the duration. Its two times count from the command's start. */
-interface Estimate {
-  readonly atMs: number;
-  readonly totalMs: number;
-}
-
 interface VerifyJson {
   readonly stages?: readonly {
     readonly name: string;
@@ -22,7 +16,6 @@ interface VerifyJson {
     readonly work?: Work;
   }[];
   readonly failure?: { readonly headline: string } | null;
-  readonly estimates?: readonly Estimate[];
 }
 
 export interface Figures {
@@ -38,12 +31,11 @@ export interface Figures {
   /** Summed over the stages, like `snapshotInstalls`. */
   readonly membershipChanges: number | undefined;
   readonly snapshotInstalls: number | undefined;
-  readonly estimates: readonly Estimate[];
 }
 
 /** @param summary the text of `summary.md`, because the JSON does not say what the clusters survived */
 export function readFigures(json: string, summary: string): Figures {
-  const { stages = [], failure, estimates = [] } = (parseJson(json) ?? {}) as VerifyJson;
+  const { stages = [], failure } = (parseJson(json) ?? {}) as VerifyJson;
   // The stage `search` has its former name in JSON.
   const search = stages.find(({ name }) => name === 'simulation' || name === 'search');
   const survived = summary.match(/\bsurvived \d.*/g)?.join('\n') ?? '';
@@ -57,7 +49,6 @@ export function readFigures(json: string, summary: string): Figures {
     setupMs: search?.work?.setupMs,
     membershipChanges: countIn(survived, 'membership change'),
     snapshotInstalls: countIn(survived, 'snapshot install'),
-    estimates,
   };
 }
 

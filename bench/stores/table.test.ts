@@ -16,16 +16,12 @@ function cellsOf(result: StoreResult): string[] {
     .map((cell) => cell.trim());
 }
 
-test('a row has the work, the sums over all stages, and the error of the first estimate', () => {
+test('a row has the work, and the sums over all stages', () => {
   const work = { scenarios: { planned: 35, ran: 34 }, episodes: 7, clusters: 4, setupMs: 9_000 };
   const json = {
     stages: [
       { name: 'api', expectedFailures: 1 },
       { name: 'simulation', summary: '41 episodes passed', work },
-    ],
-    estimates: [
-      { atMs: 40_000, totalMs: 150_000 },
-      { atMs: 90_000, totalMs: 210_000 },
     ],
   };
   const summary = [
@@ -33,23 +29,14 @@ test('a row has the work, the sums over all stages, and the error of the first e
     'Not tested: 5 membership changes in a row.',
     'The cluster survived 0 partitions, 1 membership change, 0 snapshot installs.',
   ].join('\n');
-  const expected = ['pass, 1 expected', '34 of 35', '7', '4', '1', '200 s', '150 s at 40 s (-25 %)', '512'];
+  const expected = ['pass, 1 expected', '34 of 35', '7', '4', '1', '200 s', '512'];
   expect(cellsOf(resultOf(0, json, summary))).toEqual(expected);
 });
 
 test('a figure that the lab does not report is unknown, not zero', () => {
   const json = { stages: [{ name: 'simulation', summary: '1 episode passed' }] };
   const summary = 'The cluster survived 1 partition, 0 membership changes, snapshot installs not observed.';
-  expect(cellsOf(resultOf(3, json, summary))).toEqual([
-    'inconclusive',
-    '-',
-    '1',
-    '0',
-    '-',
-    '200 s',
-    '-',
-    '512',
-  ]);
+  expect(cellsOf(resultOf(3, json, summary))).toEqual(['inconclusive', '-', '1', '0', '-', '200 s', '512']);
 });
 
 test.each([

@@ -5,7 +5,7 @@ export type StoreResult = { readonly store: string } & (Measurement | { readonly
 
 const headings = [
   ...['store', 'release', 'verdict', 'scenarios', 'episodes', 'changes', 'installs'],
-  ...['time', 'first estimate', 'peak MiB'],
+  ...['time', 'peak MiB'],
 ];
 const unknown = '-';
 /** By the exit codes of docs/reference/results.md. */
@@ -34,12 +34,6 @@ export function verdictOf(result: StoreResult): string {
   return expectedFailures === 0 ? verdict : `${verdict}, ${expectedFailures} expected`;
 }
 
-function firstEstimate({ estimates: [first], ms }: Measurement): string {
-  if (first === undefined) return unknown;
-  const percent = Math.round((100 * (first.totalMs - ms)) / ms);
-  return `${seconds(first.totalMs)} at ${seconds(first.atMs)} (${percent > 0 ? '+' : ''}${percent} %)`;
-}
-
 function cellsOf(result: StoreResult): string[] {
   if ('notRun' in result) return [result.store, unknown, verdictOf(result)];
   const { store, release, scenarios, episodes, membershipChanges, snapshotInstalls, ms, peakMiB } = result;
@@ -50,7 +44,6 @@ function cellsOf(result: StoreResult): string[] {
     scenarios === undefined ? unknown : `${scenarios.ran} of ${scenarios.planned}`,
     ...[episodes, membershipChanges, snapshotInstalls].map((count) => String(count ?? unknown)),
     seconds(ms),
-    firstEstimate(result),
     peakMiB === undefined ? unknown : `${peakMiB}${result.usesContainers === true ? ' (lab only)' : ''}`,
   ];
 }

@@ -18,7 +18,6 @@ import { verdictToJson, verifyFile } from '../stages/stage-reports.ts';
 import type { Stage, StageContext } from '../stages/stage.ts';
 import { interruptScreen, passScreen } from '../stages/verdict-screen.ts';
 import { verifyStages, withOneReport, type Subject } from '../stages/verify.ts';
-import { estimatePrinter } from './estimates.ts';
 import { logLine, printerFor, printLine } from './log-line.ts';
 import { failureText, logFailure, printOutcome, printFailure, terminalOptions } from './print-failure.ts';
 import { progressLine } from './progress-line.ts';
@@ -55,13 +54,7 @@ export async function showStages(
   const node = built.description ?? describeNode(built.node.spec);
   reportBuilt();
   print(title);
-  const { onEstimate, estimates } = estimatePrinter(logLine);
-  const verdict = await withProgress(
-    built,
-    groups,
-    { ...context, onEstimate, onFailureFound: logFailure },
-    presentation,
-  );
+  const verdict = await withProgress(built, groups, { ...context, onFailureFound: logFailure }, presentation);
   const { exitCode, stages, screen, stopped } = verdict;
   const rerun = typeof presentation.rerun === 'string' ? presentation.rerun : presentation.rerun();
   const report: Row = ['report', join(context.out, verifyFile)];
@@ -78,7 +71,7 @@ export async function showStages(
     const needsFix = exitCode === 1 || exitCode === 2 || screen?.verdict === 'unfinished';
     const again: Row = [needsFix ? 'after a fix' : 'rerun', rerun];
     const releasedLinks = [...(screen?.releasedLinks ?? []), again, ...afterFailure];
-    printLine(verdictToJson(node, { ...verdict, screen: screen && { ...screen, releasedLinks } }, estimates));
+    printLine(verdictToJson(node, { ...verdict, screen: screen && { ...screen, releasedLinks } }));
   } else if (screen === undefined) {
     const above = isStore(built) ? stages.filter((stage) => hasLine(built, stage)).length : 0;
     printOutcome(passScreen(verdict, [report, ...afterPass]), Math.max(passLinesMin, passLines - above));

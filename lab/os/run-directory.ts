@@ -16,13 +16,6 @@ export function runDirectoryOf(runId: string): string {
   return join(tmpdir(), `${directoryPrefix}${runId}`);
 }
 
-/** Returns the run directories that these processes have created. A run's ID ends with a process ID and a digest. */
-export async function runDirectoriesOf(pids: readonly number[]): Promise<string[]> {
-  return (await readdir(tmpdir()))
-    .filter((name) => name.startsWith(directoryPrefix) && pids.includes(Number(name.split('-').at(-2))))
-    .map((name) => join(tmpdir(), name));
-}
-
 export function dataDirectoryIn(runDirectory: string, node: string): string {
   return join(runDirectory, node, 'data');
 }

@@ -23,8 +23,7 @@ function search(
   firstSeed?: number,
 ): Promise<StageResult> {
   const isOptional = (stages ?? ms) === undefined && context.isThorough !== true && isHost(testbed.virtual);
-  const precedesRun = stages?.includes('cluster') !== false;
-  return searchStage(testbed, context, { ms, firstSeed, stalls, isOptional, hasCore: true, precedesRun });
+  return searchStage(testbed, context, { ms, firstSeed, stalls, isOptional, hasCore: true });
 }
 
 async function longRun(

@@ -91,18 +91,8 @@ export function toMarkdown(node: string, verdict: VerifyOutcome): string {
   ]);
 }
 
-/** How long a command expected to take, and when it said so. Both count from its start. */
-export interface Estimate {
-  readonly atMs: number;
-  readonly totalMs: number;
-}
-
 /** Formats the output of `--json`. */
-export function verdictToJson(
-  node: string,
-  { exitCode, stages, findings, screen }: VerifyOutcome,
-  estimates?: readonly Estimate[],
-): string {
+export function verdictToJson(node: string, { exitCode, stages, findings, screen }: VerifyOutcome): string {
   const listed = stages.map((stage) => ({
     name: storedStageName(stage.name),
     outcome: outcomeOf(stage),
@@ -123,7 +113,7 @@ export function verdictToJson(
     related: finding.related?.map(findingToJson),
   }));
   return JSON.stringify(
-    { exitCode, node, stages: listed, findings: bugs, failure: screenToJson(screen), estimates },
+    { exitCode, node, stages: listed, findings: bugs, failure: screenToJson(screen) },
     undefined,
     2,
   );

@@ -38,10 +38,6 @@ export interface StageContext {
   readonly runWatcher?: RunWatcher | undefined;
   /** Receives the failure of a real run before it is shrunk, which takes minutes. */
   readonly onFailureFound?: ((screen: FailureScreen) => void) | undefined;
-  /** Called when a cluster of the set-up has formed, with the time since the start of its first node. */
-  readonly onClusterFormed?: ((ms: number) => void) | undefined;
-  /** Receives how much longer the command will probably take. */
-  readonly onEstimate?: ((leftMs: number) => void) | undefined;
   /** Called for each real cluster that `signal` has stopped. */
   readonly onClusterInterrupted?: ((outage: Outage | undefined) => void) | undefined;
 }

@@ -50,7 +50,6 @@ export async function runOnRealNodes(
         context.signal,
         'operations',
         own.onProgress,
-        own.onClusterFormed,
       );
       own.onProgress('starting nodes');
       await clearLogs(logDirectory);
@@ -149,12 +148,11 @@ class ClusterBatch implements Batch<ApiCheck, CheckFinding> {
     if (excuse !== undefined) throw excuse;
   }
 
-  /** With an adapter, its check has reported the formation. */
+  /** With an adapter, its check has timed the formation. */
   #noteFormation({ name, outcome }: CheckFinding): void {
     if (this.#node.spec.adapter !== undefined || name !== nodesElectLeader.name || outcome !== 'passed')
       return;
-    const ms = (setupRecordOf(this.#node).formationMs = performance.now() - this.#beganMs);
-    this.#context.onClusterFormed?.(ms);
+    setupRecordOf(this.#node).formationMs = performance.now() - this.#beganMs;
   }
 
   #isSpoiled(result: CheckFinding): boolean {

@@ -1,6 +1,5 @@
 /** The API checks as a suite. They apply to stores too, so they load without the test cases. */
 import { isCoursework, type NodeSpec } from '../../cluster/node-spec.ts';
-import { firstEstimateMs } from '../../stages/search/forecast.ts';
 import { stageNames } from '../../stages/stage-names.ts';
 import type { OpenSuite, Picked, SuiteCall, SuiteTests } from '../../stages/suite.ts';
 import { applicableChecks, selectedApiStage } from './api-stage.ts';
@@ -12,9 +11,6 @@ import type { ApiSimulator } from './examination.ts';
 export const apiCheckNames: readonly string[] = catalogue.map(({ name }) => name);
 
 export const apiChecks: SuiteTests<ApiSimulator> = { select, open };
-
-/** If a cluster takes this long to form, the search's own estimate would come after minutes. */
-const slowFormationMs = 30_000;
 
 function checksFor(spec: NodeSpec, names: readonly string[] | undefined): readonly ApiCheck[] {
   const applicable = applicableChecks(spec);
@@ -33,20 +29,11 @@ function open({ testbed, request, names, started }: SuiteCall<ApiSimulator>): Op
   return {
     async run(_, context) {
       context.signal.addEventListener('abort', onStart, { once: true });
-      const onClusterFormed = (ms: number): void => {
-        if (later.includes('search') && request.searchMs === undefined && ms >= slowFormationMs)
-          void firstEstimateMs(spec, ms, later.includes('cluster')).then(context.onEstimate);
-      };
-      const result = await selectedApiStage(
-        testbed,
-        { ...context, onClusterFormed },
-        checksFor(spec, names),
-        {
-          isCoursework: isCoursework(spec),
-          checksChanges: later.includes('search') || later.includes('cluster'),
-          onStarted: onStart,
-        },
-      ).finally(onStart);
+      const result = await selectedApiStage(testbed, context, checksFor(spec, names), {
+        isCoursework: isCoursework(spec),
+        checksChanges: later.includes('search') || later.includes('cluster'),
+        onStarted: onStart,
+      }).finally(onStart);
       return { ...result, screen: result.screen && withEncodingNote(result.screen, spec) };
     },
   };

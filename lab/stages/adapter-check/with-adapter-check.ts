@@ -18,7 +18,7 @@ import { SetupError, suggestServices } from './setup-error.ts';
 import { setupRecordOf, type SetupRecord } from './setup-record.ts';
 import { needsChangeCheck, tryChanges } from './try-changes.ts';
 
-type CheckContext = Pick<StageContext, 'signal' | 'onProgress' | 'onClusterFormed'>;
+type CheckContext = Pick<StageContext, 'signal' | 'onProgress'>;
 
 /** Each includes those before it. `formation` only waits until all nodes have joined, for an adapter that is known to work. */
 export type AdapterCheck = 'formation' | 'operations' | 'changes';
@@ -53,12 +53,11 @@ export function withAdapterCheck(
   signal: AbortSignal,
   scope: AdapterCheck,
   onProgress?: CheckContext['onProgress'],
-  onClusterFormed?: CheckContext['onClusterFormed'],
 ): BuiltNode {
   const { adapter: source } = node.spec;
   if (source === undefined) return node;
   const record = setupRecordOf(node);
-  const context = { signal, onProgress, onClusterFormed };
+  const context = { signal, onProgress };
   const create: BuiltNode['create'] = async (options) => {
     let trialCrash: NodeExit | undefined;
     if (scope === 'changes') {
@@ -92,13 +91,7 @@ export async function checkChangesAlone(
   const { voters, logDirectory } = options;
   if (!(await needsChangeCheck(node, voters.length))) return;
   await clearLogs(logDirectory);
-  const { create } = withAdapterCheck(
-    node,
-    context.signal,
-    'operations',
-    context.onProgress,
-    context.onClusterFormed,
-  );
+  const { create } = withAdapterCheck(node, context.signal, 'operations', context.onProgress);
   await using cluster = await create({ ...options, powerCuts: false });
   await tryChanges(node, cluster, options, context, () =>
     Promise.all(voters.map((voter) => cluster.start(voter))),
@@ -109,7 +102,7 @@ function checked(
   cluster: Cluster,
   adapter: Adapter,
   { voters, electionMs }: ClusterOptions,
-  { signal: interruption, scope, record, trialCrash, isCompose, onProgress, onClusterFormed }: CheckSettings,
+  { signal: interruption, scope, record, trialCrash, isCompose, onProgress }: CheckSettings,
 ): Cluster {
   const start = cluster.start.bind(cluster);
   const onExit = cluster.onExit.bind(cluster);
@@ -198,7 +191,6 @@ function checked(
     isChecked = true;
     if (!isKnown) record.checkedVoters = Math.max(record.checkedVoters, voters.length);
     record.formationMs = (cluster.clock.nowNs() - (beganNs ?? 0)) / 1e6;
-    onClusterFormed?.(record.formationMs);
   }
 
   return Object.assign(cluster, {

@@ -5,7 +5,7 @@ import type { Plan } from '../../formats/plan/plan.ts';
 import { quietPhaseName, type PlannedScenario } from '../../formats/plan/scenario/planned-scenario.ts';
 
 /** A third of the default run, because the episodes have tried the other faults. */
-export const steadyLoadMs = 20_000;
+const steadyLoadMs = 20_000;
 /** The load runs this long before the first fault. */
 const calmMs = 4_000;
 

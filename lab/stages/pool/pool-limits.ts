@@ -1,20 +1,18 @@
-/** Keeps a pool within its `Budget`: takes the readings, and cancels the youngest cluster before a limit is reached. */
+/**
+ * Keeps a pool within the machine's limits, for all of its drivers. A cluster starts only if every node can still grow
+ * to its expected size, and the youngest cluster is cancelled before a limit is reached. One cluster always runs.
+ */
 import type { Plan } from '../../formats/plan/plan.ts';
 import type { BuiltNode } from '../../hosts/choose-cluster.ts';
-import { thisMachine, type Limit } from '../../os/limits/machine.ts';
-import { processUseMeter } from '../../os/limits/process-use.ts';
+import { mebibyte, thisMachine, type Limit, type Resource } from '../../os/limits/machine.ts';
 import { sum } from '../../support/sum.ts';
-import { Budget, type BudgetedCluster } from './budget.ts';
-import { DataMeter } from './data-meter.ts';
-import type { UseSample } from './node-cost.ts';
+import { machineReader, PoolUse, type MachineReading } from './pool-use.ts';
 
-/** A cluster's place in the budget, until it is disposed of. */
+/** A cluster's place in the pool, until it is disposed of. */
 export interface Lease extends Disposable {
   /** Aborts if the cluster must make room. */
   readonly revoked: AbortSignal;
 }
-
-type Read = () => Omit<UseSample, 'ms' | 'nodes'> & { readonly limits: readonly Limit[] };
 
 interface Tenant {
   readonly nodes: number;
@@ -22,42 +20,62 @@ interface Tenant {
   readonly revoke: AbortController;
 }
 
+/** What a node is assumed to need before it has been measured: about as much as a small JVM, or etcd's disk. */
+const assumed = { memory: 192 * mebibyte, disk: 160 * mebibyte, threads: 32, files: 32 };
+/** Nodes grow after their start, so a measurement replaces the assumption only after this long. */
+const growthMs = 15_000;
+/** A node may exceed the peak of the earlier ones. */
+const growthFactor = 1.25;
+/** A share of each limit stays free for the lab's checks and for other programs, within these bounds. */
+const reserveShare = 0.15;
+const reserves: Readonly<Record<Resource, readonly [min: number, max: number]>> = {
+  memory: [128 * mebibyte, 512 * mebibyte],
+  disk: [16 * mebibyte, 256 * mebibyte],
+  threads: [16, 256],
+  files: [16, 256],
+};
+/** The nodes may keep this share of the cores busy. The lab and its proxy need the rest. */
+const busyShareMax = 0.75;
 /** A reading takes some milliseconds with a hundred nodes. */
 const intervalMs = 500;
 /** The time for a cancelled cluster to free what it has, before the next one is cancelled. */
 const releaseMs = 2_000;
 
 export class PoolLimits implements Disposable {
-  readonly #budget: Budget;
-  readonly #read: Read;
+  /** The limit that has last kept a cluster out or ended one, unless that was the CPU. */
+  limitedBy: string | undefined;
   readonly #capacity: BuiltNode['capacity'];
+  readonly #read: () => MachineReading;
+  readonly #cores: number;
+  readonly #use = new PoolUse();
   readonly #timer = setInterval(() => this.#check(), intervalMs).unref();
   /** The oldest first. */
   readonly #tenants = new Set<Tenant>();
+  #limits: readonly Limit[] = [];
   #readMs = performance.now();
+  /** For how long any cluster has been running. */
+  #measuredMs = 0;
   #revokedMs = -Infinity;
   /** The size of the next cluster is not known, so the largest so far stands in for it. */
   #nodesMax = 0;
-  #hasFilledEngine = false;
 
   constructor(capacity: BuiltNode['capacity'], read = machineReader(), cores = thisMachine().cores) {
     this.#capacity = capacity;
     this.#read = read;
-    this.#budget = new Budget(cores);
+    this.#cores = cores;
     this.#check();
   }
 
-  get limitedBy(): string | undefined {
-    return this.#hasFilledEngine ? this.#capacity?.name : this.#budget.limitedBy;
-  }
-
   admits(): boolean {
-    const running = budgeted([...this.#tenants]);
-    if (running.length === 0) return true;
-    const wanted = sum(running.map(({ nodes }) => nodes)) + this.#nodesMax;
-    const fits = wanted <= (this.#capacity?.nodesMax ?? Infinity);
-    this.#hasFilledEngine ||= !fits;
-    return fits && this.#budget.admits(running, this.#nodesMax);
+    const tenants = [...this.#tenants];
+    if (tenants.length === 0) return true;
+    const wanted = nodesOf(tenants) + this.#nodesMax;
+    if (wanted > (this.#capacity?.nodesMax ?? Infinity)) {
+      this.limitedBy = this.#capacity?.name;
+      return false;
+    }
+    const { busyCores, steadyCores } = this.#use;
+    return Math.max(busyCores, wanted * steadyCores) <= busyShareMax * this.#cores && this.#hasRoom(tenants);
   }
 
   lease(plan: Pick<Plan, 'nodes' | 'voters'>): Lease {
@@ -73,34 +91,67 @@ export class PoolLimits implements Disposable {
     clearInterval(this.#timer);
   }
 
+  /** Returns whether a further cluster leaves the reserve of every limit free. */
+  #hasRoom(tenants: readonly Tenant[]): boolean {
+    const { peakPerNode, isVisible } = this.#use;
+    const hasGrown = this.#measuredMs >= growthMs;
+    const measured = (resource: Resource): number => growthFactor * peakPerNode[resource];
+    const needOf = (resource: Resource): number =>
+      Math.max(measured(resource), isVisible && hasGrown ? 0 : assumed[resource]);
+    // What invisible nodes have taken shows only in the free amounts, so only the young ones may need more.
+    const growing = tenants.filter(({ sinceMs }) => isVisible || performance.now() - sinceMs < growthMs);
+    const short = this.#limits.find(
+      (limit) => this.#leftOf(limit, nodesOf(growing), this.#nodesMax, needOf) < reserveOf(limit),
+    );
+    if (short === undefined) return true;
+    // An early refusal by the assumption alone is temporary, and says nothing about the store.
+    if (hasGrown || needOf(short.resource) === measured(short.resource)) this.limitedBy = short.name;
+    return false;
+  }
+
   #check(): void {
-    const [{ limits, ...use }, nowMs, tenants] = [this.#read(), performance.now(), [...this.#tenants]];
-    const nodes = sum(tenants.map((tenant) => tenant.nodes));
-    this.#budget.see({ ...use, nodes, ms: Math.max(1, nowMs - this.#readMs) }, limits);
+    const [reading, nowMs, tenants] = [this.#read(), performance.now(), [...this.#tenants]];
+    const ms = Math.max(1, nowMs - this.#readMs);
+    this.#use.see(reading, nodesOf(tenants), ms);
+    this.#limits = reading.limits;
     this.#readMs = nowMs;
+    if (tenants.length > 0) this.#measuredMs += ms;
     const staying = tenants.filter(({ revoke }) => !revoke.signal.aborted);
     const isReleasing = staying.length < tenants.length && nowMs - this.#revokedMs < releaseMs;
-    if (isReleasing || !this.#budget.isExceeded(budgeted(staying))) return;
-    this.#revokedMs = nowMs;
-    staying.at(-1)?.revoke.abort();
+    if (!isReleasing && staying.length > 1) this.#revokeIfShort(staying);
+  }
+
+  /** Cancels the youngest cluster if the nodes, at their peak, would take half of a reserve. */
+  #revokeIfShort(tenants: readonly Tenant[]): void {
+    const peakOf = (resource: Resource): number => this.#use.peakPerNode[resource];
+    const short = this.#limits.find(
+      (limit) => this.#leftOf(limit, nodesOf(tenants), 0, peakOf) < reserveOf(limit) / 2,
+    );
+    if (short === undefined) return;
+    this.limitedBy = short.name;
+    this.#revokedMs = performance.now();
+    tenants.at(-1)?.revoke.abort();
+  }
+
+  /** Returns what is left of a limit when the `running` and the `added` nodes have all that they need. */
+  #leftOf(
+    { resource, free }: Limit,
+    running: number,
+    added: number,
+    needOf: (of: Resource) => number,
+  ): number {
+    const owed = (of: Resource): number =>
+      Math.max(0, running * needOf(of) - this.#use.total[of]) + added * needOf(of);
+    const includesDisk = resource === 'memory' && this.#limits.some(({ isInMemory }) => isInMemory);
+    return free - owed(resource) - (includesDisk ? owed('disk') : 0);
   }
 }
 
-function budgeted(tenants: readonly Tenant[]): BudgetedCluster[] {
-  return tenants.map(({ nodes, sinceMs }) => ({ nodes, ageMs: performance.now() - sinceMs }));
+function nodesOf(tenants: readonly Tenant[]): number {
+  return sum(tenants.map(({ nodes }) => nodes));
 }
 
-function machineReader(): Read {
-  const [machine, readProcesses, data] = [thisMachine(), processUseMeter(), new DataMeter()];
-  return () => {
-    const processes = readProcesses();
-    const ofLab = processes.filter(({ owner }) => owner === 'lab').map(({ pid }) => pid);
-    const files = machine.openFiles(ofLab);
-    return {
-      processes,
-      dataBytes: data.read([process.pid, ...ofLab]),
-      openFiles: files[0] === undefined ? 0 : files[0].total - files[0].free,
-      limits: [...machine.limits(), ...files],
-    };
-  };
+function reserveOf({ resource, total }: Limit): number {
+  const [min, max] = reserves[resource];
+  return Math.min(max, Math.max(min, reserveShare * total));
 }

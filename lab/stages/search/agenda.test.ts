@@ -37,9 +37,9 @@ async function setUp(hasCore = true) {
 
 const without = (counts: Coverage, need: string) => ({ ...counts, [need]: 0 });
 
-function conclude(agenda: Agenda, neededMs?: number) {
+function conclude(agenda: Agenda, wasCut = false) {
   const passed = concludeSearch({ ...emptyTally, passed: 1 });
-  return concludeWork(passed, agenda, { pool: '', neededMs, whyFew: 'TMPDIR' });
+  return concludeWork(passed, agenda, { pool: '', wasCut, whyFew: 'TMPDIR' });
 }
 
 test('a search plays each scenario once, and then random episodes with consecutive seeds', async () => {
@@ -53,12 +53,12 @@ test('a search plays each scenario once, and then random episodes with consecuti
   expect(exitCodeOf(conclude(agenda))).toBe(0);
 });
 
-test('a search that ends within the core is inconclusive, and says how long it needs and why', async () => {
+test('a search that ends within the core is inconclusive, and says how far it got and why', async () => {
   const { agenda, all } = await setUp();
   play(agenda, () => ({ counts: all }), 5);
-  const result = conclude(agenda, 200_000);
+  const result = conclude(agenda, true);
   expect([exitCodeOf(result), result.blocks]).toEqual([3, true]);
-  expect(result.screen?.headline).toMatch(mentioning('5', '--for 5m', 'TMPDIR'));
+  expect(result.screen?.headline).toMatch(mentioning('5', '--for', 'TMPDIR'));
 });
 
 test.each(['elections', 'operations-ok', 'change:add', 'snapshot-installs', 'fault:pause'])(

@@ -63,7 +63,7 @@ export interface SearchGoal {
 /** How often a scenario runs until a run is decided, and how many episodes aim at one requirement. */
 const attemptsMax = 3;
 /** The fewest random episodes after the core. */
-export const episodesMin = 10;
+const episodesMin = 10;
 /** Bounds the search for a random episode that fits a cluster. */
 const drawsMax = 50;
 /** After this many random episodes, one varies an episode that has reached a rare state. */

@@ -12,7 +12,6 @@ import type { LocalHooks } from '../pool/driver.ts';
 import { stallLimitOf } from '../pool/line-timer.ts';
 import { Agenda, type Booking, type AgendaItem, type SearchGoal } from './agenda.ts';
 import type { ClusterPlans } from './cluster-plans.ts';
-import type { Pace } from './pace.ts';
 import { coverageOf } from './search-coverage.ts';
 import type { SearchTime } from './search-time.ts';
 import { nextInSequence, sequenceMax, sequencePlan } from './sequence.ts';
@@ -29,7 +28,6 @@ export interface Assignment {
 interface Parts {
   readonly pool: Pick<ClusterPool, 'run' | 'admits' | 'running'>;
   readonly goal: SearchGoal;
-  readonly pace: Pace;
   readonly time: SearchTime;
   /** The plans for a node that has every feature. */
   readonly assumed: ClusterPlans;
@@ -94,7 +92,7 @@ export class ClusterRunner {
   }
 
   async run(assignment: Assignment, cancelled: AbortSignal): Promise<PooledRun> {
-    const { pool, pace } = this.#parts;
+    const { pool, time } = this.#parts;
     const unused = new AbortController();
     const beganMs = performance.now();
     using _ = { [Symbol.dispose]: () => this.#positions.delete(assignment) };
@@ -106,29 +104,30 @@ export class ClusterRunner {
     });
     const [faultsMs, healMs] = ['faults', 'heal'].map((phase) => phaseMs(run.outcome.history, phase));
     if (faultsMs === undefined || healMs === undefined || run.wasCancelled) return run;
-    pace.add('ending', performance.now() - beganMs - healMs);
+    time.add('ending', performance.now() - beganMs - healMs);
     if (!assignment.isSequence) {
-      pace.add('formation', faultsMs);
-      pace.add('episode', healMs - faultsMs);
+      time.add('formation', faultsMs);
+      time.add('episode', healMs - faultsMs);
     }
     return run;
   }
 
   /** The plans of a search without a core may leave out features or properties, so each needs its own cluster. */
   get #reuses(): boolean {
-    return this.#parts.goal.hasCore && this.#parts.pace.isDear;
+    return this.#parts.goal.hasCore && this.#parts.time.isDear;
   }
 
-  /** Whether the running clusters would leave work for one that starts now. */
+  /** Whether the running clusters would leave work for one that starts now, or have not shown their pace yet. */
   #isWorthForming(agenda: Agenda): boolean {
-    const { pace, pool } = this.#parts;
-    const drainMs = (agenda.owed * pace.msOf('episode')) / pool.running;
-    return !this.#reuses || agenda.needsOtherSize || drainMs > pace.msOf('formation');
+    const { time, pool } = this.#parts;
+    const episodeMs = time.meanMs('episode');
+    if (!this.#reuses || agenda.needsOtherSize || episodeMs === 0) return true;
+    return (agenda.owed * episodeMs) / pool.running > time.meanMs('formation');
   }
 
   /** @param cancel ends a cluster that gets no episode */
   #hooks(assignment: Assignment, cancel: () => void): LocalHooks {
-    const { pace } = this.#parts;
+    const { time } = this.#parts;
     const { plan } = assignment;
     const progress = new Progress();
     const show = (position: string): void => void this.#positions.set(assignment, () => position);
@@ -149,14 +148,14 @@ export class ClusterRunner {
       onFormed: async (history) => {
         const ms = lap();
         const agenda = await (this.#settingUp ??= this.#setUp(factsOf({ plan, history }), ms));
-        pace.add('formation', ms);
+        time.add('formation', ms);
         assignment.booking ??= agenda.book(plan.voters.length);
         show('waiting for a second cluster to form');
       },
       nextScenario: (cluster) => {
         const isFirst = plan.scenarios?.length === 0;
         const ms = lap();
-        if (!isFirst) pace.add('episode', ms);
+        if (!isFirst) time.add('episode', ms);
         const episode = this.#nextEpisode(assignment, cluster);
         if (isFirst && episode === undefined) cancel();
         return Promise.resolve(episode && nextInSequence(plan, episode.plan));

@@ -22,7 +22,7 @@ const folder = () => mkdtempDisposable(join(tmpdir(), 'search-test-'));
 const base = generatePlan({ seed: 1, nodes: 1, durationMs: 1, kinds: [], rate: 1 });
 const planOf = (text: string) => scenarioPlan(text, 'episode.scenario', base);
 
-test('a search that is too short for its work is inconclusive, and says how long it needs', async () => {
+test('a search that is too short for its work is inconclusive, and names the flag', async () => {
   await using out = await folder();
   const node = await buildNode(nodeSpec({ cluster: 'process' }));
   const search = { ms: 500, hasCore: true };

@@ -13,12 +13,9 @@ import type { CheckedRun } from '../run-result.ts';
 import { findingKey } from '../shrink/failure-kind.ts';
 import { withShrunkFailure } from '../shrink/shrink-on-clusters.ts';
 import type { StageContext } from '../stage.ts';
-import { Agenda } from './agenda.ts';
 import { clusterPlans } from './cluster-plans.ts';
 import { ClusterRunner, type Assignment } from './cluster-runner.ts';
 import { Episodes, verdictOf } from './episodes.ts';
-import { Forecast } from './forecast.ts';
-import { Pace } from './pace.ts';
 import { SearchReporter } from './search-reporter.ts';
 import { SearchTime } from './search-time.ts';
 import { searchMs, type Search, type Searcher, type SeedRun } from './search.ts';
@@ -44,15 +41,13 @@ export async function clusterSearcher(
   const aloneMs = formationMsOf(node);
   const isChecked = aloneMs !== undefined && !(await needsChangeCheck(node, assumed.voters));
   const [, timeoutMs] = (assumed.limits.times ?? defaultTimes).electionMs;
-  const pace = new Pace(timeoutMs, aloneMs);
-  const time = new SearchTime(pace, hasCore && search.ms !== undefined);
+  const time = new SearchTime(hasCore && search.ms !== undefined, timeoutMs, aloneMs);
   const episodes = new Episodes(assumed.voters);
   const goal = { firstSeed, hasCore, seeds };
   using cleanup = new DisposableStack();
   const pool = cleanup.use(new ClusterPool(node, context));
   const runner = new ClusterRunner({
     pool,
-    pace,
     time,
     assumed,
     isChecked,
@@ -61,16 +56,14 @@ export async function clusterSearcher(
       const spareMs = (outer.endMs ?? 0) - performance.now() - reserve.ms - reserve.timeouts * timeoutMs;
       time.start(searchMs('real', outer, search, spareMs));
       // The first cluster's own time may include the check of the adapter.
-      pace.aloneMs ??= formationMsOf(node) ?? formationMs;
+      time.aloneMs ??= formationMsOf(node) ?? formationMs;
       return clusterPlans(node.spec, facts, shape);
     },
   });
   const isSettled = (): boolean => runner.agenda?.isSettled === true;
   const isUp = (): boolean => time.leftMs === 0 && (time.isLimited || isSettled());
-  cleanup.use(deadline(pool, isUp, () => pace.isDear || !isSettled()));
-  const { owed } = new Agenda(assumed, goal);
-  const forecast = new Forecast({ pool, pace, time, owed, precedesRun: search.precedesRun === true });
-  const reporter = new SearchReporter({ pool, runner, episodes, time, forecast }, context);
+  cleanup.use(deadline(pool, isUp, () => time.isDear || !isSettled()));
+  const reporter = new SearchReporter({ pool, runner, episodes, time }, context);
   const ticks = cleanup.adopt(
     setInterval(() => reporter.showProgress(), progressIntervalMs),
     clearInterval,

@@ -2,7 +2,6 @@
 import { skippedCheck, type CheckResult } from '../../check/check-result.ts';
 import { describeRequirement } from '../../check/properties/coverage-requirements.ts';
 import { countOf } from '../../support/count-of.ts';
-import { describeTime } from '../../support/describe-time.ts';
 import { inconclusiveStage, type SearchWork } from '../result.ts';
 import type { Agenda } from './agenda.ts';
 import type { SearchResult } from './tally.ts';
@@ -10,8 +9,8 @@ import type { SearchResult } from './tally.ts';
 export interface SearchEnding {
   /** How the clusters ran, such as "one at a time". */
   readonly pool: string;
-  /** Set if the user's time limit ended the search: how long all of its work would take. */
-  readonly neededMs: number | undefined;
+  /** Whether the user's time limit ended the search before its work was done. */
+  readonly wasCut: boolean;
   /** Says what has kept the pool small, unless that was the CPU. */
   readonly whyFew: string | undefined;
 }
@@ -29,7 +28,7 @@ export function scenarioCounts({ core, outcomes }: Agenda): SearchWork['scenario
 export function concludeWork(
   result: SearchResult,
   agenda: Agenda,
-  { pool, neededMs, whyFew }: SearchEnding,
+  { pool, wasCut, whyFew }: SearchEnding,
 ): SearchResult {
   const { inconclusive } = result.evidence;
   const checks = [...result.checks, ...skipsOf(agenda)];
@@ -48,25 +47,20 @@ export function concludeWork(
   }
   const [doubt] = inconclusive;
   const cause = [
-    neededMs === undefined ? [] : adviceOnTime(neededMs),
+    wasCut ? 'Give --for more time, or omit it.' : [],
     whyFew ?? [],
     doubt === undefined ? [] : `${countOf(inconclusive.length, 'run')} proved nothing (${doubt})`,
   ].flat();
-  const headline = `${neededMs === undefined ? 'the search is incomplete' : 'the search was too short'}: ${shortfallOf(agenda)}.`;
+  const headline = `${wasCut ? 'the search was too short' : 'the search is incomplete'}: ${shortfallOf(agenda)}.`;
   const stage = inconclusiveStage('coverage', 'node', [headline, ...cause].join(' '));
   return {
     ...stage,
-    summary: neededMs === undefined ? stage.summary : `too short; it needs about ${describeTime(neededMs)}`,
+    summary: wasCut ? `too short; ${shortfallOf(agenda)}` : stage.summary,
     checks: [...stage.checks, ...checks.filter(({ name }) => name !== 'seeds')],
     evidence: result.evidence,
     // The later stages could not make up for it, and the user has little time.
-    blocks: neededMs !== undefined,
+    blocks: wasCut,
   };
-}
-
-function adviceOnTime(neededMs: number): string {
-  const minutes = Math.ceil((1.25 * neededMs) / 60_000);
-  return `It needs about ${describeTime(neededMs)}: use --for ${minutes}m, or omit --for.`;
 }
 
 function shortfallOf(agenda: Agenda): string {

@@ -1,14 +1,12 @@
-/** Says how far a search on real clusters is, how long it will take, and what it has done. */
+/** Says how far a search on real clusters is, and what it has done. */
 import type { CheckResult } from '../../check/check-result.ts';
 import { countOf } from '../../support/count-of.ts';
-import { describeTime } from '../../support/describe-time.ts';
 import type { ClusterPool } from '../pool/cluster-pool.ts';
 import type { StageContext } from '../stage.ts';
 import type { Agenda } from './agenda.ts';
 import type { ClusterRunner } from './cluster-runner.ts';
 import { concludeWork, scenarioCounts } from './conclude-work.ts';
 import type { Episodes } from './episodes.ts';
-import type { Forecast } from './forecast.ts';
 import type { SearchTime } from './search-time.ts';
 import type { SearchResult } from './tally.ts';
 
@@ -16,7 +14,6 @@ interface Parts {
   readonly pool: ClusterPool;
   readonly runner: ClusterRunner;
   readonly episodes: Episodes;
-  readonly forecast: Forecast;
   readonly time: SearchTime;
 }
 
@@ -33,11 +30,8 @@ export class SearchReporter {
   }
 
   showProgress(): void {
-    const { pool, runner, episodes, forecast, time } = this.#parts;
+    const { pool, runner, episodes, time } = this.#parts;
     const { agenda, position } = runner;
-    const leftMs = forecast.searchMs(agenda);
-    if (forecast.isMeasured && leftMs < Infinity)
-      this.#context.onEstimate?.(leftMs + forecast.laterMs(agenda));
     if (agenda === undefined) {
       this.#context.onProgress?.(`first cluster: ${position ?? 'starting nodes'}`);
       return;
@@ -50,15 +44,11 @@ export class SearchReporter {
     const rest = Object.entries(episodes.counts).map(([word, count]) =>
       count === 0 ? '' : `, ${count} ${word}`,
     );
-    const left =
-      leftMs > 0 && leftMs < Infinity
-        ? `about ${describeTime(leftMs)} left`
-        : 'waiting for their runs to end';
     const waiting = agenda.owed === 0 && !time.allows('episode', 'ending') && position !== undefined;
     this.#context.onProgress?.(
       waiting
         ? `${countOf(pool.running, 'cluster')} left: ${position}`
-        : `${done}${rest.join('')}, on ${countOf(pool.running, 'cluster')}; ${left}`,
+        : `${done}${rest.join('')}, on ${countOf(pool.running, 'cluster')}; ${describeRest(agenda, time)}`,
     );
   }
 
@@ -84,15 +74,20 @@ export class SearchReporter {
   }
 
   #conclude(result: SearchResult, agenda: Agenda): SearchResult {
-    const { pool, time, forecast } = this.#parts;
+    const { pool, time } = this.#parts;
     const howMany =
       pool.isSerial || pool.peak === 1 ? 'one at a time' : `on up to ${pool.peak} clusters at once`;
     if (agenda.core.length === 0)
       return result.evidence.passed === 0 ? result : { ...result, summary: `${result.summary}, ${howMany}` };
     const wasCut = time.isLimited && agenda.abandoned.size === 0 && agenda.owed > 0;
-    const neededMs = wasCut ? forecast.neededMs() : undefined;
-    return concludeWork(result, agenda, { pool: howMany, neededMs, whyFew: whyFewClusters(pool) });
+    return concludeWork(result, agenda, { pool: howMany, wasCut, whyFew: whyFewClusters(pool) });
   }
+}
+
+/** Without a limit, the search ends when both its work and its time are done. */
+function describeRest({ owed }: Agenda, { isLimited, leftMs }: SearchTime): string {
+  if (owed > 0 && !isLimited) return `at least ${owed} more to begin`;
+  return leftMs > 0 ? `${Math.ceil(leftMs / 1_000)} s left` : 'waiting for their runs to end';
 }
 
 function whyFewClusters({ isSerial, limitedBy }: ClusterPool): string | undefined {

@@ -20,8 +20,6 @@ export interface Search {
    * Without `ms`, the search then takes as long as that needs.
    */
   readonly hasCore?: boolean;
-  /** Whether the stage `cluster` follows, whose time then belongs to the estimate. */
-  readonly precedesRun?: boolean;
   /** Each further run uses the next seed. By default, 1 in virtual time, and random on real clusters. */
   readonly firstSeed?: number | undefined;
   /** Set if the search is skipped unless it can run in virtual time. */

@@ -96,13 +96,9 @@ async function formRun(node: BuiltNode, size = 3): Promise<NodeExit[]> {
 
 test("the API stage's cluster serves all checks, and later clusters only form", async () => {
   const { node, counts } = fakeStore();
-  const formed: unknown[] = [];
   expect([await isAdapterChecked(node, 'operations'), formationMsOf(node)]).toEqual([false, undefined]);
-  const { findings } = await examine(node, true, {
-    onClusterFormed: (ms) => formed.push([ms, counts.changes]),
-  });
+  const { findings } = await examine(node, true);
   expect(findings).toMatchObject([{ outcome: 'passed', examined: { starts: 3 } }]);
-  expect(formed).toEqual([[3_000, 0]]);
   expect([await isAdapterChecked(node, 'changes'), formationMsOf(node)]).toEqual([true, 3_000]);
   await ensureChangesChecked(node, context);
   await formRun(node);
