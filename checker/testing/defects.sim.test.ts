@@ -173,9 +173,9 @@ const defects: Readonly<Record<string, Defect>> = {
     object: 'priority-queue of distinct elements',
   },
   'contains may miss an element that is certainly in the set': {
-    file: 'containers/decide-set.ts',
-    from: 'end < (times[at + lastSeen] ?? 0)',
-    to: 'end < -(times[at + firstIn] ?? 0)',
+    file: 'containers/element-times.ts',
+    from: 'end < this.#get(element, presentUntil)',
+    to: 'end < this.#get(element, addedBy)',
     object: 'set without full reads',
   },
   'a read of a set may miss what a smaller one found': {
