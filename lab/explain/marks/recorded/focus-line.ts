@@ -56,15 +56,17 @@ function lacking(transition: RecordedTransition, code: Code, lacks: Lack): Posit
   const assignments = statements.filter((line) => anyChange.test(code.statement(line)));
   const condition = blockingCondition(code, lines, wanted, assignments.at(-1)?.position ?? 0);
   if (condition !== undefined) return predicateOf(code, lines, condition) ?? condition;
-  const ran = { lines, assignments };
-  return transition.input.kind === 'timer'
-    ? (stoppedAt(code, ran, lacks, 0) ?? lastReader(code, ran, names))
-    : (lastReader(code, ran, names) ?? stoppedAt(code, ran, lacks, Infinity));
+  const ran = { lines, assignments, isTick: transition.input.kind === 'timer' };
+  const byOmission = placeOfOmission(code, ran, omissionOf(lacks));
+  const byReader = lastReader(code, ran, names);
+  return ran.isTick ? (byOmission ?? byReader) : (byReader ?? byOmission);
 }
 
 interface Ran {
   readonly lines: readonly PositionedLine[];
   readonly assignments: readonly PositionedLine[];
+  /** Whether a timer, and not a message or a client, started the transition. */
+  readonly isTick: boolean;
 }
 
 /** The missing assignment belongs under a condition that read the field, or has a misspelled name. */
@@ -81,24 +83,49 @@ function lastReader(
 }
 
 /**
- * Progress is passed on from call to call. The role, the leader and the timer change together.
- * @param from where the search for a dead end starts, if the transition has assigned nothing
+ * What a transition has left undone:
+ * - `progress`: advancing an index, sending a message, or responding to a client.
+ * - `term`: adopting a term.
+ * - `fields`: assigning one of the node's own fields.
+ * - `role`: anything else, such as changing the role, noting the leader, or resetting the timer.
  */
-function stoppedAt(
-  code: Code,
-  { lines, assignments }: Ran,
-  lacks: Lack,
-  from: number,
-): PositionedLine | undefined {
-  const isProgress =
-    typeof lacks === 'string' ? lacks.endsWith('Index') : lacks === calls.send || lacks === calls.respond;
-  if (isProgress) return deadEnd(code, lines, assignments.at(-1)?.position ?? from);
-  if (lacks === 'term') return undefined;
+type Omission = 'progress' | 'term' | 'fields' | 'role';
+
+function omissionOf(lacks: Lack): Omission {
+  if (lacks instanceof RegExp) return lacks === calls.send || lacks === calls.respond ? 'progress' : 'role';
+  if (typeof lacks !== 'string') return 'fields';
+  if (lacks.endsWith('Index')) return 'progress';
+  return lacks === 'term' ? 'term' : 'role';
+}
+
+/** Returns the line next to which the missing statement most likely belongs. */
+function placeOfOmission(code: Code, ran: Ran, omission: Omission): PositionedLine | undefined {
+  switch (omission) {
+    case 'progress':
+      return endOfProgress(code, ran);
+    case 'role':
+      return besideRoleChange(code, ran);
+    case 'fields':
+      return amongMost(ran.assignments, code);
+    case 'term':
+      return undefined;
+  }
+}
+
+/**
+ * One function hands progress to the next: an acknowledgement leads to a commit, and that to a response. The chain has
+ * broken at the dead end after the last assignment. A tick need not assign anything first, so all its lines count then.
+ */
+function endOfProgress(code: Code, { lines, assignments, isTick }: Ran): PositionedLine | undefined {
+  const withoutAssignment = isTick ? 0 : Infinity;
+  return deadEnd(code, lines, assignments.at(-1)?.position ?? withoutAssignment);
+}
+
+/** A node changes its role, its leader and its timer in one place, so a missing one belongs beside the others. */
+function besideRoleChange(code: Code, { assignments }: Ran): PositionedLine | undefined {
   const roleChange = changeOf(code.behindStatus('role', 'leader'));
-  const related = Array.isArray(lacks)
-    ? []
-    : assignments.filter((line) => roleChange.test(code.statement(line)));
-  return amongMost(related.length > 0 ? related : assignments, code);
+  const ofRole = assignments.filter((line) => roleChange.test(code.statement(line)));
+  return amongMost(ofRole.length > 0 ? ofRole : assignments, code);
 }
 
 /** A missing assignment usually belongs beside others. Returns the last of them in the function that has the most. */

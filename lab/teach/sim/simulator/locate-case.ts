@@ -41,6 +41,7 @@ import {
   steppedDown,
   type ActionFinder,
 } from '../../../explain/marks/state-changes.ts';
+import { resetsTimer } from '../../../explain/marks/timer-resets.ts';
 
 /** Returns undefined if no statement shows the failure, as for a node that does nothing. */
 export function locateCaseFailure(
@@ -73,14 +74,20 @@ function stall(trace: SourceTrace, sources: Sources): SourceAction[] {
   const { steps, crashes } = trace;
   const last = steps.findLast(({ request, asked }) => (request ?? asked) !== undefined);
   const isServed = last?.asked?.kind !== 'change' && last && replyTo(last, steps)?.status === 200;
-  const isAccepted = last?.response?.success ?? last?.response?.voteGranted;
   return firstOf(
     crashes.flatMap((crash) => crashActions(crash, trace, sources)),
     last?.asked === undefined || isServed === true ? [] : lastClientRequest(trace, sources),
-    isAccepted === true ? [] : handled(last, sources),
+    last !== undefined && isAccepted(last) === true ? [] : handled(last, sources),
     furthestLine(trace),
   );
 }
+
+/** Whether the node granted the vote or accepted the entries. Undefined if its response says neither. */
+function isAccepted({ response }: NodeStep): boolean | undefined {
+  return response?.voteGranted ?? response?.success;
+}
+
+const isRejected = (step: NodeStep): boolean => isAccepted(step) === false;
 
 /** A guest may report no changes and no lines, but only the stacks of its effects. */
 function lastEffect(steps: readonly NodeStep[]): SourceAction[] {
@@ -125,7 +132,7 @@ function handled(step: NodeStep | undefined, sources: Sources, remark = ''): Sou
   const lines = handlerLines(step, request.type, sources);
   const last = (pattern: RegExp): SourceLine | undefined =>
     lines.findLast((at) => pattern.test(codeAt(sources, at)));
-  const verdict = response?.voteGranted ?? response?.success;
+  const verdict = isAccepted(step);
   const at =
     (verdict === true ? last(acceptance) : undefined) ??
     last(/^(?:(?:\} )?else |el)?if /) ??
@@ -174,22 +181,21 @@ const lastSend: ActionFinder = (steps, sources) => {
 const lastMessage: ActionFinder = (steps, sources) => {
   const step = steps.findLast(({ request, sent }) => request !== undefined || sent.length > 0);
   if (step?.request === undefined) return lastSend(steps, sources);
-  const rejected = steps.findLast(({ response }) => (response?.success ?? response?.voteGranted) === false);
+  const rejected = steps.findLast(isRejected);
   return handled(rejected ?? step, sources);
 };
 
 /** Finds a reset of the election timer in the handler that rejected the last request. */
 const timerReset: ActionFinder = (steps, sources) => {
   const step = steps.at(-1);
-  if (step?.request === undefined || (step.response?.voteGranted ?? step.response?.success) !== false)
-    return [];
-  const { type, from } = step.request;
-  const at = handlerLines(step, type, sources).find((line) =>
-    /reset\w*(?:time|elect|heart)|timer\.Reset|= time\.Now|elapsed = 0/i.test(codeAt(sources, line)),
-  );
-  return at === undefined
-    ? []
-    : [{ atNs: step.atNs, at, did: `reset a timer, although it rejected ${type} from ${from}` }];
+  if (step?.request === undefined || !isRejected(step)) return [];
+  const { request, atNs } = step;
+  const ran = handlerLines(step, request.type, sources);
+  const reset = ran.find((line) => resetsTimer(codeAt(sources, line)));
+  if (reset === undefined) return [];
+  return [
+    { atNs, at: reset, did: `reset a timer, although it rejected ${request.type} from ${request.from}` },
+  ];
 };
 
 const staleRequest: ActionFinder = (steps, sources) => {
