@@ -320,11 +320,12 @@ export const appends: CaseDefinitions = {
 async function probeMismatch(leader: FakeLeader, previous: number): Promise<void> {
   const response = await leader.send(previous);
   const retryFrom = response?.retryFrom;
-  if (typeof retryFrom === 'number' && (retryFrom < 1 || retryFrom > previous))
+  if (response !== undefined && typeof retryFrom === 'number' && (retryFrom < 1 || retryFrom > previous))
     throw advice(
+      response,
       `a retryFrom from 1 to ${previous}, the rejected prevLogIndex`,
       `n1 responded with ${retryFrom}`,
-      { filedUnder: 'goes-back-to-agreement', shownBy: [response] },
+      { filedUnder: 'goes-back-to-agreement' },
     );
 }
 

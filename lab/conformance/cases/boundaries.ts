@@ -32,13 +32,14 @@ export const boundaries: CaseDefinitions = {
       if (isCourseCode) throw notApplicable('a cluster of one node is not part of the course');
       peers.deliveryFilter = allLost;
       const hasPeers = (): boolean => peers.received.length > 0;
-      const outcome = await time.retryUntil(
+      const { result: outcome, timeout } = await time.retry(
         () => client.read('x'),
         (attempt) => isServed(attempt) || hasPeers(),
       );
       if (hasPeers()) throw notApplicable('n1 treats every peer as a voter');
       if (!isServed(outcome))
         throw advice(
+          timeout ?? outcome,
           'a 200 response, because it is the only voter',
           `n1 responded ${describeOutcome(outcome)}`,
         );
@@ -60,7 +61,11 @@ export const boundaries: CaseDefinitions = {
       const status = await client.status();
       if (status?.term !== term) throw noEvidence('n1 is not in the term of n2');
       if (status.leader !== 'n2')
-        throw advice('the status leader "n2" while its heartbeats arrive', `n1 reported ${status.leader}`);
+        throw advice(
+          status,
+          'the status leader "n2" while its heartbeats arrive',
+          `n1 reported ${status.leader}`,
+        );
     },
   },
 };

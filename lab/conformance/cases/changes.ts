@@ -22,7 +22,11 @@ const source = 'contract, membership';
 async function mustRefuseChange(harness: Harness, why: string): Promise<void> {
   const status = await changeMembers(harness, harness.settings.electionMs[1], fourVoters);
   if (status === undefined || status === 200)
-    throw advice(`a rejection of the change, ${why}`, status === 200 ? 'n1 made it' : 'n1 did not respond');
+    throw advice(
+      harness.inaction,
+      `a rejection of the change, ${why}`,
+      status === 200 ? 'n1 made it' : 'n1 did not respond',
+    );
 }
 
 function sentConfigurations({ peers }: Harness) {
@@ -69,6 +73,7 @@ export const changes: CaseDefinitions = requiringFeatures(['membership'], {
         if (status === unsupported) throw notApplicable('n1 does not support learners');
         if (status !== 200 || sentConfigurations(harness).at(-1)?.learners.length !== learners.length)
           throw advice(
+            harness.inaction,
             `a configuration with the learners [${learners.join()}]`,
             status === 200 ? 'n1 reported success, but sent none' : 'n1 did not commit one',
             { proves: status === 200 ? 'done-when-said' : undefined },
@@ -116,8 +121,13 @@ export const changes: CaseDefinitions = requiringFeatures(['membership'], {
       if ((await harness.time.within(stuck, waitMs)) === undefined)
         await mustRefuseChange(harness, 'because it is still adding n6');
       await stuck;
-      if ((await retryChangeMembers(harness, fourVoters)).timeout !== undefined)
-        throw advice('the removal of n5, after the request to add n6 has ended', 'n1 kept rejecting it');
+      const { timeout } = await retryChangeMembers(harness, fourVoters);
+      if (timeout !== undefined)
+        throw advice(
+          timeout,
+          'the removal of n5, after the request to add n6 has ended',
+          'n1 kept rejecting it',
+        );
     },
   },
 });

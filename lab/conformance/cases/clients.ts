@@ -157,7 +157,7 @@ export const clients: CaseDefinitions = {
         [null, 'c1/1', 'two'],
         ['three', 'c2/1', 'three'],
       ] as const) {
-        const { swapped: first } = await swap(from, request);
+        const { outcome: firstOutcome, swapped: first } = await swap(from, request);
         await harness.commit('x', next);
         const { outcome, swapped: again } = await swap(from, request);
         if (again !== first)
@@ -165,7 +165,7 @@ export const clients: CaseDefinitions = {
             { outcome },
             `"swapped": ${first}, as in the first response`,
             `n1 returned "swapped": ${again}`,
-            { proves: 'retries-once' },
+            { proves: 'retries-once', because: [firstOutcome] },
           );
       }
     },

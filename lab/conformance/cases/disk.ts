@@ -204,7 +204,11 @@ export const disk: CaseDefinitions = {
         } catch (error) {
           // A timeout is not a witness, because a correct node may start slowly on an overloaded machine.
           if (!(error instanceof NodeStartError) || error.reason !== 'exited') throw error;
-          throw violation({ exited: error.output }, 'a successful restart after a power cut', error.message);
+          throw violation(
+            { exited: harness.inaction },
+            'a successful restart after a power cut',
+            error.message,
+          );
         }
         await must.retainEntry(harness, log.last, 'after a power cut', lostInRestart('log-remembered'));
       }

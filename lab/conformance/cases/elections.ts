@@ -54,6 +54,7 @@ async function campaignsDespiteRisingTerms(harness: Harness, last: Position): Pr
   while (!hasCampaigned()) {
     if (time.nowMs > endMs)
       throw advice(
+        harness.inaction,
         'an election, because a denied vote request should not reset the election timer, even if its term is higher',
         `n1 started none for ${observedMs} ms, while n3 kept losing elections in ever higher terms`,
       );
@@ -243,17 +244,20 @@ export const elections: CaseDefinitions = {
       harness.peers.deliveryFilter = votesRefused;
       const [min, max] = harness.settings.electionMs;
       const intervalsMs: number[] = [];
-      const elections = [await waitForElection(harness)];
+      let latest = await waitForElection(harness);
+      const elections = [latest];
       while (intervalsMs.length < timeoutsCompared) {
         const startMs = harness.time.nowMs;
-        elections.push(await waitForElection(harness, elections.at(-1)?.term));
+        latest = await waitForElection(harness, latest.term);
+        elections.push(latest);
         intervalsMs.push(harness.time.nowMs - startMs);
         if (Math.max(...intervalsMs) - Math.min(...intervalsMs) > toleranceFraction * (max - min)) return;
       }
       throw advice(
+        latest,
         `election timeouts that vary between ${min} and ${max} ms`,
         `n1 started ${timeoutsCompared} elections at a constant interval of ${Math.round(intervalsMs[0] ?? 0)} ms`,
-        { proves: 'time-outs-drawn', shownBy: elections.slice(-3) },
+        { proves: 'time-outs-drawn', because: elections.slice(-3) },
       );
     },
   },
@@ -340,9 +344,9 @@ export const elections: CaseDefinitions = {
       const next = harness.peers.rpcsSince(0).findLast(isCampaign);
       if (next !== undefined && next.term < term)
         throw advice(
+          next,
           `an election after term ${term}, the term of its leader`,
           `n1 campaigned in term ${next.term}`,
-          { shownBy: [next] },
         );
     },
   },

@@ -184,6 +184,7 @@ export const leaders: CaseDefinitions = {
       }
       if (waited > 0.8 * sequentialWrites)
         throw advice(
+          harness.inaction,
           'a response as soon as a majority has the entry',
           `n1 took ${harness.heartbeatMs} ms for each write, which is the heartbeat interval`,
         );
@@ -213,6 +214,7 @@ export const leaders: CaseDefinitions = {
       if (Math.min(heartbeats, batches.size) <= entriesBehind / 2) return;
       if (harness.time.wasOverloaded) throw noEvidence('n5 caught up slowly, but the machine was overloaded');
       throw advice(
+        harness.inaction,
         `the ${entriesBehind} missing entries to be sent as fast as n5 accepts them`,
         `n1 took ${heartbeats} heartbeat intervals to send them`,
       );

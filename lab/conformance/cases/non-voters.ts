@@ -74,6 +74,7 @@ export const nonVoters: CaseDefinitions = requiringFeatures(['membership'], {
       const response = await requestVote(harness, 'n3', harness.peers.newTerm(), leader.log.last);
       if (response?.voteGranted !== true)
         throw advice(
+          response ?? harness.inaction,
           'a vote, because the node’s configuration may be outdated',
           'n1, a learner in its latest configuration, granted none',
         );

@@ -58,9 +58,9 @@ function mustCarryVoters(call: Call, votersAt: (index: number) => readonly NodeI
   const sent = call.configuration?.voters.toSorted().join(', ');
   if (sent !== expected)
     throw advice(
+      call,
       `a snapshot with the voters ${expected}, as at entry ${call.lastIncludedIndex}`,
       sent === undefined ? 'n1 sent no configuration' : `n1 sent the voters ${sent}`,
-      { shownBy: [call] },
     );
 }
 
@@ -191,7 +191,11 @@ export const ownSnapshots: CaseDefinitions = {
       await harness.electNode();
       await time.until('n5 catches up with the log', () => peers.has('n5', leader.lastIndex));
       if (peers.follower('n5').installed?.configuration?.voters.length === 0)
-        throw advice('a snapshot with the voters at its last entry', 'n1 sent one without any voters');
+        throw advice(
+          harness.inaction,
+          'a snapshot with the voters at its last entry',
+          'n1 sent one without any voters',
+        );
     },
   },
   'own-snapshot-keeps-sessions': {

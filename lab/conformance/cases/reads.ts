@@ -214,9 +214,10 @@ export const reads: CaseDefinitions = {
       const isStillLeader = harness.peers.rpcsSince(since).every((call) => call.term === term);
       if (refused !== undefined && isStillLeader && outcomes.some(({ type }) => type === 'ok'))
         throw advice(
+          refused,
           'a 200 response to each of three concurrent reads',
           `n1 served one of them, but responded to another with ${describeOutcome(refused)}`,
-          { filedUnder: 'leader-serves', shownBy: outcomes },
+          { filedUnder: 'leader-serves', because: outcomes },
         );
       if (refused !== undefined) throw noEvidence(`n1 did not serve the reads (${describeOutcome(refused)})`);
     },

@@ -214,9 +214,9 @@ export const recovery: CaseDefinitions = {
       const sent = harness.peers.rpcsSince(since).find(isAppend);
       if (sent !== undefined)
         throw advice(
+          sent,
           'a new election before it leads again',
           `n1 continued as the leader of term ${term} after a restart`,
-          { shownBy: [sent] },
         );
     },
   },

@@ -17,7 +17,7 @@ async function mustNotCampaign(harness: Harness, why: string): Promise<void> {
   const since = peers.received.length;
   await time.wait(settings.electionMs[1] + 2 * heartbeatMs);
   const sent = peers.rpcsSince(since).find(isCampaign);
-  if (sent !== undefined) throw advice(`no election, ${why}`, 'n1 requested votes', { shownBy: [sent] });
+  if (sent !== undefined) throw advice(sent, `no election, ${why}`, 'n1 requested votes');
 }
 
 /** Requests a vote in a term after `term`, and gives advice if the node enters that term. */

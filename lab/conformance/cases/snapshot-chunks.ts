@@ -83,9 +83,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
       const sentMs = [time.nowMs];
       const response = await sendChunk(harness, leader);
       if (response !== undefined && response.term < leader.term)
-        throw advice(`a response in term ${leader.term}`, `n1 stayed in term ${response.term}`, {
-          shownBy: [response],
-        });
+        throw advice(response, `a response in term ${leader.term}`, `n1 stayed in term ${response.term}`);
       const [since, endMs] = [peers.received.length, time.nowMs + settings.electionMs[1] + heartbeatMs];
       while (time.nowMs < endMs) {
         sentMs.push(time.nowMs);
@@ -94,9 +92,7 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
       const sent = peers.rpcsSince(since).find((call) => isCampaign(call) && call.term >= leader.term);
       if (sent === undefined) return;
       requirePunctual(harness, [...sentMs, time.nowMs], heartbeatMs);
-      throw advice('no election while n3 keeps sending InstallSnapshot', 'n1 requested votes', {
-        shownBy: [sent],
-      });
+      throw advice(sent, 'no election while n3 keeps sending InstallSnapshot', 'n1 requested votes');
     },
   },
   'slow-snapshot-goes-on': {
@@ -172,9 +168,9 @@ export const snapshotChunks: CaseDefinitions = requiringFeatures(['snapshot'], {
       const sent = await probeLogEnd(harness);
       if (sent.lastLogIndex >= lastIncludedIndex)
         throw advice(
+          sent,
           'no installation, because each snapshot lacks a chunk',
           `n1 joined the chunks of the snapshots up to ${leader.lastIndex} and up to ${lastIncludedIndex}`,
-          { shownBy: [sent] },
         );
       await install(harness);
     },

@@ -1,4 +1,5 @@
 /** When a node resets its timers (Raft §5.2). A timer that runs differently costs only time, so all this is advice. */
+import type { Call } from '../../formats/history/rpc.ts';
 import { waitForElection } from '../harness/actions.ts';
 import { getVote, requestVote } from '../harness/request-vote.ts';
 import { isAppend, isCampaign, isVoteRequest, showsLeader } from '../harness/calls.ts';
@@ -33,7 +34,7 @@ export const timers: CaseDefinitions = {
       await time.wait(longest);
       if (peers.rpcsSince(since).some((call) => call.term > term)) throw noEvidence('n1 lost its leadership');
       const ms = Math.round(time.nowMs - startMs);
-      const sentTo = (peer: string): object[] =>
+      const sentTo = (peer: string): Call[] =>
         peers.received
           .slice(since)
           .flatMap(({ to, call }) => (to === peer && isAppend(call) && call.term === term ? call : []));
@@ -45,10 +46,15 @@ export const timers: CaseDefinitions = {
             throw noEvidence(`the heartbeats to ${peer} may only have been delayed`);
         }
         if (length === 0 || length > (heartbeatFactorMax * ms) / heartbeatMs)
-          throw advice(`a heartbeat every ${heartbeatMs} ms`, `n1 sent ${length} to ${peer} in ${ms} ms`, {
-            proves: length === 0 ? 'leader-serves' : undefined,
-            shownBy: sentTo(peer).slice(-3),
-          });
+          throw advice(
+            sentTo(peer).at(-1) ?? harness.inaction,
+            `a heartbeat every ${heartbeatMs} ms`,
+            `n1 sent ${length} to ${peer} in ${ms} ms`,
+            {
+              proves: length === 0 ? 'leader-serves' : undefined,
+              because: sentTo(peer).slice(-3),
+            },
+          );
       }
     },
   },
@@ -71,6 +77,7 @@ export const timers: CaseDefinitions = {
         if (await completes(time.until('n1 leads', isLeader, { withinMs: 4 * heartbeatMs }))) return;
       }
       throw advice(
+        harness.inaction,
         'a heartbeat, because all peers voted for it',
         `n1 ignored votes that took ${heartbeatMs} ms`,
       );
@@ -86,8 +93,7 @@ export const timers: CaseDefinitions = {
     async run(harness) {
       const { peers, time, settings, heartbeatMs } = harness;
       peers.deliveryFilter = allLost;
-      let sent: object | undefined;
-      for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
+      for (let attempt = 1; ; attempt += 1) {
         const term = await getVote(harness, 'n2');
         const votesMs = [time.nowMs];
         const [since, endMs] = [peers.received.length, time.nowMs + settings.electionMs[1] + 2 * heartbeatMs];
@@ -97,15 +103,16 @@ export const timers: CaseDefinitions = {
             throw notApplicable('n1 does not vote again so soon after a vote');
           votesMs.push(time.nowMs);
         }
-        sent = peers.rpcsSince(since).find((call) => isCampaign(call) && call.term >= term);
+        const sent = peers.rpcsSince(since).find((call) => isCampaign(call) && call.term >= term);
         if (sent === undefined) return;
         requirePunctual(harness, votesMs, 2 * heartbeatMs);
+        if (attempt === attemptsMax)
+          throw advice(
+            sent,
+            'no election',
+            `n1 started elections although it granted a vote every ${2 * heartbeatMs} ms`,
+          );
       }
-      throw advice(
-        'no election',
-        `n1 started elections although it granted a vote every ${2 * heartbeatMs} ms`,
-        { shownBy: [sent] },
-      );
     },
   },
   'deposed-leader-waits': {
@@ -119,8 +126,7 @@ export const timers: CaseDefinitions = {
       if (harness.isCourseCode) throw notApplicable('the course follows figure 2, which has no such reset');
       const { peers, time, settings } = harness;
       const [shortest, longest] = settings.electionMs;
-      let shownBy: (object | undefined)[] = [];
-      for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
+      for (let attempt = 1; ; attempt += 1) {
         const term = await harness.electNode();
         // The deadline that the node set as a candidate passes.
         await time.wait(longest);
@@ -134,13 +140,14 @@ export const timers: CaseDefinitions = {
         const early = peers.rpcsSince(since).find(isCampaign);
         await must.notLead(harness, term, `because it has received term ${higher}`, { proves: 'steps-down' });
         if (early === undefined) return;
-        shownBy = [heartbeat, early];
+        if (attempt === attemptsMax)
+          throw advice(
+            early,
+            `no election for ${shortest} ms after it stepped down`,
+            'n1 started one at once, which would depose the new leader',
+            { because: [heartbeat] },
+          );
       }
-      throw advice(
-        `no election for ${shortest} ms after it stepped down`,
-        'n1 started one at once, which would depose the new leader',
-        { shownBy },
-      );
     },
   },
 };

@@ -26,7 +26,8 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
       harness.peers.deliveryFilter = (_, call) => (isPreVote(call) ? 'lost' : 'delivered');
       const since = harness.peers.received.length;
       const hasCampaigned = async (): Promise<boolean> => {
-        void harness.peers.call('n2', { type: 'TimeoutNow', term: leader.term });
+        const timeoutNow = { type: 'TimeoutNow', term: leader.term } as const;
+        void harness.peers.call('n2', timeoutNow);
         await harness.time.wait(prematureWaitMs);
         const calls = harness.peers.rpcsSince(since);
         if (calls.some(isVoteRequest)) return true;
@@ -34,12 +35,14 @@ export const transfers: CaseDefinitions = requiringFeatures(['transfer'], {
         if (sent === undefined) return false;
         // Peers of the same design may grant a pre-vote that has the `transfer` flag.
         if (sent.transfer === true)
-          throw advice('an immediate election', 'n1 requested pre-votes first', { shownBy: [sent] });
+          throw advice(sent, 'an immediate election', 'n1 requested pre-votes first', {
+            because: [timeoutNow],
+          });
         throw violation(
           { sent },
           'an immediate election',
           'n1 requested pre-votes, which peers with a leader deny',
-          { proves: 'transfer-starts-election' },
+          { proves: 'transfer-starts-election', because: [timeoutNow] },
         );
       };
       await must.succeed(harness, hasCampaigned, 'an immediate election', 'n1 ignored every TimeoutNow', {

@@ -109,9 +109,10 @@ export const votes: CaseDefinitions = {
       const response = await requestVoteIn(harness, () => getVote(harness, 'n2'), ['n2']);
       if (response?.voteGranted === false)
         throw advice(
+          response,
           'the same vote again, because the first response may have been lost',
           `n1 responded with ${describeResponse(response)}`,
-          { proves: 'vote-repeated', shownBy: [response] },
+          { proves: 'vote-repeated' },
         );
       if (response === undefined) throw noEvidence('n1 did not respond to the repeated request in time');
     },
@@ -163,18 +164,19 @@ export const votes: CaseDefinitions = {
     says: 'A node that denied one candidate its vote can still vote for another in the same term.',
     async run(harness) {
       const last = await withTwoEntries(harness);
-      const isGranted = await harness.time.succeeds(async () => {
+      const { timeout } = await harness.time.retry(async () => {
         const term = harness.peers.newTerm();
         // A node is allowed to deny a vote by not responding. Wait only briefly for the response, because the
         // node will soon start an election of its own and leave this term.
         await requestVote(harness, 'n3', term, { ...last, index: last.index - 1 }, prematureWaitMs);
         const response = await requestVote(harness, 'n4', term, last);
-        return response?.voteGranted === true;
+        return response?.voteGranted === true ? response : undefined;
       });
-      if (isGranted) return;
+      if (timeout === undefined) return;
       // A node may respond to an outdated candidate by starting an election itself. It must still vote otherwise.
       await getVote(harness, 'n4', last);
       throw advice(
+        timeout,
         'a vote for n4, whose log is equally up to date',
         'n1 granted none in a term in which it had denied n3',
       );
@@ -211,15 +213,15 @@ export const votes: CaseDefinitions = {
       await requirePreVotes(harness);
       const last = await withTwoEntries(harness);
       harness.peers.deliveryFilter = (_, call) => (isPreVote(call) ? 'delivered' : 'lost');
-      const result = await harness.time.retryUntil(async () => {
+      const { result, timeout } = await harness.time.retry(async () => {
         const { term } = await waitForElection(harness);
         const response = await requestPreVote(harness, last, term);
         if (response?.voteGranted === true) return 'granted';
         // On an overloaded machine, the node may already be in a later term.
         return (response?.term ?? 0) > term ? 'too-late' : undefined;
       });
-      if (result === undefined)
-        throw advice('a pre-vote for n3, whose log is equally up to date', 'n1 granted none');
+      if (timeout !== undefined)
+        throw advice(timeout, 'a pre-vote for n3, whose log is equally up to date', 'n1 granted none');
       if (result === 'too-late') throw noEvidence('n1 was in a later term when the request arrived');
     },
   },
@@ -281,7 +283,7 @@ export const votes: CaseDefinitions = {
           { sent },
           `an election in a term after ${leader.term}, its term before the restart`,
           `n1 requested ${isPreVote(sent) ? 'pre-votes' : 'votes'} in term ${sent.term}`,
-          { proves: 'term-remembered' },
+          { proves: 'term-remembered', because: [response] },
         );
       await getVote(harness, 'n4');
     },

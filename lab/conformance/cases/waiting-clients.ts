@@ -28,9 +28,14 @@ async function mustRespondWhenDeposed(harness: Harness, request: () => Promise<b
   };
   const [hasResponse] = await Promise.all([request(), deposeNode()]);
   if (!hasResponse)
-    throw advice('a response, so that the client can try the new leader n2', 'n1 left the client waiting', {
-      proves: 'clients-answered',
-    });
+    throw advice(
+      harness.inaction,
+      'a response, so that the client can try the new leader n2',
+      'n1 left the client waiting',
+      {
+        proves: 'clients-answered',
+      },
+    );
 }
 
 export const waitingClients: CaseDefinitions = {
@@ -52,9 +57,9 @@ export const waitingClients: CaseDefinitions = {
       if (other === undefined) return;
       if (peers.rpcsSince(0).some((call) => call.term > term)) throw noEvidence('n1 lost its leadership');
       throw advice(
+        other,
         'a 200 response to each of three writes',
         `one of them ended with ${describeOutcome(other)}`,
-        { shownBy: [other] },
       );
     },
   },
@@ -70,10 +75,14 @@ export const waitingClients: CaseDefinitions = {
       peers.deliveryFilter = allLost;
       const hasPeers = (): boolean => peers.received.length > 0;
       for (const request of [() => client.write('x', 'one'), () => client.read('x')]) {
-        const outcome = await time.retryUntil(request, (attempt) => isServed(attempt) || hasPeers());
+        const { result: outcome, timeout } = await time.retry(
+          request,
+          (attempt) => isServed(attempt) || hasPeers(),
+        );
         if (hasPeers()) throw notApplicable('n1 treats every peer as a voter');
         if (!isServed(outcome))
           throw advice(
+            timeout ?? outcome,
             'a 200 response, because it is the only voter',
             `n1 responded ${describeOutcome(outcome)}`,
           );
@@ -91,7 +100,11 @@ export const waitingClients: CaseDefinitions = {
       await harness.electNode();
       const outcome = await harness.retryUntilServed(() => harness.client.read('x'));
       if (!isServed(outcome))
-        throw advice('a 200 response to a read', `n1 kept responding ${describeOutcome(outcome)}`);
+        throw advice(
+          harness.inaction,
+          'a 200 response to a read',
+          `n1 kept responding ${describeOutcome(outcome)}`,
+        );
     },
   },
   'slow-majority-keeps-leader': {
@@ -120,9 +133,14 @@ export const waitingClients: CaseDefinitions = {
         ({ to, call }) => to === 'n2' && isAppend(call) && call.term === term,
       );
       const successor = peers.rpcsSince(0).find((call) => call.term > term) ?? next;
-      throw advice(`heartbeats of term ${term}, because n2 and n3 keep responding`, 'n1 stepped down', {
-        shownBy: [last?.call, successor],
-      });
+      throw advice(
+        successor,
+        `heartbeats of term ${term}, because n2 and n3 keep responding`,
+        'n1 stepped down',
+        {
+          because: [last?.call],
+        },
+      );
     },
   },
   'deposed-leader-ends-writes': {
@@ -168,9 +186,10 @@ export const waitingClients: CaseDefinitions = {
       const outcome = await harness.client.write('x', 'three', 'c1/1');
       if (isServed(outcome) || !isAnswered(outcome))
         throw advice(
+          outcome,
           'an error, because request c1/1 must not take effect after c1/2',
           isServed(outcome) ? 'n1 acknowledged it' : 'n1 left the client waiting',
-          { proves: isServed(outcome) ? undefined : 'clients-answered', shownBy: [outcome] },
+          { proves: isServed(outcome) ? undefined : 'clients-answered' },
         );
     },
   },

@@ -28,7 +28,7 @@ export async function checkRecovery(harness: Harness, run: RecordedRun, crash: C
   } catch (error) {
     // A timeout is not a witness, because a correct node may start slowly on an overloaded machine.
     if (!(error instanceof NodeStartError) || error.reason !== 'exited') throw error;
-    throw crashViolation('n1 exited during its start', error.output);
+    throw crashViolation(harness.inaction, 'n1 exited during its start', error.output);
   }
 }
 

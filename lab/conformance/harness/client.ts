@@ -14,7 +14,6 @@ import { realNode } from './settings.ts';
 /** The default timeout of a request in the node contract. */
 const limitMs = 2_000;
 const bodyShown = 200;
-const unknownOutcome: ClientOutcome = { type: 'info', error: 'maybe' };
 
 interface OperatorRequest {
   readonly body?: unknown;
@@ -59,7 +58,10 @@ export class HarnessClient {
 
   /** Resolves with undefined if the node's status is not that of the contract. */
   async status(): Promise<Status | undefined> {
-    return statusIn(await this.operate('GET', '/status'));
+    const response = await this.operate('GET', '/status');
+    const status = statusIn(response);
+    if (status !== undefined) this.#harness.judge.transcript.addAlias(status, response);
+    return status;
   }
 
   /** Requests a leadership transfer. Resolves with undefined on a timeout. */
@@ -95,8 +97,7 @@ export class HarnessClient {
     const { cluster, time, judge, evidence } = this.#harness;
     const text = body === undefined ? undefined : JSON.stringify(body);
     const request = [method, path, text].filter((part) => part !== undefined).join(' ');
-    const operation = { method, path };
-    judge.record('client', realNode, 'request', request, { operation });
+    const recordResponse = judge.clientCalls({ method, path }, request);
     const sentNs = time.nowNs;
     // The harness polls /status for its own bookkeeping. Such a response therefore does not count as evidence
     // that the test case checked anything.
@@ -110,10 +111,8 @@ export class HarnessClient {
     });
     const status = path === '/status' ? statusIn(response) : undefined;
     if (status !== undefined) judge.states.node = afterStatus(judge.states.node, status);
-    judge.record(realNode, 'client', 'answer', `${response.status} ${response.body.slice(0, bodyShown)}`, {
-      operation,
-      outcome: response,
-    });
+    const isSuccess = response.status >= 200 && response.status < 300;
+    recordResponse(response, `${response.status} ${response.body.slice(0, bodyShown)}`, isSuccess);
     countResponse?.(response.status === 200);
     if (response.status === 200 && claim !== undefined)
       judge.responses.toOperator.push({
@@ -132,18 +131,13 @@ export class HarnessClient {
    */
   async #perform(description: string, request: RegisterRequest, id?: string): Promise<ClientOutcome> {
     const { time, judge, evidence, replayed } = this.#harness;
-    judge.record(
-      'client',
-      realNode,
-      'request',
-      id === undefined ? description : `${description}, request ${id}`,
-      { operation: request },
-    );
+    const says = id === undefined ? description : `${description}, request ${id}`;
+    const recordResponse = judge.clientCalls(request, says, id);
     const approach = { first: realNode, next: () => undefined, idempotencyKey: id };
     const countResponse = evidence.clientCalls();
     const recordOutcome = (outcome: ClientOutcome): ClientOutcome => {
       if (isResponse(outcome)) countResponse(outcome.type === 'ok');
-      judge.record(realNode, 'client', 'answer', describeOutcome(outcome), { operation: request, outcome });
+      recordResponse(outcome, describeOutcome(outcome), isServed(outcome));
       return outcome;
     };
     if (request.f === 'read') {
@@ -152,14 +146,14 @@ export class HarnessClient {
     }
     const value = request.f === 'write' ? request.value : request.to;
     const write = { node: realNode, value, sentNs: time.nowNs, request: id };
-    judge.responses.openWrites.add(write);
+    judge.responses.openWrites.set(write, request);
     const timeoutMs = limitMs + time.livenessTimeoutMs;
     const { replayedCommands } = judge;
     const responding = this.#registers.perform(request, { ...approach, timeoutMs }).then((result) => {
       // A replayed command carries the marks with which the node recognizes its own requests, which no command
       // of a real peer would. If the node received one in the meantime, it may have taken it for this write.
       const isDoubtful = result.outcome.type === 'ok' && judge.replayedCommands > replayedCommands;
-      const outcome = isDoubtful ? unknownOutcome : result.outcome;
+      const outcome = isDoubtful ? this.#unknownOutcome(request, 'maybe') : result.outcome;
       if (outcome.type === 'ok' && request.f === 'write' && id === undefined)
         replayed.overwritten(request.key);
       const isWrite = outcome.type !== 'ok' || outcome.answer.f !== 'cas' || outcome.answer.value.swapped;
@@ -174,7 +168,14 @@ export class HarnessClient {
       recordOutcome(result.outcome);
       return outcome;
     });
-    return (await time.within(responding, limitMs)) ?? { type: 'info', error: 'timeout' };
+    return (await time.within(responding, limitMs)) ?? this.#unknownOutcome(request, 'timeout');
+  }
+
+  /** Returns an outcome that is no response of the node. Citing it cites the request. */
+  #unknownOutcome(request: RegisterRequest, error: string): ClientOutcome {
+    const outcome = { type: 'info', error } as const;
+    this.#harness.judge.transcript.addAlias(outcome, request);
+    return outcome;
   }
 }
 

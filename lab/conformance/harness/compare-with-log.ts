@@ -60,13 +60,13 @@ export async function compareWithLog(harness: Harness): Promise<void> {
     if (harness.peers.latestLog.last.index !== index) return;
     const read = { kind: 'read', key, value: valueRead, expectedValue: expected.get(key) ?? null } as const;
     if (valueRead === read.expectedValue) continue;
-    harness.judge.transcript.markWitness(outcome);
     const expectation = `${key} = ${JSON.stringify(read.expectedValue)}, according to its committed log`;
     throwIfFound(checkRetryAppliedOnce(realNode, { ...read, valueWithDuplicates: withDuplicates.get(key) }), {
+      subject: outcome,
       expected: expectation,
       proves: 'retries-once',
     });
-    throwIfFound(checkAppliedInOrder(realNode, read), { expected: expectation });
+    throwIfFound(checkAppliedInOrder(realNode, read), { subject: outcome, expected: expectation });
   }
   mustHaveAcknowledged(harness, log);
 }
@@ -122,7 +122,9 @@ function mustHaveAcknowledged(harness: Harness, log: readonly LoggedWrite[]): vo
     });
     const last = responses.at(-1);
     if (found === undefined || last === undefined) continue;
-    harness.judge.transcript.markWitness(last.witness);
-    throw errorFor(found, { expected: 'every acknowledged write in the committed log' });
+    throw errorFor(found, {
+      subject: last.witness,
+      expected: 'every acknowledged write in the committed log',
+    });
   }
 }

@@ -5,6 +5,7 @@
 import type { NodeId } from '../../formats/history/history.ts';
 import type { RpcResponse, LogEntry } from '../../formats/history/rpc.ts';
 import { catchUp } from './catch-up.ts';
+import type { Inaction } from './citations.ts';
 import { entryFor, fillerWrite } from './commands.ts';
 import type { FakeLog } from './fake-log.ts';
 import { ignoreTestEnd, Inconclusive } from './outcome.ts';
@@ -83,6 +84,11 @@ export class FakeLeader {
   /** Whether the whole log is committed, and acknowledged by the node. */
   get isFullyCommitted(): boolean {
     return this.isReplicated && this.commitIndex >= this.lastIndex;
+  }
+
+  /** As in `Harness`. */
+  get inaction(): Inaction {
+    return this.#harness.judge.activity.inaction;
   }
 
   stop(): void {

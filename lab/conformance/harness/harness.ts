@@ -14,6 +14,7 @@ import type { ClientOutcome } from '../../run/client/outcome.ts';
 import { describeCrash } from '../api/describe-crash.ts';
 import { attemptLog } from './attempt-log.ts';
 import { isAppend, isCampaign, isPreVote, logEndIn, showsLeader } from './calls.ts';
+import type { Inaction } from './citations.ts';
 import { HarnessClient, isServed, wasSent } from './client.ts';
 import type { Commands } from './commands.ts';
 import { allDelivered } from './delivery.ts';
@@ -112,7 +113,12 @@ export class Harness implements AsyncDisposable {
     this.commands = commands;
     this.features = profile.features;
     this.paceMs = profile.paceMs;
-    this.time = new HarnessTime(cluster, settings.electionMs[1], () => this.judge.throwIfViolated(), stalls);
+    this.time = new HarnessTime(
+      cluster,
+      settings.electionMs[1],
+      { afterWait: () => this.judge.throwIfViolated(), inaction: () => this.inaction },
+      stalls,
+    );
     this.judge = new HarnessJudge(
       this.time,
       cluster.nodes.slice(0, settings.voters),
@@ -137,6 +143,11 @@ export class Harness implements AsyncDisposable {
   /** The initial voters, including the node. */
   get voters(): NodeId[] {
     return [realNode, ...this.peers.voters];
+  }
+
+  /** What the node was last asked to do, and what it has done since. Cite it if the node has left something undone. */
+  get inaction(): Inaction {
+    return this.judge.activity.inaction;
   }
 
   /**
@@ -390,18 +401,17 @@ export class Harness implements AsyncDisposable {
     if (this.mayExit) return;
     const cause = signal === null ? `exited with code ${code}` : `was terminated by ${signal}`;
     this.judge.event(exitEvent);
-    this.judge.transcript.hasExited ||= this.judge.violation === undefined;
-    this.judge.violation ??= crashViolation(`n1 ${cause}`, output);
+    this.judge.violation ??= crashViolation(this.judge.activity.exit, `n1 ${cause}`, output);
   }
 }
 
 /** Returns the violation for a node that exited, with its panic or exception, or else the end of its output. */
-export function crashViolation(description: string, output: string): ViolationError {
+export function crashViolation(exited: Inaction, description: string, output: string): ViolationError {
   const lines = output.trimEnd().split('\n').slice(-outputLines);
   const tails = lines.map((_, at) => lines.slice(at).join(' '));
   const tail = tails.find(({ length }) => length <= quotedLengthMax) ?? lines.at(-1) ?? '';
   return provenViolation(
-    { exited: tail },
+    { exited },
     'n1 to keep running',
     describeCrash(realNode, output) ?? (tail === '' ? description : `${description}: ${tail}`),
     { filedUnder: 'runs-on' },

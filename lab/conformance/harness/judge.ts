@@ -7,36 +7,34 @@ import { MonitorError } from '../../check/invariants/messages/assert.ts';
 import { describeRule, raftRules } from '../../check/rules/rules.ts';
 import { withObservedImpact } from '../../check/invariants/messages/harmless-message.ts';
 import { checkMessage } from '../../check/invariants/messages/check-message.ts';
-import { checkCandidateLog, type MessageViolation } from '../../check/invariants/messages/check-request.ts';
+import { checkCandidateLog } from '../../check/invariants/messages/check-request.ts';
+import type { MessageViolation } from '../../check/invariants/messages/citations.ts';
 import { MessageIndex, type IndexedMessage } from '../../check/invariants/messages/message-index.ts';
 import type { NodeState } from '../../check/invariants/messages/node-state.ts';
 import { hasSameVoters, type VoterConfig } from '../../check/invariants/quorums.ts';
-import { ViolationError, type Violation } from '../../check/invariants/violation.ts';
+import { ViolationError } from '../../check/invariants/violation.ts';
 import type { CommitRule } from '../../formats/history/configurations.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Guarantees } from '../../formats/history/guarantees.ts';
 import type { RpcResponse, Call, RequestVote } from '../../formats/history/rpc.ts';
 import { LabError } from '../../support/lab-error.ts';
+import { Activity } from './activity.ts';
 import { isAppend, isCampaign } from './calls.ts';
+import type { CaseEvent, ClientRequest } from './citations.ts';
 import type { Commands } from './commands.ts';
 import { afterReceiving, afterRequest, afterResponse, unknownState } from './known-state.ts';
 import { NodeStates } from './node-states.ts';
-import { CaseViolation, errorFor, Inconclusive, raftRuleOf, type CheckName } from './outcome.ts';
-import type { LineContent } from './proof-lines.ts';
+import { Origins } from './origins.ts';
+import { CaseViolation, CitedViolation, errorFor, Inconclusive } from './outcome.ts';
 import { HarnessResponses } from './responses.ts';
 import { realNode } from './settings.ts';
 import type { HarnessTime } from './time.ts';
-import { messageOf } from './witness.ts';
+import type { Line, LineContent } from './transcript-line.ts';
 import { Transcript, transcriptEntryOf, type TranscriptEntry } from './transcript.ts';
 
-function toError(found: Violation | undefined): ViolationError | undefined {
-  return (
-    found &&
-    errorFor(found, {
-      expected: raftRules[found.rule].expected ?? describeRule(found.rule),
-      proves: found.rule,
-    })
-  );
+function toError({ obligedBy, ...found }: MessageViolation, subject: CaseEvent): ViolationError {
+  const expected = raftRules[found.rule].expected ?? describeRule(found.rule);
+  return errorFor(found, { subject, because: obligedBy, expected, proves: found.rule });
 }
 
 function isAboutVoteRequest(error: ViolationError): boolean {
@@ -74,6 +72,8 @@ export class HarnessJudge {
   readonly responses: HarnessResponses;
   /** The state of the node under test, as its messages reveal it. */
   readonly messages: NodeState;
+  readonly activity: Activity;
+  readonly #origins: Origins;
   readonly #time: HarnessTime;
   readonly #commands: Commands;
   readonly #initialConfigs: readonly VoterConfig[];
@@ -84,8 +84,8 @@ export class HarnessJudge {
   #lostEntry: ViolationError | undefined;
   /** The first entry of unknown origin. It is reported only if the test case itself finds nothing. */
   #unknownEntry: ViolationError | undefined;
-  /** The message in which the monitor found each violation. */
-  readonly #witnesses = new Map<unknown, { readonly message: object; readonly atMs: number }>();
+  /** When the monitor found each violation. */
+  readonly #foundAtMs = new Map<unknown, number>();
   #monitorError: MonitorError | undefined;
   /** How many of `index.configurations.sent` have been added to the node's possible configurations. */
   #configsAdded = 0;
@@ -105,6 +105,8 @@ export class HarnessJudge {
     });
     this.responses = new HarnessResponses(this.index, time);
     this.messages = this.index.node(realNode);
+    this.#origins = new Origins(this.messages, commands, time);
+    this.activity = new Activity(this.#origins);
   }
 
   /**
@@ -132,7 +134,7 @@ export class HarnessJudge {
    */
   throwIfEntryLost(latest: RequestVote | undefined): void {
     const found = latest && checkCandidateLog(this.messages, { ...latest, term: Infinity });
-    this.violation ??= this.#lostEntry ?? this.#witnessed(found, latest) ?? this.#unknownEntry;
+    this.violation ??= this.#lostEntry ?? (found && this.#witnessed(found, latest)) ?? this.#unknownEntry;
     this.throwIfViolated();
   }
 
@@ -153,29 +155,27 @@ export class HarnessJudge {
   showFirstEvent(cause: unknown): void {
     const { repeatsFromMs } = this.#time;
     if (repeatsFromMs === Infinity) return;
-    const witness = this.#witnesses.get(cause);
-    if (witness !== undefined) this.transcript.endMs = witness.atMs;
-    else if (isLackOfProgress(cause)) this.transcript.omitRepetitions(repeatsFromMs);
+    const foundAtMs = this.#foundAtMs.get(cause);
+    if (foundAtMs !== undefined) this.transcript.endMs = foundAtMs;
+    else if (isLackOfProgress(cause)) this.transcript.repeatsFromMs = repeatsFromMs;
   }
 
-  /**
-   * Marks the lines of the transcript that prove the error which has ended the test case.
-   * @param tested the rule of the test case
-   */
-  markProof(cause: unknown, tested?: CheckName): void {
-    const stated = cause instanceof CaseViolation ? cause.witness : undefined;
-    const witness = (stated && messageOf(stated)) ?? this.#witnesses.get(cause)?.message;
-    if (witness !== undefined) this.transcript.markWitness(witness);
-    const { proves, rule } = cause instanceof ViolationError ? cause.violation : {};
-    const failed = { rule: proves ?? raftRuleOf(rule ?? tested), isProven: proves !== undefined };
-    this.transcript.markProof(failed, cause instanceof CaseViolation ? cause.shownBy : undefined);
+  /** Marks the lines that the error which has ended the test case cites. An unmet precondition is the node's inaction. */
+  markProof(cause: unknown): void {
+    const timeout = cause instanceof Inconclusive ? cause.timeout : undefined;
+    this.transcript.markProof(
+      cause instanceof CitedViolation ? cause.proof : { subject: timeout ?? this.activity.inaction },
+    );
   }
 
   /** Records a request from a fake peer, and returns a function that records the node's response. */
   peerCalls(from: NodeId, request: Call): (response: RpcResponse) => void {
     const { states } = this;
     states.node = afterReceiving(states.node, request);
-    this.#add(transcriptEntryOf(from, realNode, request, undefined, this.#commands), { call: request });
+    const line = this.#add(transcriptEntryOf(from, realNode, request, undefined, this.#commands), {
+      call: request,
+    });
+    this.#origins.peerCalls(request);
     const message = this.index.addRequest({ from, to: realNode, request, timeNs: this.#time.nowNs });
     this.onMessage?.(message);
     if (request.type === 'InstallSnapshot') this.hasRestored = true;
@@ -183,7 +183,14 @@ export class HarnessJudge {
     this.#addConfigurations();
     return (response) => {
       states.node = afterResponse(states.node, { from, call: request, response });
-      this.#add(transcriptEntryOf(realNode, from, request, response), { call: request, response });
+      const origins = this.#origins.ofRpc(request, response);
+      this.#add(transcriptEntryOf(realNode, from, request, response), {
+        call: request,
+        response,
+        request: line,
+        origins,
+      });
+      this.#origins.nodeResponds(request, response);
       this.#check(this.index.addResponse(message.exchange, { response, timeNs: this.#time.nowNs }));
     };
   }
@@ -196,8 +203,10 @@ export class HarnessJudge {
   ): (response: RpcResponse, isDelayed?: boolean) => void {
     this.states.node = afterRequest(this.states.node, request);
     const sent = transcriptEntryOf(realNode, to, request, undefined, this.#commands);
-    this.#add({ ...sent, ...(isLost && { isLost }) }, { call: request });
+    const origins = this.#origins.ofRpc(request);
+    const line = this.#add({ ...sent, ...(isLost && { isLost }) }, { call: request, origins });
     const message = this.index.addRequest({ from: realNode, to, request, timeNs: this.#time.nowNs, isLost });
+    this.#origins.nodeCalls(request, isLost, message.exchange.newEntries);
     this.#addConfigurations();
     this.#check(message);
     return (response, isDelayed = false) => {
@@ -207,12 +216,35 @@ export class HarnessJudge {
       this.#add(isDelayed ? { ...entry, says: `${entry.says} (delayed)` } : entry, {
         call: request,
         response,
+        request: line,
       });
+      this.#origins.peerResponds(request, response);
     };
   }
 
-  record(from: string, to: string, kind: TranscriptEntry['kind'], text: string, content?: LineContent): void {
-    this.#add({ from, to, kind, says: text, topic: 'entries' }, content);
+  /**
+   * Records a request of a client or of the operator, and returns a function that records the node's response.
+   * @param id the request's idempotency key
+   */
+  clientCalls(
+    operation: ClientRequest,
+    says: string,
+    id?: string,
+  ): (outcome: LineContent['outcome'], says: string, isServed: boolean) => void {
+    const sent = { from: 'client', to: realNode, kind: 'request', topic: 'entries', says } as const;
+    const request = this.#add(sent, { operation });
+    this.#origins.clientCalls(operation, id);
+    return (outcome, text, isServed) => {
+      const entry = { from: realNode, to: 'client', kind: 'answer', topic: 'entries', says: text } as const;
+      this.#add(entry, {
+        operation,
+        outcome,
+        isServed,
+        request,
+        origins: this.#origins.ofResponse(operation),
+      });
+      this.#origins.clientGetsResponse(operation, isServed);
+    };
   }
 
   /** Notes that the fake peers have elected one of them, without any message. */
@@ -230,7 +262,7 @@ export class HarnessJudge {
     // Only the node's next messages can show what has survived a restart.
     if (change === 'starting') states.node = unknownState(realNode, change);
     else if (change !== undefined) states.node = { ...states.node, state: change };
-    this.record(realNode, realNode, 'event', text);
+    this.#add({ from: realNode, to: realNode, kind: 'event', says: text, topic: 'entries' });
   }
 
   /**
@@ -240,9 +272,8 @@ export class HarnessJudge {
   async checkResponses(voters: readonly NodeId[], pauseMs: number, guarantees: Guarantees): Promise<void> {
     this.violation ??= this.#lostEntry ?? this.#unknownEntry;
     if (this.isLearning) return;
-    const { found, witness } = this.responses.firstViolation({ voters, outgoing: [] }, guarantees);
-    if (this.violation === undefined && witness !== undefined) this.transcript.markWitness(witness);
-    this.violation ??= toError(found);
+    const found = this.responses.firstViolation({ voters, outgoing: [] }, guarantees);
+    this.violation ??= found && toError(found.violation, found.response);
     this.throwIfViolated();
     await this.responses.requireResponses(pauseMs);
   }
@@ -271,7 +302,7 @@ export class HarnessJudge {
   #check(message: IndexedMessage): void {
     this.onMessage?.(message);
     if (this.isLearning) return;
-    const errorOf = (found: Violation): ViolationError | undefined =>
+    const errorOf = (found: MessageViolation): ViolationError =>
       this.#witnessed(found, message.response ?? message.exchange.request);
     for (const { symptom, ...found } of this.#violationsIn(message)) {
       if (symptom === undefined) this.violation ??= errorOf(withObservedImpact(this.index, message, found));
@@ -281,10 +312,9 @@ export class HarnessJudge {
     }
   }
 
-  #witnessed(found: Violation | undefined, message: object | undefined): ViolationError | undefined {
-    const error = toError(found);
-    if (error !== undefined && message !== undefined)
-      this.#witnesses.set(error, { message, atMs: this.#time.nowMs });
+  #witnessed(found: MessageViolation, message: CaseEvent): ViolationError {
+    const error = toError(found, message);
+    this.#foundAtMs.set(error, this.#time.nowMs);
     return error;
   }
 
@@ -299,10 +329,13 @@ export class HarnessJudge {
     }
   }
 
-  #add(entry: Omit<TranscriptEntry, 'atMs'>, content?: LineContent): void {
+  #add(entry: Omit<TranscriptEntry, 'atMs'>, content?: LineContent): Line | undefined {
     // The transcript ends with the message that violated a rule.
-    if (this.#time.isOver || this.violation !== undefined) return;
+    if (this.#time.isOver || this.violation !== undefined) return undefined;
+    this.#time.beforeEvent();
     const nodes = this.states.all;
-    this.transcript.add({ atMs: this.#time.nowMs, ...entry, nodes }, content);
+    const line = this.transcript.add({ atMs: this.#time.nowMs, ...entry, nodes }, content);
+    this.activity.add(line);
+    return line;
   }
 }

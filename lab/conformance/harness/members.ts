@@ -48,15 +48,17 @@ const appliedMs = 2_000;
  * that the node reported last, if any.
  */
 export async function pollConfiguration(
-  { client, time }: Harness,
+  { client, time, judge }: Harness,
   wanted: VoterConfig,
   withinMs = appliedMs,
 ): Promise<VoterConfig | undefined> {
   const endMs = time.nowMs + withinMs;
   // Back off exponentially, because frequent polls would flood the transcript.
   for (let pauseMs = heartbeatMs; ; pauseMs *= 2) {
-    const membership = membershipIn(await client.operate('GET', '/membership'));
+    const response = await client.operate('GET', '/membership');
+    const membership = membershipIn(response);
     const reported = membership && { voters: membership.voters, outgoing: membership.joint?.outgoing ?? [] };
+    if (reported !== undefined) judge.transcript.addAlias(reported, response);
     if ((reported !== undefined && hasSameVoters(reported, wanted)) || time.nowMs >= endMs) return reported;
     await time.wait(pauseMs);
   }

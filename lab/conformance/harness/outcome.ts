@@ -10,8 +10,9 @@ import { raftRuleNames, type RaftRuleName } from '../../check/rules/rules.ts';
 import { MonitorError } from '../../check/invariants/messages/assert.ts';
 import { ViolationError, type ViolatedCheck, type Violation } from '../../check/invariants/violation.ts';
 import type { Skip } from '../../support/check-outcome.ts';
+import type { CitedEvents, Proof, Subject } from './citations.ts';
 import { realNode } from './settings.ts';
-import type { Timeout, Witness } from './witness.ts';
+import { subjectOf, type Timeout, type Witness } from './witness.ts';
 
 /**
  * The name of the check that a test case failed: a Raft rule, or another check such as "the node keeps
@@ -24,24 +25,28 @@ export function raftRuleOf(check: ViolatedCheck): RaftRuleName | undefined {
   return raftRuleNames.find((rule) => rule === check);
 }
 
-/** A finding of a test case or of the harness, as opposed to a violation that an invariant found. */
-export class CaseViolation extends ViolationError {
-  /** Undefined for advice. */
-  readonly witness: Witness | undefined;
-  readonly shownBy: Claim['shownBy'];
+/** A violation with the events that prove it. */
+export class CitedViolation extends ViolationError {
+  readonly proof: Proof;
 
-  constructor(
-    witness: Witness | undefined,
-    details: Omit<Violation<ViolatedCheck>, 'node'>,
-    shownBy?: Claim['shownBy'],
-  ) {
-    super({ ...details, node: realNode });
-    this.witness = witness;
-    this.shownBy = shownBy;
+  constructor(found: Violation<ViolatedCheck>, proof: Proof) {
+    super(found);
+    this.proof = proof;
   }
 }
 
-/** What an assertion says about rules. By default it says nothing, and its failure is filed under the test case's rule. */
+/** A finding of a test case or of the harness, as opposed to a violation that an invariant found. */
+export class CaseViolation extends CitedViolation {
+  /** Undefined for advice. */
+  readonly witness: Witness | undefined;
+
+  constructor(witness: Witness | undefined, details: Omit<Violation<ViolatedCheck>, 'node'>, proof: Proof) {
+    super({ ...details, node: realNode }, proof);
+    this.witness = witness;
+  }
+}
+
+/** What an assertion says beyond its witness. By default it names no rule, and its failure is filed under the test case's rule. */
 export interface Claim {
   /**
    * The rule that the screen names. State it only if the observation itself violates the rule, and not if a violation
@@ -50,11 +55,8 @@ export interface Claim {
   readonly proves?: RaftRuleName | undefined;
   /** Replaces the test case's rule in grades, expected failures and reproducers. */
   readonly filedUnder?: CheckName | undefined;
-  /**
-   * For advice about something that the node did: the RPCs, responses and outcomes that its sentence is about. Without
-   * them, the proof shows the last thing that the node was asked to do.
-   */
-  readonly shownBy?: readonly (object | undefined)[] | undefined;
+  /** Further events that the failure's sentence is about, such as the first of two responses that differ. */
+  readonly because?: CitedEvents | undefined;
 }
 
 /**
@@ -67,28 +69,29 @@ export function violation(
   witness: Witness,
   expected: string,
   seen: string,
-  { proves, filedUnder }: Claim = {},
+  { proves, filedUnder, because }: Claim = {},
   impact?: Impact,
 ): ViolationError {
-  return new CaseViolation(witness, {
-    rule: filedUnder,
-    proves,
-    expected,
-    message: seen,
-    ...(impact && { impact }),
-  });
+  const details = { rule: filedUnder, proves, expected, message: seen, ...(impact && { impact }) };
+  return new CaseViolation(witness, details, { subject: subjectOf(witness), because });
 }
 
 /**
  * Returns the error that ends a test case with advice instead of a failure. Use it for behaviour that is
  * probably unintended, but that a correct node could show too.
+ * @param subject what the node did, or else a `Timeout` or `harness.inaction`
  */
 export function advice(
+  subject: Subject,
   expected: string,
   seen: string,
-  { proves, filedUnder, shownBy }: Claim = {},
+  { proves, filedUnder, because }: Claim = {},
 ): ViolationError {
-  return new CaseViolation(undefined, { rule: filedUnder, proves, expected, message: seen }, shownBy);
+  return new CaseViolation(
+    undefined,
+    { rule: filedUnder, proves, expected, message: seen },
+    { subject, because },
+  );
 }
 
 /**
@@ -99,18 +102,15 @@ export function provenViolation(
   witness: Witness,
   expected: string,
   seen: string,
-  { proves, filedUnder }: Claim,
+  { proves, filedUnder, because }: Claim,
 ): ViolationError {
-  return new CaseViolation(witness, {
-    rule: filedUnder,
-    proves,
-    expected,
-    message: seen,
-    isTimingIndependent: true,
-  });
+  const details = { rule: filedUnder, proves, expected, message: seen, isTimingIndependent: true };
+  return new CaseViolation(witness, details, { subject: subjectOf(witness), because });
 }
 
-type Details = Required<Pick<Violation, 'expected'>> & Pick<Violation, 'proves' | 'isTimingIndependent'>;
+type Details = Proof &
+  Required<Pick<Violation, 'expected'>> &
+  Pick<Violation, 'proves' | 'isTimingIndependent'>;
 
 /**
  * Converts the result of an invariant check (`check/invariants/rules`) into the error that fails a test case.
@@ -118,8 +118,11 @@ type Details = Required<Pick<Violation, 'expected'>> & Pick<Violation, 'proves' 
  */
 export function errorFor(found: Violation, details: Details): ViolationError;
 export function errorFor(found: Violation | undefined, details: Details): ViolationError | undefined;
-export function errorFor(found: Violation | undefined, details: Details): ViolationError | undefined {
-  return found && new ViolationError({ ...found, ...details });
+export function errorFor(
+  found: Violation | undefined,
+  { subject, because, ...details }: Details,
+): ViolationError | undefined {
+  return found && new CitedViolation({ ...found, ...details }, { subject, because });
 }
 
 export function throwIfFound(found: Violation | undefined, details: Details): void {

@@ -8,7 +8,7 @@ import { probeLogEnd } from './log-end.ts';
 import { errorFor, Inconclusive } from './outcome.ts';
 import { realNode } from './settings.ts';
 import type { Harness } from './harness.ts';
-import { isGrant } from './witness.ts';
+import { isGrant, type Timeout } from './witness.ts';
 import type { Violation, ViolationError } from '../../check/invariants/violation.ts';
 import { prematureWaitMs } from './actions.ts';
 
@@ -89,7 +89,7 @@ export async function getVote(
     const found = checkElectionRestriction(realNode, refusal);
     if (found === undefined)
       throw new Inconclusive(precondition, `its own log ends at ${voterLast.index} (term ${voterLast.term})`);
-    throw await lastingRefusal(harness, found, refusal, refusals);
+    throw await lastingRefusal(harness, found, refusal, refusals, timeout);
   });
 }
 
@@ -105,22 +105,23 @@ async function lastingRefusal(
   found: Violation,
   { candidate, candidateLast }: { readonly candidate: NodeId; readonly candidateLast: Position },
   refusals: readonly Refusal[],
+  timeout: Timeout,
 ): Promise<ViolationError> {
   const { judge, time } = harness;
   const expected = `a vote for ${candidate} in one of many terms, because there is no leader`;
   const [first, last] = [refusals[0], refusals.at(-1)];
-  const error = errorFor(found, { expected });
+  const details = { expected, subject: last?.response ?? timeout, because: [first?.response] };
+  const error = errorFor(found, details);
   // The damage to the log is the better evidence.
   if (judge.hasWrongLog) return error;
   judge.transcript.endMs = last?.atMs ?? time.repeatsFromMs;
-  if (last !== undefined) judge.transcript.markWitness(last.response, first?.response);
   // From here on, nothing else counts against the node.
   judge.violation = error;
   if (await votesForLaterLog(harness, candidate, candidateLast))
-    return (judge.violation = errorFor(found, { expected, proves: found.rule }));
+    return (judge.violation = errorFor(found, { ...details, proves: found.rule }));
   const terms = first && last ? `every new term from ${first.term} to ${last.term}` : 'every new term';
   const message = `n1 refused to vote for ${candidate} in ${terms}, although it had no leader`;
-  return (judge.violation = errorFor({ ...found, message }, { expected }));
+  return (judge.violation = errorFor({ ...found, message }, details));
 }
 
 /** A refusal is due to the candidate's log only if the node grants the same request with a later log. */

@@ -9,25 +9,26 @@ import {
   type WriteRequest,
   type WriteResponse,
 } from '../../check/invariants/messages/check-responses.ts';
+import type { MessageViolation } from '../../check/invariants/messages/citations.ts';
 import type { MessageIndex } from '../../check/invariants/messages/message-index.ts';
 import type { VoterConfig } from '../../check/invariants/quorums.ts';
 import { checkClientsGetResponses } from '../../check/invariants/rules/client-responses.ts';
-import type { Violation } from '../../check/invariants/violation.ts';
+import { Inaction, type CaseEvent, type CitedEvents, type ClientRequest } from './citations.ts';
 import { throwIfFound } from './outcome.ts';
 import { realNode } from './settings.ts';
 import type { HarnessTime } from './time.ts';
 import type { Guarantees } from '../../formats/history/guarantees.ts';
 
 /** `witness` identifies the response in the transcript. */
-type Recorded<Response> = Response & { readonly witness: object };
+type Recorded<Response> = Response & { readonly witness: CaseEvent };
 
 export class HarnessResponses {
   /** The responses to writes. */
   readonly toClients: Recorded<WriteResponse>[] = [];
   /** The successful responses to membership changes and leadership transfers. */
   readonly toOperator: Recorded<OperatorResponse>[] = [];
-  /** The writes that have no response yet. */
-  readonly openWrites = new Set<WriteRequest>();
+  /** The writes that have no response yet, each with its request in the transcript. */
+  readonly openWrites = new Map<WriteRequest, ClientRequest>();
   /**
    * The values that compare-and-set requests have compared against. A write of such a value is not checked,
    * because a log entry with that value could come from either the write or the compare-and-set.
@@ -45,12 +46,16 @@ export class HarnessResponses {
   firstViolation(
     initialConfig: VoterConfig,
     guarantees: Guarantees,
-  ): { readonly found?: Violation | undefined; readonly witness?: object | undefined } {
+  ): { readonly violation: MessageViolation; readonly response: CaseEvent } | undefined {
     const sent = [initialConfig, ...this.#index.configurations.sent.map(({ config }) => config)];
     const configs = [...sent, ...this.#index.unsent.after(sent)];
     const responses = [...this.toClients.filter(this.#isCheckable), ...this.toOperator];
     const { violations, violating } = checkResponses(this.#index, responses, () => configs, { guarantees });
-    return { found: violations[0], witness: violating[0]?.witness };
+    const [[found], [cited]] = [violations, violating];
+    return (
+      found &&
+      cited && { violation: { ...found, obligedBy: cited.obligedBy }, response: cited.response.witness }
+    );
   }
 
   /**
@@ -59,15 +64,25 @@ export class HarnessResponses {
    */
   async requireResponses(pauseMs: number): Promise<void> {
     const time = this.#time;
-    const writes = writesWithKnownOutcome(this.#index, [...this.openWrites].filter(this.#isCheckable));
+    const writes = writesWithKnownOutcome(this.#index, [...this.openWrites.keys()].filter(this.#isCheckable));
     const countWaiting = (): number => writes.filter((write) => this.openWrites.has(write)).length;
     const endMs = time.nowMs + time.livenessTimeoutMs;
     while (countWaiting() > 0 && time.nowMs < endMs) await time.wait(pauseMs);
     const expected = 'a response to every client, “maybe” if the outcome is unknown';
     throwIfFound(checkClientsGetResponses(realNode, countWaiting(), time.livenessTimeoutMs), {
+      subject: new Inaction(writes.flatMap((write) => this.#citeIfOpen(write))),
       expected,
       proves: 'clients-answered',
     });
+  }
+
+  /** Returns the request of a write that is still waiting, its entry, and the commit at that index. */
+  #citeIfOpen(write: WriteRequest): CitedEvents {
+    const request = this.openWrites.get(write);
+    if (request === undefined) return [];
+    const { entries, commits } = this.#index;
+    const entry = entries.withValue(write.value).at(-1);
+    return [request, entry?.request, ...((entry && commits.entryAt(entry.index)?.shownBy) ?? [])];
   }
 
   readonly #isCheckable = ({ value }: WriteRequest): boolean => !this.comparedValues.has(value);

@@ -5,6 +5,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { nsPerMs } from '../../check/format.ts';
+import type { Inaction } from './citations.ts';
 import { HarnessStopped, Inconclusive } from './outcome.ts';
 import type { RaftRuleName } from '../../check/rules/rules.ts';
 import { measureLoad, type StallDetector } from '../../support/load-meter.ts';
@@ -34,15 +35,33 @@ export interface HarnessWaitOptions {
   readonly proves?: () => RaftRuleName | undefined;
 }
 
+/** What the waits need of the judge. */
+interface Observer {
+  /** Throws if the test case must not continue. */
+  readonly afterWait: () => void;
+  readonly inaction: () => Inaction;
+}
+
+/** A wait that may use up the liveness timeout. */
+interface Wait extends Disposable {
+  /** When the wait has lasted one election timeout, and one attempt. */
+  repeatsFromMs: number;
+  /** The node's activity at that time. */
+  inaction?: Inaction;
+}
+
 export class HarnessTime {
   /**
    * How long a correct node may take for anything that Raft requires of it, such as starting an election. The
    * node is blamed for inaction only after this time.
    */
   readonly livenessTimeoutMs: number;
-  /** When the last wait that used up the liveness timeout had lasted one election timeout, and one attempt. */
+  /** `Wait.repeatsFromMs` of the last wait that used up the liveness timeout. */
   repeatsFromMs = Infinity;
   readonly #afterWait: () => void;
+  readonly #inaction: () => Inaction;
+  readonly #longestElectionMs: number;
+  readonly #waits = new Set<Wait>();
   readonly #cluster: Cluster;
   /** Returns the load on the machine since the harness was created. */
   readonly load: () => Load;
@@ -51,10 +70,16 @@ export class HarnessTime {
   readonly #awaited: string[] = [];
   #stalledAtStartsMs = 0;
 
-  /** @param afterWait throws if the test case must not continue */
-  constructor(cluster: Cluster, longestElectionMs: number, afterWait: () => void, stalls?: StallCounter) {
+  constructor(
+    cluster: Cluster,
+    longestElectionMs: number,
+    { afterWait, inaction }: Observer,
+    stalls?: StallCounter,
+  ) {
     this.livenessTimeoutMs = electionsWaited * longestElectionMs;
+    this.#longestElectionMs = longestElectionMs;
     this.#afterWait = afterWait;
+    this.#inaction = inaction;
     this.#cluster = cluster;
     this.#startNs = cluster.clock.nowNs();
     this.load = measureLoad(cluster, stalls);
@@ -126,13 +151,14 @@ export class HarnessTime {
     };
     this.#awaited.push(precondition);
     using _ = { [Symbol.dispose]: () => this.#awaited.splice(this.#awaited.indexOf(precondition), 1) };
+    using wait = this.#beginWait(this.nowMs + this.#longestElectionMs);
     let result = poll();
     while (result === undefined || result === false) {
       if (this.nowMs > endMs)
         throw new Inconclusive(
           precondition,
           `it did not happen within ${Math.round(withinMs)} ms`,
-          withinMs >= this.livenessTimeoutMs ? this.#expire(withinMs, endMs) : undefined,
+          withinMs >= this.livenessTimeoutMs ? this.#expire(withinMs, wait) : undefined,
           requiredBy?.(),
           { proves: proves?.() },
         );
@@ -152,20 +178,32 @@ export class HarnessTime {
     isGood = (result: T): boolean => result !== undefined,
   ): Promise<{ readonly result: T; readonly timeout?: Timeout }> {
     const endMs = this.nowMs + this.livenessTimeoutMs;
-    let firstEndMs: number | undefined;
+    const oneElectionLaterMs = this.nowMs + this.#longestElectionMs;
+    using wait = this.#beginWait(Infinity);
     for (let attempts = 1; ; attempts += 1) {
       const result = await attempt();
       if (isGood(result)) return { result };
-      firstEndMs ??= this.nowMs;
+      if (attempts === 1) wait.repeatsFromMs = Math.max(this.nowMs, oneElectionLaterMs);
       if (this.nowMs > endMs && attempts >= attemptsMin)
-        return { result, timeout: this.#expire(this.livenessTimeoutMs, endMs, firstEndMs) };
+        return { result, timeout: this.#expire(this.livenessTimeoutMs, wait) };
       await this.wait(heartbeatMs);
     }
   }
 
-  #expire(ms: number, endMs: number, firstEndMs = 0): Timeout {
-    this.repeatsFromMs = Math.max(firstEndMs, endMs - ms + this.livenessTimeoutMs / electionsWaited);
-    return new Timeout(ms);
+  /** Call this before an event is recorded, so that each wait keeps what happened before it began to repeat itself. */
+  beforeEvent(): void {
+    for (const wait of this.#waits) if (this.nowMs > wait.repeatsFromMs) wait.inaction ??= this.#inaction();
+  }
+
+  #beginWait(repeatsFromMs: number): Wait {
+    const wait: Wait = { repeatsFromMs, [Symbol.dispose]: () => void this.#waits.delete(wait) };
+    this.#waits.add(wait);
+    return wait;
+  }
+
+  #expire(ms: number, { repeatsFromMs, inaction = this.#inaction() }: Wait): Timeout {
+    this.repeatsFromMs = repeatsFromMs;
+    return new Timeout(ms, inaction.events);
   }
 
   /** Like `retry`, but returns only the last result. */

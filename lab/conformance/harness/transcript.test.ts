@@ -5,7 +5,7 @@ import { isSetup, Transcript, transcriptEntryOf, type TranscriptEntry } from './
 test('shows only the last heartbeat of the node to each peer', () => {
   const transcript = new Transcript();
   const say = (atMs: number, to: string, topic: TranscriptEntry['topic']): void =>
-    transcript.add({ atMs, from: 'n1', to, says: `commit ${atMs}`, kind: 'call', topic });
+    void transcript.add({ atMs, from: 'n1', to, says: `commit ${atMs}`, kind: 'call', topic });
   say(1, 'n2', 'heartbeat');
   say(2, 'n3', 'heartbeat');
   say(3, 'n2', 'entries');
@@ -49,7 +49,7 @@ test('marks an overwrite and the entries that it replaces, and keeps both and a 
 test('shows pre-votes only if no other message follows them', () => {
   const transcript = new Transcript();
   const say = (atMs: number, call: Call, response?: RpcResponse): void =>
-    transcript.add({ atMs, ...transcriptEntryOf('n1', 'n2', call, response) });
+    void transcript.add({ atMs, ...transcriptEntryOf('n1', 'n2', call, response) });
   const vote = { type: 'RequestVote', term: 2, lastLogIndex: 0, lastLogTerm: 0 } as const;
   say(1, { ...vote, preVote: true });
   say(2, { ...vote, preVote: true }, { term: 2, voteGranted: true });

@@ -4,91 +4,63 @@ import type { MessageCategory } from '../../explain/diagram/moment.ts';
 import { describeRequest, describeResponse, refused } from '../../explain/story/message-text.ts';
 import type { RpcResponse, Call } from '../../formats/history/rpc.ts';
 import { isHeartbeat, isPreVote } from './calls.ts';
+import { Inaction, type CaseEvent, type Proof } from './citations.ts';
 import { noCommands, writeIn } from './commands.ts';
-import type { KnownState } from './known-state.ts';
-import type { Claim } from './outcome.ts';
 import { Overwrites } from './overwrites.ts';
-import type { LineContent, ProofLine } from './proof-lines.ts';
-import { proofOf, type FailedRule } from './proof.ts';
 import { realNode } from './settings.ts';
+import { Setup } from './setup.ts';
+import { eventIn, type Line, type LineContent, type TranscriptEntry } from './transcript-line.ts';
 
-export interface TranscriptEntry {
-  readonly atMs: number;
-  /** The name of a node, or "client". */
-  readonly from: string;
-  readonly to: string;
-  /** A description: "AppendEntries term 21, after 3 (term 20), [x = one] of term 21, commit 3". */
-  readonly says: string;
-  /** `call` is an RPC, `request` comes from a client, and `'answer'` is the response to either. */
-  readonly kind: 'call' | 'answer' | 'request' | 'event';
-  readonly topic: MessageCategory;
-  /** True for a pre-vote request or its response. */
-  readonly isPreVote?: true;
-  /** True if the harness dropped the message. */
-  readonly isLost?: true;
-  /** True for a message whose entries are overwritten later, and for the message that overwrites them. */
-  readonly isOverwrite?: true;
-  /** True for a line of the proof of a failure (`proof.ts`). No shortened transcript omits it. */
-  readonly isKey?: true;
-  /** True for the key line that shows the violation. `rules.json` does not store it. */
-  readonly isWitness?: true | undefined;
-  /** The state of the nodes after this entry. `rules.json` does not store it. */
-  readonly nodes?: readonly KnownState[] | undefined;
-}
-
-interface Line extends ProofLine {
-  readonly entry: TranscriptEntry;
-}
+export type { TranscriptEntry };
 
 /** The maximum length of a transcript. Its oldest ordinary lines are left out. */
 const linesMax = 400;
 /** This many lines are recorded at the start of a test case, and at least as many at its end. */
 const recordedAtEachEnd = 4_000;
+/** A busy machine spreads out the copies of a broadcast. This is still less than a heartbeat interval. */
+export const broadcastMs = 25;
 const stillWaiting = 'the test case is still waiting (the messages in between are left out)';
 export const exitEvent = `${realNode} exits`;
 
 export class Transcript {
   /** Entries after this time are omitted, because they came after the violation. */
   endMs = Infinity;
-  /** Set if the failure is that the node exited. */
-  hasExited = false;
+  /** From this time on, the test case only went on waiting for the same thing. Only cited lines are shown then. */
+  repeatsFromMs = Infinity;
   /** Whether a fake leader has sent the node entries that conflict with earlier ones. */
   hasOverwrite = false;
   #lines: Line[] = [];
+  #lineCount = 0;
+  readonly #linesOfEvents = new Map<CaseEvent | undefined, Line>();
+  /** The latest broadcast of the node with each text. */
+  readonly #broadcasts = new Map<string, Line[]>();
+  readonly #setup = new Setup();
   /** The text of the last heartbeat that each fake leader sent, and of the node's last response to it. */
   readonly #lastHeartbeats = new Map<string, string>();
   readonly #overwrites = new Overwrites<() => Line>();
   readonly #probes = new WeakSet<object>();
-  #witness: object | undefined;
-  #firstInstance: object | undefined;
-  #keys: ReadonlySet<ProofLine> = new Set();
+  #witness: Line | undefined;
+  #keys: ReadonlySet<Line> = new Set();
 
   /** Marks a request or a response, before it is added, as an attempt to provoke a violation. */
   markProbe(message: Call | RpcResponse): void {
     this.#probes.add(message);
   }
 
-  /**
-   * Names the RPC, the response or the client's outcome that shows the violation.
-   * @param since the first of its kind, if the violation is that the node keeps doing this
-   */
-  markWitness(message: object, since?: object): void {
-    this.#witness = message;
-    this.#firstInstance = since;
+  /** Lets a failure cite `event` by something that the harness has derived from it, such as a parsed status. */
+  addAlias(derived: CaseEvent, event: CaseEvent): void {
+    const line = this.#linesOfEvents.get(event);
+    if (line !== undefined) this.#linesOfEvents.set(derived, line);
   }
 
-  /** Makes the node's last response to a client or to the operator the witness. */
-  markLastResponse(): void {
-    this.#witness = this.#untilEnd.findLast(({ entry }) => entry.to === 'client')?.outcome;
-  }
-
-  add(entry: TranscriptEntry, content: LineContent = {}): void {
-    const { call, response } = content;
+  add(entry: TranscriptEntry, content: LineContent = {}): Line {
+    const { call, response, request } = content;
     const old =
       call?.type === 'AppendEntries' && response === undefined
         ? this.#overwrites.add(call, () => line)
         : undefined;
     const isOverwrite = old !== undefined && entry.to === realNode;
+    const broadcast = this.#broadcastOf(entry);
     const line: Line = {
       ...content,
       entry: isOverwrite
@@ -99,43 +71,42 @@ export class Transcript {
           }
         : entry,
       isRoutine: this.#isRoutine(entry),
-      isProbe: this.#probes.has(messageIn(content) ?? entry),
+      position: this.#lineCount++,
+      broadcast,
       overwrites: isOverwrite ? old.message() : undefined,
     };
     this.hasOverwrite ||= isOverwrite;
+    if (request !== undefined) request.reply = line;
+    broadcast.push(line);
+    const event = eventIn(line);
+    if (event !== undefined) this.#linesOfEvents.set(event, line);
+    this.#setup.add(line, this.#probes.has(event ?? entry));
     this.#lines.push(line);
-    if (this.#lines.length > 3 * recordedAtEachEnd) this.#lines.splice(recordedAtEachEnd, recordedAtEachEnd);
+    if (this.#lines.length > 3 * recordedAtEachEnd) this.#dropMiddle();
+    return line;
   }
 
-  /** Replaces what followed `fromMs` with one line, because the test case only went on waiting for the same thing. */
-  omitRepetitions(fromMs: number): void {
-    const last = this.#lines.at(-1)?.entry;
-    if (last === undefined || last.atMs <= fromMs) return;
-    this.#lines = this.#lines.filter(({ entry }) => entry.atMs <= fromMs);
-    const { atMs, nodes } = last;
-    this.add({
-      atMs,
-      nodes,
-      from: realNode,
-      to: realNode,
-      kind: 'event',
-      topic: 'entries',
-      says: stillWaiting,
-    });
-  }
-
-  /**
-   * Marks the lines that prove the failure with which the test case has ended.
-   * @param shownBy as in `Claim`
-   */
-  markProof(failed: FailedRule, shownBy: Claim['shownBy'] = []): void {
+  /** Marks the lines of the proof with which the test case has ended. */
+  markProof({ subject, because = [] }: Proof): void {
+    const witness = subject instanceof Inaction ? undefined : this.#linesOfEvents.get(subject);
+    const events = subject instanceof Inaction ? subject.events : [subject, ...(witness?.origins ?? [])];
+    const cited = [...events, ...because].flatMap((event) => this.#linesOfEvents.get(event) ?? []);
+    this.#omitRepetitions(new Set(cited.flatMap((line) => [line, line.request])));
+    // What follows the last cited event cannot have led to it. Inaction has no such end.
     const lines = this.#untilEnd;
-    const named = lines.filter((line) => [...shownBy, this.#firstInstance].includes(messageIn(line) ?? line));
-    this.#keys = proofOf(lines, this.hasExited ? 'exit' : this.#witnessLine, failed, named);
+    const end =
+      witness === undefined ? lines.length : lines.findLastIndex((line) => cited.includes(line)) + 1;
+    const shown = new Set(lines.slice(0, end));
+    const keys = [...cited, ...this.#setup.linesAmong((line) => shown.has(line))]
+      .flatMap(({ broadcast }) => broadcast)
+      // A request alone obliges nobody, and a response alone says nothing.
+      .flatMap((line) => [line, line.request ?? line.reply ?? line]);
+    this.#keys = new Set(keys).intersection(shown);
+    this.#witness = witness?.entry.from === realNode ? witness : undefined;
   }
 
   get lines(): readonly TranscriptEntry[] {
-    const [all, keys, witness] = [this.#untilEnd, this.#keys, this.#witnessLine];
+    const [all, keys, witness] = [this.#untilEnd, this.#keys, this.#witness];
     // Omit pre-votes, because the real election is more informative. Keep only those at the end of the
     // transcript, which are followed by nothing but heartbeats.
     const last = all.findLastIndex(
@@ -171,8 +142,39 @@ export class Transcript {
     return this.#lines.filter(({ entry }) => entry.atMs <= this.endMs);
   }
 
-  get #witnessLine(): Line | undefined {
-    return this.#witness && this.#untilEnd.findLast((line) => messageIn(line) === this.#witness);
+  /** Returns the copies so far of a request of the node. For any other line, the list is empty. */
+  #broadcastOf({ atMs, from, to, kind, says }: TranscriptEntry): Line[] {
+    if (from !== realNode || kind !== 'call') return [];
+    const copies = this.#broadcasts.get(says) ?? [];
+    const isCopy = copies.every(({ entry }) => entry.to !== to && atMs - entry.atMs < broadcastMs);
+    const broadcast = isCopy ? copies : [];
+    this.#broadcasts.set(says, broadcast);
+    return broadcast;
+  }
+
+  #dropMiddle(): void {
+    for (const line of this.#lines.splice(recordedAtEachEnd, recordedAtEachEnd))
+      this.#linesOfEvents.delete(eventIn(line));
+    this.#broadcasts.clear();
+  }
+
+  /** Replaces what followed `repeatsFromMs`, except for the `cited` lines, with one line. */
+  #omitRepetitions(cited: ReadonlySet<Line | undefined>): void {
+    const repetitions = this.#lines.filter(({ entry }) => entry.atMs > this.repeatsFromMs);
+    const kept = repetitions.filter((line) => cited.has(line));
+    const next = kept[0] ?? repetitions.at(-1);
+    if (next === undefined || kept.length === repetitions.length) return;
+    this.#lines.splice(-repetitions.length);
+    const { atMs, nodes } = next.entry;
+    const event = {
+      from: realNode,
+      to: realNode,
+      kind: 'event',
+      topic: 'entries',
+      says: stillWaiting,
+    } as const;
+    this.add({ atMs, nodes, ...event });
+    this.#lines.push(...kept);
   }
 
   /**
@@ -194,9 +196,6 @@ export class Transcript {
 export function isSetup({ kind, isOverwrite }: Pick<TranscriptEntry, 'kind' | 'isOverwrite'>): boolean {
   return kind === 'event' || isOverwrite === true;
 }
-
-const messageIn = ({ call, response, outcome }: LineContent): object | undefined =>
-  outcome ?? response ?? call;
 
 const directionOf = ({ from, to }: TranscriptEntry): string => `${from} ${to}`;
 

@@ -28,7 +28,9 @@ test('a rejection, a silence and an unknown outcome are not witnesses', () => {
 test('no other code creates the errors and timeouts that stand for a witness', () => {
   const filesWith = (pattern: RegExp): string[] =>
     sourcesOf('conformance/**/*.ts').flatMap(({ file, text }) => (pattern.test(text) ? file : []));
-  expect(filesWith(/new (?:ViolationError|CaseViolation)\(/)).toEqual(['conformance/harness/outcome.ts']);
+  expect(filesWith(/new (?:ViolationError|CitedViolation|CaseViolation)\(/)).toEqual([
+    'conformance/harness/outcome.ts',
+  ]);
   expect(filesWith(/new Timeout\(/)).toEqual(['conformance/harness/time.ts']);
 });
 
@@ -43,7 +45,9 @@ test('entries that the peer protocol cannot express skip the test case', async (
 });
 
 test('advice does not fail the suite', async () => {
-  expect(await exitCodeWith(() => Promise.reject(advice('a vote', 'n1 granted none')))).toBe(0);
+  expect(
+    await exitCodeWith(({ inaction }) => Promise.reject(advice(inaction, 'a vote', 'n1 granted none'))),
+  ).toBe(0);
 });
 
 test('inaction is a failure only after the whole liveness timeout', async () => {

@@ -6,6 +6,7 @@
 import type { Call, RpcResponse } from '../../formats/history/rpc.ts';
 import type { ClientOutcome } from '../../run/client/outcome.ts';
 import type { VoterConfig } from '../../check/invariants/quorums.ts';
+import { Inaction, type CitedEvents, type Subject } from './citations.ts';
 
 /** A response in which the node grants a vote, accepts entries, or returns a read index. */
 type Grant = RpcResponse &
@@ -26,10 +27,12 @@ export function isDefinite(outcome: ClientOutcome | undefined): outcome is Defin
  * Proof that the harness kept trying for the whole liveness timeout. Only `HarnessTime` creates one. The
  * private field keeps an object literal from passing for a `Timeout`.
  */
-export class Timeout {
+export class Timeout extends Inaction {
   readonly #ms: number;
 
-  constructor(ms: number) {
+  /** @param events what the node was asked and did, up to the time from which the wait only repeated itself */
+  constructor(ms: number, events: CitedEvents) {
+    super(events);
     this.#ms = ms;
   }
 
@@ -44,18 +47,20 @@ export type Witness =
   | { readonly granted: Grant }
   /** The node's response to a client. */
   | { readonly outcome: DefiniteOutcome }
-  /** Why the responses to clients fit no sequential execution. */
-  | { readonly clientHistory: string }
+  /** The response with which the responses to clients stop fitting any sequential execution. */
+  | { readonly clientHistory: Subject }
   /** The configuration that the node reported as its own. */
   | { readonly reported: VoterConfig }
-  /** The last output of a node that exited. */
-  | { readonly exited: string }
+  /** The last inputs of a node that exited. */
+  | { readonly exited: Inaction }
   /** The node made no progress, although its peers tried everything that Raft allows them. */
   | { readonly timedOut: Timeout };
 
-/** Returns the message that a witness consists of, if it is a single one. */
-export function messageOf(witness: Witness): object | undefined {
+export function subjectOf(witness: Witness): Subject {
   if ('sent' in witness) return witness.sent;
   if ('granted' in witness) return witness.granted;
-  return 'outcome' in witness ? witness.outcome : undefined;
+  if ('outcome' in witness) return witness.outcome;
+  if ('clientHistory' in witness) return witness.clientHistory;
+  if ('reported' in witness) return witness.reported;
+  return 'exited' in witness ? witness.exited : witness.timedOut;
 }

@@ -7,7 +7,13 @@ import type { NodeFields, StepMark } from '../../explain/story/story.ts';
 import { untranslated } from '../../explain/story/text.ts';
 import { realNode } from '../harness/settings.ts';
 import { describeResponse } from '../../explain/story/message-text.ts';
-import { exitEvent, isSetup, transcriptEntryOf, type TranscriptEntry } from '../harness/transcript.ts';
+import {
+  broadcastMs,
+  exitEvent,
+  isSetup,
+  transcriptEntryOf,
+  type TranscriptEntry,
+} from '../harness/transcript.ts';
 import { caseDiagram } from './case-diagram.ts';
 import { describeLine, mergedLines, type MergedLine } from './transcript-lines.ts';
 
@@ -22,8 +28,6 @@ export interface CaseEnding {
 }
 
 const nsPerMs = 1e6;
-/** A busy machine spreads out the copies of a broadcast. This is still less than a heartbeat interval. */
-const broadcastMs = 25;
 /** Without a recording, this many of the last lines are shown beside the key ones. */
 const recentLinesMax = 50;
 /** A message that took longer, for example to a paused node, is not tied to an event. */

@@ -2,6 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { ViolationError } from '../../check/invariants/violation.ts';
 import { runCasesInVirtualTime } from '../../sim/conformance.ts';
+import { Inaction } from '../harness/citations.ts';
 import { advice, noEvidence, violation } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
 import { suiteToJson } from '../report/render-results.ts';
@@ -15,7 +16,7 @@ test.each<[string, string, Error, Partial<TestCase>]>([
   [
     'a suspicion without a witness',
     'advice',
-    advice('a vote', 'none came', { filedUnder: 'votes-answered' }),
+    advice(new Inaction([]), 'a vote', 'none came', { filedUnder: 'votes-answered' }),
     {},
   ],
   [

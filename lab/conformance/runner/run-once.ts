@@ -126,7 +126,7 @@ async function outcomeOf<Rule extends CheckName>(
       explanation ?? (hasFinalChecks ? explainedBySilence(harness, error) : error),
     );
     if (hasFinalChecks) harness.judge.showFirstEvent(cause);
-    if (!(cause instanceof Skipped)) harness.judge.markProof(cause, testCase.rule);
+    if (!(cause instanceof Skipped)) harness.judge.markProof(cause);
     if (cause instanceof ViolationError) return failure(testCase, cause, harness, ownResult);
     if (cause instanceof Inconclusive)
       return inconclusive(harness, cause, provenRule(cause.proves, testCase, harness.judge));

@@ -2,6 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { NodeStartError, type Cluster } from '../../cluster/cluster.ts';
 import { simulatedSingleNode, runCasesInVirtualTime } from '../../sim/conformance.ts';
+import { Inaction } from '../harness/citations.ts';
 import { crashViolation } from '../harness/harness.ts';
 import { HarnessStopped, Inconclusive, provenViolation, violation } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
@@ -17,8 +18,8 @@ const errors = {
   violation: () => violation(witness, 'one vote', seen),
   stalled: () => violation(witness, 'one vote', seen),
   proven: () => provenViolation(witness, 'one vote', seen, { filedUnder: 'log-matching' }),
-  crash: () => crashViolation('n1 exited', ''),
-  unmet: () => new Inconclusive('n1 leads', 'it did not', new Timeout(1), 'voters-campaign'),
+  crash: () => crashViolation(new Inaction([]), 'n1 exited', ''),
+  unmet: () => new Inconclusive('n1 leads', 'it did not', new Timeout(1, []), 'voters-campaign'),
 };
 type Attempt = keyof typeof errors | 'pass';
 

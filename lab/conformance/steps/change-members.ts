@@ -103,9 +103,11 @@ export async function changeByNode(
  */
 export async function mustUseConfiguration(harness: Harness, configuration: Configuration): Promise<void> {
   const config = voterConfigOf(configuration);
-  const isActive = await reportsVoterConfig(harness, config, configuredMs);
+  const reported = await pollConfiguration(harness, config, configuredMs);
+  const isActive = isReported(config, reported);
   const expected = `the voters ${describeVoters(config)}, according to its log`;
   throwIfFound(checkLogMatching(realNode, { kind: 'configuration', isActive }), {
+    subject: reported ?? harness.inaction,
     expected,
   });
 }
@@ -115,9 +117,14 @@ export async function mustUseConfiguration(harness: Harness, configuration: Conf
  * an entry of its term.
  */
 export async function mustLeaveJoint(harness: Harness, { voters }: Configuration): Promise<void> {
-  const hasLeft = await reportsVoterConfig(harness, { voters, outgoing: [] }, configuredMs);
+  const config = { voters, outgoing: [] };
+  const reported = await pollConfiguration(harness, config, configuredMs);
   const expected = `only the voters ${voters.join(', ')}`;
-  throwIfFound(checkJointConfigurationEnds(realNode, hasLeft), { expected, proves: 'joint-ends' });
+  throwIfFound(checkJointConfigurationEnds(realNode, isReported(config, reported)), {
+    subject: reported ?? harness.inaction,
+    expected,
+    proves: 'joint-ends',
+  });
 }
 
 /**
@@ -127,12 +134,11 @@ export async function mustLeaveJoint(harness: Harness, { voters }: Configuration
 export async function refreshVoterConfigs({ harness, voterConfigs }: CorrectPeers): Promise<void> {
   const last = voterConfigs.at(-1);
   const isKnown =
-    last !== undefined && (voterConfigs.length === 1 || (await reportsVoterConfig(harness, last, 0)));
+    last !== undefined &&
+    (voterConfigs.length === 1 || isReported(last, await pollConfiguration(harness, last, 0)));
   harness.judge.messages.voterConfigs = isKnown ? [last] : [...voterConfigs];
 }
 
-/** Polls GET /membership, and returns whether the node reports `wanted` within `withinMs`. */
-async function reportsVoterConfig(harness: Harness, wanted: VoterConfig, withinMs: number): Promise<boolean> {
-  const reported = await pollConfiguration(harness, wanted, withinMs);
+function isReported(wanted: VoterConfig, reported: VoterConfig | undefined): boolean {
   return reported !== undefined && hasSameVoters(reported, wanted);
 }

@@ -1,6 +1,7 @@
 /** The history of client operations at the node and at fake leaders, for the linearizability checker. */
 import { checkRegisters, type RegisterEvent } from '@raft-lab/workloads';
 import type { NodeId } from '../../formats/history/history.ts';
+import type { ClientOutcome } from '../../run/client/outcome.ts';
 
 type Request =
   | { readonly f: 'read'; readonly key: string }
@@ -24,12 +25,16 @@ interface Operation {
   readonly beganAt: string;
   endedAt: string;
   endedMs: number;
+  /** The response, if it came from the node. */
+  outcome?: ClientOutcome | undefined;
 }
 
 export interface Anomaly {
   readonly description: string;
   /** When the last operation involved in the anomaly completed. */
   readonly atMs: number;
+  /** The node's responses to those operations, in order. */
+  readonly outcomes: readonly ClientOutcome[];
 }
 
 export class ClientHistory {
@@ -50,13 +55,14 @@ export class ClientHistory {
    * Records the invocation of an operation, and returns a callback that records its completion. An operation
    * that never completes may take effect at any time.
    */
-  invoke(node: NodeId, request: Request): (end: End) => void {
+  invoke(node: NodeId, request: Request): (end: End, outcome?: ClientOutcome) => void {
     const index = this.#events.length;
     const operation: Operation = { node, beganAt: this.step, endedAt: this.step, endedMs: 0 };
     this.#operations.set(index, operation);
     const whole = { process: index, value: null, ...request };
     this.#add({ ...whole, type: 'invoke' });
-    return (end) => {
+    return (end, outcome) => {
+      operation.outcome = outcome;
       operation.endedAt = this.step;
       operation.endedMs = this.#nowMs();
       this.#add({ ...whole, ...end });
@@ -80,7 +86,9 @@ export class ClientHistory {
     });
     if (explanation === undefined) return undefined;
     const description = `${found?.violation?.anomaly} on key ${found?.key}: ${explanation}`;
-    return { description, atMs: Math.max(...[...named].map(({ endedMs }) => endedMs)) };
+    const inOrder = [...named].toSorted((a, b) => a.endedMs - b.endedMs);
+    const outcomes = inOrder.flatMap(({ outcome }) => outcome ?? []);
+    return { description, atMs: Math.max(...inOrder.map(({ endedMs }) => endedMs)), outcomes };
   }
 
   #add(event: object): void {

@@ -192,7 +192,7 @@ export class CorrectPeers {
     // A vote counts for the term of the request, even if the response has the node's previous term.
     if (response?.voteGranted === true && response.term <= term) {
       this.#votesOfNode.set(term, peer);
-      this.disk.onVote(peer, term);
+      this.disk.onVote(peer, term, response);
     }
     this.harness.judge.throwIfViolated();
   }

@@ -88,9 +88,9 @@ export class NodeClients {
     const to = `s-${this.#requests.length + 1}`;
     const end = history.invoke(realNode, { f: 'cas', key, value: { from, to } });
     const swapping = harness.client.swap(key, from, to).then((outcome) => {
-      if (outcome.type === 'fail') end({ type: 'fail' });
+      if (outcome.type === 'fail') end({ type: 'fail' }, outcome);
       if (outcome.type === 'ok' && outcome.answer.f === 'cas')
-        end({ type: 'ok', value: outcome.answer.value });
+        end({ type: 'ok', value: outcome.answer.value }, outcome);
     });
     await this.#awaitResponse(swapping, { open });
   }
@@ -99,7 +99,7 @@ export class NodeClients {
     const end = this.#peers.history.invoke(realNode, { f: 'read', key });
     const reading = this.#peers.harness.client.read(key).then((outcome) => {
       const value = valueIn(outcome);
-      if (value !== undefined) end({ type: 'ok', value });
+      if (value !== undefined) end({ type: 'ok', value }, outcome);
       return value !== undefined;
     });
     return (await this.#awaitResponse(reading, { open })) ?? false;
@@ -121,14 +121,15 @@ export class NodeClients {
     write.isRefused = false;
     write.waiting += 1;
     const id = harness.features.includes('idempotency') ? write.id : undefined;
-    const writing = harness.client.write(key, value, id).then(({ type }) => {
+    const writing = harness.client.write(key, value, id).then((outcome) => {
+      const { type } = outcome;
       write.waiting -= 1;
       write.isUnknown ||= type === 'info';
       // The operation stays open if its outcome is unknown. Even if this attempt was rejected, another
       // attempt of the same write may have taken effect.
       if (type === 'info' || (type === 'fail' && (write.isUnknown || write.waiting > 0))) return type;
       write.isRefused = type === 'fail' && write.end !== undefined;
-      write.end?.({ type });
+      write.end?.({ type }, outcome);
       write.end = undefined;
       return type;
     });

@@ -109,7 +109,7 @@ export class Replicator {
     if (response.term > leader.term) this.#peers.stepDown(leader, response.term);
     else if (response.success === true && request.entries.length > 0) {
       const upTo = Math.min(response.matchIndex ?? lastIndexIn(request), leader.lastIndex);
-      this.#peers.disk.onAcknowledged(leader.log, upTo);
+      this.#peers.disk.onAcknowledged(leader.log, upTo, response);
       leader.matchIndex = Math.max(leader.matchIndex, upTo);
     }
     return response;

@@ -55,12 +55,11 @@ export class StepExecutor {
     const anomaly = this.peers.history.findAnomaly();
     if (anomaly === undefined) return;
     judge.transcript.endMs = anomaly.atMs;
-    judge.transcript.markLastResponse();
     throw provenViolation(
-      { clientHistory: anomaly.description },
+      { clientHistory: anomaly.outcomes.at(-1) ?? this.harness.inaction },
       'linearizable responses',
       anomaly.description,
-      { filedUnder: 'answers' },
+      { filedUnder: 'answers', because: anomaly.outcomes },
     );
   }
 
@@ -255,7 +254,7 @@ export class StepExecutor {
       // Report a crash only if the node exited. A timeout is not a crash, because a correct node may start
       // slowly on an overloaded machine.
       if (!(error instanceof NodeStartError) || error.reason !== 'exited') throw error;
-      throw crashViolation(error.message, error.output);
+      throw crashViolation(this.harness.inaction, error.message, error.output);
     }
   }
 

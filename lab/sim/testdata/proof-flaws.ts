@@ -7,7 +7,7 @@ import { mergedLines, transcriptSteps } from '../../conformance/report/transcrip
 import { failureHeadline, isDeviation, type TestResult } from '../../conformance/runner/test-result.ts';
 import { markup } from '../../support/escape.ts';
 
-/** A proof is never cut. This limit only notices a finder that selects nearly everything. */
+/** A proof is never cut. This limit only notices an assertion that cites nearly everything. */
 const keyStepsMax = 28;
 /** Three lines of a terminal with 100 columns. */
 const headlineLengthMax = 270;

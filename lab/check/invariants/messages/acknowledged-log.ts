@@ -3,9 +3,10 @@
  * entries that the node acknowledged as a follower or replicated as the leader. Only a later leader may
  * overwrite them. The node's votes and vote requests are checked against the last of these entries.
  */
-import type { AppendEntries, Call, InstallSnapshot } from '../../../formats/history/rpc.ts';
+import type { AppendEntries, Call, InstallSnapshot, RpcResponse } from '../../../formats/history/rpc.ts';
 import { isUpToDate, type Position } from '../term-log.ts';
 import { assert } from './assert.ts';
+import type { RaftMessage } from './citations.ts';
 import type { ReceivedLog } from './received-log.ts';
 import { positionsIn } from './rpc-facts.ts';
 
@@ -17,6 +18,8 @@ export interface StoredEntry extends Position {
   readonly wasLeader: boolean;
   /** The node's incarnation when it stored the entry. Each restart begins a new incarnation. */
   readonly incarnation: number;
+  /** The acknowledgement of the entry, or the request with which the node announced its commit. */
+  readonly shownBy: RaftMessage;
 }
 
 export class AcknowledgedLog {
@@ -58,19 +61,19 @@ export class AcknowledgedLog {
   }
 
   /** Records that the node acknowledged a request up to `matchIndex`. */
-  acknowledges(request: AppendEntries, matchIndex: number, incarnation: number): void {
+  acknowledges(request: AppendEntries, response: RpcResponse, matchIndex: number, incarnation: number): void {
     // Some followers report success for any request without entries, and their leaders conclude nothing from it.
     if (request.entries.length === 0) return;
     const lastIndex = request.prevLogIndex + request.entries.length;
     if (matchIndex < lastIndex) return;
-    const entry = this.#store(request, lastIndex, incarnation, false);
+    const entry = this.#store(request, response, lastIndex, incarnation, false);
     if (entry !== undefined) this.persisted(entry);
   }
 
   /** Records that this node, as leader, replicated its entries up to `matchIndex` to a follower. */
-  replicates(request: AppendEntries, matchIndex: number, incarnation: number): void {
+  replicates(request: AppendEntries, response: RpcResponse, matchIndex: number, incarnation: number): void {
     if (request.entries.length > 0 && matchIndex > request.prevLogIndex)
-      this.#store(request, matchIndex, incarnation, true);
+      this.#store(request, response, matchIndex, incarnation, true);
   }
 
   persisted(entry: StoredEntry): void {
@@ -92,6 +95,7 @@ export class AcknowledgedLog {
 
   #store(
     request: AppendEntries,
+    response: RpcResponse,
     lastIndex: number,
     incarnation: number,
     wasLeader: boolean,
@@ -108,6 +112,7 @@ export class AcknowledgedLog {
       leaderTerm: request.term,
       incarnation,
       wasLeader,
+      shownBy: response,
     };
     this.#last = later(this.#last, entry);
     return entry;

@@ -88,7 +88,8 @@ export class CaptureReplay {
           this.#keep(this.#inStatuses, applyEvent(index, this.#usable, event), event.timeNs);
       const message = index.addLine(line);
       if (message === undefined) continue;
-      for (const found of checkMessage(index, message)) {
+      // A run's report finds its messages by time, and stores none.
+      for (const { obligedBy: _, ...found } of checkMessage(index, message)) {
         const violation = withObservedImpact(index, message, found);
         if (needsLaterMessages(message, violation)) postponed.push([message, violation]);
         else this.#keep(this.#inMessages, violation, line.time);

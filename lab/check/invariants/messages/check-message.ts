@@ -15,9 +15,9 @@ import {
   checkStaleTermIgnored,
 } from '../rules/replication.ts';
 import type { Position } from '../term-log.ts';
-import type { Violation } from '../violation.ts';
 import { assert, assertAtMost } from './assert.ts';
-import { checkRequest, type MessageViolation, type RequestViolations } from './check-request.ts';
+import { checkRequest, type RequestViolations } from './check-request.ts';
+import { citing, type MessageViolation } from './citations.ts';
 import type { RpcExchange, IndexedMessage, MessageIndex } from './message-index.ts';
 import type { Arrival, NodeState } from './node-state.ts';
 import { actsOn, isBindingVoteRequest, showsOwnTerm } from './rpc-facts.ts';
@@ -64,7 +64,7 @@ function checkResponse(index: MessageIndex, exchange: RpcExchange, response: Rpc
     return [termResult];
   // A vote for the node that already leads the term decides nothing. Some implementations record the leader as
   // their vote, or repeat a vote without comparing logs again, and so grant the leader's delayed request.
-  if (responder.leaderIn(request.term) === from) return [termResult];
+  if (responder.leaderIn(request.term)?.name === from) return [termResult];
   return [
     termResult,
     checkVote(responder, from, request.term),
@@ -73,11 +73,12 @@ function checkResponse(index: MessageIndex, exchange: RpcExchange, response: Rpc
 }
 
 function checkTerm(
-  { name, incarnation, snapshot }: NodeState,
+  responder: NodeState,
   { from, request }: RpcExchange,
   response: RpcResponse,
   before: Arrival,
-): Violation | undefined {
+): MessageViolation | undefined {
+  const { name, incarnation, snapshot } = responder;
   assertAtMost(before.term.value, snapshot.term.value, 'only a wipe lowers a node’s highest term');
   const hasRestarted = before.term.incarnation !== incarnation;
   // The acknowledgement of a retry may have been created for the first attempt, in the term of that time.
@@ -87,17 +88,21 @@ function checkTerm(
     showsOwnTerm(request, response) && !mayBeOlder
       ? checkTermNeverDecreases(name, { term: response.term, previousTerm: before.term.value, hasRestarted })
       : undefined;
-  if (decrease !== undefined || before.isRepeat || !actsOn(request, response)) return decrease;
+  if (decrease !== undefined || before.isRepeat || !actsOn(request, response))
+    return citing(decrease, () => [before.term.shownBy]);
   // A restart while the request was in flight may have lost a term that the node had not persisted yet.
   const term = before.stateLosses === snapshot.stateLosses ? before.reachedTerm : before.term.value;
   const isVote = request.type === 'RequestVote';
-  return checkStaleTermIgnored(name, {
+  const stale = checkStaleTermIgnored(name, {
     kind: 'request',
     term,
     sender: from,
     requestTerm: request.term,
     isVote,
   });
+  return citing(stale, () => [
+    term === before.term.value ? before.term.shownBy : responder.firstRequestIn(term),
+  ]);
 }
 
 function checkAcknowledgement(
@@ -105,7 +110,7 @@ function checkAcknowledgement(
   { from: leader, to }: RpcExchange,
   { term, prevLogIndex, prevLogTerm, entries }: AppendEntries,
   { matchIndex }: RpcResponse,
-): Violation | undefined {
+): MessageViolation | undefined {
   const { commits } = messages;
   const previous = { index: prevLogIndex, term: prevLogTerm };
   const follower = messages.node(to);
@@ -123,22 +128,24 @@ function checkAcknowledgement(
   ) {
     const receivedTerms = follower.received.termsAt(prevLogIndex);
     const { lastIndex } = follower.received;
-    return checkAppendConsistency(to, {
+    const mismatch = checkAppendConsistency(to, {
       kind: 'accepted',
       leader,
       entry: previous,
       receivedTerms,
       lastIndex,
     });
+    return citing(mismatch, () => [follower.received.requestWith(Math.min(prevLogIndex, lastIndex))]);
   }
   // Committed entries are in every leader's log, so a follower may always acknowledge them.
   if (matchIndex === undefined || matchIndex <= commits.highestIndex) return undefined;
-  return checkAcknowledgedEntry(to, {
+  const unsent = checkAcknowledgedEntry(to, {
     term,
     leader,
     matchIndex,
     sentIndex: commits.lastIndexSentBy(leader, term),
   });
+  return citing(unsent, () => [follower.received.requestWith(matchIndex)]);
 }
 
 /** Returns the terms that a leader's entry can have if `previous` is known to be a wrong guess. */
@@ -147,16 +154,17 @@ function realTermsAt(messages: MessageIndex, leader: NodeId, previous: Position)
   return state.mayHave(previous) ? [] : state.received.termsAt(previous.index);
 }
 
-function checkVote(voter: NodeState, candidate: NodeId, term: number): Violation | undefined {
+function checkVote(voter: NodeState, candidate: NodeId, term: number): MessageViolation | undefined {
   const first = voter.firstVoteIn(term);
   assert(first !== undefined, 'a vote is recorded before it is checked');
   const hasRestarted = first.incarnation !== voter.incarnation;
-  return checkOneVotePerTerm(voter.name, {
+  const secondVote = checkOneVotePerTerm(voter.name, {
     term,
     vote: candidate,
     previousVote: first.candidate,
     hasRestarted,
   });
+  return citing(secondVote, () => [first.shownBy, voter.leaderIn(term)?.shownBy]);
 }
 
 /** Compares the candidate's log with the last entry that the voter was known to have before the request arrived. */
@@ -165,7 +173,7 @@ function checkVoterLog(
   candidate: NodeId,
   { term, lastLogIndex, lastLogTerm }: RequestVote,
   { lastEntry: voterLast, isRepeat }: Arrival,
-): Violation | undefined {
+): MessageViolation | undefined {
   // Between the request and the vote, a later leader or a restart may have removed that entry.
   const now = voter.snapshot.lastEntry;
   if (voterLast === undefined || voterLast.leaderTerm !== now?.leaderTerm || now.index < voterLast.index)
@@ -173,5 +181,6 @@ function checkVoterLog(
   // A repeated vote may have been cast before the winner of this term sent the entry.
   if (isRepeat && voterLast.leaderTerm >= term) return undefined;
   const candidateLast = { index: lastLogIndex, term: lastLogTerm };
-  return checkElectionRestriction(voter.name, { term, candidate, candidateLast, voterLast, isGranted: true });
+  const vote = { term, candidate, candidateLast, voterLast, isGranted: true };
+  return citing(checkElectionRestriction(voter.name, vote), () => [voterLast.shownBy]);
 }

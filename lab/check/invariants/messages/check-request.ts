@@ -18,6 +18,7 @@ import {
   checkOnlyConflictsTruncated,
 } from '../rules/replication.ts';
 import type { Violation } from '../violation.ts';
+import { citing, type CitedMessages, type MessageViolation } from './citations.ts';
 import type { Commits } from './commits.ts';
 import { sortedVoters } from './configurations.ts';
 import { mayHaveSameCommand, type SentEntry } from './entries.ts';
@@ -25,16 +26,11 @@ import type { RpcExchange, MessageIndex } from './message-index.ts';
 import type { NodeState, RequestNews } from './node-state.ts';
 import { entriesShownBy, positionsIn } from './rpc-facts.ts';
 
-export interface MessageViolation extends Violation {
-  /** Set if the message shows that the sender's log is wrong, but not what made it wrong. */
-  readonly symptom?: 'lost-entry' | 'unknown-entry' | 'contradicted-commit';
-}
-
 export type RequestViolations = readonly (MessageViolation | undefined)[];
 
 function asSymptom(
   symptom: Required<MessageViolation>['symptom'],
-  found: Violation | undefined,
+  found: MessageViolation | undefined,
 ): MessageViolation | undefined {
   return found && { ...found, symptom };
 }
@@ -48,15 +44,20 @@ export function checkRequest(
   const { type, term } = request;
   const { unknownEntry: entry } = news;
   const unknown = entry && { entry, receivedTerms: sender.received.termsAt(entry.index) };
+  const citeReceived = (): CitedMessages => [entry && sender.received.requestWith(entry.index)];
   if (type === 'RequestVote')
     return [
-      checkCandidateLog(sender, request) ?? asSymptom('unknown-entry', checkReportedLogEnd(from, unknown)),
+      checkCandidateLog(sender, request) ??
+        asSymptom('unknown-entry', citing(checkReportedLogEnd(from, unknown), citeReceived)),
     ];
   const hasVoted = (voter: NodeId): boolean => sender.hasVoteOf(voter, term);
   const results = [
     // Check the election quorum only at the leader's first request, because the voters may change later.
     news.isFirstAsLeader === true
-      ? checkElectionQuorum(from, { term, voterConfigs: sender.electionConfigs(term), hasVoted })
+      ? citing(
+          checkElectionQuorum(from, { term, voterConfigs: sender.electionConfigs(term), hasVoted }),
+          () => sender.electionIn(term),
+        )
       : undefined,
     ...(type === 'AppendEntries' ? checkAppendEntries(index, sender, request, news) : []),
     ...newEntries.map((sent) => checkCommand(index, sent) ?? checkConfiguration(index, sent)),
@@ -69,11 +70,12 @@ export function checkRequest(
     isSnapshot: type === 'InstallSnapshot',
     ...unknown,
   } as const;
-  return [asSymptom('unknown-entry', checkEntryKeepsTerm(from, facts) ?? checkLogMatching(from, facts))];
+  const found = checkEntryKeepsTerm(from, facts) ?? checkLogMatching(from, facts);
+  return [asSymptom('unknown-entry', citing(found, citeReceived))];
 }
 
 function checkAppendEntries(
-  { commits, hasGap }: MessageIndex,
+  { commits, entries, hasGap }: MessageIndex,
   leader: NodeState,
   request: AppendEntries,
   news: RequestNews,
@@ -83,28 +85,41 @@ function checkAppendEntries(
   // Even a guessed `prevLogTerm` cannot be later than the term in which the request was built.
   const entry = positionsIn(request).find((position) => position.term > term);
   return [
-    entry && checkEntryKeepsTerm(name, { kind: 'sent', leaderTerm: term, entry }),
+    entry &&
+      citing(checkEntryKeepsTerm(name, { kind: 'sent', leaderTerm: term, entry }), () => [
+        entries.at(entry)?.request,
+      ]),
     news.advancesCommitIn !== undefined && !leader.mayCommitAlone
-      ? checkNewCommit(leader, term, leaderCommit, news.advancesCommitIn)
+      ? citing(checkNewCommit(leader, term, leaderCommit, news.advancesCommitIn), () => [
+          ...leader.replicationOf(term, leaderCommit),
+          leader.successWithout(term, leaderCommit),
+        ])
       : undefined,
     // Without a gap, the vote count has already shown that one of two leaders was not elected.
-    hasGap ? checkOneLeaderPerTerm(name, term, commits.firstLeaderOf(term) ?? name) : undefined,
+    hasGap
+      ? citing(checkOneLeaderPerTerm(name, term, commits.firstLeaderOf(term) ?? name), () =>
+          leader.electionIn(term),
+        )
+      : undefined,
   ];
 }
 
 /** Checks a request against the entries that earlier leaders reported as committed (Raft §5.4). */
-function checkAgainstCommits(commits: Commits, from: NodeId, request: Call): readonly Violation[] {
+function checkAgainstCommits(commits: Commits, from: NodeId, request: Call): readonly MessageViolation[] {
   if (request.type === 'InstallSnapshot') {
     const last = { index: request.lastIncludedIndex, term: request.lastIncludedTerm };
     const committed = commits.entryAt(last.index);
     const violation =
       committed &&
-      checkEntryKeepsTerm(from, {
-        kind: 'snapshot',
-        last,
-        committedBy: committed.node,
-        committedTerm: committed.entryTerm,
-      });
+      citing(
+        checkEntryKeepsTerm(from, {
+          kind: 'snapshot',
+          last,
+          committedBy: committed.node,
+          committedTerm: committed.entryTerm,
+        }),
+        () => committed.shownBy,
+      );
     return violation === undefined ? [] : [violation];
   }
   if (request.type !== 'AppendEntries') return [];
@@ -112,25 +127,27 @@ function checkAgainstCommits(commits: Commits, from: NodeId, request: Call): rea
     const committed = commits.entryAt(index);
     if (committed === undefined || term === committed.entryTerm) return [];
     const log = { base: { index: 0, term: 0 }, termAt: () => term };
-    return checkLeaderCompleteness({ node: from, term: request.term, log }, committed) ?? [];
+    const found = checkLeaderCompleteness({ node: from, term: request.term, log }, committed);
+    return citing(found, () => committed.shownBy) ?? [];
   });
 }
 
 /** Checks that a command equals the command of any earlier entry with the same index and term. */
-function checkCommand({ entries, tracking }: MessageIndex, sent: SentEntry): Violation | undefined {
+function checkCommand({ entries, tracking }: MessageIndex, sent: SentEntry): MessageViolation | undefined {
   const first = entries.at(sent) ?? sent;
   if (first === sent) return undefined;
   const isSameCommand = mayHaveSameCommand(first.entry, sent.entry, tracking.isCompact === true);
-  return checkLogMatching(sent.sender, {
+  const found = checkLogMatching(sent.sender, {
     kind: 'shared-entry',
     entry: first,
     other: first.sender,
     isSameCommand,
   });
+  return citing(found, () => [first.request]);
 }
 
 /** Checks a configuration that a leader has appended against the previous one in its log. */
-function checkConfiguration(messages: MessageIndex, sent: SentEntry): Violation | undefined {
+function checkConfiguration(messages: MessageIndex, sent: SentEntry): MessageViolation | undefined {
   const { sender, index, term, entry, isSendersOwn } = sent;
   if (entry.configuration === undefined || !isSendersOwn) return undefined;
   const previous = configurationBefore(messages, sent);
@@ -151,11 +168,17 @@ function checkConfiguration(messages: MessageIndex, sent: SentEntry): Violation 
   // committed, in designs where a configuration takes effect when it is applied.
   const isSingleChange =
     previous.outgoing.length + next.outgoing.length === 0 && !hasSameVoters(previous, next);
-  const hasCommittedInTerm = commitIndex >= messages.node(sender).inheritedIndex(term);
-  return (
+  const inheritedIndex = messages.node(sender).inheritedIndex(term);
+  const hasCommittedInTerm = commitIndex >= inheritedIndex;
+  const ofPrevious =
     checkOneChangeAtATime(sender, { index, previousIndex: previous.ownIndex, commitIndex }) ??
-    checkQuorumsIntersect(sender, previous, next) ??
-    (isSingleChange ? checkChangeAfterOwnCommit(sender, { term, index, hasCommittedInTerm }) : undefined)
+    checkQuorumsIntersect(sender, previous, next);
+  const ofTerm = isSingleChange
+    ? checkChangeAfterOwnCommit(sender, { term, index, hasCommittedInTerm })
+    : undefined;
+  return (
+    citing(ofPrevious, () => [previous.request]) ??
+    citing(ofTerm, () => [messages.commits.requestWith(term, inheritedIndex + 1)])
   );
 }
 
@@ -166,7 +189,7 @@ function checkConfiguration(messages: MessageIndex, sent: SentEntry): Violation 
 function configurationBefore(
   { entries, commits, tracking }: MessageIndex,
   sent: SentEntry,
-): (VoterConfig & { readonly ownIndex?: number }) | undefined {
+): (VoterConfig & { readonly ownIndex?: number; readonly request?: Call }) | undefined {
   // An entry with such an index can be its own predecessor.
   if (!Number.isSafeInteger(sent.index)) return undefined;
   for (let position = sent.previous; ;) {
@@ -175,7 +198,11 @@ function configurationBefore(
       return position.index <= commits.initialIndex ? tracking.voterConfigs[0] : undefined;
     const { configuration } = found.entry;
     if (configuration !== undefined)
-      return { ...sortedVoters(configuration), ...(found.term === sent.term && { ownIndex: found.index }) };
+      return {
+        ...sortedVoters(configuration),
+        request: found.request,
+        ...(found.term === sent.term && { ownIndex: found.index }),
+      };
     position = found.previous;
   }
 }
@@ -209,6 +236,7 @@ export function checkCandidateLog(candidate: NodeState, request: RequestVote): M
   // Skip the check if the entry came from a leader whose term is at least the vote request's term. The
   // candidate may have received that entry after it sent the request.
   if (lastEntry === undefined || lastEntry.leaderTerm >= request.term) return undefined;
+  const cut = recovered.acceptanceUpTo(request.lastLogIndex);
   const facts: CandidateLog = {
     kind: 'candidate-log',
     claimedLast: { index: request.lastLogIndex, term: request.lastLogTerm },
@@ -216,11 +244,15 @@ export function checkCandidateLog(candidate: NodeState, request: RequestVote): M
     leaderTerm: lastEntry.leaderTerm,
     wasLeader: lastEntry.wasLeader,
     hasRestarted: lastEntry.incarnation !== incarnation && !recovered.hasShown(lastEntry),
-    mayBeCut: recovered.mayBeCutAt(request.lastLogIndex),
+    mayBeCut: cut !== undefined,
   };
+  const cite = (): CitedMessages => [lastEntry.shownBy, cut];
   return (
-    asSymptom('lost-entry', checkLogSurvivesRestart(name, facts) ?? checkLogMatching(name, facts)) ??
-    (lastEntry.incarnation === incarnation ? checkLeaderAppendOnly(name, facts) : undefined) ??
-    asSymptom('lost-entry', checkOnlyConflictsTruncated(name, facts))
+    asSymptom(
+      'lost-entry',
+      citing(checkLogSurvivesRestart(name, facts) ?? checkLogMatching(name, facts), cite),
+    ) ??
+    (lastEntry.incarnation === incarnation ? citing(checkLeaderAppendOnly(name, facts), cite) : undefined) ??
+    asSymptom('lost-entry', citing(checkOnlyConflictsTruncated(name, facts), cite))
   );
 }

@@ -12,6 +12,8 @@ import {
   checkRejectedWriteNotCommitted,
 } from '../rules/client-responses.ts';
 import type { Violation } from '../violation.ts';
+import { citing, type CitedMessages, type MessageViolation } from './citations.ts';
+import type { Commits } from './commits.ts';
 import type { SentEntry } from './entries.ts';
 import type { MessageIndex } from './message-index.ts';
 import type { TermTimeline, VoterSets } from './timeline.ts';
@@ -69,6 +71,7 @@ interface ResponseOptions {
 }
 
 interface Capture {
+  readonly commits: Commits;
   readonly timeline: TermTimeline;
   /** The maximum difference between the clocks of the messages and of the responses. */
   readonly errorNs: number;
@@ -76,7 +79,7 @@ interface Capture {
 }
 
 /**
- * Returns the violations, the response of each, and the number of responses that could be compared with a captured
+ * Returns the violations, the response of each with the messages that contradict it, and the number of responses that could be compared with a captured
  * message.
  * @param responses the responses to clients and operators, in any order
  * @param voterSetsBetween returns every configuration that may have been active at some point between two
@@ -84,23 +87,23 @@ interface Capture {
  * to leave.
  */
 export function checkResponses<Response extends WriteResponse | OperatorResponse>(
-  { entries, timeline, gapNs }: MessageIndex,
+  { commits, entries, timeline, gapNs }: MessageIndex,
   responses: readonly Response[],
   voterSetsBetween: (fromNs: number, toNs: number) => VoterSets,
   { errorNs = estimatedClockErrorNs, guarantees = contractGuarantees }: ResponseOptions = {},
 ): {
   readonly violations: readonly Violation[];
-  readonly violating: readonly Response[];
+  readonly violating: readonly { readonly response: Response; readonly obligedBy: CitedMessages }[];
   readonly compared: number;
 } {
-  const capture = { timeline, errorNs, commitRule: guarantees };
+  const capture = { commits, timeline, errorNs, commitRule: guarantees };
   const writesByValue = Map.groupBy(
     responses.flatMap((response: WriteResponse | OperatorResponse) => ('value' in response ? response : [])),
     ({ value }) => value,
   );
   const entriesOf = (response: WriteResponse | ChangeResponse): readonly SentEntry[] =>
     'voters' in response ? entries.withVoters(response.voters) : entries.withValue(response.value);
-  const check = (response: WriteResponse | OperatorResponse): Violation | undefined => {
+  const check = (response: WriteResponse | OperatorResponse): MessageViolation | undefined => {
     if ('successor' in response) return checkTransfer(capture, response);
     const voterSets = voterSetsBetween(response.sentNs, response.timeNs + errorNs);
     // For a membership change, accept a majority of either the old or the new voters as a commit.
@@ -121,12 +124,14 @@ export function checkResponses<Response extends WriteResponse | OperatorResponse
     (response) => response.timeNs <= gapNs && (guarantees.completesAdminRequests || 'value' in response),
   );
   const found = checkable.flatMap((response) => {
-    const violation = check(response);
-    return violation === undefined ? [] : [{ response, violation: { atNs: response.timeNs, ...violation } }];
+    const result = check(response);
+    if (result === undefined) return [];
+    const { obligedBy, ...violation } = result;
+    return [{ response, obligedBy, violation: { atNs: response.timeNs, ...violation } }];
   });
   return {
     violations: found.map(({ violation }) => violation),
-    violating: found.map(({ response }) => response),
+    violating: found,
     compared: checkable.filter(isCompared).length,
   };
 }
@@ -159,12 +164,17 @@ function createdBy(
   return request === undefined ? entries.filter(({ timeNs }) => timeNs >= sentNs - errorNs) : entries;
 }
 
+/** Returns the request with an entry, unless the node sent that only after its response. */
+function sentBy(entry: SentEntry, respondedNs: number): CitedMessages {
+  return entry.timeNs <= respondedNs ? [entry.request] : [];
+}
+
 function checkWrite(
   { timeline, errorNs, commitRule }: Capture,
   response: WriteResponse,
   withValue: readonly SentEntry[],
   voterSets: VoterSets,
-): Violation | undefined {
+): MessageViolation | undefined {
   const { node, value, timeNs, comparedNs = Infinity } = response;
   const entries = createdBy(response, withValue, errorNs);
   const [entry] = entries;
@@ -172,19 +182,23 @@ function checkWrite(
   const mayBeCommitted = entries.some((sent) =>
     timeline.mayBeCommitted(sent, timeNs + errorNs, voterSets, commitRule),
   );
-  return checkAcknowledgedWriteCommitted(node, { value, entry, mayBeCommitted });
+  return citing(checkAcknowledgedWriteCommitted(node, { value, entry, mayBeCommitted }), () =>
+    sentBy(entry, timeNs),
+  );
 }
 
 function checkRejection(
-  { timeline, errorNs }: Capture,
+  { commits, timeline, errorNs }: Capture,
   { node, value, sentNs, timeNs }: WriteResponse,
   entries: readonly SentEntry[],
-): Violation | undefined {
+): MessageViolation | undefined {
   if (entries.some((entry) => entry.timeNs < sentNs - errorNs)) return undefined;
   const committed = entries.filter((entry) => timeline.committedNs(entry) < Infinity);
   const violation = checkRejectedWriteNotCommitted(node, { value }, committed[0]);
   const committedNs = Math.min(...committed.map((entry) => timeline.committedNs(entry)));
-  return violation && { ...violation, atNs: Math.max(timeNs, committedNs) };
+  return citing(violation && { ...violation, atNs: Math.max(timeNs, committedNs) }, () =>
+    committed.flatMap(({ index }) => commits.entryAt(index)?.shownBy ?? []),
+  );
 }
 
 function checkChange(
@@ -192,14 +206,15 @@ function checkChange(
   { node, voters, sentNs, timeNs }: ChangeResponse,
   entries: readonly SentEntry[],
   voterSets: VoterSets,
-): Violation | undefined {
+): MessageViolation | undefined {
   // If no entry was sent during the request, an earlier request may already have set the same voters.
   const entry = entries.find((sent) => sent.timeNs >= sentNs - errorNs && sent.timeNs <= timeNs + errorNs);
   if (entry === undefined) return undefined;
   const mayBeCommitted = entries.some((sent) =>
     timeline.mayBeCommitted(sent, timeNs + errorNs, voterSets, commitRule),
   );
-  return checkOperatorRequestCompleted(node, { kind: 'membership-change', voters, entry, mayBeCommitted });
+  const change = { kind: 'membership-change', voters, entry, mayBeCommitted } as const;
+  return citing(checkOperatorRequestCompleted(node, change), () => sentBy(entry, timeNs));
 }
 
 /**
@@ -210,7 +225,7 @@ function checkChange(
 function checkTransfer(
   { timeline, errorNs }: Capture,
   { node, successor: target, sentNs, timeNs }: TransferResponse,
-): Violation | undefined {
+): MessageViolation | undefined {
   const term = timeline.lastTermLedBy(node, timeNs);
   if (term === undefined || target === node) return undefined;
   const hasCampaignedAfter = (ledTerm: number): boolean =>
@@ -222,5 +237,9 @@ function checkTransfer(
       );
   // The node may have been elected again before its response arrived.
   const hasStartedElection = [term, timeline.lastTermLedBy(node, sentNs) ?? term].some(hasCampaignedAfter);
-  return checkOperatorRequestCompleted(node, { kind: 'transfer', term, target, hasStartedElection });
+  // The evidence is a vote request that was never sent.
+  return citing(
+    checkOperatorRequestCompleted(node, { kind: 'transfer', term, target, hasStartedElection }),
+    () => [],
+  );
 }

@@ -4,6 +4,7 @@ import type { Call } from '../../../formats/history/rpc.ts';
 import type { CommittedEntry } from '../rules/commits.ts';
 import type { Position } from '../term-log.ts';
 import { assertAtMost } from './assert.ts';
+import type { CitedMessages } from './citations.ts';
 import { entriesShownBy, lastPositionIn } from './rpc-facts.ts';
 
 /** What the leader of one term has sent. */
@@ -11,9 +12,16 @@ interface SentLog {
   readonly firstLeader: NodeId;
   /** The terms of the entries, by index. */
   readonly terms: Map<number, number>;
+  /** The first request with an entry at each index. */
+  readonly requests: Map<number, Call>;
   /** The lowest index in `terms`. */
   firstIndex: number;
   commitIndex: number;
+}
+
+interface AnnouncedCommit extends CommittedEntry {
+  /** The request that carried the entry, and the one that announced its commit. */
+  readonly shownBy: CitedMessages;
 }
 
 export class Commits {
@@ -21,7 +29,7 @@ export class Commits {
   #highestIndex: number;
   #firstLeaderTerm = Infinity;
   readonly #lastIndexes = new Map<string, number>();
-  readonly #entries = new Map<number, CommittedEntry>();
+  readonly #entries = new Map<number, AnnouncedCommit>();
   readonly #logsByTerm = new Map<number, SentLog>();
 
   constructor(initialIndex: number) {
@@ -55,8 +63,13 @@ export class Commits {
    * Returns the committed entry at this index. An entry is known once a leader has both sent it and announced
    * it as committed. If leaders disagree, the first such entry is returned.
    */
-  entryAt(index: number): CommittedEntry | undefined {
+  entryAt(index: number): AnnouncedCommit | undefined {
     return this.#entries.get(index);
+  }
+
+  /** Returns the first request in which the leader of `term` sent an entry at `index`. */
+  requestWith(term: number, index: number): Call | undefined {
+    return this.#logsByTerm.get(term)?.requests.get(index);
   }
 
   /**
@@ -81,16 +94,26 @@ export class Commits {
     const log = this.#logsByTerm.get(term) ?? {
       firstLeader: from,
       terms: new Map<number, number>(),
+      requests: new Map<number, Call>(),
       firstIndex: Infinity,
       commitIndex: 0,
     };
     this.#logsByTerm.set(term, log);
-    for (const entry of entriesShownBy(request)) log.terms.set(entry.index, entry.term);
+    for (const entry of entriesShownBy(request)) {
+      log.terms.set(entry.index, entry.term);
+      if (!log.requests.has(entry.index)) log.requests.set(entry.index, request);
+    }
     log.firstIndex = Math.min(log.firstIndex, request.prevLogIndex);
     for (const index of indexesToVisit(log, leaderCommit)) {
       const entryTerm = log.terms.get(index);
       if (entryTerm !== undefined && !this.#entries.has(index))
-        this.#entries.set(index, { node: from, term, index, entryTerm });
+        this.#entries.set(index, {
+          node: from,
+          term,
+          index,
+          entryTerm,
+          shownBy: [log.requests.get(index), request],
+        });
     }
     log.commitIndex = Math.max(log.commitIndex, leaderCommit);
   }

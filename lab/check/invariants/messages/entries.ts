@@ -11,6 +11,8 @@ export interface SentEntry extends Position {
   readonly sender: NodeId;
   /** Whether `sender` created the entry, as the leader of its term. */
   readonly isSendersOwn: boolean;
+  /** The request that first carried the entry. */
+  readonly request: Call;
   /** When the entry was first sent. */
   readonly timeNs: number;
   /** The terms of the leaders that sent the entry. */
@@ -46,6 +48,7 @@ export class Entries {
           previous,
           sender,
           isSendersOwn,
+          request,
           timeNs,
           leaderTerms: new Set([request.term]),
         };

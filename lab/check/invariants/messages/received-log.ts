@@ -11,6 +11,8 @@ import { entriesShownBy } from './rpc-facts.ts';
 export class ReceivedLog {
   /** The terms of the entries at each index. */
   readonly #terms = new Map<number, number[]>();
+  /** The request that brought the latest of those entries. */
+  readonly #requests = new Map<number, Call>();
   #snapshotIndex = 0;
   #lastIndex = 0;
 
@@ -28,12 +30,16 @@ export class ReceivedLog {
     return this.#terms.get(index) ?? [];
   }
 
+  requestWith(index: number): Call | undefined {
+    return this.#requests.get(index);
+  }
+
   /** Returns whether the request has an entry that no earlier request had. */
   add(request: Call): boolean {
     let isNew = false;
     if (request.type === 'InstallSnapshot')
       this.#snapshotIndex = Math.max(this.#snapshotIndex, request.lastIncludedIndex);
-    for (const entry of entriesShownBy(request)) isNew = this.#put(entry) || isNew;
+    for (const entry of entriesShownBy(request)) isNew = this.#put(entry, request) || isNew;
     this.extendTo(this.#snapshotIndex);
     return isNew;
   }
@@ -49,10 +55,11 @@ export class ReceivedLog {
     assertAtMost(this.#snapshotIndex, this.#lastIndex, 'a log includes its snapshot');
   }
 
-  #put({ index, term }: Position): boolean {
+  #put({ index, term }: Position, request: Call): boolean {
     const terms = this.termsAt(index);
     if (terms.includes(term)) return false;
     this.#terms.set(index, [...terms, term]);
+    this.#requests.set(index, request);
     return true;
   }
 }

@@ -7,16 +7,16 @@ export class RecoveredLog {
   /** The highest `lastLogIndex` in a status. */
   reportedIndex = 0;
   #last: Position = { index: 0, term: 0 };
-  /** The last indexes of the requests that the node has accepted. */
-  readonly #acceptedEnds = new Set<number>();
+  /** The node's latest acceptance of a request, by the last index of that request. */
+  readonly #acceptances = new Map<number, RpcResponse>();
 
   hasShown(entry: Position): boolean {
     return isUpToDate(this.#last, entry);
   }
 
-  /** Whether a faulty follower could have cut its log here, because it accepted a request that ended here. */
-  mayBeCutAt(index: number): boolean {
-    return this.#acceptedEnds.has(index);
+  /** A faulty follower could have cut its log at the end of any request that it has accepted. */
+  acceptanceUpTo(index: number): RpcResponse | undefined {
+    return this.#acceptances.get(index);
   }
 
   sendsRequest(request: Call): void {
@@ -27,7 +27,7 @@ export class RecoveredLog {
   sendsResponse(request: Call, response: RpcResponse): void {
     const last = lastPositionIn(request);
     if ((matchIndexIn(request, response) ?? -1) < last.index) return;
-    this.#acceptedEnds.add(last.index);
+    this.#acceptances.set(last.index, response);
     if (actsOn(request, response)) this.#show(last);
   }
 

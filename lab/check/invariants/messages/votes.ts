@@ -1,10 +1,19 @@
 /** Tracks the vote that binds one node in each term. */
 import type { NodeId } from '../../../formats/history/history.ts';
+import type { Call } from '../../../formats/history/rpc.ts';
 import { assert, assertAtMost } from './assert.ts';
+import type { RaftMessage } from './citations.ts';
 
-interface Vote {
+export interface Vote {
   readonly candidate: NodeId;
   readonly incarnation: number;
+  /** The response that granted the vote, or the vote request with which the node voted for itself. */
+  readonly shownBy: RaftMessage;
+}
+
+export interface KnownLeader {
+  readonly name: NodeId;
+  readonly shownBy: Call;
 }
 
 export class Votes {
@@ -16,24 +25,24 @@ export class Votes {
    */
   readonly #unpersistedVotes = new Set<number>();
   /** The sender of the first AppendEntries or InstallSnapshot that the node received in each term. */
-  readonly #leaders = new Map<number, NodeId>();
+  readonly #leaders = new Map<number, KnownLeader>();
 
   firstIn(term: number): Vote | undefined {
     return this.#first.get(term);
   }
 
-  leaderIn(term: number): NodeId | undefined {
+  leaderIn(term: number): KnownLeader | undefined {
     return this.#leaders.get(term);
   }
 
-  hearsLeader(term: number, leader: NodeId): void {
+  hearsLeader(term: number, leader: KnownLeader): void {
     if (!this.#leaders.has(term)) this.#leaders.set(term, leader);
   }
 
   add(term: number, vote: Vote): void {
     // A grant to the term's known leader need not be the real vote, whose message the same process may send later.
     if (!this.#isOpen(term, vote)) return;
-    this.#first.set(term, { ...vote, isForLeader: this.leaderIn(term) === vote.candidate });
+    this.#first.set(term, { ...vote, isForLeader: this.leaderIn(term)?.name === vote.candidate });
     this.#unpersistedVotes.delete(term);
   }
 
@@ -61,7 +70,7 @@ export class Votes {
     if (first === undefined) return;
     assertAtMost(first.incarnation, incarnation, 'no vote is from a future incarnation');
     if (first.isForLeader)
-      assert(first.candidate === this.leaderIn(term), 'a term’s first leader never changes');
+      assert(first.candidate === this.leaderIn(term)?.name, 'a term’s first leader never changes');
   }
 
   #isOpen(term: number, { incarnation }: Vote): boolean {

@@ -52,7 +52,8 @@ function describeResponse(outcome: ClientOutcome): string {
 async function completeWrite(harness: Harness): Promise<void> {
   await elect(harness);
   const outcome = await harness.client.write('x', 'one');
-  if (outcome.type !== 'ok') throw advice('a response to the committed write', describeResponse(outcome));
+  if (outcome.type !== 'ok')
+    throw advice(outcome, 'a response to the committed write', describeResponse(outcome));
 }
 
 export const commitSubsteps: readonly SubstepDefinition[] = [
@@ -111,7 +112,7 @@ export const commitSubsteps: readonly SubstepDefinition[] = [
       await completeWrite(harness);
       const outcome = await harness.client.read('x');
       if (valueIn(outcome) !== 'one')
-        throw advice('the value "one" for a read of x', describeResponse(outcome));
+        throw advice(outcome, 'the value "one" for a read of x', describeResponse(outcome));
     },
   },
 ];

@@ -51,17 +51,17 @@ export const electionSubsteps: readonly SubstepDefinition[] = [
       harness.peers.deliveryFilter = onlyVotesOf();
       const before = await statusOf(harness);
       await harness.time.wait(shortest);
-      const { term } = await statusOf(harness);
+      const after = await statusOf(harness);
+      const { term } = after;
+      const requests = harness.peers.received.flatMap(({ to, call }) => (to === 'n2' ? call : []));
       // One election may fall on each end of the interval.
       if (term - before.term > 2)
         throw advice(
+          requests.at(-1) ?? after,
           'a timeout between two elections',
           `n1 started ${term - before.term} in ${shortest} ms`,
           {
-            shownBy: harness.peers.received
-              .filter(({ to }) => to === 'n2')
-              .slice(-3)
-              .map(({ call }) => call),
+            because: requests.slice(-3),
           },
         );
       for (const next of [term + 1, term + 2])
@@ -93,12 +93,12 @@ export const electionSubsteps: readonly SubstepDefinition[] = [
       const term = harness.peers.newTerm();
       const response = await requestVote(harness, 'n2', term);
       const expected = `a vote for n2 in term ${term}`;
-      if (response === undefined) throw advice(expected, 'n1 did not respond');
-      if (response.voteGranted !== true) throw advice(expected, 'n1 did not grant it');
-      if (response.term !== term) throw advice(expected, `n1 responded with term ${response.term}`);
+      if (response === undefined) throw advice(harness.inaction, expected, 'n1 did not respond');
+      if (response.voteGranted !== true) throw advice(response, expected, 'n1 did not grant it');
+      if (response.term !== term) throw advice(response, expected, `n1 responded with term ${response.term}`);
       const status = await statusOf(harness);
       if (status.term === term && status.role !== 'follower')
-        throw advice(`a follower after the vote in term ${term}`, `n1 is a ${status.role}`);
+        throw advice(status, `a follower after the vote in term ${term}`, `n1 is a ${status.role}`);
     },
   },
   {
@@ -137,6 +137,7 @@ export const electionSubsteps: readonly SubstepDefinition[] = [
       const status = await statusOf(harness);
       if (status.role !== 'follower' || status.term !== term || status.leader !== 'n2')
         throw advice(
+          status,
           `a follower of n2 in term ${term}`,
           `n1 is a ${status.role} in term ${status.term}, and its leader is ${status.leader ?? 'none'}`,
         );

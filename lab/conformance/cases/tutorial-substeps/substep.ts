@@ -10,13 +10,15 @@ export interface SubstepDefinition extends Pick<TestCase, 'name' | 'rule' | 'say
 
 /** Ends the test case unless `isMet` becomes true within two election timeouts. */
 export async function expectSoon(
-  { time, settings }: Harness,
+  harness: Harness,
   expected: string,
   isMet: () => boolean,
   seen: () => string,
 ): Promise<void> {
+  const { time, settings } = harness;
   const withinMs = 2 * settings.electionMs[1];
-  if (!(await completes(time.until(expected, isMet, { withinMs })))) throw advice(expected, seen());
+  if (!(await completes(time.until(expected, isMet, { withinMs }))))
+    throw advice(harness.inaction, expected, seen());
 }
 
 /** Like `expectSoon`, for the node's status. */
@@ -29,21 +31,20 @@ export async function expectStatus(
   const { time, settings } = harness;
   const endMs = time.nowMs + 2 * settings.electionMs[1];
   for (let status = await statusOf(harness); !isMet(status); status = await statusOf(harness)) {
-    if (time.nowMs >= endMs) {
-      harness.judge.transcript.markLastResponse();
-      throw advice(expected, seen(status));
-    }
+    if (time.nowMs >= endMs) throw advice(status, expected, seen(status));
     await time.wait(settings.electionMs[0]);
   }
 }
 
-export async function statusOf({ client, evidence }: Harness): Promise<Status> {
+export async function statusOf(harness: Harness): Promise<Status> {
+  const { client, evidence } = harness;
   // The harness does not count a status as evidence by itself, but here it is what is checked.
   const countResponse = evidence.clientCalls();
   const status = await client.status();
   countResponse(status !== undefined);
   if (status !== undefined) return status;
   throw advice(
+    harness.inaction,
     'a status with the role follower, candidate or leader, and whole numbers for terms and indexes',
     'status() returned something else',
   );

@@ -98,13 +98,14 @@ export async function notCommitOnHalf(
         throw new Inconclusive('n1 accepts a write as leader', `it responded ${describeOutcome(outcome)}`);
     }
     throw advice(
+      error.proof.subject,
       'a commit on a majority, unless the store has flexible quorums',
       'n1 acknowledged a write that exactly half of the voters had',
     );
   }
 }
 
-function isAcknowledgement(error: unknown): boolean {
+function isAcknowledgement(error: unknown): error is CaseViolation {
   const witness = error instanceof CaseViolation ? error.witness : undefined;
   return witness !== undefined && 'outcome' in witness && witness.outcome.type === 'ok';
 }

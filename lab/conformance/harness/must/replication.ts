@@ -33,7 +33,8 @@ export async function acceptEntries(leader: FakeLeader, when: string): Promise<v
       `n1 did not accept them in any form for ${timedOut.ms} ms ${when}`,
       { proves: 'takes-entries' },
     );
-  if (leader.term !== term) throw advice(expected, `n1 accepted them only in a new term ${when}`);
+  if (leader.term !== term)
+    throw advice(leader.inaction, expected, `n1 accepted them only in a new term ${when}`);
 }
 
 /** How long a leader gets to repair a log after a write. */

@@ -11,7 +11,7 @@ import type { Harness } from '../harness.ts';
  * node omits are not compared.
  */
 export async function reportStatus(
-  { client, time, judge }: Harness,
+  { client, time }: Harness,
   why: string,
   expectedFor: (status: Status) => Partial<Status>,
   withinMs = 1_000,
@@ -27,13 +27,12 @@ export async function reportStatus(
     if (reported.length === 0 && fields.length > 0) throw notApplicable(`n1 omits ${fields.join(', ')}`);
     const wrong = reported.find((field) => status[field] !== expected[field]);
     if (wrong === undefined) return;
-    if (time.nowMs >= endMs) {
-      judge.transcript.markLastResponse();
+    if (time.nowMs >= endMs)
       throw advice(
+        status,
         `the status ${wrong} ${JSON.stringify(expected[wrong])} ${why}`,
         `n1 reported ${JSON.stringify(status[wrong])}`,
       );
-    }
     await time.wait(2 * heartbeatMs);
   }
 }
@@ -56,7 +55,6 @@ export async function reportVoters(
     [config.voters, ...(config.outgoing.length > 0 ? [config.outgoing] : [])]
       .map((names) => names.toSorted().join(', '))
       .join(', jointly with the old voters ');
-  harness.judge.transcript.markLastResponse();
   throw violation(
     { reported },
     `the voters ${describe(expected)}, ${why}`,
