@@ -12,22 +12,25 @@ interface Setting {
   /** What the lab knows about the node's peers: `fake`, or whether it has sent anything to the real ones. */
   readonly peers?: 'fake' | 'uncontacted' | 'contacted';
   readonly isExcused?: boolean;
+  /** Set if the recorder has rebuilt the node's directory: what the trial cluster has shown. */
+  readonly rejectsRebuilt?: boolean;
 }
 
 /** Returns a function that makes the cluster of a new program, and starts one of its nodes with these launches. */
 function newProgram() {
   const options = { source: { kind: 'image', image: randomUUID() }, env: {}, voters: ['n1'] };
   return async (launches: Launch[], setting: Setting = {}) => {
-    const { isFirst = true, node = 'n1', peers = 'uncontacted', isExcused = false } = setting;
+    const { isFirst = true, node = 'n1', peers = 'uncontacted', isExcused = false, rejectsRebuilt } = setting;
     const alone = peers === 'fake' ? node : undefined;
     const control = new RecorderControl({ ...options, alone } as unknown as ClusterOptions, () =>
       Promise.reject(new Error('no trial is expected')),
     );
+    if (rejectsRebuilt !== undefined) control.findings.rejectsRebuilt = Promise.resolve(rejectsRebuilt);
     const steps: string[] = [];
     const note = (step: string) => Promise.resolve(void steps.push(step));
     let [isBypassed, isCancelled] = [false, false];
     const disk = {
-      isRebuilt: false,
+      isRebuilt: rejectsRebuilt !== undefined,
       bypassRecorder: (bypasses: boolean) => void (isBypassed = bypasses),
       markNextStart: () => () => note('rewind'),
     };
@@ -113,6 +116,14 @@ describe.each(['fake', 'uncontacted', 'contacted'] as const)('a restart among %s
       ...result,
     });
   });
+});
+
+test.each<[string, Setting, Launch[], object]>([
+  ['rejects every rebuild', { rejectsRebuilt: true }, ['exited', 'exited', 'exited'], givenUp],
+  ['accepts an exact rebuild', { rejectsRebuilt: false }, ['exited', 'exited', 'exited'], blamed],
+  ['then starts on rewound files', { rejectsRebuilt: true, peers: 'fake' }, ['exited', 'ready'], blamed],
+])('a node that fails on a rebuilt directory, and %s', async (_how, setting, launches, result) => {
+  expect(await newProgram()(launches, { isFirst: false, ...setting })).toMatchObject(result);
 });
 
 test('a node that has been ready keeps its files', async () => {

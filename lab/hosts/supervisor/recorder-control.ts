@@ -36,6 +36,19 @@ export interface NodeStanding {
 
 type ControlledDisk = Pick<RecordedDisk, 'bypassRecorder' | 'markNextStart' | 'isRebuilt'>;
 
+/** Why a start has failed. */
+interface Diagnosis {
+  readonly culprit: 'node' | keyof typeof limitations;
+  /** Whether the experiment has left the node running, without the recorder. */
+  readonly isRunning: boolean;
+}
+
+/** What the user is told about a node whose failed start was the lab's doing. */
+const limitations = {
+  recorder:
+    'starts only without the recorder, which rules out io_uring, setuid programs and tracers such as LeakSanitizer',
+  rebuild: 'does not start on a directory that the recorder has rebuilt, even if nothing is lost',
+};
 const quotedCharactersMax = 120;
 
 export class RecorderControl {
@@ -58,29 +71,14 @@ export class RecorderControl {
    * launched again instead, without the recorder.
    */
   async start(node: NodeId, disk: ControlledDisk, start: NodeStart & NodeStanding): Promise<void> {
-    const { starts } = this.findings;
     disk.bypassRecorder(this.skip !== undefined);
     if (this.skip !== undefined || this.#options.isTrial === true) return start.launch();
-    const { isRebuilt } = disk;
-    const rewind = disk.markNextStart();
-    const failure = await failureOf(start.launch());
-    if (failure === undefined) return void starts.set(node, 'recorded');
-    if (failure.reason === 'bad-status' || starts.get(node) === 'neither-way') throw failure;
-    if (start.isExcused(failure)) throw failure;
-
-    const hasFakePeers = this.#options.alone !== undefined;
-    const again = new Relaunches({ disk, start, failure, rewind, hasFakePeers });
-    const cause = `${node} starts only without the recorder, which rules out io_uring, setuid programs and tracers such as LeakSanitizer`;
-    if (start.isFirst && this.#options.voters.includes(node) && !starts.has(node)) {
-      if (await again.starts('without')) return void this.#giveUp(cause, failure);
-    } else if (await again.startsOnlyWithout()) throw new RecorderLimit(this.#giveUp(cause, failure));
-    if (!again.wasReady && start.isFirst && !starts.has(node)) starts.set(node, 'neither-way');
-    // Among fake peers, a node that became ready has done so on rewound files, which are rebuilt too.
-    if (!isRebuilt || (again.wasReady && hasFakePeers)) throw failure;
-    // A trial that cannot be run does not clear the node.
-    if (!(await (this.findings.rejectsRebuilt ??= this.#rejectsRebuilt().catch(() => false)))) throw failure;
-    const rejection = 'does not start on a directory that the recorder has rebuilt, even if nothing is lost';
-    throw new RecorderLimit(this.#giveUp(`${node} ${rejection}`, failure));
+    const failed = await this.#launchUnderRecorder(node, disk, start);
+    if (failed === undefined) return;
+    const { culprit, isRunning } = await this.#findCulprit(failed);
+    if (culprit === 'node') throw failed.failure;
+    const skip = this.#giveUp(`${node} ${limitations[culprit]}`, failed.failure);
+    if (!isRunning) throw new RecorderLimit(skip);
   }
 
   /** Gives up a cluster's disk faults once a record is incomplete, so that its run goes on. A test case is repeated instead. */
@@ -88,6 +86,64 @@ export class RecorderControl {
     const { problem } = disks.find((disk) => disk.problem !== undefined) ?? {};
     if (problem !== undefined && this.#options.alone === undefined)
       this.skip ??= new IncompleteRecord(problem).skip;
+  }
+
+  /** Returns undefined if the node has become ready. */
+  async #launchUnderRecorder(
+    node: NodeId,
+    disk: ControlledDisk,
+    start: NodeStart & NodeStanding,
+  ): Promise<FailedStart | undefined> {
+    const wasRebuilt = disk.isRebuilt;
+    const rewind = disk.markNextStart();
+    const failure = await failureOf(start.launch());
+    if (failure !== undefined)
+      return {
+        node,
+        disk,
+        start,
+        failure,
+        rewind,
+        wasRebuilt,
+        hasFakePeers: this.#options.alone !== undefined,
+      };
+    this.findings.starts.set(node, 'recorded');
+    return undefined;
+  }
+
+  /** Suspects the recorder first, and then the rebuilt directory. The node is to blame only if neither is. */
+  async #findCulprit(failed: FailedStart): Promise<Diagnosis> {
+    if (!this.#isWorthExperiment(failed)) return { culprit: 'node', isRunning: false };
+    const again = new Relaunches(failed);
+    // No disk fault has begun before a voter's very first start, so the node can simply go on without the recorder.
+    const mayKeepRunning = this.#hasNeverStarted(failed) && this.#options.voters.includes(failed.node);
+    const isRecorderToBlame = await (mayKeepRunning ? again.starts('without') : again.startsOnlyWithout());
+    if (isRecorderToBlame) return { culprit: 'recorder', isRunning: mayKeepRunning };
+    if (!again.wasReady && this.#hasNeverStarted(failed))
+      this.findings.starts.set(failed.node, 'neither-way');
+    return { culprit: (await this.#isRebuildToBlame(failed, again)) ? 'rebuild' : 'node', isRunning: false };
+  }
+
+  /** A node that sent a malformed status has run, and one that starts neither way has had its experiment. */
+  #isWorthExperiment({ node, start, failure }: FailedStart): boolean {
+    return (
+      failure.reason !== 'bad-status' &&
+      this.findings.starts.get(node) !== 'neither-way' &&
+      !start.isExcused(failure)
+    );
+  }
+
+  /** Whether no cluster of this program has seen how the node starts. */
+  #hasNeverStarted({ node, start }: FailedStart): boolean {
+    return start.isFirst && !this.findings.starts.has(node);
+  }
+
+  async #isRebuildToBlame({ wasRebuilt, hasFakePeers }: FailedStart, again: Relaunches): Promise<boolean> {
+    // Among fake peers, a node that became ready has done so on rewound files, which are rebuilt too.
+    const hasStartedOnRebuilt = hasFakePeers && again.wasReady;
+    if (!wasRebuilt || hasStartedOnRebuilt) return false;
+    // A trial that cannot be run does not clear the node.
+    return (this.findings.rejectsRebuilt ??= this.#rejectsRebuilt().catch(() => false));
   }
 
   #giveUp(cause: string, { output }: NodeStartError): RecorderSkip {
@@ -126,11 +182,14 @@ export class RecorderControl {
 }
 
 interface FailedStart {
+  readonly node: NodeId;
   readonly disk: ControlledDisk;
   readonly start: NodeStart & NodeStanding;
   readonly failure: NodeStartError;
   /** Gives the node the files that it had before the failure. */
   readonly rewind: () => Promise<void>;
+  /** Whether the recorder had rebuilt the directory on which the node failed. */
+  readonly wasRebuilt: boolean;
   readonly hasFakePeers: boolean;
 }
 
