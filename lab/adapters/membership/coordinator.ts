@@ -13,7 +13,7 @@ import { Refusal } from '../refusal.ts';
 import { withinLimit } from '../within-limit.ts';
 import { Joiners } from './joiners.ts';
 import { ChangeProbes, type HandleOf, type ProbedAdapter } from './probes.ts';
-import { MemberProcesses, type ProcessControl } from './processes.ts';
+import { memberProcesses, type ProcessControl, type ProcessOf } from './processes.ts';
 import {
   addsItself,
   hasLearners,
@@ -52,7 +52,7 @@ export class MembershipCoordinator {
   readonly rejoin: NonNullable<Members['rejoin']>;
   readonly #members: Members;
   readonly #cluster: CoordinatedCluster;
-  readonly #processes: MemberProcesses;
+  readonly #processOf: ProcessOf;
   readonly #joiners: Joiners;
   readonly #probes: ChangeProbes;
   #certain: Membership;
@@ -70,8 +70,8 @@ export class MembershipCoordinator {
     this.rejoin = rejoin === 'never' && cluster.nodes.length === cluster.voters.length ? 'with-data' : rejoin;
     this.#members = members;
     this.#cluster = cluster;
-    this.#processes = new MemberProcesses(cluster);
-    this.#joiners = new Joiners(members, this.#processes);
+    this.#processOf = memberProcesses(cluster);
+    this.#joiners = new Joiners(members, this.#processOf);
     this.#probes = new ChangeProbes(adapter, cluster.handleOf);
     this.#certain = { voters: cluster.voters.toSorted(), learners: [] };
   }
@@ -86,25 +86,25 @@ export class MembershipCoordinator {
 
   /** Starts a member. Any other node starts when it is added. */
   async start(node: NodeId, lacksMajority?: () => boolean): Promise<void> {
-    this.#processes.want(node);
+    this.#processOf(node).onRunStarts();
     const isMember = (): boolean => this.standingOf(node) === 'member';
-    if (isMember()) await this.#processes.start(node, isMember, lacksMajority);
+    if (isMember()) await this.#processOf(node).startMember(isMember, lacksMajority);
     else if (isIn(this.#certain, node) || this.#hasAdded(node)) this.#launch(node);
   }
 
   async keepRemoved(node: NodeId, isKept: boolean): Promise<void> {
     if (isKept) this.#kept.add(node);
     else if (this.#kept.delete(node) && ['outside', 'joining'].includes(this.standingOf(node)))
-      await this.#processes.kill(node);
+      await this.#processOf(node).kill();
   }
 
   onNodeDown(node: NodeId): void {
-    this.#processes.release(node);
+    this.#processOf(node).onRunStops();
   }
 
   /** Returns what may excuse the exit. */
   onExit(node: NodeId): ExitExcuse | undefined {
-    this.#processes.onExit(node);
+    this.#processOf(node).onExit();
     return this.excuseOf(node);
   }
 
@@ -124,7 +124,7 @@ export class MembershipCoordinator {
 
   /** Whether clients may use the node. A joiner may even be elected before the lab knows that it was added. */
   async serves(node: NodeId): Promise<boolean> {
-    const isUnknown = this.#joiners.has(node) && this.#processes.ageMs(node) !== undefined;
+    const isUnknown = this.#joiners.has(node) && this.#processOf(node).state === 'ready';
     if (isUnknown && this.#hasAdded(node) && (await this.#probes.hasMarker(node)) === true)
       this.#joiners.delete(node);
     return this.#cluster.hasFakePeers || ['member', 'leaving'].includes(this.standingOf(node));
@@ -285,24 +285,25 @@ export class MembershipCoordinator {
     if (kind !== 'remove') return;
     this.#removed.add(subject);
     this.#joiners.delete(subject);
-    if (!this.#kept.has(subject)) await this.#processes.kill(subject);
+    if (!this.#kept.has(subject)) await this.#processOf(subject).kill();
   }
 
   async #startJoiner(node: NodeHandle, step: PendingStep): Promise<void> {
     const { subject } = step;
     // The node's arguments may make it join, even if the adapter also has a request for that.
     if (step.state === 'unsent') step.state = 'unknown';
-    if (addsItself(this.#members) && (this.#processes.ageMs(subject) ?? 0) > selfJoinMs) {
+    const joiner = this.#processOf(subject);
+    if (addsItself(this.#members) && joiner.state === 'ready' && joiner.ageMs > selfJoinMs) {
       const listed = (await this.#list(node)) ?? this.#certain;
-      if (!isIn(listed, subject) && this.#joiners.has(subject)) await this.#processes.kill(subject);
+      if (!isIn(listed, subject) && this.#joiners.has(subject)) await joiner.kill();
     }
-    const isWaiting = (): boolean => (this.#processes.ageMs(subject, 'starting') ?? 0) > readyMs;
+    const isWaiting = (): boolean => joiner.state === 'starting' && joiner.ageMs > readyMs;
     await until(node, () => Promise.resolve(isWaiting() ? undefined : this.#joiners.whyDown(subject)));
   }
 
   /** A node that is asked to leave may exit although its removal was lost. */
   #restartIfLeaving({ kind, subject }: ChangeStep): void {
-    if (kind === 'remove' && this.#processes.ageMs(subject, 'ended') !== undefined) this.#launch(subject);
+    if (kind === 'remove' && this.#processOf(subject).state === 'ended') this.#launch(subject);
   }
 
   #launch(node: NodeId): void {
@@ -314,7 +315,8 @@ export class MembershipCoordinator {
       const why = this.#joiners.whyDown(joiner);
       if (why !== undefined) return why;
       await this.#probes.barrier(node);
-      const hasHadTime = (this.#processes.ageMs(joiner) ?? 0) >= 2 * this.#cluster.electionMs[1];
+      const { state, ageMs } = this.#processOf(joiner);
+      const hasHadTime = state === 'ready' && ageMs >= 2 * this.#cluster.electionMs[1];
       const isLearner = this.#certain.learners.includes(joiner);
       const isReached = (await this.#probes.isReached(joiner, node.id, isLearner)) ?? hasHadTime;
       return isReached ? this.#joiners.whyDown(joiner) : `no leader has contacted ${joiner} yet`;

@@ -1,21 +1,21 @@
 /** Tracks the nodes that are being added, launches them, and decides when their disks are wiped. */
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Members } from '../adapter.ts';
-import type { MemberProcesses } from './processes.ts';
+import type { ProcessOf } from './processes.ts';
 import { hasLearners, startsFirst } from './steps.ts';
 
 export class Joiners {
   readonly #members: Members;
-  readonly #processes: MemberProcesses;
+  readonly #processOf: ProcessOf;
   readonly #joinCounts = new Map<NodeId, number>();
   readonly #joining = new Set<NodeId>();
   readonly #unwiped = new Set<NodeId>();
   /** How often each node has been wiped for its latest addition. */
   readonly #wipeCounts = new Map<NodeId, number>();
 
-  constructor(members: Members, processes: MemberProcesses) {
+  constructor(members: Members, processOf: ProcessOf) {
     this.#members = members;
-    this.#processes = processes;
+    this.#processOf = processOf;
   }
 
   reset(): void {
@@ -49,7 +49,8 @@ export class Joiners {
 
   launch(node: NodeId): void {
     const isLearner = hasLearners(this.#members) && !startsFirst(this.#members);
-    const hasBegun = this.#processes.launch(node, this.#unwiped.has(node) ? 'empty' : 'with-data', () => {
+    const disk = this.#unwiped.has(node) ? 'empty' : 'with-data';
+    const hasBegun = this.#processOf(node).startInBackground(disk, () => {
       this.#unwiped.delete(node);
       if (isLearner) this.delete(node);
     });
@@ -62,6 +63,6 @@ export class Joiners {
   /** Launches a joiner again if that is due. Returns undefined once the node is ready. */
   whyDown(node: NodeId): string | undefined {
     if (this.has(node)) this.launch(node);
-    return this.#processes.ageMs(node) === undefined ? this.#processes.whyNotReady(node) : undefined;
+    return this.#processOf(node).whyNotReady;
   }
 }
