@@ -6,14 +6,12 @@
  */
 import type { NodeId } from '../formats/history/history.ts';
 import { valueToWrite, type Operation } from '../formats/history/operations.ts';
-import { isFailure, skippedCheck } from './check-result.ts';
 import type { Evidence } from './evidence.ts';
 import { peerBytesSent } from './properties/budget.ts';
 import { lastLineOf, nodeOf, requestTargets } from './describe-operation.ts';
 import { lacksTerms, type Facts } from './facts/facts.ts';
 import type { Poll } from './facts/polls.ts';
 import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from './facts/connectivity.ts';
-import { resultOfFinding, withEvidence, type PropertyOrSkip } from './property.ts';
 import { listed, seconds } from './format.ts';
 
 export const bypassed = {
@@ -21,33 +19,6 @@ export const bypassed = {
   remedy:
     'Make the nodes dial only the addresses that the lab gives them (RAFT_PEERS, or the peers of an adapter), not addresses that they advertise or discover, and let them share no files.',
 };
-
-/** The properties that are only valid if all traffic between the nodes goes through the lab's proxies. */
-const needingLinks = [
-  'quorum',
-  'messages',
-  'converges',
-  'available',
-  'membership',
-  'every-voter-counts',
-  'budget',
-  'coverage',
-];
-
-/**
- * Adjusts the results of a run in which nodes bypassed the lab's proxies. The property `lab` fails, and the
- * properties that rely on the proxies are skipped.
- */
-export function withBypass(bypass: Evidence, results: readonly PropertyOrSkip[]): readonly PropertyOrSkip[] {
-  return results.map((result): PropertyOrSkip => {
-    const { name } = result;
-    if (needingLinks.includes(name)) return skippedCheck(name, 'no-evidence', bypassed);
-    if (name !== 'lab') return result;
-    const others = result.outcome !== 'skipped' && isFailure(result) ? result.evidence : [];
-    const failure = resultOfFinding(name, { verdict: 'fail', concern: 'lab', evidence: bypass });
-    return withEvidence(failure, [bypass, ...others]);
-  });
-}
 
 export function findBypass(facts: Facts): Evidence | undefined {
   const flows = valueFlows(facts.operations);

@@ -17,16 +17,14 @@ export function damageBefore(evidence: Evidence | undefined, facts: Facts): Dama
   return facts.history.filter((event) => event.f === 'damaged').filter(({ time }) => time <= failedNs);
 }
 
-export function withDamage(facts: Facts, results: readonly PropertyOrSkip[]): PropertyOrSkip[] {
+export function withDamage(facts: Facts, result: PropertyOrSkip): PropertyOrSkip {
   const labelled = (evidence: Evidence): Evidence => {
     const damage = damageBefore(evidence, facts).map(describeDamage);
     if (damage.length === 0) return evidence;
     const { rule: _rule, summary, ...rest } = evidence;
     return { ...rest, summary: `${summary} ${intolerance}: the lab ${damage.join(', and ')}.` };
   };
-  return results.map((result) =>
-    result.outcome === 'failed' ? withEvidence(result, result.evidence.map(labelled)) : result,
-  );
+  return result.outcome === 'failed' ? withEvidence(result, result.evidence.map(labelled)) : result;
 }
 
 function describeDamage({ node, time, value: { how, file, offset } }: DamageEvent): string {

@@ -1,18 +1,13 @@
 /** Applies the field `judgedBy` of a plan: the properties that decide the verdict of an unfinished node. */
 import type { Evidence } from './evidence.ts';
 import type { Facts } from './facts/facts.ts';
+import { inconclusive, violation } from './finding.ts';
 import {
   isLinearizability,
   linearizableWithoutReads,
   linearizableWrites,
 } from './properties/linearizable-writes.ts';
-import {
-  inconclusive,
-  resultOfFinding,
-  violation,
-  type PropertyOrSkip,
-  type PropertyResult,
-} from './property.ts';
+import { resultOfFindings, type PropertyOrSkip, type PropertyResult } from './property.ts';
 
 /** The property that nodes use only the addresses in RAFT_PEERS, as the contract requires. */
 export const bypassedLinks = 'links';
@@ -40,6 +35,7 @@ interface Selected {
   readonly ignored: readonly PropertyResult[];
 }
 
+/** Returns the results that count. They include the optional properties that `judgedBy` names. */
 export function selectResults(
   facts: Facts,
   all: readonly PropertyOrSkip[],
@@ -50,7 +46,7 @@ export function selectResults(
   const isSelected = ({ name }: PropertyOrSkip): boolean =>
     judgedBy.includes(name) || labProperties.includes(name);
   const writes = judgedBy.includes(linearizableWrites) ? [linearizableWithoutReads(facts)] : [];
-  const links = bypass === undefined ? [] : [resultOfFinding(bypassedLinks, violation(bypass))];
+  const links = bypass === undefined ? [] : [resultOfFindings(bypassedLinks, [violation(bypass)])];
   const results = [...writes, ...all, ...links].filter(isSelected);
   const hasEvidence = results.some(
     ({ name, outcome }) => outcome !== 'skipped' && !labProperties.includes(name),
@@ -70,5 +66,5 @@ export function selectResults(
 
 function nothingJudged(judgedBy: readonly string[]): PropertyResult {
   const summary = `No property of judgedBy (${judgedBy.join(', ')}) had anything to check. List one that this plan tests (docs/reference/results.md).`;
-  return resultOfFinding('judgedBy', inconclusive('coverage', summary));
+  return resultOfFindings('judgedBy', [inconclusive('coverage', summary)]);
 }

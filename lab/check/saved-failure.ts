@@ -4,11 +4,12 @@ import { savedKindOf } from '../formats/plan/scenario/shrunk.ts';
 import { describeSkip, type Skip } from '../support/check-outcome.ts';
 import type { Facts } from './facts/facts.ts';
 import { injectedSteps } from './facts/steps.ts';
+import { inconclusive } from './finding.ts';
 import { hasLeaderReads } from './harms/read-bounds.ts';
 import { adviceOf } from './progress/stalls.ts';
 import { skipOfRequirement } from './properties/coverage-requirements.ts';
 import { withoutFeature } from './properties/skips.ts';
-import { inconclusive, resultOfFinding, type PropertyOrSkip } from './property.ts';
+import { resultOfFindings, type PropertyOrSkip } from './property.ts';
 
 /** Adds an inconclusive result if no property has failed, and the run lacked something that the failure needs. */
 export function withSavedFailure(
@@ -21,7 +22,7 @@ export function withSavedFailure(
     missingFault(facts) ?? missingCheck(kind, facts, results) ?? missingEvidence.get(kind)?.(facts);
   if (missing === undefined) return results;
   const summary = `The replay could not look for ${kind}, which the scenario was saved for: ${describeSkip(missing)}`;
-  return [...results, resultOfFinding('saved-failure', inconclusive('coverage', summary))];
+  return [...results, resultOfFindings('saved-failure', [inconclusive('coverage', summary)])];
 }
 
 /** A saved scenario has only faults that its failed run injected, even if their lines begin with `try`. */

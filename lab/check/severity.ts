@@ -1,6 +1,7 @@
 /** Rates the failures of a run, so that reports and the shrinker follow the worst. */
+import { impactOfRule } from './finding.ts';
 import { bypassedLinks } from './judged-by.ts';
-import { impactOfRule, type PropertyResult } from './property.ts';
+import type { PropertyResult } from './property.ts';
 import { crashed, stuck, worstFirst, type Impact } from './rules/impacts.ts';
 import { isRaftRule, raftRules } from './rules/rules.ts';
 

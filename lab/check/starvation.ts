@@ -12,7 +12,7 @@ import { graceNs } from './facts/fault-free.ts';
 import type { Facts } from './facts/facts.ts';
 import type { Span } from './facts/periods.ts';
 import { injectedSteps } from './facts/steps.ts';
-import { inconclusive, overloaded, type PropertyFinding } from './property.ts';
+import { inconclusive, overloaded, type PropertyFinding } from './finding.ts';
 import { seconds } from './format.ts';
 
 /**

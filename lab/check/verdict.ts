@@ -1,6 +1,7 @@
 /** Checks all properties of a run, and derives the overall verdict and the exit code. */
 import { nothingToFix } from '../support/check-outcome.ts';
 import { skippedCheck, type CheckResult } from './check-result.ts';
+import { applyDoubts, doubts } from './doubts.ts';
 import type { Evidence } from './evidence.ts';
 import { alive } from './properties/alive.ts';
 import { allData } from './properties/all-data.ts';
@@ -8,8 +9,8 @@ import { workload } from './properties/workload.ts';
 import { responseFormat } from './properties/response-format.ts';
 import { available } from './properties/available.ts';
 import { budget } from './properties/budget.ts';
-import { bypassed, findBypass, withBypass } from './bypass.ts';
-import { causeOfSimViolation, withSimViolation } from './sim-violation.ts';
+import { bypassed, findBypass } from './bypass.ts';
+import { causeOfSimViolation, resultOfSimViolation } from './sim-violation.ts';
 import { simViolationOf, type Cause } from './violation-formats.ts';
 import { damageBefore, withDamage } from './damage.ts';
 import { causeOf } from './diagnosis/cause.ts';
@@ -34,8 +35,6 @@ import { statusInvariantsIfReported } from './properties/status/status-invariant
 import { orRecorded } from './recorded-result.ts';
 import { withSavedFailure } from './saved-failure.ts';
 import { worstFailures } from './severity.ts';
-import { withShortage } from './shortage.ts';
-import { withoutUnfairTiming } from './unfair-timing.ts';
 
 export type OverallVerdict = 'pass' | 'fail' | 'undecided' | 'error';
 
@@ -131,33 +130,36 @@ export function describeProperty(name: string): string {
   return (properties[name] ?? workloadProperties[name])?.[1] ?? optionalProperties[name] ?? '';
 }
 
+function propertiesOf(facts: Facts): Property[] {
+  return [
+    ...Object.values(properties),
+    ...Object.values(workloadProperties).filter(([, , applies]) => applies(facts)),
+  ]
+    .map(([property]) => property)
+    .filter((property) => property !== converges || checksConvergence(facts));
+}
+
 /** Checks a run. This is a pure function: the same run always gets the same judgement. */
 export function judge(run: Run): Judgement {
   const facts = factsOf(run);
   const simViolation = simViolationOf(run);
-  const timed = withoutUnfairTiming(
-    facts,
-    [
-      ...Object.values(properties),
-      ...Object.values(workloadProperties).filter(([, , applies]) => applies(facts)),
-    ]
-      .filter(([property]) => property !== converges || checksConvergence(facts))
-      .map(([property]) => orRecorded(property(facts), facts)),
-  );
-  const checked = withShortage(facts, timed);
   const bypass = findBypass(facts);
-  const linked = withDamage(facts, bypass === undefined ? checked : withBypass(bypass, checked));
-  const { results: selected, ignored } = selectResults(facts, linked, bypass);
+  const doubted = doubts(facts, bypass);
+  const all = propertiesOf(facts).map((property) => {
+    const result = orRecorded(withRepeatedAppend(facts, property(facts)), facts);
+    return withDamage(facts, applyDoubts(doubted, result));
+  });
+  const { results: selected, ignored } = selectResults(facts, all, bypass);
   const results =
     simViolation === undefined
       ? withSavedFailure(facts, selected)
-      : withSimViolation(simViolation, selected, run.history);
-  const unselected = linked.filter((result) => result.outcome !== 'skipped' && !selected.includes(result));
+      : [resultOfSimViolation(simViolation, run.history), ...selected];
+  const unselected = all.filter((result) => result.outcome !== 'skipped' && !selected.includes(result));
   const counts = coverageCounts(facts);
   const hasStopped = hasStoppedAtFailure(facts, results);
   const judged = results
     .filter((result) => result.outcome !== 'skipped')
-    .map((result) => withRepeatedAppend(facts, hasStopped ? asCutShort(result) : result));
+    .map((result) => (hasStopped ? asCutShort(result) : result));
   const notJudged = results.filter((result) => result.outcome === 'skipped');
   return {
     facts,

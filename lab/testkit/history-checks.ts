@@ -1,12 +1,8 @@
 /** The checks of a history that the assertions and the Jest matchers share. */
 import type { Outcome } from '../check/check-result.ts';
+import { inconclusive } from '../check/finding.ts';
 import { nsPerMs, seconds } from '../check/format.ts';
-import {
-  inconclusive,
-  requiredProperty,
-  type PropertyOutcome,
-  type PropertyResult,
-} from '../check/property.ts';
+import { requiredProperty, type PropertyOutcome, type PropertyResult } from '../check/property.ts';
 import { twoLeaders } from '../check/properties/status/one-leader.ts';
 import { isScripted } from '../formats/history/operations.ts';
 import { recoversFrom } from './recovery/recovers-from.ts';

@@ -37,7 +37,7 @@ test.each<[string, number, Exchange, number | undefined]>([
 test('only a liveness failure shows the request', () => {
   const stalled = { ...facts, messages: appends(6, () => [6, false]) };
   const detailsOf = (concern: 'safety' | 'liveness') =>
-    withRepeatedAppend(stalled, { ...resultOf('any', 'fail', concern), evidence: [evidence] }).evidence[0]
+    withRepeatedAppend(stalled, { ...resultOf('any', 'fail', concern), evidence: [evidence] }).evidence?.[0]
       ?.details;
   expect(detailsOf('liveness')?.join()).toMatch(/prevLogIndex 6.*snapshot.* 9/);
   expect(detailsOf('safety')).toBeUndefined();

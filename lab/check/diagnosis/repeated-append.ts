@@ -5,7 +5,7 @@ import type { AppendEntries } from '../../formats/history/rpc.ts';
 import type { Evidence } from '../evidence.ts';
 import type { Facts } from '../facts/facts.ts';
 import { seconds } from '../format.ts';
-import { withEvidence, type PropertyResult } from '../property.ts';
+import { withEvidence, type PropertyOrSkip } from '../property.ts';
 import { timesOf } from './can-explain.ts';
 
 /** Rejected appends with one term and `prevLogIndex`. `id`, `atNs` and `request` are those of the last one. */
@@ -71,11 +71,11 @@ function seriesIn(messages: readonly MessageLine[]): RepeatedAppend[] {
 }
 
 /** Puts the request first in the details of a liveness failure. The verdict and the rule stay as they are. */
-export function withRepeatedAppend(facts: Facts, result: PropertyResult): PropertyResult {
+export function withRepeatedAppend(facts: Facts, result: PropertyOrSkip): PropertyOrSkip {
+  if (result.outcome !== 'failed' || result.concern !== 'liveness') return result;
   const [shown, ...others] = result.evidence;
-  if (result.outcome !== 'failed' || result.concern !== 'liveness' || shown === undefined) return result;
   const repeated = repeatedAppend(facts, shown);
-  if (repeated === undefined) return result;
+  if (shown === undefined || repeated === undefined) return result;
   const details = [...describeSeries(facts, repeated), ...(shown.details ?? [])];
   return withEvidence(result, [{ ...shown, details }, ...others]);
 }

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { MessageLine } from '../../formats/history/messages.ts';
 import { smallRun } from '../../results/report/testdata/small-run.ts';
 import type { Run } from '../facts/facts.ts';
-import { evidenceMax } from '../property.ts';
+import { evidenceMax } from '../finding.ts';
 import { RunBuilder } from '../testdata/run-builder.ts';
 import { judge } from '../verdict.ts';
 import { reportedJudgement, withExpectedFailures } from './compare-run.ts';

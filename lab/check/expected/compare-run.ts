@@ -1,7 +1,7 @@
 /** Compares the failed properties of a run with the user's expected failures. */
 import { causeWithoutTraces } from '../diagnosis/cause.ts';
 import type { Evidence } from '../evidence.ts';
-import { evidenceMax } from '../property.ts';
+import { evidenceMax } from '../finding.ts';
 import { judge, type Judgement } from '../verdict.ts';
 import {
   compareFailures,

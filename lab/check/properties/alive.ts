@@ -3,8 +3,10 @@ import { parseExitOutput } from '../../formats/history/exit-output.ts';
 import type { HistoryEvent, NodeId } from '../../formats/history/history.ts';
 import { conclude } from '../../support/check-outcome.ts';
 import { crashSignature } from '../expected/crash-signature.ts';
+import { inconclusive, violation, type PropertyFinding } from '../finding.ts';
 import { nsPerMs, seconds } from '../format.ts';
-import { inconclusive, late, property, violation, type PropertyFinding } from '../property.ts';
+import { property } from '../property.ts';
+import { late } from '../time-limit.ts';
 import { runToTheEnd } from './skips.ts';
 
 /** The contract's time limit for a started node to respond to `GET /status` with 200. */

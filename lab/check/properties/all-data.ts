@@ -2,8 +2,9 @@
 import { valueToWrite } from '../../formats/history/operations.ts';
 import { conclude, nothingToFix } from '../../support/check-outcome.ts';
 import { dataLossIn } from '../diagnosis/data-loss.ts';
+import { inconclusive } from '../finding.ts';
 import { listed } from '../format.ts';
-import { inconclusive, notApplicable, property } from '../property.ts';
+import { notApplicable, property } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
 
 export const allData = property('all-data', 'coverage', (facts) => {

@@ -9,7 +9,8 @@ import { waitReportIntervalMs, wasOverloadedByOthers } from '../../formats/histo
 import { catchingUpIn } from '../facts/backlog.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
-import { inconclusive, notApplicable, overloaded, property, violation } from '../property.ts';
+import { inconclusive, overloaded, violation } from '../finding.ts';
+import { notApplicable, property } from '../property.ts';
 import { notBoundByContract } from './skips.ts';
 import { wasOverloaded } from '../../support/overload.ts';
 

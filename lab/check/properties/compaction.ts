@@ -8,15 +8,8 @@ import { conclude } from '../../support/check-outcome.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { votersAt, type Facts } from '../facts/facts.ts';
 import type { Poll } from '../facts/polls.ts';
-import {
-  allOf,
-  inconclusive,
-  notApplicable,
-  property,
-  violation,
-  type Check,
-  type PropertyFinding,
-} from '../property.ts';
+import { inconclusive, violation, type PropertyFinding } from '../finding.ts';
+import { allOf, notApplicable, property, type Check } from '../property.ts';
 import { unlessGuaranteed, withoutFeature } from './skips.ts';
 import { listed, seconds } from '../format.ts';
 

@@ -30,14 +30,9 @@ import { overlapsAny } from '../facts/overlaps.ts';
 import type { Span } from '../facts/periods.ts';
 import { describeOutcome, scenarioOutcomes, type ScenarioOutcome } from '../facts/scenarios.ts';
 import { injectedSteps, type StepTimes } from '../facts/steps.ts';
+import { inconclusive, type PropertyFinding } from '../finding.ts';
 import { listed } from '../format.ts';
-import {
-  inconclusive,
-  notApplicable,
-  property,
-  type PropertyFinding,
-  type SkippedCheck,
-} from '../property.ts';
+import { notApplicable, property, type SkippedCheck } from '../property.ts';
 import { starvation } from '../starvation.ts';
 import {
   adviceOn,

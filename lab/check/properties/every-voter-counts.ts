@@ -10,13 +10,8 @@ import { isQuorum, mustServe, needsDamaged, possibleVoters } from '../../formats
 import type { NodeId } from '../../formats/history/history.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Span } from '../facts/periods.ts';
-import {
-  inconclusive,
-  notApplicable,
-  property,
-  type PropertyFinding,
-  type PropertyOutcome,
-} from '../property.ts';
+import { inconclusive, type PropertyFinding } from '../finding.ts';
+import { notApplicable, property, type PropertyOutcome } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
 import { listed, seconds } from '../format.ts';
 import { stallsOf } from '../progress/stalls.ts';

@@ -1,7 +1,8 @@
 /** Failures of the lab or its environment. They are always reported, and never blamed on a node. */
 import { conclude } from '../../support/check-outcome.ts';
 import type { Facts } from '../facts/facts.ts';
-import { inconclusive, property, type PropertyFinding } from '../property.ts';
+import { inconclusive, type PropertyFinding } from '../finding.ts';
+import { property } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
 import { seconds } from '../format.ts';
 

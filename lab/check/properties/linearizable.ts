@@ -10,13 +10,14 @@ import { describeDataLoss } from '../diagnosis/data-loss.ts';
 import { lastLineOf } from '../describe-operation.ts';
 import type { Evidence } from '../evidence.ts';
 import { lacksTerms, type Facts } from '../facts/facts.ts';
+import { evidenceMax, inconclusive, violation } from '../finding.ts';
 import { legible } from '../format.ts';
 import { checkKey, findHarms, type KeyBounds } from '../harms/find-harms.ts';
 import { textOfHarm, evidenceOf, type ViolationText, type OperationsById } from '../harms/harm-evidence.ts';
 import { harmNames } from '../harms/harm.ts';
 import { pastListed } from '../harms/past-listed.ts';
 import { declaredBounds, settledReads, withBounds } from '../harms/read-bounds.ts';
-import { evidenceMax, inconclusive, requiredProperty, violation, type PropertyOutcome } from '../property.ts';
+import { requiredProperty, type PropertyOutcome } from '../property.ts';
 import { runToTheEnd } from './skips.ts';
 
 export const linearizable = requiredProperty('linearizable', 'safety', (facts) =>

@@ -10,6 +10,7 @@ import { hasWritten, valueToWrite } from '../../formats/history/operations.ts';
 import { nodeOf } from '../describe-operation.ts';
 import { configurationsBetween, factsOf, type Facts } from '../facts/facts.ts';
 import { successivePolls, type Poll } from '../facts/polls.ts';
+import { violation, type PropertyFinding } from '../finding.ts';
 import { checkCapture, type NodeEvent } from '../invariants/messages/check-capture.ts';
 import {
   checkResponses,
@@ -21,7 +22,7 @@ import type { MessageIndex } from '../invariants/messages/message-index.ts';
 import type { VoterConfig } from '../invariants/quorums.ts';
 import type { VoterSets } from '../invariants/messages/timeline.ts';
 import { isSameMembership } from '../../formats/history/configurations.ts';
-import { allOf, notApplicable, property, violation, type PropertyFinding } from '../property.ts';
+import { allOf, notApplicable, property } from '../property.ts';
 import type { Violation } from '../invariants/violation.ts';
 import { isPlain } from '../invariants/traces/applied-writes.ts';
 import { unknownProtocol, withoutFeature } from './skips.ts';

@@ -26,16 +26,9 @@ import type { ChangeAttempt } from '../facts/changes.ts';
 import { lacksTerms, type Facts } from '../facts/facts.ts';
 import { mayDeliver, reachableFrom, connectivityOf, type Connectivity } from '../facts/connectivity.ts';
 import { outdatedConfigurations } from '../facts/outdated-voters.ts';
+import { inconclusive, violation, type PropertyFinding } from '../finding.ts';
 import { operationTimes } from '../operation-times.ts';
-import {
-  allOf,
-  inconclusive,
-  notApplicable,
-  property,
-  violation,
-  type Check,
-  type PropertyFinding,
-} from '../property.ts';
+import { allOf, notApplicable, property, type Check } from '../property.ts';
 import { voterSetUnknown, withoutChange } from './skips.ts';
 import { listed, seconds } from '../format.ts';
 

@@ -4,7 +4,8 @@ import { hasWritten } from '../../formats/history/operations.ts';
 import { impairsNodes } from '../../formats/plan/plan.ts';
 import { lastLineOf } from '../describe-operation.ts';
 import { votersAt, type Facts } from '../facts/facts.ts';
-import { inconclusive, requiredProperty, type PropertyOutcome } from '../property.ts';
+import { inconclusive } from '../finding.ts';
+import { requiredProperty, type PropertyOutcome } from '../property.ts';
 import { listed, seconds } from '../format.ts';
 import { stallsOf } from '../progress/stalls.ts';
 

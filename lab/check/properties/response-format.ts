@@ -2,7 +2,8 @@
 import { conclude } from '../../support/check-outcome.ts';
 import type { HistoryEvent } from '../../formats/history/history.ts';
 import { lacksTerms, type Facts } from '../facts/facts.ts';
-import { allOf, property, violation, type PropertyFinding } from '../property.ts';
+import { violation, type PropertyFinding } from '../finding.ts';
+import { allOf, property } from '../property.ts';
 import { nsPerMs, seconds } from '../format.ts';
 import { withoutTerms } from './skips.ts';
 

@@ -1,8 +1,9 @@
 /** Reports the result of a custom workload's own check, which the run has recorded. */
 import { conclude } from '../../support/check-outcome.ts';
 import { describeOperation, lastLineOf } from '../describe-operation.ts';
+import { violation } from '../finding.ts';
 import { operationTimes } from '../operation-times.ts';
-import { requiredProperty, violation } from '../property.ts';
+import { requiredProperty } from '../property.ts';
 
 export const workload = requiredProperty('workload', 'safety', ({ history, operations }) => {
   const {

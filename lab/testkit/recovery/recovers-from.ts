@@ -1,9 +1,10 @@
 /** The time limit of `assertRecoversWithin`. The user chooses it, so a late write fails without a progress check. */
+import { inconclusive } from '../../check/finding.ts';
 import { hasWritten } from '../../formats/history/operations.ts';
 import { describeResult, lastLineOf } from '../../check/describe-operation.ts';
 import { lostElections } from '../../check/diagnosis/lost-elections.ts';
 import { lacksTerms, votersAt, type Facts } from '../../check/facts/facts.ts';
-import { inconclusive, type PropertyOutcome } from '../../check/property.ts';
+import type { PropertyOutcome } from '../../check/property.ts';
 import { counted, nsPerMs, seconds } from '../../check/format.ts';
 import { lateUnlessProgressing } from './slow-progress.ts';
 import { checkLeaderReported, describeStart } from '../../check/properties/recovers.ts';

@@ -1,10 +1,11 @@
 import type { Evidence } from '../../check/evidence.ts';
+import { inconclusive, type PropertyFinding } from '../../check/finding.ts';
+import { late } from '../../check/time-limit.ts';
 import type { NodeId } from '../../formats/history/history.ts';
 import { catchingUpIn } from '../../check/facts/backlog.ts';
 import type { Facts } from '../../check/facts/facts.ts';
 import type { Span } from '../../check/facts/periods.ts';
 import { hadUnluckyElections } from './unlucky-elections.ts';
-import { inconclusive, late, type PropertyFinding } from '../../check/property.ts';
 
 /** Like `late`, for a limit that the nodes can meet only with a leader that has replicated all earlier entries. */
 export function lateUnlessProgressing(

@@ -7,7 +7,8 @@ import { isSameMembership } from '../../../formats/history/configurations.ts';
 import type { ChangeAttempt } from '../../facts/changes.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { committedConfiguration, type Poll } from '../../facts/polls.ts';
-import { violation, type Check, type PropertyFinding } from '../../property.ts';
+import { violation, type PropertyFinding } from '../../finding.ts';
+import type { Check } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { listed, seconds } from '../../format.ts';
 

@@ -3,7 +3,8 @@ import { conclude } from '../../../support/check-outcome.ts';
 import type { HistoryEvent, NodeId } from '../../../formats/history/history.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { injectedSteps } from '../../facts/steps.ts';
-import { violation, type Check } from '../../property.ts';
+import { violation } from '../../finding.ts';
+import type { Check } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 import { seconds } from '../../format.ts';
 

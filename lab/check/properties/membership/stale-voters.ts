@@ -1,7 +1,7 @@
 /** Reports a stall that the lab found before the run, when it replaced a follower to check the store's adapter. */
 import type { Facts } from '../../facts/facts.ts';
+import type { PropertyFinding } from '../../finding.ts';
 import { listed } from '../../format.ts';
-import type { PropertyFinding } from '../../property.ts';
 
 export function stallInAdapterCheck({ changeStall, history }: Facts): PropertyFinding[] {
   if (changeStall === undefined) return [];

@@ -4,7 +4,8 @@
 import { conclude, type Skip } from '../../../support/check-outcome.ts';
 import { ruleOfDifferentHashes } from '../../diagnosis/different-hashes.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { violation, type Check, type PropertyFinding } from '../../property.ts';
+import { violation, type PropertyFinding } from '../../finding.ts';
+import type { Check } from '../../property.ts';
 import { withoutStatusFields } from '../skips.ts';
 import { seconds } from '../../format.ts';
 import { comparedIndexes, contradictions, type NodeReport, type StatusClaim } from './contradictions.ts';

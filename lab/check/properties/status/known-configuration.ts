@@ -5,7 +5,8 @@
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { committedConfiguration, successivePolls, type Poll } from '../../facts/polls.ts';
-import { violation, type Check } from '../../property.ts';
+import { violation } from '../../finding.ts';
+import type { Check } from '../../property.ts';
 import { withoutChange, withoutChanges, withoutFeature } from '../skips.ts';
 import { seconds } from '../../format.ts';
 import { outdatedLists } from './listed-configuration.ts';

@@ -4,8 +4,9 @@ import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { mergePeriods } from '../../facts/periods.ts';
 import type { Poll } from '../../facts/polls.ts';
+import { violation } from '../../finding.ts';
 import { listed, seconds } from '../../format.ts';
-import { violation, type Check } from '../../property.ts';
+import type { Check } from '../../property.ts';
 import { withoutChange } from '../skips.ts';
 
 /** A store need not update its list and its applied index at one instant. */

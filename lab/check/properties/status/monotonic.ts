@@ -8,7 +8,8 @@ import { conclude } from '../../../support/check-outcome.ts';
 import type { Evidence } from '../../evidence.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { Poll } from '../../facts/polls.ts';
-import { violation, type Check } from '../../property.ts';
+import { violation } from '../../finding.ts';
+import type { Check } from '../../property.ts';
 import { runToTheEnd } from '../skips.ts';
 import { seconds } from '../../format.ts';
 

@@ -3,7 +3,8 @@ import { conclude } from '../../../support/check-outcome.ts';
 import type { NodeId } from '../../../formats/history/history.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { successivePolls, type Poll } from '../../facts/polls.ts';
-import { violation, type Check } from '../../property.ts';
+import { violation } from '../../finding.ts';
+import type { Check } from '../../property.ts';
 import { listed, seconds } from '../../format.ts';
 
 /**

@@ -4,7 +4,8 @@
  */
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
-import { inconclusive, type Check } from '../../property.ts';
+import { inconclusive } from '../../finding.ts';
+import type { Check } from '../../property.ts';
 import { runToTheEnd, withoutStatusFields } from '../skips.ts';
 import { seconds } from '../../format.ts';
 import { stallsOf } from '../../progress/stalls.ts';

@@ -8,7 +8,8 @@
 import { conclude } from '../../../support/check-outcome.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { committedConfiguration, type Poll } from '../../facts/polls.ts';
-import { violation, type Check, type PropertyFinding } from '../../property.ts';
+import { violation, type PropertyFinding } from '../../finding.ts';
+import type { Check } from '../../property.ts';
 import { notBoundByContract, withoutChange, withoutChanges } from '../skips.ts';
 import { nsPerMs, seconds } from '../../format.ts';
 
