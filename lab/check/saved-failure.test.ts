@@ -11,7 +11,7 @@ function replay(kind: string, setup: RunSetup = {}, line = 'sleep 1s'): RunBuild
   const scenarios = [{ name: 'bug', text: `${savedHeader}: ${kind}\n${line}`, idPrefix: 's' }];
   return new RunBuilder({ scenarios })
     .allUp(0)
-    .observe(1, { f: 'setup', value: { hasAdapter: true, ...setup } })
+    .observe(1, { f: 'setup', value: { hasAdapter: true, declares: [], ...setup } })
     .status(2, 'n1', { role: 'follower', features: [] })
     .write('a', at(10))
     .read('a', at(110))

@@ -11,7 +11,7 @@ test.each([
 ])('a store with %j, the status %j and %d lines: %s', (setup, fields, lines, expected) => {
   const status = { id: 'n1', leader: null, features: [], ...fields };
   const run = new RunBuilder()
-    .observe(0, { f: 'setup', value: { hasAdapter: true, ...setup } })
+    .observe(0, { f: 'setup', value: { hasAdapter: true, declares: [], ...setup } })
     .observe(1, { f: 'partial-status', node: 'n1', value: { life: 1, asked: 0, status } });
   if (lines > 0) run.observe(2, { f: 'snapshot-install', node: 'n1', value: {} });
   expect(describeSurvived(survivedIn(run.build())).split(', ').at(-1)).toBe(expected);

@@ -14,7 +14,12 @@ import {
 import { nodeOfAdapter } from '../prepare/adapter-program.ts';
 import { manifestName } from '../hosts/project/file-names.ts';
 import { findNode } from '../prepare/find-node.ts';
-import { readNodeRecord, recordedSpec, type NodeRecord } from '../results/run-store/node-record.ts';
+import {
+  nodeRecordSchema,
+  readNodeRecord,
+  recordedSpec,
+  type NodeRecord,
+} from '../results/run-store/node-record.ts';
 import { readStoredResults } from '../results/run-store/stored-results.ts';
 import { isHarmlessVariable, isTrusted } from '../results/run-store/signed-record.ts';
 import { flag } from '../support/lab-command.ts';
@@ -22,6 +27,7 @@ import { isWithheld, mask, placeholder } from '../support/secrets.ts';
 import { usage, type LabError } from '../support/lab-error.ts';
 import { shellWord } from '../support/shell-word.ts';
 import { argumentsOf, printable, recordedCommand } from './show-record.ts';
+import { nodeRecordInResults } from '../formats/migrate/results.ts';
 
 /** The value of `--adapter` that turns off the recorded adapter. */
 const noAdapter = 'none';
@@ -137,22 +143,10 @@ export async function nodeOfRun(
 }
 
 export async function recordOfRun(run: string): Promise<NodeRecord | undefined> {
-  return (await readNodeRecord(run)) ?? formerSimulatedRecord(run);
-}
-
-/** Earlier releases named the simulated reference node only in `results.json`. */
-async function formerSimulatedRecord(run: string): Promise<NodeRecord | undefined> {
-  const { cluster, node = '', replay } = (await readStoredResults(run)) ?? {};
-  if (cluster !== 'sim' || !node.startsWith('reference-core') || typeof replay !== 'string') return undefined;
-  const [mutant, variant] = [/ --mutant (\S+)/, / --variant (\S+)/].map((flag) => flag.exec(replay)?.[1]);
-  return {
-    version: 1,
-    cluster: 'process',
-    node: { kind: 'reference', mutant, variant },
-    simulated: { stalls: false, invariants: true },
-    env: {},
-    withheld: [],
-  };
+  const record = await readNodeRecord(run);
+  if (record !== undefined) return record;
+  const results = await readStoredResults(run);
+  return results && nodeRecordSchema.optional().parse(nodeRecordInResults(results));
 }
 
 async function nodeInThisFolder(from: string, options: NodeOptions): Promise<NodeSpec> {

@@ -4,6 +4,7 @@ import { join, relative } from 'node:path';
 import * as z from 'zod';
 import { parseJson } from '../support/parse-json.ts';
 import { replaceFile } from '../support/replace-file.ts';
+import { drillFile, migrateDrill } from '../formats/migrate/progress.ts';
 
 export interface SavedProgress {
   /** By the id of a step, or by `part/item`. */
@@ -12,8 +13,6 @@ export interface SavedProgress {
 }
 
 const fileSchema = z.record(z.string(), z.record(z.string(), z.enum(['passed', 'skipped']))).catch({});
-/** Up to version 0.6.0, `drill.json` listed the items of a rubric that had passed. */
-const formerSchema = z.record(z.string(), z.array(z.string())).catch({});
 
 /** Reads the progress of the starter in `folder`. */
 export function readProgress(out: string, folder: string): Promise<SavedProgress> {
@@ -22,11 +21,7 @@ export function readProgress(out: string, folder: string): Promise<SavedProgress
 
 /** @param flags the arguments that name the node and the rubric */
 export async function readRubricProgress(out: string, flags: string): Promise<SavedProgress> {
-  const marks = formerSchema.parse(await readJson(join(out, 'drill.json')))[flags] ?? [];
-  const former = marks.map(
-    (mark) => [mark.replace(/^skipped:/, ''), mark.startsWith('skipped:') ? 'skipped' : 'passed'] as const,
-  );
-  return open(out, `rubric: ${flags}`, Object.fromEntries(former));
+  return open(out, `rubric: ${flags}`, migrateDrill(await readJson(join(out, drillFile)), flags));
 }
 
 async function readJson(file: string): Promise<unknown> {

@@ -8,10 +8,11 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { imageOf } from '../hosts/project/run-build.ts';
 import { nodeRecordSchema, type NodeRecord } from '../results/run-store/node-record.ts';
-import { storedStageName } from '../support/former-names.ts';
 import { parseJson } from '../support/parse-json.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { readText } from '../support/read-text.ts';
+import { storedStageName } from './stage-names.ts';
+import { currentImage } from '../formats/migrate/names.ts';
 
 const folderName = 'last-failures';
 
@@ -39,13 +40,10 @@ export async function savedReproducersOf(
   return own;
 }
 
-function isSameNode(...nodes: readonly [NodeRecord['node'], NodeRecord['node']]): boolean {
-  // An image that the lab builds from a Dockerfile got a new tag after every change in earlier releases.
-  const [first, second] = nodes.map((node) =>
-    node.kind === 'image' && node.image.startsWith(imageOf(''))
-      ? imageOf('')
-      : JSON.stringify(node, Object.keys(node).toSorted()),
-  );
+function isSameNode(stored: NodeRecord['node'], current: NodeRecord['node']): boolean {
+  if (stored.kind === 'image' && current.kind === 'image')
+    return currentImage(stored.image, current.image, imageOf('')) === current.image;
+  const [first, second] = [stored, current].map((node) => JSON.stringify(node, Object.keys(node).toSorted()));
   return first === second;
 }
 

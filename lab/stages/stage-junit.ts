@@ -5,9 +5,9 @@ import { comparisonLines } from '../results/report/comparison.ts';
 import { junitXml, type JunitCase, type JunitSuite } from '../results/report/junit-xml.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
 import { describeSkip } from '../support/check-outcome.ts';
-import { storedStageName } from '../support/former-names.ts';
 import { reportedNotes } from './result.ts';
 import { verdictOf, type EndedStage, type VerifyOutcome } from './run-stages.ts';
+import { storedStageName } from './stage-names.ts';
 
 /** CI systems track a test by its suite and its name, so each report keeps those that it was released with. */
 export interface JunitFormat {

@@ -19,3 +19,8 @@ export function stageNamed(text: string): StageName {
     `Unknown stage "${text}". --stage takes ${stageNames.join(', ')}. For a part of a rubric, use --part.`,
   );
 }
+
+/** Returns the name that a stage or a substep has in JSON results, JUnit reports and saved failures. */
+export function storedStageName(name: string): string {
+  return name === 'search' ? 'simulation' : name.replace(/^substep /, 'part ');
+}

@@ -6,7 +6,6 @@ import { heldMarkdown } from '../results/report/held.ts';
 import { codeBlock, markdownDocument, markdownText } from '../results/report/markdown.ts';
 import { renderFailure } from '../results/report/render-failure.ts';
 import { skipLines } from '../results/report/skips.ts';
-import { storedStageName } from '../support/former-names.ts';
 import { removeLabFiles } from '../support/lab-files.ts';
 import { replaceFile } from '../support/replace-file.ts';
 import { screenOf } from './findings.ts';
@@ -21,6 +20,7 @@ import {
 import { type VerifyOutcome } from './run-stages.ts';
 import { failureLines, toJunit, type JunitFormat } from './stage-junit.ts';
 import { notTestedLines, shownBy, untestedSentence, verdictHeadline, verdictWords } from './stage-lines.ts';
+import { storedStageName } from './stage-names.ts';
 
 export const [junitFile, summaryFile] = ['junit.xml', 'summary.md'];
 export const verifyFile = 'verify.html';

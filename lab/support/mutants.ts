@@ -2,7 +2,6 @@
  * The names and descriptions of the mutants: reference nodes with one deliberate bug each. Their code is in
  * `node/mutants`.
  */
-import { formerMutants, removedMutants } from './former-names.ts';
 import { usage } from './lab-error.ts';
 import listed from './mutants.json' with { type: 'json' };
 import { similarNames } from './similar-names.ts';
@@ -30,13 +29,8 @@ export const mutants: readonly NamedMutant[] = Object.entries(listed).flatMap(([
 
 /** @throws LabError `usage` if there is no mutant of this name */
 export function mutantNamed(name: string): NamedMutant {
-  const nameNow = formerMutants.get(name) ?? name;
-  const found = mutants.find((mutant) => mutant.name === nameNow);
+  const found = mutants.find((mutant) => mutant.name === name);
   if (found !== undefined) return found;
-  if (removedMutants.has(name))
-    throw usage(
-      `Mutant "${name}" was removed. It has no replacement, because the reference core no longer has the rule that it violated. bench/results/mutants.md lists all mutants.`,
-    );
   const suggestions = similarNames(name, mutants);
   throw usage(
     `Unknown mutant "${name}". Similar names: ${suggestions.join(', ')}. bench/results/mutants.md lists all mutants.`,

@@ -14,13 +14,13 @@ import { buildTestbed } from '../prepare/build-testbed.ts';
 import type { LocalTestbed } from '../stages/testbed/testbed.ts';
 import { passScreen } from '../stages/verdict-screen.ts';
 import { verifyStages } from '../stages/verify.ts';
-import { storedStageName } from '../support/former-names.ts';
 import { usage } from '../support/lab-error.ts';
 import { removeOldPasses } from '../support/results-folder.ts';
 import { renderScreen } from './run-history.ts';
 import { contextFrom, specFrom, type NodeSettings } from './settings.ts';
 import { outOfTime } from './test-time.ts';
 import type { Simulator } from '../sim/index.ts';
+import { storedStageName } from '../stages/stage-names.ts';
 
 export interface VerifySettings extends Omit<NodeSettings, 'seed' | 'keepGoing'> {
   /** Runs only these stages. If one of them is skipped, the result is inconclusive. */

@@ -7,7 +7,7 @@ import { RunBuilder } from '../testdata/run-builder.ts';
 
 const at = (from: number, node = 'n1', key = 'x') => ({ process: from, node, key, from, to: from + 5 });
 const store = (localReads?: LocalReads): RunBuilder =>
-  new RunBuilder().allUp(0).observe(1, { f: 'setup', value: { hasAdapter: true, localReads } });
+  new RunBuilder().allUp(0).observe(1, { f: 'setup', value: { hasAdapter: true, declares: [], localReads } });
 const overwritten = (localReads?: LocalReads): RunBuilder =>
   store(localReads).write('a', at(10)).write('b', at(20));
 const appended = (localReads?: LocalReads): RunBuilder =>

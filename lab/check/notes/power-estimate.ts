@@ -37,8 +37,6 @@ function weaknessOf(facts: Facts): string | undefined {
   return facts.skippedDiskFaults && 'without disk faults it cannot detect, for example, a missing fsync';
 }
 
-function isDefaultPlan({ voters, scenarios, schedule }: Plan): boolean {
-  // In the stored runs of earlier releases, the scenario is a round of the schedule.
-  const first = scenarios?.[0]?.name ?? schedule[0]?.round;
-  return voters.length === defaultVoters && first?.endsWith('isolated-leader') === true;
+function isDefaultPlan({ voters, scenarios }: Plan): boolean {
+  return voters.length === defaultVoters && scenarios?.[0]?.name.endsWith('isolated-leader') === true;
 }

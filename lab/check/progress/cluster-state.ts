@@ -1,10 +1,5 @@
 import { Configurations } from '../../formats/history/configurations.ts';
-import {
-  contractGuarantees,
-  recordedGuarantees,
-  owesProgressInPauses,
-  type Guarantees,
-} from '../../formats/history/guarantees.ts';
+import { contractGuarantees, recordedGuarantees, type Guarantees } from '../../formats/history/guarantees.ts';
 import { DelayTracker } from '../../formats/history/delays.ts';
 import type { HistoryEvent, NodeId, ClientEvent, NemesisEvent } from '../../formats/history/history.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
@@ -77,7 +72,7 @@ export class ClusterState {
 
   #takeSetup(setup: RunSetup): void {
     this.guarantees = recordedGuarantees(setup);
-    this.checksPauses = owesProgressInPauses(setup);
+    this.checksPauses = setup.checksPauses === true;
   }
 
   #takeOperation(event: ClientEvent): void {

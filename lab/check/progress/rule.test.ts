@@ -32,7 +32,8 @@ function checked(
 const written = (run: RunBuilder) => run.write('a', { process: 0, from: 1_010, to: 1_020 });
 const lagging = (pollMs?: number) =>
   written(checked((node) => (node === 'n3' ? { appliedIndex: 3 } : {}), pollMs));
-const asStore = (run: RunBuilder) => run.observe(0, { f: 'setup', value: { hasAdapter: true } });
+const asStore = (run: RunBuilder) =>
+  run.observe(0, { f: 'setup', value: { hasAdapter: true, declares: [], checksPauses: true } });
 
 function refused(run: RunBuilder, at = nodes): RunBuilder {
   for (const from of every(1_000))
@@ -201,7 +202,10 @@ describe('under a partial partition', () => {
   const bridged = (run: RunBuilder, rules = cutBetween(['n1'], ['n3'])) =>
     run.step(400, 80_000, 's', fault, { nodes: [], rules });
   const declared = (run: RunBuilder) =>
-    run.observe(0, { f: 'setup', value: { hasAdapter: true, survivesPartialPartitions: true } });
+    run.observe(0, {
+      f: 'setup',
+      value: { hasAdapter: true, declares: [], checksPauses: true, survivesPartialPartitions: true },
+    });
   const leaderless = (termAt: (ms: number) => number = () => 1, at = nodes) =>
     refused(
       checked((_, ms) => (ms > 500 ? { role: 'candidate', term: termAt(ms) } : {}), 125, demand),

@@ -135,7 +135,7 @@ test('a removed node need not compact its log', () => {
 
 test('an adapter is told that snapshots need snapshotIndex', () => {
   const run = new RunBuilder()
-    .observe(0, { f: 'setup', value: { hasAdapter: true } })
+    .observe(0, { f: 'setup', value: { hasAdapter: true, declares: [] } })
     .allUp(1)
     .build();
   expect(JSON.stringify(compaction(run))).toContain('snapshotIndex');

@@ -1,5 +1,5 @@
 /** All handwritten test cases, in the order of the Raft paper. */
-import { formerRulesOfCases } from '../../support/former-names.ts';
+import { formerRulesOfCases } from '../../formats/migrate/names.ts';
 import { usage } from '../../support/lab-error.ts';
 import { similarNames } from '../../support/similar-names.ts';
 import { raftRules } from '../../check/rules/rules.ts';

@@ -21,11 +21,3 @@ test.each(flags)('a history records %s apart from the other guarantees', (name) 
 test('the contract needs no field, so the digests of simulated runs do not depend on its guarantees', () => {
   expect(recordGuarantees(contractGuarantees)).toEqual({});
 });
-
-test('hasAdapter decides only in a history without a list', () => {
-  expect(recordedGuarantees({ hasAdapter: true })).toEqual(raftGuarantees);
-  expect(recordedGuarantees({ hasAdapter: true, declares: ['startsAlone'] })).toEqual({
-    ...raftGuarantees,
-    startsAlone: true,
-  });
-});

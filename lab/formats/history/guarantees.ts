@@ -112,25 +112,18 @@ export function recordGuarantees({
   };
 }
 
-type Recorded = Pick<RunSetup, 'declares' | 'localReads'> & {
-  readonly hasAdapter?: boolean | undefined;
-  readonly survivesPartialPartitions?: boolean | undefined;
-};
-
-/** The inverse of `recordGuarantees`. Up to version 0.9, `hasAdapter` stood for an empty list. */
+/** The inverse of `recordGuarantees`. */
 export function recordedGuarantees({
-  hasAdapter,
-  declares: held = hasAdapter === true ? [] : undefined,
-  survivesPartialPartitions = false,
+  declares,
+  survivesPartialPartitions,
   localReads,
-}: Recorded): Guarantees {
-  const known = held?.filter((name) => name in raftGuarantees).map((name) => [name, true] as const);
+}: RunSetup): Guarantees {
+  const known = declares?.filter((name) => name in raftGuarantees).map((name) => [name, true] as const);
   const flags =
     known === undefined ? contractGuarantees : { ...raftGuarantees, ...Object.fromEntries(known) };
-  return { ...flags, survivesPartialPartitions, localReads: localReads ?? 'none' };
-}
-
-/** Whether a majority owes progress while other nodes are paused. Up to version 0.9, only a store did. */
-export function owesProgressInPauses({ checksPauses, hasAdapter }: RunSetup): boolean {
-  return checksPauses ?? hasAdapter ?? false;
+  return {
+    ...flags,
+    survivesPartialPartitions: survivesPartialPartitions === true,
+    localReads: localReads ?? 'none',
+  };
 }

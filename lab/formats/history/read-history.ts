@@ -18,6 +18,7 @@ import {
   type HistoryEvent,
 } from './history.ts';
 import { historyMonitor, type HistoryMonitor } from './history-monitor.ts';
+import { migrateHistory } from '../migrate/history.ts';
 
 export interface StoredHistory {
   readonly events: readonly HistoryEvent[];
@@ -157,7 +158,7 @@ class HistoryParser {
     const lastLine = this.#lastLine;
     const json = parseJson(lastLine);
     if (json !== undefined) this.#take(json);
-    const history = { events: this.#events, ...this.#rest() };
+    const history = { events: migrateHistory(this.#events), ...this.#rest() };
     if (json !== undefined || lastLine.trim() === '') return history;
     const note = `The last line of ${this.#name} (line ${this.#lines + 1}) is incomplete and was ignored. The run was probably interrupted.`;
     return { ...history, note };

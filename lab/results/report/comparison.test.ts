@@ -39,7 +39,7 @@ describe('a run with a stale read and a lost write', () => {
   const at = (from: number, key: string) => ({ process: from, key, from, to: from + 5 });
   const run = new RunBuilder()
     .allUp(0)
-    .observe(1, { f: 'setup', value: { hasAdapter: true } })
+    .observe(1, { f: 'setup', value: { hasAdapter: true, declares: [] } })
     .write('a', at(10, 'x'))
     .read(null, at(20, 'x'))
     .write('b', at(30, 'y'))

@@ -12,6 +12,7 @@ import type { BuiltNode } from '../../hosts/choose-cluster.ts';
 import type { NodeSpec, Program } from '../../cluster/node-spec.ts';
 import { ifPresent } from './if-present.ts';
 import { isWithheld, redactArguments } from '../../support/secrets.ts';
+import { currentMutant } from '../../formats/migrate/names.ts';
 
 export const nodeFile = 'node.json';
 
@@ -21,7 +22,7 @@ export const nodeRecordSchema = z.strictObject({
   node: z.discriminatedUnion('kind', [
     z.strictObject({
       kind: z.literal('reference'),
-      mutant: z.string().optional(),
+      mutant: z.string().overwrite(currentMutant).optional(),
       variant: z.string().optional(),
     }),
     z.strictObject({

@@ -12,6 +12,7 @@ import { searchInfo } from '../report/search-info.ts';
 import { sourceStory } from '../../explain/story/source-story.ts';
 import type { SimViolation } from '../../check/invariants/violation.ts';
 import { raftRuleNames } from '../../check/rules/rules.ts';
+import { migrateResults, simViolationInProperties } from '../../formats/migrate/results.ts';
 
 const invariants = [...raftRuleNames, 'core'] as const;
 
@@ -29,10 +30,9 @@ const storedResults = z.looseObject({
   cluster: z.enum(['docker', 'process', 'sim']),
   node: z.string(),
   durationsMs: z.object({ start: z.number(), run: z.number() }),
-  replay: z.string().nullable().default(null),
-  notes: z.array(z.string()).default([]),
-  /** Absent in the files of version 0.1. */
-  powerEstimate: z.string().nullish(),
+  replay: z.string().nullable(),
+  notes: z.array(z.string()),
+  powerEstimate: z.string().nullable(),
   simViolation: z
     .object({ invariant: z.enum(invariants), node: z.string(), message: z.string(), atNs: z.number() })
     .optional(),
@@ -54,22 +54,17 @@ const storedResults = z.looseObject({
     })
     .nullable()
     .catch(null),
-  properties: z
-    .array(
-      z.object({
-        name: z.string(),
-        verdict: z.enum(['pass', 'fail', 'undecided']),
-        concern: z.enum(['safety', 'liveness', 'lab', 'coverage']),
-        evidence: z.array(evidenceSchema),
-        examined: z.record(z.string(), z.number()).exactOptional(),
-      }),
-    )
-    .optional(),
+  properties: z.array(
+    z.object({
+      name: z.string(),
+      verdict: z.enum(['pass', 'fail', 'undecided']),
+      concern: z.enum(['safety', 'liveness', 'lab', 'coverage']),
+      evidence: z.array(evidenceSchema),
+      examined: z.record(z.string(), z.number()).exactOptional(),
+    }),
+  ),
 });
 export type StoredResults = z.infer<typeof storedResults>;
-
-/** Version 0.1 did not mark its power estimate, which began with these words. */
-const unmarkedEstimate = /^(Of \d+ known|This run finds fewer bugs) /;
 
 /**
  * Returns undefined if `results.json` is missing or corrupt. `raft-lab check` then writes a new one. The notes
@@ -77,11 +72,9 @@ const unmarkedEstimate = /^(Of \d+ known|This run finds fewer bugs) /;
  */
 export async function readStoredResults(directory: string): Promise<StoredResults | undefined> {
   const text = await readFile(join(directory, 'results.json'), 'utf8').catch(() => '');
-  const { data } = storedResults.safeParse(parseJson(text));
+  const { data } = storedResults.safeParse(migrateResults(parseJson(text), directory));
   if (data === undefined) return undefined;
-  const isEstimate = (note: string): boolean =>
-    data.powerEstimate === undefined ? unmarkedEstimate.test(note) : note === data.powerEstimate;
-  return { ...data, notes: data.notes.filter((note) => !isEstimate(note)) };
+  return { ...data, notes: data.notes.filter((note) => note !== data.powerEstimate) };
 }
 
 /**
@@ -93,19 +86,5 @@ export function simulatorViolationIn(
   history: readonly HistoryEvent[],
 ): SimViolation | undefined {
   if (results?.cluster !== 'sim') return undefined;
-  if (results.simViolation !== undefined) return results.simViolation;
-  // Version 0.1 stored the violation only as the evidence of a property.
-  for (const { name, evidence } of results.properties ?? []) {
-    const violated = invariants.find((invariant) => invariant === name);
-    const [shown] = evidence;
-    const end = history[shown?.events[0] ?? -1];
-    if (violated !== undefined && shown !== undefined && end?.f === 'exit')
-      return {
-        invariant: violated,
-        node: end.node,
-        atNs: end.time,
-        message: shown.summary.replace(/^At [\d.]+ s: /, ''),
-      };
-  }
-  return undefined;
+  return results.simViolation ?? simViolationInProperties(results.properties, history, invariants);
 }

@@ -3,7 +3,7 @@ import { describeSkip } from '../../support/check-outcome.ts';
 import { markup, nothing, type Markup } from '../../support/escape.ts';
 import { stateBadge } from './outcome.ts';
 import { servedPage } from './served-page.ts';
-import { skipsOf, type ResultsExcerpt } from './stored-runs.ts';
+import type { ResultsExcerpt } from './stored-runs.ts';
 
 export interface ComparedRun {
   readonly id: string;
@@ -43,7 +43,7 @@ function rowsOf(first: ResultsExcerpt, second: ResultsExcerpt): Row[] {
     markup`${of(second)}`,
   ];
   const properties = namesIn(first, second, (results) =>
-    [...results.properties, ...skipsOf(results)].map(({ name }) => name),
+    [...results.properties, ...results.skipped].map(({ name }) => name),
   );
   const kinds = namesIn(first, second, ({ latencyMs }) => Object.keys(latencyMs));
   const faults = namesIn(first, second, ({ plan }) => Object.keys(plan.faults));
@@ -78,7 +78,7 @@ function namesIn(
  * the same property for different reasons do not look identical.
  */
 function propertyOf(results: ResultsExcerpt, wanted: string): Markup {
-  const skip = skipsOf(results).find(({ name }) => name === wanted);
+  const skip = results.skipped.find(({ name }) => name === wanted);
   if (skip !== undefined) return markup`<b>skipped</b> ${describeSkip(skip)}`;
   const property = results.properties.find(({ name }) => name === wanted);
   if (property === undefined) return markup`–`;

@@ -6,7 +6,7 @@ import { markup, nothing, type Markup } from '../../support/escape.ts';
 import { badge } from '../report/html-page.ts';
 import { skipLines } from '../report/skips.ts';
 import { shellWord } from '../../support/shell-word.ts';
-import { skipsOf, type ResultsExcerpt, type RunState, type StoredRun } from './stored-runs.ts';
+import type { RunState, StoredRun } from './stored-runs.ts';
 
 /** Display names for run states. A state that is not listed is shown under its internal name. */
 export const stateNames: Readonly<Record<string, string>> = { 'broken-off': 'aborted' };
@@ -37,21 +37,13 @@ export function finding(store: string, { id, state }: StoredRun): string {
     case 'verify':
       return state.record?.headline ?? 'Its verify.json is damaged.';
     case 'judged':
-      return state.results.headline ?? worstProperty(state.results);
+      return state.results.headline;
   }
-}
-
-/** Stands in for the headline, which earlier releases did not store. */
-function worstProperty({ properties }: ResultsExcerpt): string {
-  const worst =
-    properties.find(({ verdict }) => verdict === 'fail') ??
-    properties.find(({ verdict }) => verdict !== 'pass');
-  return worst === undefined ? '' : `${worst.name}: ${worst.evidence[0]?.summary ?? worst.verdict}`;
 }
 
 /** Renders a run's skipped checks, with their reasons and remedies in a collapsed section. */
 export function skipsHtml(state: RunState): Markup {
-  const skipped = state.kind === 'judged' ? skipsOf(state.results) : [];
+  const skipped = state.kind === 'judged' ? state.results.skipped : [];
   if (skipped.length === 0) return nothing;
   const lines = skipLines(skipped).map((line) => markup`<p>${line}</p>`);
   const names = skipped.filter((check) => !isSubCheck(check)).map(({ name }) => name);

@@ -9,18 +9,18 @@ import { parseJson } from '../../support/parse-json.ts';
 import { shellWord } from '../../support/shell-word.ts';
 import { ifPresent } from '../run-store/if-present.ts';
 import { verifyRecord, verifyRecordFile, type VerifyRecord } from '../run-store/stored-verify.ts';
+import { migrateResults } from '../../formats/migrate/results.ts';
 
 const count = z.int().min(0);
 const operationCounts = z.object({ ok: count, fail: count, info: count });
 const verdict = z.enum(['pass', 'fail', 'undecided', 'error']);
-const skip = z.object({ name: z.string(), reason: z.string(), remedy: z.string().default('') });
+const skip = z.object({ name: z.string(), reason: z.string(), remedy: z.string() });
 
 /** The fields of `results.json` (docs/reference/results.md) that the pages display. */
 const resultsSchema = z.object({
   verdict,
   exitCode: z.literal([0, 1, 2, 3, 4]),
-  /** Absent in files from earlier releases. */
-  headline: z.string().optional(),
+  headline: z.string(),
   seed: z.int(),
   cluster: z.string(),
   nodes: z.int(),
@@ -33,19 +33,13 @@ const resultsSchema = z.object({
       evidence: z.array(z.object({ summary: z.string() })),
     }),
   ),
-  /** Absent in files from earlier releases, which list skipped checks only in `notJudged`. */
-  skipped: z.array(skip).optional(),
-  notJudged: z.array(skip).default([]),
+  skipped: z.array(skip),
   okPerSecond: z.number(),
   latencyMs: z.record(z.string(), z.object({ p50: z.number(), p99: z.number() })),
   durationsMs: z.object({ run: z.number() }),
   plan: z.object({ faults: z.record(z.string(), count) }),
 });
 export type ResultsExcerpt = z.infer<typeof resultsSchema>;
-
-export function skipsOf({ skipped, notJudged }: ResultsExcerpt): ResultsExcerpt['notJudged'] {
-  return skipped ?? notJudged;
-}
 
 export type RunState =
   | { readonly kind: 'judged'; readonly results: ResultsExcerpt }
@@ -115,7 +109,7 @@ async function stateOf(folder: string): Promise<RunState> {
       const { mtimeMs } = await stat(join(folder, 'history.jsonl')).catch(() => stat(folder));
       return { kind: Date.now() - mtimeMs > silentMsMax ? 'broken-off' : 'running' };
     }
-    const read = resultsSchema.safeParse(JSON.parse(text));
+    const read = resultsSchema.safeParse(migrateResults(JSON.parse(text), folder));
     if (read.success) return { kind: 'judged', results: read.data };
     const [issue] = read.error.issues;
     return { kind: 'damaged', problem: `${issue?.path.join('.') ?? ''}: ${issue?.message ?? ''}` };

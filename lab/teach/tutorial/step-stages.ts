@@ -16,7 +16,7 @@ import { failureOf, stepListing } from './teaching-step.ts';
 export class StepStages {
   readonly #steps: readonly TutorialStep[];
   readonly #checkpoints: Checkpoints;
-  /** Starters of earlier releases run in real time. */
+  /** False for a node without the simulation protocol, which runs in real time. */
   readonly #isVirtual: boolean;
   readonly #results = new Map<TutorialStep, CheckpointResult>();
   #stop: Stop | undefined;

@@ -79,7 +79,10 @@ export function smallExecution(seed: number): SmallExecution {
   };
 
   const run = new RunBuilder().allUp(0);
-  run.observe(1, { f: 'setup', value: { hasAdapter: true, ...(localReads && { localReads }) } });
+  run.observe(1, {
+    f: 'setup',
+    value: { hasAdapter: true, declares: [], ...(localReads && { localReads }) },
+  });
   // n1 leads one term throughout, n2 leads two terms, and n3 follows.
   for (const [ms, term] of [
     [5, 1],

@@ -18,7 +18,8 @@ export function randomCheck(seed: number): RunBuilder {
   const chances = { election: rate() / 2, apply: rate(), success: rate(), silence: rate() / 2, busy: rate() };
   const [demand, endMs] = [random.pick(demands), random.pick([3_000, 9_000, 25_000])];
   const run = new RunBuilder().allUp(0).phase(1, 'faults');
-  if (random.chance(0.2)) run.observe(0, { f: 'setup', value: { hasAdapter: true } });
+  if (random.chance(0.2))
+    run.observe(0, { f: 'setup', value: { hasAdapter: true, declares: [], checksPauses: true } });
   run.observe(beginMs, { f: 'progress-check', value: { stage: 'begins', ...demand } });
   run.observe(endMs, { f: 'progress-check', value: { stage: 'ends', ...demand } });
   const fault = random.pick(['none', 'none', 'none', 'pause', 'bridge', 'change']);

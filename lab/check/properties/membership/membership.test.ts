@@ -257,7 +257,7 @@ describe('a removed node', () => {
 test('a stall in the check of the adapter fails a run without changes, unless it is expected', () => {
   const changeStall = { voters: ['n1', 'n2', 'n4'], majority: ['n1', 'n4'], exchanges: [], logs: 'nodes' };
   const facts = run()
-    .observe(3, { f: 'setup', value: { hasAdapter: true, changeStall } })
+    .observe(3, { f: 'setup', value: { hasAdapter: true, declares: [], changeStall } })
     .build();
   expect(membership(facts)).toMatchObject({
     outcome: 'failed',

@@ -31,6 +31,7 @@ const stored = join(import.meta.dirname, '../testdata');
 const first = join(stored, '7d7b012');
 const second = join(stored, 'd14cd4e');
 const third = join(stored, '6d462f2c');
+const withTriggers = join(stored, '6ee7f8c3');
 const withRounds = join(stored, '7a3bd828');
 const withScenarios = join(stored, '77fd8581');
 const withSignatures = join(stored, '4b30e0a2');
@@ -48,7 +49,7 @@ afterEach(() => rm(copy, { recursive: true, force: true }));
 
 test.each(
   entriesOf(
-    ...[first, second, third, withRounds, withScenarios, withSignatures].map((version) =>
+    ...[first, second, third, withTriggers, withRounds, withScenarios, withSignatures].map((version) =>
       join(version, 'runs'),
     ),
   ),

@@ -1,18 +1,16 @@
 /** Applies the chosen theme before a page is shown, and handles its theme button. Each change fires `themechange`. */
+import { migrateTheme } from '../../../formats/migrate/browser.ts';
 
 /** The key of VitePress, so that the documentation site agrees. Its values are `light`, `dark` and `auto`. */
 const key = 'vitepress-theme-appearance';
-/** Where the tutorial's page of version 0.7 stored the choice, as JSON. */
-const formerKey = 'raft-lab:tutorial:theme';
 
 const root = document.documentElement;
 const prefersDark = matchMedia('(prefers-color-scheme: dark)');
 
 function storedTheme(): string {
   try {
-    // VitePress stores `auto` on the first visit, so that value does not outrank a former choice.
-    const theme = localStorage.getItem(key) ?? 'auto';
-    return theme === 'auto' ? (localStorage.getItem(formerKey)?.replaceAll('"', '') ?? theme) : theme;
+    migrateTheme(localStorage, key);
+    return localStorage.getItem(key) ?? 'auto';
   } catch {
     return 'auto';
   }
@@ -21,7 +19,6 @@ function storedTheme(): string {
 function store(theme: string): void {
   try {
     localStorage.setItem(key, theme);
-    localStorage.removeItem(formerKey);
   } catch {
     // Without storage, the choice lasts until the page is closed.
   }
@@ -32,9 +29,7 @@ function show(theme: string): void {
   dispatchEvent(new Event('themechange'));
 }
 
-const initial = storedTheme();
-if (initial !== 'auto') store(initial);
-show(frameElement?.ownerDocument.documentElement.dataset.theme ?? initial);
+show(frameElement?.ownerDocument.documentElement.dataset.theme ?? storedTheme());
 
 prefersDark.addEventListener('change', () => show(root.dataset.theme ?? 'auto'));
 addEventListener('storage', (event) => {

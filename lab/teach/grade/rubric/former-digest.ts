@@ -7,7 +7,7 @@
  */
 import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { formerSections } from '../../../support/former-names.ts';
+import { formerSections } from '../../../formats/migrate/names.ts';
 import type { Plan } from '../../../formats/plan/plan.ts';
 import type { Item, Rubric } from './rubric.ts';
 

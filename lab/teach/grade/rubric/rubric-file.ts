@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import { contractSections, features } from '../../../conformance/api/doctor.ts';
 import { topics, isServiceTopic, serviceTopics } from '../../../scenario/topics.ts';
-import { formerSections } from '../../../support/former-names.ts';
+import { formerSections } from '../../../formats/migrate/names.ts';
 import { messageOf } from '../../../support/lab-error.ts';
 import { selectCases } from '../../../conformance/cases/all-cases.ts';
 import { courseParts } from '../../../conformance/harness/test-case.ts';

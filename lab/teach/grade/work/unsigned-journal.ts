@@ -5,7 +5,7 @@
 import { copyFile, readFile, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import * as z from 'zod';
-import { formerSections } from '../../../support/former-names.ts';
+import { formerSections } from '../../../formats/migrate/names.ts';
 import { writeError, usage } from '../../../support/lab-error.ts';
 import { parseJson } from '../../../support/parse-json.ts';
 import { replaceFile } from '../../../support/replace-file.ts';

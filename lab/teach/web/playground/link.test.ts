@@ -20,7 +20,10 @@ test.each<LinkTarget>([
   expect(parseLink(link)).toEqual(linked);
 });
 
-test('a link from an earlier release still opens its scenario', () => {});
+test('a link from an earlier release still opens its scenario or its mutant', () => {
+  expect(parseLink('#scene=figure-8&at=5')).toEqual({ scenario: 'figure-8', atMs: 5 });
+  expect(parseLink('#mutant=reads-alone&seed=1')).toEqual({ mutant: 'stale-reads', seed: 1 });
+});
 
 test.each([
   '',

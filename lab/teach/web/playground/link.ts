@@ -2,6 +2,8 @@
 import * as z from 'zod';
 import { parseJson } from '../../../support/parse-json.ts';
 import { setupSchema, timedActionSchema } from './actions.ts';
+import { migrateLink } from '../../../formats/migrate/browser.ts';
+import { currentMutant } from '../../../formats/migrate/names.ts';
 
 const linkedSchema = z.union([
   z.strictObject({ scenario: z.string().min(1), atMs: z.number().optional() }),
@@ -28,12 +30,12 @@ export function linkTo(linked: LinkTarget): string {
 
 /** Returns undefined if the fragment is not a valid playground link. */
 export function parseLink(hash: string): LinkTarget | undefined {
-  const fields = Object.fromEntries(new URLSearchParams(hash.replace(/^#/, '')));
+  const fields = migrateLink(Object.fromEntries(new URLSearchParams(hash.replace(/^#/, ''))));
   const { made, scenario, at, mutant, seed } = fields;
   if (made !== undefined) return linkedSchema.safeParse(parseJson(made)).data;
   return linkedSchema.safeParse(
     scenario === undefined
-      ? { ...(mutant !== undefined && { mutant }), seed: Number(seed) }
+      ? { ...(mutant !== undefined && { mutant: currentMutant(mutant) }), seed: Number(seed) }
       : { scenario, ...(at !== undefined && { atMs: Number(at) }) },
   ).data;
 }

@@ -1,7 +1,4 @@
-/**
- * Names that earlier releases used and that have since changed. The lab still accepts them, because users'
- * scripts, grading rubrics and replay commands contain them.
- */
+/** Names that have changed, and that stored runs, reproducers and rubrics still contain. */
 
 /** Maps the former name of a mutant to the current mutant with the same bug. */
 export const formerMutants: ReadonlyMap<string, string> = new Map([
@@ -22,11 +19,9 @@ export const formerMutants: ReadonlyMap<string, string> = new Map([
   ['truncates-never', 'never-truncates'],
 ]);
 
-/** Mutants that were removed without a replacement. */
-export const removedMutants: ReadonlySet<string> = new Set([
-  'counts-new-quorum-late',
-  'enters-configurations-late',
-]);
+export function currentMutant(name: string): string {
+  return formerMutants.get(name) ?? name;
+}
 
 /** Maps the former name of a section of docs/reference/contract.md to its current name. */
 export const formerSections: ReadonlyMap<string, string> = new Map([
@@ -45,7 +40,10 @@ export const formerRulesOfCases: ReadonlyMap<string, readonly string[]> = new Ma
   ['restart-commits-no-configuration', ['log-matching']],
 ]);
 
-/** JSON results, JUnit reports and saved failures have the search and the substeps under their former names. */
-export function storedStageName(name: string): string {
-  return name === 'search' ? 'simulation' : name.replace(/^substep /, 'part ');
+/**
+ * An image that the lab built from a Dockerfile got a new tag after every change. So in a saved failure, any tag in
+ * the lab's repository stands for the tag that the node has now.
+ */
+export function currentImage(stored: string, current: string, repository: string): string {
+  return [stored, current].every((image) => image.startsWith(repository)) ? current : stored;
 }

@@ -1,0 +1,28 @@
+import { cp, mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { recordOfRun } from '../../prepare/recorded-node.ts';
+import { runOf } from '../../results/serve/stored-runs.ts';
+import { recheckRun } from './testing/recheck-run.ts';
+
+const runs = join(import.meta.dirname, 'testdata/7d7b012/runs');
+
+test('results without a headline and a list of skipped checks are served with both', async () => {
+  expect(await runOf(runs, 'sim-stale-read')).toHaveProperty(
+    'state.results',
+    expect.objectContaining({
+      headline: expect.stringMatching(/^linearizable: \w/),
+      skipped: expect.arrayContaining([expect.objectContaining({ name: 'membership', remedy: '' })]),
+    }),
+  );
+});
+
+test('a run of the command sim is repeated with replay, and keeps its mutant when it is checked', async () => {
+  await using copy = await mkdtempDisposable(join(tmpdir(), 'raft-lab-results-'));
+  await cp(join(runs, 'sim-lost-update'), copy.path, { recursive: true });
+  const before = await recordOfRun(copy.path);
+  expect(before).toMatchObject({ node: { kind: 'reference', mutant: 'early-ack' } });
+  expect((await recheckRun(copy.path)).replay).toMatch(/ replay \S+ --mutant early-ack$/);
+  expect(await recordOfRun(copy.path)).toEqual(before);
+});
