@@ -10,7 +10,6 @@ import { isFailure, skippedCheck, type SkipCause } from './check-result.ts';
 import type { Evidence } from './evidence.ts';
 import type { Facts } from './facts/facts.ts';
 import { unmetResult, type PropertyOrSkip } from './property.ts';
-import { simViolationOf } from './violation-formats.ts';
 
 interface Doubt {
   readonly touches: (result: PropertyOrSkip) => boolean;
@@ -59,7 +58,7 @@ const stoppedBySimulator: Skip = {
  * @param bypass the proof that the nodes bypassed the lab's links, if they did
  */
 export function doubts(facts: Facts, bypass?: Evidence): Doubt[] {
-  const { timingSkipped, stoppedAt, history } = facts;
+  const { timingSkipped, stoppedAt, simViolation, history } = facts;
   const clientStall = history.find((event) => event.f === 'client-stall');
   const limit = history.find((event) => event.f === 'limit');
   const shortage = history.find((event) => event.f === 'shortage');
@@ -89,7 +88,7 @@ export function doubts(facts: Facts, bypass?: Evidence): Doubt[] {
     bypass && { touches: needsLinks, effect: { skip: bypassed } },
     bypass && { touches: named('lab'), effect: { reason: bypass, isLabFailure: true } },
     // The simulator killed the node that violated an invariant.
-    simViolationOf(facts) && {
+    simViolation && {
       touches: (result) => isLate(result) || (result.name === 'alive' && result.outcome !== 'skipped'),
       effect: { skip: stoppedBySimulator },
     },

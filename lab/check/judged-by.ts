@@ -48,9 +48,9 @@ export function selectResults(
   const writes = judgedBy.includes(linearizableWrites) ? [linearizableWithoutReads(facts)] : [];
   const links = bypass === undefined ? [] : [resultOfFindings(bypassedLinks, [violation(bypass)])];
   const results = [...writes, ...all, ...links].filter(isSelected);
-  const hasEvidence = results.some(
-    ({ name, outcome }) => outcome !== 'skipped' && !labProperties.includes(name),
-  );
+  const hasEvidence =
+    facts.simViolation !== undefined ||
+    results.some(({ name, outcome }) => outcome !== 'skipped' && !labProperties.includes(name));
   return {
     results: hasEvidence ? results : [...results, nothingJudged(judgedBy)],
     ignored: all

@@ -11,7 +11,7 @@ import { available } from './properties/available.ts';
 import { budget } from './properties/budget.ts';
 import { bypassed, findBypass } from './bypass.ts';
 import { causeOfSimViolation, resultOfSimViolation } from './sim-violation.ts';
-import { simViolationOf, type Cause } from './violation-formats.ts';
+import type { Cause } from './violation-formats.ts';
 import { damageBefore, withDamage } from './damage.ts';
 import { causeOf } from './diagnosis/cause.ts';
 import { withRepeatedAppend } from './diagnosis/repeated-append.ts';
@@ -142,7 +142,7 @@ function propertiesOf(facts: Facts): Property[] {
 /** Checks a run. This is a pure function: the same run always gets the same judgement. */
 export function judge(run: Run): Judgement {
   const facts = factsOf(run);
-  const simViolation = simViolationOf(run);
+  const { simViolation } = run;
   const bypass = findBypass(facts);
   const doubted = doubts(facts, bypass);
   const all = propertiesOf(facts).map((property) => {

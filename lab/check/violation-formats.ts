@@ -1,12 +1,9 @@
-/**
- * Converts violations to and from the released formats of `judge`, `Judgement` and `results.json`, whose field
- * names must not change. Only this file uses those names.
- */
+/** What a violation adds to a piece of evidence, and to the cause of a run: the node, and what it did. */
 import type { NodeId } from '../formats/history/history.ts';
 import type { Operation } from '../formats/history/operations.ts';
 import type { TraceLine } from '../formats/history/trace.ts';
 import { describeRule, type RaftRuleName } from './rules/rules.ts';
-import type { SimViolation, Violation } from './invariants/violation.ts';
+import type { Violation } from './invariants/violation.ts';
 
 /** Limits the trace lines that a report quotes as proof. */
 const proofLinesMax = 4;
@@ -51,25 +48,6 @@ export interface Cause extends HasDetails {
   readonly says: string;
   /** The trace lines that show the violation. */
   readonly proof: readonly string[];
-}
-
-/** The part of a run that `simViolationOf` reads. */
-export interface HasSimViolation {
-  /** The first violation that the simulator observed. */
-  readonly simViolation?: SimViolation | undefined;
-  /** The former name and format of `simViolation`. */
-  readonly brokenLaw?:
-    | (Omit<SimViolation, 'invariant'> & { readonly law: SimViolation['invariant'] })
-    | undefined;
-}
-
-export function simViolationOf({
-  simViolation,
-  brokenLaw: former,
-}: HasSimViolation): SimViolation | undefined {
-  if (former === undefined) return simViolation;
-  const { law: invariant, ...rest } = former;
-  return { invariant, ...rest };
 }
 
 /** If the proof consists of trace lines, `atNs` and `line` come from the violating node's last line in it. */

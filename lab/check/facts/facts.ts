@@ -20,6 +20,7 @@ import { setupOf, type RunSetup } from '../../formats/history/setup.ts';
 import type { Traces } from '../../formats/history/trace.ts';
 import type { Plan } from '../../formats/plan/plan.ts';
 import { firstIndex } from '../../support/first-index.ts';
+import type { SimViolation } from '../invariants/violation.ts';
 import type { RaftRuleName } from '../rules/rules.ts';
 import { faultFreeIntervals, stableIntervals, type StableInterval } from './fault-free.ts';
 import {
@@ -32,9 +33,8 @@ import {
 import { uptimesOf, partialPollsOf, pollsOf, type PartialPoll, type Uptime, type Poll } from './polls.ts';
 import { periodsOf, type Period, type Span } from './periods.ts';
 import { stepsOf, type StepTimes } from './steps.ts';
-import type { HasSimViolation } from '../violation-formats.ts';
 
-export interface Run extends HasSimViolation {
+export interface Run {
   readonly plan: Plan;
   readonly history: readonly HistoryEvent[];
   /**
@@ -45,6 +45,8 @@ export interface Run extends HasSimViolation {
   readonly logs?: NodeLogs | undefined;
   /** The captured messages between the nodes, if the lab could decode them. */
   readonly messages?: readonly MessageLine[] | undefined;
+  /** The first violation that the simulator observed. */
+  readonly simViolation?: SimViolation | undefined;
   /** The fake peers that the caller simulates. The messages that they send are not checked. */
   readonly played?: readonly NodeId[] | undefined;
   /** The end of the history, if the history was too long to keep all of it in memory. */

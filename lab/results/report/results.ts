@@ -7,7 +7,6 @@ import { powerEstimate } from '../../check/notes/power-estimate.ts';
 import { responseTimesDuringFaults } from '../../check/starvation.ts';
 import { survivedIn } from '../../check/survived.ts';
 import type { Judgement } from '../../check/verdict.ts';
-import { simViolationOf } from '../../check/violation-formats.ts';
 import type { Operation } from '../../formats/history/operations.ts';
 import { plannedFaults } from '../../formats/plan/scenario/plan-scenarios.ts';
 import { sourceStory } from '../../explain/story/source-story.ts';
@@ -18,8 +17,7 @@ import type { RunInfo } from './run-info.ts';
 export type Results = ReturnType<typeof renderResults>;
 
 export function renderResults(judgement: Judgement, info: RunInfo) {
-  const { plan, operations, phases } = judgement.facts;
-  const simViolation = simViolationOf(judgement.facts);
+  const { plan, operations, phases, simViolation } = judgement.facts;
   const count = (outcome: 'ok' | 'fail' | 'info'): number =>
     operations.filter((operation) => operation.outcome === outcome).length;
   const working = phases.get('faults');
