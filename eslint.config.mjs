@@ -84,7 +84,7 @@ export default tseslint.config(
       'lab/formats/history/guarantees.ts',
       // The files that word a remedy or a link about the adapter's file.
       'lab/check/{progress/stalls,properties/skips,properties/status/equal-hashes}.ts',
-      'lab/conformance/api/{api-failure,failure,run-check}.ts',
+      'lab/conformance/api/{report-api,failure,run-check}.ts',
     ],
     rules: {
       'no-restricted-properties': [

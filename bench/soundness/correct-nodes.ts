@@ -10,7 +10,8 @@ import { parseArgs } from 'node:util';
 import { nodeSpec } from '../../lab/cluster/node-spec.ts';
 import { selectCases } from '../../lab/conformance/cases/all-cases.ts';
 import type { TestCase } from '../../lab/conformance/harness/test-case.ts';
-import { renderSuiteResult } from '../../lab/conformance/report/render-results.ts';
+import { caseScreen } from '../../lab/conformance/report/case-screen.ts';
+import { renderFailure } from '../../lab/results/report/render-failure.ts';
 import { NodeNotTestable } from '../../lab/conformance/runner/node-not-testable.ts';
 import { failedCases } from '../../lab/conformance/runner/suite-result.ts';
 import { buildNode } from '../../lab/prepare/build-node.ts';
@@ -135,7 +136,9 @@ async function runRound({ name, cases, ...choice }: CorrectNode, round: number):
     round,
     seconds: Math.round(ms / 1_000),
     passed: results.filter(({ outcome }) => outcome === 'passed').length,
-    falsePositive: failedCases(results).length > 0 ? renderSuiteResult(results, name) : '',
+    falsePositive: failedCases(results)
+      .map((result) => renderFailure(caseScreen(result)))
+      .join('\n'),
     inconclusive: results.flatMap((result) =>
       result.outcome === 'inconclusive'
         ? `? ${result.testCase.name}: ${result.precondition}; ${result.seen}`

@@ -27,7 +27,7 @@ function compared(command: readonly string[], service: string, report: string) {
     status,
     ...expectedFailures,
     passed: cases.filter(({ outcome }) => outcome === 'kept').length,
-    wasOverloaded: cases.some(({ wasBusy }) => wasBusy === true),
+    wasOverloaded: cases.some(({ cause }) => cause === 'overload'),
   };
 }
 

@@ -1,5 +1,5 @@
 import { knownCases } from '../conformance/cases/all-cases.ts';
-import { caseToJson, renderCaseList } from '../conformance/report/render-results.ts';
+import { caseToJson, renderCaseList } from '../conformance/report/case-list.ts';
 import { expectedIn, handwrittenScenarios, limitScenarios } from '../sim/counterexamples/handwritten.ts';
 import { printLine } from './log-line.ts';
 import { checksNamed } from '../conformance/api/catalogue.ts';

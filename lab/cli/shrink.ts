@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { reportedJudgement, withExpectedFailures } from '../check/expected/compare-run.ts';
 import { describeNode, type NodeOptions } from '../cluster/node-spec.ts';
 import { describeSteps } from '../conformance/report/describe-steps.ts';
-import { notTestableScreen } from '../conformance/report/suite-failure.ts';
+import { notTestableScreen } from '../conformance/report/case-screen.ts';
 import { caseNamed } from '../conformance/reproducer/replay-case.ts';
 import { checkNameSchema, scenarioOfCase, writeReproducer } from '../conformance/reproducer/reproducer.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';

@@ -12,12 +12,12 @@ import { Registers } from '@raft-lab/node/registers/registers.ts';
 import { casesWithoutCrashPoints, selectCases } from '../conformance/cases/all-cases.ts';
 import type { Harness } from '../conformance/harness/harness.ts';
 import { heartbeatMs } from '../conformance/harness/settings.ts';
-import { renderSuiteResult } from '../conformance/report/render-results.ts';
 import { exitCodeOfCases, failedCases } from '../conformance/runner/suite-result.ts';
 import { mutantNamed } from '../support/mutants.ts';
 import { runCasesInVirtualTime } from './conformance.ts';
 import { bugReports } from './testdata/bug-reports/bug-reports.ts';
 import { flawsOfProof } from './testdata/proof-flaws.ts';
+import { concludedCases, terminalOf } from '../conformance/testdata/concluded.ts';
 
 test("a leader may wait the contract's 30 s for a new server", async () => {
   class Patient extends Raft {
@@ -135,7 +135,7 @@ describe('a mutant fails with the rule that it violates', () => {
     expect(failedCases(results).map((failed) => failed.rule)).toEqual([rule]);
     expect(exitCodeOfCases(results)).toBe(1);
     expect(results.flatMap(flawsOfProof)).toEqual([]);
-    expect(renderSuiteResult(results, 'raft-lab rules')).toContain(`raft-lab rules --only ${caseName}`);
+    expect(terminalOf(concludedCases(results))).toContain(`raft-lab verify --only ${caseName}`);
     const transcript = failedCases(results)[0]?.transcript ?? [];
     expect(transcript.length).toBeGreaterThan(0);
     // The transcript ends with the violating message.

@@ -23,7 +23,7 @@ const anyContent = /^/;
 
 /** The end of the path of each file that the lab writes, and how its content begins. The first row that matches counts. */
 const kinds: readonly (readonly [path: RegExp, content: RegExp | typeof besideRecord])[] = [
-  [/\/(?:report|verify|findings|failure|rules|step-[\d.]+)\.html$/, signatures.page],
+  [/\/(?:report|verify|findings|failure|api|rules|step-[\d.]+)\.html$/, signatures.page],
   [/\/junit\.xml$/, signatures.junit],
   [/\/summary\.md$/, signatures.summary],
   [/\/(?:api|rules)\.json$/, /^\{\s*"exitCode"/],

@@ -54,6 +54,7 @@ const reports = [
   'failure.html',
   'rules.html',
   'rules.json',
+  'api.html',
   'api.json',
 ];
 

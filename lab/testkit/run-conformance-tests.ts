@@ -2,11 +2,12 @@
 import { join } from 'node:path';
 import { describeNode } from '../cluster/node-spec.ts';
 import { selectCases } from '../conformance/cases/all-cases.ts';
-import { renderSkipped, renderSuiteResult } from '../conformance/report/render-results.ts';
+import { comparisonLines } from '../results/report/comparison.ts';
+import { notTestedIn } from '../stages/stage-lines.ts';
 import { NodeNotTestable } from '../conformance/runner/node-not-testable.ts';
 import { conformanceStage } from '../conformance/stages/conformance-stage.ts';
 import type { CaseRun } from '../conformance/stages/evidence.ts';
-import { outcomeOf, type StageResult } from '../stages/result.ts';
+import type { StageResult } from '../stages/result.ts';
 import { requireFakePeers } from '../conformance/stages/run-cases.ts';
 import type { StageContext } from '../stages/stage.ts';
 import { buildTestbed } from '../prepare/build-testbed.ts';
@@ -43,17 +44,23 @@ export async function runConformanceTests({
     const folder = join(context.out, `rules-${nameOfTest() ?? node.name}`);
     await removePass(folder);
     const stage = await conformanceStage(testbed, { ...context, isThorough }, { cases, folder });
-    const { run, results, command, report, comparison } = stage.evidence;
+    const { run, results } = stage.evidence;
     requireTestable(stage, run);
+    const checks = stage.checks.slice(0, results.length);
+    const notTested = notTestedIn({ ...stage, checks, name: 'conformance', ms: run.ms }).map(
+      (line) => `Not tested: ${line}`,
+    );
     // Print the skipped test cases, because a test runner shows no message for a passing test.
-    for (const paragraph of renderSkipped(results))
-      process.stderr.write(`runConformanceTests: ${paragraph}\n`);
-    printComparison(comparison);
-    const text =
-      stage.screen !== undefined && outcomeOf(stage) === 'failed'
-        ? renderScreen(stage.screen)
-        : `${renderSuiteResult(results, command, comparison, report)}\nTested: ${describeNode(node.spec)}\nReport: ${report}`;
-    return new ConformanceResults({ checks: stage.checks.slice(0, results.length) }, text);
+    for (const line of notTested) process.stderr.write(`runConformanceTests: ${line}\n`);
+    printComparison(stage.comparison);
+    const summary = [
+      stage.summary,
+      ...notTested,
+      ...comparisonLines(stage.comparison),
+      `Tested: ${describeNode(node.spec)}`,
+      `Report: ${stage.report}`,
+    ];
+    return new ConformanceResults({ checks }, stage.screen ? renderScreen(stage.screen) : summary.join('\n'));
   });
 }
 

@@ -3,13 +3,14 @@ import { guaranteesOfSpec, type NodeSpec } from '../../cluster/node-spec.ts';
 import { catalogue, checksOfSystems } from './catalogue.ts';
 import type { ApiCheck } from './check.ts';
 import { isNewFailure } from '../../stages/checks/check-kind.ts';
+import { reportChecks } from '../../stages/checks/conclude-checks.ts';
+import { encodingNotes } from './encoding-note.ts';
+import { apiFormat, ranApiChecks } from './report-api.ts';
 import { apiKind } from './shared-cluster.ts';
-import { showsFailure } from '../../results/report/failure-screen.ts';
-import { apiResult } from './api-result.ts';
 import type { ApiEvidence, ApiOptions, ApiSimulator } from './examination.ts';
-import { asRequired, type StageResult } from '../../stages/result.ts';
+import type { StageResult } from '../../stages/result.ts';
 import type { Purpose } from '../../stages/selection/selected-plan.ts';
-import { expectedFlag, interrupted, withNode, type StageContext } from '../../stages/stage.ts';
+import { expectedFlag, interrupted, type StageContext } from '../../stages/stage.ts';
 import { requireHost, verifyCommand, type Testbed } from '../../stages/testbed/testbed.ts';
 import { nodesStart } from './checks/start.ts';
 
@@ -26,24 +27,21 @@ export async function apiStage(
   const { node } = testbed;
   const { checks = applicableChecks(node.spec) } = options;
   const beganMs = performance.now();
-  const files = testbed.isInMemory === true ? undefined : await import('./api-files.ts');
-  const evidence = await examine(testbed, context, { ...options, checks });
+  const evidence = await runOnHost(testbed, context, { ...options, checks });
+  const ms = performance.now() - beganMs;
   const { findings, output } = evidence;
-  const { expected, signal } = context;
-  if (signal.aborted && !findings.some((finding) => isNewFailure(apiKind, expected, finding)))
-    throw interrupted('before all API checks had run');
+  const failure = findings.find((result) => isNewFailure(apiKind, context.expected, result));
+  if (context.signal.aborted && failure === undefined) throw interrupted('before all API checks had run');
   const tests = selectingFlag(node.spec, checks);
-  const command = verifyCommand(testbed, tests, ...expectedFlag(context));
-  const { screen, ...rest } = apiResult(node, findings, output, { ...options, command, expected });
-  const hasFailed = screen !== undefined && showsFailure(screen);
-  const replay = hasFailed ? await files?.saveApiReproducer(node, context, tests) : screen?.replay;
-  const result = { ...rest, screen: screen && withNode({ ...screen, replay }, node), evidence };
-  const report = await files?.saveApi(node, context, {
-    ...asRequired(result),
-    name: 'api',
-    ms: performance.now() - beganMs,
-  });
-  return { ...result, screen: result.screen && { ...result.screen, report } };
+  const files = testbed.isInMemory === true ? undefined : await import('./api-files.ts');
+  const replay =
+    failure === undefined
+      ? verifyCommand(testbed, tests, ...expectedFlag(context))
+      : await files?.saveApiReproducer(node, context, tests);
+  const ran = ranApiChecks(findings, { ...options, output, replay, notes: encodingNotes(node.spec) });
+  const place = { stage: 'api', folder: `${context.out}/api`, format: apiFormat, ms };
+  const stage = await reportChecks(testbed, context, { ...ran, selected: checks.length }, place);
+  return { ...stage, recording: failure?.outcome === 'failed' ? failure.recording : undefined, evidence };
 }
 
 /** Runs the check that the nodes start, and then `selected`. A node that merely starts has passed nothing. */
@@ -63,7 +61,7 @@ export async function selectedApiStage(
   return { ...result, checks };
 }
 
-async function examine(
+async function runOnHost(
   testbed: Testbed<ApiSimulator>,
   context: StageContext,
   options: ApiOptions & Purpose,

@@ -4,11 +4,4 @@ export { nodesStart } from './checks/start.ts';
 export { features } from '../../formats/plan/features.ts';
 export { failureLines, failureOf, failureSchema, type StoredApiFailure } from './failure.ts';
 export type { CheckFinding } from './finding.ts';
-export {
-  countFindings,
-  findingsToJson,
-  renderCheckLine,
-  renderFinding,
-  renderSummary,
-  storedOutcome,
-} from './render-findings.ts';
+export { renderFinding, storedOutcome } from './render-findings.ts';

@@ -5,7 +5,6 @@ import type { OpenSuite, Picked, SuiteCall, SuiteTests } from '../../stages/suit
 import { applicableChecks, selectedApiStage } from './api-stage.ts';
 import { catalogue, checksNamed } from './catalogue.ts';
 import type { ApiCheck } from './check.ts';
-import { withEncodingNote } from './encoding-note.ts';
 import type { ApiSimulator } from './examination.ts';
 
 export const apiCheckNames: readonly string[] = catalogue.map(({ name }) => name);
@@ -27,14 +26,13 @@ function open({ testbed, request, names, started }: SuiteCall<ApiSimulator>): Op
   const later = names === undefined ? (request.stages ?? stageNames) : [];
   const onStart = (): void => started.resolve(undefined);
   return {
-    async run(_, context) {
+    run(_, context) {
       context.signal.addEventListener('abort', onStart, { once: true });
-      const result = await selectedApiStage(testbed, context, checksFor(spec, names), {
+      return selectedApiStage(testbed, context, checksFor(spec, names), {
         isCoursework: isCoursework(spec),
         checksChanges: later.includes('search') || later.includes('cluster'),
         onStarted: onStart,
       }).finally(onStart);
-      return { ...result, screen: result.screen && withEncodingNote(result.screen, spec) };
     },
   };
 }

@@ -2,9 +2,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, test } from '@jest/globals';
-import { exitCodeOfFindings } from '../../stages/testdata/exit-codes.ts';
 import { NodeStartError } from '../../cluster/cluster.ts';
-import { apiFailure } from './api-failure.ts';
 import { catalogue } from './catalogue.ts';
 import type { ApiCheck } from './check.ts';
 import { connectionChecks } from './checks/connections.ts';
@@ -15,6 +13,7 @@ import { plantedFaults, problem, refusing } from './testdata/faults.ts';
 import { FaultyCluster } from './testdata/faulty-cluster.ts';
 import { allowedVariants } from './testdata/allowed-variants.ts';
 import { raftGuarantees } from '../../formats/history/guarantees.ts';
+import { concludedApi, exitCodeOfApi } from '../testdata/concluded.ts';
 
 async function findingsOf(...args: Parameters<typeof runOnCluster>): Promise<readonly CheckFinding[]> {
   return (await runOnCluster(...args)).findings;
@@ -38,7 +37,7 @@ describe('the API checks pass a node that', () => {
       const findings = await findingsOf(cluster);
       expect(findings.filter(isApplicable).filter(({ outcome }) => outcome !== 'passed')).toEqual([]);
       expect(findings.map(({ name }) => name)).toEqual(catalogue.map(({ name }) => name));
-      expect(exitCodeOfFindings(findings)).toBe(0);
+      expect(exitCodeOfApi(findings)).toBe(0);
     },
   );
 });
@@ -46,7 +45,7 @@ describe('the API checks pass a node that', () => {
 test('a lost write is shown with the kill and the restart between its requests', async () => {
   await using cluster = new FaultyCluster({ mutant: 'forgets-log' });
   const checks = catalogue.filter(({ name }) => name === 'kill-keeps-data');
-  const events = apiFailure(await findingsOf(cluster, { checks }), 'replay')?.steps?.map(({ text }) => text);
+  const events = concludedApi(await findingsOf(cluster, { checks })).screen?.steps?.map(({ text }) => text);
   expect(events?.join('\n')).toMatch(/PUT[^]*kills n1, n2, n3[^]*restarts n1, n2, n3[^]*GET \/registers/);
 });
 
@@ -85,7 +84,7 @@ describe('planted faults', () => {
       expect(failed.map(({ name }) => name)).toEqual(fails);
       if (hint !== undefined) expect(failed.map((finding) => finding.hint)).toEqual(fails.map(() => hint));
       expect(findings.map(({ name }) => name)).toEqual(catalogue.map(({ name }) => name));
-      expect(exitCodeOfFindings(findings)).toBe(1);
+      expect(exitCodeOfApi(findings)).toBe(1);
     },
   );
 
@@ -155,7 +154,7 @@ describe('an examination', () => {
       { name: 'sigterm-ends-it', cause: 'lab', reason: expect.stringContaining(message) },
       { name: 'restart-keeps-data', cause: 'lab' },
     ]);
-    expect(exitCodeOfFindings(findings)).toBe(4);
+    expect(exitCodeOfApi(findings)).toBe(4);
   });
 
   test('throws if the lab cannot start the nodes', async () => {
@@ -176,7 +175,7 @@ describe('an examination', () => {
       // The reason must state how many requests timed out (twenty-odd), and the timeout (5 s).
       reason: expect.stringMatching(/^2\d\b.*\b5 s\b/),
     });
-    expect(exitCodeOfFindings(findings)).toBe(1);
+    expect(exitCodeOfApi(findings)).toBe(1);
     expect(cluster.clock.nowNs() / 1e9).toBeLessThan(180);
   });
 
@@ -201,7 +200,7 @@ describe('an examination', () => {
         ...catalogue.filter(({ feature }) => feature !== undefined).map(({ name }) => name),
       ].sort(byCatalogue),
     );
-    expect(exitCodeOfFindings(findings)).toBe(0);
+    expect(exitCodeOfApi(findings)).toBe(0);
   });
 
   test('can be interrupted', async () => {

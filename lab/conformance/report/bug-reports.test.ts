@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { raftRuleNames } from '../../check/rules/rules.ts';
 import { selectCases, allCases } from '../cases/all-cases.ts';
-import { renderCaseList } from './render-results.ts';
+import { renderCaseList } from './case-list.ts';
 import { reportsInMarkdown, describeReports, reportsOfRule } from '../../check/rules/bug-reports.ts';
 import { reportsOf } from './describe-failure.ts';
 

@@ -19,7 +19,7 @@ function nodeOutputOf({ output = '', isCrash }: HasOutput): NodeOutput {
   };
 }
 
-export function caseException(result: HasOutput): Row[] {
+function caseException(result: HasOutput): Row[] {
   return exceptionRows(nodeOutputOf(result));
 }
 

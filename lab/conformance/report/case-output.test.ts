@@ -5,17 +5,15 @@ import { expect, test } from '@jest/globals';
 import { NodeStartError } from '../../cluster/cluster.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { renderFailure, screenLines } from '../../results/report/render-failure.ts';
-import type { NodeRecord } from '../../results/run-store/node-record.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
-import { scenarioOfCase } from '../reproducer/reproducer.ts';
 import { NodeNotTestable } from '../runner/node-not-testable.ts';
-import { preconditionNotMet, type TestResult } from '../runner/test-result.ts';
+import { preconditionNotMet, type FailedResult, type TestResult } from '../runner/test-result.ts';
 import { examinedOf } from '../testdata/examined.ts';
 import { saveOutput } from './case-output.ts';
-import { replayFailure } from './render-reproducer.ts';
-import { renderSuiteResult } from './render-results.ts';
-import { notTestableScreen, suiteFailure } from './suite-failure.ts';
-import { writeSuiteReports } from './write-suite-reports.ts';
+import { caseScreen, notTestableScreen } from './case-screen.ts';
+import { concludeCases } from '../stages/conformance-stage.ts';
+import type { Testbed } from '../../stages/testbed/testbed.ts';
+import { commandNode } from '../../stages/testdata/nodes.ts';
 
 const output = `a debug print\nTraceback (most recent call last):\n  File "${'/deep'.repeat(40)}/node.py", line 7, in vote\n    x = r["id"]\nKeyError: '${'id '.repeat(200)}'\n`;
 const message = { from: 'n2', to: 'n1', kind: 'call', topic: 'entries' } as const;
@@ -26,7 +24,7 @@ const transcript = Array.from({ length: 100 }, (_, atMs) =>
 );
 const testCase = caseNamed('one-vote');
 const evidence = { rule: testCase.rule, expected: '<expected>', seen: '<seen>', transcript, output };
-const failed: TestResult = {
+const failed: FailedResult = {
   ...evidence,
   name: testCase.name,
   testCase,
@@ -38,25 +36,21 @@ const failed: TestResult = {
   stepsRun: 1,
 };
 const examined = examinedOf({ peerMessages: 1 });
-const command = 'raft-lab rules';
-const record: NodeRecord = {
-  version: 1,
-  cluster: 'process',
-  node: { kind: 'reference' },
-  env: {},
-  withheld: [],
-};
+const noHost = { reason: 'the test starts no node', remedy: '' };
+const testbed: Testbed = { node: commandNode('node'), real: noHost, virtual: noHost };
 
 async function suiteScreen(folder: string, results: TestResult[]): Promise<FailureScreen | undefined> {
-  const report = await writeSuiteReports(folder, { results, record });
+  const context = { out: folder, signal: new AbortController().signal };
+  const options = { folder, cases: results.map((result) => result.testCase) };
+  const { screen } = await concludeCases(testbed, context, options, { results, simulated: new Set(), ms: 1 });
   expect(await readFile(join(folder, 'rules.json'), 'utf8')).not.toContain('a debug print');
-  return suiteFailure({ results, command, report });
+  return screen;
 }
 
 const screens: Record<string, (folder: string) => Promise<FailureScreen | undefined>> = {
   'a test case': (folder) => suiteScreen(folder, [failed]),
   'a replay': async (folder) =>
-    replayFailure(scenarioOfCase(testCase), failed, 'x.json', await saveOutput(folder, 'replay', failed)),
+    caseScreen(failed, { outputPath: await saveOutput(folder, 'replay', failed) }),
   'a start': async (folder) => {
     const error = new NodeNotTestable(new NodeStartError('n1', 'exited', 'n1 exited', output), transcript);
     return notTestableScreen(error, await saveOutput(folder, 'start', error));
@@ -75,15 +69,16 @@ test.each(Object.entries(screens))(
   },
 );
 
-test('the summary quotes the exception of an inconclusive test case', () => {
+test('the screen quotes the exception of an inconclusive test case', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-output-'));
   const open = { ms: 1, transcript, ...preconditionNotMet('', '') };
   const results = [
     { ...open, name: 'gap-refused', testCase: caseNamed('gap-refused'), output: 'a print' },
     { ...open, name: testCase.name, testCase, output },
   ];
-  expect(renderSuiteResult(results, command, undefined, 'out/rules.html')).toMatch(
-    /KeyError.*node\.py:7.* out\/nodes\/one-vote\.log/s,
-  );
+  const screen = await suiteScreen(folder.path, results);
+  expect(screen?.exception?.join()).toMatch(/KeyError.*node\.py:7/s);
+  expect(screen?.outputPath).toBe(join(folder.path, 'nodes/one-vote.log'));
 });
 
 test('the output of a failure is removed once its test case passes', async () => {

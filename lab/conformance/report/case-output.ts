@@ -1,17 +1,12 @@
 /** Saves what the node printed during a test case, and shows it with the failure. */
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { replaceFile } from '../../support/replace-file.ts';
-import { caseException, exceptionUnlessQuoted, type HasOutput } from './case-exception.ts';
+import { exceptionUnlessQuoted, type HasOutput } from './case-exception.ts';
 
 /** @param name the name of a test case or a reproducer */
 export function outputFile(folder: string, name: string): string {
   return join(folder, 'nodes', `${name}.log`);
-}
-
-/** @param report the path of `rules.html`, if it was written */
-export function outputBeside(report: string | undefined, name: string): string | undefined {
-  return report && outputFile(dirname(report), name);
 }
 
 /** @returns the path of the file, or undefined if there is no output to save */
@@ -24,14 +19,6 @@ export async function saveOutput(
   const file = outputFile(folder, name);
   await replaceFile(file, output);
   return file;
-}
-
-/** Returns the first result whose output has an exception, or else the first that has output. */
-export function mostInformative<Result extends HasOutput>(results: readonly Result[]): Result | undefined {
-  return (
-    results.find((result) => caseException(result).length > 0) ??
-    results.find(({ output }) => output !== undefined)
-  );
 }
 
 /** Adds the source line and the node's exception to a screen, and the path of the output if it was saved. */

@@ -1,11 +1,7 @@
 /** Groups test cases by the section of the Raft paper or thesis that they cite first. */
-import type { TestResult } from '../runner/test-result.ts';
-
-interface Section {
-  readonly name: string;
-  /** The sources, as a reader would look them up. */
-  readonly cites: string;
-}
+import type { Section } from '../../stages/checks/reported-check.ts';
+import type { CheckName } from '../harness/outcome.ts';
+import type { TestCase } from '../harness/test-case.ts';
 
 const crashPoints: Section = { name: 'crash points', cites: 'Raft, figure 2' };
 const other: Section = { name: 'other', cites: '' };
@@ -23,16 +19,13 @@ const bySource: readonly (Section & { readonly source: RegExp })[] = [
   { name: 'contract', cites: 'docs/reference/contract.md', source: /^contract/ },
 ];
 
-/** Returns the sections that have results, in the order of the paper. */
-export function groupBySection(
-  results: readonly TestResult[],
-): readonly (Section & { readonly results: readonly TestResult[] })[] {
-  const groups = Map.groupBy(results, ({ testCase }): Section => {
-    if (testCase.crashPlan !== undefined) return crashPoints;
-    return bySource.find(({ source }) => source.test(testCase.source)) ?? other;
-  });
-  return [...bySource, crashPoints, other].flatMap((section) => {
-    const own = groups.get(section);
-    return own === undefined ? [] : { name: section.name, cites: section.cites, results: own };
-  });
+/** The sections are ranked in the order of the paper. */
+export function sectionOf({ source, crashPlan }: TestCase<CheckName>): Section {
+  const section =
+    crashPlan === undefined ? (bySource.find((each) => each.source.test(source)) ?? other) : crashPoints;
+  return {
+    name: section.name,
+    cites: section.cites,
+    rank: [...bySource, crashPoints, other].indexOf(section),
+  };
 }

@@ -1,6 +1,5 @@
 /** Compares the results of test cases with the user's expected failures. */
 import {
-  describeId,
   isRuleOnly,
   type Comparison,
   type ExpectedFailure,
@@ -32,27 +31,13 @@ export const caseKind: CheckKind<TestResult<CheckName>> = {
   },
 };
 
-export function failsAsExpected(list: ExpectedFailures | undefined, result: TestResult<CheckName>): boolean {
-  return isAccepted(caseKind, list, result);
-}
-
-/** Returns the expected failure that a result counts as, if there is one. */
-export function expectedIn(
-  comparison: Comparison | undefined,
-  result: TestResult<CheckName>,
-): Comparison['expected'][number] | undefined {
-  if (result.outcome !== 'failed') return undefined;
-  const id = describeId(failureOf(result));
-  return comparison?.expected.find((failure) => describeId(failure) === id);
-}
-
 /** Returns the findings that the unexpected failures form. An expected failure never absorbs a new one. */
 export function newFindings(
   results: readonly TestResult[],
-  comparison: Comparison | undefined,
+  list: ExpectedFailures | undefined,
 ): readonly CaseGroup[] {
   const setting = results.some(({ isCourseCode }) => isCourseCode) ? 'course' : 'general';
-  const unexpected = results.filter((result) => expectedIn(comparison, result) === undefined);
+  const unexpected = results.filter((result) => !isAccepted(caseKind, list, result));
   return findingsOf(unexpected, setting);
 }
 
@@ -87,11 +72,11 @@ export async function runPastExpected<Rule extends CheckName>(
   return first;
 }
 
-/** Compares the results of test cases or reproducers with the expected failures. */
+/** Compares the results of several replays with the expected failures. */
 export function compareSuite(
   list: ExpectedFailures | undefined,
   results: readonly TestResult<CheckName>[],
 ): Comparison | undefined {
-  const exitCode = exitCodeOfCases(results, (result) => failsAsExpected(list, result));
+  const exitCode = exitCodeOfCases(results, (result) => isAccepted(caseKind, list, result));
   return list && { ...compareResults(caseKind, list, results), exitCode };
 }

@@ -5,7 +5,7 @@ import { runCasesInVirtualTime } from '../../sim/conformance.ts';
 import { Inaction } from '../harness/citations.ts';
 import { advice, noEvidence, violation } from '../harness/outcome.ts';
 import type { TestCase } from '../harness/test-case.ts';
-import { suiteToJson } from '../report/render-results.ts';
+import { concludedCases, jsonOf } from '../testdata/concluded.ts';
 
 const witness = { granted: { term: 1, voteGranted: true } } as const;
 const ofMonitor = new ViolationError({ rule: 'steps-down', node: 'n1', message: 'n1 stayed' });
@@ -42,7 +42,7 @@ test.each<[string, string, Error, Partial<TestCase>]>([
   });
   expect(results).toMatchObject([{ outcome }]);
   // In `rules.json`, only the mark tells advice from a failure.
-  expect(JSON.parse(suiteToJson(results))).toMatchObject({
+  expect(jsonOf(concludedCases(results))).toMatchObject({
     exitCode: outcome === 'failed' ? 1 : 0,
     answers: [{ outcome: 'broken', isAdvice: outcome === 'advice' }],
   });

@@ -131,7 +131,10 @@ export type FailedResult<Rule extends CheckName = RaftRuleName> = TestResult<Rul
 export type DeviationResult<Rule extends CheckName = RaftRuleName> = TestResult<Rule> &
   (Failed<Rule> | Advice<Rule>);
 
-export type UnmetResult = Extract<TestResult, { readonly outcome: 'failed' | 'advice' | 'inconclusive' }>;
+export type UnmetResult<Rule extends CheckName = RaftRuleName> = Extract<
+  TestResult<Rule>,
+  { readonly outcome: 'failed' | 'advice' | 'inconclusive' }
+>;
 
 export function isDeviation<Result extends TestOutcome<CheckName>>(
   result: Result,
@@ -139,7 +142,9 @@ export function isDeviation<Result extends TestOutcome<CheckName>>(
   return result.outcome === 'failed' || result.outcome === 'advice';
 }
 
-export function isUnmetCase(result: TestResult | undefined): result is UnmetResult {
+export function isUnmetCase<Rule extends CheckName>(
+  result: TestResult<Rule> | undefined,
+): result is UnmetResult<Rule> {
   return result !== undefined && (isDeviation(result) || result.outcome === 'inconclusive');
 }
 

@@ -1,25 +1,21 @@
-/** Writes the reports and the reproducers of a run of test cases. */
+/** Writes the reproducers and the node's output for a run of test cases. */
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { clusterFlag, describeNode } from '../../cluster/node-spec.ts';
+import { clusterFlag } from '../../cluster/node-spec.ts';
 import { nodeRecord } from '../../results/run-store/node-record.ts';
-import { verdictOf, type EndedStage } from '../../stages/run-stages.ts';
-import { casesFormat } from '../../stages/stage-junit.ts';
-import { writeCiReports } from '../../stages/stage-reports.ts';
-import type { TestedNode } from '../../stages/testbed/testbed.ts';
+import { signedRecord } from '../../results/run-store/signed-record.ts';
 import { replayOfFile, saveTests } from '../../stages/save-reproducer.ts';
 import type { StageContext } from '../../stages/stage.ts';
-import { saveOutput } from '../report/case-output.ts';
-import type { PageOptions } from '../report/html.ts';
-import type { SuiteOutcome } from '../report/suite-failure.ts';
-import { writeSuiteReports } from '../report/write-suite-reports.ts';
+import type { TestedNode } from '../../stages/testbed/testbed.ts';
+import { outputFile, saveOutput } from '../report/case-output.ts';
+import type { CaseLinks } from '../report/case-screen.ts';
+import type { LessonOf } from '../report/report-cases.ts';
 import { writeReproducer } from '../reproducer/reproducer.ts';
 import { NodeNotTestable } from '../runner/node-not-testable.ts';
-import { failedCases } from '../runner/suite-result.ts';
-import type { FailedResult, TestResult } from '../runner/test-result.ts';
+import type { TestResult } from '../runner/test-result.ts';
 import { reproducerOfCase } from '../shrink/shrink-run.ts';
-import { startOutput } from './case-screens.ts';
 import type { ConformanceEvidence } from './evidence.ts';
-import { signedRecord } from '../../results/run-store/signed-record.ts';
+import { startOutput } from './not-testable.ts';
 
 export interface CaseFiles {
   /** The folder for the reports, such as `rules.html`. */
@@ -27,68 +23,42 @@ export interface CaseFiles {
   /** Where the next call looks for the worst failure. The reproducer of every failure is next to the reports. */
   readonly reproducerFile?: string | undefined;
   /** Saves further pages into the folder, and returns the links from the test cases to them. */
-  readonly saveLinked?:
-    | ((folder: string, results: readonly TestResult[]) => Promise<PageOptions['linkOf']>)
-    | undefined;
+  readonly saveLinked?: ((folder: string, results: readonly TestResult[]) => Promise<LessonOf>) | undefined;
 }
 
-interface SavedCases extends ConformanceEvidence {
-  /** How many test cases were selected. */
-  readonly selected: number;
-  readonly explain: (replays: SuiteOutcome['replays']) => PageOptions['screen'];
-  readonly worst: FailedResult | undefined;
-}
-
-/** Resolves with what the screens of the test cases refer to. */
+/** Resolves with what the screens refer to, by test case. Those of a node that cannot be tested are under `startOutput`. */
 export async function saveCases(
   node: TestedNode,
   context: StageContext,
-  files: CaseFiles,
-  cases: SavedCases,
-): Promise<Pick<SuiteOutcome, 'report' | 'replays'>> {
-  const { folder, saveLinked } = files;
-  const linkOf = await saveLinked?.(folder, cases.results);
-  if (cases.run.obstacle instanceof NodeNotTestable)
-    await saveOutput(folder, startOutput, cases.run.obstacle);
-  const replays = await saveReproducers(node, context, files, cases);
-  const [screen, record] = [cases.explain(replays), signedRecord(nodeRecord(node), context.out)];
-  return { replays, report: await writeSuiteReports(folder, { ...cases, screen, linkOf, record }) };
-}
-
-export function saveCaseVerdict(
-  node: TestedNode,
-  { folder }: CaseFiles,
-  stage: EndedStage,
-  headline: string,
-): Promise<void> {
-  return writeCiReports(folder, describeNode(node.spec), { ...verdictOf([stage]), headline }, casesFormat);
-}
-
-/** Returns the commands that replay the saved reproducers, by test case. */
-async function saveReproducers(
-  node: TestedNode,
-  context: StageContext,
   { folder, reproducerFile }: CaseFiles,
-  { run, results, worst }: SavedCases,
-): Promise<Map<string, string>> {
-  const commands = new Map<string, string>();
-  for (const result of failedCases(results)) {
-    const { testCase, seen, crash } = result;
-    const file = join(folder, `${testCase.name}.json`);
-    // The remaining failure is that of a node which did not start.
+  { run, results }: ConformanceEvidence,
+  worst: TestResult | undefined,
+): Promise<Map<string, CaseLinks>> {
+  const links = new Map<string, CaseLinks>();
+  if (run.obstacle instanceof NodeNotTestable)
+    links.set(startOutput, { outputPath: await saveOutput(folder, startOutput, run.obstacle) });
+  for (const result of results) {
+    const { name } = result;
+    const outputPath = await saveOutput(folder, name, result);
+    // The output of an earlier failure must not be taken for this run's.
+    if (outputPath === undefined) await rm(outputFile(folder, name), { force: true });
+    links.set(name, { outputPath });
+    if (result.outcome !== 'failed') continue;
+    const file = join(folder, `${name}.json`);
+    // A failure that the run does not have is that of a node which did not start.
     if (!run.results.includes(result)) {
-      commands.set(startOutput, await saveTests(file, `--only ${testCase.name}`, node, context));
+      const replay = await saveTests(file, `--only ${name}`, node, context);
+      links.set(startOutput, { ...links.get(startOutput), replay });
       continue;
     }
-    const reproducer = reproducerOfCase(
-      testCase.name,
-      seen,
-      signedRecord(nodeRecord(node), context.out),
-      crash?.point,
-    );
+    const record = signedRecord(nodeRecord(node), context.out);
+    const reproducer = reproducerOfCase(name, result.seen, record, result.crash?.point);
     await writeReproducer(file, reproducer);
     if (result === worst && reproducerFile !== undefined) await writeReproducer(reproducerFile, reproducer);
-    commands.set(testCase.name, replayOfFile(file, node.spec, context, ...clusterFlag(node.spec)));
+    links.set(name, {
+      outputPath,
+      replay: replayOfFile(file, node.spec, context, ...clusterFlag(node.spec)),
+    });
   }
-  return commands;
+  return links;
 }

@@ -1,21 +1,20 @@
 /** The stages `conformance` and `crash-points`: test cases, in which one real node runs among fake peers. */
-import type { CheckResult } from '../../check/check-result.ts';
-import type { TestCase } from '../harness/test-case.ts';
-import { findingScreen, suiteFailure } from '../report/suite-failure.ts';
-import { suiteHeadline } from '../report/suite-headline.ts';
-import { compareSuite, newFindings } from '../runner/expected-results.ts';
-import { NodeNotTestable } from '../runner/node-not-testable.ts';
-import type { TestResult } from '../runner/test-result.ts';
-import { countOf } from '../../support/count-of.ts';
-import { checkOfCase, failedToStart, findingOfCases, resultNotRun } from './case-checks.ts';
-import { inconclusiveCases, notTestableCases, unfinishedCase } from './case-screens.ts';
-import type { CaseRun, ConformanceEvidence } from './evidence.ts';
-import { failedName, outcomeOf, skippedChecks, skippedStage, type StageResult } from '../../stages/result.ts';
-import { runCases, runUntilUnmet, type CaseRunOptions } from './run-cases.ts';
-import { expectedFlag, interrupted, withNode, type StageContext } from '../../stages/stage.ts';
-import type { CaseFiles } from './case-files.ts';
+import { reportChecks, type RanChecks } from '../../stages/checks/conclude-checks.ts';
+import { skippedChecks, skippedStage, type StageResult } from '../../stages/result.ts';
+import { expectedFlag, interrupted, type StageContext } from '../../stages/stage.ts';
 import { verifyCommand, type Testbed } from '../../stages/testbed/testbed.ts';
+import type { TestCase } from '../harness/test-case.ts';
+import { unfinishedScreen, type CaseLinks } from '../report/case-screen.ts';
+import { countCrashPoints, crashPointGaps } from '../report/crash-point-counts.ts';
+import { caseFormat, ranCases } from '../report/report-cases.ts';
+import { newFindings } from '../runner/expected-results.ts';
+import { NodeNotTestable } from '../runner/node-not-testable.ts';
+import { isUnmetCase, type TestResult } from '../runner/test-result.ts';
+import type { CaseFiles } from './case-files.ts';
 import type { CaseSimulator } from './case-simulator.ts';
+import type { CaseRun, ConformanceEvidence } from './evidence.ts';
+import { explainNotTestable, failedToStart, resultNotRun, startOutput } from './not-testable.ts';
+import { runCases, runUntilUnmet, type CaseRunOptions } from './run-cases.ts';
 
 export interface ConformanceOptions extends CaseFiles, CaseRunOptions {
   /** The name under which the whole stage is listed if it is skipped. */
@@ -42,113 +41,68 @@ export async function concludeCases(
   options: ConformanceOptions,
   run: CaseRun,
 ): Promise<StageResult<ConformanceEvidence>> {
-  const { name: stageName = 'conformance', cases, isCheckpoint = false } = options;
+  const { name: stage = 'conformance', cases, folder, isCheckpoint = false } = options;
   const { node } = testbed;
-  const { obstacle } = run;
-
-  const names = new Set(cases.map(({ name }) => name));
-  const ran = run.results.filter(({ testCase }) => names.has(testCase.name));
+  const { obstacle, ms } = run;
+  const ran = run.results.filter((result) => cases.some(({ name }) => name === result.name));
   const left = cases.filter(({ name }) => !ran.some((result) => result.name === name));
-  const found = newFindings(ran, compareSuite(context.expected, ran));
-  const failure = found[0]?.evidence;
-  const command = verifyCommand(
-    testbed,
-    ...(context.isThorough === true ? ['--thorough'] : []),
-    ...expectedFlag(context),
-  );
-  if (obstacle !== undefined && 'error' in obstacle && ran.length === 0)
-    return { ...skippedStage(stageName, 'feature', obstacle), evidence: { run, results: [], command } };
-  if (left.length > 0 && failure === undefined && (obstacle === undefined || context.signal.aborted))
+  const withoutPeers = obstacle && 'error' in obstacle ? skippedStage(stage, 'feature', obstacle) : undefined;
+  if (withoutPeers !== undefined && ran.length === 0)
+    return { ...withoutPeers, evidence: { run, results: [] } };
+  const worst = newFindings(ran, context.expected)[0]?.evidence;
+  if (left.length > 0 && worst === undefined && (obstacle === undefined || context.signal.aborted))
     throw interrupted('before all test cases had run');
+
   const notTestable = obstacle instanceof NodeNotTestable && left.length > 0 ? obstacle : undefined;
   const isDown = notTestable !== undefined && failedToStart(node, notTestable);
-  const results = [
-    ...ran,
-    ...(notTestable
-      ? left.map((testCase, at) => ({
-          ...resultNotRun(testCase, notTestable, isDown && at === 0),
-          ...(at === 0 && { transcript: notTestable.transcript, ...notTestable.replayed }),
-        }))
-      : []),
-  ];
-  // No file of expected failures accepts a node that does not start.
-  const expected = isDown ? undefined : context.expected;
-  const comparison = compareSuite(expected, results);
-  const outcome = { results, command, comparison, run };
-  const explain = (suite: ConformanceEvidence): StageResult['screen'] =>
-    notTestable !== undefined && failure === undefined
-      ? notTestableCases(node, notTestable, suite)
-      : (suiteFailure(suite) ?? (isCheckpoint ? unfinishedCase : inconclusiveCases)(suite));
+  const results = [...ran, ...(notTestable ? resultsNotRun(left, notTestable, isDown) : [])];
+  const evidence = { run, results };
   const files = testbed.isInMemory === true ? undefined : await import('./case-files.ts');
-  const saved = await files?.saveCases(node, context, options, {
-    ...outcome,
-    explain: (replays) => explain({ ...outcome, replays }),
-    selected: cases.length,
-    worst: failure,
+  const saved = await files?.saveCases(node, context, options, evidence, worst);
+  const thorough = context.isThorough === true ? ['--thorough'] : [];
+  const command = verifyCommand(testbed, ...thorough, ...expectedFlag(context));
+  const linksOf = ({ name }: TestResult): CaseLinks => ({
+    replay: `${command} --only ${name}`,
+    ...saved?.get(name),
   });
-  const evidence = { ...outcome, ...saved };
-  const checks = [
-    ...results.map((result) => checkOfCase(node, { expected }, result)),
-    ...(obstacle && 'error' in obstacle ? skippedStage(stageName, 'feature', obstacle).checks : []),
-    ...(!isCheckpoint && results.some(leftOutCrashPoints) ? [someCrashPoints] : []),
-  ];
-  const screen = explain(evidence);
-  const failed =
-    isDown && failure === undefined ? 'starts' : (failure?.testCase.name ?? failedName({ checks }));
-  const summary = isDown ? 'the node does not start' : summarize(checks, failed, results, run);
-  const findings = found.map((each) => findingOfCases(each, withNode(findingScreen(each, evidence), node)));
-  const stage = {
-    checks,
-    summary,
-    failed,
-    findings,
-    comparison,
-    screen: screen && withNode(screen, node),
-    report: saved?.report,
-    evidence,
+
+  const verdictWithoutFailure = (): RanChecks<TestResult>['verdict'] => {
+    if (notTestable !== undefined) {
+      const { outputPath, replay = `${command} --stage conformance` } = saved?.get(startOutput) ?? {};
+      const screen = { ...explainNotTestable(node, notTestable, outputPath), replay };
+      return { screen, ...(isDown && { failed: 'starts', summary: 'the node does not start' }) };
+    }
+    const unmet = isCheckpoint ? results.find(isUnmetCase) : undefined;
+    return unmet && { screen: unfinishedScreen(unmet, saved?.get(unmet.name) ?? {}) };
   };
-  await files?.saveCaseVerdict(
-    node,
-    options,
-    { ...stage, name: stageName, ms: run.ms },
-    suiteHeadline(results, comparison),
+  const lessonOf = files && (await options.saveLinked?.(folder, results));
+  const describing = { expected: context.expected, linksOf, lessonOf };
+  const passed = results.filter(({ outcome }) => outcome === 'passed');
+  const concluded = await reportChecks(
+    testbed,
+    // No file of expected failures accepts a node that does not start.
+    isDown ? { out: context.out } : context,
+    {
+      ...ranCases(results, describing),
+      // The failure of a node that does not start is not one of Raft.
+      findings: ranCases(ran, describing).findings,
+      selected: cases.length,
+      gaps: [
+        ...skippedChecks(withoutPeers ?? { checks: [] }),
+        ...(isCheckpoint ? [] : crashPointGaps(results)),
+      ],
+      isVirtual: passed.length > 0 && passed.every(({ name }) => run.simulated.has(name)),
+      verdict: worst === undefined ? verdictWithoutFailure() : undefined,
+    },
+    { stage, folder, format: caseFormat, ms, remarks: countCrashPoints(results) },
   );
-  return stage;
+  return { ...concluded, evidence };
 }
 
-const someCrashPoints: CheckResult = {
-  name: 'crash-points',
-  outcome: 'skipped',
-  cause: 'no-evidence',
-  reason: 'only the crash points that are most likely to fail were tried',
-  remedy: 'Add --thorough to try all.',
-};
-
-function leftOutCrashPoints(result: TestResult): boolean {
-  if (result.outcome !== 'passed' || result.testCase.crashPlan === undefined) return false;
-  const { crashStates = 0, crashStatesTried = 0, diskFaults = 0, diskFaultsTried = 0 } = result.examined;
-  return crashStatesTried < crashStates || diskFaultsTried < diskFaults;
-}
-
-function summarize(
-  checks: readonly CheckResult[],
-  failed: string | undefined,
-  results: readonly TestResult[],
-  { simulated }: CaseRun,
-): string {
-  const more = checks.filter((check) => check.outcome === 'failed' && check.isExpected !== true).length - 1;
-  if (failed !== undefined) return `the test case ${failed}${more > 0 ? ` and ${more} more` : ''} failed`;
-  if (outcomeOf({ checks }) === 'skipped') return skippedChecks({ checks })[0]?.reason ?? '';
-  const having = (outcome: TestResult['outcome']): TestResult[] =>
-    results.filter((result) => result.outcome === outcome);
-  const [passed, open] = [having('passed'), having('inconclusive').length];
-  const isVirtual = passed.length > 0 && passed.every(({ testCase }) => simulated.has(testCase.name));
-  const advised = checks.filter((check) => 'advice' in check).length;
-  const unmet = having('advice').length - advised;
-  return [
-    `${countOf(passed.length, 'test case')} passed${isVirtual ? ' in virtual time' : ''}`,
-    ...(open > 0 ? [`${open} proved nothing`] : []),
-    ...(unmet > 0 ? [`${countOf(unmet, 'requirement')} of the step not met`] : []),
-    ...(advised > 0 ? [`advice on ${advised} in the report`] : []),
-  ].join(', ');
+/** The first of the results has the evidence, and is the failure if the node did not start. */
+function resultsNotRun(cases: readonly TestCase[], obstacle: NodeNotTestable, isDown: boolean): TestResult[] {
+  return cases.map((testCase, at) => ({
+    ...resultNotRun(testCase, obstacle, isDown && at === 0),
+    ...(at === 0 && { transcript: obstacle.transcript, ...obstacle.replayed }),
+  }));
 }

@@ -1,5 +1,4 @@
 /** What a run of test cases observes, for callers that show more than the verdict. */
-import type { SuiteOutcome } from '../report/suite-failure.ts';
 import type { NodeNotTestable } from '../runner/node-not-testable.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import type { NoFakePeers } from '../../stages/testbed/testbed.ts';
@@ -13,6 +12,8 @@ export interface CaseRun {
   readonly ms: number;
 }
 
-export interface ConformanceEvidence extends SuiteOutcome {
+export interface ConformanceEvidence {
+  /** The results of the stage's own test cases, with those that a node which cannot be tested has left. */
+  readonly results: readonly TestResult[];
   readonly run: CaseRun;
 }

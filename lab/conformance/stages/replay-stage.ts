@@ -1,28 +1,31 @@
 /** The stage that replays a reproducer. */
 import { basename, join } from 'node:path';
-import type { CheckResult } from '../../check/check-result.ts';
 import { clusterFlag, describeNode } from '../../cluster/node-spec.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import { saveOutput, withCaseOutput } from '../report/case-output.ts';
 import { caseViewerPage } from '../report/case-viewer.ts';
 import { severityRow, type FailureScreen } from '../../results/report/failure-screen.ts';
-import { replayFailure } from '../report/render-reproducer.ts';
+import { caseScreen } from '../report/case-screen.ts';
+import { describeSteps } from '../report/describe-steps.ts';
+import { reportedCase } from '../report/report-cases.ts';
+import { isHandwritten } from '../steps/steps.ts';
+import { concludeChecks } from '../../stages/checks/conclude-checks.ts';
 import { caseNamed } from '../reproducer/replay-case.ts';
 import { replayReproducer, testCaseOf } from '../reproducer/replay.ts';
 import { writeReproducer, type Reproducer } from '../reproducer/reproducer.ts';
-import { failsAsExpected } from '../runner/expected-results.ts';
+import { caseKind } from '../runner/expected-results.ts';
 import { NodeNotTestable } from '../runner/node-not-testable.ts';
 import { failureOfCase } from '../runner/severity.ts';
 import {
   interruptedResult,
+  isDeviation,
   resultWithoutRun,
   skippedOutcome,
   type TestResult,
 } from '../runner/test-result.ts';
 import { nodeRecord } from '../../results/run-store/node-record.ts';
 import { replayOfFile } from '../../stages/save-reproducer.ts';
-import { checkOfCase, failedToStart, resultNotRun } from './case-checks.ts';
-import { explainNotTestable, startOutput } from './case-screens.ts';
+import { explainNotTestable, failedToStart, resultNotRun, startOutput } from './not-testable.ts';
 import type { CaseRun } from './evidence.ts';
 import { outcomeOf, type StageResult } from '../../stages/result.ts';
 import { obstacleOf, runCases, testOf } from './run-cases.ts';
@@ -57,12 +60,12 @@ export async function replayStage(
   const isDown = obstacle instanceof NodeNotTestable && failedToStart(node, obstacle);
   // A reproducer asks for this behaviour on purpose, so advice is no pass.
   const counted = result.outcome === 'advice' ? { ...result, isRequired: true as const } : result;
-  const check: CheckResult = {
-    ...checkOfCase(node, {}, counted),
+  const ran = { kind: caseKind, results: [counted], describe: (each: typeof counted) => reportedCase(each) };
+  const checks = concludeChecks(node, isDown ? {} : context, ran).checks.map((check) => ({
+    ...check,
     name: file,
-    ...(!isDown && failsAsExpected(context.expected, result) && { isExpected: true }),
-  };
-  const stage = { checks: [check], summary: check.outcome, evidence };
+  }));
+  const stage = { checks, summary: checks.map((check) => check.outcome).join(), evidence };
   const outcome = outcomeOf(stage);
   if (outcome === 'passed' || outcome === 'skipped') return stage;
   const folder = join(context.out, `replay-${basename(file, '.json')}`);
@@ -136,9 +139,8 @@ async function explain(
 ): Promise<FailureScreen> {
   const output = 'output' in result ? result : {};
   const path = await saveOutput(folder, 'replay', output);
-  const failure = replayFailure(reproducer, result, undefined, path);
-  if (failure !== undefined)
-    return result.outcome === 'advice' ? { ...failure, verdict: 'undecided' } : failure;
+  const actions = isHandwritten(reproducer) ? undefined : describeSteps(reproducer.steps);
+  if (isDeviation(result)) return caseScreen(result, { outputPath: path }, actions);
   const why = result.outcome === 'inconclusive' ? result.reason : result.outcome;
   const headline = `The replay of ${file} proved nothing: ${why}`;
   return withCaseOutput({ verdict: 'undecided', headline, links: [] }, output, path);

@@ -1,19 +1,19 @@
 /** Steps that need a disk fault, on a machine that cannot inject one. These tests run in virtual time. */
 import { expect, test } from '@jest/globals';
-import { checkOfCase } from '../stages/case-checks.ts';
 import { asRequired, exitCodeOf } from '../../stages/result.ts';
-import { casesJunit } from '../../stages/testdata/ci-reports.ts';
 import { LabError } from '../../support/lab-error.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { simulatedSingleNode } from '../../sim/conformance.ts';
 import { withoutRoot } from '../../sim/testdata/without-root.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
+import { reportedCase } from '../report/report-cases.ts';
 import { renderReplay } from '../report/render-reproducer.ts';
 import type { CheckName } from '../harness/outcome.ts';
 import type { TestResult } from '../runner/test-result.ts';
 import { TestRunner, type TestTarget } from '../runner/test-runner.ts';
 import { stepsCase } from './steps-case.ts';
 import type { ReproducerStep } from './steps.ts';
+import { casesJunit } from '../testdata/concluded.ts';
 
 const append: ReproducerStep = { do: 'append', writes: 1, peers: 'all' };
 const powerCut: readonly ReproducerStep[] = [append, { do: 'restart', power: true }];
@@ -37,7 +37,7 @@ test.each<[string, readonly ReproducerStep[]]>([
 ])('a reproducer with %s is skipped, with the remedy in every output', async (_, steps) => {
   const result = await run(steps, targetWithoutRoot('never-flushes'));
   expect(result).toMatchObject({ outcome: 'skipped', ...withoutDiskFaults('no root') });
-  const check = checkOfCase({ program: { kind: 'reference' } }, {}, result);
+  const check = reportedCase(result);
   expect(exitCodeOf(asRequired({ checks: [check] }))).toBe(3);
   expect(renderReplay(result, 1)).toContain('sudo');
   expect(casesJunit([result])).toMatch(/<skipped message="[^"]*sudo/);

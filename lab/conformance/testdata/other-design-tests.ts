@@ -9,7 +9,7 @@ import { failedCases } from '../runner/suite-result.ts';
 import { runChecks } from '../../stages/checks/run-checks.ts';
 import { caseKind } from '../runner/expected-results.ts';
 import { nodeFixture } from '../runner/node-fixture.ts';
-import { renderSuiteResult } from '../report/render-results.ts';
+import { concludedCases, terminalOf } from './concluded.ts';
 
 /** More than this share of the test cases must pass. The others need a feature that this node does not have. */
 const passedShareMin = 0.425;
@@ -26,7 +26,7 @@ export function testVariants(...rows: [variant: string, cases: typeof allCases][
       const command = `python3 ${join(import.meta.dirname, 'other-design.py')} ${variant}`;
       const node = await buildNode(nodeSpec({ cluster: 'process', cmd: command }));
       const results = await runChecks(caseKind, cases, nodeFixture(node));
-      expect(failedCases(results).map((result) => renderSuiteResult([result], 'raft-lab'))).toEqual([]);
+      expect(failedCases(results).map((result) => terminalOf(concludedCases([result])))).toEqual([]);
       expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThan(
         passedShareMin * cases.length,
       );

@@ -8,7 +8,7 @@ export interface StoredCase {
   readonly outcome: string;
   readonly seen?: string;
   readonly isAdvice?: boolean;
-  readonly wasBusy?: boolean;
+  readonly cause?: string;
   readonly skipCause?: string;
   readonly examined?: Record<string, number>;
   readonly crash?: { readonly calls: readonly string[] };

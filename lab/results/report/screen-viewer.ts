@@ -1,6 +1,7 @@
 /** Shows a failure that has neither a history nor a transcript, such as an API check, in the step-by-step view. */
 import type { Recording } from '../../formats/recording/recording.ts';
 import { untranslated, type Text } from '../../explain/story/text.ts';
+import { markup, nothing, type Markup } from '../../support/escape.ts';
 import { replayRow, type FailureScreen } from './failure-screen.ts';
 import { definitions } from './finding-html.ts';
 import { viewerPage } from './viewer-page.ts';
@@ -18,9 +19,30 @@ const headings = new Map<string, Text>([
   ['hint', { en: 'Hint', zh: '提示' }],
 ]);
 
-export function screenViewerPage(screen: FailureScreen, { recording, positions }: Replay = {}): string {
-  const { verdict = 'fail', steps = [], facts = [], exception = [], output = [] } = screen;
-  const view: ViewerContent = {
+export function screenViewerPage(screen: FailureScreen, replay: Replay = {}): string {
+  const headline = screenHeadline(screen, replay);
+  return viewerPage({ headline, verdict: screen.verdict ?? 'fail' }, [screenViewer('story', screen, replay)]);
+}
+
+export function screenHeadline(screen: FailureScreen, replay: Replay): Text {
+  return headlineOf(contentOf(screen, replay));
+}
+
+/** @param id tells the views of one page apart */
+export function screenViewer(id: string, screen: FailureScreen, replay: Replay, heading = nothing): Markup {
+  const { facts = [], exception = [], output = [] } = screen;
+  return renderViewer(id, contentOf(screen, replay), {
+    heading: markup`${heading}${definitions(replay.recording === undefined ? exception : [])}`,
+    below: [
+      definitions([...facts.filter(([label]) => !headings.has(label)), replayRow(screen)]),
+      folded('What the node printed', output.join('\n')),
+    ],
+  });
+}
+
+function contentOf(screen: FailureScreen, { recording, positions }: Replay): ViewerContent {
+  const { steps = [], facts = [] } = screen;
+  return {
     headline: untranslated(screen.headline),
     recording,
     location: screen.location,
@@ -32,11 +54,4 @@ export function screenViewerPage(screen: FailureScreen, { recording, positions }
         : [{ style: 'pass', heading, sentence: untranslated(text) }];
     }),
   };
-  const below = [
-    definitions([...facts.filter(([label]) => !headings.has(label)), replayRow(screen)]),
-    folded('What the node printed', output.join('\n')),
-  ];
-  return viewerPage({ headline: headlineOf(view), verdict }, [
-    renderViewer('story', view, { heading: definitions(recording === undefined ? exception : []), below }),
-  ]);
 }

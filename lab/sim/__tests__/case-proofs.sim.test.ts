@@ -2,11 +2,11 @@
 import { expect, test } from '@jest/globals';
 import { describeRule } from '../../check/rules/rules.ts';
 import { casesWithoutCrashPoints, selectCases } from '../../conformance/cases/all-cases.ts';
-import { suiteFailure } from '../../conformance/report/suite-failure.ts';
 import { isDeviation } from '../../conformance/runner/test-result.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
 import { flawsOfProof } from '../testdata/proof-flaws.ts';
+import { concludedCases } from '../../conformance/testdata/concluded.ts';
 
 async function screenOf(mutant: string, name: string) {
   const results = await runCasesInVirtualTime({
@@ -14,7 +14,7 @@ async function screenOf(mutant: string, name: string) {
     mutant: mutantNamed(mutant),
     cases: selectCases(name),
   });
-  return suiteFailure({ results, command: '' });
+  return concludedCases(results).screen;
 }
 
 test('a node without a lease is told the rule that it violated, and nothing about a lease', async () => {

@@ -5,10 +5,10 @@ import { build } from 'esbuild';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
 import { caseCaptions } from '../../conformance/report/case-captions.ts';
 import { caseViewerPage } from '../../conformance/report/case-viewer.ts';
-import { toStoredCaseResult } from '../../conformance/runner/stored-result.ts';
 import type { TestResult } from '../../conformance/runner/test-result.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
+import { concludedCases, jsonOf } from '../../conformance/testdata/concluded.ts';
 
 async function resultOf(name: string, mutant?: string): Promise<TestResult> {
   const options = { seed: 1, cases: selectCases(name) };
@@ -61,7 +61,8 @@ test('the restart between two votes is a key event', async () => {
 
 test('a stored transcript has no states, and is shown without any', async () => {
   const result = await resultOf('one-vote', 'votes-twice');
-  const transcript = toStoredCaseResult(result).conversation;
+  const { answers } = jsonOf(concludedCases([result])) as { answers: [Pick<TestResult, 'transcript'>] };
+  const [{ transcript }] = answers;
   expect(caseCaptions(transcript).flatMap(({ nodes = [] }) => nodes)).toEqual([]);
   expect(caseViewerPage({ ...result, transcript })).toContain('n1 → n3  term 20, vote granted');
 });

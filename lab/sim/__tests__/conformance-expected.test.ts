@@ -4,11 +4,9 @@ import type { ExpectedFailures, FailureId } from '../../check/expected/expected-
 import { ViolationError } from '../../check/invariants/violation.ts';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
 import type { TestCase } from '../../conformance/harness/test-case.ts';
-import { suiteToJson } from '../../conformance/report/render-results.ts';
-import { compareSuite } from '../../conformance/runner/expected-results.ts';
-import { casesJunit } from '../../stages/testdata/ci-reports.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { runCasesInVirtualTime } from '../conformance.ts';
+import { casesJunit, concludedCases, jsonOf } from '../../conformance/testdata/concluded.ts';
 
 const listOf = (...ids: readonly FailureId[]): ExpectedFailures => ({
   file: 'known.yaml',
@@ -23,14 +21,14 @@ async function run(cases: readonly TestCase[], expected: ExpectedFailures, mutan
     mutant: mutant === undefined ? undefined : mutantNamed(mutant),
   };
   const results = await runCasesInVirtualTime(options);
-  return { results, comparison: compareSuite(expected, results) };
+  return { results, comparison: concludedCases(results, { expected }).comparison };
 }
 
 const oneVote = { case: 'one-vote', rule: 'one-vote-a-term' } as const;
 
 test('a listed test case fails as expected, and the stored result still says so', async () => {
-  const { results, comparison } = await run(selectCases('one-vote'), listOf(oneVote), 'votes-twice');
-  expect(JSON.parse(suiteToJson(results, undefined, comparison))).toMatchObject({
+  const { results } = await run(selectCases('one-vote'), listOf(oneVote), 'votes-twice');
+  expect(jsonOf(concludedCases(results, { expected: listOf(oneVote) }))).toMatchObject({
     exitCode: 1,
     answers: [{ outcome: 'broken' }],
     findings: [],

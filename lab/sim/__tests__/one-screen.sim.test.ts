@@ -1,7 +1,6 @@
 /** Real failures of mutants, found in virtual time, fit a terminal of 100 columns, and of 24 lines unless their proof is longer. */
 import { expect, test } from '@jest/globals';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
-import { suiteFailure } from '../../conformance/report/suite-failure.ts';
 import type { FailureScreen } from '../../results/report/failure-screen.ts';
 import { renderFailure, screenLines } from '../../results/report/render-failure.ts';
 import { runFailure } from '../../results/report/run-failure.ts';
@@ -12,6 +11,7 @@ import { runCasesInVirtualTime } from '../conformance.ts';
 import { simDefaults } from '../sim-plan.ts';
 import { simulate } from '../sim-run.ts';
 import { briefScreen, failureLinesMax } from '../../results/report/brief-screen.ts';
+import { concludedCases } from '../../conformance/testdata/concluded.ts';
 
 function expectOneScreen(failure: FailureScreen | undefined): void {
   if (failure === undefined) throw new Error('the mutant did not fail');
@@ -42,7 +42,7 @@ test.each([
     mutant: mutantNamed(name),
     cases: selectCases(only),
   });
-  expectOneScreen(suiteFailure({ results, command: 'raft-lab rules', report: 'store/rules/rules.html' }));
+  expectOneScreen(concludedCases(results, { report: 'store/rules/rules.html' }).screen);
 });
 
 test.each([
@@ -59,7 +59,7 @@ test.each([
     mutant: mutantNamed(name),
     cases: selectCases(only),
   });
-  const screen = suiteFailure({ results, command: 'verify' });
+  const screen = concludedCases(results).screen;
   const text = screen === undefined ? '' : renderFailure(screen, { lines: failureLinesMax, columns: 100 });
   for (const cause of causes) expect(text).toMatch(cause);
   expect(text.match(/^ {2}(?:expected|rule|test) /gm)).toHaveLength(1);

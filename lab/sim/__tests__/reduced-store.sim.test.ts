@@ -11,10 +11,10 @@ import { generatePlan, type Times } from '../../formats/plan/generate/generate-p
 import { generatedKinds, type Plan } from '../../formats/plan/plan.ts';
 import { scenarioPlan } from '../../formats/plan/scenario/scenario-file.ts';
 import { run } from '../../run/run.ts';
-import { exitCodeOfFindings } from '../../stages/testdata/exit-codes.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { ReducedStore, type StoreTraits } from '../testdata/reduced-store.ts';
 import { realConditions } from '../world/conditions.ts';
+import { exitCodeOfApi } from '../../conformance/testdata/concluded.ts';
 
 interface Store extends StoreTraits {
   /** Timeouts that the adapter does not declare. */
@@ -102,7 +102,7 @@ describe.each(Object.entries(stores))('a store with %s', (_, store) => {
     await using cluster = new ReducedStore({ ...examinedCluster, seed: 1, ...world, ...store.times }, store);
     const { findings } = await runOnCluster(cluster, { checks: checksOfSystems });
     expect(findings.filter(({ outcome }) => outcome === 'failed')).toEqual([]);
-    expect(exitCodeOfFindings(findings)).toBe(0);
+    expect(exitCodeOfApi(findings)).toBe(0);
     expect(Object.fromEntries(findings.map(({ name, outcome }) => [name, outcome]))).toMatchObject({
       'majority-goes-on': 'passed',
       'kill-keeps-data': 'passed',

@@ -3,12 +3,12 @@ import { expect, test } from '@jest/globals';
 import { seededRandom } from '@raft-lab/workloads';
 import type { PeerEvents } from '../../adapters/peers/peer-simulator.ts';
 import { casesWithoutCrashPoints } from '../../conformance/cases/all-cases.ts';
-import { renderSuiteResult } from '../../conformance/report/render-results.ts';
 import { runCasesOn } from '../../conformance/runner/case-batches.ts';
 import { isDeviation } from '../../conformance/runner/test-result.ts';
 import { TestRunner } from '../../conformance/runner/test-runner.ts';
 import { ReferenceCluster } from '../reference/reference-cluster.ts';
 import { realConditions } from '../world/conditions.ts';
+import { concludedCases, terminalOf } from '../../conformance/testdata/concluded.ts';
 
 /**
  * The minimum number of test cases that must pass. The simulated overload may make a few test cases
@@ -65,7 +65,7 @@ export function testOverload(seeds: readonly number[]): void {
     });
     const results = await runCasesOn(runner, casesWithoutCrashPoints);
     const failed = results.filter(isDeviation);
-    expect(failed.map((result) => renderSuiteResult([result], 'raft-lab'))).toEqual([]);
+    expect(failed.map((result) => terminalOf(concludedCases([result])))).toEqual([]);
     expect(results.filter(({ outcome }) => outcome === 'passed').length).toBeGreaterThanOrEqual(passedMin);
   });
 }

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { selectCases } from '../../conformance/cases/all-cases.ts';
-import { resultsPage } from '../../conformance/report/html.ts';
 import { preconditionNotMet, type TestResult } from '../../conformance/runner/test-result.ts';
 import { barriersOn, describeInBrowser, launchBrowser } from '../../results/report/testdata/browser.ts';
 import { runCasesInVirtualTime } from '../../sim/conformance.ts';
 import { mutantNamed } from '../../support/mutants.ts';
 import { stepLinks } from './step-links.ts';
+import { casesPage } from '../../conformance/testdata/concluded.ts';
 
 const excerpt = [41, 42, 43].map((line) => ({ line, text: `statement ${line}` }));
 const location = { file: 'raft.py', line: 42, action: 'n1 granted its vote', excerpt };
@@ -25,10 +25,7 @@ describeInBrowser('the report of a test case', () => {
     );
     await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-viewer-'));
     const report = join(folder.path, 'rules.html');
-    await writeFile(
-      report,
-      resultsPage(results, 'a node', { linkOf: await stepLinks(folder.path, results) }),
-    );
+    await writeFile(report, casesPage(results, { lessonOf: await stepLinks(folder.path, results) }));
     await using browser = await launchBrowser();
     const page = await browser.newPage({ viewport: { width: 1_366, height: 768 } });
     await page.goto(pathToFileURL(report).href);

@@ -7,7 +7,7 @@ import {
 } from '../../../conformance/api/doctor.ts';
 import type { ApiEvidence } from '../../../conformance/api/examination.ts';
 import type { StageResult } from '../../../stages/result.ts';
-import { failureFile } from '../../../stages/stage-reports.ts';
+import { apiFormat } from '../../../conformance/api/report-api.ts';
 import { describeSkip } from '../../../support/check-outcome.ts';
 import { inconclusiveOutcome, outputLines, type JobCheck, type JobOutcome } from './job-outcome.ts';
 
@@ -40,7 +40,7 @@ export function contractOutcome(
   const stored = findings.map((finding) => ({
     ...resultOf(finding),
     ...(replayFlags && finding.outcome !== 'passed' && { replayFlags: replayFlags(finding.name) }),
-    ...(finding === failed && { output, view: `api/${failureFile}` }),
+    ...(finding === failed && { output, view: `api/${apiFormat.file}.html` }),
   }));
   return { verdict: 'examined', checks: stored, features: [...features] };
 }

@@ -3,7 +3,6 @@ import { realNode } from '../../../conformance/harness/settings.ts';
 import type { TestCase } from '../../../conformance/harness/test-case.ts';
 import { outputFile } from '../../../conformance/report/case-output.ts';
 import { titleOf } from '../../../conformance/report/describe-failure.ts';
-import { renderNotTestable } from '../../../conformance/report/render-results.ts';
 import { renderTranscript } from '../../../conformance/report/transcript-lines.ts';
 import { NodeNotTestable } from '../../../conformance/runner/node-not-testable.ts';
 import { failureOfCase } from '../../../conformance/runner/severity.ts';
@@ -33,7 +32,11 @@ export function notRun(
   obstacle: ConformanceEvidence['run']['obstacle'],
 ): JobCheck {
   if (obstacle instanceof NodeNotTestable)
-    return notTried(testCase, causeOf(obstacle.wasOverloaded, node), renderNotTestable(obstacle));
+    return notTried(
+      testCase,
+      causeOf(obstacle.wasOverloaded, node),
+      [obstacle.message, ...renderTranscript(obstacle.transcript)].join('\n'),
+    );
   if (obstacle === undefined) throw new TypeError(`${testCase.name} has no result`);
   return withoutViolation(testCase, skippedOutcome('unmapped', obstacle));
 }

@@ -2,8 +2,6 @@
 import type { Run } from '../../../../check/facts/facts.ts';
 import { judge } from '../../../../check/verdict.ts';
 import { selectCases } from '../../../../conformance/cases/all-cases.ts';
-import { resultsPage } from '../../../../conformance/report/html.ts';
-import { compareSuite } from '../../../../conformance/runner/expected-results.ts';
 import type { TestResult } from '../../../../conformance/runner/test-result.ts';
 import { renderHtml } from '../../../../results/report/html.ts';
 import { renderResults } from '../../../../results/report/results.ts';
@@ -17,11 +15,12 @@ import { outcomeOf } from '../../../../results/serve/outcome.ts';
 import { messagePage } from '../../../../results/serve/served-page.ts';
 import { runsPage } from '../../../../results/serve/runs-page.ts';
 import type { ResultsExcerpt } from '../../../../results/serve/stored-runs.ts';
-import { casesJunit, runJunit } from '../../../../stages/testdata/ci-reports.ts';
+import { runJunit } from '../../../../stages/testdata/ci-reports.ts';
 import { joined } from '../../../../support/escape.ts';
 import { courseGrade, unreadable } from '../../testdata/course-class.ts';
 import { smallClass } from '../../testdata/small-class.ts';
 import { renderAll } from '../outputs.ts';
+import { casesJunit, casesPage } from '../../../../conformance/testdata/concluded.ts';
 
 type Pages = Readonly<Record<string, string>>;
 
@@ -87,12 +86,9 @@ function conformancePages(text: string): Pages {
       transcript: [{ kind: 'request', topic: 'election', from: text, to: 'n1', says: text, atMs: 1 }],
     })),
   );
-  const comparison = compareSuite(
-    { file: text, entries: [{ case: `expected${text}`, reason: text }] },
-    results,
-  );
+  const expected = { file: text, entries: [{ case: `expected${text}`, reason: text }] };
   return {
-    'conformance report': resultsPage(results, text, { comparison, linkOf: () => ({ text, href: text }) }),
+    'conformance report': casesPage(results, { expected, lessonOf: () => ({ text, href: text }) }, text),
     'conformance JUnit': casesJunit(results),
   };
 }

@@ -6,8 +6,8 @@ import type { CheckFinding } from './finding.ts';
 import { readExpectedFailures } from '../../prepare/read-expected-failures.ts';
 import { updateExpectedFailures } from '../../prepare/update-expected-failures.ts';
 import type { Examined } from '../../support/check-outcome.ts';
-import { apiResult } from './api-result.ts';
 import { exitCodeOf } from '../../stages/result.ts';
+import { concludedApi } from '../testdata/concluded.ts';
 
 const info = { name: 'one-leader', says: '', link: '' };
 const failed = {
@@ -25,12 +25,7 @@ test('an update lists a failed API check, which then excuses only that failure u
   await using folder = await mkdtempDisposable(join(tmpdir(), 'raft-lab-api-'));
   const exitCodeFor = async (finding: CheckFinding, isUpdating = false): Promise<number> => {
     const expected = await readExpectedFailures(join(folder.path, 'known.yaml'), isUpdating);
-    const result = apiResult(
-      { program: { kind: 'command' } },
-      [finding],
-      { logs: new Map() },
-      { command: '', expected },
-    );
+    const result = concludedApi([finding], expected);
     if (isUpdating && result.comparison) await updateExpectedFailures(result.comparison);
     return exitCodeOf(result);
   };

@@ -2,11 +2,13 @@
  * Every output format shows how many messages a passed test case checked, and why a skipped one did not run.
  */
 import { expect, test } from '@jest/globals';
-import { casesJunit } from '../../stages/testdata/ci-reports.ts';
 import { expectGolden } from '../../support/testing/golden.ts';
 import { renderReplay } from './render-reproducer.ts';
 import { withoutDiskFaults } from '../../support/check-outcome.ts';
-import { resultsPage } from './html.ts';
+import { checksPage } from '../../stages/checks/checks-page.ts';
+import { notTestedIn } from '../../stages/stage-lines.ts';
+import { countCrashPoints } from './crash-point-counts.ts';
+import { caseFormat } from './report-cases.ts';
 import { exitCodeOfCases } from '../runner/suite-result.ts';
 import {
   failureHeadline,
@@ -18,10 +20,9 @@ import {
 import type { TestCase } from '../harness/test-case.ts';
 import type { TranscriptEntry } from '../harness/transcript.ts';
 import { allCases, selectCases } from '../cases/all-cases.ts';
-import { countCrashPoints, suiteToJson, renderCaseLine, renderSuiteResult } from './render-results.ts';
 import { examinedOf } from '../testdata/examined.ts';
-import { compareSuite } from '../runner/expected-results.ts';
-import { groupBySection } from './sections.ts';
+import { sectionOf } from './sections.ts';
+import { casesJunit, casesPage, concludedCases, jsonOf, terminalOf } from '../testdata/concluded.ts';
 
 const resultsOf = (name: string, result: PassedOrSkipped): TestResult[] =>
   selectCases(name).map((testCase) => ({ name: testCase.name, testCase, ms: 1, transcript: [], ...result }));
@@ -33,20 +34,24 @@ const skipped = resultsOf('log-survives-restart', skippedOutcome('disk-faults', 
 const both = [...passed, ...skipped];
 
 test.each([
-  ['the terminal', renderSuiteResult(both, 'raft-lab verify'), 'log-survives-restart'],
-  ['the page', resultsPage(both, 'a node'), 'log-survives-restart'],
+  [
+    'the terminal',
+    notTestedIn({ ...concludedCases(both), name: 'conformance', ms: 1, evidence: undefined }).join(),
+    'log-survives-restart',
+  ],
+  ['the page', casesPage(both), 'log-survives-restart'],
   ['JUnit', casesJunit(both), 'skipped="1"'],
-  ['JSON', suiteToJson(both), '"skipCause": "disk-faults"'],
+  ['JSON', JSON.stringify(jsonOf(concludedCases(both))), '"skipCause":"disk-faults"'],
 ])('%s shows the reason and the remedy of a skip', (_, output, mark) => {
   for (const part of [mark, skip.reason, skip.remedy]) expect(output).toContain(part);
 });
 
-test('JSON keeps the released fields of a skipped case, and includes what a passed one examined', () => {
-  expect(JSON.parse(suiteToJson(both))).toMatchObject({
+test('JSON has the documented outcomes, and includes what a passed one examined', () => {
+  expect(jsonOf(concludedCases(both))).toMatchObject({
     exitCode: 0,
     answers: [
       { outcome: 'kept', examined: { peerMessages: 42 } },
-      { outcome: 'not-asked', why: skip.reason },
+      { outcome: 'not-asked', skipped: skip },
     ],
   });
 });
@@ -54,7 +59,7 @@ test('JSON keeps the released fields of a skipped case, and includes what a pass
 test('a run in which nothing passed is inconclusive', () => {
   expect([exitCodeOfCases(skipped), exitCodeOfCases([])]).toEqual([3, 3]);
   expect(exitCodeOfCases(both)).toBe(0);
-  expect(resultsPage(skipped, 'a node')).toMatch(/<h1[^>]*>Inconclusive/);
+  expect(casesPage(skipped)).toMatch(/<h1[^>]*>Inconclusive/);
 });
 
 const allPassed = allCases.map((testCase): TestResult => ({
@@ -67,7 +72,7 @@ const allPassed = allCases.map((testCase): TestResult => ({
 }));
 
 test('every test case belongs to a named section', () => {
-  expect(groupBySection(allPassed).find(({ name }) => name === 'other')).toBeUndefined();
+  expect(allCases.map(sectionOf).find(({ name }) => name === 'other')).toBeUndefined();
 });
 
 test('the page opens with the section of a failure, lists the failure first, and names every test case', () => {
@@ -84,7 +89,7 @@ test('the page opens with the section of a failure, lists the failure first, and
       ? { ...result, ...violation, outcome: 'failed', concern: 'safety', evidence: [] }
       : result,
   );
-  const page = resultsPage(results, 'a node');
+  const page = casesPage(results);
   const names = [...page.matchAll(/<td><code>(.*?)</g)].map(([, each]) => each);
   expect(names[0]).toBe(name);
   expect(new Set(names)).toEqual(new Set(allCases.map((testCase) => testCase.name)));
@@ -100,8 +105,9 @@ test('only the disk faults of crash points are counted as crash points', () => {
 });
 
 test('the page counts each outcome, and the test cases that did not run', () => {
-  const [counts] = /Test cases: .*/.exec(resultsPage(both, 'a node', { notRun: 83 })) ?? [''];
-  expect(counts.match(/\d+/g)).toEqual(['1', '0', '0', '1', '83']);
+  const page = checksPage({ ...concludedCases(both), notRun: 83 }, 'a node', { format: caseFormat });
+  expect(/Test cases: .*/.exec(page)?.[0].match(/\d+/g)).toEqual(['1', '0', '0', '1']);
+  expect(page).toMatch(/Not tested.*83 more test cases.*several real nodes/s);
 });
 
 test('the headline includes what was expected only if the failure needs that', () => {
@@ -161,16 +167,11 @@ test('the wording of the terminal output', () => {
     ...['f', 'g'].map((name) => ({ ...failure, name, testCase: testCase(name) })),
   ];
   const entries = [{ case: 'g', rule: violation.rule, reason: '<reason>' }];
-  const comparison = compareSuite({ file: 'known.yaml', entries }, withMore);
   const sections = [
-    results.map((result) => renderCaseLine(result)).join('\n'),
-    renderSuiteResult(results, 'raft-lab verify'),
-    renderSuiteResult(
-      results.filter(({ testCase: { name } }) => name !== 'b'),
-      'raft-lab verify',
-    ),
+    terminalOf(concludedCases(results)),
+    terminalOf(concludedCases(results.filter(({ name }) => name !== 'b'))),
     ...results.slice(0, 4).map((result) => renderReplay(result, 1_200)),
-    renderSuiteResult(withMore, 'raft-lab verify', comparison),
+    terminalOf(concludedCases(withMore, { expected: { file: 'known.yaml', entries } })),
   ];
   expectGolden(`${sections.join('\n---\n')}\n`, new URL('testdata/terminal.txt', import.meta.url));
 });

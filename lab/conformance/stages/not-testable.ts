@@ -1,0 +1,59 @@
+/** The results and the screen for a node on which no test case can run. */
+import { failedCheck } from '../../check/check-result.ts';
+import { NodeStartError } from '../../cluster/cluster.ts';
+import { guaranteesOfSpec } from '../../cluster/node-spec.ts';
+import type { BuiltNode } from '../../hosts/choose-cluster.ts';
+import type { FailureScreen } from '../../results/report/failure-screen.ts';
+import type { CheckName } from '../harness/outcome.ts';
+import type { TestCase } from '../harness/test-case.ts';
+import { notTestableScreen } from '../report/case-screen.ts';
+import type { NodeNotTestable } from '../runner/node-not-testable.ts';
+import { preconditionNotMet, resultWithoutRun, type TestResult } from '../runner/test-result.ts';
+
+/** The name under which the output of a node that could not be tested is saved. */
+export const startOutput = 'start';
+
+/** @param outputPath where the node's output is saved */
+export function explainNotTestable(
+  node: Pick<BuiltNode, 'spec'>,
+  error: NodeNotTestable,
+  outputPath: string | undefined,
+): FailureScreen {
+  const screen = notTestableScreen(error, outputPath);
+  return failedToStart(node, error)
+    ? { ...screen, verdict: 'fail', headline: `starts: ${error.exit ?? error.reason}` }
+    : screen;
+}
+
+/**
+ * Whether the node itself failed to start, which fails it in every stage. A node that needs its peers to start may
+ * stay unready because they are fake.
+ */
+export function failedToStart(
+  { spec }: Pick<BuiltNode, 'spec'>,
+  { cause, wasOverloaded }: NodeNotTestable,
+): boolean {
+  if (!(cause instanceof NodeStartError)) return false;
+  return cause.reason === 'exited' || (!wasOverloaded && guaranteesOfSpec(spec).startsAlone);
+}
+
+/** Returns the result of a test case that did not run, because the node could not be tested. */
+export function resultNotRun<Rule extends CheckName>(
+  testCase: TestCase<Rule>,
+  { why: seen, wasOverloaded, output }: NodeNotTestable,
+  isFailure: boolean,
+): TestResult<Rule> {
+  if (!isFailure) return resultWithoutRun(testCase, preconditionNotMet('n1 runs', seen, wasOverloaded));
+  return {
+    ...failedCheck(testCase.name, 'safety', seen),
+    testCase,
+    ms: 0,
+    transcript: [],
+    rule: testCase.rule,
+    expected: 'n1 to start',
+    output,
+    isCrash: true,
+    isTimingIndependent: true,
+    stepsRun: 0,
+  };
+}
