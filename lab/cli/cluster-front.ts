@@ -19,6 +19,7 @@ import { messageOf } from '../support/lab-error.ts';
 import { openExpectedFailures } from './expected-failures.ts';
 import { interruptSignal } from './interrupt.ts';
 import { eraseProgress, logLine } from './log-line.ts';
+import { openBrowser } from './open-browser.ts';
 import { logFailure } from './print-failure.ts';
 import { printRun } from './report.ts';
 import type { ExpectedFailuresOptions, RunFlags } from './run-options.ts';
@@ -108,13 +109,10 @@ async function serveLivePage(
     // Loaded lazily, because these modules are slow to load and most runs do not need them.
     const { startServerProcess } = await import('../results/serve/server-process.ts');
     const { performAction } = await import('../results/serve/perform-action.ts');
-    const { openBrowser } = await import('../results/serve/open-browser.ts');
     const drive = driver && ((act: Parameters<typeof performAction>[1]) => performAction(driver, act));
     const { link, oneTimeLink } = await startServerProcess(resolve(out), runId, drive);
     logLine(`Live: ${link}`);
-    const problem = opens ? await openBrowser(oneTimeLink) : undefined;
-    if (problem !== undefined)
-      logLine(`Could not open a browser because ${problem}. Open the link above instead.`);
+    if (opens) await openBrowser(oneTimeLink);
   } catch (error) {
     logLine(`The run continues without its live page: ${messageOf(error)}`);
   }

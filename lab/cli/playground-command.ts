@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { openBrowser } from '../results/serve/open-browser.ts';
+import { openBrowser } from './open-browser.ts';
 import { servePlayground, tutorialPath, usualPort } from '../results/serve/playground-server.ts';
 import { findPyodide } from '../teach/web/runtime/pyodide-files.ts';
 import { loadPlaygroundPage } from '../teach/web/playground/build-page.ts';
@@ -52,8 +52,7 @@ async function playground(tour: string | undefined, options: PlaygroundOptions):
     logLine(
       `Port ${usualPort} is taken. The browser shows your saved code only on the port where you wrote it.`,
     );
-  const problem = await openBrowser(link);
-  if (problem !== undefined) logLine(`Could not open a browser because ${problem}.`);
+  await openBrowser(link);
   await stopped;
 }
 

@@ -4,6 +4,7 @@ import { labCommand } from '../support/lab-command.ts';
 import { numberOption } from './option-values.ts';
 import { untilStopped } from './interrupt.ts';
 import { logLine } from './log-line.ts';
+import { openBrowser } from './open-browser.ts';
 
 interface ServeOptions {
   readonly port: number;
@@ -31,7 +32,6 @@ async function serve(given: string | undefined, { port, open }: ServeOptions): P
   const store = given ?? (await chooseResultsFolder(undefined, () => Promise.resolve(true)));
   const { requireStore, runsOf } = await import('../results/serve/stored-runs.ts');
   const { startServer } = await import('../results/serve/server.ts');
-  const { openBrowser } = await import('../results/serve/open-browser.ts');
   await requireStore(store);
   await using server = await startServer({ store, port });
   const { length } = await runsOf(store);
@@ -41,7 +41,6 @@ async function serve(given: string | undefined, { port, open }: ServeOptions): P
       : `${length} ${length === 1 ? 'run' : 'runs'} in ${store}`,
   );
   logLine(`Open ${server.url}  (Ctrl-C to stop)`);
-  const problem = open ? await openBrowser(server.oneTimeLink()) : undefined;
-  if (problem !== undefined) logLine(`Could not open a browser because ${problem}.`);
+  if (open) await openBrowser(server.oneTimeLink());
   await untilStopped();
 }

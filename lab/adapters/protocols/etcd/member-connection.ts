@@ -4,7 +4,7 @@
  * each.
  */
 import { lengthPrefixed, appendsOnly, type Framing } from './framings.ts';
-import { HttpReader, type BodyReader } from './http-reader.ts';
+import { httpReader, type BodyReader, type HttpHead } from './http-reader.ts';
 import { readMessage, type RaftpbMessage } from './raftpb.ts';
 
 export class MemberConnection {
@@ -14,14 +14,14 @@ export class MemberConnection {
    */
   readonly #responseFramings: (Framing | undefined)[] = [];
   readonly #readers = {
-    request: new HttpReader((head) => {
+    request: httpReader('REQUEST', (head) => {
       this.#responseFramings.push(streamOf(head));
       const framing = framingOf(head);
       return framing && this.#bodyReader(framing);
     }),
-    response: new HttpReader((head) => {
+    response: httpReader('RESPONSE', ({ start }) => {
       const framing = this.#responseFramings.shift();
-      return framing && head.startsWith('HTTP/1.1 200 ') ? this.#bodyReader(framing) : undefined;
+      return framing && start === '200' ? this.#bodyReader(framing) : undefined;
     }),
   };
   #messages: RaftpbMessage[] = [];
@@ -29,7 +29,7 @@ export class MemberConnection {
   /** Parses the next bytes of one direction, and returns the Raft messages that are now complete. */
   read(side: 'request' | 'response', bytes: Buffer): readonly RaftpbMessage[] {
     this.#messages = [];
-    this.#readers[side].push(bytes);
+    this.#readers[side](bytes);
     return this.#messages;
   }
 
@@ -47,17 +47,15 @@ export class MemberConnection {
   }
 }
 
-function streamOf(head: string): Framing | undefined {
-  const [, stream] = /^GET \/raft\/stream\/(message|msgapp)\//.exec(head) ?? [];
+function streamOf({ start }: HttpHead): Framing | undefined {
+  const [, stream] = /^GET \/raft\/stream\/(message|msgapp)\//.exec(start) ?? [];
   return stream === undefined ? undefined : stream === 'message' ? lengthPrefixed : appendsOnly();
 }
 
-function framingOf(head: string): Framing | undefined {
-  if (head.startsWith('POST /raft ')) {
-    const size = Number(/^content-length: *(\d+)/im.exec(head)?.[1] ?? 0);
+function framingOf({ start, contentLength: size }: HttpHead): Framing | undefined {
+  if (start === 'POST /raft')
     return (bytes) => (bytes.length < size ? undefined : { message: readMessage(bytes), size });
-  }
-  if (!head.startsWith('POST /raft/snapshot ')) return undefined;
+  if (start !== 'POST /raft/snapshot') return undefined;
   // A snapshot request has one Raft message, followed by etcd's database file. Skip the file.
   let isRead = false;
   return (bytes) => {

@@ -28,7 +28,7 @@ export class Messages {
 
   /** @param node the sender of the RPC */
   readCall(from: Unpacker, node: NodeId): Call {
-    const type = types[from.natural(1)];
+    const type = types[from.byte()];
     if (type === undefined)
       throw new Error('an RPC starts with a type byte that hashicorp/raft does not define');
     const fields = from.fields();
@@ -210,7 +210,7 @@ function readEntry({ Term, Type, Data, Extensions }: PackedFields): LogEntry {
 }
 
 function readConfiguration(data: PackedValue | undefined): Configuration {
-  const { Servers } = new Unpacker((data ?? none) as Buffer).fields();
+  const { Servers } = new Unpacker(Buffer.from((data ?? none) as Uint8Array)).fields();
   const servers = (Servers ?? []) as readonly PackedFields[];
   const named = (isVoter: boolean): NodeId[] =>
     servers.filter(({ Suffrage }) => (number(Suffrage) === 0) === isVoter).map(({ ID }) => text(ID));
@@ -218,5 +218,6 @@ function readConfiguration(data: PackedValue | undefined): Configuration {
 }
 
 const number = (value: PackedValue | undefined): number => Number(value ?? 0);
-const text = (value: PackedValue | undefined): string => ((value ?? none) as Buffer).toString('latin1');
+const text = (value: PackedValue | undefined): string =>
+  Buffer.from((value ?? none) as Uint8Array).toString('latin1');
 const bytes = (value: string): Buffer | null => (value === '' ? null : Buffer.from(value, 'latin1'));

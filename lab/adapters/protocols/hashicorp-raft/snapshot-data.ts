@@ -35,7 +35,7 @@ function startsZstd(bytes: Buffer, size: number): boolean {
 function zstdLength(bytes: Buffer): number {
   const frame = new Unpacker(bytes);
   frame.bytes(sizeBytes + zstdMagic.length);
-  const flags = frame.natural(1);
+  const flags = frame.byte();
   const isSingleSegment = (flags & 0x20) !== 0;
   const windowBytes = isSingleSegment ? 0 : 1;
   const dictionaryBytes = (1 << (flags & 3)) >> 1;
